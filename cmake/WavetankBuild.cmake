@@ -52,6 +52,9 @@ if(WT_SANITIZE)
     add_compile_options(-fsanitize-address-use-after-return=never
                         -fsanitize-ignorelist=${CMAKE_SOURCE_DIR}/cmake/sanitizers.txt)
   endif()
+else()
+  # Abseil and Boost check themselves in the sanitizer build only. Our invariants are on in every one.
+  add_compile_definitions(NDEBUG)
 endif()
 # lld links in a quarter of the time. g++ looks for it under its plain name, which Debian keeps in LLVM's folder.
 find_program(WT_LLD ld.lld PATHS /usr/lib/llvm-14/bin)
@@ -64,9 +67,10 @@ include_directories(${CMAKE_SOURCE_DIR})
 
 find_program(WT_CCACHE ccache)
 if(WT_CCACHE AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
+  # With its cache of inodes it does not hash a precompiled header again for each unit.
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
-      CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${WT_CCACHE})
+      CCACHE_INODECACHE=1 CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${WT_CCACHE})
 endif()
 if(WT_GROUPED)
   find_package(Python3 COMPONENTS Interpreter REQUIRED)

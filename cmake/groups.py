@@ -20,7 +20,7 @@ import sys
 import tempfile
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-MAX_BYTES = 90_000  # of source text; what fits takes less than the limit of a unit, see tests/source/compile_times.py
+MAX_BYTES = 220_000  # of source text; what fits takes less than the limit of a unit, see tests/source/compile_times.py
 CHANGED_AT_MOST = 40  # with more changed sources, new groups cost less than so many units alone
 
 _ALONE = re.compile(r"(?m)^// slow-unit-ok: ")  # heavy headers in one place

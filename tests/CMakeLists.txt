@@ -20,8 +20,8 @@ endif()
 
 if(WT_TESTS)
   if(CMAKE_BUILD_TYPE STREQUAL "Dev")
-    # Tests themselves need no speed: a third less processor time for a build from nothing.
-    add_compile_options(-O1)
+    # Tests themselves need no speed: half the processor time for a build from nothing.
+    add_compile_options(-Og)
   endif()
   find_package(Catch2 2 REQUIRED)
   find_package(rapidcheck REQUIRED)

@@ -1,2 +1,2 @@
 # The HTTP control API.
-wt_library(control DEPS report embed LINK Threads::Threads)
+wt_library(control COLD DEPS report embed LINK Threads::Threads)

@@ -15,7 +15,7 @@ Status at_line(int line, std::string_view sentence) {
 
 // `key: "…"`, when there is something.
 void add_text(std::string& out, const char* key, const std::string& value) {
-  if (!value.empty()) out += std::string(key) + ": " + quoted(value) + "\n";
+  if (!value.empty()) out += std::string(key) + ": " + in_quotes(value) + "\n";
 }
 
 // What a step says and nobody would look at; empty: nothing.
@@ -83,7 +83,7 @@ StatusOr<Scenario> parse_scenario(std::string_view text) {
 
 std::string to_text(const Step& step) {
   std::string out = "step {";
-  if (!step.name.empty()) out += " name: " + quoted(step.name);
+  if (!step.name.empty()) out += " name: " + in_quotes(step.name);
   if (step.within_ms) out += " within_ms: " + std::to_string(*step.within_ms);
   if (step.background) out += " background: true";
   if (step.may_fail) out += " may_fail: true";

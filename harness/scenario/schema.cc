@@ -103,7 +103,7 @@ object map_of(const pb::Message& message, const pb::FieldDescriptor& field) {
 }
 
 std::string scalar_text(const value& from) {
-  return from.is_string() ? quoted(cluster::view(from.get_string())) : cluster::json::serialize(from);
+  return from.is_string() ? in_quotes(cluster::view(from.get_string())) : cluster::json::serialize(from);
 }
 
 std::string field_text(const pb::FieldDescriptor& field, const value& from) {
@@ -115,7 +115,7 @@ std::string field_text(const pb::FieldDescriptor& field, const value& from) {
 
 }  // namespace
 
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
   return "\"" + pb::strings::Utf8SafeCEscape(std::string(text)) + "\"";
 }
 

@@ -40,6 +40,6 @@ cluster::json::object to_json(const google::protobuf::Message& message);
 // The other way round, on one line: `send { client: "shop" }`.
 std::string to_text(const cluster::json::object& from, const google::protobuf::Descriptor& type);
 // "…" with escapes.
-std::string quoted(std::string_view text);
+std::string in_quotes(std::string_view text);
 
 }  // namespace wt::harness::scenario

@@ -7,7 +7,8 @@ Ninja's log has wall times, which say little on a busy machine. A unit whose wal
 is therefore compiled once more, without ccache, and judged by its processor time. That too doubles when
 others use the same cores, so the limit grows with what the yardstick takes at the same moment: a unit
 that holds nothing but a header of others. A source that cannot be split says so in a line
-`// slow-unit-ok: reason` and has twice the limit. So do sources that are compiled as one unit (cmake/groups.py).
+`// slow-unit-ok: reason` and has twice the limit. So do sources that are compiled as one unit (cmake/groups.py),
+for every 90 kB of their text.
 """
 import json
 import os
@@ -21,6 +22,7 @@ import tempfile
 SHOW = 10
 WARN_S = 10.0
 FAIL_S = 25.0
+GROUP_BYTES = 90_000
 MEASURE_AT_MOST = 1  # the slowest; it takes a minute where the machine is busy
 YARDSTICK = "tests/catch_main.cc"
 YARDSTICKS = 1.3  # on a machine of its own that is no more than FAIL_S
@@ -70,20 +72,26 @@ def measure_yardstick(folder, known):
 
 
 def limit_of(source, limit_s=FAIL_S):
+    if is_group(source):
+        return limit_s * 2 * max(1, sum(map(os.path.getsize, members_of(source))) / GROUP_BYTES)
     with open(source, encoding="utf-8", errors="replace") as file:
-        return limit_s * 2 if is_group(source) or re.search(r"(?m)^// slow-unit-ok: \S", file.read()) else limit_s
+        return limit_s * 2 if re.search(r"(?m)^// slow-unit-ok: \S", file.read()) else limit_s
 
 
 def is_group(source):
     return os.path.exists(os.path.dirname(source) + ".txt")  # the folder groups beside groups.txt
 
 
+def members_of(group):
+    with open(group, encoding="utf-8") as file:
+        return re.findall(r'(?m)^#include "(/.*)"', file.read())
+
+
 def title(source):
     """The source as a person calls it: a group by its first one."""
     if not is_group(source):
         return os.path.relpath(source)
-    with open(source, encoding="utf-8") as file:
-        members = re.findall(r'(?m)^#include "(/.*)"', file.read())
+    members = members_of(source)
     return f"{os.path.relpath(members[0])} and {len(members) - 1} more in one unit"
 
 

@@ -6,7 +6,7 @@
 namespace wt::pulsar {
 namespace {
 
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
   return JsonWriter().value(text).take();
 }
 
@@ -15,15 +15,15 @@ std::string one_of(std::string_view choices, std::string_view value) {
   std::string_view rest = choices;
   while (!rest.empty()) {
     const std::string_view choice = rest.substr(0, rest.find('|'));
-    if (choice == value) return quoted(choice);
+    if (choice == value) return in_quotes(choice);
     rest.remove_prefix(std::min(choice.size() + 1, rest.size()));
   }
-  return quoted(choices.substr(0, choices.find('|')));
+  return in_quotes(choices.substr(0, choices.find('|')));
 }
 
 // `value` as json_text reads it. Nothing when it does not fit.
 std::optional<std::string> simple(std::string_view value, std::string_view form) {
-  if (form == "text") return quoted(value);
+  if (form == "text") return in_quotes(value);
   if (form == "map") return in_form(value, form);
   if (form.find('|') != std::string_view::npos) return one_of(form, value);
   const std::optional<std::int64_t> number = json_text::to_number(value);

@@ -2,6 +2,7 @@
 wt_library(conformance DEPS kafka_wire_json kafka_groups_classic kafka_groups_consumer kafka_transactions kafka_sasl formats LINK ZLIB::ZLIB)
 
 add_executable(conformance cli/main.cc)
+wt_precompile(conformance cluster)
 target_link_libraries(conformance PRIVATE wt_conformance wt_conformance_pulsar wt_conformance_sim wt_conformance_sockets)
 target_compile_definitions(conformance PRIVATE WT_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 

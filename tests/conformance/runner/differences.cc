@@ -15,7 +15,7 @@ std::string_view trimmed(std::string_view text) {
 }
 
 // `name` → name; nothing for other cells.
-std::string_view quoted(std::string_view cell) {
+std::string_view in_backticks(std::string_view cell) {
   if (cell.size() < 3 || cell.front() != '`' || cell.back() != '`') return {};
   return cell.substr(1, cell.size() - 2);
 }
@@ -51,9 +51,10 @@ absl::StatusOr<MeantDifferences> MeantDifferences::read(const std::string& file)
   std::string line;
   while (std::getline(in, line)) {
     const std::vector<std::string_view> cells = cells_of(line);
-    if (cells.size() != 3 || quoted(cells[0]).empty() || quoted(cells[1]).empty()) continue;
+    if (cells.size() != 3 || in_backticks(cells[0]).empty() || in_backticks(cells[1]).empty()) continue;
     if (cells[2].empty()) return absl::InvalidArgumentError(absl::StrCat(file, ": no reason: ", line));
-    list.push_back({std::string(quoted(cells[0])), std::string(quoted(cells[1])), std::string(cells[2])});
+    list.push_back(
+        {std::string(in_backticks(cells[0])), std::string(in_backticks(cells[1])), std::string(cells[2])});
   }
   return MeantDifferences(std::move(list));
 }
