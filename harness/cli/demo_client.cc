@@ -14,7 +14,6 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::int16_t kProduceKey = 0;
 constexpr std::int16_t kFetchKey = 1;
 constexpr std::int16_t kMetadataKey = 3;
 constexpr std::int16_t kInitProducerIdKey = 22;
@@ -157,7 +156,7 @@ StatusOr<std::int64_t> DemoClient::try_produce(const std::string& address, const
   auto& part = data.partition_data.emplace_back();
   part.index = partition;
   part.records = SliceList{batch};
-  const auto answer = ask<kafka::ProduceResponse>(address, kProduceKey, kProduceVersion, request);
+  const auto answer = ask<kafka::ProduceResponse>(address, kafka::kProduceKey, kProduceVersion, request);
   if (!answer.ok()) return answer.status();
   if (answer->responses.empty() || answer->responses.front().partition_responses.empty()) {
     return make_status(StatusCode::kInternal, "The answer to the produce request is empty.");

@@ -184,8 +184,8 @@ Task<void> Partition::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<
   co_await rules_.at(process_, writable);
   if (role_ != Role::opening || leader_epoch_ != epoch) co_return;
   WT_INVARIANT(state_.end_offset() == log_->end_offset(), "partition.open.complete",
-               identity_.name() + ": the log ends at " + std::to_string(log_->end_offset()) +
-                   ", and is known up to " + std::to_string(state_.end_offset()));
+               name_ + ": the log ends at " + std::to_string(log_->end_offset()) + ", and is known up to " +
+                   std::to_string(state_.end_offset()));
   state_.begin_epoch(epoch);
   role_ = Role::leader;
   // One copy holds everything that was ever acknowledged, so a new leader shows it all, even with too few
@@ -207,13 +207,12 @@ void Partition::update_boundaries() {
   const std::optional<std::int64_t> unstable = state_.transactions().first_unstable_offset();
   last_stable_ = unstable && *unstable < high_watermark_ ? std::max(*unstable, log_start_) : high_watermark_;
   WT_INVARIANT(high_watermark_ >= old_watermark, "partition.hw.monotonic",
-               identity_.name() + ": HW went back from " + std::to_string(old_watermark) + " to " +
+               name_ + ": HW went back from " + std::to_string(old_watermark) + " to " +
                    std::to_string(high_watermark_));
   WT_INVARIANT(log_start_ <= last_stable_ && last_stable_ <= high_watermark_ && high_watermark_ <= log_end_,
                "partition.boundaries",
-               identity_.name() + ": start " + std::to_string(log_start_) + ", LSO " +
-                   std::to_string(last_stable_) + ", HW " + std::to_string(high_watermark_) + ", LEO " +
-                   std::to_string(log_end_));
+               name_ + ": start " + std::to_string(log_start_) + ", LSO " + std::to_string(last_stable_) +
+                   ", HW " + std::to_string(high_watermark_) + ", LEO " + std::to_string(log_end_));
   look_for_dirt();
 }
 

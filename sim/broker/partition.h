@@ -150,6 +150,10 @@ class Partition : public std::enable_shared_from_this<Partition> {
   // passed check_produce_records(). Others may wait for the same append: who loses patience leaves this
   // running.
   Task<ProduceResult> produce(const Slice& records, const AdmissionOptions& options);
+  // Whether this broker leads, and nothing could come between the steps of an append that begins now.
+  bool is_clear() const { return role_ == Role::leader && !admission_.held() && log_->is_clear(); }
+  // Then produce() in this call.
+  ProduceResult produce_now(const Slice& records, const AdmissionOptions& options);
   // Before the first records of a transaction: a guard to be shown with them, once its coordinator has said
   // that the transaction is open. Nothing when the partition knows that it is, or does not lead.
   std::optional<GuardNumber> begin_verification(const VerificationRequest& request);
@@ -256,18 +260,24 @@ class Partition : public std::enable_shared_from_this<Partition> {
                             const ProducerStates& known) const;
   Group take_queue();
   Task<void> commit(Write& write);
+  void commit_now();
+  // False when the group is not in the log, and its writes have their answers.
+  bool take_outcome(Group& group, const AppendResult& appended, std::int32_t epoch);
   Task<void> take_in(const Group& group, std::int32_t epoch);
+  void show(const Group& group);
   Task<void> settle_append(Lane::Guard lane, std::shared_ptr<const std::vector<formats::Entry>> entries,
                            std::int32_t epoch, std::shared_ptr<Partition> self);
   void apply(const formats::Entry& entry);
   ProduceResult result_of(const formats::Entry& entry, const AdmissionOptions& options) const;
   ProduceResult duplicate_of(const ProducerBatch& batch) const;
   ProduceResult refuse(Refusal refusal) const;
+  ProduceResult refuse_batch(const formats::BatchVerdict& bad) const;
   void refuse_all(const Group& group, Refusal refusal) const;
 
   Process& process_;
   FaultRules& rules_;
   PartitionIdentity identity_;
+  const std::string name_ = identity_.name();
   std::unique_ptr<PartitionLog> log_;
   PartitionSettings settings_;
 

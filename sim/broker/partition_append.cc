@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/container/inlined_vector.h"
 #include "sim/broker/partition.h"
 #include "sim/faults/points.h"
 #include "sim/formats/batch_builder.h"
@@ -103,7 +104,7 @@ class Partition::Write {
 // What goes into the log with one append.
 struct Partition::Group {
   std::vector<formats::Entry> entries;
-  std::vector<Write*> writes;   // whose each entry is, in their order
+  absl::InlinedVector<Write*, 1> writes;  // whose each entry is, in their order
   std::vector<Write*> repeats;  // of entries in this group: their answers stand, if it comes into the log
   std::size_t size_bytes = 0;
   // The producers of these entries, as they will be afterwards; known where several writes share the group.
@@ -126,9 +127,8 @@ SequenceVerdict Partition::Write::judge(const formats::EntryHeader& header,
 }
 
 formats::BatchVerdict Partition::validate(const Slice& records, formats::AppendOrigin origin) const {
-  const std::string name = identity_.name();
   formats::ValidationOptions options;
-  options.topic_partition = name;
+  options.topic_partition = name_;
   options.origin = origin;
   options.timestamp_type = settings_.timestamp_type;
   options.now_ms = to_ms(process_.now());
@@ -148,7 +148,8 @@ formats::BatchVerdict Partition::validate_and_rebuild(const Slice& records,
   const formats::Codec wanted = settings_.codec.value_or(codec);
   if (wanted == codec && !verdict.needs_rebuild) return verdict;
   const auto rebuilt = formats::rebuild_batch(verdict.batch, kContentLimit_bytes, wanted);
-  return rebuilt.ok() ? validate(*rebuilt, origin) : verdict;
+  if (rebuilt.ok()) verdict = validate(*rebuilt, origin);
+  return verdict;
 }
 
 Refusal Partition::refusal_before(const AdmissionOptions& options) const {
@@ -161,14 +162,20 @@ Task<ProduceResult> Partition::produce(const Slice& records, const AdmissionOpti
   const Refusal early = refusal_before(options);
   if (early != Refusal::none) co_return refuse(early);
   const formats::BatchVerdict batch = validate_and_rebuild(records, options.origin);
-  if (!batch.ok()) {
-    ProduceResult refused = refuse(Refusal::bad_batch);
-    refused.verdict = batch;
-    co_return refused;
-  }
+  if (!batch.ok()) co_return refuse_batch(batch);
   Write write(*this, batch, options);
   co_await commit(write);
   co_return std::move(write.result);
+}
+
+ProduceResult Partition::produce_now(const Slice& records, const AdmissionOptions& options) {
+  const Refusal early = refusal_before(options);
+  if (early != Refusal::none) return refuse(early);
+  const formats::BatchVerdict batch = validate_and_rebuild(records, options.origin);
+  if (!batch.ok()) return refuse_batch(batch);
+  Write write(*this, batch, options);
+  commit_now();
+  return std::move(write.result);
 }
 
 Task<ProduceResult> Partition::end_transaction(const TransactionEnd& end, const AdmissionOptions& options) {
@@ -271,6 +278,10 @@ Partition::Group Partition::take_queue() {
 
 // What queues while an append is under way goes along with the next one.
 Task<void> Partition::commit(Write& write) {
+  if (is_clear()) {
+    commit_now();
+    co_return;
+  }
   Lane::Guard lane = co_await admission_.acquire();
   if (write.is_taken) co_return;
   const Refusal refusal = check_leader(-1);
@@ -279,30 +290,43 @@ Task<void> Partition::commit(Write& write) {
     co_return;
   }
   WT_INVARIANT(queue_.front() == &write, "partition.queue.order",
-               identity_.name() + ": a write holds the lane before one that came earlier");
+               name_ + ": a write holds the lane before one that came earlier");
   const std::int32_t epoch = leader_epoch_;
   Group group = take_queue();
   if (group.entries.empty()) co_return;
   const AppendResult appended = co_await log_->append(group.entries);
+  if (take_outcome(group, appended, epoch)) co_await take_in(group, epoch);
+  if (appended.outcome != AppendOutcome::unknown) co_return;
+  auto entries = std::make_shared<const std::vector<formats::Entry>>(std::move(group.entries));
+  process_.spawn(settle_append(std::move(lane), std::move(entries), epoch, weak_from_this().lock()));
+}
+
+// The steps of commit() where none of them can wait, and no rule can act between two.
+void Partition::commit_now() {
+  WT_INVARIANT(queue_.size() == 1, "partition.queue.order", name_ + ": a write overtakes one that waits");
+  Group group = take_queue();
+  if (group.entries.empty() || !take_outcome(group, log_->append_now(group.entries), leader_epoch_)) return;
+  for (const formats::Entry& entry : group.entries) apply(entry);
+  show(group);
+}
+
+bool Partition::take_outcome(Group& group, const AppendResult& appended, std::int32_t epoch) {
   if (appended.outcome == AppendOutcome::committed) {
     WT_INVARIANT(appended.base_offset == group.entries.front().header.base_offset, "partition.append.place",
-                 identity_.name() + ": appended at " + std::to_string(appended.base_offset) + " instead of " +
+                 name_ + ": appended at " + std::to_string(appended.base_offset) + " instead of " +
                      std::to_string(group.entries.front().header.base_offset));
     std::int64_t ordinal = appended.base_ordinal;
     for (formats::Entry& entry : group.entries) {
       entry.header.base_ordinal = std::exchange(ordinal, ordinal + entry.header.pulsar_ordinal_count);
     }
-    co_await take_in(group, epoch);
-    co_return;
+    return true;
   }
   if (appended.outcome == AppendOutcome::fenced) {
     if (leads(epoch)) role_ = Role::fenced;
     tell_listeners();
   }
   refuse_all(group, refusal_of(appended.outcome));
-  if (appended.outcome != AppendOutcome::unknown) co_return;
-  auto entries = std::make_shared<const std::vector<formats::Entry>>(std::move(group.entries));
-  process_.spawn(settle_append(std::move(lane), std::move(entries), epoch, weak_from_this().lock()));
+  return false;
 }
 
 void Partition::refuse_all(const Group& group, Refusal refusal) const {
@@ -327,6 +351,11 @@ Task<void> Partition::take_in(const Group& group, std::int32_t epoch) {
     }
     apply(group.entries[i]);
   }
+  show(group);
+}
+
+// To readers, and to those who wrote.
+void Partition::show(const Group& group) {
   update_boundaries();
   tell_listeners();
   if (settings_.segments.at_once && log_end_ >= held_until_ && has_expired(to_ms(process_.now())))
@@ -402,6 +431,12 @@ ProduceResult Partition::refuse(Refusal refusal) const {
                       refusal == Refusal::open_transaction || refusal == Refusal::not_verified ||
                       refusal == Refusal::not_enough_replicas || refusal == Refusal::bad_batch;
   if (in_log) result.log_start_offset = log_start_;
+  return result;
+}
+
+ProduceResult Partition::refuse_batch(const formats::BatchVerdict& bad) const {
+  ProduceResult result = refuse(Refusal::bad_batch);
+  result.verdict = bad;
   return result;
 }
 

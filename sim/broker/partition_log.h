@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <span>
 #include <vector>
 
 #include "sim/broker/derived_state.h"
@@ -63,6 +64,10 @@ class PartitionLog {
   // Appends the entries at the end, all or none; the result tells where the first one begins. One append at a
   // time.
   virtual Task<AppendResult> append(const std::vector<formats::Entry>& entries) = 0;
+  // Whether nothing could come between the steps of an append that begins now.
+  virtual bool is_clear() const { return false; }
+  // Then the same append in this call; its outcome is known.
+  virtual AppendResult append_now(std::span<formats::Entry> /*entries*/) { return {}; }
   // After `unknown`: waits until the outcome of that append is proven. Never `unknown` again unless
   // the services stay unreachable; call again then.
   virtual Task<AppendResult> settle() = 0;

@@ -99,7 +99,7 @@ void ProducerStates::apply(const formats::EntryHeader& batch, std::int32_t coord
   }
   entry.batches.push_back({batch.base_sequence, add_sequence(batch.base_sequence, batch.record_count - 1),
                            batch.base_offset, batch.last_offset(), batch.max_timestamp});
-  if (entry.batches.size() > kKeptBatches) entry.batches.pop_front();
+  if (entry.batches.size() > kKeptBatches) entry.batches.erase(entry.batches.begin());
   if (batch.transactional && !entry.open_transaction_first_offset) {
     entry.open_transaction_first_offset = batch.base_offset;
     open_transactions_.insert(batch.base_offset);

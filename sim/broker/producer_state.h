@@ -5,10 +5,10 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <set>
+#include <vector>
 
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
@@ -30,8 +30,8 @@ struct ProducerBatch {
 
 struct ProducerEntry {
   std::int16_t epoch = -1;
-  std::deque<ProducerBatch> batches;  // oldest first
-  std::int64_t last_seen_ms = -1;     // timestamp of the newest batch, for expiry
+  std::vector<ProducerBatch> batches;  // oldest first
+  std::int64_t last_seen_ms = -1;      // timestamp of the newest batch, for expiry
   std::optional<std::int64_t> open_transaction_first_offset;
   std::int32_t coordinator_epoch = -1;
 };

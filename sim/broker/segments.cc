@@ -61,7 +61,8 @@ std::int64_t Segments::size_bytes() const {
 }
 
 void Segments::trim(std::int64_t offset) {
-  while (!segments_.empty() && segments_.front().end_offset <= offset) segments_.pop_front();
+  const auto is_gone = [offset](const Segment& segment) { return segment.end_offset <= offset; };
+  segments_.erase(segments_.begin(), std::find_if_not(segments_.begin(), segments_.end(), is_gone));
 }
 
 // --- compaction ---

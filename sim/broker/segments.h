@@ -6,8 +6,8 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <limits>
+#include <vector>
 
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
@@ -94,7 +94,7 @@ class Segments {
   };
   bool is_full(const formats::EntryHeader& entry, std::int64_t size_bytes, const SegmentLimits& limits) const;
 
-  std::deque<Segment> segments_;  // oldest first, without gaps; the last one takes the next entry
+  std::vector<Segment> segments_;  // oldest first, without gaps; the last one takes the next entry
 };
 
 }  // namespace wt::broker

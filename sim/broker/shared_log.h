@@ -14,6 +14,10 @@ class SharedLog final : public PartitionLog {
   Task<Status> open(std::int32_t leader_epoch, DerivedState& state) override;
   Task<Status> save_checkpoint(const DerivedState& state) override;
   Task<AppendResult> append(const std::vector<formats::Entry>& entries) override;
+  bool is_clear() const override { return stream_ != nullptr && stream_->is_clear(); }
+  AppendResult append_now(std::span<formats::Entry> entries) override {
+    return to_result(stream_->append_now(entries));
+  }
   Task<AppendResult> settle() override;
   Task<StatusOr<LogRead>> read(std::int64_t offset, const LogReadLimits& limits) override;
   bool read_cached(std::int64_t offset, const LogReadLimits& limits, LogRead& out) const override;

@@ -34,14 +34,15 @@ void TransactionIndex::end(const TransactionOwner& owner, std::int64_t marker_of
 
 void TransactionIndex::show_below(std::int64_t high_watermark) {
   shown_below_ = high_watermark;
-  while (!ended_.empty() && ended_.front().marker_offset < high_watermark) {
-    hidden_.erase(ended_.front().first_offset);
-    ended_.pop_front();
-  }
+  auto shown = ended_.begin();
+  for (; shown != ended_.end() && shown->marker_offset < high_watermark; ++shown)
+    hidden_.erase(shown->first_offset);
+  ended_.erase(ended_.begin(), shown);
 }
 
 void TransactionIndex::trim(std::int64_t log_start) {
-  while (!aborted_.empty() && aborted_.front().marker_offset < log_start) aborted_.pop_front();
+  const auto is_gone = [log_start](const AbortedTransaction& one) { return one.marker_offset < log_start; };
+  aborted_.erase(aborted_.begin(), std::find_if_not(aborted_.begin(), aborted_.end(), is_gone));
 }
 
 void TransactionIndex::keep_aborted(std::int64_t end, std::span<const std::int64_t> markers) {

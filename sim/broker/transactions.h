@@ -8,7 +8,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <limits>
 #include <map>
 #include <optional>
@@ -75,9 +74,9 @@ class TransactionIndex {
 
   std::map<TransactionOwner, std::int64_t> open_;       // first offsets
   std::map<std::int64_t, TransactionOwner> by_offset_;  // the same, by first offset
-  std::deque<Ended> ended_;                             // with a marker that cannot be read yet, in its order
+  std::vector<Ended> ended_;                            // with a marker that cannot be read yet, in its order
   std::map<std::int64_t, std::int64_t> hidden_;         // the same: markers by first offset
-  std::deque<AbortedTransaction> aborted_;              // in the order of markers
+  std::vector<AbortedTransaction> aborted_;             // in the order of markers
   std::int64_t shown_below_ = std::numeric_limits<std::int64_t>::max();
 };
 

@@ -6,17 +6,17 @@ namespace {
 void compare(const BrokerState& broker, const BrokerProfile& expected, std::vector<ProfileMismatch>& out) {
   std::set<std::string> fields;
   for (const auto& [field, value] : expected) fields.insert(field);
-  for (const auto& [field, value] : broker.profile) fields.insert(field);
+  for (const auto& [field, value] : *broker.profile) fields.insert(field);
   const auto value_of = [](const BrokerProfile& profile, const std::string& field) {
     const auto found = profile.find(field);
     return found == profile.end() ? std::string() : found->second;
   };
   for (const std::string& field : fields) {
-    const bool same = expected.contains(field) == broker.profile.contains(field) &&
-                      value_of(expected, field) == value_of(broker.profile, field);
+    const bool same = expected.contains(field) == broker.profile->contains(field) &&
+                      value_of(expected, field) == value_of(*broker.profile, field);
     if (same) continue;
     out.push_back(
-        ProfileMismatch{broker.broker, field, value_of(expected, field), value_of(broker.profile, field)});
+        ProfileMismatch{broker.broker, field, value_of(expected, field), value_of(*broker.profile, field)});
   }
 }
 
@@ -43,8 +43,8 @@ ActivationReport activation_report(const MetadataImage& image, const std::set<Br
   for (const auto& [id, broker] : image.brokers()) {
     if (!live.contains(id)) continue;
     ++seen;
-    if (expected == nullptr) expected = &broker.profile;
-    if (broker.profile == *expected) {
+    if (expected == nullptr) expected = &*broker.profile;
+    if (*broker.profile == *expected) {
       report.brokers.push_back(id);
     } else {
       compare(broker, *expected, report.mismatches);
@@ -65,7 +65,7 @@ std::optional<ActivationRecord> activation_record(const MetadataImage& image,
                                                   const ActivationReport& report) {
   if (report.state != ActivationState::agreed) return std::nullopt;
   ActivationRecord record;
-  record.profile = image.broker(report.brokers.front())->profile;
+  record.profile = *image.broker(report.brokers.front())->profile;
   record.brokers = report.brokers;
   record.snapshot_offset = image.end_offset();
   record.snapshot_digest = image.digest();
@@ -73,7 +73,7 @@ std::optional<ActivationRecord> activation_record(const MetadataImage& image,
 }
 
 bool matches_activation(const MetadataImage& image, const BrokerState& broker) {
-  return image.activation() != nullptr && broker.profile == image.activation()->profile;
+  return image.activation() != nullptr && *broker.profile == image.activation()->profile;
 }
 
 }  // namespace wt::controller

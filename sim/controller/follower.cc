@@ -213,8 +213,8 @@ Task<void> MetadataFollower::fetch(std::uint64_t generation) {
 }
 
 Task<void> MetadataFollower::apply(const BatchPtr& batch, std::uint64_t generation) {
-  const std::string topic = rules_.empty() ? std::string() : topic_of(*known_, *batch);
   FaultSite site("broker.metadata.apply"_point);
+  const std::string topic = rules_.armed(site.point->path) ? topic_of(*known_, *batch) : std::string();
   site.broker = options_.broker;
   site.topic = topic;
   co_await rules_.at(process_, site);

@@ -55,8 +55,9 @@ struct BrokerState {
   std::int64_t broker_epoch = 0;
   std::vector<Endpoint> endpoints;
   std::string rack;
-  std::map<std::string, FeatureRange> features;
-  BrokerProfile profile;
+  // Shared, since every change of a broker copies all of them.
+  CowPtr<std::map<std::string, FeatureRange>> features;
+  CowPtr<BrokerProfile> profile;
   bool fenced = true;
   bool shutting_down = false;
 
@@ -97,6 +98,11 @@ class MetadataImage {
   template <class Visit>
   void for_each_topic(Visit&& visit) const {
     ids_.for_each([&](const std::string&, const Uuid& topic_id) { visit(**topics_.find(topic_id)); });
+  }
+  // … in order of the ids, which is how they lie in memory.
+  template <class Visit>
+  void for_each_topic_by_id(Visit&& visit) const {
+    topics_.for_each([&](const Uuid&, const CowPtr<TopicState>& topic) { visit(*topic); });
   }
   // Calls `visit(const TopicState* before, const TopicState* now)` for each topic that is not the same in
   // both images; null: there is no such topic. Costs what was changed, not what there is.

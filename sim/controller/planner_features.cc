@@ -67,10 +67,10 @@ Error check_feature(const Planner& planner, const UpdateFeatures::Update& update
   if (update.level < 0) return invalid_update(update, "A feature version cannot be less than 0.");
   // The controller is of the release that the brokers are of.
   for (const auto& [id, broker] : planner.image().brokers()) {
-    const std::string own = not_supported("Local controller " + std::to_string(id), broker.features, update);
+    const std::string own = not_supported("Local controller " + std::to_string(id), *broker.features, update);
     if (!own.empty()) return invalid_update(update, own);
   }
-  const auto offers = [&update](const auto& broker) { return broker.second.features.contains(update.name); };
+  const auto offers = [&update](const auto& broker) { return broker.second.features->contains(update.name); };
   const auto& brokers = planner.image().brokers();
   if (std::none_of(brokers.begin(), brokers.end(), offers)) {
     return invalid_update(update, "Feature " + update.name + " not found.");

@@ -52,7 +52,7 @@ void change_partition(Planner& planner, const Uuid& topic_id, std::int32_t numbe
 
 void leave_isrs(Planner& planner, BrokerId broker) {
   const MetadataImage before = planner.image();
-  before.for_each_topic([&](const TopicState& topic) {
+  before.for_each_topic_by_id([&](const TopicState& topic) {
     for (std::int32_t number = 0; number < topic.partition_count(); ++number) {
       const PartitionState& partition = *topic.partition(number);
       if (!partition.in_isr(broker)) continue;
@@ -65,7 +65,7 @@ void leave_isrs(Planner& planner, BrokerId broker) {
 
 void join_isrs(Planner& planner, BrokerId broker) {
   const MetadataImage before = planner.image();
-  before.for_each_topic([&](const TopicState& topic) {
+  before.for_each_topic_by_id([&](const TopicState& topic) {
     for (std::int32_t number = 0; number < topic.partition_count(); ++number) {
       const PartitionState& partition = *topic.partition(number);
       if (!partition.has_replica(broker) || partition.in_isr(broker)) continue;

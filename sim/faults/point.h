@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <string_view>
 
 #include "sim/kernel/hash.h"
@@ -48,14 +49,34 @@ inline constexpr FaultActions kAtEveryPoint(FaultAction::observe, FaultAction::c
                                             FaultAction::crash_leader, FaultAction::crash_broker,
                                             FaultAction::pause, FaultAction::move_leader, FaultAction::delay,
                                             FaultAction::hold);
+
+// Points are known by the path that they lie on, so that a rule costs nothing on the others.
+enum class FaultPath : std::uint8_t { storage, kafka, pulsar, transactions, other };
+inline constexpr std::size_t kFaultPaths = static_cast<std::size_t>(FaultPath::other) + 1;
+
+constexpr FaultPath path_of(std::string_view point) noexcept {
+  // All that an append passes, and a read of what it left.
+  for (const std::string_view prefix : {"append.", "metadata.", "objects.", "broker.derived."}) {
+    if (point.starts_with(prefix)) return FaultPath::storage;
+  }
+  if (point.starts_with("kafka.")) return FaultPath::kafka;
+  if (point.starts_with("pulsar.")) return FaultPath::pulsar;
+  return point.starts_with("txn.") ? FaultPath::transactions : FaultPath::other;
+}
+
 struct FaultPoint {
   constexpr FaultPoint(std::string_view point_name, FaultActions own_actions, std::string_view where)
-      : name(point_name), help(where), hash(hash_text(point_name)), also(own_actions) {}
+      : name(point_name),
+        help(where),
+        hash(hash_text(point_name)),
+        also(own_actions),
+        path(path_of(point_name)) {}
 
   std::string_view name;
   std::string_view help;
   std::uint64_t hash;
   FaultActions also;  // what the point carries out besides kAtEveryPoint
+  FaultPath path;
 
   constexpr bool carries_out(FaultAction action) const noexcept {
     return kAtEveryPoint.has(action) || also.has(action);

@@ -240,8 +240,24 @@ absl::StatusOr<RuleId> FaultRules::add(FaultRule rule) {
     return make_status(StatusCode::kResourceExhausted, "there are 10000 rules already; remove some");
   }
   const RuleId id = next_id_++;
-  rules_[id].rule = std::move(rule);
+  Armed& armed = rules_[id];
+  armed.rule = std::move(rule);
+  arm(armed);
   return id;
+}
+
+void FaultRules::arm(Armed& armed) {
+  for (const FaultPoint& point : kFaultPoints) {
+    if (!point_matches(armed.rule.point, point.name)) continue;
+    const auto path = static_cast<std::size_t>(point.path);
+    if (!std::exchange(armed.paths[path], true)) ++armed_[path];
+  }
+}
+
+void FaultRules::disarm(Armed& armed) {
+  for (std::size_t path = 0; path < kFaultPaths; ++path) {
+    if (std::exchange(armed.paths[path], false)) --armed_[path];
+  }
 }
 
 bool FaultRules::release(RuleId id, std::size_t count) {
@@ -260,6 +276,7 @@ bool FaultRules::release(RuleId id, std::size_t count) {
 
 bool FaultRules::remove(RuleId id) {
   if (!release(id)) return false;
+  disarm(rules_.at(id));
   rules_.erase(id);
   return true;
 }
@@ -295,7 +312,7 @@ FaultDecision FaultRules::decide(const FaultSite& site) {
   FaultDecision observed;
   for (auto& [id, armed] : rules_) {
     const FaultRule& rule = armed.rule;
-    if (used_up(rule, armed.hits) || !matches(rule, site)) continue;
+    if (!armed.paths[static_cast<std::size_t>(site.point->path)] || !matches(rule, site)) continue;
     const std::uint64_t occurrence = armed.passes++;
     if (occurrence < rule.skip || (occurrence - rule.skip + 1) % rule.every != 0) continue;
     if (rule.probability_ppm < kPpmAlways &&
@@ -303,6 +320,7 @@ FaultDecision FaultRules::decide(const FaultSite& site) {
       continue;
     }
     FaultDecision decision = decision_of(id, rule, armed.hits++);
+    if (used_up(rule, armed.hits)) disarm(armed);
     kernel_.record(0, "fault.hit"_label, id, site.point->hash, static_cast<std::uint64_t>(decision.action));
     if (decision.action != FaultAction::observe) return decision;
     if (observed.rule == 0) observed = std::move(decision);
@@ -332,7 +350,7 @@ FaultRules::PointAwaiter FaultRules::at(Process& process, const FaultSite& site)
 
 FaultRules::PointAwaiter::PointAwaiter(FaultRules& rules, Process& process, const FaultSite& site)
     : rules_(rules), process_(process) {
-  if (rules_.rules_.empty() || !process_.alive()) return;  // the dead reach no point
+  if (!rules_.armed(site.point->path) || !process_.alive()) return;  // the dead reach no point
   decision_ = rules_.decide(site);
   if (!decision_) return;
   if (is_executed(decision_.action)) {

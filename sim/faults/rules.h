@@ -5,6 +5,7 @@
 // number, so arming a rule leaves the rest of a run alone. points.h lists the points.
 #pragma once
 
+#include <array>
 #include <coroutine>
 #include <cstdint>
 #include <functional>
@@ -125,8 +126,9 @@ class FaultRules {
   void remove_all();
   // Lets go what the rule holds now, or of it the `count` that wait longest; false for an unknown id.
   bool release(RuleId id, std::size_t count = std::numeric_limits<std::size_t>::max());
-  // Without rules no point does anything, and nobody needs to find out what a site is.
-  bool empty() const noexcept { return rules_.empty(); }
+  // Whether a rule can still act on that path. If not, no point there does anything, and nobody needs to find
+  // out what a site is.
+  bool armed(FaultPath path) const noexcept { return armed_[static_cast<std::size_t>(path)] > 0; }
 
   struct RuleState {
     RuleId id = 0;
@@ -159,12 +161,16 @@ class FaultRules {
     std::uint64_t passes = 0;
     std::uint64_t hits = 0;
     std::vector<PointAwaiter*> held;
+    std::array<bool, kFaultPaths> paths = {};  // where it can act; nowhere once it is used up
   };
+  void arm(Armed& armed);
+  void disarm(Armed& armed);
   static RuleState state_of(RuleId id, const Armed& armed);
   void carry_out(const FaultDecision& decision, const FaultSite& site);
 
   Kernel& kernel_;
   std::map<RuleId, Armed> rules_;
+  std::array<std::size_t, kFaultPaths> armed_ = {};  // how many of them
   RuleId next_id_ = 1;
   Executor executor_;
 };

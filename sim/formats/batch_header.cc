@@ -29,7 +29,7 @@ std::int32_t increment_sequence(std::int32_t sequence, std::int32_t increment) n
   return sequence > kMax - increment ? increment - (kMax - sequence) - 1 : sequence + increment;
 }
 
-absl::StatusOr<BatchHeader> parse_batch_header(std::span<const std::uint8_t> batch) {
+[[gnu::flatten]] absl::StatusOr<BatchHeader> parse_batch_header(std::span<const std::uint8_t> batch) {
   if (batch.size() < kBatchHeader_bytes) return absl::InvalidArgumentError("batch shorter than its header");
   ByteReader in(batch);
   BatchHeader header;

@@ -4,8 +4,8 @@
 #include <array>
 #include <cstdint>
 #include <span>
-#include <vector>
 
+#include "absl/container/inlined_vector.h"
 #include "absl/status/statusor.h"
 #include "sim/formats/compression.h"
 #include "sim/formats/slice.h"
@@ -91,7 +91,7 @@ enum class SplitEnd : std::uint8_t {
 
 struct BatchSplit {
   // Whole batches, sharing the field's block. May be of magic 0 or 1: look at batch_magic().
-  std::vector<Slice> batches;
+  absl::InlinedVector<Slice, 1> batches;
   SplitEnd end = SplitEnd::kClean;
   // Bytes behind the last whole batch.
   std::size_t rest_bytes = 0;

@@ -29,7 +29,7 @@ class Validator {
   BatchVerdict run(const Slice& records);
 
  private:
-  bool fail(BatchFault fault, ErrorCode error_code, std::string message);
+  [[gnu::cold]] bool fail(BatchFault fault, ErrorCode error_code, std::string message);
   std::string in_partition() const { return " in topic partition " + std::string(options_.topic_partition); }
   bool check_whole(const Slice& batch);
   bool check_counts();
@@ -42,7 +42,7 @@ class Validator {
   bool check_all();
   bool timestamp_outside_window(std::int64_t timestamp) const;
   std::string describe(const RecordOutline& record) const;
-  void add_record_error(std::string message);
+  [[gnu::cold]] void add_record_error(std::string message);
   bool report_record_errors();
 
   const ValidationOptions& options_;
@@ -114,17 +114,19 @@ bool Validator::check_whole(const Slice& batch) {
 
 bool Validator::check_counts() {
   const BatchHeader& header = verdict_.header;
-  const std::string range = "[" + text(header.base_offset) + ", " + text(header.last_offset()) + "]";
+  const auto range = [&header] {
+    return "[" + text(header.base_offset) + ", " + text(header.last_offset()) + "]";
+  };
   const std::int64_t count_from_offsets = std::int64_t{header.last_offset_delta} + 1;
   if (count_from_offsets <= 0)
     return fail(BatchFault::kOffsetRange, ErrorCode::kInvalidRecord,
-                "Batch has an invalid offset range: " + range + in_partition());
+                "Batch has an invalid offset range: " + range() + in_partition());
   if (header.record_count <= 0)
     return fail(BatchFault::kRecordCount, ErrorCode::kInvalidRecord,
                 "Invalid reported count for record batch: " + text(header.record_count) + in_partition());
   if (count_from_offsets != header.record_count)
     return fail(BatchFault::kCountMismatch, ErrorCode::kInvalidRecord,
-                "Inconsistent batch offset range " + range + " and count of records " +
+                "Inconsistent batch offset range " + range() + " and count of records " +
                     text(header.record_count) + in_partition());
   return true;
 }
@@ -303,11 +305,10 @@ std::string_view fault_name(BatchFault fault) noexcept {
 BatchVerdict check_produce_records(const Slice& records, int produce_version) {
   BatchVerdict verdict;
   const BatchSplit split = split_batches(records);
-  const std::string prefix = "Produce requests with version " + std::to_string(produce_version) + " ";
-  const auto refuse = [&verdict, &prefix](BatchFault fault, ErrorCode code, const char* message) {
+  const auto refuse = [&verdict, produce_version](BatchFault fault, ErrorCode code, const char* message) {
     verdict.fault = fault;
     verdict.error_code = code;
-    verdict.message = prefix + message;
+    verdict.message = "Produce requests with version " + text(produce_version) + " " + message;
   };
   verdict.dropped_bytes = split.rest_bytes;
   if (split.batches.empty()) {

@@ -8,6 +8,8 @@
 #include <span>
 #include <string_view>
 
+#include "sim/formats/big_endian.h"
+
 namespace wt {
 
 class ByteReader {
@@ -32,11 +34,12 @@ class ByteReader {
   std::uint64_t u64() noexcept { return unsigned_field<8>(); }
   std::int64_t i64() noexcept { return static_cast<std::int64_t>(unsigned_field<8>()); }
 
-  // Base-128, least significant group first, at most five bytes; surplus high bits are dropped.
-  std::uint32_t unsigned_varint() noexcept;
+  // Base-128, least significant group first, at most five bytes; surplus high bits are dropped, as Kafka's
+  // and Protobuf's readers drop them.
+  std::uint32_t unsigned_varint() noexcept { return static_cast<std::uint32_t>(unsigned_varlong(5)); }
   // Zigzag forms, at most five and ten bytes.
-  std::int32_t varint() noexcept;
-  std::int64_t varlong() noexcept;
+  std::int32_t varint() noexcept { return static_cast<std::int32_t>(from_zigzag(unsigned_varint())); }
+  std::int64_t varlong() noexcept { return from_zigzag(unsigned_varlong(10)); }
 
   // A view of the next size_bytes bytes; empty and bad when there are fewer.
   std::span<const std::uint8_t> take(std::size_t size_bytes) noexcept {
@@ -60,12 +63,17 @@ class ByteReader {
       fail();
       return 0;
     }
-    std::uint64_t value = 0;
-    for (int i = 0; i < kBytes; ++i) value = value << 8 | at_[i];
+    const std::uint64_t value = load_big_endian<kBytes>(at_);
     at_ += kBytes;
     return value;
   }
-  std::uint64_t unsigned_varlong(int max_bytes) noexcept;
+  static std::int64_t from_zigzag(std::uint64_t raw) noexcept {
+    return static_cast<std::int64_t>((raw >> 1) ^ (~(raw & 1) + 1));
+  }
+  std::uint64_t unsigned_varlong(int max_bytes) noexcept {
+    return at_ != end_ && *at_ < 0x80 ? *at_++ : several_groups(max_bytes);
+  }
+  std::uint64_t several_groups(int max_bytes) noexcept;
 
   const std::uint8_t* at_;
   const std::uint8_t* end_;

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/formats/big_endian.h"
 #include "sim/formats/slice.h"
 
 namespace wt {
@@ -43,8 +44,7 @@ class ByteWriter {
 
   // Overwrites four bytes written earlier, such as a length known only at the end.
   void patch_i32(std::size_t at, std::int32_t value) {
-    for (int i = 0; i < 4; ++i)
-      bytes_[at + i] = static_cast<std::uint8_t>(static_cast<std::uint32_t>(value) >> (24 - 8 * i));
+    store_big_endian<4>(&bytes_[at], static_cast<std::uint32_t>(value));
   }
 
   std::size_t size() const noexcept { return size_; }
@@ -64,13 +64,12 @@ class ByteWriter {
     size_ += size_bytes;
     return at;
   }
-  void grow(std::size_t size_bytes) {
+  [[gnu::noinline]] void grow(std::size_t size_bytes) {
     bytes_.resize(std::max(size_ + size_bytes, std::max<std::size_t>(2 * bytes_.size(), 32)));
   }
   template <int kBytes>
   void unsigned_field(std::uint64_t value) {
-    std::uint8_t* field = extend(kBytes);
-    for (int i = 0; i < kBytes; ++i) field[i] = static_cast<std::uint8_t>(value >> (8 * (kBytes - 1 - i)));
+    store_big_endian<kBytes>(extend(kBytes), value);
   }
   void unsigned_varlong(std::uint64_t value) {
     // Not a byte more than needed: a buffer that was reserved for the whole must not grow at its end.

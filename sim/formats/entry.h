@@ -17,24 +17,25 @@ enum class PayloadKind : std::uint8_t { kKafkaBatch = 0, kPulsarEntry = 1 };
 // The topic's kafkaEntryFormat at the time of the append: how a Kafka batch looks to Pulsar.
 enum class EntryFormat : std::uint8_t { kKafka = 0, kPulsar = 1, kPulsarNonBatched = 2 };
 
+// There is one for every entry of every log: the largest members come first, which leaves no gaps.
 struct EntryHeader {
   // Both coordinates are assigned when the entry is committed: offsets count messages, ordinals count what
   // a Pulsar client sees.
   std::int64_t base_offset = 0;
   std::int64_t base_ordinal = 0;
-  std::int32_t leader_epoch = kNoLeaderEpoch;
   std::int64_t append_time_ms = kNoTimestamp;  // the broker's clock
-  PayloadKind kind = PayloadKind::kKafkaBatch;
-  EntryFormat format = EntryFormat::kKafka;
+  std::int64_t max_timestamp = kNoTimestamp;
+  std::int64_t producer_id = kNoProducerId;
+  std::int32_t leader_epoch = kNoLeaderEpoch;
   // Kafka offsets that the entry covers, and Pulsar entries that it projects to.
   std::int32_t record_count = 1;
   std::int32_t pulsar_ordinal_count = 1;
-  std::int64_t max_timestamp = kNoTimestamp;
   // For a Kafka batch the checksum of its projection, for a Pulsar entry that of the payload.
   std::uint32_t crc = 0;
-  std::int64_t producer_id = kNoProducerId;
-  std::int16_t producer_epoch = kNoProducerEpoch;
   std::int32_t base_sequence = kNoSequence;
+  std::int16_t producer_epoch = kNoProducerEpoch;
+  PayloadKind kind = PayloadKind::kKafkaBatch;
+  EntryFormat format = EntryFormat::kKafka;
   bool transactional = false;
   bool control = false;
   bool log_append_time = false;  // record times are append_time_ms, not the client's

@@ -45,10 +45,6 @@ std::uint64_t key_of(const Field& field) {
   return static_cast<std::uint64_t>(field.tag) << 3 | static_cast<std::uint64_t>(wire_type(field));
 }
 
-bool is_written(const Table& table, const Field& field, const void* object) {
-  return !field.is_tagged(0) || !schema::is_default(table, field, object);
-}
-
 std::uint64_t number_of(const Field& field, const void* value) {
   switch (field.type) {
     case FieldType::kBool:
@@ -60,6 +56,16 @@ std::uint64_t number_of(const Field& field, const void* value) {
     default:
       return as<std::uint64_t>(value);
   }
+}
+
+bool is_written(const Table& table, const Field& field, const void* object) {
+  if (!field.is_tagged(0)) return true;
+  const void* value = schema::value_of(field, object);
+  if (value == nullptr) return false;
+  const void* usual = schema::value_of(field, table.defaults());
+  if (usual == nullptr) return true;
+  if (field.number_bytes != 0) return number_of(field, value) != number_of(field, usual);
+  return !schema::is_default(table, field, object);
 }
 
 void store_number(const Field& field, void* value, std::uint64_t number) {
@@ -124,7 +130,7 @@ class Decoder {
   }
 
  private:
-  absl::Status fail(const Field* field, absl::string_view what) const {
+  [[gnu::cold]] absl::Status fail(const Field* field, absl::string_view what) const {
     return absl::InvalidArgumentError(absl::StrCat(table_.name, field != nullptr ? "." : "",
                                                    field != nullptr ? field->name : "", ": ", what));
   }
@@ -250,7 +256,7 @@ std::size_t varint_size(std::uint64_t value) {
   return (static_cast<std::size_t>(std::bit_width(value | 1)) + 6) / 7;
 }
 
-void put_varint(ByteWriter& out, std::uint64_t value) {
+[[gnu::flatten]] void put_varint(ByteWriter& out, std::uint64_t value) {
   for (; value >= 0x80; value >>= 7) out.u8(static_cast<std::uint8_t>(value | 0x80));
   out.u8(static_cast<std::uint8_t>(value));
 }

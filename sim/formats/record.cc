@@ -9,7 +9,7 @@ namespace {
 using MaybeBytes = std::optional<std::span<const std::uint8_t>>;
 
 // Any negative length means null.
-MaybeBytes take_nullable(ByteReader& in) {
+inline MaybeBytes take_nullable(ByteReader& in) {
   const std::int32_t size_bytes = in.varint();
   if (size_bytes < 0 || !in.ok()) return std::nullopt;
   return in.take(static_cast<std::size_t>(size_bytes));

@@ -53,7 +53,7 @@ class RecordReader {
   const std::string& error() const noexcept { return error_; }
 
  private:
-  bool fail(std::string error);
+  [[gnu::cold]] bool fail(std::string error);
   bool read_body(std::span<const std::uint8_t> rest, std::int32_t body_bytes, RecordView& record);
 
   std::span<const std::uint8_t> rest_;

@@ -82,6 +82,12 @@ class Slice {
   Slice from(std::size_t offset) const noexcept { return sub(offset, size_bytes_ - offset); }
   // The same bytes, copied out when they are few enough that sharing would waste the block.
   Slice compact() const;
+  // Takes in the bytes that lie right behind these in the same block; false for any others.
+  bool join(const Slice& next) noexcept {
+    if (block_ != next.block_ || data_ + size_bytes_ != next.data_) return false;
+    size_bytes_ += next.size_bytes_;
+    return true;
+  }
 
   friend bool operator==(const Slice& a, const Slice& b) noexcept {
     return a.size_bytes_ == b.size_bytes_ &&

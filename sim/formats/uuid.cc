@@ -40,23 +40,9 @@ std::string Uuid::hex_text() const {
 
 Uuid Uuid::from_halves(std::uint64_t high, std::uint64_t low) noexcept {
   Uuid uuid;
-  for (int i = 0; i < 8; ++i) {
-    uuid.bytes[i] = static_cast<std::uint8_t>(high >> (56 - 8 * i));
-    uuid.bytes[8 + i] = static_cast<std::uint8_t>(low >> (56 - 8 * i));
-  }
+  store_big_endian<8>(uuid.bytes.data(), high);
+  store_big_endian<8>(uuid.bytes.data() + 8, low);
   return uuid;
-}
-
-std::uint64_t Uuid::high() const noexcept {
-  std::uint64_t half = 0;
-  for (int i = 0; i < 8; ++i) half = half << 8 | bytes[i];
-  return half;
-}
-
-std::uint64_t Uuid::low() const noexcept {
-  std::uint64_t half = 0;
-  for (int i = 8; i < 16; ++i) half = half << 8 | bytes[i];
-  return half;
 }
 
 }  // namespace wt

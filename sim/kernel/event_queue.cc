@@ -5,7 +5,7 @@
 namespace wt {
 namespace {
 constexpr std::size_t kArity = 4;
-constexpr std::size_t kSweepFloor = 1024;  // below this many tombstones sweeping does not pay
+constexpr std::size_t kSweepFloor = 64;  // below this many tombstones sweeping does not pay
 }  // namespace
 
 std::uint32_t EventSlab::allocate() {

@@ -27,7 +27,7 @@ struct Finding {
   std::string last_events;  // text of the last trace records, oldest first
 };
 
-[[noreturn]] void throw_violation(std::string_view check, std::string message);
+[[noreturn, gnu::cold]] void throw_violation(std::string_view check, std::string message);
 
 }  // namespace wt
 

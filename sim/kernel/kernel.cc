@@ -201,11 +201,12 @@ TimeNs Kernel::silent_top_due() const noexcept {
 EventHeap* Kernel::due_heap(TimeNs limit_ns) {
   EventHeap* best = nullptr;
   TimeNs best_due_ns = kNever_ns;
-  if (timed_.peek() >= 0) {
+  // A cancelled event on top only makes a heap look earlier than it is.
+  if (timed_.size() > 0 && timed_.top_due() <= limit_ns && timed_.peek() >= 0) {
     best_due_ns = timed_.top_due();
     if (best_due_ns <= limit_ns && best_due_ns != kNever_ns) best = &timed_;
   }
-  if (silent_.peek() >= 0) {
+  if (silent_.size() > 0 && silent_top_due() <= limit_ns && silent_.peek() >= 0) {
     const TimeNs due_ns = silent_top_due();
     const bool earlier = best == nullptr || due_ns < best_due_ns ||
                          (due_ns == best_due_ns && silent_.top_sequence() < timed_.top_sequence());
@@ -258,7 +259,7 @@ void Kernel::drop_dead_ready() {
 
 // In order of scheduling among all that is due now, so that a task that yields in a loop cannot keep a
 // timer of this instant waiting.
-std::int64_t Kernel::next_fifo(TimeNs limit_ns) {
+[[gnu::flatten]] std::int64_t Kernel::next_fifo(TimeNs limit_ns) {
   drop_dead_ready();
   const bool ready = ready_head_ < ready_.size();
   EventHeap* heap = due_heap(ready ? now_ns_ : limit_ns);
@@ -488,7 +489,7 @@ std::string Kernel::last_events_text(std::size_t most) {
   return text;
 }
 
-void Kernel::guarded(const std::function<void()>& action) {
+void Kernel::guarded(absl::FunctionRef<void()> action) {
   steps_at_instant_ = 0;
   try {
     action();

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "sim/kernel/event_queue.h"
 #include "sim/kernel/finding.h"
 #include "sim/kernel/process.h"
@@ -75,6 +76,8 @@ class Kernel {
   EventId schedule_now(ProcessId process, EventFunction run, void* context, std::uint64_t argument);
   // Clears the id. Harmless when the event has run or was cancelled before.
   void cancel(EventId& id);
+  // Leaves the run as an event does that is scheduled and cancelled: for a fast path that needs no timer.
+  void skip_event() noexcept { ++next_sequence_; }
 
   // --- running ---
   // Runs events due at or before `limit_ns` and leaves the clock there. Stops at a finding.
@@ -143,7 +146,7 @@ class Kernel {
   const std::vector<std::uint32_t>& ready_choices() const noexcept { return policy_.choices(); }
   // Runs `action` (code outside any event, such as a call of the embedding test) and turns a violated
   // invariant in it into a finding. It is something new from outside: see max_events_at_once.
-  void guarded(const std::function<void()>& action);
+  void guarded(absl::FunctionRef<void()> action);
 
  private:
   friend class Process;

@@ -77,7 +77,7 @@ class Lane::Ticket {
       lane_->granted_ = nullptr;
       lane_->release();
     } else {
-      std::erase(lane_->waiting_, this);
+      lane_->waiting_.erase_if([this](const Ticket* ticket) { return ticket == this; });
     }
   }
 

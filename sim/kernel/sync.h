@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "sim/kernel/process.h"
+#include "sim/kernel/queue.h"
 
 namespace wt {
 
@@ -124,7 +125,7 @@ class Lane {
   void release() noexcept;
 
   Process& process_;
-  std::deque<Ticket*> waiting_;
+  Queue<Ticket*> waiting_;
   Ticket* granted_ = nullptr;  // was handed the lane and has not run yet
   Guard* holder_ = nullptr;
   bool held_ = false;

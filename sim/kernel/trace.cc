@@ -21,7 +21,8 @@ void Trace::record(const TraceRecord& record) {
   if (ring_.size() < ring_capacity_) {
     ring_.push_back(record);
   } else {
-    ring_[records_ % ring_capacity_] = record;
+    ring_[oldest_] = record;
+    if (++oldest_ == ring_capacity_) oldest_ = 0;
   }
   ++records_;
   for (TraceObserver* observer : observers_) observer->on_record(record);
@@ -36,7 +37,7 @@ std::vector<TraceRecord> Trace::last() const {
   if (records_ <= ring_capacity_) return ring_;
   std::vector<TraceRecord> ordered;
   ordered.reserve(ring_.size());
-  for (std::size_t i = 0; i < ring_.size(); ++i) ordered.push_back(ring_[(records_ + i) % ring_capacity_]);
+  for (std::size_t i = 0; i < ring_.size(); ++i) ordered.push_back(ring_[(oldest_ + i) % ring_capacity_]);
   return ordered;
 }
 

@@ -67,6 +67,7 @@ class Trace {
  private:
   std::vector<TraceRecord> ring_;
   std::size_t ring_capacity_;
+  std::size_t oldest_ = 0;  // in the ring
   std::uint64_t records_ = 0;
   std::uint64_t hash_ = 0x243F6A8885A308D3ULL;
   bool hashing_ = true;

@@ -34,7 +34,11 @@ bool ByteStream::open() const {
 }
 
 void ByteStream::write(SliceList bytes) {
-  if (streams() != nullptr) streams()->send(id_, side_, std::move(bytes));
+  if (streams() != nullptr) streams()->send(id_, side_, bytes);
+}
+
+void ByteStream::write_one(Slice bytes) {
+  if (streams() != nullptr) streams()->send(id_, side_, {&bytes, 1});
 }
 
 void ByteStream::shutdown_write() {
@@ -141,6 +145,7 @@ Streams::~Streams() {
 
 void Streams::listen(NodeId node, Process& process, Acceptor& acceptor, Service service) {
   listeners_[{node, service}] = Listener{process.id(), &acceptor};
+  ++port_changes_;
 }
 
 Acceptor* Streams::acceptor_at(NodeId node, Service service) {
@@ -155,19 +160,17 @@ void Streams::hand_over(Acceptor& acceptor, ConnectionId id) {
   acceptor.on_accept(ByteStream(this, id, 1));
 }
 
-Streams::Connection* Streams::find(ConnectionId id) {
+Streams::Connection* Streams::look_up(ConnectionId id) const {
   const auto found = connections_.find(id);
-  return found == connections_.end() ? nullptr : &found->second;
-}
-const Streams::Connection* Streams::find(ConnectionId id) const {
-  const auto found = connections_.find(id);
-  return found == connections_.end() ? nullptr : &found->second;
+  if (found == connections_.end()) return nullptr;
+  return recent_[id % recent_.size()] = &found->second;
 }
 
 ConnectionId Streams::create(NodeId from, ProcessId from_process, NodeId to, ProcessId to_process,
                              Service service) {
   const ConnectionId id = next_connection_++;
   Connection& connection = connections_[id];
+  connection.id = id;
   connection.service = service;
   connection.ends[0].node = from;
   connection.ends[0].process = from_process;
@@ -186,50 +189,50 @@ bool Streams::is_congested(const Connection& connection, int side) const {
   return peer.expected_bytes > (many ? options_.least_window_bytes : options_.window_bytes);
 }
 
-void Streams::send(ConnectionId id, int from_side, SliceList bytes) {
+void Streams::send(ConnectionId id, int from_side, std::span<Slice> bytes) {
   Connection* connection = find(id);
   if (connection == nullptr) return;
   End& end = connection->ends[from_side];
   End& peer = connection->ends[1 - from_side];
   if (end.end_sent || end.reset || (peer.gone && !peer.silent)) return;
-  std::erase_if(bytes, [](const Slice& slice) { return slice.empty(); });
-  if (bytes.empty()) return;
-  const std::size_t size_bytes = total_size(bytes);
+  std::size_t size_bytes = 0;
+  for (const Slice& slice : bytes) size_bytes += slice.size();
+  if (size_bytes == 0) return;
   peer.expected_bytes += size_bytes;
   unread_bytes_ += size_bytes;
-  if (!end.silent) post(id, from_side, "network.bytes"_label, std::move(bytes));
+  if (!end.silent) post(id, from_side, "network.bytes"_label, bytes);
 }
 
 // Sends one numbered piece: bytes, or the end of the stream when there are none.
-void Streams::post(ConnectionId id, int from_side, Label kind, SliceList bytes) {
-  Connection& connection = connections_.at(id);
+void Streams::post(ConnectionId id, int from_side, Label kind, std::span<Slice> bytes) {
+  Connection& connection = *find(id);
   End& end = connection.ends[from_side];
   const End& peer = connection.ends[1 - from_side];
   const std::uint64_t piece = end.sent++;
   if (links_.clear(end.node, peer.node)) {
-    arrive(id, 1 - from_side, piece, std::move(bytes));
+    arrive(id, 1 - from_side, piece, bytes);
     return;
   }
   links_.transmit(end.node, peer.node, kind, Links::WhenBlocked::wait,
-                  [this, id, from_side, piece, bytes = std::move(bytes)]() mutable {
-                    arrive(id, 1 - from_side, piece, std::move(bytes));
+                  [this, id, from_side, piece, kept = SliceList(bytes.begin(), bytes.end())]() mutable {
+                    arrive(id, 1 - from_side, piece, kept);
                   });
 }
 
 // Pieces count in the order of sending, whatever the order in which a test let them go.
-void Streams::arrive(ConnectionId id, int at_side, std::uint64_t piece, SliceList bytes) {
+void Streams::arrive(ConnectionId id, int at_side, std::uint64_t piece, std::span<Slice> bytes) {
   Connection* connection = find(id);
   if (connection == nullptr) return;
   End& end = connection->ends[at_side];
   if (end.gone || end.reset || end.silent) return;
   if (piece != end.arrived) {
-    end.early.emplace(piece, std::move(bytes));
+    end.early.try_emplace(piece, bytes.begin(), bytes.end());
     return;
   }
   const bool had_ended = end.end_of_stream;
-  take_piece(end, std::move(bytes));
+  take_piece(end, bytes);
   for (auto next = end.early.begin(); next != end.early.end() && next->first == end.arrived;) {
-    take_piece(end, std::move(next->second));
+    take_piece(end, next->second);
     next = end.early.erase(next);
   }
   const bool has_left = at_side == 1 && end.end_of_stream && !had_ended;
@@ -249,27 +252,32 @@ void Streams::expect_nothing(End& end) {
   end.expected_bytes = 0;
 }
 
-void Streams::take_piece(End& end, SliceList bytes) {
+void Streams::take_piece(End& end, std::span<Slice> bytes) {
   ++end.arrived;
   if (bytes.empty()) end.end_of_stream = true;
   for (Slice& slice : bytes) {
     end.received_bytes += slice.size();
-    end.received.push_back(std::move(slice));
+    if (!slice.empty()) end.received.push_back(std::move(slice));
   }
+}
+
+void Streams::tell_outside(Connection& connection) {
+  if (!std::exchange(connection.changed, true)) changed_.push_back(connection.id);
 }
 
 // Wakes the reader of an end, or tells the outside.
 void Streams::changed(ConnectionId id, int side) {
-  End& end = connections_.at(id).ends[side];
+  Connection& connection = *find(id);
+  End& end = connection.ends[side];
   if (end.outside) {
-    changed_.insert(id);
+    tell_outside(connection);
   } else if (end.reader != nullptr) {
     std::exchange(end.reader, nullptr)->wake();
   }
 }
 
 void Streams::consumed(ConnectionId id, int at_side, std::size_t size_bytes) {
-  Connection& connection = connections_.at(id);
+  Connection& connection = *find(id);
   End& end = connection.ends[at_side];
   WT_INVARIANT(end.received_bytes >= size_bytes && end.expected_bytes >= size_bytes,
                "network.stream.accounting", "more bytes read than sent on connection " + std::to_string(id));
@@ -341,7 +349,7 @@ void Streams::leave(ConnectionId id, int side) {
   if (peer.unheld) peer.gone = true;
   if (!end.silent && peer.drain != nullptr) std::exchange(peer.drain, nullptr)->wake();
   // A client of the outside that was told the end before learns now that the connection is over.
-  if (peer.outside && !peer.gone && peer.end_of_stream) changed_.insert(id);
+  if (peer.outside && !peer.gone && peer.end_of_stream) tell_outside(*connection);
   collect(id);
 }
 
@@ -349,11 +357,13 @@ void Streams::collect(ConnectionId id) {
   Connection* connection = find(id);
   if (connection == nullptr || !connection->ends[0].gone || !connection->ends[1].gone) return;
   for (End& end : connection->ends) expect_nothing(end);
+  if (connection->changed) std::erase(changed_, id);
+  recent_[id % recent_.size()] = nullptr;
   connections_.erase(id);
-  changed_.erase(id);
 }
 
 void Streams::on_death(ProcessId process) {
+  ++port_changes_;
   std::erase_if(listeners_, [process](const auto& entry) { return entry.second.process == process; });
   std::vector<std::pair<ConnectionId, int>> mine;
   for (auto& [id, connection] : connections_) {

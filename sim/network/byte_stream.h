@@ -9,16 +9,17 @@
 // a node that vanishes (`Streams::vanish`) says nothing at all.
 #pragma once
 
+#include <array>
 #include <coroutine>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <memory>
-#include <set>
+#include <span>
 #include <utility>
 #include <vector>
 
 #include "sim/formats/slice.h"
+#include "sim/kernel/queue.h"
 #include "sim/kernel/status.h"
 #include "sim/kernel/sync.h"
 #include "sim/network/links.h"
@@ -67,6 +68,7 @@ class ByteStream {
 
   // Sends; dropped silently when the connection is gone, as a socket's buffer would be.
   void write(SliceList bytes);
+  void write_one(Slice bytes);
   void shutdown_write();
   void close();
   void reset();
@@ -110,7 +112,12 @@ class Streams {
   void listen(NodeId node, Process& process, Acceptor& acceptor, Service service = Service::kafka);
   // How a node answers a connect although somebody listens.
   enum class ConnectFault : std::uint8_t { none, refuse, hang };
-  void set_connect_fault(NodeId node, ConnectFault fault) { connect_faults_[node] = fault; }
+  void set_connect_fault(NodeId node, ConnectFault fault) {
+    connect_faults_[node] = fault;
+    ++port_changes_;
+  }
+  // Stays the same as long as nobody begins or ceases to take connections.
+  std::uint64_t port_changes() const noexcept { return port_changes_; }
 
   // For tasks. Unavailable: refused. DeadlineExceeded: no answer in time.
   Task<StatusOr<ByteStream>> connect(Process& process, NodeId from, NodeId to, DurationNs timeout_ns);
@@ -126,8 +133,8 @@ class Streams {
   void external_reset(ConnectionId id);
   // The outside cannot take more for now: bytes stay here and count against the writer's window.
   void external_blocked(ConnectionId id, bool blocked);
-  // Connections whose outgoing side changed since the last call, ascending.
-  std::vector<ConnectionId> external_changed();
+  // Connections whose outgoing side changed since the last call, ascending. Valid until the next call.
+  const std::vector<ConnectionId>& external_changed();
   bool external_pending() const noexcept { return !changed_.empty(); }
   struct External {
     SliceList bytes;
@@ -138,7 +145,7 @@ class Streams {
   External external_take(ConnectionId id);
   // Bytes given in that the simulation has not read yet; none once it will not read them any more.
   std::size_t external_backlog(ConnectionId id) const;
-  bool exists(ConnectionId id) const { return connections_.contains(id); }
+  bool exists(ConnectionId id) const { return find(id) != nullptr; }
 
   std::size_t open_connections() const noexcept { return connections_.size(); }
   // Connections with an end on this node, ascending.
@@ -163,7 +170,7 @@ class Streams {
     // What came from the other end. A piece that overtook another waits for it.
     std::uint64_t arrived = 0;
     std::map<std::uint64_t, SliceList> early;
-    std::deque<Slice> received;
+    Queue<Slice> received;
     std::size_t received_bytes = 0;
     std::size_t expected_bytes = 0;  // sent by the other end and not yet read here
     bool end_of_stream = false;
@@ -173,20 +180,26 @@ class Streams {
     ByteStream::DrainAwaiter* drain = nullptr;  // waits on this end for the other one to read
   };
   struct Connection {
+    ConnectionId id = 0;
     End ends[2];
     Service service = Service::kafka;
-    bool opened = false;  // the connecting side knows
+    bool opened = false;   // the connecting side knows
+    bool changed = false;  // it is in changed_
   };
 
   class ConnectAwaiter;
 
-  Connection* find(ConnectionId id);
-  const Connection* find(ConnectionId id) const;
+  Connection* find(ConnectionId id) const {
+    Connection* const recent = recent_[id % recent_.size()];
+    return recent != nullptr && recent->id == id ? recent : look_up(id);
+  }
+  Connection* look_up(ConnectionId id) const;
   ConnectionId create(NodeId from, ProcessId from_process, NodeId to, ProcessId to_process, Service service);
-  void send(ConnectionId id, int from_side, SliceList bytes);
-  void post(ConnectionId id, int from_side, Label kind, SliceList bytes);
-  void arrive(ConnectionId id, int at_side, std::uint64_t piece, SliceList bytes);
-  void take_piece(End& end, SliceList bytes);
+  // These take the slices out of `bytes`.
+  void send(ConnectionId id, int from_side, std::span<Slice> bytes);
+  void post(ConnectionId id, int from_side, Label kind, std::span<Slice> bytes);
+  void arrive(ConnectionId id, int at_side, std::uint64_t piece, std::span<Slice> bytes);
+  void take_piece(End& end, std::span<Slice> bytes);
   void send_end(ConnectionId id, int from_side);
   void send_reset(ConnectionId id, int from_side);
   void mark_reset(ConnectionId id, int at_side);
@@ -195,6 +208,7 @@ class Streams {
   void consumed(ConnectionId id, int at_side, std::size_t size_bytes);
   void expect_nothing(End& end);
   void tell_left(ConnectionId id);
+  void tell_outside(Connection& connection);
   void changed(ConnectionId id, int side);
   void accept_connect(std::uint64_t attempt, NodeId from, NodeId to, ProcessId connecting);
   void on_death(ProcessId process);
@@ -213,11 +227,15 @@ class Streams {
   StreamOptions options_;
   std::map<std::pair<NodeId, Service>, Listener> listeners_;
   std::map<NodeId, ConnectFault> connect_faults_;
-  std::map<ConnectionId, Connection> connections_;
-  std::set<ConnectionId> changed_;
+  mutable std::map<ConnectionId, Connection> connections_;
+  // Each request asks for its connection a dozen times. By the lowest bits of the id.
+  mutable std::array<Connection*, 128> recent_ = {};
+  std::vector<ConnectionId> changed_;
+  std::vector<ConnectionId> told_;  // by external_changed()
   std::map<std::uint64_t, ConnectAwaiter*> connecting_;
   std::size_t unread_bytes_ = 0;  // expected_bytes of all ends
   ConnectionId next_connection_ = 1;
+  std::uint64_t port_changes_ = 0;
   std::uint64_t next_connect_ = 1;
   std::uint64_t death_callback_ = 0;
   std::shared_ptr<Streams*> self_ = std::make_shared<Streams*>(this);

@@ -1,4 +1,5 @@
 // The ends of connections that are outside the simulation.
+#include <algorithm>
 #include <utility>
 
 #include "sim/network/byte_stream.h"
@@ -22,9 +23,7 @@ StatusOr<ConnectionId> Streams::external_connect(NodeId from, NodeId to, Service
 }
 
 void Streams::external_write(ConnectionId id, Slice bytes) {
-  SliceList list;
-  list.push_back(std::move(bytes));
-  send(id, 0, std::move(list));
+  send(id, 0, {&bytes, 1});
 }
 
 void Streams::external_shutdown_write(ConnectionId id) {
@@ -40,12 +39,15 @@ void Streams::external_blocked(ConnectionId id, bool blocked) {
   Connection* connection = find(id);
   if (connection == nullptr) return;
   connection->ends[0].blocked = blocked;
-  if (!blocked) changed_.insert(id);
+  if (!blocked) tell_outside(*connection);
 }
 
-std::vector<ConnectionId> Streams::external_changed() {
-  const std::set<ConnectionId> taken = std::exchange(changed_, {});
-  return {taken.begin(), taken.end()};
+const std::vector<ConnectionId>& Streams::external_changed() {
+  told_.swap(changed_);
+  changed_.clear();
+  std::sort(told_.begin(), told_.end());  // sort-ok: keys are unique
+  for (const ConnectionId id : told_) find(id)->changed = false;
+  return told_;
 }
 
 // Of much, about a window at a time: what is taken is hashed and queued at once, while everybody else waits.
@@ -66,7 +68,7 @@ Streams::External Streams::external_take(ConnectionId id) {
       out.bytes.push_back(std::move(end.received.front()));
     }
     if (size_bytes > 0) consumed(id, 0, size_bytes);
-    if (!end.received.empty()) changed_.insert(id);
+    if (!end.received.empty()) tell_outside(*connection);
     out.ended = end.received.empty() && end.end_of_stream;
   }
   // Nothing more can come and the simulation has let go: the connection is over.

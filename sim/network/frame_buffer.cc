@@ -9,7 +9,7 @@ namespace wt {
 void FrameBuffer::feed(Slice bytes) {
   if (bytes.empty()) return;
   buffered_bytes_ += bytes.size();
-  pieces_.push_back(std::move(bytes));
+  if (pieces_.empty() || !pieces_.back().join(bytes)) pieces_.push_back(std::move(bytes));
 }
 
 FrameBuffer::State FrameBuffer::state() {

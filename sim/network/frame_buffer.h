@@ -1,13 +1,13 @@
 // Cuts a stream of bytes into frames: a four-byte big-endian length, then that many bytes.
 //
-// Kafka and Pulsar both frame like this. A frame that arrived in one piece is a view of it; only
-// frames that were cut are joined. Memory is bounded by what has really arrived.
+// Kafka and Pulsar both frame like this. A frame that was read into one block is a view of it; only
+// others are copied. Memory is bounded by what has really arrived.
 #pragma once
 
 #include <cstdint>
-#include <deque>
 
 #include "sim/formats/slice.h"
+#include "sim/kernel/queue.h"
 
 namespace wt {
 
@@ -31,7 +31,7 @@ class FrameBuffer {
   Slice take(std::size_t size_bytes);
 
   std::int64_t max_frame_bytes_;
-  std::deque<Slice> pieces_;
+  Queue<Slice> pieces_;
   std::size_t buffered_bytes_ = 0;
   std::int64_t claimed_bytes_ = 0;
   std::int64_t frame_bytes_ = -1;  // -1: the length is not read yet

@@ -31,6 +31,8 @@ const Links::Link* Links::find(NodeId from, NodeId to) const {
 }
 
 void Links::set_latency(NodeId from, NodeId to, const LinkLatency& latency) {
+  // While no link is known, none has to be looked for.
+  if (latency.is_zero() && default_latency_.is_zero() && find(from, to) == nullptr) return;
   Link& target = link(from, to);
   target.latency = latency;
   target.has_latency = true;
@@ -157,7 +159,7 @@ void Links::drop(std::uint64_t id) {
 // What a link that has just been blocked holds back from parcels that cannot wait.
 void Links::drop_queued(Link& path) {
   std::vector<std::uint64_t> lost;
-  std::erase_if(path.queue, [this, &lost](std::uint64_t id) {
+  path.queue.erase_if([this, &lost](std::uint64_t id) {
     const Parcel& one = parcel(id);
     const bool drops = one.when_blocked == WhenBlocked::drop && one.state != Parcel::State::flying;
     if (drops) lost.push_back(id);
@@ -219,7 +221,7 @@ void Links::arrive_event(void* links, std::uint64_t id) {
   if (arrived == nullptr) return;
   Link& path = *arrived->path;
   if (path.blocked && arrived->when_blocked == WhenBlocked::drop) {
-    std::erase(path.queue, id);
+    path.queue.erase_if([id](std::uint64_t queued) { return queued == id; });
     self.drop(id);
   } else {
     // Blocked or clogged while in flight: it does not arrive.

@@ -8,7 +8,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <string>
 #include <vector>
@@ -16,6 +15,7 @@
 #include "absl/functional/any_invocable.h"
 #include "sim/kernel/kernel.h"
 #include "sim/kernel/lookup_map.h"
+#include "sim/kernel/queue.h"
 
 namespace wt {
 
@@ -102,7 +102,7 @@ class Links {
     TimeNs last_due_ns = 0;
     // Parcels on the link in order of sending; only the first one can be delivered. Those that were
     // stopped by a block or clog start again when it ends.
-    std::deque<std::uint64_t> queue;
+    Queue<std::uint64_t> queue;
   };
   using LinkKey = std::pair<NodeId, NodeId>;
 

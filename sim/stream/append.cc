@@ -103,9 +103,9 @@ AppendResult Stream::result_of(const CommitRecord& commit, AppendOutcome outcome
   return result;
 }
 
-AppendResult Stream::refused(const Attempt& attempt, Status status) {
-  process().trace("append.refused"_label, head_.stream, status.code(), attempt.commit.attempt.sequence);
-  return result_of(attempt.commit, AppendOutcome::kKnownNotCommitted, std::move(status));
+AppendResult Stream::refused(const CommitRecord& commit, Status status) {
+  process().trace("append.refused"_label, head_.stream, status.code(), commit.attempt.sequence);
+  return result_of(commit, AppendOutcome::kKnownNotCommitted, std::move(status));
 }
 
 bool Stream::has_rows() const {
@@ -113,13 +113,15 @@ bool Stream::has_rows() const {
          context_.rows->clear(context_.node, context_.metadata, context_.objects);
 }
 
+bool Stream::is_clear() const {
+  return !lane_.held() && has_rows() && context_.rows->is_current(keys_, head_version_);
+}
+
 // The steps of append() below, where no service can fail or take time and no rule can act: nobody can see or
 // do anything between two of them.
-bool Stream::append_now(std::span<formats::Entry> entries, AppendResult& result) {
-  if (lane_.held() || !has_rows() || !check_admission(entries).ok()) return false;
-  CommitRows::Kept* const kept = context_.rows->current(keys_, head_version_);
-  if (kept == nullptr) return false;  // fenced
+AppendResult Stream::append_now(std::span<formats::Entry> entries) {
   CommitRecord commit;
+  if (Status admitted = check_admission(entries); !admitted.ok()) return refused(commit, std::move(admitted));
   assign(commit, entries);
   const std::uint64_t mark = mark_of(commit, entries);
   const AppendAttemptId& attempt = commit.attempt;
@@ -127,23 +129,21 @@ bool Stream::append_now(std::span<formats::Entry> entries, AppendResult& result)
   process().trace("append.wal.durable"_label, attempt.stream, commit.start, entries.front().header.crc);
   process().trace("append.intent.written"_label, attempt.stream, commit.start, attempt.sequence);
   const StreamHead next = head_after(commit);
-  const metadata::Version version = context_.rows->add(*kept, commit, entries, next, mark);
+  const metadata::Version version = context_.rows->add(keys_, commit, entries, next, mark);
   adopt(next, version);
   committed(commit, entries);
   process().trace("append.index.written"_label, attempt.stream, commit.start, commit.end);
-  result = result_of(commit, AppendOutcome::kKnownCommitted, ok_status());
-  return true;
+  return result_of(commit, AppendOutcome::kKnownCommitted, ok_status());
 }
 
 Task<AppendResult> Stream::append(std::vector<formats::Entry> entries, std::int64_t expected_start) {
-  AppendResult done;
-  if (expected_start == kAnyStart && append_now(entries, done)) co_return done;
+  if (expected_start == kAnyStart && is_clear()) co_return append_now(entries);
   const std::shared_ptr<Stream> keep_alive = shared_from_this();
   Attempt attempt(std::move(entries));
   Status admitted = check_admission(attempt.entries);
-  if (!admitted.ok()) co_return refused(attempt, std::move(admitted));
+  if (!admitted.ok()) co_return refused(attempt.commit, std::move(admitted));
   const FaultDecision at_admission = co_await at("append.admitted"_point);
-  if (at_admission.is(FaultAction::refuse)) co_return refused(attempt, refused_by_rule());
+  if (at_admission.is(FaultAction::refuse)) co_return refused(attempt.commit, refused_by_rule());
 
   Lane::Guard lane;
   {
@@ -151,12 +151,13 @@ Task<AppendResult> Stream::append(std::vector<formats::Entry> entries, std::int6
     lane = co_await lane_.acquire();
   }
   const FaultDecision in_lane = co_await at("append.lane.entered"_point);
-  if (in_lane.is(FaultAction::refuse)) co_return refused(attempt, refused_by_rule());
+  if (in_lane.is(FaultAction::refuse)) co_return refused(attempt.commit, refused_by_rule());
   admitted = check_admission(attempt.entries);
-  if (!admitted.ok()) co_return refused(attempt, std::move(admitted));
+  if (!admitted.ok()) co_return refused(attempt.commit, std::move(admitted));
   if (expected_start != kAnyStart && expected_start != head_.committed_end) {
-    co_return refused(attempt, make_status(StatusCode::kFailedPrecondition,
-                                           "the stream ends at " + std::to_string(head_.committed_end)));
+    co_return refused(attempt.commit,
+                      make_status(StatusCode::kFailedPrecondition,
+                                  "the stream ends at " + std::to_string(head_.committed_end)));
   }
   prepare(attempt);
   process().trace("append.started"_label, head_.stream, attempt.commit.start, attempt.commit.end);
@@ -164,7 +165,7 @@ Task<AppendResult> Stream::append(std::vector<formats::Entry> entries, std::int6
   Status durable = co_await write_durable(attempt);
   if (!durable.ok()) {
     if (attempt.has_object) co_await retire(attempt.commit.attempt, attempt.commit.start);
-    co_return refused(attempt, std::move(durable));
+    co_return refused(attempt.commit, std::move(durable));
   }
   AppendResult result = co_await publish(attempt, runner);
   co_return result;
@@ -278,7 +279,7 @@ Task<AppendResult> Stream::publish(Attempt& attempt, Runner& runner) {
         failed = make_status(StatusCode::kFailedPrecondition, "the head was moved by another session");
     }
     co_await retire(attempt.commit.attempt, attempt.commit.start);
-    co_return refused(attempt, std::move(failed));
+    co_return refused(attempt.commit, std::move(failed));
   }
   attempt.phase = AttemptPhase::committed;
   committed(attempt.commit, attempt.entries);

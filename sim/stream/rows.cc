@@ -41,21 +41,20 @@ CommitRows::~CommitRows() {
 }
 
 bool CommitRows::clear(NodeId from, NodeId metadata, NodeId objects) const {
-  return rules_.empty() && links_.clear(from, metadata) && links_.clear(metadata, from) &&
+  return !rules_.armed(FaultPath::storage) && links_.clear(from, metadata) && links_.clear(metadata, from) &&
          links_.clear(from, objects) && links_.clear(objects, from);
 }
 
-CommitRows::Kept* CommitRows::current(const StreamKeys& keys, metadata::Version head_version) {
+bool CommitRows::is_current(const StreamKeys& keys, metadata::Version head_version) const {
   const auto found = streams_.find(keys.stream());
-  if (found != streams_.end() && found->second.has_head)
-    return found->second.head_version == head_version ? &found->second : nullptr;
-  if (metadata_.version_of(keys.head()) != head_version) return nullptr;
-  return &streams_.try_emplace(keys.stream(), keys).first->second;
+  if (found != streams_.end() && found->second.has_head) return found->second.head_version == head_version;
+  return metadata_.version_of(keys.head()) == head_version;
 }
 
-metadata::Version CommitRows::add(Kept& kept, const CommitRecord& commit,
+metadata::Version CommitRows::add(const StreamKeys& keys, const CommitRecord& commit,
                                   std::span<const formats::Entry> entries, const StreamHead& head,
                                   std::uint64_t mark) {
+  Kept& kept = streams_.try_emplace(keys.stream(), keys).first->second;
   objects_.note(mark);
   metadata_.note(intent_mark(mark));
   kept.head_version = metadata_.note(head_mark(mark));
@@ -63,7 +62,9 @@ metadata::Version CommitRows::add(Kept& kept, const CommitRecord& commit,
   kept.has_head = true;
   CommitRow& row = kept.rows.emplace_back();
   row.entry = entries.front();
-  row.others.assign(entries.begin() + 1, entries.end());
+  row.more_count = static_cast<std::uint32_t>(entries.size() - 1);
+  if (row.more_count > 0) row.more = std::make_unique<formats::Entry[]>(row.more_count);
+  std::copy(entries.begin() + 1, entries.end(), row.more.get());
   row.attempt = commit.attempt;
   row.previous = commit.previous;
   row.previous_start = commit.previous_start;
@@ -91,7 +92,7 @@ bool CommitRows::visit(StreamId stream, std::int64_t& position,
     return visit(entry);
   };
   for (; row != rows.end() && row->parts == kWhole && row->entry.header.base_offset <= position; ++row) {
-    if (!show(row->entry) || !std::all_of(row->others.begin(), row->others.end(), show)) break;
+    if (!show(row->entry) || !std::all_of(row->others().begin(), row->others().end(), show)) break;
   }
   return any;
 }
@@ -181,7 +182,7 @@ std::size_t CommitRows::hand_over(std::string_view from, std::string_view to, st
 
 // Makes the row what it stands for.
 void CommitRows::give(const Kept& kept, CommitRow& row) {
-  std::vector<formats::Entry> entries = row.others;
+  std::vector<formats::Entry> entries(row.others().begin(), row.others().end());
   entries.insert(entries.begin(), row.entry);
   CommitRecord commit;
   commit.attempt = row.attempt;
@@ -208,7 +209,8 @@ void CommitRows::give(const Kept& kept, CommitRow& row) {
     objects_.restore(key_of(kObject, kept, row), std::move(wal.bytes), wal.checksum);
   row.parts = 0;
   row.entry.payload = {};
-  row.others = {};
+  row.more.reset();
+  row.more_count = 0;
 }
 
 void CommitRows::give_head(Kept& kept) {

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -51,7 +52,8 @@ constexpr std::uint64_t index_mark(std::uint64_t mark) noexcept {
 // One append.
 struct CommitRow {
   formats::Entry entry;
-  std::vector<formats::Entry> others;  // that were appended with it
+  std::unique_ptr<formats::Entry[]>
+      more;  // that were appended with it; a vector would add a tenth to each row
   AppendAttemptId attempt;
   AppendAttemptId previous;
   std::int64_t previous_start = -1;
@@ -59,7 +61,10 @@ struct CommitRow {
   std::int64_t commit_version = 0;
   metadata::Version version = 0;  // of the index record; that of the commit is two less
   std::uint8_t parts = 0;         // what of it is still here (CommitRows::Part); a row without any is dead
-  const formats::Entry& last() const noexcept { return others.empty() ? entry : others.back(); }
+  std::uint32_t more_count = 0;
+
+  std::span<const formats::Entry> others() const noexcept { return {more.get(), more_count}; }
+  const formats::Entry& last() const noexcept { return more_count == 0 ? entry : others().back(); }
 };
 
 class CommitRows final : public metadata::KeyFamily, public objects::ObjectFamily {
@@ -74,21 +79,11 @@ class CommitRows final : public metadata::KeyFamily, public objects::ObjectFamil
   // Whether calls from a node to both stores take no time and cannot fail, and no rule can act.
   bool clear(NodeId from, NodeId metadata, NodeId objects) const;
 
-  // What is kept of a stream; null when its head has another version. Valid until rows are handed over.
-  struct Kept {
-    explicit Kept(const StreamKeys& of) : keys(of) {}
-    StreamKeys keys;
-    std::deque<CommitRow> rows;
-    bool has_head = false;
-    StreamHead head;
-    metadata::Version head_version = 0;
-    // By part / 2: so many rows at the front have it no more. Ranges are erased page by page from there.
-    std::array<std::size_t, 3> lost = {};
-  };
-  Kept* current(const StreamKeys& keys, metadata::Version head_version);
+  // Whether the head of the stream has that version: nobody else has moved it.
+  bool is_current(const StreamKeys& keys, metadata::Version head_version) const;
   // An append: object, intent, head and index. Returns the new version of the head.
-  metadata::Version add(Kept& kept, const CommitRecord& commit, std::span<const formats::Entry> entries,
-                        const StreamHead& head, std::uint64_t mark);
+  metadata::Version add(const StreamKeys& keys, const CommitRecord& commit,
+                        std::span<const formats::Entry> entries, const StreamHead& head, std::uint64_t mark);
 
   // Shows the entries that are kept here, from the one that covers `position` on, until there is a gap or
   // `visit` says false; `position` moves behind what was shown. False when there was nothing.
@@ -110,6 +105,17 @@ class CommitRows final : public metadata::KeyFamily, public objects::ObjectFamil
                                             std::int32_t limit) override;
 
  private:
+  // What is kept of a stream.
+  struct Kept {
+    explicit Kept(const StreamKeys& of) : keys(of) {}
+    StreamKeys keys;
+    std::deque<CommitRow> rows;
+    bool has_head = false;
+    StreamHead head;
+    metadata::Version head_version = 0;
+    // By part / 2: so many rows at the front have it no more. Ranges are erased page by page from there.
+    std::array<std::size_t, 3> lost = {};
+  };
   using Rows = std::deque<CommitRow>::iterator;
   enum Part : std::uint8_t { kCommit = 1, kIndex = 2, kObject = 4, kWhole = 7 };
 

@@ -10,7 +10,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -20,6 +19,7 @@
 
 #include "sim/faults/rules.h"
 #include "sim/kernel/process.h"
+#include "sim/kernel/queue.h"
 #include "sim/kernel/sync.h"
 #include "sim/kernel/task.h"
 #include "sim/metadata/client.h"
@@ -81,9 +81,11 @@ class Stream : public std::enable_shared_from_this<Stream> {
   // the batch's own for a Kafka batch; reads verify them.
   // When the result is kMayHaveCommitted a recovery has started; await resolve(result.attempt).
   Task<AppendResult> append(std::vector<formats::Entry> entries, std::int64_t expected_start = kAnyStart);
-  // The same append in this call, when nothing can come between its steps, with the entries in their places;
-  // false, and nothing done, when append() has to do it.
-  bool append_now(std::span<formats::Entry> entries, AppendResult& result);
+  // Whether nothing can come between the steps of an append that begins now: no rule, no latency, no other
+  // append, no other session.
+  bool is_clear() const;
+  // Then the same append in this call. The entries are given their places.
+  AppendResult append_now(std::span<formats::Entry> entries);
   // The final result of an attempt of this object that was uncertain or incomplete. Waits as long as it
   // takes; NotFound in the status for an attempt that is not known here (any more).
   Task<AppendResult> resolve(AppendAttemptId attempt);
@@ -164,7 +166,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
   std::string object_of(const CommitRecord& commit) const;
   StreamHead head_after(const CommitRecord& commit) const;
   AppendResult result_of(const CommitRecord& commit, AppendOutcome outcome, Status status) const;
-  AppendResult refused(const Attempt& attempt, Status status);
+  AppendResult refused(const CommitRecord& commit, Status status);
   Task<Status> write_durable(Attempt& attempt);
   Task<Status> write_wal(Attempt& attempt);
   Task<Status> write_intent(Attempt& attempt);
@@ -239,7 +241,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
   std::shared_ptr<Attempt> uncertain_;
   Lane::Guard suspended_lane_;
   std::map<AppendAttemptId, std::shared_ptr<Attempt>> unresolved_;  // uncertain or incomplete
-  std::deque<AppendResult> resolved_;                               // the last ones, for late resolve()
+  Queue<AppendResult> resolved_;                                    // the last ones, for late resolve()
   ByteWriter scratch_;
   WaitQueue resolutions_;
   TailCache cache_;

@@ -27,6 +27,8 @@ void TailCache::push(const formats::Entry& entry) {
     size_bytes_ -= entries_.front().payload.size();
     entries_.pop_front();
   }
+  // The next to go was touched thousands of appends ago, and so was the count of references before its bytes.
+  if (!entries_.empty()) __builtin_prefetch(entries_.front().payload.data());
 }
 
 std::ptrdiff_t TailCache::find_offset(std::int64_t offset) const {

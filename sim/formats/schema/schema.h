@@ -98,9 +98,10 @@ struct Field {
   FieldType type = FieldType::kBool;
   Hint hint = Hint::kNone;
   Entity entity = Entity::none;
-  bool is_ignorable = false;  // may be dropped silently where a version lacks it
-  bool is_classic = false;    // never in compact form (client id)
-  std::int16_t tag = -1;      // >= 0: tagged in the versions below
+  bool is_ignorable = false;      // may be dropped silently where a version lacks it
+  bool is_classic = false;        // never in compact form (client id)
+  std::uint8_t number_bytes = 0;  // 2, 4 or 8: just one integer, as most are; walkers take a short cut
+  std::int16_t tag = -1;          // >= 0: tagged in the versions below
   std::uint16_t offset = 0;
   VersionRange versions = since(0);
   VersionRange nullable;

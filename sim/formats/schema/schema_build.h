@@ -89,6 +89,8 @@ constexpr Field field(const char* name, std::size_t offset) {
   field.name = name;
   field.type = type_of<Element>();
   field.offset = static_cast<std::uint16_t>(offset);
+  if constexpr (sizeof(Member) > 1 && (std::is_integral_v<Member> || std::is_enum_v<Member>))
+    field.number_bytes = sizeof(Member);
   field.optional = OptionalOf<Member>::kOps;
   field.array = ArrayOf<Value>::kOps;
   if constexpr (type_of<Element>() == FieldType::kStruct) field.element = &Element::kTable;

@@ -76,6 +76,9 @@ struct Controls {
   RequestLog requests;
   RequestWatcher* watcher = nullptr;  // outlives its place here
   ApiCaps api_caps;
+  std::uint64_t answered_now = 0;  // requests that took the fast path
+
+  bool is_watched() const noexcept { return requests.on() || watcher != nullptr; }
 };
 
 }  // namespace wt::kafka

@@ -12,6 +12,7 @@
 #include "sim/formats/batch_validation.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/handlers/partition_errors.h"
+#include "sim/kafka/handlers/produce_now.h"
 #include "sim/kafka/handlers/service.h"
 #include "sim/kafka/handlers/transactional_records.h"
 #include "sim/kafka/wire/messages/produce.h"
@@ -213,7 +214,6 @@ class Parts {
  private:
   static Task<void> append_one(std::shared_ptr<Parts> self, std::size_t at);
   Task<void> append_to_log(Part& part);
-  void count(const Part& part);
   FaultSite site_of(const FaultPoint& point, const Part& part) const;
 
   Process& process_;
@@ -240,13 +240,14 @@ FaultSite Parts::site_of(const FaultPoint& point, const Part& part) const {
   return site;
 }
 
-void Parts::count(const Part& part) {
-  if (!broker_.traffic().is_on() || part.found.partition->role() != broker::Role::leader) return;
+void count_traffic(broker::Broker& broker, const broker::Found& found, ConnectionId connection,
+                   std::int32_t record_count, const Slice& records) {
+  if (!broker.traffic().is_on() || found.partition->role() != broker::Role::leader) return;
   broker::ClientTraffic::Counted more;
-  more.messages = part.record_count;
-  more.bytes = static_cast<std::int64_t>(part.records.size());
-  more.since_ns = process_.now();
-  broker_.traffic().produced(part.found.topic_id, part.answer.index, connection_, more);
+  more.messages = record_count;
+  more.bytes = static_cast<std::int64_t>(records.size());
+  more.since_ns = broker.process().now();
+  broker.traffic().produced(found.topic_id, found.partition->identity().index, connection, more);
 }
 
 Task<void> Parts::append_to_log(Part& part) {
@@ -264,7 +265,7 @@ Task<void> Parts::append_to_log(Part& part) {
     if (result.refusal == broker::Refusal::none) {
       const FaultSite appended = site_of("kafka.produce.appended"_point, part);
       after = co_await broker_.rules().at(process_, appended);
-      count(part);
+      count_traffic(broker_, part.found, connection_, part.record_count, part.records);
     }
     part.answer = answer_of(result, part.answer.index);
   }
@@ -299,17 +300,15 @@ Task<void> Parts::append(std::shared_ptr<Parts> self, std::optional<TimeNs> dead
   }
 }
 
-void add_leader_hint(const RequestContext& context, Part& part, ProduceResponse& response) {
-  const broker::Found& found = part.found;
+void add_leader_hint(const broker::Broker& broker, Version version, const broker::Found& found,
+                     PartitionAnswer& answer, ProduceResponse& response) {
   const bool opening = found.partition != nullptr && found.partition->role() == broker::Role::opening;
-  if (context.version() < kFirstVersionWithHints ||
-      part.answer.error_code != ErrorCode::kNotLeaderOrFollower || opening) {
+  if (version < kFirstVersionWithHints || answer.error_code != ErrorCode::kNotLeaderOrFollower || opening)
     return;
-  }
-  const broker::LeaderHint hint = context.broker.leader_of(found.topic_id, part.answer.index);
-  part.answer.current_leader.leader_id = hint.leader;
-  part.answer.current_leader.leader_epoch = hint.epoch;
-  add_endpoint(response.node_endpoints, context.broker, hint.leader);
+  const broker::LeaderHint hint = broker.leader_of(found.topic_id, answer.index);
+  answer.current_leader.leader_id = hint.leader;
+  answer.current_leader.leader_epoch = hint.epoch;
+  add_endpoint(response.node_endpoints, broker, hint.leader);
 }
 
 broker::Found find_partition(const RequestContext& context, const TopicWork& topic, std::int32_t partition) {
@@ -391,7 +390,7 @@ Task<Reply> handle_produce(RequestContext& context) {
     answers.name = topic.name;
     answers.topic_id = topic.topic_id;
     for (std::size_t i = 0; i < topic.partitions.size(); ++i, ++part) {
-      add_leader_hint(context, *part, response);
+      add_leader_hint(context.broker, context.version(), part->found, part->answer, response);
       failed = failed || part->answer.error_code != ErrorCode::kNone;
       reply = std::max(reply, part->reply);
       answers.partition_responses.push_back(part->answer);
@@ -401,6 +400,43 @@ Task<Reply> handle_produce(RequestContext& context) {
   if (request.acks == 0) reply = std::max(reply, failed ? Reply::Kind::close : Reply::Kind::none);
   if (reply != Reply::Kind::answer) co_return Reply(reply);
   co_return answer_with(std::move(response));
+}
+
+// --- the same in one call ---
+
+ProduceNow::ProduceNow(broker::Broker& broker, const SingleProduce& request)
+    : broker_(broker),
+      request_(request),
+      found_(request.topic_id ? broker.find(*request.topic_id, request.partition)
+                              : broker.find(request.topic, request.partition)),
+      form_(formats::check_produce_records(request.records, request.version)) {}
+
+bool ProduceNow::is_possible() const {
+  return (request_.acks == 1 || request_.acks == -1) && form_.ok() && !form_.header.transactional() &&
+         found_.partition != nullptr && !found_.is_internal && found_.partition->settings().entry_format &&
+         found_.partition->is_clear();
+}
+
+Slice ProduceNow::carry_out(ConnectionId connection, ByteWriter& scratch) const {
+  broker::AdmissionOptions admission;
+  admission.all_in_sync = request_.acks == -1;
+  if (admission.all_in_sync) broker_.process().kernel().skip_event();  // of its deadline
+  const broker::ProduceResult result = found_.partition->produce_now(request_.records, admission);
+  PartitionAnswer answer = answer_of(result, request_.partition);
+  if (result.refusal == broker::Refusal::none) {
+    count_traffic(broker_, found_, connection, form_.header.record_count, request_.records);
+    return write_single_answer(request_, answer, scratch);
+  }
+  ProduceResponse response;
+  add_leader_hint(broker_, request_.version, found_, answer, response);
+  auto& answers = response.responses.emplace_back();
+  answers.name = request_.topic;
+  answers.topic_id = found_.topic_id;
+  answers.partition_responses.push_back(std::move(answer));
+  const StatusOr<SliceList> bytes =
+      encode_response(*find_api(kProduceKey), request_.version, request_.correlation_id, &response);
+  WT_INVARIANT(bytes.ok(), "kafka.encode", "the refusal of a partition that exists cannot be encoded");
+  return flatten(*bytes);
 }
 
 }  // namespace wt::kafka

@@ -44,9 +44,6 @@ class SaslSession {
   bool awaits_handshake() const noexcept {
     return state_ == State::versions_or_handshake || state_ == State::handshake;
   }
-  bool takes_api_versions() const noexcept {
-    return state_ == State::versions_or_handshake || state_ == State::complete;
-  }
 
   // What happened.
   void versions_told() noexcept;

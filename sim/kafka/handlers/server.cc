@@ -8,6 +8,7 @@
 #include "sim/kafka/handlers/member_voices.h"
 #include "sim/kafka/handlers/own_names.h"
 #include "sim/kafka/handlers/partial_answer.h"
+#include "sim/kafka/handlers/produce_now.h"
 #include "sim/kafka/handlers/request_names.h"
 #include "sim/kafka/handlers/sasl.h"
 #include "sim/kafka/handlers/service.h"
@@ -121,11 +122,13 @@ Task<void> KafkaServer::serve(ByteStream stream, [[maybe_unused]] Place place) {
     }
     const Slice frame = frames.pop();
     idle.touch();
-    const bool go_on = co_await handle_frame(stream, connection, frame);
-    if (go_on) voices.heard(frame);
-    if (!go_on && connection.client_left) voices.client_left(service_.groups());
-    if (!go_on) co_return;
-    idle.touch();
+    if (!answer_now(stream, connection, frame)) {
+      const bool go_on = co_await handle_frame(stream, connection, frame);
+      if (go_on) voices.heard(frame);
+      if (!go_on && connection.client_left) voices.client_left(service_.groups());
+      if (!go_on) co_return;
+      idle.touch();
+    }
     if (stream.congested()) co_await stream.drained(process_);
   }
 }
@@ -135,10 +138,10 @@ void KafkaServer::refuse(const ConnectionState& connection, Label why, std::int6
   service_.log_refusal(why.name(), connection.id, detail);
 }
 
-bool KafkaServer::takes_api_versions(Version version) const {
+bool KafkaServer::takes(std::int16_t api_key, Version version) const {
   const Controls* controls = service_.controls();
-  return is_supported(service_.profile(), kApiVersionsKey, version) &&
-         (controls == nullptr || controls->api_caps.allows(kApiVersionsKey, version));
+  return service_.takes(api_key, version) &&
+         (controls == nullptr || controls->api_caps.allows(api_key, version));
 }
 
 SaslSession::Admission KafkaServer::admission(const ConnectionState& connection,
@@ -161,17 +164,35 @@ Task<bool> KafkaServer::handle_bare_message(ByteStream& stream, ConnectionState&
   std::string frame(4, '\0');
   for (int i = 0; i < 4; ++i) frame[i] = static_cast<char>(answer.bytes.size() >> (24 - 8 * i));
   frame += answer.bytes;
-  stream.write(SliceList{Slice::copy_of(frame)});
+  stream.write_one(Slice::copy_of(frame));
   co_return stream.open();
 }
 
 // Whether this release takes such a request; else the refusal is logged.
 bool KafkaServer::is_taken(const ConnectionState& connection, const RequestPrefix& prefix) {
-  const Controls* controls = service_.controls();
-  const bool capped = controls != nullptr && !controls->api_caps.allows(prefix.api_key, prefix.api_version);
-  if (!capped && service_.takes(prefix.api_key, prefix.api_version)) return true;
+  if (takes(prefix.api_key, prefix.api_version)) return true;
   refuse(connection, "kafka.refused.version"_label, call_of(prefix.api_key, prefix.api_version));
   return false;
+}
+
+// handle_frame() for the usual Produce, while nobody watches and no rule can act. False, and no mark left,
+// for all else.
+bool KafkaServer::answer_now(ByteStream& stream, const ConnectionState& connection, const Slice& frame) {
+  Controls* controls = service_.controls();
+  if (connection.sasl || controls == nullptr || controls->is_watched() ||
+      broker_.rules().armed(FaultPath::kafka))
+    return false;
+  const std::optional<SingleProduce> request = read_single_produce(frame);
+  if (!request || !takes(kProduceKey, request->version) || !stream.open()) return false;
+  const ProduceNow produce(broker_, *request);
+  if (!produce.is_possible()) return false;
+  process_.trace("kafka.request"_label, connection.id, call_of(kProduceKey, request->version),
+                 static_cast<std::uint32_t>(request->correlation_id));
+  Slice answer = produce.carry_out(connection.id, scratch_);
+  process_.trace("kafka.answer"_label, connection.id, kProduceKey, answer.size());
+  stream.write_one(std::move(answer));
+  ++controls->answered_now;
+  return true;
 }
 
 Task<bool> KafkaServer::handle_frame(ByteStream& stream, ConnectionState& connection, const Slice& frame) {
@@ -188,7 +209,7 @@ Task<bool> KafkaServer::handle_frame(ByteStream& stream, ConnectionState& connec
   const Admission admitted = admission(connection, *prefix);
   if (admitted == Admission::unauthenticated || admitted == Admission::expired) co_return false;
   if (prefix->api_key == kApiVersionsKey && admitted == Admission::pass &&
-      !takes_api_versions(prefix->api_version)) {
+      !takes(kApiVersionsKey, prefix->api_version)) {
     co_return send_unsupported_version(stream, *prefix);
   }
   if (!is_taken(connection, *prefix)) co_return false;
@@ -224,7 +245,7 @@ Task<bool> KafkaServer::handle_frame(ByteStream& stream, ConnectionState& connec
 // For the operator's list; leaves no mark in the run.
 void KafkaServer::note(const RequestContext& context) {
   Controls* controls = service_.controls();
-  if (controls == nullptr || (!controls->requests.on() && controls->watcher == nullptr)) return;
+  if (controls == nullptr || !controls->is_watched()) return;
   SeenRequest seen = seen_at(process_.now(), context);
   FaultNames names = names_in(context);
   if (!names.partitions.empty()) {
@@ -243,7 +264,7 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
   const FaultRules& rules = broker_.rules();
   FaultNames names;
   FaultDecision before;
-  const bool watched = !rules.empty();
+  const bool watched = rules.armed(FaultPath::kafka);
   if (watched) {
     names = names_in(context);
     const FaultSite received = site_of(context, "kafka.request.received"_point, names);
@@ -258,7 +279,7 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
     reply = co_await run_handler(context);
   }
   FaultDecision after;
-  if (!rules.empty()) {
+  if (rules.armed(FaultPath::kafka)) {
     if (!watched) names = names_in(context);
     const FaultSite answered = site_of(context, "kafka.request.answered"_point, names);
     after = co_await broker_.rules().at(process_, answered);

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "sim/faults/rules.h"
+#include "sim/formats/byte_writer.h"
 #include "sim/kafka/handlers/context.h"
 #include "sim/kernel/process.h"
 #include "sim/network/frame_buffer.h"
@@ -56,10 +57,11 @@ class KafkaServer final : public ProcessPart, public Acceptor {
   };
   void forget(ConnectionId connection);
   Task<void> serve(ByteStream stream, Place place);
-  bool takes_api_versions(Version version) const;
   SaslSession::Admission admission(const ConnectionState& connection, const RequestPrefix& prefix);
   Task<bool> handle_bare_message(ByteStream& stream, ConnectionState& connection, const Slice& message);
+  bool takes(std::int16_t api_key, Version version) const;
   bool is_taken(const ConnectionState& connection, const RequestPrefix& prefix);
+  bool answer_now(ByteStream& stream, const ConnectionState& connection, const Slice& frame);
   Task<bool> handle_frame(ByteStream& stream, ConnectionState& connection, const Slice& frame);
   // `own_names`: those of the client, for the answer; null: it has none.
   Task<bool> handle_request(ByteStream& stream, RequestContext& context, const OwnNames* own_names);
@@ -76,6 +78,7 @@ class KafkaServer final : public ProcessPart, public Acceptor {
   ServerOptions options_;
   std::map<ConnectionId, Served> served_;
   std::size_t clients_ = 0;  // of those served that have not left
+  ByteWriter scratch_;
 };
 
 }  // namespace wt::kafka

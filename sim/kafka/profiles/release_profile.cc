@@ -8,7 +8,6 @@
 namespace wt::kafka {
 namespace {
 
-constexpr std::int16_t kProduceKey = 0;
 constexpr Version kFirstProduceVersion = 3;
 // Clients that ask in a version up to this cannot read a feature whose lowest level is 0.
 constexpr Version kLastStrictFeatureVersion = 3;

@@ -75,7 +75,7 @@ Task<TransactionPlan> TransactionShard::run(const TransactionCall& call, const T
 
 Task<void> TransactionShard::pass(const FaultPoint& point, const TransactionCall& call) {
   FaultRules& rules = services_.broker.rules();
-  if (rules.empty()) co_return;
+  if (!rules.armed(point.path)) co_return;
   FaultNames names;
   names.transactional_ids.emplace_back(call.transactional_id);
   FaultSite here(point);

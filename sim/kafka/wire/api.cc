@@ -48,6 +48,8 @@ std::span<const ApiSpec> all_apis() {
 }
 
 const ApiSpec* find_api(std::int16_t key) {
+  // The first ones, which are asked for most, stand at their keys.
+  if (key >= 0 && key < std::ssize(kApis) && kApis[key].key == key) return &kApis[key];
   const auto* found =
       std::lower_bound(std::begin(kApis), std::end(kApis), key,
                        [](const ApiSpec& api, std::int16_t wanted) { return api.key < wanted; });

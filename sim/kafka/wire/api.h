@@ -10,6 +10,7 @@
 
 namespace wt::kafka {
 
+inline constexpr std::int16_t kProduceKey = 0;
 inline constexpr std::int16_t kApiVersionsKey = 18;
 inline constexpr int kReleaseLines = 5;  // 4.0 to 4.4
 

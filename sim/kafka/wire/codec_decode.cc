@@ -79,6 +79,11 @@ class Decoder {
   bool get_sized(const Field& field, void* value, std::size_t length, const Path* path);
   // A length; nothing for null.
   bool get_length(const Field& field, std::optional<std::size_t>& length, const Path* path);
+  void get_number(void* value, std::size_t size_bytes) {
+    if (size_bytes == 4) return schema::store_32(value, reader_.u32());
+    if (size_bytes == 2) return schema::store_16(value, reader_.u16());
+    as<std::uint64_t>(value) = reader_.u64();
+  }
   bool is_sized(const Field& field) const {
     return field.array != nullptr || field.type == FieldType::kString || field.type == FieldType::kBytes ||
            field.type == FieldType::kRecords;
@@ -88,7 +93,7 @@ class Decoder {
     reader_.take(size_bytes);
     return size_bytes == 0 ? Slice() : frame_.sub(at, size_bytes);
   }
-  bool fail(const Path* path, std::string_view what) {
+  [[gnu::cold]] bool fail(const Path* path, std::string_view what) {
     const std::string where = path->text();
     status_ = absl::InvalidArgumentError(
         absl::StrCat(where, where.empty() ? "" : ": ", absl::string_view(what.data(), what.size())));
@@ -108,6 +113,10 @@ class Decoder {
 bool Decoder::get(const Table& table, void* object, const Path* path) {
   for (const Field& field : table.all()) {
     if (!field.versions.contains(version_) || field.is_tagged(version_)) continue;
+    if (field.number_bytes != 0 && field.number_bytes <= reader_.remaining()) {
+      get_number(schema::member_of(field, object), field.number_bytes);
+      continue;
+    }
     const Path here{path, &field};
     if (!get_field(field, object, &here)) return false;
   }
@@ -201,7 +210,8 @@ bool Decoder::get_array(const Field& field, void* array, std::size_t count, cons
   if (count > memory_left_ / field.array->stride_bytes) return fail(path, "too many elements");
   memory_left_ -= count * field.array->stride_bytes;
   // The default may hold elements: an array is replaced, not overlaid.
-  field.array->resize(array, 0);
+  if (field.array->size(array) != 0) field.array->resize(array, 0);
+  if (count == 0) return true;
   field.array->resize(array, count);
   auto* element = static_cast<std::uint8_t*>(field.array->data(array));
   for (std::size_t i = 0; i < count; ++i, element += field.array->stride_bytes) {

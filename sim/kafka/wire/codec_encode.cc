@@ -2,6 +2,7 @@
 #include <cassert>
 
 #include "absl/strings/str_cat.h"
+#include "sim/formats/big_endian.h"
 #include "sim/kafka/wire/codec.h"
 #include "sim/kafka/wire/codec_measure.h"
 
@@ -54,13 +55,18 @@ class Writer {
       integer<4>(length);
     }
   }
+  void put_number(const void* value, std::size_t size_bytes) {
+    if (size_bytes == 4) return integer<4>(schema::load_32(value));
+    if (size_bytes == 2) return integer<2>(schema::load_16(value));
+    integer<8>(as<std::uint64_t>(value));
+  }
   void varint(std::uint64_t value) {
     for (; value >= 0x80; value >>= 7) *at_++ = static_cast<std::uint8_t>(value | 0x80);
     *at_++ = static_cast<std::uint8_t>(value);
   }
   template <int kBytes>
   void integer(std::uint64_t value) {
-    for (int i = 0; i < kBytes; ++i) at_[i] = static_cast<std::uint8_t>(value >> (8 * (kBytes - 1 - i)));
+    store_big_endian<kBytes>(at_, value);
     at_ += kBytes;
   }
   void raw(const void* data, std::size_t size_bytes) {
@@ -90,6 +96,8 @@ void Writer::put(const Table& table, const void* object) {
     if (!field.versions.contains(version_)) continue;
     if (field.is_tagged(version_)) {
       has_tagged = true;
+    } else if (field.number_bytes != 0) {
+      put_number(schema::value_of(field, object), field.number_bytes);
     } else {
       put_field(field, object);
     }

@@ -44,6 +44,8 @@ bool Measure::add(const Table& table, const void* object, const Path* path) {
       has_tagged = true;
       continue;
     }
+    total_bytes_ += field.number_bytes;
+    if (field.number_bytes != 0) continue;
     const Path here{path, &field};
     if (!add_field(field, object, &here)) return false;
   }

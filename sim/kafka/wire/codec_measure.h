@@ -32,7 +32,7 @@ class Measure {
   bool add_tags(const schema::Table& table, const void* object, const schema::Path* path);
   bool add_length(const schema::Field& field, std::size_t length, std::size_t limit,
                   std::size_t classic_bytes, const schema::Path* path);
-  bool fail(const schema::Path* path, std::string_view what);
+  [[gnu::cold]] bool fail(const schema::Path* path, std::string_view what);
 
   schema::Version version_;
   bool flexible_;

@@ -133,7 +133,7 @@ Task<bool> Connection::take(Slice bytes) {
   received.api_key = frame->type;
   received.connection = stream_.id();
   Subject subject;  // outlives the pause that a rule may make
-  if (!server_.broker().rules().empty()) subject = subject_of(*frame);
+  if (server_.broker().rules().armed(FaultPath::pulsar)) subject = subject_of(*frame);
   received.client_id = subject.name;
   received.group = subject.subscription;
   if (subject.topic != nullptr) {

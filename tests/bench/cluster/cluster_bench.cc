@@ -114,11 +114,28 @@ void restart(benchmark::State& state) {
   if (failed(state, world)) return;
 }
 
+// What a long log takes of memory, and how soon its next leader takes a record.
+void next_leader(benchmark::State& state) {
+  const kafka::ProduceRequest request = produce_request(one_record_batch(100));
+  World world(options_of(3));
+  const std::size_t before = heap_in_use();
+  while (world.done() < state.range(0) && world.problem().empty()) world.produce(request, kProducesPerRun);
+  state.counters["bytes/record"] =
+      static_cast<double>(heap_in_use() - before) / static_cast<double>(world.done());
+  for (auto step : state) {
+    const std::int32_t leader = world.cluster().partition(kTopic, 0)->leader;
+    world.command(R"({"do":"crash_broker","broker":)" + std::to_string(leader) + "}");
+    world.produce(request, 1);
+  }
+  if (failed(state, world)) return;
+}
+
 BENCHMARK(produce)->ArgNames({"hash", "bytes"})->Args({1, 100})->Args({0, 100})->Args({1, 1000});
 BENCHMARK(micro_seed)->ArgNames({"brokers", "produces"})->Args({3, 100})->Args({1, 100})->Args({3, 0});
 BENCHMARK(idle)->ArgName("brokers")->Arg(3)->Unit(benchmark::kMillisecond);
 BENCHMARK(construct)->ArgName("brokers")->Arg(1)->Arg(3);
 BENCHMARK(restart)->ArgName("topics")->Arg(640)->Arg(6'400)->Unit(benchmark::kMillisecond);
+BENCHMARK(next_leader)->ArgName("records")->Arg(1'000'000)->Iterations(2)->Unit(benchmark::kMillisecond);
 
 int profile(const char* count_text) {
   std::int64_t count = 0;

@@ -61,6 +61,8 @@ class World {
     cluster_.kernel().run_ready();
   }
   std::int64_t done() const { return done_; }
+  // A hash of the codes and offsets that were answered.
+  std::uint64_t answers() const { return answers_; }
   // Empty when all went well.
   std::string problem() {
     if (cluster_.kernel().finding()) return cluster_.kernel().finding()->message;
@@ -70,6 +72,11 @@ class World {
   std::uint64_t produce_steps() const { return produce_steps_; }
 
  private:
+  bool take(const kafka::ProduceResponse::PartitionProduceResponse& answer) {
+    answers_ = fold64(answers_, static_cast<std::uint64_t>(answer.error_code));
+    answers_ = fold64(answers_, static_cast<std::uint64_t>(answer.base_offset));
+    return answer.error_code == kafka::ErrorCode::kNone;
+  }
   Task<void> produce_task(const kafka::ProduceRequest& request, std::int64_t count) {
     clients::KafkaConnection connection(*client_, cluster_.streams(), "bench");
     const NodeId leader = cluster_.broker_node(cluster_.partition(kTopic, 0)->leader);
@@ -81,8 +88,7 @@ class World {
     const std::uint64_t before = cluster_.kernel().steps();
     for (std::int64_t i = 0; i < count; ++i) {
       auto answer = co_await connection.call<kafka::ProduceResponse>(0, kProduceVersion, request);
-      if (!answer.ok() ||
-          answer->responses.at(0).partition_responses.at(0).error_code != kafka::ErrorCode::kNone) {
+      if (!answer.ok() || !take(answer->responses.at(0).partition_responses.at(0))) {
         problem_ = "a produce failed";
         co_return;
       }
@@ -96,6 +102,7 @@ class World {
   Process* client_ = nullptr;
   bool created_ = false;
   std::int64_t done_ = 0;
+  std::uint64_t answers_ = 0;
   std::uint64_t produce_steps_ = 0;
   std::string problem_;
 };

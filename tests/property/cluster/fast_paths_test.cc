@@ -23,11 +23,12 @@ struct Seen {
   std::string finding;
 };
 
-constexpr const char* kPoints[] = {"append.admitted",       "append.lane.entered",   "append.wal.before",
-                                   "append.wal.durable",    "append.protected",      "append.intent.written",
-                                   "append.head.before",    "append.head.committed", "append.index.written",
-                                   "metadata.cas",          "metadata.cas",          "objects.put",
-                                   "kafka.produce.received"};
+constexpr const char* kPoints[] = {
+    "append.admitted",        "append.lane.entered",    "append.wal.before",     "append.wal.durable",
+    "append.protected",       "append.intent.written",  "append.head.before",    "append.head.committed",
+    "append.index.written",   "metadata.cas",           "metadata.cas",          "objects.put",
+    "kafka.produce.received", "kafka.request.answered", "broker.derived.before", "open.writable",
+    "controller.heartbeat",   "metadata.list"};
 constexpr const char* kActions[] = {"observe",     "refuse",      "crash_leader",
                                     "move_leader", "lose_answer", "lose_request"};
 
@@ -76,7 +77,7 @@ class Story {
     Seen seen;
     seen.trace = world_.kernel().trace().hash();
     seen.steps = world_.kernel().steps();
-    seen.answers = answers_;
+    seen.answers = fold64(answers_, world_.answers());
     const std::vector<metadata::KeyValue> keys = world_.cluster().metadata_store().items("");
     seen.keys = keys.size();
     for (const metadata::KeyValue& item : keys) {
@@ -89,6 +90,7 @@ class Story {
     if (world_.kernel().finding()) seen.finding = world_.kernel().finding()->message;
     return seen;
   }
+  std::uint64_t fast_requests() { return world_.cluster().controls().answered_now; }
   std::uint64_t fast_appends() { return world_.cluster().rows().added(); }
 
  private:
@@ -120,6 +122,7 @@ class Story {
     formats::NewRecord record;
     record.value = value;
     record.timestamp_ms = to_ms(kDefaultEpoch_ns);
+    if (draw(10) == 0) record.timestamp_ms += to_ms(2 * kHour_ns);  // is refused
     for (std::int64_t left = 1 + draw(3); left > 0; --left) builder.add(record);
     kafka::ProduceRequest request = bench::produce_request(builder.build());
     if (draw(3) == 0) request.acks = 1;
@@ -134,6 +137,7 @@ class Story {
 
 TEST_CASE("random stories end the same with fast paths and without") {
   std::uint64_t fast_appends = 0;
+  std::uint64_t fast_requests = 0;
   for (std::uint64_t seed = 1; seed <= kStories; ++seed) {
     INFO("seed " << seed);
     Story fast(seed, true);
@@ -143,7 +147,9 @@ TEST_CASE("random stories end the same with fast paths and without") {
       slow.round();
     }
     fast_appends += fast.fast_appends();
+    fast_requests += fast.fast_requests();
     CHECK(slow.fast_appends() == 0);
+    CHECK(slow.fast_requests() == 0);
     const Seen with = fast.look();
     const Seen without = slow.look();
     CHECK(with.trace == without.trace);
@@ -157,6 +163,7 @@ TEST_CASE("random stories end the same with fast paths and without") {
   }
   // A fast path that is never taken changes nothing either.
   CHECK(fast_appends > 10 * kStories);
+  CHECK(fast_requests > 10 * kStories);
 }
 
 }  // namespace

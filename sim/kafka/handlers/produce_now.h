@@ -1,0 +1,26 @@
+// A Produce in one call, where nothing can come between its steps: docs/decisions/0007-fast-path.md.
+#pragma once
+
+#include "sim/broker/broker.h"
+#include "sim/kafka/wire/single_produce.h"
+
+namespace wt::kafka {
+
+class ProduceNow {
+ public:
+  // Looks, and leaves no mark.
+  ProduceNow(broker::Broker& broker, const SingleProduce& request);
+
+  // Whether the records would reach their partition, and that is clear. Else handle_produce() has to do it.
+  bool is_possible() const;
+  // Does what handle_produce() does; gives the frame of its answer.
+  Slice carry_out(ConnectionId connection, ByteWriter& scratch) const;
+
+ private:
+  broker::Broker& broker_;
+  const SingleProduce& request_;
+  const broker::Found found_;
+  const formats::BatchVerdict form_;
+};
+
+}  // namespace wt::kafka
