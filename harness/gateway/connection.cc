@@ -132,7 +132,10 @@ Connection::SendEnd Connection::send_from(std::deque<Slice>& from, std::size_t& 
     msghdr message{};
     message.msg_iov = gathered.data();
     message.msg_iovlen = count;
-    const ssize_t sent = ::sendmsg(descriptor_, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+    constexpr int kFlags = MSG_NOSIGNAL | MSG_DONTWAIT;
+    // One piece costs the kernel less without a list.
+    const ssize_t sent = count == 1 ? ::send(descriptor_, gathered[0].iov_base, gathered_bytes, kFlags)
+                                    : ::sendmsg(descriptor_, &message, kFlags);
     if (sent < 0 && errno == EINTR) continue;
     if (sent < 0 && (errno == EAGAIN || errno == EWOULDBLOCK || errno == ENOBUFS || errno == ENOMEM))
       return SendEnd::blocked;

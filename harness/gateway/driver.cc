@@ -105,6 +105,7 @@ Status Driver::open_listener(std::size_t index) {
   const std::lock_guard lock(addresses_mutex_);
   addresses_.push_back(std::move(address));
   listeners_.push_back(std::move(*listener));
+  port_changes_.reset();
   return ok_status();
 }
 
@@ -246,12 +247,13 @@ void Driver::end_turn() {
 
 // Ports of brokers that went down refuse from now on; those that came back listen again.
 void Driver::poll_listening() {
-  if (over_) return;
+  if (over_ || port_changes_ == streams_.port_changes()) return;
+  port_changes_ = streams_.port_changes();
   for (auto& listener : listeners_) {
     const bool wanted = boundary_.simulated().listening(listener->index());
     if (wanted == listener->listening()) continue;
     if (wanted) {
-      (void)listener->listen(poller_);
+      if (!listener->listen(poller_).ok()) port_changes_.reset();  // the next turn tries again
     } else {
       listener->stop(poller_);
     }

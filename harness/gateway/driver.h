@@ -66,9 +66,8 @@ struct DriverOptions {
   // Queued for all clients together: then who is behind at all is not read from.
   std::size_t total_window_bytes = 64 * 1024 * 1024;
   DurationNs park_release_wall_ns = 100 * kMillisecond_ns;  // frozen clock: longest real wait of a request
-  int gather_rounds = 3;                  // how often sockets are asked again before what came is worked on
-  std::shared_ptr<const TlsContext> tls;  // of all listeners; null: plain text
-  std::string options_json = "{}";        // of the whole simulation, for the head of the recording
+  std::shared_ptr<const TlsContext> tls;                    // of all listeners; null: plain text
+  std::string options_json = "{}";  // of the whole simulation, for the head of the recording
 };
 
 struct DriverStats {
@@ -244,9 +243,11 @@ class Driver final : private OutputReceiver {
 
   Poller poller_;
   std::vector<std::unique_ptr<Listener>> listeners_;
+  std::optional<std::uint64_t> port_changes_;  // of the simulation, when the listeners last followed it
   std::map<ConnectionId, std::unique_ptr<Connection>> connections_;
   std::vector<std::unique_ptr<Connection>> dropped_;  // freed at the end of the turn
   std::vector<Connection*> dirty_;
+  std::vector<Connection*> sending_;     // were dirty until send_all() began
   std::deque<Connection*> hungry_;       // sent more than their portion: served in this order
   std::deque<Connection*> long_sends_;   // more to send than one turn takes: likewise
   std::vector<Connection*> touched_;     // given input in this turn

@@ -8,39 +8,25 @@ namespace wt::harness {
 
 namespace {
 constexpr int kMaxAcceptsPerTurn = 128;
-}
+}  // namespace
 
 // --- waiting ---
 
 std::span<const Poller::Ready> Driver::wait_for_sockets(DurationNs at_most_wall_ns) {
-  if (recorder_ != nullptr && recorder_->has_unwritten() && at_most_wall_ns != 0) {
-    // Before going to sleep, write down what happened; but not while there is something to do.
-    const std::span<const Poller::Ready> ready = poller_.wait(0);
-    if (!ready.empty() || !mailbox_.empty()) return ready;
-    recorder_->flush();
-  }
+  // Before going to sleep, write down what happened.
+  if (recorder_ != nullptr && at_most_wall_ns != 0) recorder_->flush();
   return poller_.wait(at_most_wall_ns);
 }
 
 // --- inputs ---
 
-// Reads from all that is ready, and asks again a few times: what comes while others are read is worked on
-// in the same turn and answered with the same send.
 void Driver::gather(std::span<const Poller::Ready> ready) {
-  for (int round = 0; !ready.empty(); ++round) {
-    bool only_hungry = true;
-    for (const Poller::Ready& event : ready) {
-      if (event.source->kind == PollSource::Kind::listener) {
-        accept_from(static_cast<Listener&>(*event.source));
-        only_hungry = false;
-      } else {
-        Connection& connection = static_cast<Connection&>(*event.source);
-        only_hungry &= connection.hungry;
-        on_ready(connection, event.events);
-      }
+  for (const Poller::Ready& event : ready) {
+    if (event.source->kind == PollSource::Kind::listener) {
+      accept_from(static_cast<Listener&>(*event.source));
+    } else {
+      on_ready(static_cast<Connection&>(*event.source), event.events);
     }
-    if (only_hungry || round >= options_.gather_rounds) break;
-    ready = poller_.wait(0);
   }
 }
 
@@ -158,8 +144,9 @@ void Driver::note_refusal(const Connection& connection) {
 // One batch: ordered by connection, written down with one write, given in together, worked off.
 void Driver::give_inputs() {
   if (inputs_.empty()) return;
-  std::stable_sort(inputs_.begin(), inputs_.end(),
-                   [](const Input& a, const Input& b) { return a.connection < b.connection; });
+  const auto before = [](const Input& a, const Input& b) { return a.connection < b.connection; };
+  if (!std::is_sorted(inputs_.begin(), inputs_.end(), before))
+    std::stable_sort(inputs_.begin(), inputs_.end(), before);
   ConnectionId reset = 0;  // nothing counts after a reset, nor on a connection that was dropped meanwhile
   std::erase_if(inputs_, [this, &reset](const Input& input) {
     if (input.connection == reset || !connections_.contains(input.connection)) return true;
@@ -271,8 +258,9 @@ void Driver::work_off_outputs() {
 
 void Driver::send_all() {
   std::sort(dirty_.begin(), dirty_.end(), [](const auto* a, const auto* b) { return a->id() < b->id(); });
-  const std::vector<Connection*> dirty = std::exchange(dirty_, {});
-  for (Connection* connection : dirty) {
+  sending_.swap(dirty_);
+  dirty_.clear();
+  for (Connection* connection : sending_) {
     connection->dirty = false;
     if (!connection->sends_long) send(*connection);
   }
@@ -353,12 +341,11 @@ void Driver::unblock() {
 
 // Stops reading from clients that are ahead of the simulation, and goes on when it has caught up.
 void Driver::check_backlogs() {
-  std::vector<Connection*> paused = std::exchange(paused_, {});
-  paused.insert(paused.end(), touched_.begin(), touched_.end());
-  touched_.clear();
-  std::sort(paused.begin(), paused.end());
-  paused.erase(std::unique(paused.begin(), paused.end()), paused.end());
-  for (Connection* connection : paused) {
+  touched_.insert(touched_.end(), paused_.begin(), paused_.end());
+  paused_.clear();
+  std::sort(touched_.begin(), touched_.end());
+  touched_.erase(std::unique(touched_.begin(), touched_.end()), touched_.end());
+  for (Connection* connection : touched_) {
     const bool ahead = streams_.external_backlog(connection->id()) > options_.max_backlog_bytes;
     if (ahead) paused_.push_back(connection);
     if (ahead == connection->reading_paused()) continue;
@@ -366,6 +353,7 @@ void Driver::check_backlogs() {
     resume_reading(*connection);
     connection->update_interest(poller_);
   }
+  touched_.clear();
 }
 
 void Driver::drop(Connection& connection, bool abort) {

@@ -1,6 +1,7 @@
 // Work for the driver's thread, from any thread, in order.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <mutex>
 #include <vector>
@@ -16,27 +17,30 @@ class Mailbox {
     const std::lock_guard lock(mutex_);
     if (closed_) return false;
     waiting_.push_back(std::move(work));
+    has_work_.store(true);
     return true;
   }
   std::vector<Work> take() {
+    if (empty()) return {};
     const std::lock_guard lock(mutex_);
+    has_work_.store(false);
     return std::exchange(waiting_, {});
   }
-  bool empty() const {
-    const std::lock_guard lock(mutex_);
-    return waiting_.empty();
-  }
+  // Every turn asks, so it takes no lock.
+  bool empty() const { return !has_work_.load(); }
   // What is still in it is dropped; whoever waits for it learns that.
   void close() {
     std::vector<Work> dropped;
     const std::lock_guard lock(mutex_);
     closed_ = true;
+    has_work_.store(false);
     dropped.swap(waiting_);
   }
 
  private:
-  mutable std::mutex mutex_;
+  std::mutex mutex_;
   std::vector<Work> waiting_;
+  std::atomic<bool> has_work_ = false;
   bool closed_ = false;
 };
 

@@ -30,7 +30,8 @@ class Simulated {
   virtual NodeId outside_node() = 0;
   // All listeners, in a fixed order. May grow, never shrinks.
   virtual std::vector<ListenerSpec> listeners() = 0;
-  // Whether somebody listens there now; a crashed broker's port refuses connections.
+  // Whether somebody listens there now; a crashed broker's port refuses connections. Asked again when
+  // Streams::port_changes() has moved.
   virtual bool listening(std::size_t listener) = 0;
   // Told once the real address of a listener is known, before the first step. Part of the journal's head.
   virtual void set_address(std::size_t listener, std::string_view host, std::uint16_t port) = 0;

@@ -41,7 +41,6 @@ class Recorder {
   // Takes over the checkpoints that the kernel has made since.
   void checkpoints();
   void flush() { writer_.flush(); }
-  bool has_unwritten() const noexcept { return writer_.has_unwritten(); }
   // The last entry. Without it the recording counts as partial.
   void finish();
 

@@ -75,7 +75,6 @@ class JournalWriter {
   void append(const Entry& entry);
   // One write to the sink.
   void flush();
-  bool has_unwritten() const noexcept { return entries_in_frame_ > 0; }
 
   // False after an overflow or a failed write: the recording is partial for good.
   bool intact() const noexcept { return intact_; }

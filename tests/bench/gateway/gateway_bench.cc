@@ -155,14 +155,13 @@ void bare(benchmark::State& state) {
   load(state, echo.port(), [&echo] { return echo.cpu_us(); });
 }
 
-// Arguments: connections, bytes, rounds of gathering, recording (0 none, 1 memory).
+// Arguments: connections, bytes, recording (0 none, 1 memory).
 void gateway(benchmark::State& state) {
-  DriverOptions options;
-  options.gather_rounds = static_cast<int>(state.range(2));
+  const DriverOptions options;
   EchoSimulated sim({});
   auto buffer = std::make_shared<MemorySink::Buffer>();
   Recorder recorder(std::make_unique<MemorySink>(buffer), {});
-  Driver driver(sim, options, system_wall_clock(), state.range(3) != 0 ? &recorder : nullptr);
+  Driver driver(sim, options, system_wall_clock(), state.range(2) != 0 ? &recorder : nullptr);
   if (!driver.start().ok()) std::abort();
   load(state, driver.addresses()[0].port,
        [&driver] { return driver.call([] { return thread_cpu_us(); }).value(); });
@@ -180,16 +179,14 @@ BENCHMARK(bare)
     ->Args({8, 16384})
     ->UseRealTime();
 BENCHMARK(gateway)
-    ->ArgNames({"connections", "bytes", "rounds", "recorded"})
-    ->Args({1, kSmall_bytes, 3, 0})
-    ->Args({8, kSmall_bytes, 3, 0})
-    ->Args({64, kSmall_bytes, 3, 0})
-    ->Args({1, kSmall_bytes, 3, 1})
-    ->Args({8, kSmall_bytes, 3, 1})
-    ->Args({64, kSmall_bytes, 3, 1})
-    ->Args({8, kSmall_bytes, 0, 1})
-    ->Args({64, kSmall_bytes, 0, 1})
-    ->Args({8, 16384, 3, 1})
+    ->ArgNames({"connections", "bytes", "recorded"})
+    ->Args({1, kSmall_bytes, 0})
+    ->Args({8, kSmall_bytes, 0})
+    ->Args({64, kSmall_bytes, 0})
+    ->Args({1, kSmall_bytes, 1})
+    ->Args({8, kSmall_bytes, 1})
+    ->Args({64, kSmall_bytes, 1})
+    ->Args({8, 16384, 1})
     ->UseRealTime();
 
 }  // namespace

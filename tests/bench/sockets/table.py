@@ -124,7 +124,7 @@ def aims(results, starts):
         if load.startswith("raw"):
             add(f"{load}: rate ÷ limit", ratio(cells, "wavetank", ("limit",)), 0.75, True)
             add(f"{load}: rate ÷ real Kafka", ratio(cells, "wavetank", ("real-kafka",)), 3.0, True)
-            add(f"{load}: CPU µs", median(cells.get("wavetank", []), "server_cpu_us"), 15.0, False)
+            add(f"{load}: CPU µs", median(cells.get("wavetank", []), "server_cpu_us"), 10.0, False)
             add(f"{load}: CPU with journal ÷ without",
                 ratio(cells, "wavetank-rec", ("wavetank",), "server_cpu_us"), 1.15, False)
         elif load.startswith(("bulk", "fetch")):
