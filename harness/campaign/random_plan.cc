@@ -42,6 +42,10 @@ constexpr const char* kPassingErrors[] = {"COORDINATOR_NOT_AVAILABLE", "NOT_LEAD
 // Groups, each with the protocol of that name.
 constexpr const char* kClassic = "classic";
 constexpr const char* kModern = "modern";
+constexpr const char* kSubscriptionTypes[] = {"Exclusive", "Shared", "Failover", "Key_Shared"};
+constexpr const char* kSoleAccess[] = {"Exclusive", "ExclusiveWithFencing"};
+// On the way of Pulsar's messages and acknowledgements.
+constexpr const char* kPulsarWays[] = {"pulsar.", "pulsar.", "metadata.", "append."};
 // What the clients of a plan ask for.
 constexpr const char* kRequests[] = {"Produce",         "Fetch",
                                      "Metadata",        "FindCoordinator",
@@ -54,7 +58,10 @@ constexpr const char* kRequests[] = {"Produce",         "Fetch",
 
 class Plan {
  public:
-  explicit Plan(std::uint64_t seed) : random_(fold64(hash_text("campaign.plan"), seed)), seed_(seed) {}
+  explicit Plan(std::uint64_t seed)
+      : random_(fold64(hash_text("campaign.plan"), seed)),
+        seed_(seed),
+        with_pulsar_(fold64(hash_text("campaign.pulsar"), seed) % 4 == 0) {}
 
   Scenario make() {
     choose_cluster();
@@ -70,6 +77,10 @@ class Plan {
     const std::int64_t troubles = random_.between(1, one_in(4) ? 8 : 3);
     for (std::int64_t i = 0; i < troubles; ++i) {
       pass(random_.between(1, 300));
+      if (with_pulsar_ && one_in(2)) {
+        trouble_pulsar();
+        continue;
+      }
       trouble(one_in(4) ? Trouble::rule : static_cast<Trouble>(kinds[random_.below(kinds.size())]));
     }
     pass(one_in(3) ? 12'000 : 1'000);  // enough for a broker that stands still to lose its place, or not
@@ -127,6 +138,9 @@ class Plan {
         plan_.cluster["first_retention_check_ns"] = 200 * kMillisecond_ns;
         plan_.cluster["retention_check_ns"] = 200 * kMillisecond_ns;
       }
+      if (with_pulsar_ && !one_in(4)) call["deduplication"] = true;
+      if (with_pulsar_ && one_in(3))
+        call["properties"] = object{{"kafkaEntryFormat", one_in(3) ? "kafka" : "pulsar_non_batched"}};
       add(std::move(call));
       for (std::int64_t partition = 0; partition < partitions; ++partition)
         places_.emplace_back(name, partition);
@@ -135,6 +149,7 @@ class Plan {
 
   void choose_clients() {
     usual_ = random_.below(4);
+    if (with_pulsar_) type_ = any(kSubscriptionTypes);
     const std::int64_t count = one_in(4) ? random_.between(4, 6) : random_.between(2, 3);
     for (std::int64_t i = 0; i < count; ++i) add_client(i == 0 ? random_.below(2) : any_kind());
   }
@@ -144,6 +159,8 @@ class Plan {
   void add_client(std::uint64_t kind) {
     const std::string name = "client-" + std::to_string(clients_.size() + 1);
     clients_.push_back(name);
+    if (with_pulsar_ && !one_in(4))
+      return clients_.size() == 1 || one_in(4) ? add_publisher(name) : add_subscriber(name);
     switch (kind) {
       case 0:
         return add_producer(name);
@@ -157,8 +174,9 @@ class Plan {
     }
   }
 
-  object send(const std::string& name) {
-    const auto& [topic, partition] = any(places_);
+  object send(const std::string& name) { return send(name, any(places_)); }
+  object send(const std::string& name, const std::pair<std::string, std::int64_t>& place) {
+    const auto& [topic, partition] = place;
     object call{{"do", "send"}, {"topic", topic}, {"partition", partition}};
     if (compacted_.contains(topic) || one_in(3)) call["key"] = one_in(2) ? "apple" : "pear";
     array values;
@@ -257,6 +275,66 @@ class Plan {
     } else {
       run(name, {object{{"do", "poll"}}, object{{"do", "commit"}}});
     }
+  }
+
+  const std::pair<std::string, std::int64_t>& place_of_pulsar() {
+    const auto& place = any(places_);
+    return place.first == places_.front().first ? place : places_.front();
+  }
+  object pulsar_client() {
+    return {{"topic", places_.front().first}, {"operation_timeout_ms", request_timeout_ms()}};
+  }
+
+  void add_publisher(const std::string& name) {
+    object options = pulsar_client();
+    options["send_timeout_ms"] = request_timeout_ms();
+    if (one_in(6)) options["access_mode"] = any(kSoleAccess);
+    in_background({{"do", "add_client"}, {"name", name}, {"pulsar_producer", std::move(options)}});
+    array operations;
+    for (std::int64_t i = random_.between(1, 3); i > 0; --i) {
+      object call = send(name, place_of_pulsar());
+      if (type_ == "Key_Shared") call["key"] = one_in(2) ? "apple" : "pear";
+      operations.emplace_back(std::move(call));
+    }
+    run(name, operations);
+  }
+
+  void add_subscriber(const std::string& name) {
+    const std::string type = one_in(4) ? any(kSubscriptionTypes) : type_;
+    object options = pulsar_client();
+    options["subscription"] = type;
+    options["type"] = type;
+    if (one_in(2)) options["receiver_queue_size"] = random_.between(1, 4);
+    in_background({{"do", "add_client"}, {"name", name}, {"pulsar_consumer", std::move(options)}});
+    const object poll{{"do", "poll"}};
+    object acknowledge{{"do", "acknowledge"}};
+    if (!type.ends_with("Shared") && one_in(2)) acknowledge["cumulative"] = true;
+    // It stops in the middle of a batch. No program could: that would wait for ever when nothing is left.
+    if (one_in(3)) {
+      in_background({{"do", "poll"}, {"client", name}, {"count", random_.between(1, 3)}, {"wait_ms", 500}});
+      acknowledge["client"] = name;
+      return in_background(std::move(acknowledge));
+    }
+    if (one_in(4)) return run(name, {poll, object{{"do", "negative_acknowledge"}}, poll, acknowledge});
+    run(name, one_in(2) ? array{poll, acknowledge} : array{acknowledge, poll});
+  }
+
+  // Consumers come, records are deleted under them, and their topic is unloaded, of which a broker may not
+  // hear.
+  void trouble_pulsar() {
+    if (one_in(3)) return add_client(any_kind());
+    const auto& [topic, partition] = place_of_pulsar();
+    if (one_in(8)) {
+      try_to({{"do", "add_client"}, {"name", "admin"}, {"kafka_admin", object()}});
+      return in_background({{"do", "delete_records"},
+                            {"client", "admin"},
+                            {"topic", topic},
+                            {"partition", partition},
+                            {"offset", random_.between(1, 4)}});
+    }
+    if (one_in(3))
+      try_to({{"do", "clog"}, {"from", "metadata-log"}, {"to", "broker-" + std::to_string(broker())}});
+    in_background({{"do", "move_leaders"}, {"topic", topic}, {"reopen", one_in(3)}});
   }
 
   std::int64_t broker() { return random_.between(1, kBrokers); }
@@ -358,8 +436,13 @@ class Plan {
 
   // One that lies on the way of their requests.
   const FaultPoint& point_of_clients() {
+    const char* const pulsar_way = with_pulsar_ ? any(kPulsarWays) : "";
     for (;;) {
       const FaultPoint& point = any(kFaultPoints);
+      if (with_pulsar_) {
+        if (point.name.starts_with(pulsar_way)) return point;
+        continue;
+      }
       for (const char* const way : {"kafka.", "group.", "txn."}) {
         if (point.name.starts_with(way)) return point;
       }
@@ -388,13 +471,15 @@ class Plan {
 
   RandomStream random_;
   std::uint64_t seed_;
+  bool with_pulsar_;  // most clients are Pulsar's, on the first topic, and most troubles aim at them
   Scenario plan_;
   std::vector<std::pair<std::string, std::int64_t>> places_;  // topics and partitions
   std::set<std::string> compacted_;                           // topics: each record needs a key there
   std::vector<std::string> clients_;
   std::vector<std::pair<std::string, std::string>> groups_;        // with one member each
   std::vector<std::pair<std::string, std::string>> transactions_;  // ids, with one producer each
-  std::uint64_t usual_ = 0;                                        // kind of clients
+  std::string type_;         // of the subscription that most consumers have
+  std::uint64_t usual_ = 0;  // kind of clients
 };
 
 }  // namespace

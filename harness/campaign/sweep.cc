@@ -12,9 +12,9 @@ using cluster::json::object;
 using scenario::Scenario;
 using scenario::Step;
 
-// Producers, a transaction that takes an offset along, readers, two kinds of groups, a log that is compacted;
-// meanwhile leaders move, and a broker and the controller go and come back. At the end there is time enough
-// for a broker that stands still to lose its place.
+// Producers, a transaction that takes an offset along, readers, two kinds of groups, a log that is compacted,
+// Pulsar's clients among Kafka's; meanwhile leaders move, and a broker and the controller go and come back.
+// At the end there is time enough for a broker that stands still to lose its place.
 constexpr const char* kWorkload = R"(
 cluster {
   seed: 1
@@ -27,7 +27,7 @@ cluster {
   retention_check_ns: 200000000
 }
 step { create_topic { name: "orders" partitions: 2 } }
-step { create_topic { name: "bills" partitions: 1 } }
+step { create_topic { name: "bills" partitions: 1 deduplication: true } }
 step {
   create_topic {
     name: "prices" partitions: 1
@@ -74,6 +74,10 @@ step {
 step { name: "totals" background: true run_program { client: "totals" rounds: 10 every_ms: 50 operation { poll {} } operation { commit {} } } }
 step { name: "mail 1" background: true run_program { client: "mail 1" rounds: 10 every_ms: 50 operation { poll {} } operation { commit {} } } }
 step { name: "mail 2" background: true run_program { client: "mail 2" rounds: 10 every_ms: 50 operation { poll {} } operation { commit {} } } }
+step { name: "till comes" background: true may_fail: true add_client { name: "till" pulsar_producer { topic: "bills" send_timeout_ms: 2000 operation_timeout_ms: 2000 } } }
+step { name: "print comes" background: true may_fail: true add_client { name: "print" pulsar_consumer { topic: "bills" subscription: "print" type: "Key_Shared" operation_timeout_ms: 2000 } } }
+step { name: "till" background: true run_program { client: "till" rounds: 5 every_ms: 100 operation { send { key: "apple" value: "till-%" value: "till-%" } } } }
+step { name: "print" background: true run_program { client: "print" rounds: 5 every_ms: 20 operation { poll {} } operation { acknowledge {} } } }
 step { advance { ms: 200 } }
 step { name: "move" background: true move_leaders {} }
 step { advance { ms: 200 } }

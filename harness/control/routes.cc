@@ -88,13 +88,15 @@ constexpr Route kRoutes[] = {
      R"({"records":[{"key":"a","value":"1"},{"value":{"total":3},"partition":0}]})", write_records},
     {"GET", "/v1/clients", "clients inside the simulation, and how much each has left to do", "",
      list_clients},
-    {"POST", "/v1/clients", "start one: a kafka_producer or a kafka_consumer (docs/scenarios.md)",
+    {"POST", "/v1/clients",
+     "start one: a producer or consumer of Kafka or Pulsar, or an admin (docs/scenarios.md)",
      R"({"name":"shop","kafka_producer":{}})", add_client},
     {"GET", "/v1/clients/{name}", "how much it has to do, and its place in a group", "", get_client},
     {"DELETE", "/v1/clients/{name}", "let it die", "", remove_client},
     {"POST", "/v1/clients/{name}/{word}",
      "send, poll, commit, seek, leave, begin_transaction, commit_transaction, abort_transaction, "
-     "send_offset, run_program, pause, resume",
+     "send_offset, acknowledge, negative_acknowledge, create_topic, delete_topic, delete_records, "
+     "run_program, pause, resume",
      R"({"topic":"orders","value":["a","b"]})", order_client},
     {"GET", "/v1/brokers", "all brokers with status and address", "", list_brokers},
     {"POST", "/v1/brokers/{id}/crash", "kill a broker: memory gone, connections broken, port refused", "",

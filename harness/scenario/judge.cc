@@ -7,7 +7,9 @@
 
 #include "harness/embed/waiting_report.h"
 #include "harness/scenario/witness.h"
+#include "sim/cluster/subscriptions.h"
 #include "sim/kafka/groups/settings.h"
+#include "sim/pulsar/policies/limits.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -15,16 +17,18 @@ namespace {
 using cluster::json::array;
 using cluster::json::object;
 
-// Longer than any session, transaction or time-out of a client.
-constexpr DurationNs kPatience_ns = 10 * kMinute_ns;
 constexpr DurationNs kLook_ns = 100 * kMillisecond_ns;
 constexpr const char* kAllReader = "audit of all records";
 constexpr const char* kCommittedReader = "audit of committed records";
 
 class Ending {
  public:
-  Ending(Stage& stage, const clients::History& history, const clients::Audit& known)
-      : stage_(stage), cluster_(stage.cluster()), history_(history), audit_(known) {
+  Ending(Stage& stage, const clients::History& history, const clients::Audit& known, DurationNs patience_ns)
+      : stage_(stage),
+        cluster_(stage.cluster()),
+        history_(history),
+        audit_(known),
+        patience_ns_(patience_ns) {
     audit_.strangers = stage.has_outsiders();
   }
 
@@ -34,6 +38,8 @@ class Ending {
     if (!wait([this] { return stable(); })) return stuck("partition", "not every partition is well again");
     note_ends();
     if (!drain_groups()) return stuck("group", "a group does not get on");
+    if (!drain_subscriptions()) return stuck("subscription", "a subscription keeps its backlog");
+    note_deduplication();
     audit_.compacted.merge(compacted_topics(cluster_));
     read_all(kAllReader, "read_uncommitted", audit_.all);
     read_all(kCommittedReader, "read_committed", audit_.committed);
@@ -56,13 +62,18 @@ class Ending {
   }
   bool wait(const std::function<bool()>& done) {
     const Kernel& kernel = cluster_.kernel();
-    const TimeNs limit_ns = kernel.now() + kPatience_ns;
+    const TimeNs limit_ns = kernel.now() + patience_ns_;
     while (!kernel.finding() && kernel.now() < limit_ns) {
       start_brokers();
       if (done()) return true;
-      stage_.pass(kLook_ns);
+      look_away(limit_ns);
     }
     return false;
+  }
+  // What has taken long is looked at less often.
+  void look_away(TimeNs limit_ns) {
+    const DurationNs waited_ns = patience_ns_ - (limit_ns - cluster_.kernel().now());
+    stage_.pass(std::max(kLook_ns, waited_ns / 8));
   }
 
   void heal() {
@@ -72,6 +83,8 @@ class Ending {
     for (const std::int32_t broker : cluster_.broker_ids()) {
       if (cluster_.status(broker) == cluster::BrokerStatus::paused)
         stage_.execute(object{{"do", "resume_broker"}, {"broker", broker}});
+      // Nothing but a new connection helps a consumer whose permits were dropped.
+      if (audit_.commands_lost) stage_.execute(object{{"do", "close_port"}, {"broker", broker}});
       stage_.execute(object{{"do", "open_port"}, {"broker", broker}});
     }
     for (const auto& client : clients())
@@ -143,16 +156,19 @@ class Ending {
     std::set<std::string> members;
     std::set<std::string> topics;
   };
-  std::map<std::string, Group> groups() {
+  std::vector<clients::History::Client> living() {
     std::map<std::string, const clients::History::Client*> latest;  // a name may have been used before
     for (const clients::History::Client& known : history_.clients) latest[known.name] = &known;
+    std::vector<clients::History::Client> out;
+    for (const auto& client : clients()) out.push_back(*latest.at(client.at("name").as_string().c_str()));
+    return out;
+  }
+  std::map<std::string, Group> groups() {
     std::map<std::string, Group> out;
-    for (const auto& client : clients()) {
-      const std::string name(client.at("name").as_string().c_str());
-      const clients::History::Client& known = *latest.at(name);
+    for (const clients::History::Client& known : living()) {
       if (known.group.empty() || known.left) continue;
       Group& group = out[known.group];
-      group.members.insert(name);
+      group.members.insert(known.name);
       group.topics.insert(known.topics.begin(), known.topics.end());
     }
     return out;
@@ -204,7 +220,7 @@ class Ending {
   // Members read and commit until nothing is left for their groups.
   bool drain_groups() {
     for (const auto& [id, group] : groups()) {
-      const TimeNs limit_ns = cluster_.kernel().now() + kPatience_ns;
+      const TimeNs limit_ns = cluster_.kernel().now() + patience_ns_;
       bool drained = false;
       bool stands = false;
       while (!drained && !stands) {
@@ -215,7 +231,7 @@ class Ending {
         stands = std::any_of(polled->begin(), polled->end(),
                              [](const auto& answer) { return cannot_begin(answer.second); });
         drained = history_.reads.size() == seen && has_read_all(id, group);
-        if (!drained) stage_.pass(kLook_ns);
+        if (!drained) look_away(limit_ns);
       }
       if (!drained) continue;
       for (const auto& [place, end] : ends_) {
@@ -223,6 +239,63 @@ class Ending {
       }
     }
     return true;
+  }
+
+  // Pulsar's policies, as they are at the end.
+  pulsar::TopicLimits policies_of(const std::string& topic) const {
+    const controller::ImagePtr image = cluster_.image();
+    const controller::TopicState* const state = image == nullptr ? nullptr : image->topic(topic);
+    return state == nullptr ? pulsar::TopicLimits() : pulsar::limits_of(*image, *state);
+  }
+  void note_deduplication() {
+    if (audit_.strangers) return;  // they may have turned it on late
+    std::set<std::string> topics;
+    for (const clients::History::Write& write : history_.writes) {
+      if (history_.clients[write.client].publishes) topics.insert(write.place.first);
+    }
+    for (const std::string& topic : topics) {
+      if (policies_of(topic).deduplicates) audit_.deduplicated.insert(topic);
+    }
+  }
+  bool has_no_backlog(const std::string& topic, const std::string& name) {
+    const auto views = cluster::subscriptions_of(cluster_, topic);
+    const auto is_empty = [&name](const auto& view) { return view.name == name && view.backlog == 0; };
+    return views && std::count_if(views->begin(), views->end(), is_empty) ==
+                        cluster_.image()->topic(topic)->partition_count();
+  }
+
+  // Consumers take and acknowledge until nothing is left. Those that have left or were refused cannot.
+  bool drain_subscription(const std::string& topic, const std::string& name, Group consumers) {
+    const TimeNs limit_ns = cluster_.kernel().now() + patience_ns_;
+    for (;; look_away(limit_ns)) {
+      const auto polled = tell_all(consumers, "poll");
+      if (!polled) return false;
+      for (const auto& [client, answer] : *polled) {
+        if (answer.contains("error") && answer.at("error").at("code") != "Timeout")
+          consumers.members.erase(client);
+      }
+      if (consumers.members.empty()) return true;
+      const auto told = tell_all(consumers, "acknowledge");
+      if (!told || cluster_.kernel().now() >= limit_ns) return false;
+      // A broker counts an acknowledgement even when it cannot make it durable.
+      const auto is_refused = [](const auto& answer) { return answer.second.contains("error"); };
+      if (std::none_of(told->begin(), told->end(), is_refused) && has_no_backlog(topic, name)) break;
+    }
+    if (policies_of(topic).need_care()) return true;  // then brokers acknowledge, too
+    for (const auto& [place, end] : ends_) {
+      if (place.first == topic) audit_.acknowledged[{name, place}] = end;
+    }
+    return true;
+  }
+  bool drain_subscriptions() {
+    std::map<std::pair<std::string, std::string>, Group> all;
+    for (const clients::History::Client& known : living()) {
+      if (known.subscription && audit_.deleted.count(known.subscription->topic) == 0)
+        all[{known.subscription->topic, known.subscription->name}].members.insert(known.name);
+    }
+    return std::all_of(all.begin(), all.end(), [this](const auto& one) {
+      return drain_subscription(one.first.first, one.first.second, one.second);
+    });
   }
 
   void read_all(const char* name, const char* isolation, std::string& reader) {
@@ -251,6 +324,7 @@ class Ending {
   cluster::Cluster& cluster_;
   const clients::History& history_;
   clients::Audit audit_;
+  DurationNs patience_ns_;
   std::map<clients::History::Place, std::int64_t> ends_;  // of all logs, before groups were drained
   Judgement judgement_;
   std::string problem_;
@@ -258,8 +332,9 @@ class Ending {
 
 }  // namespace
 
-Judgement judge(Stage& stage, const clients::History& history, const clients::Audit& known) {
-  return Ending(stage, history, known).run();
+Judgement judge(Stage& stage, const clients::History& history, const clients::Audit& known,
+                DurationNs patience_ns) {
+  return Ending(stage, history, known, patience_ns).run();
 }
 
 }  // namespace wt::harness::scenario

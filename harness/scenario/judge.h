@@ -18,6 +18,7 @@ struct Judgement {
 
 // Lets time pass. `history` is that of the clients inside the simulation; `known` is what else is known of
 // the run until now.
-Judgement judge(Stage& stage, const clients::History& history, const clients::Audit& known);
+Judgement judge(Stage& stage, const clients::History& history, const clients::Audit& known,
+                DurationNs patience_ns);
 
 }  // namespace wt::harness::scenario

@@ -149,7 +149,7 @@ class Player {
     for (const Background& one : background_) {
       if (!one.answer) note_written(*one.step, one.begun, nullptr);
     }
-    const Judgement judgement = judge(stage_, history_, witness_.known());
+    const Judgement judgement = judge(stage_, history_, witness_.known(), scenario_.patience_ns);
     if (!judgement.stuck.empty()) end(Played::End::stuck, judgement.check, judgement.stuck);
     if (judgement.anomalies.empty()) return;
     const clients::Anomaly& first = judgement.anomalies.front();

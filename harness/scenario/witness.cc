@@ -49,6 +49,9 @@ std::set<std::string> compacted_topics(const cluster::Cluster& cluster) {
 
 void Witness::see(const Step& step, const cluster::Cluster& cluster) {
   if (step.word() == "delete_topic") known_.deleted.insert(topic_at(step.call, "name"));
+  if (text_at(step.call, "point") == "pulsar.command.received" &&
+      (text_at(step.call, "action") == "drop_request" || step.call.contains("answers")))
+    known_.commands_lost = true;
   // What it has taken away stays away when the policy changes.
   if (step.word() == "set_configs") known_.compacted.merge(compacted_topics(cluster));
   if (compacts(step.call)) known_.compacted.insert(topic_at(step.call, "name"));

@@ -46,7 +46,10 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"heal", "all links are well again"},
     {"set_latency", "what {from} sends to {to} takes longer"},
     {"expire_member", "the session of {member} in {group} is over"},
-    {"add_client", "{name} comes[ as a producer {kafka_producer}][ as a consumer {kafka_consumer}]"},
+    {"add_client",
+     "{name} comes[ as a producer {kafka_producer}][ as a consumer {kafka_consumer}][ as an "
+     "admin{kafka_admin}]"
+     "[ as a Pulsar producer {pulsar_producer}][ as a Pulsar consumer {pulsar_consumer}]"},
     {"remove_client", "{client} dies"},
     {"pause_client", "{client} falls asleep"},
     {"resume_client", "{client} wakes up"},
@@ -58,13 +61,17 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"poll", "{client} reads[ {topic}][-{partition}]"},
     {"seek", "{client} goes to offset {offset}"},
     {"commit", "{client} commits how far it has read"},
-    {"leave", "{client} leaves its group"},
+    {"leave", "{client} leaves"},
+    {"acknowledge", "{client} acknowledges[ {value}][, cumulative: {cumulative}]"},
+    {"negative_acknowledge", "{client} wants again what it has got[: {value}]"},
+    {"delete_records", "{client} deletes the records of {topic}[-{partition}][ before offset {offset}]"},
     {"run_program", "{client} does {operations}[, {rounds} times]"},
     {"advance", "{ms} ms pass"},
     {"judge", "all troubles end; everybody finishes, and what they saw is judged"},
     {"partition", "look at {topic}[-{partition}]"},
     {"topic", "look at {topic}"},
     {"group", "look at the group {group}"},
+    {"subscription", "look at the subscription {subscription} to {topic}"},
     {"rule", "look at the rule '{rule}'"},
     {"transaction", "look at the transaction {transaction}"},
     {"coordinator", "look who coordinates the {type} {key}"},
@@ -128,6 +135,9 @@ std::string in_words(const Step& step) {
                                    [&word](const Phrase& phrase) { return phrase.word == word; });
   if (found == kPhrases.end()) return word;
   bool whole = true;
+  // A Pulsar producer need not name its topic.
+  if (word == "send" && !step.call.contains("topic"))
+    return filled("{client} sends {value}[ to partition {partition}]", step.call, whole);
   return filled(found->text, step.call, whole);
 }
 
@@ -135,6 +145,8 @@ std::string outcome_in_words(const object& answer, const Step& step) {
   if (const value* error = answer.if_contains("error"))
     return ": " + (error->is_object() ? text_of(error->get_object().at("code")) : text_of(*error));
   if (const value* offset = answer.if_contains("base_offset")) return ": offset " + text_of(*offset);
+  if (const value* entry = answer.if_contains("entry"))
+    return *entry == -1 ? ": known already" : ": entry " + text_of(*entry);
   if (const value* records = answer.if_contains("records"))
     return records->as_array().empty() ? ": nothing" : ": " + joined(records->as_array());
   if (!step.looks() || !step.expect) return "";

@@ -27,8 +27,9 @@ std::string numbered(const std::string& value, std::uint64_t number) {
 bool can_do(const ActorOptions& client, const Operation& operation) {
   switch (operation.kind) {
     case Operation::Kind::initialise:
+      return client.producer || client.topic() != nullptr;
     case Operation::Kind::send:
-      return client.producer.has_value();
+      return client.producer || client.pulsar_producer;
     case Operation::Kind::begin_transaction:
     case Operation::Kind::commit_transaction:
     case Operation::Kind::abort_transaction:
@@ -36,9 +37,26 @@ bool can_do(const ActorOptions& client, const Operation& operation) {
       return client.producer && !client.producer->transactional_id.empty();
     case Operation::Kind::commit:
       return client.consumer && !client.consumer->member.group.empty();
-    default:
+    case Operation::Kind::seek:
       return client.consumer.has_value();
+    case Operation::Kind::poll:
+      return client.consumer || client.pulsar_consumer;
+    case Operation::Kind::leave:
+      return client.consumer || client.topic() != nullptr;
+    case Operation::Kind::acknowledge:
+    case Operation::Kind::negative_acknowledge:
+      return client.pulsar_consumer && !(operation.cumulative && client.pulsar_consumer->shares());
+    default:
+      return client.admin;
   }
+}
+
+History::Subscription subscription_of(const PulsarConsumerOptions& consumer) {
+  History::Subscription out{consumer.common.topic, consumer.subscription};
+  if (consumer.type == pulsar::SubscriptionType::shared) out.order = History::Subscription::Order::none;
+  if (consumer.type == pulsar::SubscriptionType::key_shared) out.order = History::Subscription::Order::by_key;
+  out.from_start = consumer.initial_position == pulsar::InitialPosition::earliest;
+  return out;
 }
 
 }  // namespace
@@ -49,16 +67,29 @@ Actor::Actor(Process& process, const Surroundings& surroundings, const ActorOpti
   if (history_ != nullptr) {
     self_ = static_cast<std::uint32_t>(history_->clients.size());
     const bool once = options_.producer && options_.producer->idempotent;
-    const bool committed = options_.consumer && options_.consumer->read_committed;
+    const bool committed =
+        options_.pulsar_consumer || (options_.consumer && options_.consumer->read_committed);
     const bool shares = options_.consumer && !options_.consumer->member.topics.empty();
     History::Client& self = history_->clients.emplace_back();
     self = {options_.name, once, committed};
     if (shares) self.group = options_.consumer->member.group;
     if (shares) self.topics = options_.consumer->member.topics;
+    self.publishes = options_.pulsar_producer.has_value();
+    if (options_.pulsar_consumer) self.subscription = subscription_of(*options_.pulsar_consumer);
   }
   if (options_.producer) make_producer();
   if (options_.consumer) {
     consumer_ = std::make_unique<KafkaConsumer>(process_, surroundings_, *options_.consumer);
+  }
+  if (options_.admin) admin_ = std::make_unique<KafkaAdmin>(process_, surroundings_, options_.name);
+  if (options_.pulsar_producer) {
+    pulsar_producer_ = std::make_unique<PulsarProducer>(process_, surroundings_, *options_.pulsar_producer);
+    pulsar_ = pulsar_producer_.get();
+  }
+  if (options_.pulsar_consumer) {
+    pulsar_consumer_ =
+        std::make_unique<PulsarConsumer>(process_, surroundings_, *options_.pulsar_consumer, history_, self_);
+    pulsar_ = pulsar_consumer_.get();
   }
   process_.spawn(work());
 }
@@ -88,7 +119,7 @@ Task<void> Actor::work() {
 Task<Outcome> Actor::run_program(const Job& job) {
   Outcome outcome;
   for (const Operation& operation : job.operations) {
-    if (can_do(options_, operation)) continue;
+    if (can_do(options_, operation) && !options_.admin) continue;
     outcome.result.error = ErrorCode::kInvalidRequest;  // now and for ever
     co_return outcome;
   }
@@ -98,10 +129,10 @@ Task<Outcome> Actor::run_program(const Job& job) {
       const bool good = co_await run_round(job, outcome);
       if (good) break;
       ++outcome.failures;
-      const std::optional<ErrorCode> ended = co_await recover();
+      const Result ended = co_await recover();
       // Somebody else may work under its name: both would go on for ever.
-      if (ended && ++replaced > kMostReplaced) {
-        outcome.result.error = *ended;
+      if (!ended.ok() && ++replaced > kMostReplaced) {
+        outcome.result = ended;
         co_return outcome;
       }
       co_await process_.sleep(kRetryBackoff_ns);
@@ -121,13 +152,15 @@ Task<bool> Actor::run_round(const Job& job, Outcome& outcome) {
   co_return true;
 }
 
-Task<std::optional<ErrorCode>> Actor::recover() {
-  if (producer_ == nullptr || !producer_->transactional()) co_return std::nullopt;
-  ErrorCode why = producer_->failure();
+Task<Result> Actor::recover() {
+  if (pulsar_ != nullptr) co_return pulsar_->obstacle();
+  Result why;
+  if (producer_ == nullptr || !producer_->transactional()) co_return why;
+  why.error = producer_->failure();
   if (!producer_->useless()) {
     const Outcome aborted = co_await end_transaction(false);
-    if (aborted.result.ok()) co_return std::nullopt;
-    why = aborted.result.error;
+    why.error = aborted.result.error;
+    if (why.ok()) co_return why;
   }
   make_producer();
   co_await producer_->initialise();
@@ -136,6 +169,8 @@ Task<std::optional<ErrorCode>> Actor::recover() {
 
 Task<Outcome> Actor::perform(const Operation& operation) {
   Outcome outcome;
+  if (pulsar_ != nullptr && can_do(options_, operation)) co_return co_await perform_with_pulsar(operation);
+  if (admin_ != nullptr && can_do(options_, operation)) co_return co_await administer(operation);
   const bool produces = operation.kind <= Operation::Kind::send_offset;
   if (produces ? producer_ == nullptr : consumer_ == nullptr) {
     outcome.result.error = ErrorCode::kInvalidRequest;
@@ -182,6 +217,42 @@ Task<Outcome> Actor::perform(const Operation& operation) {
       co_await consumer_->leave();
       if (history_ != nullptr) history_->clients[self_].left = true;
       break;
+    default:
+      outcome.result.error = ErrorCode::kInvalidRequest;
+  }
+  co_return outcome;
+}
+
+Task<Outcome> Actor::perform_with_pulsar(const Operation& operation) {
+  Outcome outcome;
+  if (operation.kind == Operation::Kind::initialise) {
+    outcome.result = co_await pulsar_->initialise();
+  } else if (operation.kind == Operation::Kind::send) {
+    outcome = co_await send(operation.batch);
+  } else if (operation.kind == Operation::Kind::poll) {
+    Polled polled = co_await pulsar_consumer_->poll(operation.count, operation.wait_ns);
+    outcome.result = polled.result;
+    outcome.records = std::move(polled.records);
+  } else if (operation.kind == Operation::Kind::acknowledge) {
+    const auto type = operation.cumulative ? pulsar::AckType::cumulative : pulsar::AckType::individual;
+    outcome.result = co_await pulsar_consumer_->acknowledge(operation.batch.values, type);
+  } else if (operation.kind == Operation::Kind::negative_acknowledge) {
+    outcome.result = pulsar_consumer_->acknowledge_negatively(operation.batch.values);
+  } else {
+    pulsar_->close();
+  }
+  co_return outcome;
+}
+
+Task<Outcome> Actor::administer(const Operation& operation) {
+  Outcome outcome;
+  const std::string& topic = operation.batch.topic;
+  if (operation.kind == Operation::Kind::create_topic) {
+    outcome.result = co_await admin_->create_topic(topic, operation.partitions);
+  } else if (operation.kind == Operation::Kind::delete_topic) {
+    outcome.result = co_await admin_->delete_topic(topic);
+  } else {
+    outcome.result = co_await admin_->delete_records(topic, operation.batch.partition, operation.offset);
   }
   co_return outcome;
 }
@@ -200,14 +271,21 @@ Task<Outcome> Actor::send(const Outgoing& batch) {
     write.begun = ++history_->last;
     history_->writes.push_back(std::move(write));
   }
-  const Sent sent = co_await producer_->send(unique);
+  Sent sent;
   Outcome outcome;
+  if (producer_ != nullptr) {
+    sent = co_await producer_->send(unique);
+  } else {
+    sent = co_await pulsar_producer_->send(unique);
+    outcome.entry = sent.entry;
+  }
   outcome.result = sent.result;
   outcome.base_offset = sent.base_offset;
   for (std::size_t i = 0; history_ != nullptr && i < unique.values.size(); ++i) {
     History::Write& write = history_->writes[first + i];
     if (!sent.result.unknown) write.fate = sent.result.ok() ? Fate::done : Fate::refused;
     if (sent.base_offset >= 0) write.offset = sent.base_offset + static_cast<std::int64_t>(i);
+    write.id = {sent.entry, static_cast<std::int32_t>(i)};
     write.ended = ++history_->last;
   }
   co_return outcome;

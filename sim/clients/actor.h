@@ -12,8 +12,11 @@
 #include <vector>
 
 #include "sim/clients/history.h"
+#include "sim/clients/kafka_admin.h"
 #include "sim/clients/kafka_consumer.h"
 #include "sim/clients/kafka_producer.h"
+#include "sim/clients/pulsar_consumer.h"
+#include "sim/clients/pulsar_producer.h"
 
 namespace wt::clients {
 
@@ -29,13 +32,20 @@ struct Operation {
     seek,
     commit,
     leave,
+    acknowledge,
+    negative_acknowledge,
+    create_topic,
+    delete_topic,
+    delete_records,
   };
   Kind kind = Kind::send;
-  Outgoing batch;           // send; its topic and partition also of poll, seek and send_offset
+  Outgoing batch;           // send; its topic, partition and values also of others that name them
   std::string group;        // send_offset
-  std::int64_t offset = 0;  // seek, send_offset
+  std::int64_t offset = 0;  // seek, send_offset, delete_records
   std::size_t count = 0;    // poll: so many records; 0: all that can be read now
   DurationNs wait_ns = 30 * kSecond_ns;
+  bool cumulative = false;       // acknowledge
+  std::int32_t partitions = -1;  // create_topic
 };
 
 struct Job {
@@ -48,6 +58,7 @@ struct Job {
 struct Outcome {
   Result result;
   std::int64_t base_offset = -1;
+  std::optional<std::int64_t> entry;  // instead, of a Pulsar producer
   std::vector<Received> records;
   std::int32_t failures = 0;  // of a program: operations that had to be done anew
 };
@@ -56,6 +67,16 @@ struct ActorOptions {
   std::string name;
   std::optional<ProducerOptions> producer;
   std::optional<ConsumerOptions> consumer;
+  // Each of these is a client of its own.
+  bool admin = false;
+  std::optional<PulsarProducerOptions> pulsar_producer;
+  std::optional<PulsarConsumerOptions> pulsar_consumer;
+
+  // The one topic of a Pulsar client; null for others.
+  const std::string* topic() const {
+    if (pulsar_producer) return &pulsar_producer->common.topic;
+    return pulsar_consumer ? &pulsar_consumer->common.topic : nullptr;
+  }
 };
 
 class Actor : public ProcessPart {
@@ -66,15 +87,19 @@ class Actor : public ProcessPart {
 
   // `done` is told in an event of the process; not at all when that dies first.
   void add(Job job, Done done);
+  const ActorOptions& options() const noexcept { return options_; }
   const KafkaConsumer* consumer() const noexcept { return consumer_.get(); }
 
  private:
   Task<void> work();
   Task<Outcome> run_program(const Job& job);
   Task<bool> run_round(const Job& job, Outcome& outcome);
-  // After a failure: leaves nothing open. Why that took a new producer; nothing when it did not.
-  Task<std::optional<kafka::ErrorCode>> recover();
+  // After a failure: leaves nothing open. Tells why that took a new producer, or what else trying again may
+  // never cure.
+  Task<Result> recover();
   Task<Outcome> perform(const Operation& operation);
+  Task<Outcome> perform_with_pulsar(const Operation& operation);
+  Task<Outcome> administer(const Operation& operation);
   Task<Outcome> send(const Outgoing& batch);
   Task<Outcome> end_transaction(bool commit);
   Task<Outcome> poll(const Operation& operation);
@@ -97,6 +122,10 @@ class Actor : public ProcessPart {
   Channel<Ordered> jobs_;
   std::unique_ptr<KafkaProducer> producer_;
   std::unique_ptr<KafkaConsumer> consumer_;
+  std::unique_ptr<KafkaAdmin> admin_;
+  std::unique_ptr<PulsarProducer> pulsar_producer_;
+  std::unique_ptr<PulsarConsumer> pulsar_consumer_;
+  PulsarClient* pulsar_ = nullptr;  // either of them
 };
 
 }  // namespace wt::clients

@@ -20,7 +20,15 @@ struct History {
   using Place = std::pair<std::string, std::int32_t>;  // topic and partition
   // Everything that is begun, ended or seen has a moment of its own; 0: never.
   using Moment = std::uint64_t;
+  using MessageId = std::pair<std::int64_t, std::int32_t>;  // Pulsar's: an entry, and a place in its batch
 
+  struct Subscription {
+    enum class Order : std::uint8_t { none, by_key, whole };  // that its type promises
+    std::string topic;
+    std::string name;
+    Order order = Order::whole;
+    bool from_start = true;
+  };
   struct Client {
     std::string name;
     bool once = false;                     // its producer is idempotent: a record is there once
@@ -28,6 +36,8 @@ struct History {
     std::string group;                     // in which it shares the partitions of topics; empty: none
     std::vector<std::string> topics = {};  // these
     bool left = false;                     // its group, for good
+    bool publishes = false;  // it is a Pulsar producer: whether a record is there once is up to the topic
+    std::optional<Subscription> subscription = std::nullopt;  // of a Pulsar consumer
   };
   struct Write {
     std::uint32_t client = 0;
@@ -39,6 +49,7 @@ struct History {
     std::uint32_t transaction = 0;  // place in `transactions` + 1; 0: none
     Moment begun = 0;
     Moment ended = 0;
+    MessageId id = {-1, 0};  // that a Pulsar producer was told
   };
   struct Read {
     std::uint32_t client = 0;
@@ -47,6 +58,19 @@ struct History {
     std::int64_t offset = 0;
     std::string value;
     Moment seen = 0;
+  };
+  // A Pulsar consumer has handed a message to its application.
+  struct Delivery {
+    std::uint32_t client = 0;
+    Place place;
+    MessageId id;
+    std::optional<std::string> key;  // of its entry
+    std::string value;
+    Moment asked = 0;  // when the consumer subscribed at the broker that sent it
+    Moment seen = 0;
+    Moment confirmed = 0;  // its acknowledgement was …
+    bool by_owner =
+        false;  // … by that broker, before it had to subscribe anew: so that one still owned the topic
   };
   // A group reads on from here whatever it has read before: somebody said so, or it began at the end.
   struct Leap {
@@ -70,8 +94,9 @@ struct History {
   };
 
   std::vector<Client> clients;
-  std::vector<Write> writes;  // of each client in the order of sending
-  std::vector<Read> reads;    // of each client in the order of seeing
+  std::vector<Write> writes;         // of each client in the order of sending
+  std::vector<Read> reads;           // of each client in the order of seeing
+  std::vector<Delivery> deliveries;  // in the order of seeing
   std::vector<Leap> leaps;
   std::vector<Commit> commits;  // in the order in which they were begun
   std::vector<Transaction> transactions;

@@ -6,6 +6,8 @@
 #include <tuple>
 #include <utility>
 
+#include "sim/clients/delivery_check.h"
+
 namespace wt::clients {
 namespace {
 
@@ -27,10 +29,13 @@ class Judge {
     check_places();
     check_writes();
     check_transactions();
-    check_order();
+    check_order([](const History::Write& write) { return write.offset; });
+    check_order([](const History::Write& write) { return write.id.first; });
     check_readers();
     check_groups();
     check_commits();
+    for (Anomaly& one : check_deliveries(history_, audit_, committed_log_))
+      complain(one.kind.c_str(), std::move(one.what));
     return std::move(found_);
   }
 
@@ -70,6 +75,10 @@ class Judge {
     const auto found = writes_.find({place, value});
     return found == writes_.end() ? nullptr : &history_.writes[found->second];
   }
+  bool is_kept_once(const History::Write& write) const {
+    const History::Client& client = history_.clients[write.client];
+    return client.publishes ? audit_.deduplicated.count(write.place.first) != 0 : client.once;
+  }
 
   // All who say what lies at an offset say the same, and a record lies at one offset.
   void check_places() {
@@ -89,7 +98,7 @@ class Judge {
       std::map<std::string_view, std::int64_t> seen;
       for (const auto& [offset, value] : log) {
         const History::Write* const write = write_of(place, value);
-        if (write == nullptr || !history_.clients[write->client].once) continue;
+        if (write == nullptr || !is_kept_once(*write)) continue;
         const auto [first, is_new] = seen.emplace(value, offset);
         if (is_new) continue;
         complain("duplicate", "'" + value + "' of " + name(write->client) + " is in " + text_of(place) +
@@ -138,25 +147,28 @@ class Judge {
                            (write.transaction == 0 ? "" : " and committed") + " and is not in " +
                            text_of(write.place) + ".");
     }
-    for (const History::Read& read : history_.reads) {
-      if (!audit_.strangers && sent_.count({read.place, read.value}) == 0) {
-        complain("unsent", name(read.client) + " has read '" + read.value + "' at offset " +
-                               std::to_string(read.offset) + " of " + text_of(read.place) +
-                               ", which nobody has sent there.");
-      }
-      const History::Write* const write = write_of(read.place, read.value);
-      if (write == nullptr) continue;
-      const std::string record = "'" + read.value + "' in " + text_of(read.place);
-      if (write->fate == Fate::refused)
-        complain("refused-read", name(read.client) + " has read " + record + ", which was refused.");
-      if (write->transaction == 0 || !history_.clients[read.client].read_committed) continue;
-      const History::Transaction& transaction = history_.transactions[write->transaction - 1];
-      if (transaction.fate == Fate::refused) {
-        complain("aborted-read",
-                 name(read.client) + " has read " + record + ", which belongs to an aborted transaction.");
-      } else if (read.seen < transaction.ending) {
-        complain("early-read", name(read.client) + " has read " + record + " before anybody committed it.");
-      }
+    for (const History::Read& read : history_.reads) check_seen(read, "offset", read.offset);
+    for (const History::Delivery& one : history_.deliveries) check_seen(one, "entry", one.id.first);
+  }
+  template <class Seen>
+  void check_seen(const Seen& read, const char* unit, std::int64_t position) {
+    const History::Write* const write = write_of(read.place, read.value);
+    if (write == nullptr && !audit_.strangers && sent_.count({read.place, read.value}) == 0) {
+      complain("unsent", name(read.client) + " has read '" + read.value + "' at " + unit + " " +
+                             std::to_string(position) + " of " + text_of(read.place) +
+                             ", which nobody has sent there.");
+    }
+    if (write == nullptr) return;
+    const auto has_read = [&] {
+      return name(read.client) + " has read '" + read.value + "' in " + text_of(read.place);
+    };
+    if (write->fate == Fate::refused) complain("refused-read", has_read() + ", which was refused.");
+    if (write->transaction == 0 || !history_.clients[read.client].read_committed) return;
+    const History::Transaction& transaction = history_.transactions[write->transaction - 1];
+    if (transaction.fate == Fate::refused) {
+      complain("aborted-read", has_read() + ", which belongs to an aborted transaction.");
+    } else if (read.seen < transaction.ending) {
+      complain("early-read", has_read() + " before anybody committed it.");
     }
   }
 
@@ -183,10 +195,11 @@ class Judge {
   }
 
   // Who was acknowledged before another record was sent lies before it.
-  void check_order() {
+  void check_order(std::int64_t (*position_of)(const History::Write&)) {
     std::map<Place, std::map<std::int64_t, const History::Write*>> acknowledged;
     for (const History::Write& write : history_.writes) {
-      if (write.fate == Fate::done && write.offset >= 0) acknowledged[write.place][write.offset] = &write;
+      if (write.fate == Fate::done && position_of(write) >= 0)
+        acknowledged[write.place][position_of(write)] = &write;
     }
     for (const auto& [place, writes] : acknowledged) {
       const History::Write* latest = nullptr;  // to begin, of those before
@@ -306,6 +319,7 @@ std::vector<Anomaly> check_history(const History& history, const Audit& audit) {
   const auto is_gone = [&audit](const auto& one) { return audit.deleted.count(one.place.first) != 0; };
   std::erase_if(left.writes, is_gone);
   std::erase_if(left.reads, is_gone);
+  std::erase_if(left.deliveries, is_gone);
   std::erase_if(left.commits, is_gone);
   return Judge(left, audit).run();
 }

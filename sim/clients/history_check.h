@@ -1,8 +1,8 @@
 // What clients must never see, whatever happened to the cluster. Judges histories alone, so those of real
 // clients as well.
 //
-//   inconsistent   two records at one offset
-//   duplicate      a record of an idempotent producer is there twice
+//   inconsistent   two records at one offset or message id; the two protocols see another order
+//   duplicate      a record of an idempotent producer, or a deduplicated message, is there twice
 //   lost           what was acknowledged is not there
 //   refused-read   somebody saw a record whose producer was told that it was refused
 //   aborted-read   a reader of committed records saw one of an aborted transaction …
@@ -14,6 +14,9 @@
 //   unseen         no member of a group ever got a record that its group has read past
 //   rewound        a group has read further than somebody else says later: a member that is none any more
 //   unsent         there is a record that nobody has sent
+//   undelivered    no consumer of a subscription without backlog ever got a message
+//   undone         a message came again after its acknowledgement was confirmed
+//   overtaken      a subscription got a message before an earlier one (Key_Shared: of its key; Shared: never)
 //
 // Values that were sent more than once to a partition say nothing.
 #pragma once
@@ -43,6 +46,10 @@ struct Audit {
   std::set<std::string> deleted;    // topics that were: what was seen of them says nothing
   std::map<History::Place, std::int64_t> log_starts;  // what lies before is let go; without: 0
   std::map<std::string, std::map<History::Place, std::int64_t>> drained;  // groups that have read all before
+  std::set<std::string> deduplicated;  // topics that keep once what a Pulsar producer sends again
+  // Subscriptions, by name and partition, whose consumers have acknowledged all before this offset.
+  std::map<std::pair<std::string, History::Place>, std::int64_t> acknowledged;
+  bool commands_lost = false;  // a rule may have dropped what Pulsar's clients say once only, such as permits
   bool offsets_expire = false;  // the run took longer than groups without members keep what was committed
   bool strangers = false;       // others have written too, and members of groups may be others
 };

@@ -24,6 +24,7 @@ struct Surroundings {
   NodeId node = 0;
   std::vector<std::int32_t> brokers;
   std::function<NodeId(std::int32_t broker)> node_of;
+  std::function<NodeId(const std::string& url)> node_at;  // that a Pulsar lookup names; 0: nobody is there
 };
 
 // How a request ended.
@@ -32,6 +33,7 @@ struct Result {
   bool unknown = false;  // nobody said what became of it: it may have been carried out
   // One of its requests was never answered: that may still be carried out, whatever was said to the others.
   bool comes_late = false;
+  std::string_view pulsar_error = {};  // what a Pulsar client calls the error; it stands for Kafka's name
   bool ok() const noexcept { return error == kafka::ErrorCode::kNone; }
 };
 
@@ -64,6 +66,9 @@ class KafkaClient {
     if (!answer.ok()) co_return answer.status();
     co_return std::move(*answer->template get<Response>());
   }
+  // The same without types.
+  Task<StatusOr<kafka::AnyMessage>> exchange(std::int32_t broker, const kafka::ApiSpec& api,
+                                             kafka::Version version, const void* body, DurationNs more_ns);
 
   // Asks the coordinator of `key` until it says what another try would not change, or the time is over.
   // `code_of` finds the error in the answer.
@@ -116,8 +121,6 @@ class KafkaClient {
 
  private:
   Task<KafkaConnection*> reach(std::int32_t broker);
-  Task<StatusOr<kafka::AnyMessage>> exchange(std::int32_t broker, const kafka::ApiSpec& api,
-                                             kafka::Version version, const void* body, DurationNs more_ns);
   Task<bool> refresh(std::int32_t broker, const std::string& topic);
 
   Process& process_;

@@ -28,6 +28,10 @@ struct Received {
   std::int64_t offset = 0;
   std::optional<std::string> key;
   std::optional<std::string> value;
+  // Pulsar's clients get these instead of an offset.
+  std::int64_t entry = -1;
+  std::int32_t batch_index = -1;
+  std::uint32_t redelivery_count = 0;
 };
 
 struct Polled {

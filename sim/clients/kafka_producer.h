@@ -36,6 +36,7 @@ struct Outgoing {
 struct Sent {
   Result result;
   std::int64_t base_offset = -1;  // also -1 when the broker knew the batch and not its offset any more
+  std::int64_t entry = -1;        // the same for Pulsar's clients, which know no offsets
 };
 
 class KafkaProducer {

@@ -3,7 +3,9 @@
 #include <utility>
 
 #include "sim/clients/actor.h"
+#include "sim/cluster/client_orders.h"
 #include "sim/cluster/json_fields.h"
+#include "sim/pulsar/topics/addresses.h"
 
 namespace wt::cluster {
 
@@ -13,124 +15,6 @@ using clients::Outcome;
 
 namespace {
 
-constexpr std::int64_t kMaxMilliseconds = std::int64_t{7} * 24 * 3600 * 1000;
-constexpr std::int64_t kMaxRounds = 1'000'000;
-constexpr std::int64_t kMaxPartition = 1'000'000;
-
-DurationNs milliseconds(Fields& fields, std::string_view name, DurationNs otherwise_ns) {
-  return fields.number(name, to_ms(otherwise_ns), 0, kMaxMilliseconds) * kMillisecond_ns;
-}
-
-std::vector<std::string> texts(Fields& fields, std::string_view name) {
-  std::vector<std::string> out;
-  const json::array* list = fields.array(name);
-  for (std::size_t i = 0; list != nullptr && i < list->size(); ++i) {
-    const json::value& item = (*list)[i];
-    if (item.is_string()) {
-      out.emplace_back(view(item.get_string()));
-    } else {
-      fields.fail("The field '" + std::string(name) + "' must be a list of texts.");
-    }
-  }
-  return out;
-}
-
-clients::ProducerOptions producer_options(Fields fields, const std::string& name, std::string& error) {
-  clients::ProducerOptions options;
-  options.client_id = name;
-  options.transactional_id = fields.text("transactional_id", "");
-  options.idempotent = fields.flag("idempotent", true);
-  options.transaction_timeout_ms =
-      static_cast<std::int32_t>(fields.number("transaction_timeout_ms", 60'000, 1, 900'000));
-  options.request_timeout_ns = milliseconds(fields, "request_timeout_ms", options.request_timeout_ns);
-  options.delivery_timeout_ns = milliseconds(fields, "delivery_timeout_ms", options.delivery_timeout_ns);
-  if (!options.transactional_id.empty() && !options.idempotent)
-    fields.fail("A transactional producer is idempotent.");
-  fields.finish();
-  error = fields.error();
-  return options;
-}
-
-clients::ConsumerOptions consumer_options(Fields fields, const std::string& name, std::string& error) {
-  clients::ConsumerOptions options;
-  options.member.client_id = name;
-  options.member.group = fields.text("group", "");
-  options.member.topics = texts(fields, "topics");
-  options.member.instance_id = fields.text("instance_id", "");
-  const std::string protocol = fields.text("protocol", "classic");
-  options.member.consumer_protocol = protocol == "consumer";
-  options.member.session_timeout_ms =
-      static_cast<std::int32_t>(fields.number("session_timeout_ms", 45'000, 1, 1'800'000));
-  const std::string isolation = fields.text("isolation", "read_uncommitted");
-  options.read_committed = isolation == "read_committed";
-  const std::string reset = fields.text("auto_offset_reset", "earliest");
-  if (reset == "latest") options.reset = clients::ConsumerOptions::Reset::latest;
-  if (reset == "none") options.reset = clients::ConsumerOptions::Reset::none;
-  options.request_timeout_ns = milliseconds(fields, "request_timeout_ms", options.request_timeout_ns);
-  if (protocol != "classic" && protocol != "consumer")
-    fields.fail("The field 'protocol' must be \"classic\" or \"consumer\".");
-  if (isolation != "read_uncommitted" && isolation != "read_committed")
-    fields.fail("The field 'isolation' must be \"read_uncommitted\" or \"read_committed\".");
-  if (reset != "earliest" && reset != "latest" && reset != "none")
-    fields.fail("The field 'auto_offset_reset' must be \"earliest\", \"latest\" or \"none\".");
-  if (!options.member.topics.empty() && options.member.group.empty())
-    fields.fail("A consumer that subscribes to topics needs a 'group'.");
-  fields.finish();
-  error = fields.error();
-  return options;
-}
-
-// The fields of one operation, without the client.
-Operation read_operation(Operation::Kind kind, Fields& fields) {
-  Operation operation;
-  operation.kind = kind;
-  const bool names_partition = kind == Operation::Kind::send || kind == Operation::Kind::send_offset ||
-                               kind == Operation::Kind::poll || kind == Operation::Kind::seek;
-  if (names_partition) {
-    const std::optional<std::string> otherwise =
-        kind == Operation::Kind::poll ? std::optional<std::string>("") : std::nullopt;
-    operation.batch.topic = fields.text("topic", otherwise);
-    operation.batch.partition = static_cast<std::int32_t>(fields.number("partition", 0, 0, kMaxPartition));
-  }
-  if (kind == Operation::Kind::send) {
-    if (fields.has("key")) operation.batch.key = fields.text("key");
-    operation.batch.values = texts(fields, "value");
-    if (operation.batch.values.empty()) fields.fail("The field 'value' must be a list of one value or more.");
-  }
-  if (kind == Operation::Kind::send_offset) operation.group = fields.text("group");
-  if (kind == Operation::Kind::send_offset || kind == Operation::Kind::seek)
-    operation.offset = fields.number("offset", std::nullopt, 0);
-  if (kind == Operation::Kind::poll) {
-    operation.count = static_cast<std::size_t>(fields.number("count", 0, 0, kMaxRounds));
-    operation.wait_ns = milliseconds(fields, "wait_ms", operation.wait_ns);
-  }
-  return operation;
-}
-
-struct KindName {
-  std::string_view name;
-  Operation::Kind kind;
-};
-
-constexpr KindName kKinds[] = {
-    {"send", Operation::Kind::send},
-    {"begin_transaction", Operation::Kind::begin_transaction},
-    {"commit_transaction", Operation::Kind::commit_transaction},
-    {"abort_transaction", Operation::Kind::abort_transaction},
-    {"send_offset", Operation::Kind::send_offset},
-    {"poll", Operation::Kind::poll},
-    {"seek", Operation::Kind::seek},
-    {"commit", Operation::Kind::commit},
-    {"leave", Operation::Kind::leave},
-};
-
-const KindName* kind_named(std::string_view name) {
-  for (const KindName& known : kKinds) {
-    if (known.name == name) return &known;
-  }
-  return nullptr;
-}
-
 json::value text_or_null(const std::optional<std::string>& text) {
   if (!text) return nullptr;
   return json::value(json::string(text->data(), text->size()));
@@ -138,7 +22,9 @@ json::value text_or_null(const std::optional<std::string>& text) {
 
 std::string answer_of(const Job& job, const Outcome& outcome) {
   if (!outcome.result.ok()) {
-    const std::string_view name = kafka::error_name(outcome.result.error);
+    const std::string_view name = outcome.result.pulsar_error.empty()
+                                      ? kafka::error_name(outcome.result.error)
+                                      : outcome.result.pulsar_error;
     return error_answer(name, outcome.result.unknown
                                   ? "The client gave up; whether it was carried out is not known."
                                   : "The client was refused.");
@@ -149,14 +35,21 @@ std::string answer_of(const Job& job, const Outcome& outcome) {
     return ok_answer(std::move(fields));
   }
   const Operation::Kind kind = job.operations.front().kind;
-  if (kind == Operation::Kind::send) fields["base_offset"] = outcome.base_offset;
+  if (outcome.entry) fields["entry"] = *outcome.entry;
+  if (kind == Operation::Kind::send && !outcome.entry) fields["base_offset"] = outcome.base_offset;
   if (kind == Operation::Kind::poll) {
     json::array records;
     for (const clients::Received& record : outcome.records) {
       json::object item;
       item["topic"] = record.topic;
       item["partition"] = record.partition;
-      item["offset"] = record.offset;
+      if (record.entry < 0) {
+        item["offset"] = record.offset;
+      } else {
+        item["entry"] = record.entry;
+        item["batch_index"] = record.batch_index;
+        item["redelivery_count"] = record.redelivery_count;
+      }
       item["key"] = text_or_null(record.key);
       item["value"] = text_or_null(record.value);
       records.emplace_back(std::move(item));
@@ -178,20 +71,11 @@ struct ClientWords {
   using Run = std::string (*)(Clients& all, Fields& fields);
 
   static std::string add_client(Clients& all, Fields& fields) {
-    clients::ActorOptions options;
-    options.name = fields.text("name");
-    const json::object* producer = fields.object("kafka_producer");
-    const json::object* consumer = fields.object("kafka_consumer");
-    std::string error;
-    if (producer != nullptr) options.producer = producer_options(Fields(*producer), options.name, error);
-    if (consumer != nullptr && error.empty())
-      options.consumer = consumer_options(Fields(*consumer), options.name, error);
-    fields.finish();
+    const clients::ActorOptions options = read_client(fields);
     if (!fields.ok()) return error_answer("invalid_argument", fields.error());
-    if (!error.empty()) return error_answer("invalid_argument", error);
-    if (options.name.empty()) return error_answer("invalid_argument", "The client's name is empty.");
-    if (producer == nullptr && consumer == nullptr)
-      return error_answer("invalid_argument", "A client needs a 'kafka_producer' or a 'kafka_consumer'.");
+    if (options.topic() != nullptr && !all.cluster_.options().pulsar)
+      return error_answer("invalid_argument",
+                          "The brokers of this cluster have no port for Pulsar's clients.");
     if (all.clients_.count(options.name) != 0)
       return error_answer("already_exists", "There is a client '" + options.name + "'.");
     const clients::Surroundings around = all.surroundings(options.name);
@@ -199,7 +83,7 @@ struct ClientWords {
     Clients::Client& client = all.clients_[options.name];
     client.process = process.id();
     client.actor = &process.emplace<clients::Actor>(process, around, options, all.history_);
-    if (options.producer && !options.producer->transactional_id.empty()) {
+    if (options.topic() != nullptr || (options.producer && !options.producer->transactional_id.empty())) {
       Job job;
       job.operations.emplace_back().kind = Operation::Kind::initialise;
       return all.begin(options.name, std::move(job));
@@ -208,30 +92,14 @@ struct ClientWords {
     return ok_answer();
   }
 
+  static const std::string* topic_of(const Clients& all, const std::string& name) {
+    const auto found = all.clients_.find(name);
+    return found == all.clients_.end() ? nullptr : found->second.actor->options().topic();
+  }
+
   static std::string run_program(Clients& all, Fields& fields) {
     const std::string name = fields.text("client");
-    Job job;
-    job.program = true;
-    job.rounds = static_cast<std::int32_t>(fields.number("rounds", 1, 1, kMaxRounds));
-    job.every_ns = milliseconds(fields, "every_ms", 0);
-    const json::array* operations = fields.array("operations");
-    for (std::size_t i = 0; operations != nullptr && i < operations->size(); ++i) {
-      if (!(*operations)[i].is_object()) {
-        fields.fail("Each of the 'operations' must be an object.");
-        break;
-      }
-      Fields of_operation((*operations)[i].get_object());
-      const std::string word = of_operation.text("do");
-      const KindName* const known = kind_named(word);
-      if (known == nullptr) {
-        fields.fail("A client cannot '" + word + "'.");
-        break;
-      }
-      job.operations.push_back(read_operation(known->kind, of_operation));
-      of_operation.finish();
-      if (!of_operation.ok()) fields.fail(of_operation.error());
-    }
-    if (job.operations.empty()) fields.fail("The field 'operations' names no operation.");
+    Job job = read_program(fields, topic_of(all, name));
     fields.finish();
     if (!fields.ok()) return error_answer("invalid_argument", fields.error());
     if (all.clients_.count(name) == 0) return no_client(name);
@@ -275,16 +143,16 @@ struct ClientWords {
 };
 
 bool Clients::knows(std::string_view command) {
-  return ClientWords::find(command) != nullptr || kind_named(command) != nullptr;
+  return ClientWords::find(command) != nullptr || kind_named(command);
 }
 
 std::string Clients::execute(const std::string& word, Fields& fields) {
   if (const ClientWords::Run run = ClientWords::find(word)) return run(*this, fields);
-  const KindName* const known = kind_named(word);
-  if (known == nullptr) return error_answer("invalid_argument", "There is no command '" + word + "'.");
+  const std::optional<Operation::Kind> known = kind_named(word);
+  if (!known) return error_answer("invalid_argument", "There is no command '" + word + "'.");
   const std::string name = fields.text("client");
   Job job;
-  job.operations.push_back(read_operation(known->kind, fields));
+  job.operations.push_back(read_operation(*known, fields, ClientWords::topic_of(*this, name)));
   fields.finish();
   if (!fields.ok()) return error_answer("invalid_argument", fields.error());
   if (clients_.count(name) == 0) return no_client(name);
@@ -301,6 +169,15 @@ clients::Surroundings Clients::surroundings(const std::string& name) {
   surroundings.brokers = cluster_.broker_ids();
   surroundings.node_of = [this](std::int32_t broker) {
     return cluster_.has_broker(broker) ? cluster_.broker_node(broker) : NodeId{0};
+  };
+  surroundings.node_at = [this](const std::string& url) {
+    for (const std::int32_t id : cluster_.broker_ids()) {
+      const broker::Broker* const broker = cluster_.broker(id);
+      if (broker != nullptr &&
+          pulsar::pulsar_url(broker->image(), id, cluster_.options().security.tls()) == url)
+        return cluster_.broker_node(id);
+    }
+    return NodeId{0};
   };
   return surroundings;
 }

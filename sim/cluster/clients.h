@@ -7,6 +7,9 @@
 //       "protocol":"classic","isolation":"read_committed","auto_offset_reset":"earliest",
 //       "session_timeout_ms":45000,"request_timeout_ms":30000}}
 //       without topics it reads the partitions that `poll` names
+//   {"do":"add_client","name":"till","pulsar_producer":{"topic":"orders","access_mode":"Shared"}}
+//   {"do":"add_client","name":"mail","pulsar_consumer":{"topic":"orders","subscription":"s","type":"Shared"}}
+//   {"do":"add_client","name":"ops","kafka_admin":{}}     for create_topic, delete_topic, delete_records
 //   {"do":"remove_client","client":"shop"}    it dies as a process does; also pause_client, resume_client
 //   {"do":"send","client":"shop","topic":"orders","partition":0,"key":"k","value":["a","b"]}   one batch
 //   {"do":"begin_transaction","client":"shop"}   also commit_transaction, abort_transaction
@@ -15,11 +18,12 @@
 //       waits for so many records and takes no more; without a count: all that can be read now
 //   {"do":"seek","client":"audit","topic":"orders","partition":0,"offset":0}
 //   {"do":"commit","client":"audit"}             also leave: it leaves its group
+//   {"do":"acknowledge","client":"mail","value":["a"],"cumulative":false}     also negative_acknowledge
 //   {"do":"run_program","client":"shop","rounds":12,"every_ms":100,"operations":[{"do":"send",…}]}
 //       repeats operations as an application does: what fails is done anew; '%' in values is a running number
 //
-// A client does one thing after the other. What it is refused is answered with the name of Kafka's error as
-// the code, such as PRODUCER_FENCED.
+// A client does one thing after the other. What it is refused is answered with the name of its protocol's
+// error as the code, such as PRODUCER_FENCED or ConsumerBusy.
 #pragma once
 
 #include <map>

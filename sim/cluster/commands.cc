@@ -6,6 +6,7 @@
 #include "sim/cluster/control_commands.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/controller/names.h"
+#include "sim/controller/policies.h"
 
 namespace wt::cluster {
 namespace {
@@ -67,6 +68,8 @@ struct CommandTable {
     read_texts(fields.object("properties"), [&](std::string key, std::string value) {
       topic.properties[std::move(key)] = std::move(value);
     });
+    if (fields.flag("deduplication", false))
+      topic.properties[std::string(controller::kPolicyProperty) + "deduplicationEnabled"] = "true";
     fields.finish();
     if (!fields.ok()) return error_answer("invalid_argument", fields.error());
     const std::uint64_t operation = commands.begin();

@@ -113,7 +113,8 @@ class Streams {
   void set_connect_fault(NodeId node, ConnectFault fault) { connect_faults_[node] = fault; }
 
   // For tasks. Unavailable: refused. DeadlineExceeded: no answer in time.
-  Task<StatusOr<ByteStream>> connect(Process& process, NodeId from, NodeId to, DurationNs timeout_ns);
+  Task<StatusOr<ByteStream>> connect(Process& process, NodeId from, NodeId to, DurationNs timeout_ns,
+                                     Service service = Service::kafka);
 
   // The node goes silent: its connections neither end nor answer (half-open at the peers).
   void vanish(NodeId node);
@@ -196,7 +197,7 @@ class Streams {
   void expect_nothing(End& end);
   void tell_left(ConnectionId id);
   void changed(ConnectionId id, int side);
-  void accept_connect(std::uint64_t attempt, NodeId from, NodeId to, ProcessId connecting);
+  void accept_connect(std::uint64_t attempt, NodeId from, NodeId to, ProcessId connecting, Service service);
   void on_death(ProcessId process);
   bool is_congested(const Connection& connection, int side) const;
   void collect(ConnectionId id);

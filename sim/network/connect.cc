@@ -51,28 +51,31 @@ class Streams::ConnectAwaiter {
   StatusOr<ByteStream> result_ = make_status(StatusCode::kDeadlineExceeded, "no answer to connect in time");
 };
 
-Task<StatusOr<ByteStream>> Streams::connect(Process& process, NodeId from, NodeId to, DurationNs timeout_ns) {
+Task<StatusOr<ByteStream>> Streams::connect(Process& process, NodeId from, NodeId to, DurationNs timeout_ns,
+                                            Service service) {
   const std::uint64_t attempt = next_connect_++;
   ConnectAwaiter answer(*this, process, attempt, timeout_ns);
   const ProcessId connecting = process.id();
   if (process.alive()) {
     links_.transmit(from, to, "network.connect"_label, Links::WhenBlocked::wait,
-                    [this, attempt, from, to, connecting] { accept_connect(attempt, from, to, connecting); });
+                    [this, attempt, from, to, connecting, service] {
+                      accept_connect(attempt, from, to, connecting, service);
+                    });
   }
   StatusOr<ByteStream> stream = co_await answer;
   co_return stream;
 }
 
-void Streams::accept_connect(std::uint64_t attempt, NodeId from, NodeId to, ProcessId connecting) {
+void Streams::accept_connect(std::uint64_t attempt, NodeId from, NodeId to, ProcessId connecting,
+                             Service service) {
   const auto fault = connect_faults_.find(to);
   const ConnectFault mode = fault == connect_faults_.end() ? ConnectFault::none : fault->second;
   if (mode == ConnectFault::hang) return;
-  Acceptor* acceptor = mode == ConnectFault::refuse ? nullptr : acceptor_at(to, Service::kafka);
+  Acceptor* acceptor = mode == ConnectFault::refuse ? nullptr : acceptor_at(to, service);
   // The connecting end travels with the answer: whoever drops the answer closes it.
   StatusOr<ByteStream> answer = make_status(StatusCode::kUnavailable, "connection refused");
   if (acceptor != nullptr && kernel_.process(connecting) != nullptr) {
-    const ConnectionId id =
-        create(from, connecting, to, listeners_[{to, Service::kafka}].process, Service::kafka);
+    const ConnectionId id = create(from, connecting, to, listeners_[{to, service}].process, service);
     answer = ByteStream(this, id, 0);
     hand_over(*acceptor, id);
   }

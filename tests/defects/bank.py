@@ -16,6 +16,7 @@ import os
 import pathlib
 import re
 import shutil
+import statistics
 import subprocess
 import sys
 import time
@@ -26,6 +27,7 @@ PAGE = ROOT / "docs/bug-bank.md"
 # The first one that finds it counts.
 SEARCHES = [["--seeds", "4000"], ["--sweep", "--passes", "2"], ["--seeds", "20000", "--first", "4001"]]
 ROW = re.compile(r"^\| `([\w-]+)` \|")
+STEPS = re.compile(r"(\d+) → (\d+) \|$")
 PATCHED = re.compile(r"^\+\+\+ b/(\S+)", re.M)
 SOURCE = re.compile(r" -c (\S+)$")
 
@@ -64,13 +66,13 @@ def commands_of(build):
         if not unit or not unit.group(1).endswith((".cc", ".cxx")):
             continue
         path = build / unit.group(1)
-        grouped = re.findall(r'^#include "(\S+\.cc)"', path.read_text(), re.M) if path.suffix == ".cxx" else []
+        grouped = re.findall(r'^#include "(\S+\.cc)"', path.read_text(), re.M)
         for source in grouped or [str(path)]:
             units[os.path.relpath(source, ROOT)] = (path, command)
     return units, next(line for line in commands if " -o bin/wavetank " in line)
 
 
-def with_defects(build, paths):
+def with_defects(build, paths, jobs):
     """The program with all defects, each of them asleep."""
     home = build / "defects"
     shutil.rmtree(home, ignore_errors=True)
@@ -83,7 +85,7 @@ def with_defects(build, paths):
     units, link = commands_of(build)
     objects, compiling = [], []
     for unit, command in sorted({units[name] for name in names}):
-        text = unit.read_text() if unit.suffix == ".cxx" else f'#include "{unit}"\n'
+        text = unit.read_text() if build in unit.parents else f'#include "{unit}"\n'
         for name in names:
             text = text.replace(f'"{ROOT / name}"', f'"{home / name}"')
         copy = home / f"unit_{len(objects)}.cc"
@@ -91,18 +93,19 @@ def with_defects(build, paths):
         objects.append(str(copy.with_suffix(".o")))
         command = re.sub(r" -MD -MT \S+ -MF \S+", "", command)
         compiling.append(re.sub(r" -o \S+ -c \S+$", f" -w -include {HERE}/defect.h -o {objects[-1]} -c {copy}", command))
-    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+    with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
         list(pool.map(lambda command: subprocess.run(command, shell=True, cwd=build, check=True), compiling))
     program = home / "wavetank"
     subprocess.run(link.replace(" -o bin/wavetank ", f" {' '.join(objects)} -o {program} "), shell=True, cwd=build, check=True)
     return program
 
 
-def search(program, right_program, name):
+def search(program, right_program, name, jobs):
     """What the table says of how it was found, or None when nothing found it."""
     for arguments in SEARCHES:
         started = time.monotonic()
-        run = subprocess.run([program, "fuzz", *arguments, "--stop", "--json", "--out", program.parent / "found" / name],
+        run = subprocess.run([program, "fuzz", *arguments, "--jobs", str(jobs), "--stop", "--json",
+                              "--out", program.parent / "found" / name],
                              env={**os.environ, "WAVETANK_DEFECT": name}, capture_output=True, text=True, check=False)
         seconds = time.monotonic() - started
         answers = [json.loads(line) for line in run.stdout.splitlines()]
@@ -116,29 +119,42 @@ def search(program, right_program, name):
     return None
 
 
+def medians(rows):
+    """What the page says below its table."""
+    steps = [(int(match[1]), int(match[2])) for row in rows if (match := STEPS.search(row))]
+    if not steps:
+        return ""
+    before, after = (statistics.median(column) for column in zip(*steps))
+    share = statistics.median(small / large for large, small in steps)
+    return (f"{len(steps)} defects are found. Median steps: {before:g} before, {after:g} after, which is {100 * after / before:.1f} %; "
+            f"the median of the single shares is {100 * share:.1f} %.\n")
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--check", action="store_true")
     parser.add_argument("--build", type=pathlib.Path)
+    parser.add_argument("--jobs", type=int, default=os.cpu_count())
     parser.add_argument("names", nargs="*", metavar="NAME")
     arguments = parser.parse_args()
     paths = sorted(HERE.glob("*.patch"))
     if arguments.check or not arguments.build:
         return check(paths)
     build = arguments.build.resolve()
-    program = with_defects(build, paths)
+    program = with_defects(build, paths, arguments.jobs)
     missed = 0
     for path in paths:
         if arguments.names and path.stem not in arguments.names:
             continue
         about = path.read_text().split("\n\n")[0].replace("\n", " ")
-        row = search(program, build / "bin/wavetank", path.stem)
+        row = search(program, build / "bin/wavetank", path.stem, arguments.jobs)
         missed += row is None
         known = PAGE.read_text().splitlines() if PAGE.exists() else []
         rows = {match.group(1): line for line in known if (match := ROW.match(line))}
         rows[path.stem] = f"| `{path.stem}` | {about} | {row or 'nothing yet | | | | '} |"
         print(rows[path.stem], flush=True)
-        PAGE.write_text(HEAD + "\n".join(rows[name] for name in sorted(rows)) + "\n")
+        PAGE.write_text(HEAD + "\n".join(rows[name] for name in sorted(rows)) + "\n\n" + medians(rows.values()))
+    print(medians(PAGE.read_text().splitlines()), end="")
     return 1 if missed else 0
 
 

@@ -60,6 +60,28 @@ struct Story {
   }
 };
 
+// The same, and a Pulsar consumer that has no backlog in the end.
+struct PulsarStory : Story {
+  using Order = History::Subscription::Order;
+
+  // It gets these values, each from a subscription anew, and acknowledges none.
+  explicit PulsarStory(std::string_view values, Order order = Order::whole) {
+    history.clients.push_back({"consumer", false, true, ""});
+    history.clients.back().subscription = {"t", "s", order};
+    audit.acknowledged[{"s", {"t", 0}}] = 4;
+    for (const char value : values) {
+      history.last += 3;
+      history.deliveries.push_back({4,
+                                    {"t", 0},
+                                    {value - 'a', 0},
+                                    value < 'c' ? "apple" : "pear",
+                                    std::string(1, value),
+                                    history.last - 2,
+                                    history.last - 1});
+    }
+  }
+};
+
 using Kinds = std::vector<std::string>;
 
 }  // namespace
@@ -190,6 +212,43 @@ TEST_CASE("what must never be seen is named") {
     story.history.reads.back().session = 1;
     CHECK(story.kinds().empty());
   }
+}
+
+TEST_CASE("a subscription gets every message, for the first time in the order that its type promises") {
+  using Order = PulsarStory::Order;
+  CHECK(PulsarStory("abcabcd").kinds().empty());
+  CHECK(PulsarStory("abd").kinds() == Kinds{"undelivered"});
+  CHECK(PulsarStory("").kinds() == Kinds{"undelivered"});
+  CHECK(PulsarStory("abcde").kinds() == Kinds{"unsent"});
+  CHECK(PulsarStory("acbd").kinds() == Kinds{"overtaken"});
+  CHECK(PulsarStory("acbd", Order::by_key).kinds().empty());
+  CHECK(PulsarStory("bacd", Order::by_key).kinds() == Kinds{"overtaken"});
+  CHECK(PulsarStory("dcba", Order::none).kinds().empty());
+}
+
+TEST_CASE("a confirmed acknowledgement holds, but for what was on its way or comes from a former owner") {
+  PulsarStory story("abcda");
+  for (History::Delivery& one : story.history.deliveries) one.confirmed = one.seen + 1;
+  CHECK(story.kinds().empty());
+  story.history.deliveries.back().by_owner = true;
+  CHECK(story.kinds() == Kinds{"undone"});
+  story.history.deliveries.back().asked = story.history.deliveries.front().asked;
+  CHECK(story.kinds().empty());
+}
+
+TEST_CASE("both protocols see one order") {
+  PulsarStory story("abcd");
+  std::swap(story.history.deliveries[0].value, story.history.deliveries[1].value);
+  CHECK(story.kinds() == Kinds{"inconsistent"});
+}
+
+TEST_CASE("a Pulsar producer's message is there once where the topic deduplicates") {
+  Story story;
+  story.history.clients[kWriter].publishes = true;
+  story.read(kAll, "a", 4);
+  CHECK(story.kinds().empty());
+  story.audit.deduplicated.insert("t");
+  CHECK(story.kinds() == Kinds{"duplicate"});
 }
 
 }  // namespace wt::clients

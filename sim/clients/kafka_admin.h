@@ -1,0 +1,27 @@
+// Kafka's admin client inside the simulation. Unlike the operator, who asks the controller, it goes through
+// brokers and meets their faults; as in reality, a retry may be refused for what its first try has done.
+#pragma once
+
+#include "sim/clients/kafka_client.h"
+
+namespace wt::clients {
+
+class KafkaAdmin {
+ public:
+  KafkaAdmin(Process& process, const Surroundings& surroundings, const std::string& client_id)
+      : client_(process, surroundings, client_id) {}
+
+  // -1: as many partitions as is usual.
+  Task<Result> create_topic(const std::string& name, std::int32_t partitions);
+  Task<Result> delete_topic(const std::string& name);
+  // All before the offset; -1: all.
+  Task<Result> delete_records(const std::string& topic, std::int32_t partition, std::int64_t offset);
+
+ private:
+  struct Question;
+  Task<Result> insist(const Question& question);
+
+  KafkaClient client_;
+};
+
+}  // namespace wt::clients

@@ -1,0 +1,95 @@
+// What Pulsar's producers and consumers have in common: a place at the owner of each partition of a topic.
+//
+// A task for each partition looks its owner up, attaches there, listens, and begins anew whenever the broker
+// closes it or the connection ends. As with the Java client, a refusal that time does not cure ends a client
+// that is being created, while one that has been there tries on.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "sim/clients/kafka_client.h"
+#include "sim/clients/pulsar_connection.h"
+#include "sim/pulsar/wire/server_error.h"
+
+namespace wt::clients {
+
+struct PulsarOptions {
+  std::string name;
+  std::string topic;  // as Kafka calls it
+  DurationNs operation_timeout_ns = 30 * kSecond_ns;
+};
+
+Result pulsar_refusal(pulsar::ServerError error);
+Result pulsar_timeout();
+
+// It must live as long as its process.
+class PulsarClient {
+ public:
+  PulsarClient(const PulsarClient&) = delete;
+  PulsarClient& operator=(const PulsarClient&) = delete;
+  virtual ~PulsarClient() = default;
+
+  // Until it has its place in all partitions. After a time-out it goes on trying.
+  Task<Result> initialise();
+  // Gives its places up for good.
+  void close();
+  // Why it is of no use any more.
+  const Result& failure() const noexcept { return failure_; }
+  // Why it does not get on, where that is no passing trouble: its failure, or somebody else in its place.
+  Result obstacle() const;
+
+ protected:
+  struct Link {
+    Link(Process& process, const Surroundings& around) : connection(process, *around.streams, around.node) {}
+    PulsarConnection connection;
+    std::size_t partition = 0;
+    std::string topic;          // the partition's own name
+    std::uint64_t attempt = 0;  // counts how often it has asked for its place
+    bool attached = false;
+    bool queued = false;        // the broker has said that it must wait for its turn
+    bool may_be_known = false;  // to some broker, from an earlier attempt
+    Result refusal;             // of the last attempt, where somebody else had its place
+    std::size_t next_broker = 0;
+    bool still(std::uint64_t since) const noexcept { return attached && attempt == since; }
+  };
+
+  PulsarClient(Process& process, Surroundings surroundings, PulsarOptions options);
+
+  virtual void on_partitions(std::size_t count) = 0;
+  // Sends PRODUCER or SUBSCRIBE.
+  virtual void ask_for_place(Link& link) = 0;
+  // All that the broker says from then on, but for ERROR and that it closes this client.
+  virtual void on_frame(Link& link, const pulsar::Frame& frame) = 0;
+
+  void fail(const Result& why);
+  // Waits until anything has happened; false when the time is over or the client has failed.
+  Task<bool> wait(TimeNs deadline_ns);
+  // What to tell of a wait that was in vain.
+  Result in_vain() const { return failure_.ok() ? pulsar_timeout() : failure_; }
+  bool all_attached() const;
+  TimeNs after(DurationNs duration_ns) const { return saturating_add(process_.now(), duration_ns); }
+
+  Process& process_;
+  const PulsarOptions common_;
+  std::vector<std::unique_ptr<Link>> links_;  // by partition; none until it is known how many there are
+  WaitQueue changed_;
+  std::uint64_t next_request_ = 1;
+
+ private:
+  Task<void> start();
+  Task<void> keep(Link& link);
+  // These tell what went wrong; ServiceNotReady stands for all that may pass.
+  Task<std::optional<pulsar::ServerError>> reach(Link& link, NodeId node);
+  Task<std::optional<pulsar::ServerError>> count_partitions(Link& link, std::uint32_t& count);
+  Task<std::optional<pulsar::ServerError>> find_owner(Link& link);
+  Task<std::optional<pulsar::ServerError>> attend(Link& link);
+  NodeId any_node(Link& link) const;
+
+  Surroundings surroundings_;
+  Result failure_;
+  Link first_;  // asks how many partitions there are
+};
+
+}  // namespace wt::clients

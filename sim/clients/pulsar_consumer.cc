@@ -1,0 +1,292 @@
+#include "sim/clients/pulsar_consumer.h"
+
+#include <algorithm>
+#include <bit>
+#include <utility>
+
+#include "sim/formats/record_batch.h"
+
+namespace wt::clients {
+
+using pulsar::AckType;
+
+namespace {
+
+constexpr DurationNs kPause_ns = 50 * kMillisecond_ns;
+// Of a partition. Older ones stay unacknowledged, as those of an application that forgets them.
+constexpr std::size_t kMostHeld = 100'000;
+constexpr std::size_t kMostUnpacked_bytes = std::size_t{1} << 26;
+
+// A set of the messages of a batch has a bit for each, in words of 64.
+std::size_t word_of(std::int32_t index) {
+  return static_cast<std::size_t>(std::max(index, 0)) / 64;
+}
+std::int64_t bit_of(std::int32_t index) {
+  return static_cast<std::int64_t>(std::uint64_t{1} << (std::max(index, 0) % 64));
+}
+
+template <class Metadata>
+Received message_from(const Metadata& metadata, const Slice& payload, std::int32_t index) {
+  Received message;
+  message.batch_index = index;
+  message.key = metadata.partition_key;
+  if (!metadata.null_value) message.value = std::string(payload.text());
+  return message;
+}
+
+// What Kafka's payload processor does for real clients.
+void unpack_kafka(const Slice& batch, std::vector<Received>& out) {
+  const auto header = formats::parse_batch_header(batch.bytes());
+  if (!header.ok()) return;
+  const auto content = formats::BatchRecords::open(batch, *header, kMostUnpacked_bytes);
+  if (!content.ok()) return;
+  formats::RecordReader reader(*header, content->bytes());
+  for (formats::RecordView record; reader.next(record);) {
+    Received& message = out.emplace_back();
+    message.batch_index = std::clamp(record.offset_delta, 0, std::max(header->last_offset_delta, 0));
+    if (record.key) message.key.emplace(record.key->begin(), record.key->end());
+    if (record.value) message.value.emplace(record.value->begin(), record.value->end());
+  }
+}
+
+// None of an entry that cannot be read.
+std::vector<Received> unpack(const formats::PulsarPayload& entry) {
+  const formats::MessageMetadata& metadata = entry.metadata;
+  std::vector<Received> out;
+  StatusOr<Slice> content = entry.payload;
+  if (metadata.compression != formats::PulsarCodec::none)
+    content = formats::decompress_pulsar(metadata.compression, entry.payload, metadata.uncompressed_size);
+  if (!content.ok()) return out;
+  const auto says_kafka = [](const auto& one) { return one.key == "entry.format" && one.value == "kafka"; };
+  if (!metadata.is_batch()) {
+    out.push_back(message_from(metadata, *content, -1));
+  } else if (std::any_of(metadata.properties.begin(), metadata.properties.end(), says_kafka)) {
+    unpack_kafka(*content, out);
+  } else if (const auto batch = formats::split_pulsar_batch(*content, metadata.message_count()); batch.ok()) {
+    std::int32_t index = 0;
+    for (const formats::BatchedMessage& one : *batch) {
+      if (!one.metadata.compacted_out) out.push_back(message_from(one.metadata, one.payload, index));
+      ++index;
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+// --- what brokers send ---
+
+void PulsarConsumer::ask_for_place(Link& link) {
+  Part& part = parts_[link.partition];
+  clear_queue(link);  // all of it comes again, here or elsewhere
+  part.freed = 0;
+  if (history_ != nullptr) part.asked = ++history_->last;
+  pulsar::CommandSubscribe command;
+  command.topic = link.topic;
+  command.subscription = options_.subscription;
+  command.sub_type = options_.type;
+  command.request_id = next_request_++;
+  command.consumer_name = common_.name;
+  command.initial_position = options_.initial_position;
+  command.consumer_epoch = part.epoch;
+  link.connection.send(command);
+}
+
+void PulsarConsumer::on_frame(Link& link, const pulsar::Frame& frame) {
+  if (static_cast<pulsar::CommandType>(frame.type) == pulsar::CommandType::success) {
+    link.attached = true;
+    free_permits(link, options_.receiver_queue_size);
+  } else if (const auto message = command_in<pulsar::CommandMessage>(frame)) {
+    receive(link, *message, frame.message);
+  } else if (const auto receipt = command_in<pulsar::CommandAckResponse>(frame)) {
+    if (receipt->request_id == awaited_)
+      receipt_ = receipt->error ? pulsar_refusal(*receipt->error) : Result();
+  }
+}
+
+void PulsarConsumer::receive(Link& link, const pulsar::CommandMessage& command, const Slice& message) {
+  const auto parts = pulsar::parse_message(message);
+  const auto stored = formats::read_pulsar_payload(parts.ok() ? parts->entry : Slice());
+  if (!stored.ok()) return link.connection.close();
+  const Part& part = parts_[link.partition];
+  const formats::MessageMetadata& metadata = stored->metadata;
+  const auto entry =
+      std::make_shared<Entry>(Entry{command.message_id, metadata.partition_key, link.attempt, part.asked});
+  if (metadata.ordering_key) entry->key = std::string(metadata.ordering_key->text());
+  entry->id.batch_size = metadata.num_messages_in_batch;
+  const std::vector<std::int64_t>& left = command.ack_set;
+  std::int32_t permits = left.empty() ? metadata.message_count() : 0;  // that it has cost
+  for (const std::int64_t word : left) permits += std::popcount(static_cast<std::uint64_t>(word));
+  std::vector<Received> records;
+  if (command.consumer_epoch.value_or(part.epoch) >= part.epoch) records = unpack(*stored);
+  for (Received& record : records) {
+    const std::size_t word = word_of(record.batch_index);
+    if (!left.empty() && (word >= left.size() || (left[word] & bit_of(record.batch_index)) == 0)) continue;
+    if (word >= entry->id.ack_set.size()) entry->id.ack_set.resize(word + 1);
+    entry->id.ack_set[word] |= bit_of(record.batch_index);
+    record.topic = common_.topic;
+    record.partition = static_cast<std::int32_t>(link.partition);
+    record.entry = static_cast<std::int64_t>(command.message_id.entry_id);
+    record.redelivery_count = command.redelivery_count;
+    queue_.push_back({entry, std::move(record)});
+    --permits;
+  }
+  if (permits > 0) free_permits(link, static_cast<std::size_t>(permits));
+}
+
+// The broker hears of them when half of the queue is free.
+void PulsarConsumer::free_permits(Link& link, std::size_t count) {
+  std::uint32_t& freed = parts_[link.partition].freed;
+  freed += static_cast<std::uint32_t>(count);
+  if (!link.attached || freed < std::max(options_.receiver_queue_size / 2, 1U)) return;
+  pulsar::CommandFlow flow;
+  flow.message_permits = std::exchange(freed, 0);
+  link.connection.send(flow);
+}
+
+std::size_t PulsarConsumer::clear_queue(const Link& link) {
+  return std::erase_if(queue_, [&link](const Message& message) {
+    return static_cast<std::size_t>(message.record.partition) == link.partition;
+  });
+}
+
+// --- what the application does ---
+
+Received PulsarConsumer::take() {
+  const auto partition = static_cast<std::size_t>(queue_.front().record.partition);
+  std::deque<Message>& held = parts_[partition].held;
+  if (held.size() == kMostHeld) held.pop_front();
+  Message& message = held.emplace_back(std::move(queue_.front()));
+  queue_.pop_front();
+  free_permits(*links_[partition], 1);
+  const Received& record = message.record;
+  if (history_ != nullptr) {
+    message.delivery = history_->deliveries.size();
+    history_->deliveries.push_back({self_,
+                                    {record.topic, record.partition},
+                                    {record.entry, std::max(record.batch_index, 0)},
+                                    message.entry->key,
+                                    record.value.value_or(""),
+                                    message.entry->asked,
+                                    ++history_->last});
+  }
+  return record;
+}
+
+Task<Polled> PulsarConsumer::poll(std::size_t count, DurationNs wait_ns) {
+  const TimeNs deadline_ns = after(wait_ns);
+  Polled polled;
+  for (bool goes_on = failure().ok(); goes_on;) {
+    while (!queue_.empty() && (count == 0 || polled.records.size() < count)) polled.records.push_back(take());
+    if (count != 0 && polled.records.size() == count) co_return polled;
+    // A pause says nothing while it is on its way to a broker; where another one has its place, nothing
+    // comes.
+    if (count == 0 && failure().ok() && (all_attached() || !obstacle().ok())) {
+      const bool more = co_await changed_.wait_until(after(kPause_ns), TimerKind::park);
+      if (!more || process_.now() >= deadline_ns) co_return polled;
+    } else {
+      goes_on = co_await wait(deadline_ns);
+    }
+  }
+  polled.result = in_vain();
+  co_return polled;
+}
+
+std::vector<PulsarConsumer::Message> PulsarConsumer::let_go(const Link& link,
+                                                            const std::vector<std::string>& values) {
+  std::vector<Message> chosen;
+  std::deque<Message>& held = parts_[link.partition].held;
+  for (Message& message : std::exchange(held, {})) {
+    if (values.empty() || std::find(values.begin(), values.end(), message.record.value) != values.end()) {
+      chosen.push_back(std::move(message));
+    } else {
+      held.push_back(std::move(message));
+    }
+  }
+  return chosen;
+}
+
+// The ids that acknowledge them: their entries, with what is left of those.
+std::vector<pulsar::MessageId> PulsarConsumer::strike_out(const std::vector<Message>& messages,
+                                                          AckType type) {
+  std::vector<const Entry*> entries;
+  const auto strike = [&entries](const Message& message, std::int32_t from) {
+    for (std::int32_t index = from; index <= message.record.batch_index; ++index)
+      message.entry->id.ack_set[word_of(index)] &= ~bit_of(index);
+    if (entries.empty() || entries.back() != message.entry.get()) entries.push_back(message.entry.get());
+  };
+  if (type == AckType::cumulative) {
+    const auto before = [](const Message& a, const Message& b) {
+      return std::pair(a.record.entry, a.record.batch_index) <
+             std::pair(b.record.entry, b.record.batch_index);
+    };
+    strike(*std::max_element(messages.begin(), messages.end(), before), -1);
+  } else {
+    for (const Message& message : messages) strike(message, message.record.batch_index);
+  }
+  std::vector<pulsar::MessageId> ids;
+  for (const Entry* const entry : entries) {
+    std::vector<std::int64_t>& left = ids.emplace_back(entry->id).ack_set;
+    while (!left.empty() && left.back() == 0) left.pop_back();
+  }
+  return ids;
+}
+
+Task<Result> PulsarConsumer::confirm(Link& link, const std::vector<Message>& messages, AckType type) {
+  const TimeNs deadline_ns = after(common_.operation_timeout_ns);
+  bool goes_on = true;
+  while (goes_on && !link.attached) goes_on = co_await wait(deadline_ns);
+  if (!goes_on) co_return in_vain();
+  pulsar::CommandAck command;
+  command.ack_type = type;
+  command.message_id = strike_out(messages, type);
+  command.request_id = awaited_ = next_request_++;
+  receipt_.reset();
+  link.connection.send(command);
+  const std::uint64_t attempt = link.attempt;
+  while (goes_on && !receipt_ && link.still(attempt)) goes_on = co_await wait(deadline_ns);
+  Result result =
+      receipt_.value_or(goes_on ? pulsar_refusal(pulsar::ServerError::service_not_ready) : in_vain());
+  result.unknown = !result.ok();
+  for (const Message& message : messages) {
+    // As long as it keeps its place they do not come again by themselves.
+    if (!result.ok() && link.still(attempt)) parts_[link.partition].held.push_back(message);
+    if (!result.ok() || history_ == nullptr) continue;
+    History::Delivery& delivery = history_->deliveries[message.delivery];
+    delivery.confirmed = ++history_->last;
+    delivery.by_owner = message.entry->attempt == attempt;
+  }
+  co_return result;
+}
+
+Task<Result> PulsarConsumer::acknowledge(const std::vector<std::string>& values, AckType type) {
+  Result result = failure();
+  for (std::size_t i = 0; i < links_.size() && result.ok(); ++i) {
+    const std::vector<Message> messages = let_go(*links_[i], values);
+    if (!messages.empty()) result = co_await confirm(*links_[i], messages, type);
+  }
+  co_return result;
+}
+
+Result PulsarConsumer::acknowledge_negatively(const std::vector<std::string>& values) {
+  for (const auto& link : links_) {
+    const std::vector<Message> messages = let_go(*link, values);
+    if (messages.empty() || !link->attached) continue;  // then they come again anyway
+    pulsar::CommandRedeliverUnacknowledgedMessages command;
+    if (options_.shares()) {
+      for (const Message& message : messages) {
+        if (command.message_ids.empty() || command.message_ids.back().entry_id != message.entry->id.entry_id)
+          command.message_ids.emplace_back(message.entry->id).ack_set.clear();
+      }
+      link->connection.send(command);
+      continue;
+    }
+    // Who reads alone gets all that is not acknowledged again, in its order.
+    command.consumer_epoch = ++parts_[link->partition].epoch;
+    link->connection.send(command);
+    free_permits(*link, clear_queue(*link));
+  }
+  return failure();
+}
+
+}  // namespace wt::clients

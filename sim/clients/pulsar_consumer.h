@@ -1,0 +1,86 @@
+// A Pulsar consumer inside the simulation, of any type of subscription.
+//
+// Brokers push messages into its queue as far as its permits go; `poll` takes them out. What it has taken it
+// holds until it acknowledges that, with a receipt and also inside batches, or asks for it again.
+#pragma once
+
+#include <deque>
+
+#include "sim/clients/history.h"
+#include "sim/clients/kafka_consumer.h"
+#include "sim/clients/pulsar_client.h"
+#include "sim/pulsar/wire/commands_consume.h"
+
+namespace wt::clients {
+
+struct PulsarConsumerOptions {
+  PulsarOptions common;
+  std::string subscription;
+  pulsar::SubscriptionType type = pulsar::SubscriptionType::exclusive;
+  pulsar::InitialPosition initial_position = pulsar::InitialPosition::earliest;
+  std::uint32_t receiver_queue_size = 1000;  // for each partition
+
+  bool shares() const noexcept {
+    return type == pulsar::SubscriptionType::shared || type == pulsar::SubscriptionType::key_shared;
+  }
+};
+
+class PulsarConsumer final : public PulsarClient {
+ public:
+  // `history` may be null; `self` is the client's place in it.
+  PulsarConsumer(Process& process, const Surroundings& surroundings, const PulsarConsumerOptions& options,
+                 History* history, std::uint32_t self)
+      : PulsarClient(process, surroundings, options.common),
+        options_(options),
+        history_(history),
+        self_(self) {}
+
+  // Waits for `count` messages and takes no more; 0: takes what comes until there is a pause.
+  Task<Polled> poll(std::size_t count, DurationNs wait_ns);
+  // These mean what it holds with one of the values; without any, all that it holds.
+  Task<Result> acknowledge(const std::vector<std::string>& values, pulsar::AckType type);
+  Result acknowledge_negatively(const std::vector<std::string>& values);
+
+ private:
+  // As it came once; its messages share it.
+  struct Entry {
+    pulsar::MessageId id;            // with the messages that are not acknowledged yet
+    std::optional<std::string> key;  // by which brokers share entries out
+    std::uint64_t attempt = 0;       // of its link
+    History::Moment asked = 0;
+  };
+  struct Message {
+    std::shared_ptr<Entry> entry;
+    Received record;
+    std::size_t delivery = 0;  // in the history
+  };
+  struct Part {
+    std::uint64_t epoch = 0;    // what was sent under an earlier one is thrown away
+    std::uint32_t freed = 0;    // permits that the broker has not been given yet
+    History::Moment asked = 0;  // when it last subscribed
+    std::deque<Message> held;
+  };
+
+  void on_partitions(std::size_t count) override { parts_.resize(count); }
+  void ask_for_place(Link& link) override;
+  void on_frame(Link& link, const pulsar::Frame& frame) override;
+  void receive(Link& link, const pulsar::CommandMessage& command, const Slice& message);
+  void free_permits(Link& link, std::size_t count);
+  // How many there were.
+  std::size_t clear_queue(const Link& link);
+  Received take();
+  std::vector<Message> let_go(const Link& link, const std::vector<std::string>& values);
+  static std::vector<pulsar::MessageId> strike_out(const std::vector<Message>& messages,
+                                                   pulsar::AckType type);
+  Task<Result> confirm(Link& link, const std::vector<Message>& messages, pulsar::AckType type);
+
+  PulsarConsumerOptions options_;
+  History* history_;
+  std::uint32_t self_;
+  std::vector<Part> parts_;
+  std::deque<Message> queue_;
+  std::uint64_t awaited_ = 0;      // the request of the last acknowledgement
+  std::optional<Result> receipt_;  // of that
+};
+
+}  // namespace wt::clients
