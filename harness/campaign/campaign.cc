@@ -18,7 +18,7 @@ constexpr std::size_t kMostLabels = 8;
 // The bits that nobody has seen before go into `out`.
 Played play_watched(const Trial& trial, const Guide& guide, object& out) {
   clients::History history;
-  scenario::SimulatedStage stage(trial.scenario.options, history);
+  scenario::SimulatedStage stage(scenario::simulated_options(trial.scenario), history);
   const Coverage coverage(stage.cluster().kernel());
   Played played = scenario::play(trial.scenario, stage, history);
   array news;

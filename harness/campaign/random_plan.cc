@@ -84,7 +84,9 @@ class Plan {
       trouble(one_in(4) ? Trouble::rule : static_cast<Trouble>(kinds[random_.below(kinds.size())]));
     }
     pass(one_in(3) ? 12'000 : 1'000);  // enough for a broker that stands still to lose its place, or not
-    add({{"do", "judge"}});
+    Step& judge = add({{"do", "judge"}});
+    // After five minutes leaders go back where they were, which would cure an owner that is stuck.
+    if (with_pulsar_) judge.within_ms = 200'000;
     return std::move(plan_);
   }
 
@@ -134,6 +136,11 @@ class Plan {
       if (one_in(6)) {
         call["configs"] = object{
             {"cleanup.policy", "compact"}, {"segment.ms", "100"}, {"min.cleanable.dirty.ratio", "0.01"}};
+        // A cleaner would wait longer than most plans take.
+        if (compacted_.empty())
+          add({{"do", "set_configs"},
+               {"type", "broker"},
+               {"configs", object{{"log.cleaner.backoff.ms", "200"}}}});
         compacted_.insert(name);
         plan_.cluster["first_retention_check_ns"] = 200 * kMillisecond_ns;
         plan_.cluster["retention_check_ns"] = 200 * kMillisecond_ns;
@@ -331,6 +338,16 @@ class Plan {
                             {"topic", topic},
                             {"partition", partition},
                             {"offset", random_.between(1, 4)}});
+    }
+    // What this owner asks of the store for a new client arrives when the next owner is at work.
+    if (one_in(3)) {
+      try_to({{"do", "add_rule"},
+              {"point", one_in(2) ? "metadata.cas" : "metadata.list"},
+              {"action", "delay"},
+              {"nth", random_.between(1, 2)},
+              {"delay_ms", random_.between(200, 900)}});
+      add_client(any_kind());
+      pass(random_.between(10, 150));
     }
     if (one_in(3))
       try_to({{"do", "clog"}, {"from", "metadata-log"}, {"to", "broker-" + std::to_string(broker())}});

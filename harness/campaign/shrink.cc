@@ -15,7 +15,7 @@ using scenario::Step;
 
 constexpr int kShareOfPolish = 6;  // one of so many runs is kept for making the steps that are left plain
 // Most of the time of a story that is stuck goes into waiting for it.
-constexpr DurationNs kShortPatience_ns = 75 * kSecond_ns;
+constexpr std::int64_t kShortPatience_ms = 75'000;
 
 // What playing it violates; nothing when it was not played to its end. A child plays it: a story that lost
 // some of its fields may end its process.
@@ -120,7 +120,10 @@ class Shrinker {
     if (left_ <= 0) return std::nullopt;
     --left_;
     ++out_.runs;
-    if (in_a_hurry) scenario.patience_ns = kShortPatience_ns;
+    for (Step& step : scenario.steps) {
+      if (in_a_hurry && step.word() == "judge")
+        step.within_ms = std::min(step.within_ms.value_or(kShortPatience_ms), kShortPatience_ms);
+    }
     return known_[key] = check_of(scenario, wanted_);
   }
 

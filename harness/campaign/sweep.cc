@@ -26,6 +26,7 @@ cluster {
   first_retention_check_ns: 200000000
   retention_check_ns: 200000000
 }
+step { set_configs { type: "broker" configs { key: "log.cleaner.backoff.ms" value: "200" } } }
 step { create_topic { name: "orders" partitions: 2 } }
 step { create_topic { name: "bills" partitions: 1 deduplication: true } }
 step {

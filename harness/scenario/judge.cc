@@ -18,6 +18,7 @@ using cluster::json::array;
 using cluster::json::object;
 
 constexpr DurationNs kLook_ns = 100 * kMillisecond_ns;
+constexpr DurationNs kRarestLook_ns = 5 * kSecond_ns;
 constexpr const char* kAllReader = "audit of all records";
 constexpr const char* kCommittedReader = "audit of committed records";
 
@@ -62,7 +63,7 @@ class Ending {
   }
   bool wait(const std::function<bool()>& done) {
     const Kernel& kernel = cluster_.kernel();
-    const TimeNs limit_ns = kernel.now() + patience_ns_;
+    const TimeNs limit_ns = saturating_add(kernel.now(), patience_ns_);
     while (!kernel.finding() && kernel.now() < limit_ns) {
       start_brokers();
       if (done()) return true;
@@ -73,7 +74,7 @@ class Ending {
   // What has taken long is looked at less often.
   void look_away(TimeNs limit_ns) {
     const DurationNs waited_ns = patience_ns_ - (limit_ns - cluster_.kernel().now());
-    stage_.pass(std::max(kLook_ns, waited_ns / 8));
+    stage_.pass(std::clamp(waited_ns / 8, kLook_ns, kRarestLook_ns));
   }
 
   void heal() {
@@ -220,7 +221,7 @@ class Ending {
   // Members read and commit until nothing is left for their groups.
   bool drain_groups() {
     for (const auto& [id, group] : groups()) {
-      const TimeNs limit_ns = cluster_.kernel().now() + patience_ns_;
+      const TimeNs limit_ns = saturating_add(cluster_.kernel().now(), patience_ns_);
       bool drained = false;
       bool stands = false;
       while (!drained && !stands) {
@@ -266,7 +267,7 @@ class Ending {
 
   // Consumers take and acknowledge until nothing is left. Those that have left or were refused cannot.
   bool drain_subscription(const std::string& topic, const std::string& name, Group consumers) {
-    const TimeNs limit_ns = cluster_.kernel().now() + patience_ns_;
+    const TimeNs limit_ns = saturating_add(cluster_.kernel().now(), patience_ns_);
     for (;; look_away(limit_ns)) {
       const auto polled = tell_all(consumers, "poll");
       if (!polled) return false;

@@ -16,8 +16,8 @@ struct Judgement {
   std::vector<clients::Anomaly> anomalies;
 };
 
-// Lets time pass. `history` is that of the clients inside the simulation; `known` is what else is known of
-// the run until now.
+// Lets time pass, at most `patience_ns` for each thing that it waits for. `history` is that of the clients
+// inside the simulation; `known` is what else is known of the run until now.
 Judgement judge(Stage& stage, const clients::History& history, const clients::Audit& known,
                 DurationNs patience_ns);
 

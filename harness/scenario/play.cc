@@ -17,6 +17,8 @@ namespace {
 using cluster::json::object;
 
 constexpr DurationNs kPatience_ns = 5 * kMinute_ns;
+// Longer than any session, transaction or time-out of a client.
+constexpr DurationNs kJudgesPatience_ns = 10 * kMinute_ns;
 constexpr std::size_t kLastEvents = 40;
 
 // The last one of that name; null: there is none.
@@ -132,7 +134,7 @@ class Player {
       if (!fields.ok()) return miss(step, fields.error(), "invalid_argument");
       stage_.jump(from_ms(by_ms));
     } else if (word == "judge") {
-      decide();
+      decide(step);
     } else if (word == "operation") {
       look_at_background(step);
     } else if (step.looks()) {
@@ -142,14 +144,15 @@ class Player {
     }
   }
 
-  void decide() {
+  void decide(const Step& step) {
     // However long clients from outside take, the time is theirs.
     if (!stage_.outsiders_done()) stage_.wait([this] { return stage_.outsiders_done(); }, kNever_ns);
     check_rules();  // all of them are removed now
     for (const Background& one : background_) {
       if (!one.answer) note_written(*one.step, one.begun, nullptr);
     }
-    const Judgement judgement = judge(stage_, history_, witness_.known(), scenario_.patience_ns);
+    const Judgement judgement = judge(stage_, history_, witness_.known(),
+                                      step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns);
     if (!judgement.stuck.empty()) end(Played::End::stuck, judgement.check, judgement.stuck);
     if (judgement.anomalies.empty()) return;
     const clients::Anomaly& first = judgement.anomalies.front();
@@ -311,9 +314,17 @@ class Player {
 
 }  // namespace
 
+cluster::ClusterOptions simulated_options(const Scenario& scenario) {
+  cluster::ClusterOptions options = scenario.options;
+  for (const Step& step : scenario.steps)
+    options.pulsar =
+        options.pulsar || step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer");
+  return options;
+}
+
 Played play(const Scenario& scenario) {
   clients::History history;
-  SimulatedStage stage(scenario.options, history);
+  SimulatedStage stage(simulated_options(scenario), history);
   return Player(scenario, stage, history).run();
 }
 

@@ -30,6 +30,9 @@ struct Played {
   std::string last_events;                    // of a run that did not end well
 };
 
+// Without sockets brokers have a side for Pulsar only where the story has such clients.
+cluster::ClusterOptions simulated_options(const Scenario& scenario);
+
 // In virtual time, without sockets.
 Played play(const Scenario& scenario);
 // `history` is that of the clients inside the simulation. The cluster has the scenario's options.

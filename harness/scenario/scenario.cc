@@ -41,7 +41,6 @@ StatusOr<cluster::ClusterOptions> options_of(const object& cluster) {
   const StatusOr<SessionOptions> options = session_options_from_json(cluster::json::serialize(with_clock));
   if (!options.ok()) return options.status();
   cluster::ClusterOptions out = prepared(*options).cluster;
-  out.pulsar = true;  // also without sockets: for clients inside the simulation
   if (Status valid = cluster::validate(out); !valid.ok()) return valid;
   return out;
 }

@@ -30,8 +30,6 @@ struct Scenario {
   cluster::json::object cluster;    // as the file says it
   cluster::ClusterOptions options;  // what follows from that
   std::vector<Step> steps;
-  // How long the judge waits for anything: longer than any session, transaction or time-out of a client.
-  DurationNs patience_ns = 10 * kMinute_ns;
 };
 
 // InvalidArgument: "12:3: what is wrong there".

@@ -9,6 +9,8 @@ using kafka::ErrorCode;
 namespace {
 
 constexpr int kMostReplaced = 10;
+// By then a broker has noticed when the Pulsar client that is in the way is dead.
+constexpr DurationNs kLongestObstacle_ns = 90 * kSecond_ns;
 
 // A running number in place of each '%': records of one client are never the same.
 std::string numbered(const std::string& value, std::uint64_t number) {
@@ -125,13 +127,15 @@ Task<Outcome> Actor::run_program(const Job& job) {
   }
   int replaced = 0;  // since it got on
   for (std::int32_t round = 0; round < job.rounds; ++round) {
+    const TimeNs began_ns = process_.now();
     for (;;) {
       const bool good = co_await run_round(job, outcome);
       if (good) break;
       ++outcome.failures;
       const Result ended = co_await recover();
       // Somebody else may work under its name: both would go on for ever.
-      if (!ended.ok() && ++replaced > kMostReplaced) {
+      const bool tired = pulsar_ != nullptr && process_.now() - began_ns >= kLongestObstacle_ns;
+      if (!ended.ok() && (++replaced > kMostReplaced || tired)) {
         outcome.result = ended;
         co_return outcome;
       }

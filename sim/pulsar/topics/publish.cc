@@ -66,7 +66,10 @@ Task<void> Topic::confirm_epoch(std::shared_ptr<Producer> producer, std::uint64_
     record_->save();
     const std::shared_ptr<Cursor> written = record_;
     const bool durable = co_await written->saved();
-    if (!durable) co_return;  // the topic has moved, and its producers are told so
+    if (!durable) {
+      if (record_ == written) co_await take_over_own_record();
+      co_return;  // else the topic has moved; its producers are told so either way
+    }
   }
   if (!producer->closed) confirm(*producer, request_id, epoch, true);
 }

@@ -19,6 +19,7 @@ Topic::Topic(Process& process, FaultRules& rules, CursorStore& cursors,
       partition_index_(partition_index),
       prefix_(std::move(prefix)),
       changed_(process),
+      taking_over_(process),
       room_(process) {
   partition_->listen(*this);
 }
@@ -66,27 +67,59 @@ bool Topic::leads(std::int32_t epoch) const {
   return partition_->role() == broker::Role::leader && partition_->leader_epoch() == epoch;
 }
 
-// False when a former leader has written one of the records meanwhile: then all of them are read again.
-Task<bool> Topic::take_over(std::int32_t epoch, std::map<std::string, std::shared_ptr<Cursor>>& found) {
+// Disturbed when a former leader has written one of the records meanwhile: then all of them are read again.
+// Too late when a later one has: this broker is a former leader, and must not take them away from that one.
+Task<Topic::TakeOver> Topic::take_over(std::int32_t epoch,
+                                       std::map<std::string, std::shared_ptr<Cursor>>& found) {
   found.clear();
   std::vector<CursorStore::Stored> stored = co_await cursors_.load(prefix_);
   for (CursorStore::Stored& one : stored) {
+    if (one.record.leader_epoch > epoch) co_return TakeOver::too_late;
     const std::string name = one.key.substr(prefix_.size());
     auto cursor = std::make_shared<Cursor>(process_, cursors_, std::move(one), epoch);
     cursor->save();
     const bool mine = co_await cursor->saved();
-    if (!mine) co_return false;
+    if (!mine) co_return TakeOver::disturbed;
     found[name] = std::move(cursor);
   }
-  co_return true;
+  co_return TakeOver::done;
+}
+
+// Nothing keeps a former leader from creating a record after this one has read all there were. Null when that
+// is not why the record of this name could not be written.
+Task<std::shared_ptr<Cursor>> Topic::take_over_late(std::string name) {
+  const std::int32_t epoch = open_epoch_;
+  const std::string key = prefix_ + name;
+  // Two at once would write the same bytes, and both take the record for theirs.
+  const Lane::Guard alone = co_await taking_over_.acquire();
+  std::vector<CursorStore::Stored> stored = co_await cursors_.load(key);
+  if (stored.empty() || stored.front().key != key || stored.front().record.leader_epoch >= epoch)
+    co_return nullptr;
+  auto cursor = std::make_shared<Cursor>(process_, cursors_, std::move(stored.front()), epoch);
+  cursor->acks().ack_before(partition_->ordinals().start);
+  cursor->save();
+  const bool mine = co_await cursor->saved();
+  if (!mine || open_epoch_ != epoch) co_return nullptr;
+  co_return cursor;
+}
+
+// Producers come anew, and are held against the epoch that is kept.
+Task<void> Topic::take_over_own_record() {
+  const std::string own;
+  const std::shared_ptr<Cursor> late = co_await take_over_late(own);
+  if (late == nullptr) co_return;
+  record_ = late;
+  close_producers();
+  admission_ = Producers(kept_epoch());
 }
 
 // Makes the subscriptions this leader's: a former one can acknowledge nothing from then on.
 Task<void> Topic::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<Topic> self) {
   std::map<std::string, std::shared_ptr<Cursor>> found;
   while (is_kept() && leads(epoch)) {
-    const bool mine = co_await take_over(epoch, found);
-    if (mine) break;
+    const TakeOver outcome = co_await take_over(epoch, found);
+    if (outcome == TakeOver::too_late) co_return;
+    if (outcome == TakeOver::done) break;
   }
   if (!leads(epoch)) co_return;
   record_ = nullptr;
@@ -223,6 +256,13 @@ Task<bool> Topic::hold(std::shared_ptr<Subscription> subscription) {
   if (!durable && find(subscription->name()) == subscription) {
     subscriptions_.erase(subscription->name());
     subscription->close();
+    const std::shared_ptr<Cursor> late = co_await take_over_late(subscription->name());
+    // One that was made meanwhile cannot be written either.
+    if (late != nullptr) {
+      if (const std::shared_ptr<Subscription> other = find(subscription->name())) other->close();
+      adopt(
+          std::make_shared<Subscription>(process_, partition_, views_, origin(), subscription->name(), late));
+    }
   }
   co_await partition_->retained();
   co_return durable;

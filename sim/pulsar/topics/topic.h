@@ -153,7 +153,10 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   Task<bool> exceeds_size();
   Task<bool> exceeds_age();
   bool leads(std::int32_t epoch) const;
-  Task<bool> take_over(std::int32_t epoch, std::map<std::string, std::shared_ptr<Cursor>>& found);
+  enum class TakeOver : std::uint8_t { done, disturbed, too_late };
+  Task<TakeOver> take_over(std::int32_t epoch, std::map<std::string, std::shared_ptr<Cursor>>& found);
+  Task<std::shared_ptr<Cursor>> take_over_late(std::string name);
+  Task<void> take_over_own_record();
   std::optional<std::uint64_t> kept_epoch() const;
   Task<void> confirm_epoch(std::shared_ptr<Producer> producer, std::uint64_t request_id, std::uint64_t epoch,
                            std::shared_ptr<Topic> self);
@@ -186,6 +189,7 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   std::int32_t open_epoch_ = -1;  // -1: clients are not served
   bool settling_ = false;         // the outcome of an append is unknown
   WaitQueue changed_;
+  Lane taking_over_;
 
   TopicLimits limits_;
   Producers admission_;
