@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/campaign/campaign.h"
+#include "sim/kernel/random.h"
 
 namespace wt::harness::campaign {
 
@@ -16,9 +17,11 @@ using scenario::Step;
 
 namespace {
 
-constexpr std::size_t kMostPaired = 16;       // steps, of which any two are changed together
-constexpr std::size_t kMostUnrolled = 12;     // operations of a program that become steps
-constexpr std::size_t kMostCandidates = 500;  // each is a copy of the story
+constexpr std::size_t kMostPaired = 16;        // steps, of which any two are changed together
+constexpr std::size_t kMostUnrolled = 12;      // operations of a program that become steps
+constexpr std::size_t kMostCandidates = 500;   // each is a copy of the story
+constexpr std::size_t kShakes = 20;            // of each smaller story
+constexpr std::int64_t kLongWait_ms = 20'000;  // brokers lose their sessions, cleaners come
 
 // Between the steps of an append, an acknowledgement or a transaction, and the word of a story that leads
 // there.
@@ -146,11 +149,54 @@ void set_passes(object& rule, const char* how, std::int64_t number) {
   rule[how] = number;
 }
 
+// Other passes, other dice, another order; the last step stays the last.
+void shake(Scenario& story, RandomStream& random) {
+  story.cluster["seed"] = random.between(1, 99);
+  if (random.below(2) == 0) story.cluster["brokers"] = random.between(1, 2);  // less depends on who leads
+  if (random.below(3) == 0) story.cluster["real_delays"] = !story.cluster.contains("real_delays");
+  for (const std::size_t i : places_of(story, "add_rule")) {
+    object& rule = story.steps[i].call;
+    const std::int64_t passes = random.between(1, std::max<std::int64_t>(number_at(rule, "nth", 1), 4));
+    if (random.below(4) != 0) set_passes(rule, random.below(3) == 0 ? "times" : "nth", passes);
+    story.steps[i].may_fail = true;
+  }
+  const std::size_t some = random.below(story.steps.size() - 2);
+  if (story.steps[some].word() != "add_client" && random.below(2) == 0)
+    std::swap(story.steps[some], story.steps[some + 1]);
+  Step& step = story.steps[random.below(story.steps.size())];
+  if (step.call.contains("client") && !step.looks()) {
+    step.background = !step.background;
+    if (step.name.empty()) step.name = step.word();
+  }
+}
+
 }  // namespace
 
 std::string text_at(const object& call, const char* field) {
   const value* const found = call.if_contains(field);
   return found != nullptr && found->is_string() ? std::string(cluster::view(found->get_string())) : "";
+}
+
+std::map<std::string, std::int64_t> places_used(Scenario story) {
+  std::map<std::string, std::int64_t> out;
+  for (const object* const call : calls_of(story)) {
+    std::int64_t& partitions = out[text_at(*call, "topic")];
+    partitions = std::max(partitions, number_at(*call, "partition", 0) + 1);
+  }
+  out.erase("");
+  return out;
+}
+
+bool lacks_partition(const Scenario& story) {
+  for (const auto& [topic, needed] : places_used(story)) {
+    std::int64_t partitions = story.options.default_partitions;
+    for (const std::size_t i : places_of(story, "create_topic")) {
+      if (text_at(story.steps[i].call, "name") == topic)
+        partitions = number_at(story.steps[i].call, "partitions", partitions);
+    }
+    if (partitions < needed) return true;
+  }
+  return false;
 }
 
 Scenario calm(Scenario story) {
@@ -208,25 +254,6 @@ Candidates without_pairs(const Scenario& story) {
       Scenario less = story;
       less.steps.erase(step_at(less, later));
       out.push_back(without(std::move(less), later - gap));
-    }
-  }
-  return out;
-}
-
-Candidates retimed_without_steps(const Scenario& story) {
-  Candidates out;
-  if (story.steps.size() > kMostPaired) return out;
-  Candidates smaller = with_shorter_programs(story);
-  for (Scenario& less : without_steps(story)) smaller.push_back(std::move(less));
-  for (const std::int64_t turn : {1, 2, 3}) {
-    for (Scenario less : smaller) {
-      for (const std::size_t i : places_of(less, "add_rule")) {
-        object& rule = less.steps[i].call;
-        set_passes(rule, "nth", std::max<std::int64_t>(number_at(rule, "nth", 4) - turn, 1));
-      }
-      object cluster = story.cluster;
-      cluster["seed"] = turn;
-      add_with(out, less, cluster);
     }
   }
   return out;
@@ -290,13 +317,14 @@ Candidates with_joined_waits(const Scenario& story) {
 
 Candidates in_one_place(const Scenario& story) {
   Candidates out;
-  for (const std::size_t i : places_of(story, "create_topic")) {
-    const std::string topic = text_at(story.steps[i].call, "name");
+  for (const auto& [topic, partitions] : places_used(story)) {
     for (object* const call : calls_of(out.emplace_back(story))) {
       if (call->contains("topic")) (*call)["topic"] = topic;
       call->erase("partition");
       call->erase("partitions");
     }
+  }
+  for (const std::size_t i : places_of(story, "create_topic")) {
     object cluster = story.cluster;
     cluster["default_partitions"] = number_at(story.steps[i].call, "partitions", 1);
     add_with(out, without(story, i), cluster);
@@ -320,6 +348,47 @@ Candidates with_merged_clients(const Scenario& story) {
       }
       out.push_back(without(std::move(merged), later));
     }
+  }
+  return out;
+}
+
+Candidates without_transactions(const Scenario& story) {
+  Candidates out;
+  for (const std::size_t i : places_of(story, "add_client")) {
+    const value* const producer = story.steps[i].call.if_contains("kafka_producer");
+    if (producer == nullptr || !producer->as_object().contains("transactional_id")) continue;
+    Scenario& plain = out.emplace_back(story);
+    plain.steps[i].call["kafka_producer"].as_object().erase("transactional_id");
+    std::erase_if(plain.steps, [name = text_at(story.steps[i].call, "name")](const Step& step) {
+      return text_at(step.call, "client") == name &&
+             (step.word().ends_with("_transaction") || step.word() == "send_offset");
+    });
+  }
+  return out;
+}
+
+Candidates with_one_wait(const Scenario& story) {
+  if (!places_of(story, "advance").empty() || story.steps.size() > kMostPaired) return {};
+  Candidates out = without_steps(story);
+  std::erase_if(out, [](const Scenario& less) { return less.steps.empty(); });
+  for (Scenario& less : out)
+    less.steps.emplace(less.steps.end() - 1)->call = {{"do", "advance"}, {"ms", kLongWait_ms}};
+  return out;
+}
+
+Candidates shaken_without_steps(const Scenario& story) {
+  Candidates out;
+  if (story.steps.size() > kMostPaired) return out;
+  Candidates smaller = with_shorter_programs(story);
+  for (const Reduction reduction : {without_steps, without_transactions}) {
+    for (Scenario& less : reduction(story)) smaller.push_back(std::move(less));
+  }
+  std::erase_if(smaller, [](const Scenario& less) { return less.steps.size() < 3; });
+  RandomStream random(hash_text(scenario::to_text(story)));
+  for (std::size_t i = 0; i < kShakes * smaller.size(); ++i) {
+    Scenario less = smaller[i % smaller.size()];
+    shake(less, random);
+    add_with(out, less, less.cluster);
   }
   return out;
 }
@@ -386,7 +455,6 @@ Candidates without_fields(const Scenario& story) {
   Candidates out;
   for (const std::size_t i : places_of(story)) {
     if (out.size() >= kMostCandidates) break;
-    if (story.steps[i].may_fail) out.emplace_back(story).steps[i].may_fail = false;
     std::vector<Path> parts;
     list_parts(story.steps[i].call, {}, parts);
     for (const Path& part : parts) {
@@ -394,6 +462,14 @@ Candidates without_fields(const Scenario& story) {
       if (needed.count(part.back()) == 0 && leave_out(call, part))
         out.emplace_back(story).steps[i].call = call.get_object();
     }
+  }
+  return out;
+}
+
+Candidates without_leniency(const Scenario& story) {
+  Candidates out;
+  for (const std::size_t i : places_of(story)) {
+    if (story.steps[i].may_fail) out.emplace_back(story).steps[i].may_fail = false;
   }
   return out;
 }

@@ -11,6 +11,10 @@ using Reduction = Candidates (*)(const scenario::Scenario& story);
 
 // Empty when there is no such text.
 std::string text_at(const cluster::json::object& call, const char* field);
+// Topics that steps name, with how many partitions they need.
+std::map<std::string, std::int64_t> places_used(scenario::Scenario story);
+// Whether one of those will never be there: a program would try for ever.
+bool lacks_partition(const scenario::Scenario& story);
 // The same story when nothing goes wrong.
 scenario::Scenario calm(scenario::Scenario story);
 
@@ -21,7 +25,7 @@ Candidates without_steps(const scenario::Scenario& story);
 // Where each of two steps makes up for what the other does.
 Candidates without_pairs(const scenario::Scenario& story);
 // When something is left out, faults meet other passes and all else is drawn anew: this makes up for it.
-Candidates retimed_without_steps(const scenario::Scenario& story);
+Candidates shaken_without_steps(const scenario::Scenario& story);
 Candidates with_shorter_programs(const scenario::Scenario& story);
 // A short program is a few steps, which can be left out one by one.
 Candidates unrolled(const scenario::Scenario& story);
@@ -30,6 +34,9 @@ Candidates with_joined_waits(const scenario::Scenario& story);
 Candidates in_one_place(const scenario::Scenario& story);
 // One does the work of another, too.
 Candidates with_merged_clients(const scenario::Scenario& story);
+Candidates without_transactions(const scenario::Scenario& story);
+// In the place of a step that may only make time pass.
+Candidates with_one_wait(const scenario::Scenario& story);
 Candidates with_plainer_rules(const scenario::Scenario& story);
 // What went on in the background is waited for.
 Candidates one_after_the_other(const scenario::Scenario& story);
@@ -39,6 +46,7 @@ Candidates with_later_steps(const scenario::Scenario& story);
 Candidates with_one_rule(const scenario::Scenario& story);
 // These leave the number of steps alone.
 Candidates without_fields(const scenario::Scenario& story);
+Candidates without_leniency(const scenario::Scenario& story);
 Candidates without_options(const scenario::Scenario& story);
 Candidates with_smaller_numbers(const scenario::Scenario& story);
 

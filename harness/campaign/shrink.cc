@@ -13,7 +13,7 @@ using cluster::json::value;
 using scenario::Scenario;
 using scenario::Step;
 
-constexpr int kShareOfPolish = 6;  // one of so many runs is kept for making the steps that are left plain
+constexpr int kShareOfPolish = 7;  // one of so many runs is kept for making the steps that are left plain
 // Most of the time of a story that is stuck goes into waiting for it.
 constexpr std::int64_t kShortPatience_ms = 75'000;
 
@@ -31,18 +31,11 @@ std::optional<std::string> check_of(const Scenario& scenario, const Wanted& want
 
 // Whether clients use a topic that nobody creates: some wait for it for ever.
 bool lacks_topic(const Scenario& scenario) {
-  std::set<std::string> created;
-  std::set<std::string> used;
+  auto missing = places_used(scenario);
   for (const Step& step : scenario.steps) {
-    if (step.word() == "create_topic") created.insert(text_at(step.call, "name"));
-    used.insert(text_at(step.call, "topic"));
-    const value* const operations = step.call.if_contains("operations");
-    if (operations == nullptr || !operations->is_array()) continue;
-    for (const value& operation : operations->get_array())
-      used.insert(text_at(operation.as_object(), "topic"));
+    if (step.word() == "create_topic") missing.erase(text_at(step.call, "name"));
   }
-  used.erase("");
-  return !std::includes(created.begin(), created.end(), used.begin(), used.end());
+  return !missing.empty();
 }
 
 class Shrinker {
@@ -59,11 +52,12 @@ class Shrinker {
 
   Shrunk run() {
     kept_ = left_ / kShareOfPolish;
-    while (cut() || loosen() || rebuild()) {
+    while (cut() || loosen() || apply(with_one_rule) || apply(with_one_wait) || search() || polish()) {
     }
     kept_ = 0;
-    while (apply_all({without_fields, without_options, with_smaller_numbers, without_steps}) || cut()) {
+    while (polish() || cut()) {
     }
+    apply(without_leniency);
     forget_names();
     return std::move(out_);
   }
@@ -77,13 +71,12 @@ class Shrinker {
   }
   // These make the failure depend on less, so that more can be cut.
   bool loosen() {
-    return apply_all({in_one_place, with_plainer_rules, one_after_the_other, with_merged_clients});
+    return apply_all(
+        {in_one_place, with_plainer_rules, one_after_the_other, with_merged_clients, without_transactions});
   }
-  // The dearest come last.
-  bool rebuild() {
-    return apply(with_one_rule) || apply(retimed_without_steps) || apply(without_pairs) ||
-           apply(with_later_steps);
-  }
+  bool polish() { return apply_all({without_options, without_fields, with_smaller_numbers}); }
+  // Many runs for each step that goes.
+  bool search() { return apply(without_pairs) || apply(shaken_without_steps) || apply(with_later_steps); }
 
   bool apply_all(std::initializer_list<Reduction> reductions) {
     bool any = false;
@@ -94,7 +87,7 @@ class Shrinker {
     const Scenario before = out_.scenario;
     bool any = false;
     Candidates candidates = reduction(before);
-    // One run is kept for the question below.
+    // Runs are kept for the question below.
     for (std::size_t i = 0; i < candidates.size() && left_ > kept_ + (hurries_ ? 2 : 0);) {
       if (!fails_alike(candidates[i])) {
         ++i;
@@ -129,6 +122,7 @@ class Shrinker {
 
   bool fails_alike(const Scenario& candidate) {
     if (!needs_trouble_ && check_.starts_with("liveness.") && lacks_topic(candidate)) return false;
+    if (lacks_partition(candidate) && !lacks_partition(out_.scenario)) return false;
     const bool needs_judge =
         check_.starts_with("history.") || (check_.starts_with("liveness.") && check_ != "liveness.step");
     const auto judges = [](const Step& step) { return step.word() == "judge"; };

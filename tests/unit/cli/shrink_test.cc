@@ -36,4 +36,22 @@ TEST_CASE("what a failure does not need is left out") {
   CHECK(steps <= 5);
 }
 
+TEST_CASE("a story is made small within the runs that are allowed, and not into one that is only slow") {
+  // The first transaction ends by itself, later than a shrinker likes to wait.
+  const StatusOr<scenario::Scenario> story = scenario::parse_scenario(R"(
+    step { create_topic { name: "bills" } }
+    step { add_client { name: "slow" kafka_producer { transactional_id: "s" transaction_timeout_ms: 200000 } } }
+    step { begin_transaction { client: "slow" } }
+    step { send { client: "slow" topic: "bills" value: "a" } }
+    step { add_client { name: "stuck" kafka_producer { transactional_id: "t" transaction_timeout_ms: 900000 } } }
+    step { begin_transaction { client: "stuck" } }
+    step { send { client: "stuck" topic: "bills" value: "b" } }
+    step { judge {} })");
+  REQUIRE(story.ok());
+  const Shrunk shrunk = shrink(*story, "liveness.partition", 20);
+  CHECK(shrunk.runs <= 20);
+  CHECK(shrunk.scenario.steps.size() == 5);
+  CHECK(scenario::play(shrunk.scenario).check == "liveness.partition");
+}
+
 }  // namespace wt::harness::campaign
