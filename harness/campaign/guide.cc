@@ -22,6 +22,17 @@ std::size_t troubles_from(const Steps& steps) {
   return static_cast<std::size_t>(first - steps.begin());
 }
 
+// Here its topic may be missing, have fewer partitions, or be compacted: a program would try for ever.
+Step for_first_topic(Step step) {
+  if (step.word() != "run_program") return step;
+  for (auto& operation : step.call.at("operations").as_array()) {
+    operation.as_object().erase("partition");
+    if (auto* const topic = operation.as_object().if_contains("topic")) *topic = "topic-1";
+    if (operation.at("do") == "send") operation.as_object().emplace("key", "apple");
+  }
+  return step;
+}
+
 class Change {
  public:
   Change(Scenario& plan, std::uint64_t seed)
@@ -63,7 +74,7 @@ class Change {
     if (from >= to) return;
     const std::size_t first = from + random_.below(to - from);
     const std::size_t last = std::min(to, first + 1 + random_.below(4));
-    for (std::size_t i = last; i > first; --i) insert(at, other.steps[i - 1]);
+    for (std::size_t i = last; i > first; --i) insert(at, for_first_topic(other.steps[i - 1]));
   }
 
   Scenario& plan_;

@@ -121,7 +121,9 @@ class Shrinker {
   }
 
   bool fails_alike(const Scenario& candidate) {
-    if (!needs_trouble_ && check_.starts_with("liveness.") && lacks_topic(candidate)) return false;
+    if (!needs_trouble_ && check_.starts_with("liveness.") && lacks_topic(candidate) &&
+        !lacks_topic(out_.scenario))
+      return false;
     if (lacks_partition(candidate) && !lacks_partition(out_.scenario)) return false;
     const bool needs_judge =
         check_.starts_with("history.") || (check_.starts_with("liveness.") && check_ != "liveness.step");

@@ -139,7 +139,7 @@ void Subscription::due_event(void* subscription, std::uint64_t) {
 broker::LogReadLimits Subscription::limits_of(std::size_t max_bytes) const {
   broker::LogReadLimits limits;
   limits.by_ordinal = true;
-  limits.upper_offset = partition_->last_stable_offset();
+  limits.upper_offset = shown_before(*partition_);
   limits.max_bytes = max_bytes;
   limits.first_may_overflow = true;
   return limits;

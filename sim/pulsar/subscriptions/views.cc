@@ -13,6 +13,13 @@ bool is_aborted(const broker::Partition& partition, const formats::EntryHeader& 
                      [&owner](const broker::AbortedTransaction& one) { return one.owner == owner; });
 }
 
+// The last stable offset is never before the start of the log, which may lie inside a batch that is not
+// stable.
+std::int64_t shown_before(const broker::Partition& partition) {
+  const std::int64_t stable = partition.last_stable_offset();
+  return std::min(stable, partition.transactions().first_unstable_offset().value_or(stable));
+}
+
 std::shared_ptr<const EntryViews> Views::of(const formats::Entry& entry) {
   const auto is_same = [&entry](const formats::Entry& other) {
     return other.payload.data() == entry.payload.data() && other.header == entry.header;

@@ -32,5 +32,7 @@ class Views {
 
 // Whether it was written in a transaction that was aborted.
 bool is_aborted(const broker::Partition& partition, const formats::EntryHeader& header);
+// Entries that begin before this offset belong to no open transaction.
+std::int64_t shown_before(const broker::Partition& partition);
 
 }  // namespace wt::pulsar

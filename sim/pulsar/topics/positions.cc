@@ -11,7 +11,7 @@ Task<std::optional<formats::Entry>> read_one(std::shared_ptr<broker::Partition> 
                                              std::int64_t ordinal) {
   broker::LogReadLimits limits;
   limits.by_ordinal = true;
-  limits.upper_offset = partition->last_stable_offset();
+  limits.upper_offset = shown_before(*partition);
   limits.max_bytes = 1;
   limits.first_may_overflow = true;
   StatusOr<broker::LogRead> read = co_await partition->read(ordinal, limits);
