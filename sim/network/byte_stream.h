@@ -120,7 +120,8 @@ class Streams {
   std::uint64_t port_changes() const noexcept { return port_changes_; }
 
   // For tasks. Unavailable: refused. DeadlineExceeded: no answer in time.
-  Task<StatusOr<ByteStream>> connect(Process& process, NodeId from, NodeId to, DurationNs timeout_ns);
+  Task<StatusOr<ByteStream>> connect(Process& process, NodeId from, NodeId to, DurationNs timeout_ns,
+                                     Service service = Service::kafka);
 
   // The node goes silent: its connections neither end nor answer (half-open at the peers).
   void vanish(NodeId node);
@@ -210,7 +211,7 @@ class Streams {
   void tell_left(ConnectionId id);
   void tell_outside(Connection& connection);
   void changed(ConnectionId id, int side);
-  void accept_connect(std::uint64_t attempt, NodeId from, NodeId to, ProcessId connecting);
+  void accept_connect(std::uint64_t attempt, NodeId from, NodeId to, ProcessId connecting, Service service);
   void on_death(ProcessId process);
   bool is_congested(const Connection& connection, int side) const;
   void collect(ConnectionId id);
