@@ -254,7 +254,7 @@ TEST_CASE("splitting gives back what was joined") {
     SliceList batches;
     for (int i = 0; i < count; ++i) batches.push_back(build(*any_records(), {}));
     const BatchSplit split = split_batches(flatten(batches));
-    RC_ASSERT(split.batches == batches);
+    RC_ASSERT(SliceList(split.batches.begin(), split.batches.end()) == batches);
     RC_ASSERT(split.end == SplitEnd::kClean);
   }));
 }
