@@ -84,11 +84,14 @@ struct Found {
   std::string problem;  // of the small one, as its story
   std::vector<scenario::StoryLine> story;
   std::string text;  // of its file, with what happens as comments
+  bool recorded = false;
 };
 
 // A run that goes another way each time is kept as it is. There is no story of one that killed its process,
-// nor of one that takes long when it is not wanted any more.
-Found examine(const Failure& failure, const Trial& trial, int runs, const Wanted& wanted = nullptr);
+// nor of one that takes long when it is not wanted any more. With the story goes a recording into that file,
+// if one is named.
+Found examine(const Failure& failure, const Trial& trial, int runs, const Wanted& wanted = nullptr,
+              const std::string& recording = {});
 
 // --- the sweep of all single faults ---
 

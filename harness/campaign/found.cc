@@ -49,19 +49,23 @@ std::size_t steps_in(const scenario::Scenario& story) {
                          [](std::size_t sum, const scenario::Step& step) { return sum + size_of(step); });
 }
 
-std::string story_of(const scenario::Scenario& scenario) {
-  scenario::Played played = scenario::play(scenario);
+std::string story_of(const scenario::Scenario& scenario, const std::string& recording) {
+  const StatusOr<scenario::Played> recorded = scenario::play_recorded(scenario, recording);
+  const scenario::Played played = recorded.ok() ? *recorded : scenario::play(scenario);
   array lines;
   for (const scenario::StoryLine& line : played.story) lines.push_back(array{line.at_ns, line.text});
-  return as_utf8(cluster::json::serialize(object{{"problem", played.problem}, {"story", std::move(lines)}}));
+  return as_utf8(cluster::json::serialize(
+      object{{"problem", played.problem}, {"story", std::move(lines)}, {"recorded", recorded.ok()}}));
 }
 
 // A child plays it, which can be ended.
-void tell_story(const scenario::Scenario& scenario, const Wanted& wanted, Found& found) {
+void tell_story(const scenario::Scenario& scenario, const Wanted& wanted, const std::string& recording,
+                Found& found) {
   const auto take = [&found](std::uint64_t, const std::optional<std::string>& told) {
     if (!told) return true;
     const object answer = cluster::parse_answer(*told);
     found.problem = answer.at("problem").as_string().c_str();
+    found.recorded = answer.at("recorded").as_bool();
     for (const auto& line : answer.at("story").as_array())
       found.story.push_back({line.at(0).to_number<DurationNs>(), line.at(1).as_string().c_str()});
     return true;
@@ -72,12 +76,13 @@ void tell_story(const scenario::Scenario& scenario, const Wanted& wanted, Found&
   };
   // Without a process for it there is no story.
   (void)share_out(
-      1, 1, [&scenario](std::uint64_t) { return story_of(scenario); }, take, wanted_or_short);
+      1, 1, [&](std::uint64_t) { return story_of(scenario, recording); }, take, wanted_or_short);
 }
 
 }  // namespace
 
-Found examine(const Failure& failure, const Trial& trial, int runs, const Wanted& wanted) {
+Found examine(const Failure& failure, const Trial& trial, int runs, const Wanted& wanted,
+              const std::string& recording) {
   Found found;
   found.steps_before = steps_in(trial.scenario);
   scenario::Scenario small = trial.scenario;
@@ -87,7 +92,8 @@ Found examine(const Failure& failure, const Trial& trial, int runs, const Wanted
     small = std::move(shrunk.scenario);
     found.runs = shrunk.runs;
   }
-  if (failure.kind != Kind::died && failure.kind != Kind::not_repeatable) tell_story(small, wanted, found);
+  if (failure.kind != Kind::died && failure.kind != Kind::not_repeatable)
+    tell_story(small, wanted, recording, found);
   found.steps = steps_in(small);
   small.name = failure.check + ": " + trial.label;
   small.about = found.problem.substr(0, found.problem.find('\n'));

@@ -129,17 +129,23 @@ std::uint64_t number_of(const Failure& failure, const FuzzArguments& arguments) 
   return arguments.sweep ? number : arguments.first_seed + number;
 }
 
-// Where the scenario of a failure is kept; empty when it cannot be written.
-std::string keep(const Failure& failure, const campaign::Found& found, const FuzzArguments& arguments) {
+// Where a file about a failure is kept. Makes its folder.
+std::string place_of(const Failure& failure, const FuzzArguments& arguments, const char* ending) {
   const std::string& folder = arguments.out;
-  std::string name = failure.check + "-" + std::to_string(number_of(failure, arguments)) + ".textproto";
+  std::string name = failure.check + "-" + std::to_string(number_of(failure, arguments)) + ending;
   std::replace_if(
       name.begin(), name.end(), [](char c) { return c == '/' || c == ' '; }, '_');
   std::error_code problem;
   std::filesystem::create_directories(folder, problem);
-  std::ofstream file(folder + "/" + name, std::ios::binary | std::ios::trunc);
+  return folder + "/" + name;
+}
+
+// Where its scenario is; empty when it cannot be written.
+std::string keep(const Failure& failure, const campaign::Found& found, const FuzzArguments& arguments) {
+  const std::string path = place_of(failure, arguments, ".textproto");
+  std::ofstream file(path, std::ios::binary | std::ios::trunc);
   file << found.text << std::flush;
-  return file.good() ? folder + "/" + name : std::string();
+  return file.good() ? path : std::string();
 }
 
 // The command that plays this one of `all` runs alone, on any machine. A guided plan goes on from others: it
@@ -154,7 +160,7 @@ std::string command_for(const Failure& failure, std::uint64_t all, const FuzzArg
 }
 
 void tell(const FuzzArguments& arguments, std::uint64_t all, const Failure& failure,
-          const campaign::Found& found) {
+          const campaign::Found& found, const std::string& recording) {
   const std::string path = keep(failure, found, arguments);
   if (arguments.json) {
     json::object out;
@@ -167,6 +173,7 @@ void tell(const FuzzArguments& arguments, std::uint64_t all, const Failure& fail
     out["steps"] = found.steps;
     out["shrinking_runs"] = found.runs;
     out["file"] = path;
+    if (found.recorded) out["recording"] = recording;
     out["again"] = command_for(failure, all, arguments);
     std::printf("%s\n", json::serialize(out).c_str());
     return;
@@ -179,6 +186,7 @@ void tell(const FuzzArguments& arguments, std::uint64_t all, const Failure& fail
     std::printf("%12.3f  %s\n", static_cast<double>(line.at_ns) / 1e9, line.text.c_str());
   std::printf("  %s\n  %s\n", found.problem.c_str(),
               path.empty() ? "The scenario could not be written." : path.c_str());
+  if (found.recorded) std::printf("  %s (for wavetank replay and report)\n", recording.c_str());
 }
 
 StatusOr<scenario::Scenario> workload_of(const FuzzArguments& arguments) {
@@ -305,9 +313,10 @@ int fuzz(const FuzzArguments& arguments) {
   const auto wanted = [&patience] { return patience.can_shrink(); };
   int code = 0;
   for (const Failure& failure : report.failures) {
+    const std::string recording = place_of(failure, arguments, ".wtj");
+    const int most_runs = wanted() ? arguments.shrinking_runs : 0;
     tell(arguments, all_count, failure,
-         campaign::examine(failure, runs.trials(failure.number), wanted() ? arguments.shrinking_runs : 0,
-                           wanted));
+         campaign::examine(failure, runs.trials(failure.number), most_runs, wanted, recording), recording);
     code = std::max(code, exit_code_of(failure.kind));
   }
   sum_up(arguments, report, runs.count, gone_s);

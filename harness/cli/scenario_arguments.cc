@@ -100,8 +100,8 @@ void add_scenario_commands(CLI::App& app, Arguments& out) {
       "--sockets", out.run.sockets,
       "Play one file once, in real time and behind sockets, with clients of yours: those that "
       "'-- COMMAND' starts,\nor whoever connects to the addresses of the first line");
-  run_app.add_option("--record", out.run.record, "With --sockets: write a recording, for 'wavetank replay'")
-      ->needs(sockets);
+  run_app.add_option("--record", out.run.record,
+                     "Write a recording of one file, for 'wavetank replay' and 'report'");
   CLI::App& explain_app = *app.add_subcommand("explain", "Tell scenario files in words");
   explain_app.footer("Examples:\n  wavetank explain scenarios/zombie_producer.textproto");
   explain_app.add_option("file", out.run.files, "Scenario files, or folders of them")->required();

@@ -161,6 +161,11 @@ void report_damaged(const File& file, const Status& status) {
   std::printf("%s\n", json::serialize(out).c_str());
 }
 
+int failed(const Status& status, int code) {
+  std::fprintf(stderr, "wavetank: %s\n", std::string(message_of(status)).c_str());
+  return code;
+}
+
 int run_file(const RunArguments& arguments, const File& file) {
   const StatusOr<scenario::Scenario> parsed = scenario::parse_scenario(file.text);
   if (!parsed.ok()) {
@@ -170,19 +175,15 @@ int run_file(const RunArguments& arguments, const File& file) {
   }
   Played played = scenario::play(*parsed);
   int code = exit_code_of(played.end);
-  const Played again = scenario::play(*parsed);
-  if (again.hash != played.hash) {
+  const StatusOr<Played> again =
+      arguments.record.empty() ? scenario::play(*parsed) : scenario::play_recorded(*parsed, arguments.record);
+  if (again.ok() && again->hash != played.hash) {
     code = kExitDifference;
     played.check = "repeatable";
-    played.problem = "played again, the same story went another way: " + hash_text(again.hash);
+    played.problem = "played again, the same story went another way: " + hash_text(again->hash);
   }
   report(arguments, file, *parsed, played, code);
-  return code;
-}
-
-int failed(const Status& status, int code) {
-  std::fprintf(stderr, "wavetank: %s\n", std::string(message_of(status)).c_str());
-  return code;
+  return again.ok() ? code : failed(again.status(), std::max(code, kExitDamaged));
 }
 
 std::atomic<int> command_under_way = 0;
@@ -257,6 +258,8 @@ int run(const RunArguments& arguments) {
   const std::vector<File> files = read_files(arguments.files);
   if (files.empty()) return kExitDamaged;
   if (arguments.sockets) return run_behind_sockets(arguments, files.front());
+  if (!arguments.record.empty() && files.size() > 1)
+    return failed(make_status(StatusCode::kInvalidArgument, "--record takes one scenario file"), kExitUsage);
   int code = 0;
   std::size_t good = 0;
   for (const File& file : files) {

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "harness/embed/waiting_report.h"
+#include "harness/scenario/log_model.h"
 #include "harness/scenario/witness.h"
 #include "sim/cluster/subscriptions.h"
 #include "sim/kafka/groups/settings.h"
@@ -47,6 +48,7 @@ class Ending {
     if (!problem_.empty()) return stuck("reader", problem_);
     audit_.offsets_expire = offsets_expire();
     judgement_.anomalies = clients::check_history(history_, audit_);
+    judgement_.of_storage = check_storage(cluster_, history_, audit_, ends_);
     return std::move(judgement_);
   }
 

@@ -2,6 +2,7 @@
 // right.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,7 @@ struct Judgement {
   std::string check;  // what did not come to its end, such as "liveness.group"
   std::string stuck;  // who still waits for whom; empty: all is done
   std::vector<clients::Anomaly> anomalies;
+  std::optional<clients::Anomaly> of_storage;  // log_model.h
 };
 
 // Lets time pass, at most `patience_ns` for each thing that it waits for. `history` is that of the clients

@@ -7,6 +7,7 @@
 
 #include "harness/embed/rule_request.h"
 #include "harness/embed/waiting_report.h"
+#include "harness/journal/file_sink.h"
 #include "harness/scenario/expect.h"
 #include "harness/scenario/judge.h"
 #include "harness/scenario/witness.h"
@@ -154,9 +155,14 @@ class Player {
     const Judgement judgement = judge(stage_, history_, witness_.known(),
                                       step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns);
     if (!judgement.stuck.empty()) end(Played::End::stuck, judgement.check, judgement.stuck);
-    if (judgement.anomalies.empty()) return;
-    const clients::Anomaly& first = judgement.anomalies.front();
-    end(Played::End::unsafe, "history." + first.kind, first.what);
+    const std::optional<clients::Anomaly>& stored = judgement.of_storage;
+    if (!judgement.anomalies.empty()) {
+      const clients::Anomaly& first = judgement.anomalies.front();
+      end(Played::End::unsafe, "history." + first.kind,
+          first.what + (stored ? "\nThe storage agrees: " + stored->what : ""));
+    } else if (stored) {
+      end(Played::End::unsafe, "storage." + stored->kind, stored->what + "\nAmong themselves clients agree.");
+    }
   }
 
   // The name of the step that armed a rule gives way to the rule's number.
@@ -326,6 +332,18 @@ Played play(const Scenario& scenario) {
   clients::History history;
   SimulatedStage stage(simulated_options(scenario), history);
   return Player(scenario, stage, history).run();
+}
+
+StatusOr<Played> play_recorded(const Scenario& scenario, const std::string& path) {
+  StatusOr<std::unique_ptr<FileSink>> sink = FileSink::create(path);
+  if (!sink.ok()) return sink.status();
+  Recorder recorder(std::move(*sink), {});
+  clients::History history;
+  SimulatedStage stage(simulated_options(scenario), history, &recorder);
+  Played played = Player(scenario, stage, history).run();
+  recorder.finish();
+  if (!recorder.intact()) return recorder.status();
+  return played;
 }
 
 Played play(const Scenario& scenario, Stage& stage, clients::History& history) {

@@ -35,6 +35,8 @@ cluster::ClusterOptions simulated_options(const Scenario& scenario);
 
 // In virtual time, without sockets.
 Played play(const Scenario& scenario);
+// The same run, and a recording of it in that file. An error says why there is none.
+StatusOr<Played> play_recorded(const Scenario& scenario, const std::string& path);
 // `history` is that of the clients inside the simulation. The cluster has the scenario's options.
 Played play(const Scenario& scenario, Stage& stage, clients::History& history);
 

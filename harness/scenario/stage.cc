@@ -6,7 +6,27 @@ using cluster::json::object;
 
 void SimulatedStage::begin() {
   cluster_.start();
+  if (recorder_ != nullptr) {
+    JournalHead head;
+    head.options_json = cluster::to_json(cluster_.options());
+    head.clock = ClockMode::virtual_time;
+    head.output_window_bytes = kDefaultOutputWindow_bytes;
+    recorder_->start(cluster_.kernel(), std::move(head));
+  }
   wait([this] { return cluster_.settled(); }, cluster_.kernel().now() + kMinute_ns);
+}
+
+std::string SimulatedStage::execute(const object& call) {
+  if (cluster_.kernel().finding()) return cluster::error_answer("stopped", "a finding has ended the run");
+  if (recorder_ != nullptr) {
+    recorder_->checkpoints();
+    recorder_->begin_batch();
+    recorder_->input(EntryKind::execute, 0, Slice::copy_of(cluster::json::serialize(call)).bytes());
+  }
+  std::string answer = commands_.execute(call);
+  if (recorder_ != nullptr) recorder_->executed(answer);
+  cluster_.kernel().run_ready();
+  return answer;
 }
 
 void SimulatedStage::pass(DurationNs by_ns) {
@@ -15,6 +35,7 @@ void SimulatedStage::pass(DurationNs by_ns) {
 
 void SimulatedStage::wait(const std::function<bool()>& done, TimeNs limit_ns) {
   cluster_.kernel().run_until_condition(done, limit_ns);
+  cluster_.kernel().run_ready();
 }
 
 // A session that has ended, or stands still after a finding, answers for itself.

@@ -37,15 +37,17 @@ class Stage {
   virtual bool has_outsiders() const { return false; }
 };
 
+// As behind sockets, calls come when nothing is left to run at an instant: so a recording can repeat them.
 class SimulatedStage final : public Stage {
  public:
-  // Clients write into `history` until the stage is gone.
-  SimulatedStage(const cluster::ClusterOptions& options, clients::History& history)
-      : cluster_(options), commands_(cluster_, &history) {}
+  // Clients write into `history` until the stage is gone. Who gives a recorder finishes it.
+  SimulatedStage(const cluster::ClusterOptions& options, clients::History& history,
+                 Recorder* recorder = nullptr)
+      : cluster_(options), commands_(cluster_, &history), recorder_(recorder) {}
 
   cluster::Cluster& cluster() override { return cluster_; }
   void begin() override;
-  std::string execute(const cluster::json::object& call) override { return commands_.execute(call); }
+  std::string execute(const cluster::json::object& call) override;
   std::string query(const cluster::json::object& question) const override {
     return commands_.query(question);
   }
@@ -57,6 +59,7 @@ class SimulatedStage final : public Stage {
  private:
   cluster::Cluster cluster_;
   cluster::Commands commands_;
+  Recorder* recorder_;
 };
 
 // The clients from outside that take part.

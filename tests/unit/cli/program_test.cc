@@ -518,7 +518,7 @@ class Workload {
     std::vector<std::string> out;
     if (!std::filesystem::exists(found)) return out;
     for (const auto& entry : std::filesystem::directory_iterator(found))
-      out.push_back(entry.path().filename().string());
+      if (entry.path().extension() == ".textproto") out.push_back(entry.path().filename().string());
     std::sort(out.begin(), out.end());
     return out;
   }
@@ -552,6 +552,8 @@ TEST_CASE("what parts of a search find is made small and written under the numbe
       CHECK(found.at("shrinking_runs").as_int64() > 0);
       const std::string file = found.at("file").as_string().c_str();
       CHECK(std::stoul(file.substr(file.rfind('-') + 1)) % 2 == std::stoul(part));
+      const std::string recording = found.at("recording").as_string().c_str();
+      CHECK(Child({"replay", recording}).wait() == 0);
       // Its command finds the same run again.
       std::filesystem::remove(file);
       const std::string again = found.at("again").as_string().c_str();
@@ -564,6 +566,18 @@ TEST_CASE("what parts of a search find is made small and written under the numbe
   }
   CHECK(findings > 1);
   CHECK(workload.files().size() == findings);
+}
+
+TEST_CASE("the recording of every story replays") {
+  const std::string recording = scratch("story.wtj");
+  for (const auto& file : std::filesystem::directory_iterator(WT_SOURCE_DIR "/scenarios")) {
+    if (file.path().extension() != ".textproto") continue;
+    INFO(file.path());
+    CHECK(Child({"run", "--record", recording, file.path()}).wait() == 0);
+    CHECK(Child({"replay", recording}).wait() == 0);
+  }
+  CHECK(Child({"run", "--record", recording, WT_SOURCE_DIR "/scenarios"}).wait() == kExitUsage);
+  std::remove(recording.c_str());
 }
 
 TEST_CASE("a signal ends a search, and what was found until then is told") {
