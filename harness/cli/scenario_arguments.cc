@@ -96,10 +96,9 @@ void add_scenario_commands(CLI::App& app, Arguments& out) {
   run_app.add_flag("--trace", out.run.trace, "Print the last events of a run that went wrong");
   run_app.add_flag("--json", out.run.json, "Answer as one JSON object a file");
   run_app.add_flag("--schema", out.run.schema, "Print what a scenario file may say")->excludes(files);
-  CLI::Option* const sockets = run_app.add_flag(
-      "--sockets", out.run.sockets,
-      "Play one file once, in real time and behind sockets, with clients of yours: those that "
-      "'-- COMMAND' starts,\nor whoever connects to the addresses of the first line");
+  run_app.add_flag("--sockets", out.run.sockets,
+                   "Play one file once, in real time and behind sockets, with clients of yours: those that "
+                   "'-- COMMAND' starts,\nor whoever connects to the addresses of the first line");
   run_app.add_option("--record", out.run.record,
                      "Write a recording of one file, for 'wavetank replay' and 'report'");
   CLI::App& explain_app = *app.add_subcommand("explain", "Tell scenario files in words");
