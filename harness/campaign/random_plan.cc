@@ -350,7 +350,7 @@ class Plan {
       pass(random_.between(10, 150));
     }
     if (one_in(3))
-      try_to({{"do", "clog"}, {"from", "metadata-log"}, {"to", "broker-" + std::to_string(broker())}});
+      try_to({{"do", "clog"}, {"from", "controller"}, {"to", "broker-" + std::to_string(broker())}});
     in_background({{"do", "move_leaders"}, {"topic", topic}, {"reopen", one_in(3)}});
   }
 

@@ -257,6 +257,9 @@ int run(const RunArguments& arguments) {
   }
   const std::vector<File> files = read_files(arguments.files);
   if (files.empty()) return kExitDamaged;
+  if (arguments.record.ends_with(".textproto"))
+    return failed(make_status(StatusCode::kInvalidArgument, "--record would write over a scenario file"),
+                  kExitUsage);
   if (arguments.sockets) return run_behind_sockets(arguments, files.front());
   if (!arguments.record.empty() && files.size() > 1)
     return failed(make_status(StatusCode::kInvalidArgument, "--record takes one scenario file"), kExitUsage);

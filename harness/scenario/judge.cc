@@ -9,6 +9,7 @@
 #include "harness/scenario/log_model.h"
 #include "harness/scenario/witness.h"
 #include "sim/cluster/subscriptions.h"
+#include "sim/controller/names.h"
 #include "sim/kafka/groups/settings.h"
 #include "sim/pulsar/policies/limits.h"
 
@@ -20,6 +21,7 @@ using cluster::json::object;
 
 constexpr DurationNs kLook_ns = 100 * kMillisecond_ns;
 constexpr DurationNs kRarestLook_ns = 5 * kSecond_ns;
+constexpr DurationNs kPublishersKept_ns = 6 * kHour_ns;  // then a broker forgets a producer that is away
 constexpr const char* kAllReader = "audit of all records";
 constexpr const char* kCommittedReader = "audit of committed records";
 
@@ -124,7 +126,10 @@ class Ending {
     const controller::ImagePtr image = cluster_.image();
     if (image == nullptr) return;
     image->for_each_topic([&](const controller::TopicState& topic) {
-      if (topic.name.starts_with("__")) return;
+      if (controller::is_internal_topic(topic.name)) {
+        audit_.deleted.insert(topic.name);  // no client knows what is written there
+        return;
+      }
       for (std::int32_t number = 0; number < topic.partition_count(); ++number) visit(topic.name, number);
     });
   }
@@ -252,6 +257,7 @@ class Ending {
   }
   void note_deduplication() {
     if (audit_.strangers) return;  // they may have turned it on late
+    if (cluster_.kernel().now() - cluster_.kernel().epoch() >= kPublishersKept_ns) return;
     std::set<std::string> topics;
     for (const clients::History::Write& write : history_.writes) {
       if (history_.clients[write.client].publishes) topics.insert(write.place.first);

@@ -335,6 +335,12 @@ Played play(const Scenario& scenario) {
 }
 
 StatusOr<Played> play_recorded(const Scenario& scenario, const std::string& path) {
+  for (const Step& step : scenario.steps) {
+    if (cluster::parse_object(cluster::json::serialize(step.call)).ok()) continue;
+    return make_status(StatusCode::kInvalidArgument,
+                       "cannot record the step in line " + std::to_string(step.line) +
+                           ": a recording holds calls of at most 1 MiB in UTF-8");
+  }
   StatusOr<std::unique_ptr<FileSink>> sink = FileSink::create(path);
   if (!sink.ok()) return sink.status();
   Recorder recorder(std::move(*sink), {});

@@ -49,7 +49,9 @@ std::set<std::string> compacted_topics(const cluster::Cluster& cluster) {
 
 void Witness::see(const Step& step, const cluster::Cluster& cluster) {
   if (step.word() == "delete_topic") known_.deleted.insert(topic_at(step.call, "name"));
-  if (text_at(step.call, "point") == "pulsar.command.received" &&
+  const std::string point = text_at(step.call, "point").value_or("");
+  if (!point.empty() &&
+      std::string_view("pulsar.command.received").starts_with(point.substr(0, point.find('*'))) &&
       (text_at(step.call, "action") == "drop_request" || step.call.contains("answers")))
     known_.commands_lost = true;
   // What it has taken away stays away when the policy changes.

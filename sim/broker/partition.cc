@@ -162,7 +162,10 @@ Task<void> Partition::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<
     if (role_ != Role::opening || leader_epoch_ != epoch) co_return;
     state_.clear();
     guards_.clear();  // markers may have been written while others led
+    const std::uint32_t known_stream = log_->ordinals().stream;
     const Status opened = co_await log_->open(epoch, state_);
+    // A broker that has not heard yet that the topic is deleted finds a new, empty log.
+    if (log_->ordinals().stream != known_stream) log_start_ = last_stable_ = high_watermark_ = log_end_ = 0;
     if (role_ != Role::opening || leader_epoch_ != epoch) {
       log_->close();
       co_return;

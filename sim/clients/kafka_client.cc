@@ -64,6 +64,12 @@ Task<bool> KafkaClient::refresh(std::int32_t broker, const std::string& topic) {
       co_await ask<kafka::MetadataResponse>(broker, 3, 12, request);
   if (!answer.ok()) co_return false;
   if (answer->topics.empty() || answer->topics.front().error_code != kafka::ErrorCode::kNone) co_return true;
+  // A broker that is behind would send it back to a former leader: the next one is asked.
+  for (const auto& partition : answer->topics.front().partitions) {
+    std::int32_t& highest = leader_epochs_[{answer->topics.front().topic_id, partition.partition_index}];
+    if (partition.leader_id >= 0 && partition.leader_epoch < highest) co_return false;
+    highest = std::max(highest, partition.leader_epoch);
+  }
   Topic& known = topics_[topic];
   known.id = answer->topics.front().topic_id;
   known.leaders.assign(answer->topics.front().partitions.size(), -1);

@@ -130,6 +130,7 @@ class KafkaClient {
   std::size_t next_broker_ = 0;
   std::map<std::int32_t, std::unique_ptr<KafkaConnection>> connections_;
   std::map<std::string, Topic> topics_;
+  std::map<std::pair<Uuid, std::int32_t>, std::int32_t> leader_epochs_;  // the highest that it was told
   std::map<std::pair<CoordinatorOf, std::string>, std::int32_t> coordinators_;
 };
 

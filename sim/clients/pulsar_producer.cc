@@ -72,7 +72,7 @@ SliceList PulsarProducer::frames_of(const Outgoing& batch, std::uint64_t sequenc
 }
 
 Task<Sent> PulsarProducer::send(const Outgoing& batch) {
-  const TimeNs deadline_ns = after(options_.send_timeout_ns);
+  const TimeNs deadline_ns = options_.send_timeout_ns == 0 ? kNever_ns : after(options_.send_timeout_ns);
   const auto partition = static_cast<std::size_t>(batch.partition);
   Sent sent;
   SliceList frames;

@@ -89,10 +89,16 @@ Enum one_of(Fields& fields, std::string_view field, std::initializer_list<std::s
   return otherwise;
 }
 
+// A short name that Kafka does not allow is known by its full one.
+std::string as_brokers_call(const std::string& topic) {
+  const auto name = controller::parse_topic_name(topic);
+  return name ? name->kafka() : topic;
+}
+
 clients::PulsarOptions pulsar_options(Fields& fields, const std::string& name) {
   clients::PulsarOptions options;
   options.name = name;
-  options.topic = controller::kafka_topic_name(fields.text("topic"));
+  options.topic = as_brokers_call(fields.text("topic"));
   options.operation_timeout_ns = milliseconds(fields, "operation_timeout_ms", options.operation_timeout_ns);
   // What such a client does could not be held against what Kafka's clients see.
   if (options.topic.starts_with("non-persistent:") || controller::split_partition_name(options.topic))
@@ -193,7 +199,7 @@ Operation read_operation(Operation::Kind kind, Fields& fields, const std::string
     const std::optional<std::string> otherwise =
         kind == Operation::Kind::poll ? std::optional<std::string>("") : std::nullopt;
     operation.batch.topic = topic == nullptr ? fields.text("topic", otherwise) : *topic;
-    if (topic != nullptr && controller::kafka_topic_name(fields.text("topic", *topic)) != *topic)
+    if (topic != nullptr && as_brokers_call(fields.text("topic", *topic)) != *topic)
       fields.fail("This client has the topic '" + *topic + "' and no other.");
     if (topic != nullptr && kind == Operation::Kind::poll && fields.has("partition"))
       fields.fail("A Pulsar consumer reads all partitions of its topic.");

@@ -196,6 +196,17 @@ bool FetchRun::check_epochs(Wanted& wanted) {
   return true;
 }
 
+// A read from the storage takes time. Which of its records were aborted only a leader knows, and only from
+// the start of its log on.
+ErrorCode error_after_read(const broker::Partition& partition, std::int32_t epoch, std::int64_t offset,
+                           const Status& read) {
+  if (partition.check_leader(epoch) != broker::Refusal::none) return ErrorCode::kNotLeaderOrFollower;
+  if (offset < partition.log_start_offset()) return ErrorCode::kOffsetOutOfRange;
+  // Trimmed, and not by this broker: it has a successor.
+  if (read.code() == StatusCode::kOutOfRange) return ErrorCode::kNotLeaderOrFollower;
+  return read.ok() ? ErrorCode::kNone : ErrorCode::kKafkaStorageError;
+}
+
 Task<void> FetchRun::read_one(Wanted& wanted, std::size_t budget_bytes, bool first_may_overflow) {
   broker::Partition& partition = *wanted.found.partition;
   const FetchItem& item = wanted.item;
@@ -231,12 +242,13 @@ Task<void> FetchRun::read_one(Wanted& wanted, std::size_t budget_bytes, bool fir
   if (item.fetch_offset >= limits.upper_offset) co_return;
   broker::LogRead read;
   if (!partition.read_cached(item.fetch_offset, limits, read)) {
+    const std::int32_t epoch = partition.leader_epoch();
+    const std::int64_t clean_end = partition.clean_end_offset();
     StatusOr<broker::LogRead> slow = co_await partition.read(item.fetch_offset, limits);
-    if (!slow.ok()) {
-      const bool trimmed = slow.status().code() == StatusCode::kOutOfRange;
-      fail(wanted, trimmed ? ErrorCode::kOffsetOutOfRange : ErrorCode::kKafkaStorageError);
-      co_return;
-    }
+    const ErrorCode code = error_after_read(partition, epoch, item.fetch_offset, slow.status());
+    if (code != ErrorCode::kNone) fail(wanted, code);
+    // A cleaning forgets the aborted transactions whose records it has taken away: the client asks again.
+    if (code != ErrorCode::kNone || (committed_only && clean_end != partition.clean_end_offset())) co_return;
     read = std::move(*slow);
   }
   if (committed_only && !read.entries.empty()) {

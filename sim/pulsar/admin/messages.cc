@@ -67,8 +67,9 @@ http::Response show(const MessageOrigin& origin, const formats::PulsarView& view
 }
 
 // The first entry from the ordinal on that shows something; nothing at the end of the log.
-Task<http::Response> show_from(TopicPtr topic, std::int64_t ordinal, bool exactly) {
-  const std::optional<formats::PulsarView> view = co_await view_at(topic->shared_partition(), ordinal);
+Task<http::Response> show_from(Admin& admin, TopicPtr topic, std::int64_t ordinal, bool exactly) {
+  const std::optional<formats::PulsarView> view =
+      co_await view_at(admin.process(), topic->shared_partition(), ordinal);
   if (!view || (exactly && view->ordinal != ordinal)) co_return refuse(404, "Message not found");
   co_return show(topic->origin(), *view);
 }
@@ -90,7 +91,7 @@ Task<http::Response> peek(Admin& admin, const Call& call) {
     if (!acks.is_acked(ordinal) && --left == 0) break;
   }
   if (ordinal >= end) co_return refuse(404, "Message not found");
-  http::Response response = co_await show_from(topic, ordinal, false);
+  http::Response response = co_await show_from(admin, topic, ordinal, false);
   co_return response;
 }
 
@@ -104,7 +105,7 @@ Task<http::Response> get_by_id(Admin& admin, const Call& call) {
       *entry >= topic->start_ordinal(InitialPosition::latest)) {
     co_return refuse(404, "Message id not found");
   }
-  http::Response response = co_await show_from(topic, *entry, true);
+  http::Response response = co_await show_from(admin, topic, *entry, true);
   co_return response;
 }
 
@@ -120,7 +121,7 @@ Task<http::Response> examine(Admin& admin, const Call& call) {
       std::max<std::int64_t>(json_text::to_number(call.request.parameter("messagePosition")).value_or(1), 1);
   const bool from_start = call.request.parameter("initialPosition") == "earliest";
   const std::int64_t ordinal = from_start ? start + position - 1 : end - position;
-  http::Response response = co_await show_from(topic, std::clamp(ordinal, start, end - 1), false);
+  http::Response response = co_await show_from(admin, topic, std::clamp(ordinal, start, end - 1), false);
   co_return response;
 }
 
@@ -128,7 +129,7 @@ Task<http::Response> get_last_id(Admin& admin, const Call& call) {
   const auto opened = co_await admin.topic_of(call, false);
   if (const http::Response* refusal = std::get_if<http::Response>(&opened)) co_return *refusal;
   const TopicPtr& topic = std::get<TopicPtr>(opened);
-  const auto last = co_await last_message(topic->shared_partition());
+  const auto last = co_await last_message(admin.process(), topic->shared_partition());
   co_return json_reply(describe_id(topic->origin(), last ? last->ordinal : -1, last ? last->slot : -1));
 }
 
@@ -138,8 +139,8 @@ Task<http::Response> get_id_by_time(Admin& admin, const Call& call) {
   const auto opened = co_await admin.topic_of(call, false);
   if (const http::Response* refusal = std::get_if<http::Response>(&opened)) co_return *refusal;
   const TopicPtr& topic = std::get<TopicPtr>(opened);
-  const std::int64_t ordinal =
-      co_await first_published(topic->shared_partition(), static_cast<std::uint64_t>(*time_ms));
+  const std::int64_t ordinal = co_await first_published(admin.process(), topic->shared_partition(),
+                                                        static_cast<std::uint64_t>(*time_ms));
   co_return json_reply(describe_id(topic->origin(), ordinal, -1));
 }
 

@@ -154,8 +154,9 @@ Task<http::Response> skip_some(Admin& admin, const Call& call) {
 // What was published before the time counts as acknowledged. False when there is no such message.
 Task<bool> expire(Admin& admin, TopicPtr topic, SubscriptionPtr subscription, std::int64_t age_s) {
   const std::int64_t before_ms = to_ms(admin.process().now()) - age_s * 1000;
-  const std::int64_t kept = co_await first_published(
-      topic->shared_partition(), static_cast<std::uint64_t>(std::max<std::int64_t>(before_ms, 0)));
+  const std::int64_t kept =
+      co_await first_published(admin.process(), topic->shared_partition(),
+                               static_cast<std::uint64_t>(std::max<std::int64_t>(before_ms, 0)));
   co_return subscription->pass(kept);
 }
 
@@ -209,8 +210,8 @@ Task<http::Response> reset_to_time(Admin& admin, const Call& call) {
   if (!time_ms || *time_ms < 0) co_return refuse(412, "Invalid timestamp");
   Opened opened = co_await open(admin, call);
   if (opened.refusal) co_return std::move(*opened.refusal);
-  const std::int64_t ordinal =
-      co_await first_published(opened.topic->shared_partition(), static_cast<std::uint64_t>(*time_ms));
+  const std::int64_t ordinal = co_await first_published(admin.process(), opened.topic->shared_partition(),
+                                                        static_cast<std::uint64_t>(*time_ms));
   http::Response response = co_await reset_to(opened, ordinal);
   co_return response;
 }

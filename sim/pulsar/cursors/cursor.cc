@@ -8,6 +8,12 @@ namespace {
 constexpr DurationNs kRetry_ns = 50 * kMillisecond_ns;
 constexpr std::int32_t kPage = 1000;
 
+CursorStore::Stored stored_of(const std::string& key, const Slice& value, metadata::Version version) {
+  StatusOr<CursorRecord> record = CursorRecord::decode(value);
+  WT_INVARIANT(record.ok(), "pulsar.cursor.record", "a subscription's record cannot be read: " + key);
+  return {key, std::move(*record), version};
+}
+
 }  // namespace
 
 Task<std::vector<CursorStore::Stored>> CursorStore::load(std::string prefix) {
@@ -19,28 +25,52 @@ Task<std::vector<CursorStore::Stored>> CursorStore::load(std::string prefix) {
       co_await process_.sleep(kRetry_ns);
       continue;
     }
-    for (const metadata::KeyValue& item : page->items) {
-      StatusOr<CursorRecord> record = CursorRecord::decode(item.value);
-      WT_INVARIANT(record.ok(), "pulsar.cursor.record",
-                   "a subscription's record cannot be read: " + item.key);
-      all.push_back({item.key, std::move(*record), item.version});
-    }
+    for (const metadata::KeyValue& item : page->items)
+      all.push_back(stored_of(item.key, item.value, item.version));
     if (!page->more) co_return all;
     after = page->items.back().key;
   }
 }
 
-Task<StatusOr<metadata::Version>> CursorStore::write(std::string key, Slice value,
-                                                     metadata::Version expected) {
+Task<CursorStore::Stored> CursorStore::find(std::string key) {
   for (;;) {
-    StatusOr<metadata::WriteResponse> written = co_await client_.put(key, value, expected);
+    const StatusOr<metadata::GetResponse> there = co_await client_.get(key);
+    if (there.ok()) co_return stored_of(key, there->value, there->version);
+    if (there.status().code() == StatusCode::kNotFound) break;
+    co_await process_.sleep(kRetry_ns);
+  }
+  Stored absent;
+  absent.key = key;
+  co_return absent;
+}
+
+Task<std::optional<metadata::Version>> CursorStore::confirm(const Owner& owner) {
+  const Stored own = co_await find(owner.key);
+  if (own.version == metadata::kAbsent || own.record.leader_epoch != owner.leader_epoch)
+    co_return std::nullopt;
+  co_return own.version;
+}
+
+Task<StatusOr<metadata::Version>> CursorStore::write(std::string key, Slice value, metadata::Version expected,
+                                                     const Owner* owner) {
+  for (;;) {
+    metadata::Operations operations;
+    if (owner != nullptr) {
+      const std::optional<metadata::Version> owned = co_await confirm(*owner);
+      if (!owned) co_return make_status(StatusCode::kAborted, "the topic has another owner");
+      operations.push_back(metadata::Operation::check(owner->key, *owned));
+    }
+    operations.push_back(metadata::Operation::put(key, value, expected));
+    StatusOr<metadata::WriteResponse> written = co_await client_.multi(std::move(operations));
     if (written.ok()) co_return written->version;
     if (written.status().code() == StatusCode::kInvalidArgument) co_return written.status();
     if (written.status().code() == StatusCode::kAborted) {
       // Maybe by an earlier try of this very write, whose answer was lost: no two writes have the same bytes.
       StatusOr<metadata::GetResponse> there = co_await client_.get(key);
       if (there.ok() && there->value == value) co_return there->version;
-      if (there.ok() || there.status().code() == StatusCode::kNotFound) co_return written.status();
+      const bool absent = there.status().code() == StatusCode::kNotFound;
+      if (absent && owner != nullptr) continue;  // the owner's record was written, perhaps by himself
+      if (there.ok() || absent) co_return written.status();
     }
     co_await process_.sleep(kRetry_ns);
   }
@@ -89,7 +119,9 @@ Task<void> Cursor::write([[maybe_unused]] std::shared_ptr<Cursor> self) {
   while (written_ != wanted_ && !lost_) {
     const std::uint64_t now = wanted_;
     record_.write = now;
-    StatusOr<metadata::Version> version = co_await store_->write(key_, record_.encode(), version_);
+    const CursorStore::Owner* const owner = owner_ ? &*owner_ : nullptr;
+    StatusOr<metadata::Version> version = co_await store_->write(key_, record_.encode(), version_, owner);
+    owner_.reset();
     if (version.ok()) {
       version_ = *version;
       written_ = now;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,9 +28,21 @@ class CursorStore {
   };
   // All records under a prefix, in order of their keys. Never fails: waits for the store.
   Task<std::vector<Stored>> load(std::string prefix);
+  // One record; its version is kAbsent when there is none.
+  Task<Stored> find(std::string key);
+
+  // The record that each leader of a topic writes first, and who thinks that he has written it last.
+  struct Owner {
+    std::string key;
+    std::int32_t leader_epoch = 0;
+  };
+  // Its version as long as that is true.
+  Task<std::optional<metadata::Version>> confirm(const Owner& owner);
+
   // The new version. Aborted when the record has another version than expected: somebody else writes it now.
-  // InvalidArgument for what the store never takes.
-  Task<StatusOr<metadata::Version>> write(std::string key, Slice value, metadata::Version expected);
+  // InvalidArgument for what the store never takes. With an `owner`, Aborted also when he is none any more.
+  Task<StatusOr<metadata::Version>> write(std::string key, Slice value, metadata::Version expected,
+                                          const Owner* owner = nullptr);
   Task<Status> erase(std::string key, metadata::Version expected);
 
  private:
@@ -60,6 +73,8 @@ class Cursor : public std::enable_shared_from_this<Cursor> {
 
   // Another cursor's record has the same key and is being removed: this one is written when it is gone.
   void follow(std::shared_ptr<Cursor> former) { former_ = std::move(former); }
+  // A new record has no version that would keep a former leader from writing it: this does.
+  void create_as(CursorStore::Owner owner) { owner_ = std::move(owner); }
 
   void save();
   // Returns when everything that save() was called for is durable: true; or when this broker must not write
@@ -74,6 +89,7 @@ class Cursor : public std::enable_shared_from_this<Cursor> {
 
   Process& process_;
   std::shared_ptr<Cursor> former_;
+  std::optional<CursorStore::Owner> owner_;  // until the record is there
   CursorStore* store_ = nullptr;
   std::string key_;
   metadata::Version version_ = metadata::kAbsent;

@@ -96,7 +96,7 @@ Task<std::int64_t> Connection::start_of(TopicPtr topic, std::shared_ptr<const Co
   if (command->start_message_rollback_duration_sec > 0) {
     const auto now_s = static_cast<std::uint64_t>(to_ms(process_.now()) / 1000);
     const std::uint64_t back_s = std::min(now_s, command->start_message_rollback_duration_sec);
-    start = co_await first_published(topic->shared_partition(), (now_s - back_s) * 1000);
+    start = co_await first_published(process_, topic->shared_partition(), (now_s - back_s) * 1000);
   } else if (!command->durable && command->start_message_id) {
     // Readers get the message that they name, too: only they know whether they want it.
     start = topic->ordinal_of(*command->start_message_id);
@@ -295,7 +295,7 @@ Task<void> Connection::seek([[maybe_unused]] std::shared_ptr<Connection> self,
   if (command->message_id) {
     ordinal = topic->ordinal_of(*command->message_id);
   } else if (command->message_publish_time) {
-    ordinal = co_await first_published(topic->shared_partition(), *command->message_publish_time);
+    ordinal = co_await first_published(process_, topic->shared_partition(), *command->message_publish_time);
   } else {
     answer_error(command->request_id,
                  {ServerError::metadata, "Message id and message publish time were not present"});
@@ -345,7 +345,7 @@ Task<void> Connection::answer_last_id([[maybe_unused]] std::shared_ptr<Connectio
   }
   const TopicPtr topic = found->topic;
   const std::shared_ptr<Subscription> subscription = found->subscription;
-  const auto last = co_await last_message(topic->shared_partition());
+  const auto last = co_await last_message(process_, topic->shared_partition());
   CommandGetLastMessageIdResponse response;
   response.request_id = command->request_id;
   response.last_message_id = id_at(topic->origin(), last ? last->ordinal : -1);

@@ -155,6 +155,9 @@ void Subscription::send(Consumer& consumer, const Delivery& delivery) {
   command.consumer_epoch = consumer.epoch;
   const bool with_gaps = link != nullptr && !link->counts_left_out();
   command.ack_set = left_of(view, with_gaps).value_or(AckSet());
+  // Some clients never acknowledge what was deleted from the front of a batch.
+  if (const std::optional<AckSet> left = left_of(view, true); left && !left->empty())
+    cursor_->acks().ack_part(view.ordinal, view.message_count, *left);
   const std::int32_t messages = command.ack_set.empty() ? view.message_count : count_unacked(command.ack_set);
   consumer.permits -= messages;
   consumer.received.count(messages, view.payload.size());

@@ -169,9 +169,11 @@ Task<bool> Subscription::read_and_send() {
   broker::LogRead read;
   if (!partition_->read_cached(next_, limits, read)) {
     const std::uint64_t rewinds = rewinds_;
+    // A cleaning forgets the aborted transactions whose records it has taken away.
+    const std::int64_t clean_end = partition_->clean_end_offset();
     StatusOr<broker::LogRead> result = co_await partition_->read(next_, limits);
     if (closed_) co_return false;
-    if (rewinds != rewinds_) co_return true;
+    if (rewinds != rewinds_ || clean_end != partition_->clean_end_offset()) co_return true;
     if (result.status().code() == StatusCode::kOutOfRange) {
       // Retention has taken what was next.
       const std::int64_t start = partition_->ordinals().start;

@@ -28,14 +28,14 @@ std::int64_t Topic::first_unacked() const {
 Task<bool> Topic::exceeds_size() {
   if (!limits_.size.is_set()) co_return false;
   const std::int64_t first = first_unacked();
-  const std::int64_t backlog_bytes = co_await bytes_behind(partition_, first);
+  const std::int64_t backlog_bytes = co_await bytes_behind(process_, partition_, first);
   co_return backlog_bytes >= limits_.size.limit;
 }
 
 Task<bool> Topic::exceeds_age() {
   if (!limits_.age.is_set() || !has_backlog()) co_return false;
   const std::uint64_t limit_ms = time_before(process_.now(), limits_.age.limit);
-  const std::int64_t first_young = co_await first_published(partition_, limit_ms);
+  const std::int64_t first_young = co_await first_published(process_, partition_, limit_ms);
   co_return first_unacked() < first_young;
 }
 
@@ -62,6 +62,14 @@ Task<std::optional<Refusal>> Topic::refuse_producer(std::shared_ptr<const Comman
     Refusal plain{ServerError::metadata, "Encryption is required in " + name_};
     co_return std::move(plain);
   }
+  // A former owner would tell it a sequence id that is too low, and its next messages would pass for
+  // duplicates.
+  if (limits_.deduplicates && is_kept()) {
+    const CursorStore::Owner me = owner();
+    const std::optional<metadata::Version> owned = co_await cursors_.confirm(me);
+    Refusal moved{ServerError::service_not_ready, "The topic has moved to another broker"};
+    if (!owned) co_return std::move(moved);
+  }
   co_return std::nullopt;
 }
 
@@ -69,7 +77,7 @@ Task<void> Topic::care([[maybe_unused]] std::shared_ptr<Topic> self) {
   const std::int32_t epoch = open_epoch_;
   if (limits_.time_to_live_s > 0 && has_backlog()) {
     const std::uint64_t limit_ms = time_before(process_.now(), limits_.time_to_live_s);
-    const std::int64_t first_young = co_await first_published(partition_, limit_ms);
+    const std::int64_t first_young = co_await first_published(process_, partition_, limit_ms);
     if (open_epoch_ != epoch) co_return;
     for (const auto& [name, subscription] : subscriptions_) subscription->pass(first_young);
   }
@@ -90,10 +98,11 @@ Task<void> Topic::keep_quotas() {
     co_return;
   }
   std::int64_t first_kept = 0;
-  if (too_large) first_kept = co_await first_within(partition_, limits_.size.limit / 100 * kKeptPercent);
+  if (too_large)
+    first_kept = co_await first_within(process_, partition_, limits_.size.limit / 100 * kKeptPercent);
   if (too_old) {
     const std::uint64_t limit_ms = time_before(process_.now(), limits_.age.limit);
-    const std::int64_t first_young = co_await first_published(partition_, limit_ms);
+    const std::int64_t first_young = co_await first_published(process_, partition_, limit_ms);
     first_kept = std::max(first_kept, first_young);
   }
   if (open_epoch_ != epoch) co_return;

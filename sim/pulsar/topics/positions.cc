@@ -6,17 +6,28 @@
 namespace wt::pulsar {
 namespace {
 
-// The entry that covers the ordinal; nothing when it cannot be read.
-Task<std::optional<formats::Entry>> read_one(std::shared_ptr<broker::Partition> partition,
-                                             std::int64_t ordinal) {
-  broker::LogReadLimits limits;
-  limits.by_ordinal = true;
-  limits.upper_offset = shown_before(*partition);
-  limits.max_bytes = 1;
-  limits.first_may_overflow = true;
-  StatusOr<broker::LogRead> read = co_await partition->read(ordinal, limits);
-  if (!read.ok() || read->entries.empty()) co_return std::nullopt;
-  co_return std::move(read->entries.front());
+constexpr DurationNs kRetry_ns = 50 * kMillisecond_ns;
+
+// Times and sizes are those of the whole log, whether a transaction is open or not.
+enum class Among : std::uint8_t { shown, all };
+
+// The entry that covers the ordinal; nothing when there is none, or this broker has lost the topic. A storage
+// that does not answer is waited for: it says nothing of what is there.
+Task<std::optional<formats::Entry>> read_one(Process& process, std::shared_ptr<broker::Partition> partition,
+                                             std::int64_t ordinal, Among among) {
+  for (;;) {
+    broker::LogReadLimits limits;
+    limits.by_ordinal = true;
+    limits.upper_offset = among == Among::shown ? shown_before(*partition) : partition->high_watermark();
+    limits.max_bytes = 1;
+    limits.first_may_overflow = true;
+    StatusOr<broker::LogRead> read = co_await partition->read(ordinal, limits);
+    if (partition->role() != broker::Role::leader) co_return std::nullopt;
+    if (read.ok() && !read->entries.empty()) co_return std::move(read->entries.front());
+    const StatusCode code = read.status().code();
+    if (code != StatusCode::kUnavailable && code != StatusCode::kDeadlineExceeded) co_return std::nullopt;
+    co_await process.sleep(kRetry_ns);
+  }
 }
 
 std::uint64_t publish_time_of(const formats::Entry& entry) {
@@ -32,13 +43,15 @@ std::uint64_t publish_time_of(const formats::Entry& entry) {
 // Behind the last message there may be many entries without one, and stretches that compaction has emptied,
 // in which only the next entry can be found. So stretches are read forwards, each twice as long as the one
 // behind it.
-Task<std::optional<formats::PulsarPlace>> last_message(std::shared_ptr<broker::Partition> partition) {
+Task<std::optional<formats::PulsarPlace>> last_message(Process& process,
+                                                       std::shared_ptr<broker::Partition> partition) {
   std::int64_t end = partition->ordinals().end;
   for (std::int64_t length = 1; end > partition->ordinals().start; length *= 2) {
     const std::int64_t begin = std::max(partition->ordinals().start, end - length);
     std::optional<formats::PulsarPlace> last;
     for (std::int64_t ordinal = begin; ordinal < end;) {
-      const std::optional<formats::Entry> entry = co_await read_one(partition, ordinal);
+      const std::optional<formats::Entry> entry =
+          co_await read_one(process, partition, ordinal, Among::shown);
       if (!entry) break;
       const bool is_shown = !is_aborted(*partition, entry->header);
       if (const auto place = formats::last_place(*entry); place && is_shown) last = place;
@@ -50,10 +63,11 @@ Task<std::optional<formats::PulsarPlace>> last_message(std::shared_ptr<broker::P
   co_return std::nullopt;
 }
 
-Task<std::optional<formats::PulsarView>> view_at(std::shared_ptr<broker::Partition> partition,
+Task<std::optional<formats::PulsarView>> view_at(Process& process,
+                                                 std::shared_ptr<broker::Partition> partition,
                                                  std::int64_t ordinal) {
   while (ordinal < partition->ordinals().end) {
-    const std::optional<formats::Entry> entry = co_await read_one(partition, ordinal);
+    const std::optional<formats::Entry> entry = co_await read_one(process, partition, ordinal, Among::shown);
     if (!entry) co_return std::nullopt;
     const std::shared_ptr<const EntryViews> shown = Views(partition).of(*entry);
     for (const formats::PulsarView& view : shown->views) {
@@ -64,13 +78,13 @@ Task<std::optional<formats::PulsarView>> view_at(std::shared_ptr<broker::Partiti
   co_return std::nullopt;
 }
 
-Task<std::int64_t> first_published(std::shared_ptr<broker::Partition> partition,
+Task<std::int64_t> first_published(Process& process, std::shared_ptr<broker::Partition> partition,
                                    std::uint64_t publish_time_ms) {
   std::int64_t first = partition->ordinals().start;
   std::int64_t end = partition->ordinals().end;
   while (first < end) {
     const std::int64_t middle = first + (end - first) / 2;
-    const std::optional<formats::Entry> entry = co_await read_one(partition, middle);
+    const std::optional<formats::Entry> entry = co_await read_one(process, partition, middle, Among::all);
     if (!entry || publish_time_of(*entry) >= publish_time_ms) {
       end = entry ? std::min(middle, entry->header.base_ordinal) : middle;
     } else {
@@ -80,19 +94,21 @@ Task<std::int64_t> first_published(std::shared_ptr<broker::Partition> partition,
   co_return first;
 }
 
-Task<std::int64_t> bytes_behind(std::shared_ptr<broker::Partition> partition, std::int64_t ordinal) {
+Task<std::int64_t> bytes_behind(Process& process, std::shared_ptr<broker::Partition> partition,
+                                std::int64_t ordinal) {
   if (ordinal >= partition->ordinals().end) co_return 0;
-  const std::optional<formats::Entry> entry = co_await read_one(partition, ordinal);
+  const std::optional<formats::Entry> entry = co_await read_one(process, partition, ordinal, Among::all);
   if (!entry) co_return 0;
   co_return partition->readable_bytes(entry->header.base_offset, partition->log_end_offset());
 }
 
-Task<std::int64_t> first_within(std::shared_ptr<broker::Partition> partition, std::int64_t size_bytes) {
+Task<std::int64_t> first_within(Process& process, std::shared_ptr<broker::Partition> partition,
+                                std::int64_t size_bytes) {
   std::int64_t first = partition->ordinals().start;
   std::int64_t end = partition->ordinals().end;
   while (first < end) {
     const std::int64_t middle = first + (end - first) / 2;
-    const std::int64_t behind_bytes = co_await bytes_behind(partition, middle);
+    const std::int64_t behind_bytes = co_await bytes_behind(process, partition, middle);
     if (behind_bytes <= size_bytes) {
       end = middle;
     } else {

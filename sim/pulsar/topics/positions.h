@@ -10,17 +10,21 @@ namespace wt::pulsar {
 
 // Where the last message is that can be delivered; nothing when there is none. Entries that show nothing are
 // stepped over.
-Task<std::optional<formats::PulsarPlace>> last_message(std::shared_ptr<broker::Partition> partition);
+Task<std::optional<formats::PulsarPlace>> last_message(Process& process,
+                                                       std::shared_ptr<broker::Partition> partition);
 // The first message at or behind the ordinal that shows something; nothing when there is none yet.
-Task<std::optional<formats::PulsarView>> view_at(std::shared_ptr<broker::Partition> partition,
+Task<std::optional<formats::PulsarView>> view_at(Process& process,
+                                                 std::shared_ptr<broker::Partition> partition,
                                                  std::int64_t ordinal);
 // The first ordinal whose entry was published at or after the time, or the end. As in reality this halves the
 // log, and so relies on times that grow.
-Task<std::int64_t> first_published(std::shared_ptr<broker::Partition> partition,
+Task<std::int64_t> first_published(Process& process, std::shared_ptr<broker::Partition> partition,
                                    std::uint64_t publish_time_ms);
 // What the log holds from the ordinal on.
-Task<std::int64_t> bytes_behind(std::shared_ptr<broker::Partition> partition, std::int64_t ordinal);
+Task<std::int64_t> bytes_behind(Process& process, std::shared_ptr<broker::Partition> partition,
+                                std::int64_t ordinal);
 // The first ordinal behind which there is no more than that.
-Task<std::int64_t> first_within(std::shared_ptr<broker::Partition> partition, std::int64_t size_bytes);
+Task<std::int64_t> first_within(Process& process, std::shared_ptr<broker::Partition> partition,
+                                std::int64_t size_bytes);
 
 }  // namespace wt::pulsar

@@ -4,7 +4,6 @@
 // know what is in the log, so everything behind it is dropped and all producers are told to come back: they
 // send again what was not acknowledged. Only so can no later message overtake one that failed.
 #include <algorithm>
-#include <limits>
 #include <string>
 #include <utility>
 
@@ -55,21 +54,15 @@ std::optional<std::uint64_t> Topic::kept_epoch() const {
 // hears of it.
 Task<void> Topic::confirm_epoch(std::shared_ptr<Producer> producer, std::uint64_t request_id,
                                 std::uint64_t epoch, [[maybe_unused]] std::shared_ptr<Topic> self) {
-  if (is_kept() && kept_epoch() != epoch) {
-    if (record_ == nullptr) {
-      CursorStore::Stored stored;
-      stored.key = prefix_;
-      stored.record.acks = AckState(std::numeric_limits<std::int64_t>::max());  // holds nothing back
-      record_ = std::make_shared<Cursor>(process_, cursors_, std::move(stored), open_epoch_);
+  if (is_kept() && !producer->closed) {
+    if (kept_epoch() != epoch) {
+      record_->set_properties({{kEpochProperty, std::to_string(epoch)}});
+      record_->save();
     }
-    record_->set_properties({{kEpochProperty, std::to_string(epoch)}});
-    record_->save();
     const std::shared_ptr<Cursor> written = record_;
     const bool durable = co_await written->saved();
-    if (!durable) {
-      if (record_ == written) co_await take_over_own_record();
-      co_return;  // else the topic has moved; its producers are told so either way
-    }
+    // The topic has moved, whether this broker has heard of it or not.
+    if (!durable && !producer->closed) close_producers();
   }
   if (!producer->closed) confirm(*producer, request_id, epoch, true);
 }

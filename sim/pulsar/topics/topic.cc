@@ -1,6 +1,7 @@
 #include "sim/pulsar/topics/topic.h"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "sim/pulsar/wire/commands_connect.h"
@@ -19,7 +20,6 @@ Topic::Topic(Process& process, FaultRules& rules, CursorStore& cursors,
       partition_index_(partition_index),
       prefix_(std::move(prefix)),
       changed_(process),
-      taking_over_(process),
       room_(process) {
   partition_->listen(*this);
 }
@@ -67,50 +67,35 @@ bool Topic::leads(std::int32_t epoch) const {
   return partition_->role() == broker::Role::leader && partition_->leader_epoch() == epoch;
 }
 
-// Disturbed when a former leader has written one of the records meanwhile: then all of them are read again.
-// Too late when a later one has: this broker is a former leader, and must not take them away from that one.
-Task<Topic::TakeOver> Topic::take_over(std::int32_t epoch,
-                                       std::map<std::string, std::shared_ptr<Cursor>>& found) {
-  found.clear();
-  std::vector<CursorStore::Stored> stored = co_await cursors_.load(prefix_);
-  for (CursorStore::Stored& one : stored) {
-    if (one.record.leader_epoch > epoch) co_return TakeOver::too_late;
-    const std::string name = one.key.substr(prefix_.size());
-    auto cursor = std::make_shared<Cursor>(process_, cursors_, std::move(one), epoch);
-    cursor->save();
-    const bool mine = co_await cursor->saved();
-    if (!mine) co_return TakeOver::disturbed;
-    found[name] = std::move(cursor);
-  }
+// Disturbed when a former leader has written the record meanwhile: then all of them are read again. Too late
+// when a later one has: this broker is a former leader, and must not take it away from that one.
+Task<Topic::TakeOver> Topic::take_one(std::int32_t epoch, CursorStore::Stored& stored,
+                                      std::map<std::string, std::shared_ptr<Cursor>>& found) {
+  if (stored.record.leader_epoch > epoch) co_return TakeOver::too_late;
+  const std::string name = stored.key.substr(prefix_.size());
+  auto cursor = std::make_shared<Cursor>(process_, cursors_, std::move(stored), epoch);
+  cursor->save();
+  const bool mine = co_await cursor->saved();
+  if (!mine) co_return TakeOver::disturbed;
+  found[name] = std::move(cursor);
   co_return TakeOver::done;
 }
 
-// Nothing keeps a former leader from creating a record after this one has read all there were. Null when that
-// is not why the record of this name could not be written.
-Task<std::shared_ptr<Cursor>> Topic::take_over_late(std::string name) {
-  const std::int32_t epoch = open_epoch_;
-  const std::string key = prefix_ + name;
-  // Two at once would write the same bytes, and both take the record for theirs.
-  const Lane::Guard alone = co_await taking_over_.acquire();
-  std::vector<CursorStore::Stored> stored = co_await cursors_.load(key);
-  if (stored.empty() || stored.front().key != key || stored.front().record.leader_epoch >= epoch)
-    co_return nullptr;
-  auto cursor = std::make_shared<Cursor>(process_, cursors_, std::move(stored.front()), epoch);
-  cursor->acks().ack_before(partition_->ordinals().start);
-  cursor->save();
-  const bool mine = co_await cursor->saved();
-  if (!mine || open_epoch_ != epoch) co_return nullptr;
-  co_return cursor;
-}
-
-// Producers come anew, and are held against the epoch that is kept.
-Task<void> Topic::take_over_own_record() {
-  const std::string own;
-  const std::shared_ptr<Cursor> late = co_await take_over_late(own);
-  if (late == nullptr) co_return;
-  record_ = late;
-  close_producers();
-  admission_ = Producers(kept_epoch());
+// The topic's own record comes first: from then on no former leader can create a subscription, so the list of
+// them is complete.
+Task<Topic::TakeOver> Topic::take_over(std::int32_t epoch,
+                                       std::map<std::string, std::shared_ptr<Cursor>>& found) {
+  found.clear();
+  CursorStore::Stored own = co_await cursors_.find(prefix_);
+  own.record.acks = AckState(std::numeric_limits<std::int64_t>::max());  // holds nothing back
+  if (!leads(epoch)) co_return TakeOver::too_late;
+  TakeOver outcome = co_await take_one(epoch, own, found);
+  if (outcome != TakeOver::done) co_return outcome;
+  std::vector<CursorStore::Stored> stored = co_await cursors_.load(prefix_);
+  for (CursorStore::Stored& one : stored) {
+    if (outcome == TakeOver::done && one.key != prefix_) outcome = co_await take_one(epoch, one, found);
+  }
+  co_return outcome;
 }
 
 // Makes the subscriptions this leader's: a former one can acknowledge nothing from then on.
@@ -256,13 +241,6 @@ Task<bool> Topic::hold(std::shared_ptr<Subscription> subscription) {
   if (!durable && find(subscription->name()) == subscription) {
     subscriptions_.erase(subscription->name());
     subscription->close();
-    const std::shared_ptr<Cursor> late = co_await take_over_late(subscription->name());
-    // One that was made meanwhile cannot be written either.
-    if (late != nullptr) {
-      if (const std::shared_ptr<Subscription> other = find(subscription->name())) other->close();
-      adopt(
-          std::make_shared<Subscription>(process_, partition_, views_, origin(), subscription->name(), late));
-    }
   }
   co_await partition_->retained();
   co_return durable;
@@ -301,6 +279,7 @@ std::shared_ptr<Subscription> Topic::create_durable(const std::string& name, std
   for (const KeyValue& property : properties) stored.record.properties[property.key] = property.value;
   auto cursor = std::make_shared<Cursor>(process_, cursors_, std::move(stored), open_epoch_);
   if (const auto former = leaving_.find(name); former != leaving_.end()) cursor->follow(former->second);
+  cursor->create_as(owner());
   cursor->touch();
   cursor->save();
   auto subscription =

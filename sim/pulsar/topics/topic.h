@@ -155,8 +155,9 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   bool leads(std::int32_t epoch) const;
   enum class TakeOver : std::uint8_t { done, disturbed, too_late };
   Task<TakeOver> take_over(std::int32_t epoch, std::map<std::string, std::shared_ptr<Cursor>>& found);
-  Task<std::shared_ptr<Cursor>> take_over_late(std::string name);
-  Task<void> take_over_own_record();
+  Task<TakeOver> take_one(std::int32_t epoch, CursorStore::Stored& stored,
+                          std::map<std::string, std::shared_ptr<Cursor>>& found);
+  CursorStore::Owner owner() const { return {prefix_, open_epoch_}; }
   std::optional<std::uint64_t> kept_epoch() const;
   Task<void> confirm_epoch(std::shared_ptr<Producer> producer, std::uint64_t request_id, std::uint64_t epoch,
                            std::shared_ptr<Topic> self);
@@ -189,7 +190,6 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   std::int32_t open_epoch_ = -1;  // -1: clients are not served
   bool settling_ = false;         // the outcome of an append is unknown
   WaitQueue changed_;
-  Lane taking_over_;
 
   TopicLimits limits_;
   Producers admission_;

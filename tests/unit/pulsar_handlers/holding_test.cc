@@ -142,7 +142,7 @@ TEST_CASE("a subscription that ends lets go") {
 TEST_CASE("a deleted topic takes its subscriptions along") {
   Held log;
   const std::string prefix = log.cluster.cluster_id() + "/u/";
-  CHECK(log.cluster.metadata_store().items(prefix).size() == 1);
+  CHECK(log.cluster.metadata_store().items(prefix).size() == 2);  // with the topic's own record
   log.do_command(R"({"do":"delete_topic","name":"t"})");
   log.run(kSecond_ns);
   CHECK(log.cluster.metadata_store().items(prefix).empty());
@@ -157,6 +157,34 @@ TEST_CASE("of a batch in which the log begins only what is left is delivered") {
   const auto message = log.hear<CommandMessage>(consumer);
   REQUIRE(message);
   CHECK(message->ack_set == std::vector<std::int64_t>{0b100});
+  // Some clients acknowledge what they got, and think that the rest is still to come.
+  CommandAck ack;
+  ack.consumer_id = 1;
+  ack.message_id.push_back(message->message_id);
+  ack.message_id.back().ack_set = {0b011};
+  log.say(consumer, ack);
+  log.run(kSecond_ns);
+  CHECK(log.tells(R"("next_unacked":1,"backlog":0)"));
+}
+
+TEST_CASE("a seek by time waits for a storage that does not answer") {
+  Held log;
+  for (const char* text : {"a", "b", "c", "d"}) log.produce_batch({text});
+  log.run(kMinute_ns);
+  CommandSeek seek;
+  seek.consumer_id = 1;
+  seek.message_publish_time = static_cast<std::uint64_t>(to_ms(log.cluster.kernel().now()));
+  log.produce_batch({"e"});
+  // The next leader begins at the checkpoint of this, with nothing in its memory.
+  log.delete_before(1);
+  log.do_command(R"({"do":"move_leader","topic":"t","partition":0})");
+  auto consumer = log.come();
+  REQUIRE(log.subscribe(consumer, log.subscription(kTopic, "s")));
+  log.do_command(R"({"do":"add_rule","point":"objects.get","action":"refuse","count":1})");
+  log.say(consumer, seek);
+  log.run(kSecond_ns);
+  CHECK(log.cluster.rules().all().at(0).hits == 1);
+  CHECK(log.tells(R"("next_unacked":4,"backlog":1)"));
 }
 
 TEST_CASE("a batch is done when what was not acknowledged of it is deleted") {

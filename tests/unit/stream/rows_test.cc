@@ -57,7 +57,7 @@ Seen live(bool fast_paths) {
   CHECK(world.append(0, stream, "late")->outcome == AppendOutcome::kKnownNotCommitted);
   next->drop_cache();
   CHECK(world.contents(1, next).size() == 26);
-  CHECK(world.rows.added() == (fast_paths ? 26u : 0u));
+  CHECK(world.rows.added() == (fast_paths ? 27u : 0u));  // all but the two that the rule has seen
   CHECK(!world.kernel.finding());
   return look_at(world);
 }
