@@ -246,9 +246,15 @@ Task<void> FetchRun::read_one(Wanted& wanted, std::size_t budget_bytes, bool fir
     const std::int64_t clean_end = partition.clean_end_offset();
     StatusOr<broker::LogRead> slow = co_await partition.read(item.fetch_offset, limits);
     const ErrorCode code = error_after_read(partition, epoch, item.fetch_offset, slow.status());
-    if (code != ErrorCode::kNone) fail(wanted, code);
-    // A cleaning forgets the aborted transactions whose records it has taken away: the client asks again.
-    if (code != ErrorCode::kNone || (committed_only && clean_end != partition.clean_end_offset())) co_return;
+    if (code != ErrorCode::kNone) {
+      fail(wanted, code);
+      co_return;
+    }
+    // A cleaning forgets the aborted transactions whose records it has taken away.
+    if (committed_only && clean_end != partition.clean_end_offset()) {
+      co_await read_one(wanted, budget_bytes, first_may_overflow);
+      co_return;
+    }
     read = std::move(*slow);
   }
   if (committed_only && !read.entries.empty()) {
