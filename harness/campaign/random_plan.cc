@@ -228,7 +228,7 @@ class Plan {
     try_to({{"do", "add_client"}, {"name", name}, {"kafka_producer", std::move(options)}});
     array operations;
     for (std::int64_t i = random_.between(1, 3); i > 0; --i) operations.emplace_back(send(name));
-    run(name, std::move(operations));
+    run(name, operations);
   }
 
   void add_transactional(const std::string& name, const std::string& id) {
@@ -249,7 +249,7 @@ class Plan {
                                      {"offset", 1}});
     }
     operations.emplace_back(object{{"do", one_in(4) ? "abort_transaction" : "commit_transaction"}});
-    run(name, std::move(operations));
+    run(name, operations);
   }
 
   void add_reader(const std::string& name) {
@@ -260,7 +260,7 @@ class Plan {
     array operations;
     for (const auto& [topic, partition] : places_)
       operations.emplace_back(object{{"do", "poll"}, {"topic", topic}, {"partition", partition}});
-    run(name, std::move(operations));
+    run(name, operations);
   }
 
   void add_member(const std::string& name, const std::string& group) {
