@@ -86,7 +86,7 @@ WT_API_WITHOUT_HANDLER(88, StreamsGroupHeartbeat, since("4.2", 0, 0).then("4.4",
 WT_API(89, StreamsGroupDescribe, handle_streams_group_describe, since("4.2", 0, 0).then("4.4", 0, 1))
 WT_API_WITHOUT_HANDLER(90, DescribeShareGroupOffsets, since("4.1", 0, 0).then("4.2", 0, 1))
 WT_API_WITHOUT_HANDLER(91, AlterShareGroupOffsets, since("4.1", 0, 0))
-WT_API_WITHOUT_HANDLER(92, DeleteShareGroupOffsets, since("4.1", 0, 0))
+WT_API(92, DeleteShareGroupOffsets, handle_delete_share_group_offsets, since("4.1", 0, 0))
 WT_API_WITHOUT_HANDLER(93, StreamsGroupTopologyDescriptionUpdate, since("4.4", 0, 0))
 WT_API(94, UnregisterController, handle_unregister_controller, since("4.4", 0, 0))
 
