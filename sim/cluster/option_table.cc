@@ -51,6 +51,9 @@ constexpr OptionRow kRows[] = {
     option<&O::max_pulsar_message_bytes>("max_pulsar_message_bytes")
         .between(1, 1'073'741'824)
         .in_file("maxMessageSize"),
+    option<&O::pulsar_keep_alive_ns>("pulsar_keep_alive_ns")
+        .at_least(kSecond_ns)
+        .in_file("keepAliveIntervalSeconds", kSecond_ns),
     option<&O::security, &SecurityOptions::max_reauth_ns>("sasl_max_reauth_ns")
         .in_file("connections.max.reauth.ms", kMillisecond_ns),
     option<&O::ready, &ReadyPolicyOptions::pct_change_points>("pct_change_points").between(0, 1'000'000),

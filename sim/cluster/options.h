@@ -60,6 +60,8 @@ struct ClusterOptions {
   std::size_t max_connections = 10'000;      // of each broker
   std::int64_t max_request_bytes = 104'857'600;
   std::int32_t max_pulsar_message_bytes = 5 * 1024 * 1024;  // of a message or batch from Pulsar's clients
+  // A silent Pulsar client is pinged after this long, and given up after as long again.
+  DurationNs pulsar_keep_alive_ns = 30 * kSecond_ns;
 
   SecurityOptions security;
 

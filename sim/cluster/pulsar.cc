@@ -21,6 +21,7 @@ void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   pulsar::ServerOptions server;
   server.max_connections = options_.max_connections;
   server.max_message_bytes = options_.max_pulsar_message_bytes;
+  server.keep_alive_ns = options_.pulsar_keep_alive_ns;
   server.tls = options_.security.tls();
   server.strict_entry_format = options_.strict_entry_format;
   // The engine Ursa knows no clients by topic.

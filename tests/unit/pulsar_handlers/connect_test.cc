@@ -59,6 +59,16 @@ TEST_CASE("a silent client is asked, then left") {
   CHECK(client.closed);
 }
 
+TEST_CASE("how long a client may be silent can be set") {
+  cluster::ClusterOptions options;
+  options.pulsar_keep_alive_ns = kSecond_ns;
+  PulsarSim sim(options);
+  auto client = sim.client(1);
+  sim.run(3 * kSecond_ns);
+  sim.take(client);
+  CHECK(client.closed);
+}
+
 TEST_CASE("a lookup names the broker that leads, and any broker for a topic to come") {
   PulsarSim sim;
   sim.create_topic("orders", 3);
