@@ -269,6 +269,10 @@ class Partition : public std::enable_shared_from_this<Partition> {
                            std::int32_t epoch, std::shared_ptr<Partition> self);
   void apply(const formats::Entry& entry);
   ProduceResult result_of(const formats::Entry& entry, const AdmissionOptions& options) const;
+  // Whether that offset is in the log, and not yet where the writer wants it.
+  bool is_held_back(std::int64_t offset, const AdmissionOptions& options) const noexcept {
+    return options.all_in_sync && offset >= high_watermark_;
+  }
   ProduceResult duplicate_of(const ProducerBatch& batch) const;
   ProduceResult refuse(Refusal refusal) const;
   ProduceResult refuse_batch(const formats::BatchVerdict& bad) const;

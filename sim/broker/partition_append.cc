@@ -227,7 +227,11 @@ void Partition::judge(Write& write, Group& group) {
   const SequenceVerdict verdict = write.judge(entry.header, known);
   if (verdict.duplicate) {
     write.result = duplicate_of(*verdict.duplicate);
-    if (verdict.duplicate->base_offset >= log_end_) group.repeats.push_back(&write);
+    if (verdict.duplicate->base_offset >= log_end_) {
+      group.repeats.push_back(&write);
+    } else if (is_held_back(write.result.base_offset, write.options)) {
+      write.result = refuse(Refusal::not_enough_replicas_after_append);
+    }
     return;
   }
   // What came into the log before it was closed was a duplicate just now: its producer may have missed the
@@ -363,10 +367,14 @@ void Partition::show(const Group& group) {
   for (std::size_t i = group.entries.size(); i-- > 0;) {  // a write is told where its first entry is
     group.writes[i]->result = result_of(group.entries[i], group.writes[i]->options);
   }
+  for (Write* write : group.repeats) {
+    if (is_held_back(write->result.base_offset, write->options))
+      write->result = refuse(Refusal::not_enough_replicas_after_append);
+  }
 }
 
 ProduceResult Partition::result_of(const formats::Entry& entry, const AdmissionOptions& options) const {
-  if (options.all_in_sync && high_watermark_ < entry.header.next_offset()) {
+  if (is_held_back(entry.header.last_offset(), options)) {
     return refuse(Refusal::not_enough_replicas_after_append);
   }
   ProduceResult result;

@@ -254,6 +254,26 @@ TEST_CASE("C3: acks=all is told when replicas are lost while it appends; the bat
   CHECK(stage.produce(stage.batch(1, 7, 0)).duplicate);
 }
 
+TEST_CASE("a batch that comes again is not acknowledged above the high watermark") {
+  Stage stage;
+  PartitionSettings settings;
+  settings.min_in_sync = 2;
+  stage.partition.set_settings(settings);
+  stage.partition.set_in_sync(2, 2);
+  stage.lead(0);
+  stage.script.append_takes_ns = 10 * kMillisecond_ns;
+  // The second repeats what is in the log by then, the fourth what shares its append.
+  std::array<ProduceResult, 4> results;
+  for (std::size_t i = 0; i < results.size(); ++i)
+    stage.process.spawn(stage.produce_into(stage.batch(1, 7, i < 2 ? 0 : 1), true, results[i]));
+  stage.kernel.run_ready();
+  stage.partition.set_in_sync(1, 2);
+  stage.run();
+  CHECK(stage.partition.log_end_offset() == 2);
+  for (const ProduceResult& result : results)
+    CHECK(result.refusal == Refusal::not_enough_replicas_after_append);
+}
+
 TEST_CASE("what queues while an append is under way shares the next one") {
   Stage stage;
   stage.lead(0);
