@@ -69,7 +69,7 @@ Task<void> Partition::clean(std::int64_t end, std::int32_t epoch) {
   process_.trace("partition.cleaning"_label, identity_.index, end, hash_text(identity_.topic));
   const FaultSite started = site("clean.started"_point, {});
   co_await rules_.at(process_, started);
-  if (!leads(epoch)) co_return;
+  if (!leads(epoch) || log_start_ >= end) co_return;
   Cleaning::Range range;
   range.clean_end = std::max(state_.clean_end(), log_start_);
   range.end = end;

@@ -174,21 +174,23 @@ Ordinals SharedLog::ordinals() const {
 Task<Status> SharedLog::begin_copy() {
   const stream::StreamPtr stream = stream_;
   StatusOr<stream::CompactedCopy> begun = co_await stream->begin_copy();
-  if (begun.ok()) copy_ = std::move(*begun);
+  if (begun.ok() && stream == stream_) copy_ = std::make_shared<stream::CompactedCopy>(std::move(*begun));
   co_return begun.status();
 }
 
 Task<Status> SharedLog::write_copy(const std::vector<formats::Entry>& entries) {
   const stream::StreamPtr stream = stream_;
-  Status written = co_await stream->write_copy(copy_, entries);
+  const std::shared_ptr<stream::CompactedCopy> copy = copy_;
+  Status written = co_await stream->write_copy(*copy, entries);
   co_return written;
 }
 
 Task<Status> SharedLog::activate_copy(const CompactedState& compacted, const DerivedState& state) {
   const stream::StreamPtr stream = stream_;
+  const std::shared_ptr<stream::CompactedCopy> copy = copy_;
   Status kept = co_await keep(compacted.end, state);
   if (!kept.ok()) co_return kept;
-  Status activated = co_await stream->activate_copy(copy_, compacted.encode());
+  Status activated = co_await stream->activate_copy(*copy, compacted.encode());
   co_return activated;
 }
 

@@ -42,9 +42,10 @@ class SharedLog final : public PartitionLog {
   stream::StreamStorage& storage_;
   stream::PartitionKey key_;
   std::string topic_;
-  stream::StreamPtr stream_;           // of the last open
-  std::int64_t checkpoint_end_ = 0;    // of the newest checkpoint
-  stream::CompactedCopy copy_;         // that is being written
+  stream::StreamPtr stream_;         // of the last open
+  std::int64_t checkpoint_end_ = 0;  // of the newest checkpoint
+  // That is being written. A cleaning of an earlier epoch may still be waiting for the storage with its own.
+  std::shared_ptr<stream::CompactedCopy> copy_;
   stream::AppendAttemptId uncertain_;  // of the last append, when its outcome is unknown
 };
 

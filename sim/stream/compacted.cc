@@ -76,6 +76,14 @@ StatusOr<CompactedManifest> decode_manifest(const Slice& bytes) {
 Task<StatusOr<CompactedCopy>> Stream::begin_copy() {
   const std::shared_ptr<Stream> keep_alive = shared_from_this();
   if (!writable()) co_return make_status(StatusCode::kFailedPrecondition, "this broker may not compact");
+  if (copy_in_doubt_) {
+    // Reading would not do: only another version keeps a write out that is still on its way.
+    const Lane::Guard lane = co_await lane_.acquire();
+    const HeadChange touch = [](StreamHead&) { return true; };
+    Status settled = co_await change_head(touch);
+    if (!settled.ok()) co_return settled;
+    copy_in_doubt_ = false;
+  }
   CompactedCopy copy;
   copy.ref.session_epoch = session_.epoch;
   copy.ref.number = next_copy_++;
@@ -118,6 +126,8 @@ Task<Status> Stream::write_copy(CompactedCopy& copy, const std::vector<formats::
 
 Task<Status> Stream::activate_copy(CompactedCopy& copy, Slice state) {
   const std::shared_ptr<Stream> keep_alive = shared_from_this();
+  WT_INVARIANT(copy.ref.session_epoch == session_.epoch && !copy.manifest.parts.empty(), "stream.copy",
+               "a copy that is empty, or another leader's, is to take the place of the log");
   copy.manifest.state = std::move(state);
   const Slice bytes = encode_manifest(copy.manifest);
   copy.ref.end = copy.manifest.parts.back().end;
@@ -137,6 +147,7 @@ Task<Status> Stream::activate_copy(CompactedCopy& copy, Slice state) {
     return true;
   };
   Status changed = co_await change_head(change);
+  copy_in_doubt_ = !changed.ok();
   if (!changed.ok()) co_return changed;
   cache_.forget_before(mine.end);
   forget_copy();

@@ -233,6 +233,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
   metadata::Version head_version_ = 0;
   Session session_;
   bool fenced_ = false;
+  bool copy_in_doubt_ = false;  // the stored head may name, or come to name, a newer copy than `head_`
   bool stopped_ = false;
   std::uint64_t next_sequence_ = 1;
   Lane lane_;

@@ -207,6 +207,17 @@ ErrorCode error_after_read(const broker::Partition& partition, std::int32_t epoc
   return read.ok() ? ErrorCode::kNone : ErrorCode::kKafkaStorageError;
 }
 
+// The storage may have a cleaner log than this leader knows of. A client that hears of an aborted transaction
+// and never sees its end would drop all that its producer has written since.
+bool lacks_marker(const std::vector<formats::Entry>& entries, const broker::AbortedTransaction& aborted) {
+  const auto found = std::partition_point(entries.begin(), entries.end(), [&](const formats::Entry& entry) {
+    return entry.header.base_offset < aborted.marker_offset;
+  });
+  if (found == entries.end()) return false;
+  return found->header.base_offset != aborted.marker_offset ||
+         found->payload.size() == formats::kBatchHeader_bytes;
+}
+
 Task<void> FetchRun::read_one(Wanted& wanted, std::size_t budget_bytes, bool first_may_overflow) {
   broker::Partition& partition = *wanted.found.partition;
   const FetchItem& item = wanted.item;
@@ -261,6 +272,7 @@ Task<void> FetchRun::read_one(Wanted& wanted, std::size_t budget_bytes, bool fir
     const std::int64_t end = read.entries.back().header.next_offset();
     for (const broker::AbortedTransaction& aborted :
          partition.transactions().aborted(item.fetch_offset, end)) {
+      if (lacks_marker(read.entries, aborted)) continue;
       auto& told = wanted.answer.aborted_transactions->emplace_back();
       told.producer_id = static_cast<std::int64_t>(aborted.owner.id);
       told.first_offset = aborted.first_offset;

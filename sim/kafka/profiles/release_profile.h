@@ -52,8 +52,6 @@ struct Switches {
   bool commit_with_older_member_epoch = true;
   // A KIP-848 group gets a new target assignment at most once in an interval.
   bool assignment_interval = true;
-  // The coordinator remembers the epoch before the last bump across its own failover.
-  bool log_keeps_last_producer_epoch = false;
 };
 
 struct ReleaseProfile {
