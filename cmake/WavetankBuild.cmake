@@ -55,12 +55,15 @@ if(WT_SANITIZE)
 else()
   # Abseil and Boost check themselves in the sanitizer build only. Our invariants are on in every one.
   add_compile_definitions(NDEBUG)
+  add_compile_options(-ffunction-sections)  # for the order below
 endif()
 # lld links in a quarter of the time. g++ looks for it under its plain name, which Debian keeps in LLVM's folder.
 find_program(WT_LLD ld.lld PATHS /usr/lib/llvm-14/bin)
 if(WT_LLD)
   cmake_path(GET WT_LLD PARENT_PATH lld_folder)
   add_link_options(-fuse-ld=lld $<$<CXX_COMPILER_ID:GNU>:-B${lld_folder}>)
+  # What every record passes lies side by side: tests/bench/sockets/hot_functions.py.
+  add_link_options(LINKER:--symbol-ordering-file=${CMAKE_SOURCE_DIR}/cmake/hot_functions.txt LINKER:--no-warn-symbol-ordering)
 endif()
 add_compile_definitions(_FILE_OFFSET_BITS=64)
 include_directories(${CMAKE_SOURCE_DIR})

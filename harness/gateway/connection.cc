@@ -58,7 +58,7 @@ Connection::ReadEnd Connection::read(ReadBuffer& buffer, std::size_t limit_bytes
   more_to_read_ = false;
   if (tls_ != nullptr) return read_tls(buffer, limit_bytes, pieces);
   while (limit_bytes > 0) {
-    std::span<std::uint8_t> room = buffer.room();
+    std::span<std::uint8_t> room = frames_.room(buffer);
     room = room.first(std::min(room.size(), limit_bytes));
     const ssize_t got = ::recv(descriptor_, room.data(), room.size(), 0);
     if (got < 0 && errno == EINTR) continue;
@@ -71,7 +71,7 @@ Connection::ReadEnd Connection::read(ReadBuffer& buffer, std::size_t limit_bytes
       read_ended_ = true;
       return ReadEnd::end_of_stream;
     }
-    pieces.push_back(buffer.take(static_cast<std::size_t>(got)));
+    frames_.take(buffer, static_cast<std::size_t>(got), pieces);
     limit_bytes -= static_cast<std::size_t>(got);
     if (static_cast<std::size_t>(got) < room.size()) return ReadEnd::open;  // nothing more for now
   }

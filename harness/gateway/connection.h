@@ -6,6 +6,7 @@
 #include <deque>
 #include <memory>
 
+#include "harness/gateway/large_frames.h"
 #include "harness/gateway/poller.h"
 #include "harness/gateway/portion.h"
 #include "harness/gateway/read_buffer.h"
@@ -37,7 +38,7 @@ class Connection final : public PollSource {
 
   // --- reading ---
   enum class ReadEnd : std::uint8_t { open, end_of_stream, reset };
-  // Reads until nothing is left or `limit_bytes` came; each piece is one read.
+  // Reads until nothing is left or `limit_bytes` came.
   ReadEnd read(ReadBuffer& buffer, std::size_t limit_bytes, std::vector<Slice>& pieces);
   // Whether the last read stopped at its limit: the rest need not be where the poller can see it.
   bool more_to_read() const noexcept { return more_to_read_; }
@@ -109,6 +110,7 @@ class Connection final : public PollSource {
   bool over_ = false;
   bool broken_ = false;
   bool hung_up_ = false;
+  LargeFrames frames_;
   std::deque<Slice> queued_;
   std::size_t queued_bytes_ = 0;
   // With TLS: what is queued goes through the engine, some of it at a time, and then waits here.

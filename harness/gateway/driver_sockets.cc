@@ -257,7 +257,8 @@ void Driver::work_off_outputs() {
 }
 
 void Driver::send_all() {
-  std::sort(dirty_.begin(), dirty_.end(), [](const auto* a, const auto* b) { return a->id() < b->id(); });
+  if (dirty_.size() > 1)
+    std::sort(dirty_.begin(), dirty_.end(), [](const auto* a, const auto* b) { return a->id() < b->id(); });
   sending_.swap(dirty_);
   dirty_.clear();
   for (Connection* connection : sending_) {
@@ -341,12 +342,16 @@ void Driver::unblock() {
 
 // Stops reading from clients that are ahead of the simulation, and goes on when it has caught up.
 void Driver::check_backlogs() {
+  const auto is_ahead = [this](const Connection* connection) {
+    return streams_.external_backlog(connection->id()) > options_.max_backlog_bytes;
+  };
+  if (paused_.empty() && std::none_of(touched_.begin(), touched_.end(), is_ahead)) return touched_.clear();
   touched_.insert(touched_.end(), paused_.begin(), paused_.end());
   paused_.clear();
   std::sort(touched_.begin(), touched_.end());
   touched_.erase(std::unique(touched_.begin(), touched_.end()), touched_.end());
   for (Connection* connection : touched_) {
-    const bool ahead = streams_.external_backlog(connection->id()) > options_.max_backlog_bytes;
+    const bool ahead = is_ahead(connection);
     if (ahead) paused_.push_back(connection);
     if (ahead == connection->reading_paused()) continue;
     connection->pause_reading(ahead);

@@ -25,16 +25,15 @@ Status KafkaConnection::send_only(const kafka::ApiSpec& api, kafka::Version vers
   header.request_api_version = version;
   header.correlation_id = next_correlation_id_++;
   header.client_id = client_id_;
-  StatusOr<SliceList> bytes = kafka::encode_request(api, header, body);
+  constexpr kafka::EncodeOptions kInOnePiece{.length_prefix = true, .inline_below_bytes = kCopyBelow_bytes};
+  StatusOr<SliceList> bytes = kafka::encode_request(api, header, body, kInOnePiece);
   if (!bytes.ok()) return bytes.status();
   stream_.write(std::move(*bytes));
   return ok_status();
 }
 
 void KafkaConnection::send_raw(Slice bytes) {
-  SliceList list;
-  list.push_back(std::move(bytes));
-  stream_.write(std::move(list));
+  stream_.write_one(std::move(bytes));
 }
 
 Task<StatusOr<Slice>> KafkaConnection::next_frame() {

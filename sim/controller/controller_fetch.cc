@@ -35,6 +35,7 @@ FetchMetadata::Response Controller::fetch_answer(MetadataOffset from_offset) con
     response.snapshot = image_;
     return response;
   }
+  response.image = image_;
   const std::deque<BatchPtr>& batches = recent_.all();
   auto it = std::partition_point(batches.begin(), batches.end(), [from_offset](const BatchPtr& batch) {
     return batch->end_offset() <= from_offset;

@@ -205,14 +205,14 @@ Task<void> MetadataFollower::fetch(std::uint64_t generation) {
       if (generation != generation_) co_return;
     }
     for (const BatchPtr& batch : answer->batches) {
-      co_await apply(batch, generation);
+      co_await apply(batch, answer->image, generation);
       if (generation != generation_) co_return;
     }
     heard_epoch(answer->controller_epoch);
   }
 }
 
-Task<void> MetadataFollower::apply(const BatchPtr& batch, std::uint64_t generation) {
+Task<void> MetadataFollower::apply(const BatchPtr& batch, const ImagePtr& newest, std::uint64_t generation) {
   FaultSite site("broker.metadata.apply"_point);
   const std::string topic = rules_.armed(site.point->path) ? topic_of(*known_, *batch) : std::string();
   site.broker = options_.broker;
@@ -220,9 +220,13 @@ Task<void> MetadataFollower::apply(const BatchPtr& batch, std::uint64_t generati
   co_await rules_.at(process_, site);
   // A connection that is newer has fetched it again.
   if (generation != generation_ || batch->base_offset != known_->end_offset()) co_return;
-  auto image = std::make_shared<MetadataImage>(*known_);
-  image->apply(*batch);
-  known_ = std::move(image);
+  if (newest->end_offset() == batch->end_offset()) {
+    known_ = newest;
+  } else {
+    auto image = std::make_shared<MetadataImage>(*known_);
+    image->apply(*batch);
+    known_ = std::move(image);
+  }
   show();
 }
 

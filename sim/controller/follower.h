@@ -104,7 +104,7 @@ class MetadataFollower final : public ProcessPart {
   Task<bool> register_once(std::uint64_t generation);
   Task<BeatResult> beat(std::uint64_t generation);
   Task<void> fetch(std::uint64_t generation);
-  Task<void> apply(const BatchPtr& batch, std::uint64_t generation);
+  Task<void> apply(const BatchPtr& batch, const ImagePtr& newest, std::uint64_t generation);
   // Everything up to some offset at once.
   Task<void> jump(ImagePtr snapshot, std::uint64_t generation);
   // Lets everybody see what is known, once this process has caught up.

@@ -68,6 +68,7 @@ struct FetchMetadata {
     // once. Else null.
     ImagePtr snapshot;
     std::vector<BatchPtr> batches;  // from `from_offset` on
+    ImagePtr image;                 // what the whole log says: nobody needs to work that out again
     MetadataOffset end_offset = 0;  // of the log
     std::int64_t controller_epoch = 0;
   };

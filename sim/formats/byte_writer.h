@@ -46,6 +46,15 @@ class ByteWriter {
   void patch_i32(std::size_t at, std::int32_t value) {
     store_big_endian<4>(&bytes_[at], static_cast<std::uint32_t>(value));
   }
+  // Puts a varint in the place of one byte written earlier; what follows it moves as far as that takes.
+  void patch_varint(std::size_t at, std::size_t value) {
+    for (; value >= 0x80; value >>= 7) {
+      extend(1);
+      std::memmove(&bytes_[at + 1], &bytes_[at], size_ - at - 1);
+      bytes_[at++] = static_cast<std::uint8_t>(value | 0x80);
+    }
+    bytes_[at] = static_cast<std::uint8_t>(value);
+  }
 
   std::size_t size() const noexcept { return size_; }
   std::span<const std::uint8_t> view() const noexcept { return {bytes_.data(), size_}; }

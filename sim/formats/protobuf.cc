@@ -96,10 +96,10 @@ std::size_t value_size(const Field& field, const void* value) {
 
 void put_value(ByteWriter& out, const Field& field, const void* value) {
   if (wire_type(field) == WireType::varint) return put_varint(out, number_of(field, value));
+  if (field.type == FieldType::kStruct) return encode_delimited(out, *field.element, value);
   put_varint(out, content_size(field, value));
   if (field.type == FieldType::kString) return out.text(as<std::string>(value));
-  if (field.type == FieldType::kBytes) return out.bytes(as<Slice>(value).bytes());
-  encode_into(out, *field.element, value);
+  out.bytes(as<Slice>(value).bytes());
 }
 
 // Calls visit(value) for the field's value, each element of an array, nothing for an absent one.
@@ -287,6 +287,13 @@ void encode_into(ByteWriter& out, const Table& table, const void* object) {
     put_varint(out, unknown.tag);
     out.bytes(unknown.bytes.bytes());
   }
+}
+
+void encode_delimited(ByteWriter& out, const Table& table, const void* object) {
+  const std::size_t at = out.size();
+  out.u8(0);
+  encode_into(out, table, object);
+  out.patch_varint(at, out.size() - at - 1);
 }
 
 absl::Status decode_into(const Table& table, void* object, const Slice& bytes) {

@@ -18,6 +18,8 @@ namespace wt::protobuf {
 
 std::size_t encoded_size(const schema::Table& table, const void* object);
 void encode_into(ByteWriter& out, const schema::Table& table, const void* object);
+// … with its size in front, and without measuring it first.
+void encode_delimited(ByteWriter& out, const schema::Table& table, const void* object);
 // Reads `bytes` over the struct at `object`. Strings are copies; bytes and unknown fields share the slice. On
 // an error (InvalidArgument that names the field) the struct holds a part; throw it away.
 absl::Status decode_into(const schema::Table& table, void* object, const Slice& bytes);

@@ -267,6 +267,7 @@ void Kernel::drop_dead_ready() {
   const EventRef first = ready_[ready_head_];
   if (heap != nullptr && heap->top_sequence() < first.sequence) return take(*heap);
   ++ready_head_;
+  drop_dead_ready();
   return first.slot;
 }
 
@@ -293,7 +294,7 @@ std::int64_t Kernel::choose_ready() {
   return slot;
 }
 
-bool Kernel::step(TimeNs limit_ns, SilenceClock silence) {
+bool Kernel::run_next(TimeNs limit_ns, SilenceClock silence) {
   silence_stands_ = silence == SilenceClock::stands;
   const bool ran = run_next(limit_ns);
   silence_stands_ = false;

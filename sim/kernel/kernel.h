@@ -85,7 +85,9 @@ class Kernel {
   // Runs what is ready at this instant.
   void run_ready() { run_until(now_ns_); }
   // Runs one event due at or before `limit_ns`; false when there is none or a finding stopped the run.
-  bool step(TimeNs limit_ns, SilenceClock silence = SilenceClock::runs);
+  bool step(TimeNs limit_ns, SilenceClock silence = SilenceClock::runs) {
+    return may_have_work(limit_ns) && run_next(limit_ns, silence);
+  }
   // Runs until nothing is scheduled, the limit is passed, or `done` holds after an event.
   bool run_until_condition(const std::function<bool()>& done, TimeNs limit_ns);
   // When the next event is due, or kNever_ns. Not later than now when something is ready.
@@ -159,6 +161,12 @@ class Kernel {
   void drop_dead_ready();
   TimeNs silence_now() const noexcept { return now_ns_ - silence_shift_ns_; }
   void advance_clock(TimeNs to_ns);
+  // Whoever serves sockets asks several times for each request, and mostly in vain.
+  bool may_have_work(TimeNs limit_ns) const noexcept {
+    return !ready_.empty() || (timed_.size() > 0 && timed_.top_due() <= limit_ns) ||
+           (silent_.size() > 0 && silent_.top_due() <= limit_ns - silence_shift_ns_);
+  }
+  bool run_next(TimeNs limit_ns, SilenceClock silence);
   bool run_next(TimeNs limit_ns);
   std::uint32_t take(EventHeap& heap);
   void gather_ready(TimeNs limit_ns);

@@ -22,20 +22,19 @@ std::uint64_t message_key(CommandType type) {
   return static_cast<std::uint64_t>(type) << 3 | 2;
 }
 
-// Size of the envelope around a message of `body_bytes`.
-std::size_t envelope_size(CommandType type, std::size_t body_bytes) {
-  return 1 + protobuf::varint_size(static_cast<std::uint64_t>(type)) +
-         protobuf::varint_size(message_key(type)) + protobuf::varint_size(body_bytes) + body_bytes;
-}
-
-void put_command(ByteWriter& out, CommandType type, const schema::Table& table, const void* command,
-                 std::size_t body_bytes) {
-  out.u32(static_cast<std::uint32_t>(envelope_size(type, body_bytes)));
+// A frame up to the end of its command, behind which so many bytes will follow.
+ByteWriter begin_frame(CommandType type, const schema::Table& table, const void* command,
+                       std::size_t more_bytes) {
+  constexpr std::size_t kUsual_bytes = 64;
+  ByteWriter out(kUsual_bytes);
+  out.u64(0);  // both sizes
   out.u8(kTypeKey);
   protobuf::put_varint(out, static_cast<std::uint64_t>(type));
   protobuf::put_varint(out, message_key(type));
-  protobuf::put_varint(out, body_bytes);
-  protobuf::encode_into(out, table, command);
+  protobuf::encode_delimited(out, table, command);
+  out.patch_i32(0, static_cast<std::int32_t>(out.size() - 4 + more_bytes));
+  out.patch_i32(4, static_cast<std::int32_t>(out.size() - 8));
+  return out;
 }
 
 }  // namespace
@@ -77,21 +76,12 @@ absl::StatusOr<MessageFrame> parse_message(const Slice& message) {
 }
 
 void append_frame(SliceList& out, CommandType type, const schema::Table& table, const void* command) {
-  const std::size_t body_bytes = protobuf::encoded_size(table, command);
-  const std::size_t total_bytes = 4 + envelope_size(type, body_bytes);
-  ByteWriter bytes(4 + total_bytes);
-  bytes.u32(static_cast<std::uint32_t>(total_bytes));
-  put_command(bytes, type, table, command, body_bytes);
-  out.push_back(bytes.to_slice());
+  out.push_back(begin_frame(type, table, command, 0).to_slice());
 }
 
 void append_message_frame(SliceList& out, CommandType type, const schema::Table& table, const void* command,
                           std::uint32_t checksum, const Slice& entry) {
-  const std::size_t body_bytes = protobuf::encoded_size(table, command);
-  const std::size_t head_bytes = 4 + envelope_size(type, body_bytes) + kChecksum_bytes;
-  ByteWriter bytes(4 + head_bytes);
-  bytes.u32(static_cast<std::uint32_t>(head_bytes + entry.size()));
-  put_command(bytes, type, table, command, body_bytes);
+  ByteWriter bytes = begin_frame(type, table, command, kChecksum_bytes + entry.size());
   bytes.u16(kChecksumMagic);
   bytes.u32(checksum);
   out.push_back(bytes.to_slice());
