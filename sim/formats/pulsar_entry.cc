@@ -74,6 +74,9 @@ Slice make_pulsar_payload(const MessageMetadata& metadata, const Slice& payload)
 
 std::optional<std::string_view> pulsar_fault(const MessageMetadata& metadata) {
   if (metadata.message_count() < 1) return "a batch without messages";
+  // Nobody checks the claim, and acknowledgements take a bit for each.
+  constexpr std::int32_t kMostMessages = 1 << 22;
+  if (metadata.message_count() > kMostMessages) return "more messages than a batch can hold";
   if (metadata.highest_sequence_id != 0 && metadata.highest_sequence_id < metadata.sequence_id)
     return "highest sequence id below the lowest";
   return std::nullopt;

@@ -1,6 +1,7 @@
 // Who may ask what of the administration, where clients show who they are.
 #include "sim/formats/base64.h"
 #include "sim/pulsar/admin/admin.h"
+#include "sim/pulsar/topics/permissions.h"
 
 namespace wt::pulsar {
 namespace {
@@ -54,8 +55,12 @@ std::optional<http::Response> Admin::refuse_client(const http::Request& request)
   const Call call{request, match.names};
   const bool is_client = match.route->audience == Audience::clients;
   for (const std::string_view action : {"produce", "consume"}) {
-    if (is_client && access.allows(image(), call.topic(), *role, action)) return std::nullopt;
+    if (is_client && access.allows(image(), persistent_name(call.topic()), *role, action))
+      return std::nullopt;
   }
+  if (is_client && call["x"].empty() && may_list(broker(), *role, call.name_space())) return std::nullopt;
+  if (match.route->audience == Audience::consumers && may_subscribe(broker(), *role, call.topic(), call["s"]))
+    return std::nullopt;
   if (is_for_tenant(call, *match.route) && access.administrates(image(), call["t"], *role))
     return std::nullopt;
   return refuse(status_for_strangers(call, *match.route), "Role " + *role + " may not do this");

@@ -45,10 +45,24 @@ http::Response merged(std::vector<http::Response> answers) {
   return std::move(answers.front());
 }
 
+// The same request about one partition of its topic, or about another `part` of that.
+http::Request about_partition(const Call& call, std::size_t number, const std::string& part) {
+  http::Request request = call.request;
+  request.path[kTopicSegment] = controller::partition_name(call["x"], static_cast<std::int32_t>(number));
+  if (part.empty()) return request;
+  request.path.resize(kTopicSegment + 1);
+  request.path.push_back(part);
+  return request;
+}
+
 }  // namespace
 
 http::Response no_controller() {
   return refuse(503, "No controller answers");
+}
+
+http::Response moved_away() {
+  return refuse(503, "The topic has moved to another broker");
 }
 
 http::Response refuse(const Refusal& refusal) {
@@ -69,6 +83,7 @@ Task<std::optional<http::Response>> Admin::answer(const http::Request& request) 
 
 Task<ForwardedRequest::Response> Admin::answer(const ForwardedRequest& forwarded) {
   ForwardedRequest::Response answer;
+  co_await broker().follower().until_offset(forwarded.known);
   answer.response = co_await run(forwarded.request, true);
   co_return answer;
 }
@@ -84,6 +99,9 @@ Task<http::Response> Admin::run(const http::Request& request, bool from_broker) 
       co_return refuse(404, "Topic " + call.topic() + " not found");
     if (route.partitions == Partitions::refused) co_return refuse(405, route.refusal);
     std::vector<http::Response> answers = co_await ask_partitions(call);
+    // What some partitions had already, all have now.
+    const auto existed = [](const http::Response& answer) { return answer.status == 409; };
+    if (route.method == "PUT" && !std::ranges::all_of(answers, existed)) std::erase_if(answers, existed);
     co_return merged(std::move(answers));
   }
   http::Response response = co_await route.run(*this, call);
@@ -107,6 +125,7 @@ Task<std::variant<TopicPtr, http::Response>> Admin::topic_of(const Call& call, b
   const TopicPlace place = find_topic(image(), name);
   const bool creates = may_create && place.standing == TopicStanding::absent;
   if (place.standing == TopicStanding::bad_name) co_return refuse(412, "Topic name is not valid");
+  if (creates && !has_namespace(image(), name)) co_return refuse(404, "Namespace not found");
   const bool in_memory = place.standing == TopicStanding::in_memory;
   const std::int32_t owner = in_memory ? owner_in_memory(image(), name) : broker().id();
   if (owner != broker().id()) co_return redirect(call, owner);
@@ -129,29 +148,44 @@ std::vector<std::int32_t> Admin::leaders_of(const Call& call) {
   return leaders;
 }
 
+Task<http::Response> Admin::ask_broker(std::int32_t broker, const http::Request& request) {
+  const broker::PeerCall about;
+  auto message = std::make_unique<Message<ForwardedRequest>>(ForwardedRequest{request, image().end_offset()});
+  auto answer = co_await peers_.ask<ForwardedRequest>(broker, about, std::move(message));
+  if (!answer.ok()) co_return refuse(503, "No broker serves a part of " + request.target + " now");
+  co_return std::move(answer->response);
+}
+
 Task<std::vector<http::Response>> Admin::ask_partitions(const Call& call, std::string part) {
   std::vector<http::Response> answers;
-  const broker::PeerCall about;
   const std::vector<std::int32_t> leaders = leaders_of(call);
   for (const std::int32_t leader : leaders) {
-    const auto number = static_cast<std::int32_t>(answers.size());
-    ForwardedRequest forwarded;
-    forwarded.request = call.request;
-    std::vector<std::string>& path = forwarded.request.path;
-    path[kTopicSegment] = controller::partition_name(call["x"], number);
-    if (!part.empty()) {
-      path.resize(kTopicSegment + 1);
-      path.push_back(part);
-    }
-    auto message = std::make_unique<Message<ForwardedRequest>>(std::move(forwarded));
-    auto answer = co_await peers_.ask<ForwardedRequest>(leader, about, std::move(message));
-    if (answer.ok()) {
-      answers.push_back(std::move(answer->response));
-    } else {
-      answers.push_back(refuse(503, "No broker serves partition " + std::to_string(number) + " now"));
-    }
+    const http::Request request = about_partition(call, answers.size(), part);
+    http::Response answer = co_await ask_broker(leader, request);
+    answers.push_back(std::move(answer));
   }
   co_return answers;
+}
+
+Task<http::Response> Admin::spread_subscriptions(const Call& call, std::int32_t first) {
+  const std::vector<std::int32_t> leaders = leaders_of(call);
+  if (leaders.empty()) co_return refuse(404, "Topic " + call.topic() + " not found");
+  http::Request request = about_partition(call, 0, "subscriptions");
+  request.method = "GET";
+  http::Response answer = co_await ask_broker(leaders.front(), request);
+  const auto names = json_text::read_list(answer.body);
+  if (!names) co_return answer;
+  for (auto number = static_cast<std::size_t>(first); number < leaders.size(); ++number) {
+    for (const std::string& name : *names) {
+      request = about_partition(call, number, "subscription");
+      request.method = "PUT";
+      request.path.push_back(name);
+      request.body = R"({"ledgerId":-1,"entryId":-1})";
+      answer = co_await ask_broker(leaders[number], request);
+      if (answer.status >= 300 && answer.status != 409) co_return answer;
+    }
+  }
+  co_return done();
 }
 
 Task<std::vector<TopicStats>> Admin::partition_stats(const Call& call) {

@@ -30,6 +30,7 @@ struct ForwardedRequest {
     http::Response response;
   };
   http::Request request;
+  controller::MetadataOffset known = 0;  // to the sender: the other one waits until it knows as much
 };
 
 // Asks the leader of a topic or partition what it knows of it.
@@ -70,6 +71,9 @@ class Admin final : public ProcessPart,
   // The topic that the path names, ready to serve, where this broker leads it; else what the client is told.
   // With `may_create` a topic that does not exist is made, when clients may do that at all.
   Task<std::variant<TopicPtr, http::Response>> topic_of(const Call& call, bool may_create);
+  Task<http::Response> ask_broker(std::int32_t broker, const http::Request& request);
+  // The durable subscriptions of the topic's first partition begin at the start of those from `first` on.
+  Task<http::Response> spread_subscriptions(const Call& call, std::int32_t first);
   // The answers of all partitions of the topic that the path names, in their order: to the same request, or
   // to one about another part of theirs.
   Task<std::vector<http::Response>> ask_partitions(const Call& call, std::string part = {});
@@ -101,6 +105,8 @@ class Admin final : public ProcessPart,
 
 // What a client is told when the controller does not answer.
 http::Response no_controller();
+// … and when this broker has lost the topic in the middle of the work.
+http::Response moved_away();
 // What a client of the binary protocol would be told.
 http::Response refuse(const Refusal& refusal);
 

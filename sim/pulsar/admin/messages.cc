@@ -117,11 +117,11 @@ Task<http::Response> examine(Admin& admin, const Call& call) {
   const std::int64_t start = topic->start_ordinal(InitialPosition::earliest);
   const std::int64_t end = topic->start_ordinal(InitialPosition::latest);
   if (start == end) co_return refuse(412, "Could not examine messages due to the total message is zero");
-  const std::int64_t position =
-      std::max<std::int64_t>(json_text::to_number(call.request.parameter("messagePosition")).value_or(1), 1);
+  const std::int64_t position = std::clamp<std::int64_t>(
+      json_text::to_number(call.request.parameter("messagePosition")).value_or(1), 1, end - start);
   const bool from_start = call.request.parameter("initialPosition") == "earliest";
   const std::int64_t ordinal = from_start ? start + position - 1 : end - position;
-  http::Response response = co_await show_from(admin, topic, std::clamp(ordinal, start, end - 1), false);
+  http::Response response = co_await show_from(admin, topic, ordinal, false);
   co_return response;
 }
 
@@ -129,7 +129,9 @@ Task<http::Response> get_last_id(Admin& admin, const Call& call) {
   const auto opened = co_await admin.topic_of(call, false);
   if (const http::Response* refusal = std::get_if<http::Response>(&opened)) co_return *refusal;
   const TopicPtr& topic = std::get<TopicPtr>(opened);
+  const std::int32_t epoch = topic->open_epoch();
   const auto last = co_await last_message(admin.process(), topic->shared_partition());
+  if (topic->open_epoch() != epoch) co_return moved_away();
   co_return json_reply(describe_id(topic->origin(), last ? last->ordinal : -1, last ? last->slot : -1));
 }
 
@@ -139,8 +141,10 @@ Task<http::Response> get_id_by_time(Admin& admin, const Call& call) {
   const auto opened = co_await admin.topic_of(call, false);
   if (const http::Response* refusal = std::get_if<http::Response>(&opened)) co_return *refusal;
   const TopicPtr& topic = std::get<TopicPtr>(opened);
+  const std::int32_t epoch = topic->open_epoch();
   const std::int64_t ordinal = co_await first_published(admin.process(), topic->shared_partition(),
                                                         static_cast<std::uint64_t>(*time_ms));
+  if (topic->open_epoch() != epoch) co_return moved_away();
   co_return json_reply(describe_id(topic->origin(), ordinal, -1));
 }
 
@@ -153,11 +157,16 @@ constexpr std::string_view kNoTime =
     "partition";
 
 constexpr Route kMessageRoutes[] = {
-    {"GET", "admin/v2/persistent/*t/*n/*x/subscription/*s/position/*k", &peek, Partitions::refused, kNoPeek},
-    {"GET", "admin/v2/persistent/*t/*n/*x/ledger/*l/entry/*e", &get_by_id, Partitions::not_found},
-    {"GET", "admin/v2/persistent/*t/*n/*x/examinemessage", &examine, Partitions::refused, kNoExamine},
-    {"GET", "admin/v2/persistent/*t/*n/*x/lastMessageId", &get_last_id, Partitions::not_found},
-    {"GET", "admin/v2/persistent/*t/*n/*x/messageid/*k", &get_id_by_time, Partitions::refused, kNoTime},
+    {"GET", "admin/v2/persistent/*t/*n/*x/subscription/*s/position/*k", &peek, Partitions::refused, kNoPeek,
+     Audience::consumers},
+    {"GET", "admin/v2/persistent/*t/*n/*x/ledger/*l/entry/*e", &get_by_id, Partitions::not_found, "",
+     Audience::consumers},
+    {"GET", "admin/v2/persistent/*t/*n/*x/examinemessage", &examine, Partitions::refused, kNoExamine,
+     Audience::consumers},
+    {"GET", "admin/v2/persistent/*t/*n/*x/lastMessageId", &get_last_id, Partitions::not_found, "",
+     Audience::consumers},
+    {"GET", "admin/v2/persistent/*t/*n/*x/messageid/*k", &get_id_by_time, Partitions::refused, kNoTime,
+     Audience::consumers},
 };
 
 }  // namespace

@@ -138,8 +138,31 @@ Task<http::Response> list_partitioned_topics(Admin& admin, const Call& call) {
   co_return json_reply(json_list(partitioned_topics_of(admin.image(), call.name_space())));
 }
 
-Task<http::Response> list_no_topics(Admin&, const Call&) {
-  co_return json_reply("[]");
+Task<http::Response> list_partitioned_in_memory(Admin& admin, const Call& call) {
+  const auto* policies = controller::find_policies(admin.image(), namespace_resource(call.name_space()));
+  if (policies == nullptr) co_return refuse(404, kAbsent);
+  std::vector<std::string> names;
+  for (const auto& [key, count] : *policies) {
+    if (key.starts_with(kInMemoryPolicy))
+      names.push_back("non-persistent://" + call.name_space() + "/" + key.substr(kInMemoryPolicy.size()));
+  }
+  co_return json_reply(json_list(names));
+}
+
+// Each broker knows those that it serves.
+Task<http::Response> list_in_memory(Admin& admin, const Call& call) {
+  if (controller::find_policies(admin.image(), namespace_resource(call.name_space())) == nullptr)
+    co_return refuse(404, kAbsent);
+  std::vector<std::string> names = admin.topics().in_memory_topics(call.name_space());
+  const std::vector<controller::BrokerId> brokers = admin.image().active_brokers();
+  for (const controller::BrokerId broker : brokers) {
+    if (call.from_broker || broker == admin.broker().id()) continue;
+    const http::Response answer = co_await admin.ask_broker(broker, call.request);
+    const auto more = json_text::read_list(answer.body);
+    if (!more) co_return answer;
+    names.insert(names.end(), more->begin(), more->end());
+  }
+  co_return json_reply(json_list(names));
 }
 
 Task<http::Response> get_bundles(Admin& admin, const Call& call) {
@@ -237,7 +260,7 @@ constexpr Route kNamespaceRoutes[] = {
     {"GET", "admin/v2/namespaces/*t/*n", &get_namespace},
     {"PUT", "admin/v2/namespaces/*t/*n", &create_namespace},
     {"DELETE", "admin/v2/namespaces/*t/*n", &delete_namespace},
-    {"GET", "admin/v2/namespaces/*t/*n/topics", &list_topics},
+    {"GET", "admin/v2/namespaces/*t/*n/topics", &list_topics, Partitions::itself, "", Audience::clients},
     {"GET", "admin/v2/namespaces/*t/*n/bundles", &get_bundles},
     {"GET", "admin/v2/namespaces/*t/*n/permissions", &get_roles},
     {"GET", "admin/v2/namespaces/*t/*n/permissions/subscription", &get_subscription_roles},
@@ -248,10 +271,12 @@ constexpr Route kNamespaceRoutes[] = {
     {"PUT", "admin/v2/namespaces/*t/*n/unload", &unload_all},
     {"PUT", "admin/v2/namespaces/*t/*n/*b/unload", &unload_all},
     {"PUT", "admin/v2/namespaces/*t/*n/*b/split", &do_nothing},
-    {"GET", "admin/v2/persistent/*t/*n", &list_topics},
-    {"GET", "admin/v2/persistent/*t/*n/partitioned", &list_partitioned_topics},
-    {"GET", "admin/v2/non-persistent/*t/*n", &list_no_topics},
-    {"GET", "admin/v2/non-persistent/*t/*n/partitioned", &list_no_topics},
+    {"GET", "admin/v2/persistent/*t/*n", &list_topics, Partitions::itself, "", Audience::clients},
+    {"GET", "admin/v2/persistent/*t/*n/partitioned", &list_partitioned_topics, Partitions::itself, "",
+     Audience::clients},
+    {"GET", "admin/v2/non-persistent/*t/*n", &list_in_memory, Partitions::itself, "", Audience::clients},
+    {"GET", "admin/v2/non-persistent/*t/*n/partitioned", &list_partitioned_in_memory, Partitions::itself, "",
+     Audience::clients},
 };
 
 }  // namespace

@@ -51,13 +51,17 @@ std::string Call::topic() const {
   return std::string(domain) + "://" + name_space() + "/" + std::string((*this)["x"]);
 }
 
+std::vector<std::span<const Route>> all_routes() {
+  return {broker_routes(),  tenant_routes(), namespace_routes(),    topic_routes(), subscription_routes(),
+          message_routes(), stats_routes(),  switched_off_routes(), policy_routes()};
+}
+
 namespace {
 
 // `domain`: what stands for "persistent".
 Match find_route(const http::Request& request, std::string_view domain) {
   Match match;
-  for (const auto routes : {broker_routes(), tenant_routes(), namespace_routes(), topic_routes(),
-                            subscription_routes(), message_routes(), stats_routes(), policy_routes()}) {
+  for (const auto routes : all_routes()) {
     for (const Route& route : routes) {
       if (!fits(route.path, request.path, domain, match)) continue;
       // Whoever asks for the head alone gets that of the whole answer.

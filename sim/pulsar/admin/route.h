@@ -43,7 +43,8 @@ enum class Partitions : std::uint8_t {
 // Whom a request is for, where clients show who they are.
 enum class Audience : std::uint8_t {
   administrators,  // of everything, or of the tenant
-  clients,         // who may use the topic, too
+  clients,         // who may use the topic, or without one the namespace, too
+  consumers,       // who may consume from the topic, by the subscription that the path names, too
   everybody,
 };
 
@@ -65,6 +66,9 @@ std::span<const Route> topic_routes();
 std::span<const Route> subscription_routes();
 std::span<const Route> message_routes();
 std::span<const Route> stats_routes();
+std::span<const Route> switched_off_routes();
+// All of these, in the order in which they are tried.
+std::vector<std::span<const Route>> all_routes();
 
 struct Match {
   const Route* route = nullptr;  // null: there is no such thing

@@ -123,10 +123,13 @@ Task<http::Response> get_partitioned_internal_stats(Admin& admin, const Call& ca
 }
 
 constexpr Route kStatsRoutes[] = {
-    {"GET", "admin/v2/persistent/*t/*n/*x/stats", &get_stats, Partitions::not_found},
-    {"GET", "admin/v2/persistent/*t/*n/*x/partitioned-stats", &get_partitioned_stats},
-    {"GET", "admin/v2/persistent/*t/*n/*x/internalStats", &get_internal_stats, Partitions::not_found},
-    {"GET", "admin/v2/persistent/*t/*n/*x/partitioned-internalStats", &get_partitioned_internal_stats},
+    {"GET", "admin/v2/persistent/*t/*n/*x/stats", &get_stats, Partitions::not_found, "", Audience::clients},
+    {"GET", "admin/v2/persistent/*t/*n/*x/partitioned-stats", &get_partitioned_stats, Partitions::itself, "",
+     Audience::clients},
+    {"GET", "admin/v2/persistent/*t/*n/*x/internalStats", &get_internal_stats, Partitions::not_found, "",
+     Audience::clients},
+    {"GET", "admin/v2/persistent/*t/*n/*x/partitioned-internalStats", &get_partitioned_internal_stats,
+     Partitions::itself, "", Audience::clients},
 };
 
 }  // namespace

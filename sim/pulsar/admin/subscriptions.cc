@@ -15,10 +15,6 @@ http::Response not_found(const Call& call) {
   return refuse(404, "Subscription " + std::string(call["s"]) + " not found for topic " + call.topic());
 }
 
-http::Response moved_away() {
-  return refuse(503, "The topic has moved to another broker");
-}
-
 // Answers when what was changed is durable.
 Task<http::Response> keep(SubscriptionPtr subscription) {
   subscription->cursor().save();
@@ -40,6 +36,11 @@ std::optional<MessageId> read_id(const json_text::Object& given) {
   MessageId id;
   id.ledger_id = static_cast<std::uint64_t>(json_text::to_number(ledger->second).value_or(-1));
   id.entry_id = static_cast<std::uint64_t>(json_text::to_number(entry->second).value_or(-1));
+  if (const auto index = given.find("batchIndex"); index != given.end()) {
+    constexpr std::int64_t kMost = std::numeric_limits<std::int32_t>::max() - 1;
+    id.batch_index = static_cast<std::int32_t>(
+        std::clamp<std::int64_t>(json_text::to_number(index->second).value_or(-1), -1, kMost));
+  }
   return id;
 }
 
@@ -153,7 +154,8 @@ Task<http::Response> skip_some(Admin& admin, const Call& call) {
 
 // What was published before the time counts as acknowledged. False when there is no such message.
 Task<bool> expire(Admin& admin, TopicPtr topic, SubscriptionPtr subscription, std::int64_t age_s) {
-  const std::int64_t before_ms = to_ms(admin.process().now()) - age_s * 1000;
+  const std::int64_t now_ms = to_ms(admin.process().now());
+  const std::int64_t before_ms = now_ms - std::clamp(age_s, -now_ms, now_ms) * 1000;
   const std::int64_t kept =
       co_await first_published(admin.process(), topic->shared_partition(),
                                static_cast<std::uint64_t>(std::max<std::int64_t>(before_ms, 0)));
@@ -198,9 +200,10 @@ Task<http::Response> expire_all(Admin& admin, const Call& call) {
 }
 
 // Who is served by the subscription comes back, and begins at the new position.
-Task<http::Response> reset_to(const Opened& opened, std::int64_t ordinal) {
+Task<http::Response> reset_to(const Opened& opened, std::int64_t ordinal, const AckSet& left) {
+  if (opened.subscription->is_closed()) co_return moved_away();  // while the position was looked for
   opened.subscription->disconnect_served();
-  opened.subscription->reset(ordinal, AckSet());
+  opened.subscription->reset(ordinal, left);
   const bool durable = co_await opened.topic->hold(opened.subscription);
   co_return durable ? done() : moved_away();
 }
@@ -212,8 +215,19 @@ Task<http::Response> reset_to_time(Admin& admin, const Call& call) {
   if (opened.refusal) co_return std::move(*opened.refusal);
   const std::int64_t ordinal = co_await first_published(admin.process(), opened.topic->shared_partition(),
                                                         static_cast<std::uint64_t>(*time_ms));
-  http::Response response = co_await reset_to(opened, ordinal);
+  const AckSet all;
+  http::Response response = co_await reset_to(opened, ordinal, all);
   co_return response;
+}
+
+// Of a batch of `count`; empty: all.
+AckSet messages_from(std::int32_t first, std::int32_t count) {
+  constexpr std::int32_t kBits = 64;
+  if (first == 0) return {};
+  AckSet left = full_ack_set(count);
+  for (std::int32_t i = 0; i < std::min(first, count); ++i)
+    left[static_cast<std::size_t>(i / kBits)] &= ~(std::int64_t{1} << (i % kBits));
+  return left;
 }
 
 Task<http::Response> reset_to_id(Admin& admin, const Call& call) {
@@ -223,9 +237,20 @@ Task<http::Response> reset_to_id(Admin& admin, const Call& call) {
   Opened opened = co_await open(admin, call);
   if (opened.refusal) co_return std::move(*opened.refusal);
   const auto excluded = given->find("excluded");
+  const bool is_excluded = excluded != given->end() && excluded->second == "true";
   std::int64_t ordinal = opened.topic->ordinal_of(*id);
-  if (excluded != given->end() && excluded->second == "true") ++ordinal;
-  http::Response response = co_await reset_to(opened, ordinal);
+  const auto view = co_await view_at(admin.process(), opened.topic->shared_partition(), ordinal);
+  AckSet left;
+  // Where the id names no message there is nothing to leave out.
+  const bool is_named = id->ledger_id == opened.topic->origin().ledger &&
+                        std::cmp_equal(id->entry_id, ordinal) &&
+                        ordinal < opened.topic->start_ordinal(InitialPosition::latest);
+  if (is_named && id->batch_index >= 0 && view && view->ordinal == ordinal) {
+    left = messages_from(id->batch_index + (is_excluded ? 1 : 0), view->message_count);
+  } else if (is_named && is_excluded) {
+    ++ordinal;
+  }
+  http::Response response = co_await reset_to(opened, ordinal, left);
   co_return response;
 }
 
@@ -256,22 +281,28 @@ constexpr std::string_view kNoSkip = "Skip messages on a partitioned topic is no
 constexpr std::string_view kNoReset = "Reset-cursor at position is not allowed for partitioned-topic";
 
 constexpr Route kSubscriptionRoutes[] = {
-    {"GET", "admin/v2/persistent/*t/*n/*x/subscriptions", &list_subscriptions},
-    {"PUT", "admin/v2/persistent/*t/*n/*x/subscription/*s", &create_subscription, Partitions::each},
-    {"DELETE", "admin/v2/persistent/*t/*n/*x/subscription/*s", &delete_subscription, Partitions::each},
-    {"POST", "admin/v2/persistent/*t/*n/*x/subscription/*s/skip_all", &skip_all, Partitions::each},
-    {"POST", "admin/v2/persistent/*t/*n/*x/subscription/*s/skip/*k", &skip_some, Partitions::refused,
-     kNoSkip},
-    {"POST", "admin/v2/persistent/*t/*n/*x/subscription/*s/expireMessages/*k", &expire_one, Partitions::each},
+    {"GET", "admin/v2/persistent/*t/*n/*x/subscriptions", &list_subscriptions, Partitions::itself, "",
+     Audience::consumers},
+    {"PUT", "admin/v2/persistent/*t/*n/*x/subscription/*s", &create_subscription, Partitions::each, "",
+     Audience::consumers},
+    {"DELETE", "admin/v2/persistent/*t/*n/*x/subscription/*s", &delete_subscription, Partitions::each, "",
+     Audience::consumers},
+    {"POST", "admin/v2/persistent/*t/*n/*x/subscription/*s/skip_all", &skip_all, Partitions::each, "",
+     Audience::consumers},
+    {"POST", "admin/v2/persistent/*t/*n/*x/subscription/*s/skip/*k", &skip_some, Partitions::refused, kNoSkip,
+     Audience::consumers},
+    {"POST", "admin/v2/persistent/*t/*n/*x/subscription/*s/expireMessages/*k", &expire_one, Partitions::each,
+     "", Audience::consumers},
     {"POST", "admin/v2/persistent/*t/*n/*x/all_subscription/expireMessages/*k", &expire_all,
      Partitions::each},
-    {"POST", "admin/v2/persistent/*t/*n/*x/subscription/*s/resetcursor/*k", &reset_to_time, Partitions::each},
+    {"POST", "admin/v2/persistent/*t/*n/*x/subscription/*s/resetcursor/*k", &reset_to_time, Partitions::each,
+     "", Audience::consumers},
     {"POST", "admin/v2/persistent/*t/*n/*x/subscription/*s/resetcursor", &reset_to_id, Partitions::refused,
-     kNoReset},
+     kNoReset, Audience::consumers},
     {"GET", "admin/v2/persistent/*t/*n/*x/subscription/*s/properties", &get_subscription_properties,
-     Partitions::each},
+     Partitions::each, "", Audience::consumers},
     {"PUT", "admin/v2/persistent/*t/*n/*x/subscription/*s/properties", &set_subscription_properties,
-     Partitions::each},
+     Partitions::each, "", Audience::consumers},
 };
 
 }  // namespace

@@ -42,13 +42,28 @@ bool has_namespace(Admin& admin, const Call& call) {
   return controller::find_policies(admin.image(), resource) != nullptr;
 }
 
+// Of a non-persistent topic; 0: it has none any more.
+Task<http::Response> keep_partitions(Admin& admin, const Call& call, std::int64_t count) {
+  controller::AlterPolicies request;
+  request.resource = controller::namespace_resource(call.name_space());
+  std::optional<std::string>& kept = request.changes[std::string(kInMemoryPolicy).append(call["x"])];
+  if (count > 0) kept = std::to_string(count);
+  const auto answer = co_await admin.change(request);
+  if (!answer) co_return no_controller();
+  if (answer->outcome == controller::AlterPolicies::Outcome::done) co_return done();
+  co_return refuse(412, "The namespace takes no more topics");
+}
+
 // --- create ---
 
 // Why a topic of that name cannot be made, or nothing.
 std::optional<http::Response> refuse_name(Admin& admin, const Call& call) {
   if (!has_namespace(admin, call)) return refuse(404, "Namespace not found");
   const std::string name(call["x"]);
-  switch (find_topic(admin.image(), call.topic()).standing) {
+  const TopicPlace place = find_topic(admin.image(), call.topic());
+  if (place.partitions > 0) return refuse(409, kExists);
+  switch (place.standing) {
+    case TopicStanding::in_memory:
     case TopicStanding::absent:
       return std::nullopt;
     case TopicStanding::no_such_parent:
@@ -62,7 +77,6 @@ std::optional<http::Response> refuse_name(Admin& admin, const Call& call) {
                              "partitioned topic " +
                              name.substr(0, name.rfind("-partition-")));
     case TopicStanding::present:
-    case TopicStanding::partitioned:
       return refuse(409, kExists);
     default:
       return refuse(412, "Topic name is not valid");
@@ -72,10 +86,11 @@ std::optional<http::Response> refuse_name(Admin& admin, const Call& call) {
 // With a number of partitions, or as a single topic.
 Task<http::Response> create(Admin& admin, const Call& call, std::int64_t partitions,
                             std::shared_ptr<const Properties> properties) {
+  if (std::optional<http::Response> refusal = refuse_name(admin, call)) co_return std::move(*refusal);
   // A topic in memory is there when somebody uses it.
   const bool in_memory = find_topic(admin.image(), call.topic()).standing == TopicStanding::in_memory;
   if (in_memory && partitions == 0) co_return done();
-  if (std::optional<http::Response> refusal = refuse_name(admin, call)) co_return std::move(*refusal);
+  if (in_memory) co_return co_await keep_partitions(admin, call, partitions);
   controller::CreateTopics request;
   request.allow_full_names = true;
   controller::CreateTopics::Topic& topic = request.topics.emplace_back();
@@ -146,7 +161,7 @@ Task<http::Response> get_partitions(Admin& admin, const Call& call) {
   if (!is_there && !may_come) co_return no_topic(call);
   const bool partitioned = place.standing == TopicStanding::partitioned;
   JsonWriter out;
-  out.begin_object().member("partitions", partitioned ? place.topic->partition_count() : 0);
+  out.begin_object().member("partitions", place.partitions);
   out.member("deleted", false);
   if (partitioned) {
     const std::string properties = describe_properties(*place.topic);
@@ -161,15 +176,17 @@ Task<http::Response> add_partitions(Admin& admin, const Call& call) {
   const std::optional<std::int64_t> count = body ? json_text::to_number(*body) : std::nullopt;
   if (!count) co_return unreadable();
   const TopicPlace place = find_topic(admin.image(), call.topic());
-  if (place.standing != TopicStanding::partitioned)
+  if (place.partitions == 0)
     co_return refuse(409, "Topic " + call.topic() + " is not the partitioned topic.");
-  const std::int32_t now = place.topic->partition_count();
-  if (*count == now) co_return done();
+  const std::int32_t now = place.partitions;
   if (*count < now) {
     co_return refuse(422, "Desired partitions " + std::to_string(*count) +
                               " can't be less than the current partitions " + std::to_string(now) + ".");
   }
   if (*count > kMostPartitions) co_return refuse(406, "Number of partitions is too large");
+  if (place.standing == TopicStanding::in_memory) co_return co_await keep_partitions(admin, call, *count);
+  // An earlier try may have ended half-way.
+  if (*count == now) co_return co_await admin.spread_subscriptions(call, 1);
   controller::CreatePartitions request;
   controller::CreatePartitions::Topic& topic = request.topics.emplace_back();
   topic.name = place.kafka_name;
@@ -177,7 +194,8 @@ Task<http::Response> add_partitions(Admin& admin, const Call& call) {
   const auto answer = co_await admin.change(request);
   if (!answer) co_return no_controller();
   const controller::Error& error = answer->results.front().error;
-  co_return error.ok() ? done() : refuse(409, error.message);
+  if (!error.ok()) co_return refuse(409, error.message);
+  co_return co_await admin.spread_subscriptions(call, now);
 }
 
 // --- delete ---
@@ -191,6 +209,16 @@ Task<http::Response> erase(Admin& admin, const Uuid& topic_id) {
   co_return error.ok() ? done() : refuse(412, error.message);
 }
 
+// Nothing is kept of a non-persistent topic, so this deletes it as well.
+Task<http::Response> unload_in_memory(Admin& admin, const Call& call, bool by_force) {
+  const auto topic = co_await admin.topic_of(call, false);
+  if (const http::Response* refusal = std::get_if<http::Response>(&topic)) co_return *refusal;
+  const std::string busy = std::get<TopicPtr>(topic)->describe_clients();
+  if (!by_force && !busy.empty()) co_return refuse(412, busy);
+  admin.topics().unload_in_memory(call.topic());
+  co_return done();
+}
+
 Task<http::Response> delete_single(Admin& admin, const Call& call) {
   const TopicPlace place = find_topic(admin.image(), call.topic());
   if (place.standing == TopicStanding::partitioned) {
@@ -198,10 +226,12 @@ Task<http::Response> delete_single(Admin& admin, const Call& call) {
                               " is a partitioned topic, instead of calling delete topic, please call "
                               "delete-partitioned-topic.");
   }
+  const bool by_force = call.flag("force");
+  if (place.standing == TopicStanding::in_memory) co_return co_await unload_in_memory(admin, call, by_force);
   if (place.standing != TopicStanding::present) co_return no_topic(call);
   if (!is_single(*place.topic)) co_return refuse(412, "A partition cannot be deleted without its topic");
   const Uuid topic_id = place.topic->topic_id;
-  if (!call.flag("force")) {
+  if (!by_force) {
     const auto topic = co_await admin.topic_of(call, false);
     if (const http::Response* refusal = std::get_if<http::Response>(&topic)) co_return *refusal;
     if (const std::string busy = admin.users_of(*std::get<TopicPtr>(topic)); !busy.empty())
@@ -221,8 +251,8 @@ Task<http::Response> delete_partitioned(Admin& admin, const Call& call) {
   }
   if (place.standing == TopicStanding::present)
     co_return refuse(412, "Partitioned Topic Name should not contain '-partition-'");
-  if (place.standing != TopicStanding::partitioned)
-    co_return refuse(404, "Topic " + call.topic() + " not found.");
+  if (place.partitions == 0) co_return refuse(404, "Topic " + call.topic() + " not found.");
+  if (place.standing == TopicStanding::in_memory) co_return co_await keep_partitions(admin, call, 0);
   const Uuid topic_id = place.topic->topic_id;
   if (!call.flag("force")) {
     std::vector<http::Response> idle = co_await admin.ask_partitions(call, "idle");
@@ -289,6 +319,7 @@ Task<http::Response> remove_topic_property(Admin& admin, const Call& call) {
 // Another broker serves the topic from now on, or this one does it anew.
 Task<http::Response> unload(Admin& admin, const Call& call) {
   const TopicPlace place = find_topic(admin.image(), call.topic());
+  if (place.standing == TopicStanding::in_memory) co_return co_await unload_in_memory(admin, call, true);
   if (place.standing != TopicStanding::present && place.standing != TopicStanding::partitioned)
     co_return no_topic(call);
   const bool all = place.standing == TopicStanding::partitioned;
@@ -313,7 +344,7 @@ Task<http::Response> terminate(Admin& admin, const Call& call) {
   const broker::Refusal outcome = co_await topic->terminate();
   if (outcome == broker::Refusal::open_transaction)
     co_return refuse(409, "Topic " + call.topic() + " has an open transaction");
-  if (outcome != broker::Refusal::none) co_return refuse(503, "The topic has moved to another broker");
+  if (outcome != broker::Refusal::none) co_return moved_away();
   JsonWriter out;
   out.begin_object().member("ledgerId", topic->origin().ledger);
   out.member("entryId", topic->start_ordinal(InitialPosition::latest) - 1);

@@ -6,6 +6,7 @@
 #include "sim/faults/points.h"
 #include "sim/formats/protobuf.h"
 #include "sim/pulsar/topics/addresses.h"
+#include "sim/pulsar/topics/permissions.h"
 
 namespace wt::pulsar {
 namespace {
@@ -87,15 +88,35 @@ Task<bool> Connection::next_frame(FrameBuffer& frames) {
   co_return refuse_frame("pulsar.refused.length"_label, frames.claimed_bytes());
 }
 
-Connection::Subject Connection::subject_of(const Frame& frame) const {
+// A producer or consumer that is not there yet says it all in its command.
+Connection::Subject Connection::subject_of_newcomer(const Frame& frame) const {
   Subject subject;
+  if (static_cast<CommandType>(frame.type) == CommandType::producer) {
+    const StatusOr<CommandProducer> command = protobuf::decode<CommandProducer>(frame.command);
+    if (command.ok()) subject = {.topic = command->topic, .name = command->producer_name.value_or("")};
+  } else if (const auto command = protobuf::decode<CommandSubscribe>(frame.command); command.ok()) {
+    subject = {.topic = command->topic,
+               .subscription = command->subscription,
+               .name = command->consumer_name.value_or("")};
+  }
+  const TopicPlace place = find_topic(server_.broker().image(), subject.topic);
+  subject.topic = place.kafka_name;
+  subject.partition = place.partition;
+  return subject;
+}
+
+Connection::Subject Connection::subject_of(const Frame& frame) const {
+  const auto type = static_cast<CommandType>(frame.type);
+  if (type == CommandType::producer || type == CommandType::subscribe) return subject_of_newcomer(frame);
+  Subject subject;
+  TopicPtr topic;
   const StatusOr<AnyCommand> command = protobuf::decode<AnyCommand>(frame.command);
   if (!command.ok()) return subject;
-  switch (static_cast<CommandType>(frame.type)) {
+  switch (type) {
     case CommandType::send:
     case CommandType::close_producer:
       if (const auto found = publishers_.find(command->number); found != publishers_.end()) {
-        subject.topic = found->second.topic;
+        topic = found->second.topic;
         if (found->second.producer != nullptr) subject.name = found->second.producer->name;
       }
       break;
@@ -107,7 +128,7 @@ Connection::Subject Connection::subject_of(const Frame& frame) const {
     case CommandType::get_last_message_id:
     case CommandType::close_consumer:
       if (const auto found = receivers_.find(command->number); found != receivers_.end()) {
-        subject.topic = found->second.topic;
+        topic = found->second.topic;
         if (found->second.subscription != nullptr) subject.subscription = found->second.subscription->name();
         if (found->second.consumer != nullptr) subject.name = found->second.consumer->candidate.name;
       }
@@ -115,6 +136,9 @@ Connection::Subject Connection::subject_of(const Frame& frame) const {
     default:
       break;
   }
+  if (topic == nullptr) return subject;
+  subject.topic = topic->shared_partition()->identity().topic;
+  subject.partition = topic->shared_partition()->identity().index;
   return subject;
 }
 
@@ -136,11 +160,8 @@ Task<bool> Connection::take(Slice bytes) {
   if (server_.broker().rules().armed(FaultPath::pulsar)) subject = subject_of(*frame);
   received.client_id = subject.name;
   received.group = subject.subscription;
-  if (subject.topic != nullptr) {
-    const broker::PartitionIdentity& identity = subject.topic->shared_partition()->identity();
-    received.topic = identity.topic;
-    received.partition = identity.index;
-  }
+  received.topic = subject.topic;
+  received.partition = subject.partition;
   const FaultDecision fault = co_await server_.broker().rules().at(process_, received);
   if (fault.is(FaultAction::close)) co_return false;
   if (fault.is(FaultAction::drop_request)) co_return true;
@@ -216,6 +237,10 @@ void Connection::answer_success(std::uint64_t request_id) {
 
 bool Connection::may(std::string_view action, std::string_view topic) const {
   return server_.broker().access().allows(server_.broker().image(), persistent_name(topic), role_, action);
+}
+
+bool Connection::may_consume(std::string_view topic, std::string_view subscription) const {
+  return may_subscribe(server_.broker(), role_, topic, subscription);
 }
 
 // The clients in C++ and Go, and all that stand on them, take it for an error of the protocol.

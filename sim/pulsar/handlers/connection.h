@@ -27,6 +27,8 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
   bool congested() override;
   std::int32_t protocol_version() const override { return protocol_version_; }
   bool understands_end_of_topic() const override;
+  bool may_produce(std::string_view topic) const override { return may("produce", topic); }
+  bool may_consume(std::string_view topic, std::string_view subscription) const override;
   std::string address() const override;
   bool counts_left_out() const override { return client_version_.starts_with("Pulsar-Java"); }
   std::string client_version() const override { return client_version_; }
@@ -54,13 +56,15 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
 
   // Whom a command is about, for fault rules: the topic, its subscription, the producer or the consumer.
   struct Subject {
-    TopicPtr topic;  // null for a command that names none of them
+    std::string topic;  // empty for a command that names none of them
+    std::int32_t partition = -1;
     std::string subscription;
     std::string name;
   };
 
   // connection.cc
   Subject subject_of(const Frame& frame) const;
+  Subject subject_of_newcomer(const Frame& frame) const;
   Task<bool> next_frame(FrameBuffer& frames);
   Task<bool> take(Slice bytes);
   Task<void> drain(std::shared_ptr<Connection> self);
@@ -103,6 +107,8 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
   static bool is_pending(const Publisher& publisher);
   bool on_send(const Frame& frame);
   bool on_close_producer(const Frame& frame);
+  Task<void> answer_close(std::shared_ptr<Connection> self, TopicPtr topic,
+                          std::shared_ptr<Producer> producer, std::uint64_t request_id);
   void answer_send_error(const CommandSend& command, ServerError error, std::string_view why);
 
   // consumer.cc
@@ -112,6 +118,7 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
   Task<std::optional<Refusal>> subscribe(TopicPtr topic, std::shared_ptr<const CommandSubscribe> command,
                                          std::uint64_t key);
   Task<std::int64_t> start_of(TopicPtr topic, std::shared_ptr<const CommandSubscribe> command);
+  Task<void> tell_active_soon(std::shared_ptr<Connection> self, std::shared_ptr<Subscription> subscription);
   bool is_wanted(std::uint64_t consumer_id, std::uint64_t key) const;
   bool on_flow(const Frame& frame);
   bool on_ack(const Frame& frame);

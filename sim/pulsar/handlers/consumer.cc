@@ -17,6 +17,10 @@ MessageId id_at(const MessageOrigin& origin, std::int64_t ordinal) {
   return id;
 }
 
+Refusal not_authorized() {
+  return {ServerError::authorization, "Client is not authorized to subscribe"};
+}
+
 }  // namespace
 
 Connection::Receiver* Connection::receiver(std::uint64_t consumer_id) {
@@ -49,8 +53,8 @@ bool Connection::on_subscribe(const Frame& frame) {
     answer_error(request_id, {ServerError::service_not_ready, "Consumer is already being created"});
   } else if (receiver(command->consumer_id) != nullptr) {
     answer_success(request_id);
-  } else if (!may("consume", command->topic)) {
-    answer_error(request_id, {ServerError::authorization, "Client is not authorized to subscribe"});
+  } else if (!may_consume(command->topic, command->subscription)) {
+    answer_error(request_id, not_authorized());
   } else if (!problem.empty()) {
     // A real broker refuses the empty name alone, and calls it so.
     const bool is_empty = command->subscription.empty();
@@ -108,12 +112,14 @@ Task<std::int64_t> Connection::start_of(TopicPtr topic, std::shared_ptr<const Co
 Task<std::optional<Refusal>> Connection::subscribe(TopicPtr topic,
                                                    std::shared_ptr<const CommandSubscribe> command,
                                                    std::uint64_t key) {
+  co_await topic->check_ownership();
   std::optional<Refusal> early = topic->refuse_consumer(*command);
   if (early) co_return std::move(*early);
   std::shared_ptr<Subscription> subscription = topic->find(command->subscription);
   if (subscription == nullptr) {
+    const std::int32_t epoch = topic->open_epoch();
     const std::int64_t start = co_await start_of(topic, command);
-    if (!topic->is_open()) {
+    if (!topic->is_open() || topic->open_epoch() != epoch) {
       Refusal closed{ServerError::service_not_ready, "The topic is not served now"};
       co_return std::move(closed);
     }
@@ -141,7 +147,10 @@ Task<std::optional<Refusal>> Connection::subscribe(TopicPtr topic,
   consumer->metadata = command->metadata;
   consumer->key_shared = command->key_shared_meta;
   consumer->epoch = command->consumer_epoch;
-  std::optional<Refusal> refusal = subscription->attach(consumer, command->sub_type);
+  // Others may have come, and a grant may have gone, while the record was written.
+  std::optional<Refusal> refusal = topic->refuse_consumer(*command);
+  if (!may_consume(command->topic, command->subscription)) refusal = not_authorized();
+  if (!refusal) refusal = subscription->attach(consumer, command->sub_type);
   if (refusal) {
     topic->forget_unused(subscription);
     co_return refusal;
@@ -151,16 +160,28 @@ Task<std::optional<Refusal>> Connection::subscribe(TopicPtr topic,
   attached.subscription = subscription;
   attached.consumer = consumer;
   answer_success(command->request_id);
-  subscription->tell_active();
+  if (command->sub_type == SubscriptionType::failover)
+    process_.spawn(tell_active_soon(shared_from_this(), subscription));
   subscription->tell_end();
   co_return std::nullopt;
+}
+
+// Some clients do not listen for it before they have worked off the answer; their first FLOW shows that they
+// have.
+Task<void> Connection::tell_active_soon([[maybe_unused]] std::shared_ptr<Connection> self,
+                                        std::shared_ptr<Subscription> subscription) {
+  constexpr DurationNs kLatest_ns = 100 * kMillisecond_ns;
+  co_await process_.sleep(kLatest_ns);
+  subscription->tell_active();
 }
 
 bool Connection::on_flow(const Frame& frame) {
   const StatusOr<CommandFlow> command = protobuf::decode<CommandFlow>(frame.command);
   if (!command.ok() || command->message_permits == 0) return false;
-  if (Receiver* found = receiver(command->consumer_id))
+  if (Receiver* found = receiver(command->consumer_id)) {
+    if (!found->consumer->knows_active) found->subscription->tell_active();
     found->subscription->flow(*found->consumer, command->message_permits);
+  }
   return true;
 }
 
@@ -214,6 +235,7 @@ Task<void> Connection::answer_ack([[maybe_unused]] std::shared_ptr<Connection> s
     response.message = "The topic has moved to another broker";
   }
   answer(response);
+  if (!durable) co_await receiver->topic->check_ownership();
 }
 
 bool Connection::on_redeliver(const Frame& frame) {
@@ -265,6 +287,12 @@ Task<void> Connection::unsubscribe([[maybe_unused]] std::shared_ptr<Connection> 
   drop_consumer(command->consumer_id);
   const bool removed = co_await topic->remove(subscription);
   answer_written(command->request_id, removed);
+  if (removed || receivers_.contains(command->consumer_id)) co_return;
+  // The client keeps its consumer then, and has to look for the new owner.
+  CommandCloseConsumer close;
+  close.consumer_id = command->consumer_id;
+  close.request_id = kNoRequest;
+  answer(close);
 }
 
 // --- positions ---
@@ -299,6 +327,11 @@ Task<void> Connection::seek([[maybe_unused]] std::shared_ptr<Connection> self,
   } else {
     answer_error(command->request_id,
                  {ServerError::metadata, "Message id and message publish time were not present"});
+    co_return;
+  }
+  // A search that a move has overtaken has found nothing.
+  if (subscription->is_closed()) {
+    answer_written(command->request_id, false);
     co_return;
   }
   subscription->disconnect_served();
@@ -346,6 +379,10 @@ Task<void> Connection::answer_last_id([[maybe_unused]] std::shared_ptr<Connectio
   const TopicPtr topic = found->topic;
   const std::shared_ptr<Subscription> subscription = found->subscription;
   const auto last = co_await last_message(process_, topic->shared_partition());
+  if (subscription->is_closed()) {
+    answer_written(command->request_id, false);
+    co_return;
+  }
   CommandGetLastMessageIdResponse response;
   response.request_id = command->request_id;
   response.last_message_id = id_at(topic->origin(), last ? last->ordinal : -1);

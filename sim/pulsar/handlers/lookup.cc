@@ -3,6 +3,7 @@
 #include "sim/formats/protobuf.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/topics/addresses.h"
+#include "sim/pulsar/topics/permissions.h"
 
 namespace wt::pulsar {
 
@@ -26,10 +27,6 @@ bool Connection::on_partitioned_metadata(const Frame& frame) {
     return true;
   }
   switch (place.standing) {
-    case TopicStanding::partitioned:
-      response.response = MetadataOutcome::success;
-      response.partitions = static_cast<std::uint32_t>(place.topic->partition_count());
-      break;
     case TopicStanding::bad_name:
       refuse(ServerError::invalid_topic_name, "Invalid topic name: " + fault_of_name(command->topic));
       break;
@@ -49,7 +46,7 @@ bool Connection::on_partitioned_metadata(const Frame& frame) {
       [[fallthrough]];  // it will be made when somebody uses it
     default:
       response.response = MetadataOutcome::success;
-      response.partitions = 0;
+      response.partitions = static_cast<std::uint32_t>(place.partitions);
   }
   answer(response);
   return true;
@@ -104,6 +101,11 @@ bool Connection::on_get_topics(const Frame& frame) {
   const StatusOr<CommandGetTopicsOfNamespace> command =
       protobuf::decode<CommandGetTopicsOfNamespace>(frame.command);
   if (!command.ok()) return false;
+  if (!may_list(server_.broker(), role_, command->namespace_name)) {
+    answer_error(command->request_id,
+                 {ServerError::authorization, "Client is not authorized to GetTopicsOfNamespace"});
+    return true;
+  }
   CommandGetTopicsOfNamespaceResponse response;
   response.request_id = command->request_id;
   response.filtered = command->topics_pattern && command->topics_pattern->size() <= kMaxPattern_bytes;
@@ -129,7 +131,10 @@ bool Connection::on_get_topics(const Frame& frame) {
 bool Connection::on_watch_topics(const Frame& frame) {
   const StatusOr<CommandWatchTopicList> command = protobuf::decode<CommandWatchTopicList>(frame.command);
   if (!command.ok()) return false;
-  if (command->topics_pattern.size() > kMaxPattern_bytes) {
+  if (!may_list(server_.broker(), role_, command->namespace_name)) {
+    answer_error(command->request_id,
+                 {ServerError::authorization, "Client is not authorized to watchTopicList"});
+  } else if (command->topics_pattern.size() > kMaxPattern_bytes) {
     answer_error(command->request_id, {ServerError::not_allowed,
                                        "Unable to create topic list watcher: Pattern longer than maximum: " +
                                            std::to_string(kMaxPattern_bytes)});

@@ -83,6 +83,8 @@ Task<void> Connection::open_producer([[maybe_unused]] std::shared_ptr<Connection
       const bool ready = co_await prepare_subscription(kept, command);
       if (!ready) refusal = Refusal{ServerError::service_not_ready, "The topic has moved to another broker"};
     }
+    if (!may_produce(command->topic))
+      refusal = Refusal{ServerError::authorization, "Client is not authorized any more"};
     if (refusal) opened = std::move(*refusal);
   }
   const auto found = publishers_.find(command->producer_id);
@@ -195,9 +197,20 @@ bool Connection::on_close_producer(const Frame& frame) {
     publishers_.erase(found);
     if (leaving.producer != nullptr && !leaving.producer->closed)
       leaving.topic->remove_producer(*leaving.producer);
+    if (leaving.producer != nullptr && leaving.producer->unanswered > 0) {
+      process_.spawn(answer_close(shared_from_this(), leaving.topic, leaving.producer, command->request_id));
+      return true;
+    }
   }
   answer_success(command->request_id);
   return true;
+}
+
+// A client takes for failed what has no receipt by then.
+Task<void> Connection::answer_close([[maybe_unused]] std::shared_ptr<Connection> self, TopicPtr topic,
+                                    std::shared_ptr<Producer> producer, std::uint64_t request_id) {
+  co_await topic->until_answered(producer);
+  answer_success(request_id);
 }
 
 }  // namespace wt::pulsar

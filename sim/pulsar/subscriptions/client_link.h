@@ -21,6 +21,11 @@ class ClientLink {
   virtual bool understands_end_of_topic() const { return false; }
   // Some clients never acknowledge a batch whose acknowledgement set leaves messages out.
   virtual bool counts_left_out() const { return true; }
+  // Permissions can change while a client is connected.
+  virtual bool may_produce(std::string_view /*topic*/) const { return true; }
+  virtual bool may_consume(std::string_view /*topic*/, std::string_view /*subscription*/) const {
+    return true;
+  }
   // What administrators are shown of the client.
   virtual std::string address() const { return {}; }
   virtual std::string client_version() const { return {}; }

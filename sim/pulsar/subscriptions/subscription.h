@@ -97,14 +97,13 @@ class Subscription : public std::enable_shared_from_this<Subscription> {
   // Whoever is served comes back, and begins at the position that the subscription has then: the active
   // consumer, or all that share it.
   void disconnect_served();
+  void disconnect(const std::vector<std::shared_ptr<Consumer>>& leaving);
   // Consumers of a Failover subscription learn who is served, each once it knows that it is attached.
   void tell_active();
   // When the topic has ended and all of it is acknowledged, consumers are told so.
   void tell_end();
 
  private:
-  void disconnect(const std::vector<std::shared_ptr<Consumer>>& leaving);
-
   bool holds() const noexcept { return origin_.is_kept && shares(); }
   bool shares() const noexcept {
     return type_ == SubscriptionType::shared || type_ == SubscriptionType::key_shared;

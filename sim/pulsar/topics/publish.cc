@@ -63,6 +63,7 @@ Task<void> Topic::confirm_epoch(std::shared_ptr<Producer> producer, std::uint64_
     const bool durable = co_await written->saved();
     // The topic has moved, whether this broker has heard of it or not.
     if (!durable && !producer->closed) close_producers();
+    co_await check_ownership();
   }
   if (!producer->closed) confirm(*producer, request_id, epoch, true);
 }
@@ -142,6 +143,15 @@ Task<void> Topic::until_room() {
   while (is_full()) co_await room_.wait();
 }
 
+Task<void> Topic::until_answered(std::shared_ptr<Producer> producer) {
+  while (producer->unanswered > 0) co_await room_.wait();
+}
+
+void Topic::count_answered(const std::vector<Publish>& messages) {
+  for (const Publish& message : messages) --message.producer->unanswered;
+  room_.notify_all();
+}
+
 void Topic::publish(Publish message, formats::Entry entry) {
   if (message.producer->closed || !is_open()) return;
   if (limits_.deduplicates) {
@@ -154,6 +164,7 @@ void Topic::publish(Publish message, formats::Entry entry) {
     if (!message.has_more) pushed_[message.producer->name] = message.last_sequence();
     broker::count_for_deduplication(entry.header);
   }
+  ++message.producer->unanswered;
   queue_.push_back(std::move(message));
   entries_.push_back(std::move(entry));
   if (writing_) return;
@@ -257,8 +268,9 @@ Task<void> Topic::write_queue([[maybe_unused]] std::shared_ptr<Topic> self) {
         received_.count(entries[i].header.record_count, entries[i].payload.size());
       }
       co_await acknowledge_all(messages, appended.base_ordinal);
-      continue;
     }
+    count_answered(messages);
+    if (appended.refusal == broker::Refusal::none) continue;
     process_.trace("pulsar.publish.failed"_label, hash_text(name_), appended.refusal);
     if (appended.refusal == broker::Refusal::sealed) {
       for (const Publish& message : messages) {
@@ -273,10 +285,10 @@ Task<void> Topic::write_queue([[maybe_unused]] std::shared_ptr<Topic> self) {
 }
 
 void Topic::drop_queue() {
+  count_answered(queue_);
   queue_.clear();
   entries_.clear();
   pushed_.clear();
-  room_.notify_all();
 }
 
 // After a failed append, of which nobody knows whether it is in the log.

@@ -127,6 +127,14 @@ Task<void> Topic::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<Topi
   changed_.notify_all();
 }
 
+Task<void> Topic::check_ownership() {
+  const std::shared_ptr<Topic> self = shared_from_this();
+  const CursorStore::Owner mine = owner();
+  if (!is_kept() || open_epoch_ < 0) co_return;
+  const std::optional<metadata::Version> owned = co_await cursors_.confirm(mine);
+  if (!owned && open_epoch_ == mine.leader_epoch) close_clients();
+}
+
 void Topic::close_clients() {
   process_.trace("pulsar.topic.closed"_label, hash_text(name_), open_epoch_);
   open_epoch_ = -1;
@@ -184,6 +192,22 @@ Task<broker::Refusal> Topic::terminate() {
 void Topic::set_limits(const TopicLimits& limits) {
   limits_ = limits;
   for (const auto& [name, subscription] : subscriptions_) subscription->set_limits(limits_of_subscription());
+  close_unauthorized();
+}
+
+void Topic::close_unauthorized() {
+  for (const auto& [key, producer] : std::map(producers_)) {
+    const std::shared_ptr<ClientLink> link = producer->link.lock();
+    if (link == nullptr || link->may_produce(name_)) continue;
+    close_producer(*producer);
+    remove_producer(*producer);
+  }
+  for (const auto& [name, subscription] : subscriptions_) {
+    for (const std::shared_ptr<Consumer>& consumer : std::vector(subscription->consumers())) {
+      const std::shared_ptr<ClientLink> link = consumer->link.lock();
+      if (link != nullptr && !link->may_consume(name_, name)) subscription->disconnect({consumer});
+    }
+  }
 }
 
 SubscriptionLimits Topic::limits_of_subscription() const {

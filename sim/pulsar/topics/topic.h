@@ -36,6 +36,7 @@ struct Producer {
   bool ready = false;            // the request is answered for good
   bool closed = false;           // by the broker; what it still sends is dropped
   bool fenced = false;           // by another one; whoever sends all the same has to connect anew
+  std::size_t unanswered = 0;    // messages on their way into the log
 
   // For administrators.
   TimeNs since_ns = 0;
@@ -67,6 +68,7 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
 
   // What the topic's policies say now.
   void set_limits(const TopicLimits& limits);
+  void close_unauthorized();
   const TopicLimits& limits() const noexcept { return limits_; }
 
   const std::string& name() const noexcept { return name_; }
@@ -77,6 +79,10 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   // does not lead, or not in time.
   Task<bool> ready(TimeNs deadline_ns);
   bool is_open() const noexcept { return open_epoch_ >= 0 && !settling_; }
+  // What was read while this changed may be incomplete.
+  std::int32_t open_epoch() const noexcept { return open_epoch_; }
+  // Asks the store, which may know of a later owner before the metadata tells; then all clients have to go.
+  Task<void> check_ownership();
 
   // Messages are kept until all subscriptions have acknowledged them; false for a non-persistent topic.
   bool is_kept() const noexcept { return !prefix_.empty(); }
@@ -105,6 +111,7 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   TimeNs last_publish_ns() const noexcept { return last_publish_ns_; }
   // Returns when messages are taken again.
   Task<void> until_room();
+  Task<void> until_answered(std::shared_ptr<Producer> producer);
 
   // "" when nobody is connected, and there are no other producers either.
   std::string describe_clients(std::size_t other_producers = 0) const;
@@ -170,6 +177,7 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   Task<void> write_queue(std::shared_ptr<Topic> self);
   Task<void> acknowledge_all(const std::vector<Publish>& written, std::int64_t base_ordinal);
   Task<void> start_again();
+  void count_answered(const std::vector<Publish>& messages);
   void drop_queue();
   void close_clients();
   void close_producer(Producer& producer);

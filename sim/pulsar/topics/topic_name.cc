@@ -1,5 +1,7 @@
 #include "sim/pulsar/topics/topic_name.h"
 
+#include <charconv>
+
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
 #include "sim/kernel/hash.h"
@@ -8,6 +10,17 @@ namespace wt::pulsar {
 namespace {
 
 constexpr std::string_view kInMemory = "non-persistent://";
+
+std::int32_t partitions_in_memory(const controller::MetadataImage& image, std::string_view name) {
+  const std::string_view path = name.substr(kInMemory.size());
+  const std::size_t slash = path.rfind('/');
+  const std::string* kept =
+      controller::find_policy(image, controller::namespace_resource(path.substr(0, slash)),
+                              std::string(kInMemoryPolicy).append(path.substr(slash + 1)));
+  std::int32_t count = 0;
+  if (kept != nullptr) std::from_chars(kept->data(), kept->data() + kept->size(), count);
+  return count;
+}
 
 }  // namespace
 
@@ -80,12 +93,14 @@ TopicPlace find_topic(const controller::MetadataImage& image, std::string_view n
     place.standing = TopicStanding::in_memory;
     const std::optional<controller::PartitionName> part = controller::split_partition_name(name);
     if (part) place.partition_index = part->partition;
+    if (!part) place.partitions = partitions_in_memory(image, name);
     return place;
   }
   place.kafka_name = controller::kafka_topic_name(name);
   place.topic = image.topic(place.kafka_name);
   if (place.topic != nullptr) {
     place.standing = is_single(*place.topic) ? TopicStanding::present : TopicStanding::partitioned;
+    if (!is_single(*place.topic)) place.partitions = place.topic->partition_count();
     return place;
   }
   place.standing = TopicStanding::absent;

@@ -37,7 +37,12 @@ struct TopicPlace {
   const controller::TopicState* topic = nullptr;  // as long as the image lives
   std::int32_t partition = 0;                     // Kafka's number
   std::int32_t partition_index = -1;              // Pulsar's: -1 without partitions
+  std::int32_t partitions = 0;                    // of a topic that has some, a non-persistent one too
 };
+
+// Of a non-persistent topic with partitions their number is kept, as a policy of its namespace that begins
+// so.
+inline constexpr std::string_view kInMemoryPolicy = "non-persistent/";
 
 // "non-persistent://tenant/namespace/x" has policies and permissions like the persistent topic of its name:
 // that name. Others stay.

@@ -138,6 +138,11 @@ void Topics::on_metadata(const controller::ImagePtr& before, const controller::I
   });
   controller::for_each_topic_with_new_settings(*before, *now,
                                                [&](const TopicState& topic) { take_policies(*now, topic); });
+  // A tenant names administrators, who need no grant.
+  MetadataImage::for_each_changed_config(*before, *now, [&](const controller::ConfigResource& resource) {
+    if (!resource.second.starts_with(controller::tenant_resource(""))) return;
+    for (const auto& [key, topic] : loaded_) topic->close_unauthorized();
+  });
   drop_in_memory();
   for (const auto& [name, topic] : in_memory_) topic->set_limits(limits_in_memory(name));
 }
@@ -247,11 +252,13 @@ Task<TopicOrRefusal> Topics::open_in_memory(std::string name, std::int32_t parti
 void Topics::drop_in_memory() {
   for (auto next = in_memory_.begin(); next != in_memory_.end();) {
     const auto here = next++;
-    if (owner_in_memory(broker_.image(), here->first) == broker_.id()) continue;
-    const TopicPtr leaving = here->second;
-    in_memory_.erase(here);
-    leaving->shared_partition()->shut();
+    if (owner_in_memory(broker_.image(), here->first) != broker_.id()) unload_in_memory(here->first);
   }
+}
+
+void Topics::unload_in_memory(const std::string& name) {
+  const auto leaving = in_memory_.extract(name);
+  if (!leaving.empty()) leaving.mapped()->shared_partition()->shut();
 }
 
 std::vector<std::string> Topics::in_memory_topics(std::string_view name_space) const {

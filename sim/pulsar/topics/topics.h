@@ -42,6 +42,8 @@ class Topics final : public ProcessPart, public controller::MetadataListener {
   }
 
   bool is_in_memory(const std::string& name) const { return in_memory_.contains(name); }
+  // Its clients are told to come back, and make it anew.
+  void unload_in_memory(const std::string& name);
   // Non-persistent topics of a namespace that this broker serves.
   std::vector<std::string> in_memory_topics(std::string_view name_space) const;
 

@@ -138,3 +138,46 @@ TEST_CASE("from Kafka to Pulsar and back") {
     RC_ASSERT(back == records);
   }));
 }
+
+TEST_CASE("from Pulsar to Kafka and back") {
+  CHECK(rc::check([] {
+    std::vector<Model> messages = any_records();
+    MessageMetadata metadata;
+    metadata.publish_time = 1;
+    metadata.num_messages_in_batch = static_cast<std::int32_t>(messages.size());
+    ByteWriter content;
+    for (const Model& message : messages) {
+      const Slice value = Slice::copy_of(message.value.value_or(""));
+      SingleMessageMetadata single;
+      single.partition_key = message.key;
+      single.null_value = !message.value;
+      single.payload_size = static_cast<std::int32_t>(value.size());
+      single.event_time = static_cast<std::uint64_t>(message.timestamp_ms);
+      for (const auto& [key, text] : message.headers) single.properties.push_back({key, text});
+      append_batched_message(content, single, value.bytes());
+    }
+    PulsarView sent;
+    sent.payload = make_pulsar_payload(metadata, content.to_slice());
+    const Slice batch =
+        flatten(project_kafka(stored_again(sent, static_cast<PulsarCodec>(*rc::gen::inRange(0, 5)))));
+    std::vector<Model> seen;
+    read_into(batch, seen);
+    RC_ASSERT(seen == messages);
+
+    ValidationOptions how;
+    how.now_ms = 1'000'000;
+    const BatchVerdict verdict = validate_append(batch, how);
+    RC_ASSERT(verdict.ok());
+    EntryStamp stamp;
+    stamp.format = EntryFormat::kPulsarNonBatched;
+    const std::vector<PulsarView> views = project_pulsar(make_kafka_entry(verdict, stamp));
+    RC_ASSERT(views.size() == messages.size());
+    for (std::size_t i = 0; i < views.size(); ++i) {
+      const auto back = read_pulsar_payload(views[i].payload);
+      RC_ASSERT(back.ok());
+      RC_ASSERT(std::string(back->payload.text()) == messages[i].value.value_or(""));
+      RC_ASSERT(back->metadata.null_value == !messages[i].value);
+      RC_ASSERT(back->metadata.partition_key.has_value() == messages[i].key.has_value());
+    }
+  }));
+}

@@ -1,1 +1,1 @@
-wt_test(property pulsar_handlers DEPS cluster pulsar_handlers kafka_wire RAPIDCHECK)
+wt_test(property pulsar_handlers DEPS cluster pulsar_handlers pulsar_admin kafka_wire RAPIDCHECK)

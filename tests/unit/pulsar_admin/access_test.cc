@@ -244,3 +244,30 @@ TEST_CASE("the user of a token says in which namespace short names are") {
                                    {"persistent://public/default/one", kafka::ErrorCode::kNone},
                                    {"persistent://public/default/two", kafka::ErrorCode::kNone}});
 }
+
+TEST_CASE("a role uses the subscriptions that are not kept for others, until its grant is taken back") {
+  KafkaSide sim;
+  const std::string grants = "namespaces/public/default/permissions/";
+  sim.grant("namespaces/public/default", R"(["produce","consume"])");
+  REQUIRE(sim.ask("POST " + grants + "subscription/bobs", R"(["bob"])").status == 204);
+  const std::string admin = std::exchange(sim.token, make_token("alice", "secret"));
+  CHECK(sim.ask("GET namespaces/public/default/topics").status == 200);
+  CHECK(sim.ask("GET persistent/public/default/one/stats").status == 200);
+  CHECK(sim.ask("PUT persistent/public/default/one/subscription/own").status == 204);
+  CHECK(sim.ask("PUT persistent/public/default/one/subscription/bobs").status == 401);
+  CHECK(sim.ask("POST persistent/public/default/one/all_subscription/expireMessages/0").status == 401);
+  auto client = sim.open_port(sim.leader("one"));
+  REQUIRE(greet<pulsar::CommandConnected>(sim, client, sim.token));
+  sim.say(client, sim.subscription("one", "bobs"));
+  CHECK(sim.hear<pulsar::CommandError>(client));
+  REQUIRE(sim.subscribe(client, sim.subscription("one", "own")));
+  REQUIRE(sim.produce_to(client, "one"));
+  sim.token = admin;
+  REQUIRE(sim.ask("DELETE " + grants + "alice").status == 204);
+  CHECK(sim.hear<pulsar::CommandCloseProducer>(client));
+  CHECK(sim.hear<pulsar::CommandCloseConsumer>(client));
+  pulsar::CommandGetTopicsOfNamespace list;
+  list.namespace_name = "public/default";
+  sim.say(client, list);
+  CHECK(sim.hear<pulsar::CommandError>(client));
+}

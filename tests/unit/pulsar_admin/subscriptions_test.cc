@@ -209,3 +209,30 @@ TEST_CASE("a test looks at subscriptions without asking a broker") {
         std::string::npos);
   CHECK(story.sim.hear<pulsar::CommandCloseProducer>(story.client));
 }
+
+TEST_CASE("new partitions get the subscriptions of their topic") {
+  AdminSim sim;
+  REQUIRE(sim.ask("PUT " + kPath + "/partitions", "1").status == 204);
+  REQUIRE(sim.ask("PUT " + kPath + "/subscription/s").status == 204);
+  REQUIRE(sim.ask("POST " + kPath + "/partitions", "3").status == 204);
+  CHECK(sim.ask("GET " + kPath + "-partition-2/subscriptions").body == R"(["s"])");
+  REQUIRE(sim.ask("PUT " + kPath + "-partition-0/subscription/some").status == 204);
+  CHECK(sim.ask("PUT " + kPath + "/subscription/some").status == 204);
+  CHECK(sim.ask("PUT " + kPath + "/subscription/some").status == 409);
+}
+
+TEST_CASE("a reset leaves out only the message that it names") {
+  const auto [named, next] = GENERATE(table<std::string, std::string>(
+      {{"-1", "m0"}, {"0", "m1"}, {R"(0,"batchIndex":0)", "m1"}, {"99", "m2"}}));
+  Story story(2);
+  AdminSim& sim = story.sim;
+  REQUIRE(sim.ask("PUT " + kPath + "/subscription/s").status == 204);
+  const std::int64_t ledger = numbers_of(sim.ask("GET " + kPath + "/lastMessageId"), "ledgerId").at(0);
+  const std::string id =
+      R"({"excluded":true,"ledgerId":)" + std::to_string(ledger) + R"(,"entryId":)" + named + "}";
+  REQUIRE(sim.ask("POST " + kPath + "/subscription/s/resetcursor", id).status == 204);
+  REQUIRE(sim.publish(story.client, "m2", 2));
+  REQUIRE(sim.subscribe(story.client, sim.subscription("one", "s")));
+  const std::string wanted = next;
+  CHECK(sim.next_message(story.client) == wanted);
+}

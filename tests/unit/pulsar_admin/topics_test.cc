@@ -164,3 +164,29 @@ TEST_CASE("policies are kept in one form, and hold for topics in their order") {
   CHECK(sim.ask("DELETE persistent/public/default/one/retention").status == 204);
   CHECK(sim.ask("GET persistent/public/default/one/retention").body.empty());
 }
+
+TEST_CASE("a non-persistent topic can have partitions") {
+  AdminSim sim;
+  const std::string path = "non-persistent/public/default/n/partitions";
+  CHECK(sim.ask("POST " + path, "2").status == 409);
+  CHECK(sim.ask("PUT " + path, "2").status == 204);
+  CHECK(sim.ask("PUT " + path, "2").status == 409);
+  CHECK(sim.ask("POST " + path, "3").status == 204);
+  CHECK(sim.ask("POST " + path, "1").status == 422);
+  CHECK(sim.ask("GET " + path).body == R"({"partitions":3,"deleted":false})");
+  CHECK(sim.ask("GET non-persistent/public/default/partitioned").body ==
+        R"(["non-persistent://public/default/n"])");
+  CHECK(sim.ask("GET persistent/public/default/n/partitions").status == 404);
+  CHECK(sim.ask("DELETE " + path).status == 204);
+  CHECK(sim.ask("DELETE " + path).status == 404);
+}
+
+TEST_CASE("what is not there is told as a real broker tells it") {
+  AdminSim sim;
+  CHECK(sim.ask("PUT persistent/public/nope/t/subscription/s").status == 404);
+  CHECK(sim.ask("GET /admin/v3/transactions/coordinatorStats").status == 503);
+  REQUIRE(sim.ask("PUT persistent/public/default/t").status == 204);
+  CHECK(sim.ask("GET schemas/public/default/t/schema").body == R"({"reason":"Schema not found"})");
+  CHECK(sim.ask("GET persistent/public/default/t/compaction").body ==
+        R"({"status":"NOT_RUN","lastError":""})");
+}

@@ -121,7 +121,7 @@ TEST_CASE("more than the log takes at once goes there one part after the other")
   auto client = sim.client(1);
   REQUIRE(sim.produce_to(client, "orders"));
   sim.do_command(
-      R"({"do":"add_rule","point":"append.wal.before","action":"delay","delay_ms":500,"topic":"orders","count":1})");
+      R"({"do":"add_rule","point":"append.wal.before","action":"delay","delay_us":500000,"topic":"orders","count":1})");
   const std::string large(1'000'000, 'x');
   constexpr std::uint64_t kMessages = 70;  // an append of all but the first would be too large
   for (std::uint64_t i = 0; i < kMessages; ++i) sim.send(client, large, i);
@@ -130,6 +130,17 @@ TEST_CASE("more than the log takes at once goes there one part after the other")
     REQUIRE(receipt);
     CHECK(receipt->sequence_id == i);
   }
+}
+
+TEST_CASE("a batch cannot claim any number of messages") {
+  PulsarSim sim;
+  auto client = sim.client(1);
+  REQUIRE(sim.produce_to(client, "orders"));
+  sim.change_metadata = [](formats::MessageMetadata& metadata) {
+    metadata.num_messages_in_batch = 2'147'483'647;
+  };
+  sim.send(client, "x", 0);
+  CHECK(sim.hear<CommandSendError>(client));
 }
 
 TEST_CASE("a message with a wrong checksum is refused, and the connection stays") {

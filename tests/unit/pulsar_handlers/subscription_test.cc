@@ -366,7 +366,7 @@ TEST_CASE("a consumer can ask how it stands") {
 TEST_CASE("a fault rule means one subscription, or one producer") {
   Stage sim;
   sim.do_command(
-      R"({"do":"add_rule","point":"pulsar.command.received","action":"close","topic":"orders","group":"s","count":1})");
+      R"({"do":"add_rule","point":"pulsar.command.received","action":"close","topic":"orders","group":"s","skip":1,"count":1})");
   sim.do_command(
       R"({"do":"add_rule","point":"pulsar.publish.appended","action":"drop_answer","client_id":"unheard","count":1})");
   auto other = sim.client(1);
@@ -379,6 +379,18 @@ TEST_CASE("a fault rule means one subscription, or one producer") {
   REQUIRE(sim.produce_to(other, "orders", 2, "unheard"));
   sim.send(other, "m1", 0, "", 2);
   CHECK_FALSE(sim.hear<CommandSendReceipt>(other));  // but the message comes
+}
+
+TEST_CASE("a fault rule knows a producer or consumer by the command with which it comes") {
+  Stage sim;
+  const std::string rule = R"({"do":"add_rule","point":"pulsar.command.received","action":"close",)";
+  sim.do_command(rule + R"("topic":"orders","group":"s"})");
+  sim.do_command(rule + R"("topic":"orders","client_id":"unwanted"})");
+  auto one = sim.client(1);
+  CHECK(sim.produce_to(one, "orders", 1, "wanted"));
+  CHECK_FALSE(sim.produce_to(one, "orders", 2, "unwanted"));
+  auto other = sim.client(1);
+  CHECK_FALSE(sim.subscribe(other, sim.subscription("orders", "s")));
 }
 
 TEST_CASE("a reader that seeks goes on there, wherever it began") {

@@ -1,0 +1,51 @@
+// What is not built, answered as by a broker that has it switched off or has never used it.
+#include "sim/pulsar/admin/admin.h"
+
+namespace wt::pulsar {
+namespace {
+
+Task<http::Response> no_transactions(Admin&, const Call&) {
+  co_return refuse(503, "This Broker is not configured with transactionCoordinatorEnabled=true.");
+}
+Task<http::Response> no_schema(Admin&, const Call&) {
+  co_return refuse(404, "Schema not found");
+}
+Task<http::Response> no_schemas(Admin&, const Call&) {
+  co_return json_reply(R"({"getSchemaResponses":[]})");
+}
+
+Task<http::Response> never_compacted(Admin& admin, const Call& call) {
+  const auto topic = co_await admin.topic_of(call, false);
+  if (const http::Response* refusal = std::get_if<http::Response>(&topic)) co_return *refusal;
+  co_return json_reply(R"({"status":"NOT_RUN","lastError":""})");
+}
+
+Task<http::Response> not_built(Admin&, const Call&) {
+  co_return refuse(405, "Wavetank has no schemas and no compaction by Pulsar's means yet");
+}
+
+constexpr Route kSwitchedOffRoutes[] = {
+    {"GET", "admin/v3/transactions/coordinators", &no_transactions},
+    {"GET", "admin/v3/transactions/coordinatorStats", &no_transactions},
+    {"GET", "admin/v3/transactions/slowTransactions/*ms", &no_transactions},
+    {"GET", "admin/v3/transactions/transactionMetadata/*m/*l", &no_transactions},
+    {"GET", "admin/v3/transactions/transactionBufferStats/*t/*n/*x", &no_transactions},
+    {"GET", "admin/v3/transactions/transactionInBufferStats/*t/*n/*x/*m/*l", &no_transactions},
+    {"GET", "admin/v3/transactions/transactionInPendingAckStats/*t/*n/*x/*s/*m/*l", &no_transactions},
+    {"POST", "admin/v3/transactions/abortTransaction/*m/*l", &no_transactions},
+    {"GET", "admin/v2/schemas/*t/*n/*x/schema", &no_schema, Partitions::itself, {}, Audience::clients},
+    {"GET", "admin/v2/schemas/*t/*n/*x/schema/*v", &no_schema, Partitions::itself, {}, Audience::clients},
+    {"GET", "admin/v2/schemas/*t/*n/*x/schemas", &no_schemas},
+    {"POST", "admin/v2/schemas/*t/*n/*x/*what", &not_built},
+    {"DELETE", "admin/v2/schemas/*t/*n/*x/schema", &not_built},
+    {"GET", "admin/v2/persistent/*t/*n/*x/compaction", &never_compacted, Partitions::not_found},
+    {"PUT", "admin/v2/persistent/*t/*n/*x/compaction", &not_built},
+};
+
+}  // namespace
+
+std::span<const Route> switched_off_routes() {
+  return kSwitchedOffRoutes;
+}
+
+}  // namespace wt::pulsar

@@ -1,0 +1,16 @@
+// What only Pulsar's clients can be forbidden, beyond topics (sim/broker/access.h).
+#pragma once
+
+#include <string_view>
+
+#include "sim/broker/broker.h"
+
+namespace wt::pulsar {
+
+// Who may produce or consume in a whole namespace ("public/default") may know its topics.
+bool may_list(broker::Broker& broker, std::string_view role, std::string_view name_space);
+// A namespace may keep the name of a subscription for some of the roles that may consume.
+bool may_subscribe(broker::Broker& broker, std::string_view role, std::string_view topic,
+                   std::string_view subscription);
+
+}  // namespace wt::pulsar
