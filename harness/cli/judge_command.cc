@@ -32,6 +32,9 @@ std::vector<std::string> not_judged(const scenario::WrittenHistory& written) {
   const bool groups = any([](const auto& client) { return !client.group.empty(); });
   if (groups && (written.audit.committed.empty() || written.audit.drained.empty()))
     kinds.emplace_back("unseen");
+  const auto ends_untold = [](const auto& one) { return one.fate == clients::Fate::done && one.ending == 0; };
+  if (std::ranges::any_of(written.history.transactions, ends_untold)) kinds.emplace_back("early-read");
+  if (!written.history.deliveries.empty() && written.audit.emptied.empty()) kinds.emplace_back("undelivered");
   return kinds;
 }
 
@@ -45,10 +48,11 @@ void print(const JudgeArguments& arguments, const scenario::WrittenHistory& writ
            const std::vector<clients::Anomaly>& anomalies) {
   const clients::History& history = written.history;
   const std::vector<std::string> missing = not_judged(written);
+  const std::size_t reads = history.reads.size() + history.deliveries.size();
   if (!arguments.json) {
     for (const clients::Anomaly& anomaly : anomalies)
       std::printf("history.%s: %s\n", anomaly.kind.c_str(), anomaly.what.c_str());
-    std::printf("%zu writes and %zu reads of %zu clients: %s\n", history.writes.size(), history.reads.size(),
+    std::printf("%zu writes and %zu reads of %zu clients: %s\n", history.writes.size(), reads,
                 history.clients.size(), anomalies.empty() ? "nothing is wrong" : "this must never be");
     if (!missing.empty())
       std::printf("Not judged, because the history tells too little: %s.\n", joined(missing).c_str());
@@ -57,7 +61,7 @@ void print(const JudgeArguments& arguments, const scenario::WrittenHistory& writ
   json::object out;
   out["clients"] = history.clients.size();
   out["writes"] = history.writes.size();
-  out["reads"] = history.reads.size();
+  out["reads"] = reads;
   json::array list;
   for (const clients::Anomaly& anomaly : anomalies)
     list.push_back(json::object{{"check", "history." + anomaly.kind}, {"problem", anomaly.what}});
@@ -86,7 +90,7 @@ int judge(const JudgeArguments& arguments) {
                  std::string(message_of(written.status())).c_str());
     return kExitDamaged;
   }
-  const std::vector<clients::Anomaly> anomalies = clients::check_history(written->history, written->audit);
+  const std::vector<clients::Anomaly> anomalies = scenario::anomalies_of(*written);
   print(arguments, *written, anomalies);
   return anomalies.empty() ? 0 : kExitUnsafe;
 }

@@ -122,6 +122,7 @@ void tell_story(const Played& played) {
 void report(const RunArguments& arguments, const File& file, const scenario::Scenario& played_one,
             const Played& played, int code) {
   const std::string place = file.path + (played.line > 0 ? ":" + std::to_string(played.line) : "");
+  const std::string& title = played_one.name.empty() ? file.path : played_one.name;
   if (arguments.json) {
     json::object out;
     out["file"] = file.path;
@@ -139,12 +140,12 @@ void report(const RunArguments& arguments, const File& file, const scenario::Sce
     return;
   }
   if (code == 0) {
-    std::printf("ok    %-60s %8s s  %s\n", played_one.name.c_str(), seconds(played.duration_ns).c_str(),
+    std::printf("ok    %-60s %8s s  %s\n", title.c_str(), seconds(played.duration_ns).c_str(),
                 hash_text(played.hash).c_str());
     if (arguments.story) tell_story(played);
     return;
   }
-  std::printf("FAIL  %s\n", played_one.name.c_str());
+  std::printf("FAIL  %s\n", title.c_str());
   tell_story(played);
   std::printf("%s: %s: %s\n", place.c_str(), played.check.c_str(), played.problem.c_str());
   if (arguments.trace) std::printf("%s", played.last_events.c_str());
@@ -234,6 +235,9 @@ int run_behind_sockets(const RunArguments& arguments, const File& file) {
   outsiders.done = [&child] { return !child || !child->ok() || (*child)->exit_code(); };
   scenario::SocketStage stage(**session, std::move(outsiders));
   const Played played = scenario::play(*parsed, stage, history);
+  // What the story misses may follow from that.
+  if (const int early = child && child->ok() ? (*child)->exit_code().value_or(0) : 0; early != 0)
+    std::fprintf(stderr, "wavetank: the command has ended with exit code %d\n", early);
   const int ended = child && child->ok() ? (*child)->end() : 0;
   (*session)->stop();
   (*control)->stop();

@@ -18,6 +18,8 @@ using cluster::json::object;
 
 constexpr std::int32_t kAnywhere = -1;  // the partition of a record that has no answer
 constexpr std::uint64_t kUntold = std::numeric_limits<std::uint64_t>::max();  // the session of a reader
+// A ledger and an entry become one number, in which both can still be read.
+constexpr std::int64_t kEntriesOfLedger = 1'000'000'000;
 
 class Reader {
  public:
@@ -37,6 +39,12 @@ class Reader {
       answer(fields, event == "sent");
     } else if (event == "read") {
       read(fields);
+    } else if (event == "subscribe") {
+      subscribe(fields);
+    } else if (event == "received") {
+      receive(fields);
+    } else if (event == "acknowledged") {
+      acknowledge(fields);
     } else if (event == "commit" || event == "committed" || event == "aborted") {
       end_transaction(fields, event);
     } else if (event == "topic") {
@@ -52,7 +60,7 @@ class Reader {
 
   WrittenHistory finish() {
     spread();
-    for (const std::uint32_t reader : read_all_) {
+    for (const std::uint32_t reader : out_.read_all) {
       const History::Client& known = out_.history.clients[reader];
       (known.read_committed ? out_.audit.committed : out_.audit.all) = known.name;
     }
@@ -102,7 +110,7 @@ class Reader {
       known.read_committed = isolation == "read_committed";
       agree(who, "isolation", isolation, fields);
     }
-    if (fields.flag("reads_all", false)) read_all_.push_back(who);
+    if (fields.flag("reads_all", false)) out_.read_all.push_back(who);
   }
   // All that a client did is judged by what is known of it, so that it cannot change on the way.
   void agree(std::uint32_t who, const std::string& field, const std::string& value, Fields& fields) {
@@ -144,6 +152,11 @@ class Reader {
     write.ended = line_;
     if (good || fields.has("partition")) write.place.second = partition(fields);
     if (!good) return;
+    if (fields.has("entry")) {
+      out_.history.clients[write.client].publishes = true;
+      write.id = message_id(fields);
+      return;
+    }
     write.offset = offset(fields);
     note_end(write.place, write.offset);
   }
@@ -165,6 +178,47 @@ class Reader {
     note_end(read.place, read.offset);
   }
 
+  // The receipt of a duplicate has -1 for both, and so has the batch index of a message outside batches.
+  static History::MessageId message_id(Fields& fields) {
+    const std::int64_t ledger = fields.number("ledger", std::nullopt, -1, kEntriesOfLedger);
+    const std::int64_t entry = fields.number("entry", std::nullopt, -1, kEntriesOfLedger - 1);
+    const std::int64_t index = fields.number("batch_index", 0, -1, kEntriesOfLedger);
+    return {ledger * kEntriesOfLedger + entry, static_cast<std::int32_t>(std::max<std::int64_t>(index, 0))};
+  }
+  void subscribe(Fields& fields) {
+    using Order = History::Subscription::Order;
+    const std::uint32_t who = client(fields);
+    History::Subscription wanted{fields.text("topic"), fields.text("subscription")};
+    const std::string type = fields.has("type") ? fields.text("type") : "Exclusive";
+    if (type == "Shared" || type == "Key_Shared") {
+      wanted.order = type == "Shared" ? Order::none : Order::by_key;
+    } else if (type != "Exclusive" && type != "Failover") {
+      return fields.fail("The type is Exclusive, Failover, Shared or Key_Shared.");
+    }
+    agree(who, "subscription", type + " " + wanted.name + " of " + wanted.topic, fields);
+    out_.history.clients[who].subscription = std::move(wanted);
+    out_.history.clients[who].read_committed = true;
+    subscribed_[who] = line_;
+  }
+  void receive(Fields& fields) {
+    const Sending what = sending(client(fields), fields);
+    const auto& [who, topic, value] = what;
+    const std::optional<History::Subscription>& subscription = out_.history.clients[who].subscription;
+    if (!subscription || subscription->topic != topic)
+      return fields.fail("This client has not subscribed to '" + topic + "'.");
+    History::Delivery got{who,  {topic, partition(fields)}, message_id(fields), {}, value, subscribed_[who],
+                          line_};
+    if (fields.has("key")) got.key = fields.text("key");
+    got.by_owner = true;  // a client cannot know better
+    received_[what] = out_.history.deliveries.size();
+    out_.history.deliveries.push_back(std::move(got));
+  }
+  void acknowledge(Fields& fields) {
+    const auto found = received_.find(sending(client(fields), fields));
+    if (found == received_.end()) return fields.fail("This client has not received that value.");
+    out_.history.deliveries[found->second].confirmed = line_;
+  }
+
   // Its place + 1.
   std::uint32_t transaction(std::uint32_t who, const std::string& name) {
     const auto next = static_cast<std::uint32_t>(out_.history.transactions.size() + 1);
@@ -183,6 +237,7 @@ class Reader {
   void describe(Fields& fields) {
     const std::string name = fields.text("topic");
     if (fields.flag("compacted", false)) out_.audit.compacted.insert(name);
+    if (fields.flag("deduplication", false)) out_.audit.deduplicated.insert(name);
     if (fields.flag("deleted", false)) out_.audit.deleted.insert(name);
     if (fields.has("log_start"))
       out_.audit.log_starts[{name, partition(fields)}] = fields.number("log_start", std::nullopt, 0);
@@ -190,6 +245,16 @@ class Reader {
   // What comes later the group may never get.
   void drained(Fields& fields) {
     const std::string topic = fields.text("topic");
+    if (fields.has("subscription")) {
+      const std::string name = fields.text("subscription");
+      const auto has_it = [&](const History::Client& one) {
+        return one.subscription && one.subscription->name == name && one.subscription->topic == topic;
+      };
+      if (std::ranges::none_of(out_.history.clients, has_it))
+        fields.fail("Nobody has subscribed to '" + topic + "' as '" + name + "'.");
+      out_.audit.emptied[{name, topic}] = line_;
+      return;
+    }
     auto& read = out_.audit.drained[fields.text("group")];
     for (auto end = ends_.lower_bound({topic, 0}); end != ends_.end() && end->first.first == topic; ++end)
       read[end->first] = end->second;
@@ -199,6 +264,8 @@ class Reader {
   void spread() {
     std::map<std::string, std::set<std::int32_t>> read;
     for (const History::Read& one : out_.history.reads) read[one.place.first].insert(one.place.second);
+    for (const History::Delivery& one : out_.history.deliveries)
+      read[one.place.first].insert(one.place.second);
     std::vector<History::Write> writes;
     for (History::Write& write : out_.history.writes) {
       if (write.place.second != kAnywhere) {
@@ -216,7 +283,8 @@ class Reader {
   WrittenHistory out_;
   History::Moment line_ = 0;
   bool deletes_ = false;                                               // the record of this line
-  std::vector<std::uint32_t> read_all_;                                // clients that say so
+  std::map<std::uint32_t, History::Moment> subscribed_;                // Pulsar's consumers
+  std::map<Sending, std::size_t> received_;                            // the last delivery
   std::map<std::pair<std::uint32_t, std::string>, std::string> told_;  // of clients, by field
   std::map<History::Place, std::int64_t> ends_;                        // behind all records told of until now
   std::map<std::string, std::uint32_t> numbers_;
@@ -242,6 +310,21 @@ StatusOr<WrittenHistory> read_history(std::string_view text) {
       return make_status(StatusCode::kInvalidArgument, std::to_string(number) + ": " + problem);
   }
   return reader.finish();
+}
+
+std::vector<clients::Anomaly> anomalies_of(const WrittenHistory& written) {
+  std::vector<clients::Anomaly> found = clients::check_history(written.history, written.audit);
+  for (const std::uint32_t reader : written.read_all) {
+    const History::Client& known = written.history.clients[reader];
+    if (known.name == written.audit.committed) continue;
+    clients::Audit alone = written.audit;
+    alone.all = known.read_committed ? "" : known.name;
+    alone.committed = known.read_committed ? known.name : "";
+    for (clients::Anomaly& one : clients::check_history(written.history, alone)) {
+      if (std::ranges::count(found, one.kind, &clients::Anomaly::kind) == 0) found.push_back(std::move(one));
+    }
+  }
+  return found;
 }
 
 }  // namespace wt::harness::scenario

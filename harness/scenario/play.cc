@@ -156,7 +156,13 @@ class Player {
                                       step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns);
     if (!judgement.stuck.empty()) end(Played::End::stuck, judgement.check, judgement.stuck);
     const std::optional<clients::Anomaly>& stored = judgement.of_storage;
-    if (!judgement.anomalies.empty()) {
+    if (step.expect) {
+      const std::string wanted = text_at(*step.expect, "error");
+      const auto is_it = [&wanted](const clients::Anomaly& one) { return "history." + one.kind == wanted; };
+      if (std::ranges::any_of(judgement.anomalies, is_it))
+        return story_->add(line_, wanted + ", as expected");
+      miss(step, "The judge has not found " + wanted + ".", "");
+    } else if (!judgement.anomalies.empty()) {
       const clients::Anomaly& first = judgement.anomalies.front();
       end(Played::End::unsafe, "history." + first.kind,
           first.what + (stored ? "\nThe storage agrees: " + stored->what : ""));

@@ -22,7 +22,10 @@ void add_text(std::string& out, const char* key, const std::string& value) {
 std::string useless(const Step& step) {
   const std::string word = step.word();
   const bool answers = word != "advance" && word != "judge";
-  if (step.expect && !answers) return "'" + word + "' has no answer that anything could be expected of.";
+  const bool names_finding =
+      word == "judge" && step.expect && step.expect->size() == 1 && step.expect->contains("error");
+  if (step.expect && !answers && !names_finding)
+    return "'" + word + "' has no answer that anything could be expected of.";
   if (step.background && (!answers || step.looks()))
     return "Only what changes something goes on in the background, and '" + word + "' does not.";
   return "";

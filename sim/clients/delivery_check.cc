@@ -69,6 +69,7 @@ class DeliveryJudge {
     for (const Delivery& one : history_.deliveries) {
       if (one.place == place_) take(one.id, one.value);
     }
+    if (audit_.deduplicated.contains(place_.first) && !audit_.strangers) check_duplicates(values);
     // What is there once may be the rest of several copies.
     if (is_thinned()) return;
     auto before = offsets_.end();
@@ -84,15 +85,31 @@ class DeliveryJudge {
     }
   }
 
+  void check_duplicates(const std::map<History::MessageId, std::string>& values) {
+    std::map<std::string_view, int> unmet;  // how often each was sent, and has not been seen yet
+    for (const History::Write& write : history_.writes) {
+      if (write.place == place_) ++unmet[write.value];
+    }
+    for (const History::Write& write : history_.writes) {
+      if (write.place == place_ && !history_.clients[write.client].publishes) unmet.erase(write.value);
+    }
+    for (const auto& [id, value] : values) {
+      const auto left = unmet.find(value);
+      if (left != unmet.end() && --left->second < 0)
+        found_.emplace("duplicate", "'" + value + "' is in " + where_ + " once more, in entry " +
+                                        std::to_string(id.first) + ".");
+    }
+  }
+
   // What was on its way may still arrive, and a former owner may still deliver: neither counts.
   void check_acknowledgements(const std::vector<const Delivery*>& got) {
     std::map<History::MessageId, History::Moment> confirmed;  // for the first time
     for (const Delivery* const one : got) {
-      if (one->confirmed == 0) continue;
-      History::Moment& first = confirmed.try_emplace(one->id, one->confirmed).first->second;
-      if (one->by_owner && first < one->asked)
+      const auto first = confirmed.find(one->id);
+      if (first != confirmed.end() && one->by_owner && first->second < one->asked)
         found_.emplace("undone", has_got(*one) + " again, after its acknowledgement had been confirmed.");
-      first = std::min(first, one->confirmed);
+      if (one->confirmed != 0 && (first == confirmed.end() || one->confirmed < first->second))
+        confirmed[one->id] = one->confirmed;
     }
   }
 
@@ -114,13 +131,28 @@ class DeliveryJudge {
     }
   }
 
+  // What a subscription must have delivered.
+  std::vector<std::string_view> owed_by(const std::string& name) const {
+    std::vector<std::string_view> owed;
+    if (const auto end = audit_.acknowledged.find({name, place_}); end != audit_.acknowledged.end()) {
+      for (const auto& [value, offset] : offsets_) {
+        if (offset < end->second) owed.push_back(value);
+      }
+    }
+    const auto emptied = audit_.emptied.find({name, place_.first});
+    if (emptied == audit_.emptied.end() || is_thinned()) return owed;
+    for (const History::Write& write : history_.writes) {
+      const bool is_there = write.place == place_ && write.fate == Fate::done && write.transaction == 0;
+      if (is_there && write.ended < emptied->second) owed.push_back(write.value);
+    }
+    return owed;
+  }
+
   void check_completeness(const std::string& name, const std::vector<const Delivery*>& got) {
-    const auto end = audit_.acknowledged.find({name, place_});
-    if (end == audit_.acknowledged.end()) return;
     std::set<std::string_view> seen;
     for (const Delivery* const one : got) seen.insert(one->value);
-    for (const auto& [value, offset] : offsets_) {
-      if (offset >= end->second || seen.count(value) != 0) continue;
+    for (const std::string_view value : owed_by(name)) {
+      if (seen.contains(value)) continue;
       found_.emplace("undelivered", "The subscription '" + name +
                                         "' has no backlog, and none of its consumers has got '" +
                                         std::string(value) + "' of " + where_ + ".");
@@ -144,7 +176,7 @@ std::vector<Anomaly> check_deliveries(
   for (const Delivery& one : history.deliveries) places.insert(one.place);
   for (const auto& [which, end] : audit.acknowledged) places.insert(which.second);
   for (const History::Write& write : history.writes) {
-    if (write.id.first >= 0) places.insert(write.place);
+    if (write.id.first >= 0 || !audit.emptied.empty()) places.insert(write.place);
   }
   const std::map<std::int64_t, std::string> empty;
   std::map<std::string, std::string> found;

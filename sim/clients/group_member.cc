@@ -205,7 +205,7 @@ Task<void> GroupMember::assign(const kafka::JoinGroupResponse& joined, kafka::Sy
   for (auto& [topic, members] : subscribers) {
     const KafkaClient::Topic* known = co_await client_.topic(topic);
     const std::size_t partitions = known == nullptr ? 0 : known->leaders.size();
-    if (known == nullptr) not_found_.insert(topic);
+    assigned_[topic] = partitions;
     std::stable_sort(members.begin(), members.end());
     for (std::size_t i = 0; i < members.size(); ++i) {
       const std::size_t begin = partitions / members.size() * i + std::min(i, partitions % members.size());
@@ -230,7 +230,7 @@ Task<bool> GroupMember::sync(const kafka::JoinGroupResponse& joined) {
   if (!options_.instance_id.empty()) request.group_instance_id = options_.instance_id;
   request.protocol_type = kProtocolType;
   request.protocol_name = kAssignor;
-  not_found_.clear();
+  assigned_.clear();
   if (joined.leader == id_ && !joined.skip_assignment) co_await assign(joined, request);
   const std::int32_t coordinator = co_await client_.coordinator(CoordinatorOf::group, options_.group);
   const StatusOr<kafka::SyncGroupResponse> synced =
@@ -262,18 +262,22 @@ Task<bool> GroupMember::beat() {
     co_return true;
   }
   if (answer->error_code == ErrorCode::kNone) {
-    const bool found = co_await finds_topic();
+    const bool found = co_await finds_change();
     co_return !found;
   }
   take_refusal(answer->error_code);
   co_return false;
 }
 
-// Whoever leads the group joins again to assign a topic that nobody could tell it of before.
-Task<bool> GroupMember::finds_topic() {
-  for (const std::string& name : not_found_) {
+// Whoever leads the group joins again when a topic has other partitions than he has assigned.
+Task<bool> GroupMember::finds_change() {
+  constexpr DurationNs kMetadataAge_ns = 5 * kMinute_ns;  // metadata.max.age.ms
+  const bool is_old = process_.now() - looked_ns_ >= kMetadataAge_ns;
+  if (is_old) looked_ns_ = process_.now();
+  for (const auto& [name, partitions] : assigned_) {
+    if (is_old) client_.forget(name);
     const KafkaClient::Topic* known = co_await client_.topic(name);
-    if (known != nullptr) co_return true;
+    if (known != nullptr && known->leaders.size() != partitions) co_return true;
   }
   co_return false;
 }

@@ -4,6 +4,7 @@
 // protocol (KIP-848) the broker assigns them.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -57,7 +58,7 @@ class GroupMember {
   Task<bool> join();
   Task<bool> sync(const kafka::JoinGroupResponse& joined);
   Task<void> assign(const kafka::JoinGroupResponse& joined, kafka::SyncGroupRequest& request);
-  Task<bool> finds_topic();
+  Task<bool> finds_change();
   Task<bool> beat();
   // Consumer protocol: one heartbeat, with which it also joins.
   Task<bool> report();
@@ -69,9 +70,10 @@ class GroupMember {
   WaitQueue changed_;
   std::string id_;
   std::int32_t generation_ = 0;
-  DurationNs interval_ns_ = 3 * kSecond_ns;  // between heartbeats
-  bool says_all_ = false;                    // … once more, with the next one
-  std::set<std::string> not_found_;          // topics that it could not assign when it led the group
+  DurationNs interval_ns_ = 3 * kSecond_ns;      // between heartbeats
+  bool says_all_ = false;                        // … once more, with the next one
+  std::map<std::string, std::size_t> assigned_;  // as the leader: partitions by topic, 0 of an unknown one
+  TimeNs looked_ns_ = 0;                         // at these anew
   bool placed_ = false;
   bool left_ = false;
   std::uint64_t round_ = 0;

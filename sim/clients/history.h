@@ -50,6 +50,7 @@ struct History {
     Moment begun = 0;
     Moment ended = 0;
     MessageId id = {-1, 0};  // that a Pulsar producer was told
+    bool only_read = false;  // its producer got no answer: fate, offset and end are a reader's
   };
   struct Read {
     std::uint32_t client = 0;

@@ -31,6 +31,7 @@ class Judge {
     check_transactions();
     check_order([](const History::Write& write) { return write.offset; });
     check_order([](const History::Write& write) { return write.id.first; });
+    check_pipelines();
     check_readers();
     check_groups();
     check_commits();
@@ -143,7 +144,8 @@ class Judge {
       const std::map<Place, Log>& logs = committed_ < 0 ? all_log_ : committed_log_;
       if ((committed_ < 0 && all_ < 0) || fate_of(write) != Fate::done || is_there(logs, write)) continue;
       if (may_be_gone(write)) continue;
-      complain("lost", "'" + write.value + "' of " + name(write.client) + " was acknowledged" +
+      complain("lost", "'" + write.value + "' of " + name(write.client) +
+                           (write.only_read ? " was read" : " was acknowledged") +
                            (write.transaction == 0 ? "" : " and committed") + " and is not in " +
                            text_of(write.place) + ".");
     }
@@ -206,10 +208,25 @@ class Judge {
       for (const auto& [offset, write] : writes) {
         if (latest != nullptr && write->ended < latest->begun) {
           complain("order", "In " + text_of(place) + " '" + latest->value + "' lies before '" + write->value +
-                                "', which was acknowledged before the other was sent.");
+                                "', which was " + (write->only_read ? "read" : "acknowledged") +
+                                " before the other was sent.");
         }
         if (latest == nullptr || write->begun > latest->begun) latest = write;
       }
+    }
+  }
+
+  // An idempotent producer keeps its order without waiting for answers.
+  void check_pipelines() {
+    std::map<std::pair<std::uint32_t, Place>, const History::Write*> last;
+    for (const History::Write& write : history_.writes) {
+      const bool is_told =
+          write.fate == Fate::done && !write.only_read && write.offset >= 0 && write.begun != 0;
+      if (!is_told || !history_.clients[write.client].once) continue;
+      const History::Write* const before = std::exchange(last[{write.client, write.place}], &write);
+      if (before == nullptr || before->offset <= write.offset) continue;
+      complain("order", "In " + text_of(write.place) + " '" + write.value + "' lies before '" +
+                            before->value + "', which " + name(write.client) + " has sent first.");
     }
   }
 
@@ -311,16 +328,45 @@ class Judge {
   std::map<Place, Log> committed_log_;
 };
 
+// What somebody has read was written, and what he has read as committed was committed, whatever answer was
+// lost.
+void settle_by_reads(History& history, const Audit& audit) {
+  std::map<std::pair<Place, std::string_view>, History::Write*> writes;  // null: sent more than once
+  for (History::Write& write : history.writes) {
+    const auto [at, is_new] = writes.try_emplace({write.place, write.value}, &write);
+    if (!is_new) at->second = nullptr;
+  }
+  for (const History::Read& read : history.reads) {
+    History::Write* const write = writes[{read.place, read.value}];
+    if (write == nullptr) continue;
+    if (write->transaction != 0) {
+      Fate& whole = history.transactions[write->transaction - 1].fate;
+      if (whole == Fate::unknown && history.clients[read.client].read_committed) whole = Fate::done;
+      continue;
+    }
+    // In a compacted log a later copy of it may take the place of other records.
+    if (write->fate != Fate::unknown || audit.compacted.contains(read.place.first)) continue;
+    write->fate = Fate::done;
+    write->offset = read.offset;
+    write->ended = read.seen;
+    write->only_read = true;
+  }
+}
+
 }  // namespace
 
 std::vector<Anomaly> check_history(const History& history, const Audit& audit) {
-  if (audit.deleted.empty()) return Judge(history, audit).run();
+  const auto is_open = [](const auto& one) { return one.fate == Fate::unknown; };
+  const bool doubts =
+      std::ranges::any_of(history.writes, is_open) || std::ranges::any_of(history.transactions, is_open);
+  if (audit.deleted.empty() && !doubts) return Judge(history, audit).run();
   History left = history;
   const auto is_gone = [&audit](const auto& one) { return audit.deleted.count(one.place.first) != 0; };
   std::erase_if(left.writes, is_gone);
   std::erase_if(left.reads, is_gone);
   std::erase_if(left.deliveries, is_gone);
   std::erase_if(left.commits, is_gone);
+  if (!audit.strangers) settle_by_reads(left, audit);
   return Judge(left, audit).run();
 }
 

@@ -3,12 +3,13 @@
 //
 //   inconsistent   two records at one offset or message id; the two protocols see another order
 //   duplicate      a record of an idempotent producer, or a deduplicated message, is there twice
-//   lost           what was acknowledged is not there
+//   lost           what was acknowledged, or read, is not there
 //   refused-read   somebody saw a record whose producer was told that it was refused
 //   aborted-read   a reader of committed records saw one of an aborted transaction …
 //   early-read     … or one whose commit nobody had asked for yet
 //   torn           of a committed transaction some records are there and some are not
-//   order          a record lies before one that was acknowledged before it was sent
+//   order          a record lies before one that was acknowledged before it was sent, or that
+//                  its idempotent producer has sent earlier
 //   backwards      a reader that reads on went back
 //   skipped        … or left out a record
 //   unseen         no member of a group ever got a record that its group has read past
@@ -49,6 +50,8 @@ struct Audit {
   std::set<std::string> deduplicated;  // topics that keep once what a Pulsar producer sends again
   // Subscriptions, by name and partition, whose consumers have acknowledged all before this offset.
   std::map<std::pair<std::string, History::Place>, std::int64_t> acknowledged;
+  // … by name and topic, where there are no offsets: all that had its receipt before this moment.
+  std::map<std::pair<std::string, std::string>, History::Moment> emptied;
   bool commands_lost = false;  // a rule may have dropped what Pulsar's clients say once only, such as permits
   bool offsets_expire = false;  // the run took longer than groups without members keep what was committed
   bool strangers = false;       // others have written too, and members of groups may be others

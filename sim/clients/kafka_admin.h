@@ -9,7 +9,9 @@ namespace wt::clients {
 class KafkaAdmin {
  public:
   KafkaAdmin(Process& process, const Surroundings& surroundings, const std::string& client_id)
-      : client_(process, surroundings, client_id) {}
+      : client_(process, surroundings, client_id) {
+    client_.create_no_topics();
+  }
 
   // -1: as many partitions as is usual.
   Task<Result> create_topic(const std::string& name, std::int32_t partitions);

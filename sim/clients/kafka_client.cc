@@ -60,6 +60,7 @@ Task<bool> KafkaClient::back_off(TimeNs deadline_ns) {
 Task<bool> KafkaClient::refresh(std::int32_t broker, const std::string& topic) {
   kafka::MetadataRequest request;
   request.topics->emplace_back().name = topic;
+  request.allow_auto_topic_creation = creates_topics_;
   const StatusOr<kafka::MetadataResponse> answer =
       co_await ask<kafka::MetadataResponse>(broker, 3, 12, request);
   if (!answer.ok()) co_return false;

@@ -52,6 +52,8 @@ class KafkaClient {
               DurationNs request_timeout_ns = kDefaultRequestTimeout_ns);
 
   Process& process() const noexcept { return process_; }
+  // Producers and consumers create a topic by asking for it.
+  void create_no_topics() noexcept { creates_topics_ = false; }
   // Whom to ask what every broker knows, until it turns out not to answer.
   std::int32_t any_broker() const { return surroundings_.brokers[next_broker_]; }
   void avoid_broker() { next_broker_ = (next_broker_ + 1) % surroundings_.brokers.size(); }
@@ -127,6 +129,7 @@ class KafkaClient {
   Surroundings surroundings_;
   std::string client_id_;
   DurationNs request_timeout_ns_;
+  bool creates_topics_ = true;
   std::size_t next_broker_ = 0;
   std::map<std::int32_t, std::unique_ptr<KafkaConnection>> connections_;
   std::map<std::string, Topic> topics_;

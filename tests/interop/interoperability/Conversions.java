@@ -32,6 +32,8 @@ import org.apache.pulsar.client.api.MessageIdAdv;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
+import org.apache.pulsar.client.api.Schema;
+import org.apache.pulsar.client.api.SchemaSerializationException;
 
 final class Conversions extends Sides {
   static final String FORMATS = "__ksn_internal_header_format";
@@ -247,6 +249,48 @@ final class Conversions extends Sides {
     expect(text(next(consumer).getValue()).equals("behind"), "behind");
     expect(read("transactions", 2).get(1).offset() == 1, "offset");
     consumer.close();
+  }
+
+  // Nor what an aborted one wrote; markers are gaps.
+  static void aborts() throws Exception {
+    try (Consumer<byte[]> consumer = subscription("aborts").subscribe();
+         KafkaProducer<byte[], byte[]> producer = producer("transactional.id", "aborts")) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("aborts", bytes("aborted"))).get();
+      producer.abortTransaction();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("aborts", bytes("kept")));
+      producer.commitTransaction();
+      expect(text(next(consumer).getValue()).equals("kept"), "what was aborted, or its marker");
+      write("aborts", null, bytes("last"));
+      expect(text(next(consumer).getValue()).equals("last"), "the marker of the commit");
+    }
+  }
+
+  public static final class Order {
+    public int number;
+  }
+
+  // Nothing is translated and nobody refused: what Kafka's registries put before a value fails in Pulsar's client.
+  static void schemas() throws Exception {
+    byte[] framed = bytes("\0\0\0\0\1{\"number\":2}");
+    try (Consumer<Order> consumer =
+             pulsar.newConsumer(Schema.JSON(Order.class)).topic("schemas").subscriptionName("test").subscribe();
+         Producer<Order> producer = pulsar.newProducer(Schema.JSON(Order.class)).topic("schemas").create()) {
+      producer.send(new Order());
+      write("schemas", null, framed);
+      expect(consumer.receive(PATIENCE_S, TimeUnit.SECONDS).getValue().number == 0, "Pulsar's own value");
+      Message<Order> foreign = consumer.receive(PATIENCE_S, TimeUnit.SECONDS);
+      expect(Arrays.equals(foreign.getData(), framed), "the bytes of Kafka's value");
+      try {
+        foreign.getValue();
+        throw new AssertionError("Pulsar's schema reads Kafka's value");
+      } catch (SchemaSerializationException expected) {
+        // the client's own failure
+      }
+    }
+    expect(text(read("schemas", 2).get(0).value()).equals("{\"number\":0}"), "the bytes of Pulsar's value");
   }
 
   // Without a right token neither side lets anybody in.

@@ -164,6 +164,8 @@ final class Recipes extends Sides {
     parts.put("defaults", Conversions::defaults);
     parts.put("formats", Conversions::formats);
     parts.put("transactions", Conversions::transactions);
+    parts.put("aborts", Conversions::aborts);
+    parts.put("schemas", Conversions::schemas);
     parts.put("statistics", Conversions::statistics);
     parts.put("permissions", () -> Conversions.permissions(words[0], words[5], words[3]));
     parts.put("crashes", Crashes::tell);

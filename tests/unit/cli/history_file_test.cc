@@ -11,8 +11,7 @@ std::string judged(const std::string& text) {
   const StatusOr<WrittenHistory> written = read_history(text);
   if (!written.ok()) return std::string(message_of(written.status()));
   std::string kinds;
-  for (const clients::Anomaly& anomaly : clients::check_history(written->history, written->audit))
-    kinds += anomaly.kind + " ";
+  for (const clients::Anomaly& anomaly : anomalies_of(*written)) kinds += anomaly.kind + " ";
   return kinds;
 }
 
@@ -37,6 +36,13 @@ std::string transaction(const std::string& event) {
   return R"({"event":")" + event + "\",\"client\":\"shop\",\"transaction\":\"1\"}\n";
 }
 const std::string kInTransaction = R"(,"transaction":"1")";
+
+// A line about one value of the topic.
+std::string told(const std::string& event, const std::string& client, const std::string& value,
+                 const std::string& more = "") {
+  return R"({"event":")" + event + R"(","client":")" + client + R"(","topic":"orders","value":")" + value +
+         "\"" + more + "}\n";
+}
 
 }  // namespace
 
@@ -145,6 +151,55 @@ TEST_CASE("a damaged history says where") {
   CHECK(judged("{\"event\":\"read\",\"client\":\"a\"}").starts_with("1: "));
   CHECK(judged(R"({"event":"client","client":"a","idempotnet":true})").starts_with("1: "));
   CHECK(judged(R"({"event":"client","client":"a","isolation":"all"})").starts_with("1: "));
+}
+
+TEST_CASE("a reader proves what no answer has told") {
+  CHECK(judged(kUnanswered + read("x", 0, "somebody") + kAudit) == "lost ");
+  CHECK(judged(sent("a", 1) + kUnanswered + read("x", 0)) == "order ");
+  CHECK(judged(kUnanswered + sent("a", 0) + read("x", 1)).empty());  // it came late
+  const std::string asked =
+      sent("a", 0, kInTransaction) + transaction("commit") + read("a", 0, "somebody") + kAudit;
+  CHECK(judged(asked).empty());
+  CHECK(judged(asked + R"({"event":"client","client":"somebody","isolation":"read_committed"})") == "lost ");
+}
+
+TEST_CASE("an idempotent producer keeps the order of records that are on their way together") {
+  const std::string crossed = told("send", "shop", "a") + told("send", "shop", "b") +
+                              told("sent", "shop", "a", R"(,"partition":0,"offset":1)") +
+                              told("sent", "shop", "b", R"(,"partition":0,"offset":0)");
+  CHECK(judged(crossed).empty());
+  CHECK(judged(kOnce + crossed) == "order ");
+}
+
+TEST_CASE("each reader of everything is held to that") {
+  const std::string other =
+      R"({"event":"client","client":"other","isolation":"read_committed","reads_all":true})";
+  CHECK(judged(sent("a", 0) + kAudit + read("a", 0, "other") + other) == "lost ");
+}
+
+TEST_CASE("a history of Pulsar's clients is judged") {
+  const auto in = [](int ledger) { return R"(,"partition":0,"entry":0,"ledger":)" + std::to_string(ledger); };
+  const auto got = [&](const char* value, int ledger) { return told("received", "mail", value, in(ledger)); };
+  const auto comes = [](const std::string& type) {
+    return R"({"event":"subscribe","client":"mail","topic":"orders","subscription":"s","type":")" + type +
+           "\"}\n";
+  };
+  const std::string both = told("sent", "shop", "a", in(7)) + told("sent", "shop", "b", in(8));
+  const std::string begun = both + comes("Failover");
+  const std::string drained = R"({"event":"drained","subscription":"s","topic":"orders"})";
+  CHECK(judged(begun + got("a", 7) + got("b", 8) + got("a", 7) + drained).empty());
+  CHECK(judged(begun + got("a", 7) + drained) == "undelivered ");
+  CHECK(judged(begun + got("b", 8) + got("a", 7)) == "overtaken ");
+  CHECK(judged(both + comes("Shared") + got("b", 8) + got("a", 7)).empty());
+  CHECK(judged(begun + got("b", 7)) == "inconsistent ");
+  CHECK(judged(begun + got("a", 9)).empty());
+  CHECK(judged(begun + got("a", 9) + R"({"event":"topic","topic":"orders","deduplication":true})") ==
+        "duplicate ");
+  const std::string done = got("a", 7) + told("acknowledged", "mail", "a");
+  CHECK(judged(begun + done + done).empty());  // it was on its way
+  CHECK(judged(begun + done + comes("Failover") + got("a", 7)) == "undone ");
+  CHECK(judged(drained) == "1: Nobody has subscribed to 'orders' as 's'.");
+  CHECK(judged(got("a", 7)) == "1: This client has not subscribed to 'orders'.");
 }
 
 }  // namespace wt::harness::scenario

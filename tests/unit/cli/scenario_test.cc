@@ -30,8 +30,7 @@ TEST_CASE("what is wrong with a scenario file is said with its line") {
   CHECK(problem_of("step { background: true crash_controller {} }").starts_with("1:1: "));
   CHECK(problem_of("\nstep { advance { ms: 1 } expect { hw: 9 } }")
             .starts_with("2:1: 'advance' has no answer"));
-  CHECK(
-      problem_of("step { judge {} expect { error: \"history.lost\" } }").starts_with("1:1: 'judge' has no"));
+  CHECK(problem_of("step { judge {} expect { hw: 1 } }").starts_with("1:1: 'judge' has no"));
   CHECK(problem_of("step { name: \"x\" background: true judge {} }").starts_with("1:1: Only "));
   CHECK(problem_of("step { name: \"x\" background: true partition { topic: \"t\" } }")
             .starts_with("1:1: Only "));
@@ -109,6 +108,11 @@ TEST_CASE("a story is the same after it was written and read again") {
     CHECK_FALSE(scenario->about.empty());
     for (const Step& step : scenario->steps) CHECK(in_words(step).find('{') == std::string::npos);
   }
+}
+
+TEST_CASE("a finding that is expected must come") {
+  CHECK(play(*parse_scenario("step { judge {} expect { error: \"history.lost\" } }")).check ==
+        "expectation.judge");
 }
 
 }  // namespace wt::harness::scenario

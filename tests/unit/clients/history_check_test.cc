@@ -124,7 +124,7 @@ TEST_CASE("what must never be seen is named") {
   SECTION("half a transaction") {
     story.history.transactions[0].fate = Fate::unknown;
     for (const std::uint32_t reader : {kReader, kCommitted}) story.forget(reader, "d");
-    CHECK(story.kinds() == Kinds{"torn"});
+    CHECK(story.kinds() == Kinds{"lost", "torn"});  // the half that was read proves the commit
   }
   SECTION("a record before one that was acknowledged earlier") {
     std::swap(story.history.writes[0].begun, story.history.writes[1].begun);
