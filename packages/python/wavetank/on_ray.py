@@ -18,7 +18,7 @@ FOUND_ONLY = 8  # exit codes up to here tell what was found; others, that the pr
 
 
 def play(first, count):
-    """The answers of one chunk, and the scenario files that they name."""
+    """The answers of one chunk, and the scenarios and recordings that they name."""
     with tempfile.TemporaryDirectory() as folder:
         for _ in range(10):
             run = subprocess.run([program(), "fuzz", "--seeds", str(count), "--first", str(first), "--jobs", "1", "--json",
@@ -29,7 +29,7 @@ def play(first, count):
             raise RuntimeError(f"seeds {first} to {first + count - 1}: exit code {run.returncode}: {run.stderr[-500:]}")
         files = {}
         for name in os.listdir(folder):
-            with open(os.path.join(folder, name)) as file:
+            with open(os.path.join(folder, name), "rb") as file:
                 files[name] = file.read()
     return run.stdout, files
 
@@ -60,7 +60,7 @@ def main():
         path = os.path.join(arguments.out, f"{waiting.pop(ready)}.jsonl")
         answers.append(path)
         for name, content in files.items():
-            with open(os.path.join(arguments.out, name), "w") as file:
+            with open(os.path.join(arguments.out, name), "wb") as file:
                 file.write(content)
         with open(path, "w") as file:
             file.write(text)
