@@ -96,6 +96,7 @@ Task<ErrorCode> TransactionShard::write(const TransactionCall& call, const Trans
   if (begun.entry.now.producer.id < 0) begun.entry.now.producer.id = next.producer.id;
   begun.entry.pending = true;
   begun.writing = next;
+  const std::uint64_t mine = begun.write = ++writes_;
   co_await pass("txn.prepared"_point, call);
   if (log_.stopped()) co_return ErrorCode::kNotCoordinator;
 
@@ -107,7 +108,8 @@ Task<ErrorCode> TransactionShard::write(const TransactionCall& call, const Trans
   const ErrorCode code = co_await append(call, records);
   if (log_.stopped()) co_return ErrorCode::kNotCoordinator;
   Kept* known = kept(id);
-  if (known != nullptr && known->writing) {
+  // Others may have taken the record in while this task stood still, and be writing the next one.
+  if (known != nullptr && known->writing && known->write == mine) {
     // While the log settles what became of it, nobody is served.
     known->lost = !log_.ready();
     if (!known->lost) {

@@ -96,7 +96,8 @@ class TransactionShard final : public broker::LogFollower,
   struct Kept {
     TransactionEntry entry;
     std::optional<Transaction> writing;
-    bool lost = false;  // nobody knows yet whether that was written
+    std::uint64_t write = 0;  // the number of that one
+    bool lost = false;        // nobody knows yet whether that was written
   };
   using Self = std::shared_ptr<TransactionShard>;
   using Markers = std::vector<Marked>;
@@ -138,6 +139,7 @@ class TransactionShard final : public broker::LogFollower,
   Process& process_;
   broker::ReplayedLog log_;
   std::map<std::string, Kept, std::less<>> ids_;
+  std::uint64_t writes_ = 0;
   std::map<std::string, std::shared_ptr<Ending>, std::less<>> endings_;  // by id
   WaitQueue changed_;                                                    // of the metadata
   TimeNs loaded_ns_ = -1;
