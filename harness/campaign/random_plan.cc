@@ -18,6 +18,7 @@ using scenario::Scenario;
 using scenario::Step;
 
 constexpr std::int32_t kBrokers = 3;
+constexpr std::int64_t kMostActs = 4;
 
 // What a trouble may be. A plan has some of them only.
 enum class Trouble : std::uint8_t {
@@ -46,6 +47,7 @@ constexpr const char* kSubscriptionTypes[] = {"Exclusive", "Shared", "Failover",
 constexpr const char* kSoleAccess[] = {"Exclusive", "ExclusiveWithFencing"};
 // On the way of Pulsar's messages and acknowledgements.
 constexpr const char* kPulsarWays[] = {"pulsar.", "pulsar.", "metadata.", "append."};
+constexpr const char* kCleanerWays[] = {"clean.", "objects.", "metadata."};
 // What the clients of a plan ask for.
 constexpr const char* kRequests[] = {"Produce",         "Fetch",
                                      "Metadata",        "FindCoordinator",
@@ -64,24 +66,24 @@ class Plan {
         with_pulsar_(fold64(hash_text("campaign.pulsar"), seed) % 4 == 0) {}
 
   Scenario make() {
+    acts_ = random_.between(1, kMostActs);
     choose_cluster();
     choose_topics();
     plan_.options = *scenario::options_of(plan_.cluster);
-    // Faults that wait for the first clients, or come while these are at work.
-    for (std::uint64_t i = random_.below(3); i > 0; --i) add_rule();
-    for (std::uint64_t i = random_.below(4); i > 0; --i) add_rule("delay");
-    choose_clients();
     // Few kinds of troubles in one plan, so that one of them meets another of its kind.
-    const std::array<std::uint64_t, 3> kinds = {random_.below(kTroubles), random_.below(kTroubles),
-                                                random_.below(kTroubles)};
-    const std::int64_t troubles = random_.between(1, one_in(4) ? 8 : 3);
-    for (std::int64_t i = 0; i < troubles; ++i) {
-      pass(random_.between(1, 300));
-      if (with_pulsar_ && one_in(2)) {
-        trouble_pulsar();
-        continue;
+    for (Trouble& kind : troubles_) kind = static_cast<Trouble>(random_.below(kTroubles));
+    lay_traps();
+    choose_clients();
+    make_trouble();
+    // What a trouble has broken often shows only when clients go on afterwards, and the next one meets a
+    // cluster with a past. Beginning and judging cost more than such an act.
+    for (std::int64_t act = 1; act < acts_; ++act) {
+      pass(random_.between(1, one_in(4) ? 12'000 : 2'000));
+      lay_traps();
+      for (const auto& [name, operations] : work_) {
+        if (!one_in(4)) perform(name, operations);
       }
-      trouble(one_in(4) ? Trouble::rule : static_cast<Trouble>(kinds[random_.below(kinds.size())]));
+      make_trouble();
     }
     pass(one_in(3) ? 12'000 : 1'000);  // enough for a broker that stands still to lose its place, or not
     Step& judge = add({{"do", "judge"}});
@@ -110,6 +112,23 @@ class Plan {
   }
   void pass(std::int64_t ms) { add({{"do", "advance"}, {"ms", ms}}); }
 
+  // Faults that wait for clients.
+  void lay_traps() {
+    for (std::uint64_t i = random_.below(3); i > 0; --i) add_rule();
+    for (std::uint64_t i = random_.below(4); i > 0; --i) add_rule("delay");
+  }
+  // … and those that come while these are at work.
+  void make_trouble() {
+    for (std::int64_t i = random_.between(1, one_in(4) ? 8 : 3); i > 0; --i) {
+      pass(random_.between(1, 300));
+      if (with_pulsar_ && one_in(2)) {
+        trouble_pulsar();
+      } else {
+        trouble(one_in(4) ? Trouble::rule : any(troubles_));
+      }
+    }
+  }
+
   void choose_cluster() {
     object& cluster = plan_.cluster;
     cluster["seed"] = seed_;
@@ -127,6 +146,16 @@ class Plan {
     cluster["group_configs"] = std::move(configs);
   }
 
+  // Configs with which a cleaner has work within one plan, at times side by side with retention.
+  object cleaning() {
+    object configs{
+        {"cleanup.policy", "compact"}, {"segment.ms", "100"}, {"min.cleanable.dirty.ratio", "0.01"}};
+    if (!one_in(3)) return configs;
+    configs["cleanup.policy"] = "compact,delete";
+    configs["retention.ms"] = std::to_string(random_.between(300, 5'000));
+    return configs;
+  }
+
   void choose_topics() {
     const std::int64_t count = one_in(3) ? random_.between(2, 3) : 1;
     for (std::int64_t i = 0; i < count; ++i) {
@@ -134,8 +163,7 @@ class Plan {
       const std::int64_t partitions = random_.between(1, 2);
       object call{{"do", "create_topic"}, {"name", name}, {"partitions", partitions}};
       if (one_in(6)) {
-        call["configs"] = object{
-            {"cleanup.policy", "compact"}, {"segment.ms", "100"}, {"min.cleanable.dirty.ratio", "0.01"}};
+        call["configs"] = cleaning();
         // A cleaner would wait longer than most plans take.
         if (compacted_.empty())
           add({{"do", "set_configs"},
@@ -192,6 +220,10 @@ class Plan {
     return call;
   }
   void run(const std::string& name, const array& operations) {
+    work_.emplace_back(name, operations);
+    perform(name, operations);
+  }
+  void perform(const std::string& name, const array& operations) {
     if (!one_in(3)) {
       in_background({{"do", "run_program"},
                      {"client", name},
@@ -295,7 +327,8 @@ class Plan {
   void add_publisher(const std::string& name) {
     object options = pulsar_client();
     options["send_timeout_ms"] = request_timeout_ms();
-    if (one_in(6)) options["access_mode"] = any(kSoleAccess);
+    // Who is shut out waits in vain for each message: those of several acts would outlast the judge.
+    if (acts_ == 1 && one_in(2)) options["access_mode"] = any(kSoleAccess);
     in_background({{"do", "add_client"}, {"name", name}, {"pulsar_producer", std::move(options)}});
     array operations;
     for (std::int64_t i = random_.between(1, 3); i > 0; --i) {
@@ -386,7 +419,7 @@ class Plan {
                            {{"do", "resume_broker"}, {"broker", one}});
       }
       case Trouble::move_leaders:
-        return in_background({{"do", "move_leaders"}, {"reopen", one_in(3)}});
+        return move_leaders();
       case Trouble::move_coordinator: {
         const bool group = transactions_.empty() || (!groups_.empty() && one_in(2));
         if (group && groups_.empty()) return;
@@ -424,6 +457,16 @@ class Plan {
         return give_up(any(clients_));
     }
   }
+  void move_leaders() {
+    if (one_in(2)) return in_background({{"do", "move_leaders"}, {"reopen", one_in(3)}});
+    // Perhaps to where it is: then what the last epoch has begun meets the next one.
+    const auto& [topic, partition] = any(places_);
+    in_background({{"do", "move_leader"},
+                   {"topic", topic},
+                   {"partition", partition},
+                   {"to", broker()},
+                   {"reopen", true}});
+  }
   // A client whose place somebody else can take.
   std::string one_that_shares() {
     if (groups_.empty() && transactions_.empty()) return any(clients_);
@@ -451,13 +494,14 @@ class Plan {
     }
   }
 
-  // One that lies on the way of their requests.
+  // One that lies on the way of their requests, or of the cleaner that follows them.
   const FaultPoint& point_of_clients() {
-    const char* const pulsar_way = with_pulsar_ ? any(kPulsarWays) : "";
+    std::string_view own_way = with_pulsar_ ? any(kPulsarWays) : "";
+    if (!compacted_.empty() && one_in(2)) own_way = any(kCleanerWays);
     for (;;) {
       const FaultPoint& point = any(kFaultPoints);
-      if (with_pulsar_) {
-        if (point.name.starts_with(pulsar_way)) return point;
+      if (!own_way.empty()) {
+        if (point.name.starts_with(own_way)) return point;
         continue;
       }
       for (const char* const way : {"kafka.", "group.", "txn."}) {
@@ -471,6 +515,10 @@ class Plan {
     if (action.empty()) action = one_in(3) ? "delay" : std::string(any(actions));
     object call{{"do", "add_rule"}, {"point", std::string(point.name)}, {"action", action}};
     if (point.name.starts_with("kafka.request.") && !one_in(4)) call["api"] = any(kRequests);
+    // Before version 2 of transactions a late EndTxn ends the next one, in reality too: that is no finding.
+    const bool is_late = point.name == "kafka.request.received" && (action == "delay" || action == "hold");
+    if (is_late && plan_.cluster.contains("features") && (!call.contains("api") || call["api"] == "EndTxn"))
+      call["api"] = "Produce";
     if (one_in(2)) {
       call["nth"] = one_in(2) ? 1 : random_.between(1, 30);
     } else {
@@ -492,7 +540,10 @@ class Plan {
   Scenario plan_;
   std::vector<std::pair<std::string, std::int64_t>> places_;  // topics and partitions
   std::set<std::string> compacted_;                           // topics: each record needs a key there
+  std::int64_t acts_ = 1;
+  std::array<Trouble, 3> troubles_{};
   std::vector<std::string> clients_;
+  std::vector<std::pair<std::string, array>> work_;                // what each of them does
   std::vector<std::pair<std::string, std::string>> groups_;        // with one member each
   std::vector<std::pair<std::string, std::string>> transactions_;  // ids, with one producer each
   std::string type_;         // of the subscription that most consumers have

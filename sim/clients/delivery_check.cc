@@ -185,6 +185,7 @@ std::vector<Anomaly> check_deliveries(
     DeliveryJudge(history, audit, place, log == committed.end() ? empty : log->second, found).run();
   }
   std::vector<Anomaly> out;
+  out.reserve(found.size());
   for (const auto& [kind, what] : found) out.push_back({kind, what});
   return out;
 }

@@ -70,6 +70,11 @@ class Judge {
     for (const History::Read& read : history_.reads) {
       if (read.client == all_) all_log_[read.place][read.offset] = read.value;
       if (read.client == committed_) committed_log_[read.place][read.offset] = read.value;
+      // A copy that came late lies behind the offset that its producer was told.
+      const History::Write* const write = newest_.empty() ? nullptr : write_of(read.place, read.value);
+      if (write == nullptr || is_kept_once(*write)) continue;
+      if (const auto newest = newest_.find({read.place, write->key}); newest != newest_.end())
+        newest->second.offset = std::max(newest->second.offset, read.offset);
     }
   }
   const History::Write* write_of(const Place& place, const std::string& value) const {

@@ -93,6 +93,13 @@ Task<const KafkaClient::Topic*> KafkaClient::topic(const std::string& name) {
   co_return found == topics_.end() ? nullptr : &found->second;
 }
 
+std::int32_t KafkaClient::leader_epoch(const std::string& topic, std::int32_t partition) const {
+  const auto known = topics_.find(topic);
+  if (known == topics_.end()) return -1;
+  const auto epoch = leader_epochs_.find({known->second.id, partition});
+  return epoch == leader_epochs_.end() ? -1 : epoch->second;
+}
+
 Task<std::int32_t> KafkaClient::leader(const std::string& topic_name, std::int32_t partition) {
   const Topic* known = co_await topic(topic_name);
   if (known == nullptr || partition < 0) co_return -1;

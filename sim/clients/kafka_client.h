@@ -110,6 +110,8 @@ class KafkaClient {
   };
   // As this client believes; asks when it knows nothing. Null: nobody could tell.
   Task<const Topic*> topic(const std::string& name);
+  // Of the leader that this client believes in; -1 without one.
+  std::int32_t leader_epoch(const std::string& topic, std::int32_t partition) const;
   // -1: nobody could tell.
   Task<std::int32_t> leader(const std::string& topic, std::int32_t partition);
   Task<std::int32_t> coordinator(CoordinatorOf type, const std::string& key);

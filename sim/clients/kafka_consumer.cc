@@ -109,6 +109,8 @@ Task<KafkaConsumer::Fetched> KafkaConsumer::fetch(const TopicPartition& partitio
   wanted.fetch_offset = positions_[partition];
   wanted.partition_max_bytes = kMaxFetch_bytes;
   const std::int32_t leader = co_await client_.leader(partition.first, partition.second);
+  // So it never reads further than the leader has whom it knows, and no earlier one can send it back.
+  wanted.current_leader_epoch = client_.leader_epoch(partition.first, partition.second);
   const StatusOr<kafka::FetchResponse> answer =
       co_await client_.ask<kafka::FetchResponse>(leader, 1, 12, request);
   ErrorCode error = ErrorCode::kNetworkException;
@@ -120,6 +122,7 @@ Task<KafkaConsumer::Fetched> KafkaConsumer::fetch(const TopicPartition& partitio
     fetched.moved = true;
     co_return fetched;
   }
+  if (error == ErrorCode::kFencedLeaderEpoch) client_.avoid_broker();
   if (!told || worth_a_retry(error)) {
     client_.forget(partition.first);
     co_await process_.sleep(kRetryBackoff_ns);

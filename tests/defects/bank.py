@@ -4,6 +4,7 @@
   bank.py --check                       do all patches still apply?
   bank.py --build build/dev [NAME…]     builds a program with all defects, searches for each (or the named ones), and
                                         writes docs/bug-bank.md; `wavetank` must have been built there
+  … --again build/asan                  instead: does each small scenario of that search fail alike in this other build?
 
 Each NAME.patch begins with a sentence that says what is wrong with it, and asks defect.h whether it is wanted. The sources
 stay as they are: patched copies are compiled as the build would, and linked before the libraries, so that nothing is taken
@@ -119,6 +120,26 @@ def search(program, right_program, name, jobs):
     return None
 
 
+def again(program, other, names):
+    """How many of the scenarios that were found end in another way in the other program."""
+    def outcome(which, name, file):
+        run = subprocess.run([which, "run", "--json", file], env={**os.environ, "WAVETANK_DEFECT": name},
+                             capture_output=True, text=True, check=False)
+        answer = json.loads(run.stdout or "{}")
+        return run.returncode, answer.get("check"), answer.get("hash")
+
+    files = [(name, file) for name in names for file in sorted((program.parent / "found" / name).glob("*.textproto"))]
+    alike = 0
+    for name, file in files:
+        here, there = outcome(program, name, file), outcome(other, name, file)
+        if here == there and here[0] != 0:
+            alike += 1
+        else:
+            print(f"{file}: {here}, and there {there}")
+    print(f"{alike} of {len(files)} scenarios fail alike, with the same hash")
+    return len(files) - alike if files else 1
+
+
 def medians(rows):
     """What the page says below its table."""
     steps = [(int(match[1]), int(match[2])) for row in rows if (match := STEPS.search(row))]
@@ -134,6 +155,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--check", action="store_true")
     parser.add_argument("--build", type=pathlib.Path)
+    parser.add_argument("--again", type=pathlib.Path)
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
     parser.add_argument("names", nargs="*", metavar="NAME")
     arguments = parser.parse_args()
@@ -141,6 +163,9 @@ def main():
     if arguments.check or not arguments.build:
         return check(paths)
     build = arguments.build.resolve()
+    if arguments.again:
+        other = with_defects(arguments.again.resolve(), paths, arguments.jobs)
+        return min(1, again(build / "defects/wavetank", other, arguments.names or [path.stem for path in paths]))
     program = with_defects(build, paths, arguments.jobs)
     missed = 0
     for path in paths:
