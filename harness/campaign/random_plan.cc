@@ -88,7 +88,9 @@ class Plan {
     pass(one_in(3) ? 12'000 : 1'000);  // enough for a broker that stands still to lose its place, or not
     Step& judge = add({{"do", "judge"}});
     // After five minutes leaders go back where they were, which would cure an owner that is stuck.
-    if (with_pulsar_) judge.within_ms = 200'000;
+    // But as long as that a classic member waits for a JoinGroup that was lost.
+    const auto is_classic = [](const auto& member) { return member.first == kClassic; };
+    if (with_pulsar_ && std::ranges::none_of(groups_, is_classic)) judge.within_ms = 200'000;
     return std::move(plan_);
   }
 
