@@ -25,6 +25,14 @@ struct Stage final : PartitionListener {
     partition.become_leader(epoch);
     kernel.run_ready();
   }
+  void lead_slowly_without_spare_replica() {
+    PartitionSettings settings;
+    settings.min_in_sync = 2;
+    partition.set_settings(settings);
+    partition.set_in_sync(2, 2);
+    lead(0);
+    script.append_takes_ns = 10 * kMillisecond_ns;
+  }
   void run() {
     kernel.run_until(kernel.now() + kSecond_ns);
     if (kernel.finding()) FAIL(kernel.finding()->message);
@@ -236,12 +244,7 @@ TEST_CASE("C2 and C5: with too few in sync acks=all is refused, and what others 
 
 TEST_CASE("C3: acks=all is told when replicas are lost while it appends; the batch stays") {
   Stage stage;
-  PartitionSettings settings;
-  settings.min_in_sync = 2;
-  stage.partition.set_settings(settings);
-  stage.partition.set_in_sync(2, 2);
-  stage.lead(0);
-  stage.script.append_takes_ns = 10 * kMillisecond_ns;
+  stage.lead_slowly_without_spare_replica();
   ProduceResult result;
   stage.process.spawn(stage.produce_into(stage.batch(1, 7, 0), true, result));
   stage.kernel.run_ready();
@@ -256,12 +259,7 @@ TEST_CASE("C3: acks=all is told when replicas are lost while it appends; the bat
 
 TEST_CASE("a batch that comes again is not acknowledged above the high watermark") {
   Stage stage;
-  PartitionSettings settings;
-  settings.min_in_sync = 2;
-  stage.partition.set_settings(settings);
-  stage.partition.set_in_sync(2, 2);
-  stage.lead(0);
-  stage.script.append_takes_ns = 10 * kMillisecond_ns;
+  stage.lead_slowly_without_spare_replica();
   // The second repeats what is in the log by then, the fourth what shares its append.
   std::array<ProduceResult, 4> results;
   for (std::size_t i = 0; i < results.size(); ++i)
