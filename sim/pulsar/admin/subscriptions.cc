@@ -220,16 +220,6 @@ Task<http::Response> reset_to_time(Admin& admin, const Call& call) {
   co_return response;
 }
 
-// Of a batch of `count`; empty: all.
-AckSet messages_from(std::int32_t first, std::int32_t count) {
-  constexpr std::int32_t kBits = 64;
-  if (first == 0) return {};
-  AckSet left = full_ack_set(count);
-  for (std::int32_t i = 0; i < std::min(first, count); ++i)
-    left[static_cast<std::size_t>(i / kBits)] &= ~(std::int64_t{1} << (i % kBits));
-  return left;
-}
-
 Task<http::Response> reset_to_id(Admin& admin, const Call& call) {
   const std::optional<json_text::Object> given = json_text::read_object(call.request.body);
   const std::optional<MessageId> id = given ? read_id(*given) : std::nullopt;
@@ -239,14 +229,18 @@ Task<http::Response> reset_to_id(Admin& admin, const Call& call) {
   const auto excluded = given->find("excluded");
   const bool is_excluded = excluded != given->end() && excluded->second == "true";
   std::int64_t ordinal = opened.topic->ordinal_of(*id);
-  const auto view = co_await view_at(admin.process(), opened.topic->shared_partition(), ordinal);
   AckSet left;
   // Where the id names no message there is nothing to leave out.
   const bool is_named = id->ledger_id == opened.topic->origin().ledger &&
                         std::cmp_equal(id->entry_id, ordinal) &&
                         ordinal < opened.topic->start_ordinal(InitialPosition::latest);
-  if (is_named && id->batch_index >= 0 && view && view->ordinal == ordinal) {
-    left = messages_from(id->batch_index + (is_excluded ? 1 : 0), view->message_count);
+  std::optional<formats::PulsarView> view;
+  if (is_named && id->batch_index >= 0)
+    view = co_await view_at(admin.process(), opened.topic->shared_partition(), ordinal);
+  if (view && view->ordinal == ordinal) {
+    const std::int32_t first = id->batch_index + (is_excluded ? 1 : 0);
+    if (first > 0) left = full_ack_set(view->message_count);
+    leave_out_first(left, first);
   } else if (is_named && is_excluded) {
     ++ordinal;
   }
