@@ -4,6 +4,7 @@
 
 #include "sim/controller/names.h"
 #include "sim/formats/json/json_reader.h"
+#include "sim/kernel/finished_by.h"
 #include "sim/pulsar/topics/addresses.h"
 
 namespace wt::pulsar {
@@ -11,6 +12,7 @@ namespace {
 
 // Of /admin/v2/persistent/tenant/namespace/topic.
 constexpr std::size_t kTopicSegment = 5;
+constexpr DurationNs kCatchUp_ns = kSecond_ns;
 
 // As a web server says it, which knows nothing of the interface behind it.
 http::Response no_page(bool other_method) {
@@ -83,7 +85,11 @@ Task<std::optional<http::Response>> Admin::answer(const http::Request& request) 
 
 Task<ForwardedRequest::Response> Admin::answer(const ForwardedRequest& forwarded) {
   ForwardedRequest::Response answer;
-  co_await broker().follower().until_offset(forwarded.known);
+  // Not for long: requests would pile up at a broker that hears nothing, and act when their senders have
+  // given up.
+  const TimeNs deadline_ns = saturating_add(process_.now(), kCatchUp_ns);
+  Task<void> caught_up = broker().follower().until_offset(forwarded.known);
+  co_await FinishedBy(process_, std::move(caught_up), deadline_ns);
   answer.response = co_await run(forwarded.request, true);
   co_return answer;
 }

@@ -236,3 +236,14 @@ TEST_CASE("a reset leaves out only the message that it names") {
   const std::string wanted = next;
   CHECK(sim.next_message(story.client) == wanted);
 }
+
+TEST_CASE("a broker that is behind with its metadata answers for its partitions") {
+  AdminSim sim;
+  REQUIRE(sim.ask("PUT " + kPath + "/partitions", "3").status == 204);
+  sim.run(kSecond_ns);
+  REQUIRE_THAT(
+      sim.do_command(R"({"do":"add_rule","point":"broker.metadata.apply","action":"hold","broker":2})"),
+      !Catch::Contains("error"));
+  REQUIRE(sim.ask("PUT namespaces/public/other").status == 204);
+  CHECK(sim.ask("PUT " + kPath + "/subscription/s").status == 204);
+}
