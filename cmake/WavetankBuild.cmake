@@ -10,8 +10,8 @@ set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_FIND_PACKAGE_PREFER_CONFIG ON)
 
-# "Dev": optimised, short debug information, assertions of the standard library off, ours on.
-set(CMAKE_CXX_FLAGS_DEV "-O2 -g1" CACHE STRING "" FORCE)
+# "Dev": optimised as far as is quickly done, short debug information, assertions of the standard library off, ours on.
+set(CMAKE_CXX_FLAGS_DEV "-O1 -g1" CACHE STRING "" FORCE)
 set(CMAKE_C_FLAGS_DEV "-O2 -g1" CACHE STRING "" FORCE)
 set(CMAKE_CXX_FLAGS_RELEASE "-O2" CACHE STRING "" FORCE)
 mark_as_advanced(CMAKE_CXX_FLAGS_DEV CMAKE_C_FLAGS_DEV)
@@ -73,7 +73,7 @@ if(WT_CCACHE AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
   # With its cache of inodes it does not hash a precompiled header again for each unit.
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
-      CCACHE_INODECACHE=1 CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${WT_CCACHE})
+      CCACHE_DEPEND=1 CCACHE_INODECACHE=1 CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${WT_CCACHE})
 endif()
 if(WT_GROUPED)
   find_package(Python3 COMPONENTS Interpreter REQUIRED)

@@ -1,6 +1,5 @@
-# Installing the public library: wt_install_public(wavetank_shared) in harness/embed makes
-# find_package(wavetank CONFIG) work for users; wt_install_sim adds the static libraries for
-# workloads inside the simulation, wt_install_program the command-line program.
+# Installing the public library: wt_install_public(wavetank_shared) makes
+# find_package(wavetank CONFIG) work for users; wt_install_program adds the command-line program.
 include_guard()
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
@@ -39,21 +38,6 @@ function(wt_install_public target)
     VERSION ${PROJECT_VERSION} COMPATIBILITY SameMinorVersion)
   install(FILES ${CMAKE_BINARY_DIR}/wavetankConfig.cmake ${CMAKE_BINARY_DIR}/wavetankConfigVersion.cmake
           DESTINATION ${WT_PACKAGE_DIR} COMPONENT wavetank)
-endfunction()
-
-# wt_install_sim(target…): static libraries with their internal headers, for
-# find_package(wavetank COMPONENTS sim). Every wt_ library that a listed one links must be listed too;
-# users need the same compiler and the same third-party packages.
-function(wt_install_sim)
-  foreach(target ${ARGN})
-    target_include_directories(${target} INTERFACE $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/wavetank-sim>)
-    target_compile_features(${target} INTERFACE cxx_std_20)
-  endforeach()
-  install(TARGETS ${ARGN} EXPORT wavetankSimTargets
-          ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT wavetank_sim)
-  install(DIRECTORY ${CMAKE_SOURCE_DIR}/sim DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/wavetank-sim
-          COMPONENT wavetank_sim FILES_MATCHING PATTERN "*.h")
-  install(EXPORT wavetankSimTargets NAMESPACE wavetank:: DESTINATION ${WT_PACKAGE_DIR} COMPONENT wavetank_sim)
 endfunction()
 
 # wt_install_program(target): the command-line program (component "wavetank_program").

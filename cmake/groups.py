@@ -8,7 +8,7 @@
 
 What a source keeps to itself (unnamed namespaces, `static`, aliases, macros) is seen by those behind it in its
 group. Most of these names are therefore changed there. Where that could hit something else of the same name, a source
-only joins a group whose private names it neither declares nor mentions. So no name has to be unique for this build's
+only joins a group where each of its names still means what it does alone. So no name has to be unique for this build's
 sake. Groups that exist stay as they are, and a source that changed since they were made is compiled alone from then
 on, so that working on it costs no more than itself.
 """
@@ -18,9 +18,10 @@ import re
 import subprocess
 import sys
 import tempfile
+import zlib
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-MAX_BYTES = 220_000  # of source text; what fits takes less than the limit of a unit, see tests/source/compile_times.py
+MAX_BYTES = 450_000  # of source text; what fits takes less than the limit of a unit, see tests/source/compile_times.py
 CHANGED_AT_MOST = 40  # with more changed sources, new groups cost less than so many units alone
 
 _ALONE = re.compile(r"(?m)^// slow-unit-ok: ")  # heavy headers in one place
@@ -32,6 +33,7 @@ _LITERALS = re.compile(r'//[^\n]*|/\*.*?\*/|(?:u8|[uUL])?R"(?P<d>[^\s()\\]{0,16}
                        r"|(?<![0-9A-Za-z_])'(?:[^'\\\n]|\\.)+'", re.S)
 _MENTIONED = re.compile(r"(?<![\w.])(?<!->)(?<!::)[A-Za-z_]\w*")
 _MEMBER = re.compile(r"(?:\.|->|::)\s*([A-Za-z_]\w*)")
+_NAMESPACE = re.compile(r"(?m)^namespace ([\w:]+) \{")
 _NAMED_BY_MACRO = re.compile(r"\bWT_\w+\(([^()]*)")  # which may make a text of it
 _CALLED = re.compile(r"\b([A-Za-z_]\w*)\(")
 _MACRO_TEXT = re.compile(r"(?m)^#define (?:.*\\\n)*.*")
@@ -64,6 +66,8 @@ def private_names(text, everything=False):
         if not unnamed and not line.startswith(("static ", "const")):
             continue
         function = _FUNCTION.match(line)
+        if function and not unnamed and line.startswith("const "):
+            continue  # that is what it gives
         found = _TYPE.match(line) or (None if function else _VARIABLE.match(line))
         if found:
             names[found.group(1)] = line
@@ -80,8 +84,12 @@ class Text:
         with open(path, encoding="utf-8") as file:
             self.text = file.read()
         self.code = _LITERALS.sub(lambda match: "" if match.group(0)[0] == "/" else '""', self.text)
-        self.private = private_names(self.text, everything=path.endswith(".h"))
+        self.is_header = path.endswith(".h")
+        self.private = private_names(self.text, everything=self.is_header)
         self.mentioned = set(_MENTIONED.findall(self.code))
+        self.namespaces = set(_NAMESPACE.findall(self.text))
+        # A test outside of all namespaces gets one of its own, so that those which it uses stay its own affair.
+        self.enclosed = path.endswith("_test.cc") and not self.namespaces and "template <>" not in self.text
         self.includes = _INCLUDE.findall(self.text)
         paths = (os.path.join(ROOT, folder, line[1:-1]) for line in self.includes for folder in ("", "include"))
         self.included = [header for header in paths if os.path.exists(header)]
@@ -110,12 +118,30 @@ class Text:
         lent = (Text.of(header).lends for header in self.headers)
         others = _LOOKED_UP.union(texts, _MEMBER.findall(self.code), *lent)
         names = {name for name, line in self.private.items()
-                 if name not in others and not _ALIAS.match(line) and not _MACRO.match(line)}
+                 if name not in others and not line.startswith("namespace ") and not _MACRO.match(line)}
         return names | {_TABLE_NAME} if _TABLE.search(self.text) else names
 
-    @property
+    @functools.cached_property
     def fixed(self):
-        return self.private.keys() - self.renamed
+        """Private names that stay what they are."""
+        return self.private.keys() - self.renamed - _LOOKED_UP
+
+    def meets(self, name, other):
+        """Whether a name that both declare could mean the wrong thing in one unit."""
+        mine, theirs = self.private[name], other.private[name]
+        if _MACRO.match(mine) or _MACRO.match(theirs):
+            return f"#undef {name}" not in self.text + other.text
+        if mine == theirs and _ALIAS.match(mine):
+            return False
+        if other.is_header and any(f"::{space}".endswith("::" + qualifier) for qualifier in re.findall(rf"([\w:]+)::{name};$", mine)
+                                   for space in other.namespaces):
+            return False  # it only says which one is meant
+        if other.is_header and "(" in theirs and "(" in mine:
+            return True  # functions are found by their arguments, too
+        if self.enclosed or other.enclosed:
+            return False
+        return not self.namespaces or not other.namespaces or any(
+            f"{inner}::".startswith(f"{outer}::") for inner in self.namespaces for outer in other.namespaces)
 
     @staticmethod
     def of(path):
@@ -128,38 +154,44 @@ class Group:
     """Sources that are compiled behind one another, as unit() says."""
 
     def __init__(self):
-        self.paths, self.size_bytes, self.fixed, self.headers = [], 0, {}, set()
+        self.paths, self.size_bytes, self.fixed, self.headers = [], 0, [], set()
+
+    def clashes(self, source):
+        """The names that keep the source from standing behind those that are here."""
+        for name, owner in self.fixed:
+            if name in source.fixed:
+                clash = owner.meets(name, source)
+            else:  # what it does not declare itself may come from a header, and would be hidden
+                clash = name in source.mentioned and name not in source.private and not owner.enclosed and (
+                    not owner.namespaces or _MACRO.match(owner.private[name]) or meets_any(owner, name, source.headers))
+            if clash or meets_any(owner, name, source.headers - self.headers):
+                yield name
+        yield from (name for name in source.fixed if meets_any(source, name, self.headers - source.headers))
 
     def takes(self, source):
-        """True if the source can stand behind those that are here. Repeating an alias to the letter is no clash."""
-        if self.size_bytes + len(source.text) > MAX_BYTES:
-            return False
-        if any(source.private.get(name) != line or not _ALIAS.match(line)
-               for name, line in self.fixed.items() if name in source.mentioned):
-            return False
-        # What a header declares that only others include must not be what a source calls something of its own.
-        return (declare_none(source.headers - self.headers, self.fixed) and
-                declare_none(self.headers - source.headers, source.fixed))
+        return self.size_bytes + len(source.text) <= MAX_BYTES and not any(self.clashes(source))
 
     def add(self, path, source):
         self.paths.append(path)
         self.size_bytes += len(source.text)
-        self.fixed.update((name, source.private[name]) for name in source.fixed)
+        self.fixed += [(name, source) for name in source.fixed]
         self.headers |= source.headers
 
 
-def declare_none(headers, names):
-    return all(Text.of(header).private.keys().isdisjoint(names) for header in headers)
+def meets_any(source, name, headers):
+    return any(name in header.private and source.meets(name, header) for header in map(Text.of, headers))
 
 
 def unit(paths):
     """What is compiled: all that they include, then each with other names for what it keeps to itself."""
     includes = dict.fromkeys(line for path in paths for line in Text.of(path).includes if not line.endswith('.inc"'))
     lines = [f"#include {line}" for line in includes]
-    for number, path in enumerate(paths, 1):
+    for path in paths:
+        number = zlib.crc32(os.path.relpath(path, ROOT).encode())  # the same in any group, for hot_functions.txt
         names = sorted(Text.of(path).renamed)
         lines += [f"#define {name} {name}_{number}" for name in names]
-        lines += [f'#include "{path}"']
+        include = f'#include "{path}"'
+        lines += [f"namespace source_{number} {{", include, "}"] if Text.of(path).enclosed else [include]
         lines += [f"#undef {name}" for name in names]
     return "\n".join(lines) + "\n"
 

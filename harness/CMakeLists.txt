@@ -1,2 +1,41 @@
-# The only door to the outside world.
-wt_subdirectories(journal gateway embed control scenario campaign report cli)
+# The only door to the outside world: the public library, and the program around it.
+find_package(CLI11 REQUIRED)
+find_package(Protobuf REQUIRED)
+
+wt_library(embed FOLDERS journal gateway embed DEPS cluster LINK Threads::Threads OpenSSL::SSL)
+target_include_directories(wt_embed PUBLIC ${CMAKE_SOURCE_DIR}/include)
+# Versions stay the same for months; the commit, as of the last configuration, tells builds apart.
+execute_process(COMMAND git describe --always --dirty --abbrev=12 --exclude "*" WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
+                OUTPUT_VARIABLE commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
+set(build "")
+if(commit)
+  string(REPLACE "-dirty" ".dirty" build "+${commit}")
+endif()
+set_source_files_properties(journal/build_info.cc PROPERTIES COMPILE_DEFINITIONS WT_VERSION="${PROJECT_VERSION}${build}")
+
+# Its objects and not its archive: what comes from archives is hidden (--exclude-libs).
+add_library(wavetank_shared SHARED $<TARGET_OBJECTS:wt_embed>)
+set_target_properties(wavetank_shared PROPERTIES LINKER_LANGUAGE CXX)
+target_link_libraries(wavetank_shared PRIVATE wt_embed)
+wt_install_public(wavetank_shared)
+
+wt_library(tools FOLDERS scenario campaign report control cli EXCEPT cli/program DEPS embed
+           LINK CLI11::CLI11 protobuf::libprotobuf)
+include(report/pages/embed.cmake)
+include(scenario/schema.cmake)
+
+add_executable(wavetank cli/program/main.cc)
+wt_precompile(wavetank)
+target_link_libraries(wavetank PRIVATE wt_tools)
+wt_install_program(wavetank)
+
+# The same program for other machines: it needs the C library and nothing else. `./dev package` asks for it.
+if(NOT WT_SANITIZE)
+  add_executable(wavetank_portable EXCLUDE_FROM_ALL cli/program/main.cc cli/program/portable/stand_ins.cc)
+  wt_precompile(wavetank_portable)
+  target_link_libraries(wavetank_portable PRIVATE wt_tools)
+  find_package(Python3 COMPONENTS Interpreter REQUIRED)
+  set_target_properties(wavetank_portable PROPERTIES
+    RULE_LAUNCH_LINK "${Python3_EXECUTABLE} -B ${CMAKE_SOURCE_DIR}/cmake/link_portable.py"
+    LINK_DEPENDS ${CMAKE_SOURCE_DIR}/cmake/link_portable.py)
+endif()

@@ -1,44 +1,51 @@
-# Adds every folder of the named tiers that has a CMakeLists.txt.
-macro(wt_tiers)
-  foreach(tier ${ARGN})
-    file(GLOB folders CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${tier}/*/CMakeLists.txt)
-    foreach(list_file ${folders})
-      get_filename_component(folder ${list_file} DIRECTORY)
-      get_filename_component(folder_name ${folder} NAME)
-      if("${tier}" STREQUAL "unit" AND WT_UNIT AND NOT folder_name IN_LIST WT_UNIT)
-        continue()
-      endif()
-      add_subdirectory(${folder})
-    endforeach()
+# Adds every folder of a tier that has a CMakeLists.txt.
+function(wt_tier tier)
+  file(GLOB list_files CONFIGURE_DEPENDS ${tier}/*/CMakeLists.txt)
+  foreach(list_file ${list_files})
+    cmake_path(GET list_file PARENT_PATH folder)
+    add_subdirectory(${folder})
   endforeach()
-endmacro()
+endfunction()
+
+# Tests themselves need no speed, and benches measure only in a release.
+add_compile_options($<$<CONFIG:Dev>:-Og>)
+
+# A small simulation for those that need one behind a gateway or a journal.
+add_library(wt_echo STATIC echo/echo.cc)
+wt_precompile(wt_echo)
+target_link_libraries(wt_echo PUBLIC wt_embed)
 
 if(WT_BENCHES)
   find_package(benchmark REQUIRED)
-  wt_tiers(bench)
+  wt_tier(bench)
+endif()
+if(NOT WT_TESTS)
+  return()
 endif()
 
-if(WT_TESTS)
-  if(CMAKE_BUILD_TYPE STREQUAL "Dev")
-    # Tests themselves need no speed: half the processor time for a build from nothing.
-    add_compile_options(-Og)
-  endif()
-  find_package(Catch2 2 REQUIRED)
-  find_package(rapidcheck REQUIRED)
+find_package(Catch2 2 REQUIRED)
+find_package(Protobuf REQUIRED)
+find_package(rapidcheck REQUIRED)
+pkg_check_modules(rdkafka IMPORTED_TARGET rdkafka)
 
-  # Catch2's main, compiled once, and never under sanitizers: all of Catch2 is in it, and nothing of ours.
-  add_library(wt_catch_main STATIC catch_main.cc)
-  if(WT_SANITIZE)
-    target_compile_options(wt_catch_main PRIVATE -fno-sanitize=all)
-    if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-      include_directories(BEFORE ${CMAKE_CURRENT_SOURCE_DIR}/sanitized)
-    endif()
-  endif()
-  target_link_libraries(wt_catch_main PUBLIC Catch2::Catch2)
+# All of Catch2 is in its main, which is compiled here only where the system has none.
+add_library(wt_catch_main STATIC EXCLUDE_FROM_ALL catch_main.cc)
+target_compile_options(wt_catch_main PRIVATE -fno-sanitize=all)
+target_link_libraries(wt_catch_main PUBLIC Catch2::Catch2)
+add_library(wt_catch INTERFACE)
+target_include_directories(wt_catch INTERFACE catch)
+target_link_libraries(wt_catch INTERFACE $<IF:$<TARGET_EXISTS:Catch2::Catch2WithMain>,Catch2::Catch2WithMain,wt_catch_main>)
 
-  wt_tiers(unit property conformance fuzz)
-  wt_subdirectories(consumer readme interop browser scenario defects)
-  if(NOT WT_SANITIZE)
-    wt_subdirectories(source)  # nothing in it runs what was built
-  endif()
+wt_tests(property TIMEOUT 900 DEPS embed echo LINK rapidcheck protobuf::libprotobuf)
+wt_tests(unit TIMEOUT 600 FOLDERS ${WT_UNIT} DEPS tools echo LINK $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka>)
+set_target_properties(unit_tests PROPERTIES LINK_DEPENDS $<TARGET_FILE:wavetank>)  # some cases run it
+# With -Og g++ 12 mistrusts <regex> (GCC bug 105562).
+target_compile_options(unit_tests PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+
+wt_tier(fuzz)
+foreach(folder conformance consumer readme interop browser scenario defects)
+  add_subdirectory(${folder})
+endforeach()
+if(NOT WT_SANITIZE)
+  add_subdirectory(source)  # nothing in it runs what was built
 endif()

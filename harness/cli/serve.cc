@@ -33,7 +33,7 @@ sigset_t ending_signals() {
   return signals;
 }
 
-int failed(std::string_view sentence, int code = 1) {
+int complain(std::string_view sentence, int code = 1) {
   std::fprintf(stderr, "wavetank: %.*s\n", static_cast<int>(sentence.size()), sentence.data());
   return code;
 }
@@ -148,7 +148,7 @@ class Lookout {
   }
   void tell() {
     if (seen_->turned_away > 0 && !std::exchange(crowd_told_, true)) {
-      (void)failed(
+      (void)complain(
           "clients are turned away: there are more connections than 'ulimit -n' or max.connections allows");
     }
     for (const auto& [connection, sentence] : seen_->confused) {
@@ -162,10 +162,10 @@ class Lookout {
       const Finding& found = *seen_->finding;
       std::string text = "an invariant was violated: " + found.check + ": " + found.message;
       if (!found.last_events.empty()) text += "\nthe last events:\n" + found.last_events;
-      (void)failed(text);
+      (void)complain(text);
     }
     if (!seen_->recording.ok() && !std::exchange(recording_told_, true)) {
-      (void)failed("the recording is partial: " + std::string(message_of(seen_->recording)));
+      (void)complain("the recording is partial: " + std::string(message_of(seen_->recording)));
     }
   }
 
@@ -260,13 +260,13 @@ int serve(const ServeArguments& arguments) {
   options.spare_descriptors = 64;  // for the control API
   StatusOr<std::unique_ptr<Session>> started = Session::start(std::move(options));
   if (!started.ok()) {
-    (void)failed(message_of(started.status()));
+    (void)complain(message_of(started.status()));
     return started.status().code() == StatusCode::kInvalidArgument ? kExitUsage : 1;
   }
   Session& session = **started;
   SessionBackend backend(session);  // its story begins with the topics
   if (Status created = create_topics(session, arguments.topics); !created.ok()) {
-    (void)failed(message_of(created));
+    (void)complain(message_of(created));
     return kExitUsage;
   }
   HttpServerOptions http;
@@ -275,14 +275,14 @@ int serve(const ServeArguments& arguments) {
   const std::string& told = arguments.session.advertise;
   http.advertised_host = told.substr(0, told.rfind(':'));
   StatusOr<std::unique_ptr<HttpServer>> control = HttpServer::start(backend, http);
-  if (!control.ok()) return failed(message_of(control.status()));
+  if (!control.ok()) return complain(message_of(control.status()));
   std::string url = (*control)->url();
   if (!told.empty()) url = "http://" + http.advertised_host + ":" + std::to_string((*control)->port());
   Follower follower(backend);
   if (arguments.follow) follower.look();  // before the first client can come
   const std::string line = ready_line(session, url);
   if (!arguments.ready_file.empty() && !write_ready_file(arguments.ready_file, line)) {
-    return failed("Cannot write the file '" + arguments.ready_file + "'.");
+    return complain("Cannot write the file '" + arguments.ready_file + "'.");
   }
   std::optional<Child> child;
   if (arguments.command.empty()) {
@@ -291,7 +291,7 @@ int serve(const ServeArguments& arguments) {
   } else {
     // Standard output is the command's.
     StatusOr<Child> begun = Child::start(arguments.command, addresses_as_variables(session, url));
-    if (!begun.ok()) return failed(message_of(begun.status()), kExitNoCommand);
+    if (!begun.ok()) return complain(message_of(begun.status()), kExitNoCommand);
     child = *begun;
   }
   const auto over = [&child, &follower, &arguments, parent] {

@@ -100,7 +100,7 @@ bool read_parameters(std::string_view query, object& out) {
   return true;
 }
 
-ControlCall answered(HttpResponse response) {
+ControlCall answered_with(HttpResponse response) {
   ControlCall call;
   call.response = std::move(response);
   return call;
@@ -110,7 +110,7 @@ ControlCall run_route(const Route& route, RouteInput input, const std::string& b
   const bool blank = body.find_first_not_of(" \t\r\n") == std::string::npos;
   if (!blank) {
     StatusOr<object> parsed = cluster::parse_object(body);
-    if (!parsed.ok()) return answered(error_response(400, "bad_request", message_of(parsed.status())));
+    if (!parsed.ok()) return answered_with(error_response(400, "bad_request", message_of(parsed.status())));
     for (auto& field : *parsed) input.body[field.key()] = std::move(field.value());
   }
   return route.plan(input);
@@ -123,12 +123,12 @@ ControlCall plan(const HttpRequest& request) {
   const std::string_view parameters =
       std::string_view(request.target).substr(std::min(path.size() + 1, request.target.size()));
   if (path.empty() || path.front() != '/') {
-    return answered(error_response(400, "bad_request", "The target must be a path."));
+    return answered_with(error_response(400, "bad_request", "The target must be a path."));
   }
   std::vector<std::string> parts;
   for (const std::string_view part : split_path(path)) {
     if (!decode_part(part, parts.emplace_back())) {
-      return answered(error_response(400, "bad_request", "The path has a broken '%' escape."));
+      return answered_with(error_response(400, "bad_request", "The path has a broken '%' escape."));
     }
   }
   std::string allow;
@@ -138,7 +138,7 @@ ControlCall plan(const HttpRequest& request) {
     if (route.method == request.method) {
       const bool wanted = route.takes_parameters || parameters.empty();
       if (!wanted || !read_parameters(parameters, input.body)) {
-        return answered(error_response(
+        return answered_with(error_response(
             400, "bad_request",
             wanted ? "A parameter is broken." : "This call takes no parameters behind a '?'."));
       }
@@ -147,12 +147,12 @@ ControlCall plan(const HttpRequest& request) {
     allow += (allow.empty() ? "" : ", ") + std::string(route.method);
   }
   if (allow.empty()) {
-    return answered(error_response(
+    return answered_with(error_response(
         404, "not_found", "There is nothing at '" + std::string(path) + "'; GET /v1 lists what there is."));
   }
   HttpResponse response = error_response(405, "method_not_allowed", "This path takes " + allow + ".");
   response.allow = allow;
-  return answered(std::move(response));
+  return answered_with(std::move(response));
 }
 
 int status_of_code(std::string_view code) {

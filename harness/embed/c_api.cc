@@ -24,7 +24,7 @@ char* to_c(const std::string& text) {
   return copy;
 }
 
-void fail(std::string_view message) {
+void keep_error(std::string_view message) {
   last_error = std::string(message);
 }
 
@@ -35,7 +35,7 @@ Result guarded(Result otherwise, const Work& work) {
     return work();
   } catch (const std::exception& error) {
     try {
-      fail(error.what());
+      keep_error(error.what());
     } catch (...) {
       last_error.clear();
     }
@@ -43,15 +43,15 @@ Result guarded(Result otherwise, const Work& work) {
   return otherwise;
 }
 
-int done(const wt::Status& status) {
+int code_of(const wt::Status& status) {
   if (status.ok()) return 0;
-  fail(wt::message_of(status));
+  keep_error(wt::message_of(status));
   return -1;
 }
 
 bool given(const void* cluster, const void* text) {
   if (cluster != nullptr && text != nullptr) return true;
-  fail("An argument is NULL.");
+  keep_error("An argument is NULL.");
   return false;
 }
 
@@ -63,12 +63,12 @@ wt_cluster* wt_cluster_new(const char* options) {
   return guarded<wt_cluster*>(nullptr, [&]() -> wt_cluster* {
     const auto parsed = wt::harness::session_options_from_json(options == nullptr ? "{}" : options);
     if (!parsed.ok()) {
-      fail(wt::message_of(parsed.status()));
+      keep_error(wt::message_of(parsed.status()));
       return nullptr;
     }
     auto session = wt::harness::Session::start(*parsed);
     if (!session.ok()) {
-      fail(wt::message_of(session.status()));
+      keep_error(wt::message_of(session.status()));
       return nullptr;
     }
     auto cluster = std::make_unique<wt_cluster>();
@@ -136,10 +136,10 @@ int wt_wait_rule(wt_cluster* cluster, std::uint32_t rule, std::uint64_t hits, st
       return !state || fulfilled();
     };
     const auto over = session.driver().wait_until(looked, wt::from_ms(timeout_ms));
-    if (!over.ok()) fail(wt::message_of(over.status()));
-    if (over.ok() && !state) fail("There is no rule " + std::to_string(rule) + ".");
+    if (!over.ok()) keep_error(wt::message_of(over.status()));
+    if (over.ok() && !state) keep_error("There is no rule " + std::to_string(rule) + ".");
     if (!over.ok() || !state) return -1;
-    if (!fulfilled()) fail(session.waiting_report());
+    if (!fulfilled()) keep_error(session.waiting_report());
     return fulfilled() ? 1 : 0;
   });
 }
@@ -147,12 +147,12 @@ int wt_wait_rule(wt_cluster* cluster, std::uint32_t rule, std::uint64_t hits, st
 int wt_advance_ms(wt_cluster* cluster, std::int64_t by_ms, int silence_counts) {
   if (!given(cluster, "")) return -1;
   return guarded(-1,
-                 [&] { return done(cluster->session->advance(wt::from_ms(by_ms), silence_counts != 0)); });
+                 [&] { return code_of(cluster->session->advance(wt::from_ms(by_ms), silence_counts != 0)); });
 }
 
 int wt_end_advance(wt_cluster* cluster) {
   if (!given(cluster, "")) return -1;
-  return guarded(-1, [&] { return done(cluster->session->end_advance()); });
+  return guarded(-1, [&] { return code_of(cluster->session->end_advance()); });
 }
 
 std::int64_t wt_now_ms(wt_cluster* cluster) {
@@ -162,7 +162,7 @@ std::int64_t wt_now_ms(wt_cluster* cluster) {
 
 int wt_stop_recording(wt_cluster* cluster) {
   if (!given(cluster, "")) return -1;
-  return guarded(-1, [&] { return done(cluster->session->stop_recording()); });
+  return guarded(-1, [&] { return code_of(cluster->session->stop_recording()); });
 }
 
 void wt_free(char* text) {

@@ -16,7 +16,7 @@ struct Trial {
   std::vector<Fault> faults;
 };
 
-std::string in_words(const Trial& trial) {
+std::string trial_in_words(const Trial& trial) {
   std::string text = "seed " + std::to_string(trial.seed);
   for (const Fault& fault : trial.faults) {
     const std::string pass = fault.point + ", pass " + std::to_string(fault.nth);
@@ -109,7 +109,7 @@ class Search {
       ++known->times;
       return;
     }
-    result_.failures.push_back({check, what, in_words(trial), number, 1});
+    result_.failures.push_back({check, what, trial_in_words(trial), number, 1});
   }
 
   const Campaign& campaign_;

@@ -14,7 +14,7 @@ json::string text(std::string_view from) {
   return json::string(from.data(), from.size());
 }
 
-json::object call(const char* verb, const char* what) {
+json::object request_to(const char* verb, const char* what) {
   json::object request;
   request[verb] = what;
   return request;
@@ -52,7 +52,7 @@ Request request_from(const json::object& from) {
 
 void Cluster::move_coordinator(std::string_view type, std::string_view key, int to) {
   const auto impl = impl_;
-  json::object request = call("do", "move_coordinator");
+  json::object request = request_to("do", "move_coordinator");
   request["type"] = text(type);
   request["key"] = text(key);
   request["to"] = to;
@@ -61,7 +61,7 @@ void Cluster::move_coordinator(std::string_view type, std::string_view key, int 
 
 int Cluster::coordinator(std::string_view type, std::string_view key) const {
   const auto impl = impl_;
-  json::object question = call("get", "coordinator");
+  json::object question = request_to("get", "coordinator");
   question["type"] = text(type);
   question["key"] = text(key);
   return impl->ask(question).at("broker").to_number<int>();
@@ -69,14 +69,14 @@ int Cluster::coordinator(std::string_view type, std::string_view key) const {
 
 std::size_t Cluster::move_leaders(const std::string& topic) {
   const auto impl = impl_;
-  json::object request = call("do", "move_leaders");
+  json::object request = request_to("do", "move_leaders");
   request["topic"] = topic;
   return impl->tell(request).at("moved").to_number<std::size_t>();
 }
 
 void Cluster::set_round_trip(int broker, Duration delay) {
   const auto impl = impl_;
-  json::object request = call("do", "set_round_trip");
+  json::object request = request_to("do", "set_round_trip");
   request["broker"] = broker;
   request["delay_us"] = std::chrono::duration_cast<std::chrono::microseconds>(delay).count();
   impl->tell(request);
@@ -84,14 +84,14 @@ void Cluster::set_round_trip(int broker, Duration delay) {
 
 void Cluster::close_port(int broker) {
   const auto impl = impl_;
-  json::object request = call("do", "close_port");
+  json::object request = request_to("do", "close_port");
   request["broker"] = broker;
   impl->tell(request);
 }
 
 void Cluster::open_port(int broker) {
   const auto impl = impl_;
-  json::object request = call("do", "open_port");
+  json::object request = request_to("do", "open_port");
   request["broker"] = broker;
   impl->tell(request);
 }
@@ -100,7 +100,7 @@ void Cluster::set_api_versions(std::string_view api, int min, int max) {
   const auto impl = impl_;
   const auto key = wt::harness::api_key_from_name(api);
   if (!key) throw Error(ErrorCode::invalid_argument, "There is no Kafka API '" + std::string(api) + "'.");
-  json::object request = call("do", "set_api_versions");
+  json::object request = request_to("do", "set_api_versions");
   request["api_key"] = *key;
   request["min"] = min;
   request["max"] = max;
@@ -109,12 +109,12 @@ void Cluster::set_api_versions(std::string_view api, int min, int max) {
 
 void Cluster::reset_api_versions() {
   const auto impl = impl_;
-  impl->tell(call("do", "reset_api_versions"));
+  impl->tell(request_to("do", "reset_api_versions"));
 }
 
 void Cluster::track_requests(std::size_t limit) {
   const auto impl = impl_;
-  json::object request = call("do", "track_requests");
+  json::object request = request_to("do", "track_requests");
   request["on"] = limit > 0;
   if (limit > 0) request["limit"] = limit;
   impl->tell(request);
@@ -124,7 +124,7 @@ std::vector<Request> Cluster::requests() const {
   const auto impl = impl_;
   std::vector<Request> all;
   for (;;) {
-    json::object question = call("get", "requests");
+    json::object question = request_to("get", "requests");
     question["after"] = all.empty() ? 0 : all.back().number;
     const json::object answer = impl->ask(question);
     const json::array& page = answer.at("requests").as_array();
@@ -135,7 +135,7 @@ std::vector<Request> Cluster::requests() const {
 
 void Cluster::clear_requests() {
   const auto impl = impl_;
-  impl->tell(call("do", "clear_requests"));
+  impl->tell(request_to("do", "clear_requests"));
 }
 
 }  // namespace v1

@@ -28,7 +28,7 @@ std::int64_t microseconds(Duration duration) {
   return std::chrono::duration_cast<std::chrono::microseconds>(duration).count();
 }
 
-json::string text(std::string_view from) {
+json::string json_text_of(std::string_view from) {
   return json::string(from.data(), from.size());
 }
 
@@ -89,14 +89,14 @@ struct RuleBuilder::State {
 
 RuleBuilder::RuleBuilder(std::weak_ptr<ClusterImpl> cluster, std::string_view point)
     : state_(new State{std::move(cluster), {}}) {
-  state_->body["point"] = text(point);
+  state_->body["point"] = json_text_of(point);
 }
 RuleBuilder::RuleBuilder(RuleBuilder&&) noexcept = default;
 RuleBuilder& RuleBuilder::operator=(RuleBuilder&&) noexcept = default;
 RuleBuilder::~RuleBuilder() = default;
 
 RuleBuilder& RuleBuilder::topic(std::string_view name) {
-  state_->body["topic"] = text(name);
+  state_->body["topic"] = json_text_of(name);
   return *this;
 }
 RuleBuilder& RuleBuilder::partition(int number) {
@@ -104,19 +104,19 @@ RuleBuilder& RuleBuilder::partition(int number) {
   return *this;
 }
 RuleBuilder& RuleBuilder::client_id(std::string_view id) {
-  state_->body["client_id"] = text(id);
+  state_->body["client_id"] = json_text_of(id);
   return *this;
 }
 RuleBuilder& RuleBuilder::group(std::string_view id) {
-  state_->body["group"] = text(id);
+  state_->body["group"] = json_text_of(id);
   return *this;
 }
 RuleBuilder& RuleBuilder::transactional_id(std::string_view id) {
-  state_->body["transactional_id"] = text(id);
+  state_->body["transactional_id"] = json_text_of(id);
   return *this;
 }
 RuleBuilder& RuleBuilder::api(std::string_view name) {
-  state_->body["api"] = text(name);
+  state_->body["api"] = json_text_of(name);
   return *this;
 }
 RuleBuilder& RuleBuilder::api(int key) {
@@ -159,7 +159,7 @@ RuleBuilder& RuleBuilder::probability(double probability) {
 Rule RuleBuilder::arm(std::string_view action) {
   const std::shared_ptr<ClusterImpl> cluster = alive(state_->cluster);
   json::object body = state_->body;
-  if (!body.contains("answers")) body["action"] = text(action);
+  if (!body.contains("answers")) body["action"] = json_text_of(action);
   const wt::StatusOr<json::object> request = wt::harness::rule_request(body);
   if (!request.ok()) ClusterImpl::raise(request.status());
   return Rule(state_->cluster, cluster->tell(*request).at("rule").to_number<std::uint32_t>());
@@ -197,7 +197,7 @@ Rule RuleBuilder::answer(int error_code) {
   return arm("answer");
 }
 Rule RuleBuilder::answer(std::string_view error_name) {
-  state_->body["error"] = text(error_name);
+  state_->body["error"] = json_text_of(error_name);
   return arm("answer");
 }
 Rule RuleBuilder::answer_after(int error_code) {
@@ -205,14 +205,14 @@ Rule RuleBuilder::answer_after(int error_code) {
   return arm("answer_after");
 }
 Rule RuleBuilder::answer_after(std::string_view error_name) {
-  state_->body["error"] = text(error_name);
+  state_->body["error"] = json_text_of(error_name);
   return arm("answer_after");
 }
 Rule RuleBuilder::answers(const std::vector<Turn>& turns) {
   json::array list;
   for (const Turn& turn : turns) {
     json::object one;
-    one["error"] = text(turn.error);
+    one["error"] = json_text_of(turn.error);
     one["delay_ms"] = static_cast<double>(microseconds(turn.delay)) / 1000.0;
     list.emplace_back(std::move(one));
   }

@@ -6,7 +6,7 @@ namespace wt::harness {
 
 namespace {
 constexpr std::size_t kMaxSpare = 64;
-}
+}  // namespace
 
 void OutputHashes::FreeState::operator()(XXH3_state_s* state) const noexcept {
   XXH3_freeState(state);

@@ -4,8 +4,6 @@
 
 namespace wt::clients {
 
-using kafka::ErrorCode;
-
 namespace {
 
 constexpr int kMostReplaced = 10;

@@ -8,8 +8,6 @@
 
 namespace wt::clients {
 
-using kafka::ErrorCode;
-
 namespace {
 
 constexpr const char* kProtocolType = "consumer";

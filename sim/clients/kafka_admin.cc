@@ -5,7 +5,6 @@
 namespace wt::clients {
 
 using kafka::AnyMessage;
-using kafka::ErrorCode;
 
 struct KafkaAdmin::Question {
   std::int16_t api_key = 0;

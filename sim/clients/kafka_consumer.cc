@@ -10,8 +10,6 @@
 
 namespace wt::clients {
 
-using kafka::ErrorCode;
-
 namespace {
 
 constexpr std::int32_t kLongPoll_ms = 100;

@@ -8,8 +8,6 @@
 
 namespace wt::clients {
 
-using kafka::ErrorCode;
-
 namespace {
 
 // The first version in which a transactional produce adds its partition to the transaction.

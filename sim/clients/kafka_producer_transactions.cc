@@ -7,8 +7,6 @@
 
 namespace wt::clients {
 
-using kafka::ErrorCode;
-
 namespace {
 
 constexpr std::int32_t kGroup = -1;  // in place of a partition

@@ -94,7 +94,7 @@ std::string get_api_versions(Cluster& cluster, Fields& fields) {
   return ok_answer(std::move(out));
 }
 
-json::object describe(const kafka::SeenRequest& seen) {
+json::object describe_request(const kafka::SeenRequest& seen) {
   json::object out;
   out["number"] = seen.number;
   out["time_ns"] = seen.time_ns;
@@ -133,7 +133,7 @@ std::string get_requests(Cluster& cluster, Fields& fields) {
     if (connection >= 0 && seen.connection != static_cast<std::uint64_t>(connection)) continue;
     if ((!client_id.empty() && seen.client_id != client_id) || (!group.empty() && seen.group != group))
       continue;
-    requests.emplace_back(describe(seen));
+    requests.emplace_back(describe_request(seen));
   }
   json::object out;
   out["on"] = log.on();

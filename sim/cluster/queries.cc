@@ -17,7 +17,7 @@ json::array ids(const std::vector<std::int32_t>& from) {
   return out;
 }
 
-json::object describe(const PartitionView& view) {
+json::object describe_partition(const PartitionView& view) {
   json::object out;
   out["topic"] = view.topic;
   out["partition"] = view.partition;
@@ -48,7 +48,7 @@ std::string get_partition(Cluster& cluster, Fields& fields) {
     return error_answer("not_found",
                         "There is no partition " + std::to_string(number) + " of a topic '" + topic + "'.");
   }
-  return ok_answer(describe(*view));
+  return ok_answer(describe_partition(*view));
 }
 
 std::string get_topic(Cluster& cluster, Fields& fields) {
@@ -64,7 +64,7 @@ std::string get_topic(Cluster& cluster, Fields& fields) {
   json::array partitions;
   for (std::int32_t number = 0; number < topic->partition_count(); ++number) {
     const auto view = cluster.partition(topic->name, number);
-    if (view) partitions.emplace_back(describe(*view));
+    if (view) partitions.emplace_back(describe_partition(*view));
   }
   out["partitions"] = std::move(partitions);
   json::object configs;

@@ -215,7 +215,7 @@ void put_bytes(json::object& out, const std::string& name,
   }
 }
 
-json::object describe(const Part& part, std::int64_t offset, const formats::RecordView& record) {
+json::object describe_record(const Part& part, std::int64_t offset, const formats::RecordView& record) {
   json::object out;
   out["partition"] = part.number;
   out["offset"] = offset;
@@ -253,7 +253,7 @@ void take_entry(const Work& work, const formats::Entry& entry, std::int64_t from
     const std::int64_t offset = header->base_offset + record.offset_delta;
     if (offset < from) continue;
     part.read_bytes += record.size_bytes;
-    part.records.emplace_back(describe(part, offset, record));
+    part.records.emplace_back(describe_record(part, offset, record));
   }
 }
 

@@ -13,7 +13,7 @@ Status bad(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
 }
 
-json::string text(std::string_view from) {
+json::string json_text_of(std::string_view from) {
   return json::string(from.data(), from.size());
 }
 
@@ -97,7 +97,7 @@ json::object describe_rule(const FaultRules::RuleState& state) {
   json::object out;
   out["rule"] = state.id;
   out["point"] = rule.point;
-  out["action"] = text(fault_action_name(rule.action));
+  out["action"] = json_text_of(fault_action_name(rule.action));
   out["passes"] = state.passes;
   out["hits"] = state.hits;
   out["holding"] = state.holding;

@@ -11,13 +11,13 @@ Error check_name(const std::string& user, std::int8_t mechanism) {
   return {};
 }
 
-Error check(const MetadataImage& image, const AlterUserScram::Deletion& deletion) {
+Error check_change(const MetadataImage& image, const AlterUserScram::Deletion& deletion) {
   Error error = check_name(deletion.user, deletion.mechanism);
   if (!error.ok() || image.scram(deletion.user, deletion.mechanism) != nullptr) return error;
   return Error(ErrorCode::kResourceNotFound, "Attempt to delete a user credential that does not exist");
 }
 
-Error check(const AlterUserScram::Upsertion& upsertion) {
+Error check_change(const AlterUserScram::Upsertion& upsertion) {
   Error error = check_name(upsertion.user, upsertion.mechanism);
   if (!error.ok()) return error;
   if (upsertion.credential.iterations < kMinScramIterations)
@@ -66,10 +66,10 @@ AlterUserScram::Response plan(Planner& planner, const AlterUserScram& request) {
   std::vector<const AlterUserScram::Deletion*> deletions;
   std::vector<const AlterUserScram::Upsertion*> upsertions;
   for (const auto& deletion : request.deletions) {
-    if (users.take(deletion.user, check(planner.image(), deletion))) deletions.push_back(&deletion);
+    if (users.take(deletion.user, check_change(planner.image(), deletion))) deletions.push_back(&deletion);
   }
   for (const auto& upsertion : request.upsertions) {
-    if (users.take(upsertion.user, check(upsertion))) upsertions.push_back(&upsertion);
+    if (users.take(upsertion.user, check_change(upsertion))) upsertions.push_back(&upsertion);
   }
   AlterUserScram::Response response;
   for (const auto* deletion : deletions) {

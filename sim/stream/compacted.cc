@@ -25,10 +25,10 @@ StatusOr<Slice> sound(StatusOr<objects::GetResponse> object, std::uint32_t check
   return bytes;
 }
 
-std::int64_t end_of(const CompactedPart& part, Coordinate coordinate) {
+std::int64_t end_in(const CompactedPart& part, Coordinate coordinate) {
   return coordinate == Coordinate::kOffset ? part.end : part.ordinal_end;
 }
-std::int64_t end_of(const formats::Entry& entry, Coordinate coordinate) {
+std::int64_t end_in(const formats::Entry& entry, Coordinate coordinate) {
   return coordinate == Coordinate::kOffset ? entry.header.next_offset() : entry.header.next_ordinal();
 }
 
@@ -36,7 +36,7 @@ std::int64_t end_of(const formats::Entry& entry, Coordinate coordinate) {
 template <class List>
 std::size_t first_behind(const List& list, std::int64_t from, Coordinate coordinate) {
   const auto found = std::partition_point(list.begin(), list.end(), [from, coordinate](const auto& one) {
-    return end_of(one, coordinate) <= from;
+    return end_in(one, coordinate) <= from;
   });
   return static_cast<std::size_t>(found - list.begin());
 }

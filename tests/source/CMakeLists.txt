@@ -11,4 +11,4 @@ add_test(NAME source.groups COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/groups
 # The page of results is made from the results.
 add_test(NAME source.clients_page COMMAND ${python} ${CMAKE_SOURCE_DIR}/tests/suites/render.py --check)
 set_tests_properties(source.rules source.self_test source.dev source.groups source.clients_page PROPERTIES LABELS source TIMEOUT 60)
-set_tests_properties(source.compile_times PROPERTIES LABELS source TIMEOUT 300)
+set_tests_properties(source.compile_times PROPERTIES LABELS source TIMEOUT 900)

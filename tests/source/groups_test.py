@@ -14,15 +14,30 @@ def unnamed(text):
     return "namespace {\n" + text + "}  // namespace\n"
 
 
+def named(name, text):
+    return f"namespace {name} {{\n{text}}}  // namespace {name}\n"
+
+
+KEEPS_F = unnamed("int f() {\n  return a.f();\n}\n")  # a member has its name, so it cannot get another one
 # First source, second source, whether they share a unit.
 PAIRS = [
     (unnamed("int f() {\n}\n"), unnamed("int g() {\n}\n"), True),
     (unnamed("int f() {\n}\n"), unnamed("int f() {\n}\n"), True),
     (unnamed("int f() {\n}\n"), "int g(int f);\n", True),
-    (unnamed("int f() {\n  return a.f();\n}\n"), unnamed("int f() {\n}\n"), False),
+    (unnamed("int f() {\n  return a.f();\n}\n"), unnamed("int f() {\n}\n"), True),  # the second is renamed
+    (KEEPS_F, KEEPS_F, False),
+    (named("a", KEEPS_F), named("a", KEEPS_F), False),
+    (named("a", KEEPS_F), named("b", KEEPS_F), True),
+    (named("a", KEEPS_F), named("a", "int g(int f);\n"), True),
+    (named("wt::a", unnamed("int mix64(int) {\n  return a.mix64();\n}\n")),
+     '#include "sim/kernel/hash.h"\n' + named("wt::a", "int x = mix64(1);\n"), False),
     (unnamed("int f() {\n  return a.f();\n}\n"), "int g(int f);\n", False),
     (unnamed("int f() {\n  return a.f();\n}\n"), "int g() {\n  return a.f() + b::f();\n}\n", True),
     (unnamed("int f() {\n  return a.f();\n}\n"), "// f\nconst char* g = \"f\";\n", True),
+    (named("wt::a", unnamed("int kNever_ns = a.kNever_ns;\n")),
+     '#include "sim/kernel/time.h"\n' + named("wt::a", "long x = kNever_ns;\n"), False),
+    (named("wt", unnamed("using Process = Host::Process;\n")),
+     '#include "sim/kernel/process.h"\n' + named("wt", "Process* x;\n"), False),
     ("using json = a::json;\n", "using json = a::json;\njson x;\n", True),
     ("using json = a::json;\n", "using json = b::json;\njson x;\n", False),
     ("#define M 1\n", "int M;\n", False),

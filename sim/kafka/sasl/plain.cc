@@ -17,7 +17,7 @@ std::vector<std::string_view> tokens_of(std::string_view message) {
   return tokens;
 }
 
-Step failed(std::string message) {
+Step plain_refusal(std::string message) {
   return {Step::Kind::failed, {}, std::move(message)};
 }
 
@@ -26,20 +26,21 @@ Step failed(std::string message) {
 Step PlainExchange::evaluate(std::string_view message, const Users& users) {
   const std::vector<std::string_view> tokens = tokens_of(message);
   if (tokens.size() != kTokens) {
-    return failed("Invalid SASL/PLAIN response: expected 3 tokens, got " + std::to_string(tokens.size()));
+    return plain_refusal("Invalid SASL/PLAIN response: expected 3 tokens, got " +
+                         std::to_string(tokens.size()));
   }
   const std::string_view act_as = tokens[0];
   const std::string_view user = tokens[1];
   const std::string_view password = tokens[2];
-  if (user.empty()) return failed("Authentication failed: username not specified");
-  if (password.empty()) return failed("Authentication failed: password not specified");
+  if (user.empty()) return plain_refusal("Authentication failed: username not specified");
+  if (password.empty()) return plain_refusal("Authentication failed: password not specified");
   // As whom a client with a token logs in says which topics it means: a name, no more.
   constexpr std::size_t kMostUser_bytes = 255;
   if (password.starts_with("token:") && user.size() <= kMostUser_bytes) role_ = users.role_of(password);
   if (!role_ && users.plain_password(user) != password)
-    return failed("Authentication failed: Invalid username or password");
+    return plain_refusal("Authentication failed: Invalid username or password");
   if (!act_as.empty() && act_as != user) {
-    return failed(
+    return plain_refusal(
         "Authentication failed: Client requested an authorization id that is different from username");
   }
   user_ = user;

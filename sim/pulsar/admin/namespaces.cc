@@ -118,7 +118,7 @@ Task<http::Response> delete_namespace(Admin& admin, const Call& call) {
   co_return done();
 }
 
-Task<http::Response> list_topics(Admin& admin, const Call& call) {
+Task<http::Response> get_topics(Admin& admin, const Call& call) {
   if (controller::find_policies(admin.image(), namespace_resource(call.name_space())) == nullptr)
     co_return refuse(404, kAbsent);
   const std::string_view mode = call.request.parameter("mode");
@@ -260,7 +260,7 @@ constexpr Route kNamespaceRoutes[] = {
     {"GET", "admin/v2/namespaces/*t/*n", &get_namespace},
     {"PUT", "admin/v2/namespaces/*t/*n", &create_namespace},
     {"DELETE", "admin/v2/namespaces/*t/*n", &delete_namespace},
-    {"GET", "admin/v2/namespaces/*t/*n/topics", &list_topics, Partitions::itself, "", Audience::clients},
+    {"GET", "admin/v2/namespaces/*t/*n/topics", &get_topics, Partitions::itself, "", Audience::clients},
     {"GET", "admin/v2/namespaces/*t/*n/bundles", &get_bundles},
     {"GET", "admin/v2/namespaces/*t/*n/permissions", &get_roles},
     {"GET", "admin/v2/namespaces/*t/*n/permissions/subscription", &get_subscription_roles},
@@ -271,7 +271,7 @@ constexpr Route kNamespaceRoutes[] = {
     {"PUT", "admin/v2/namespaces/*t/*n/unload", &unload_all},
     {"PUT", "admin/v2/namespaces/*t/*n/*b/unload", &unload_all},
     {"PUT", "admin/v2/namespaces/*t/*n/*b/split", &do_nothing},
-    {"GET", "admin/v2/persistent/*t/*n", &list_topics, Partitions::itself, "", Audience::clients},
+    {"GET", "admin/v2/persistent/*t/*n", &get_topics, Partitions::itself, "", Audience::clients},
     {"GET", "admin/v2/persistent/*t/*n/partitioned", &list_partitioned_topics, Partitions::itself, "",
      Audience::clients},
     {"GET", "admin/v2/non-persistent/*t/*n", &list_in_memory, Partitions::itself, "", Audience::clients},

@@ -37,7 +37,7 @@ http::Response no_topic(const Call& call) {
   return refuse(404, "Topic " + call.topic() + " not found");
 }
 
-bool has_namespace(Admin& admin, const Call& call) {
+bool knows_namespace(Admin& admin, const Call& call) {
   const std::string resource = controller::namespace_resource(call.name_space());
   return controller::find_policies(admin.image(), resource) != nullptr;
 }
@@ -58,7 +58,7 @@ Task<http::Response> keep_partitions(Admin& admin, const Call& call, std::int64_
 
 // Why a topic of that name cannot be made, or nothing.
 std::optional<http::Response> refuse_name(Admin& admin, const Call& call) {
-  if (!has_namespace(admin, call)) return refuse(404, "Namespace not found");
+  if (!knows_namespace(admin, call)) return refuse(404, "Namespace not found");
   const std::string name(call["x"]);
   const TopicPlace place = find_topic(admin.image(), call.topic());
   if (place.partitions > 0) return refuse(409, kExists);
@@ -151,7 +151,7 @@ Task<http::Response> create_partitioned(Admin& admin, const Call& call) {
 // --- partitions ---
 
 Task<http::Response> get_partitions(Admin& admin, const Call& call) {
-  if (!has_namespace(admin, call)) co_return refuse(404, "Namespace not found");
+  if (!knows_namespace(admin, call)) co_return refuse(404, "Namespace not found");
   const TopicPlace place = find_topic(admin.image(), call.topic());
   const bool may_come = place.standing == TopicStanding::absent && call.flag("checkAllowAutoCreation") &&
                         admin.topics().options().auto_create_topics;

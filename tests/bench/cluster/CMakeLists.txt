@@ -1,1 +1,1 @@
-wt_bench(cluster cluster_bench.cc DEPS cluster clients)
+wt_bench(cluster cluster_bench.cc DEPS cluster)

@@ -1,1 +1,1 @@
-wt_bench(formats formats_bench.cc DEPS formats)
+wt_bench(formats formats_bench.cc DEPS core)

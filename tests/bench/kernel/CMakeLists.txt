@@ -1,1 +1,1 @@
-wt_bench(kernel kernel_bench.cc DEPS kernel)
+wt_bench(kernel kernel_bench.cc DEPS core)

@@ -1,6 +1,6 @@
 """Writes cmake/hot_functions.txt: the functions that each single record passes, for the linker to lay side by side.
 
-  python3 tests/bench/sockets/hot_functions.py --bin build/dev/bin
+  python3 tests/bench/sockets/hot_functions.py --bin build/release/bin
 
 Between two requests the client runs, and the processor forgets where the server's pages are. Left alone these functions are spread
 over four times as many. Needs valgrind. A name that has changed since does no harm: that function lies where it would without the list."""

@@ -1,1 +1,1 @@
-wt_bench(stream stream_bench.cc DEPS stream)
+wt_bench(stream stream_bench.cc DEPS broker)

@@ -22,7 +22,7 @@ bool flag(const json::object& object, std::string_view name) {
   const json::value* value = object.if_contains(json::string_view(name.data(), name.size()));
   return value != nullptr && value->is_bool() && value->get_bool();
 }
-std::optional<std::string_view> text(const json::object& object, std::string_view name) {
+std::optional<std::string_view> text_field(const json::object& object, std::string_view name) {
   const json::value* value = object.if_contains(json::string_view(name.data(), name.size()));
   if (value == nullptr || !value->is_string()) return std::nullopt;
   return view(value->get_string());
@@ -39,12 +39,13 @@ std::vector<f::NewRecord> read_records(const json::object& batch, std::int64_t r
     const json::object& source = value.get_object();
     f::NewRecord record;
     record.timestamp_ms = number(source, "timestamp", row_time_ms + static_cast<std::int64_t>(out.size()));
-    record.key = text(source, "key");
-    record.value = text(source, "value");
+    record.key = text_field(source, "key");
+    record.value = text_field(source, "value");
     if (const std::int64_t size = number(source, "valueSize", -1); size >= 0 && size < (1 << 24)) {
       record.value = kept.emplace_back(static_cast<std::size_t>(size), '\0');
     }
-    if (const auto bytes = from_hex(text(source, "valueHex").value_or("")); bytes.ok() && !bytes->empty()) {
+    if (const auto bytes = from_hex(text_field(source, "valueHex").value_or(""));
+        bytes.ok() && !bytes->empty()) {
       record.value = kept.emplace_back(bytes->begin(), bytes->end());
     }
     if (const json::value* headers = source.if_contains("headers");
@@ -64,7 +65,7 @@ std::vector<f::NewRecord> read_records(const json::object& batch, std::int64_t r
 }
 
 absl::StatusOr<f::Codec> codec_of(const json::object& batch) {
-  const std::optional<std::string_view> name = text(batch, "codec");
+  const std::optional<std::string_view> name = text_field(batch, "codec");
   if (!name) return f::Codec::kNone;
   for (const f::Codec codec : f::kAllCodecs) {
     if (f::codec_name(codec) == *name) return codec;
@@ -134,7 +135,7 @@ absl::StatusOr<Slice> build_batch(const json::object& batch, std::int64_t row_ti
   f::BatchBuilder builder(options);
   for (const f::NewRecord& record : records) builder.add(record);
   const Slice built = builder.build();
-  const std::optional<std::string_view> how = text(batch, "corrupt");
+  const std::optional<std::string_view> how = text_field(batch, "corrupt");
   if (!how) return built;
   return corrupt(built, *how);
 }
@@ -227,7 +228,7 @@ int hex_digit(char c) {
 absl::StatusOr<Slice> build_records(const json::value& description, std::int64_t row_time_ms) {
   if (!description.is_object()) return absl::InvalidArgumentError("records: an object is wanted");
   const json::object& object = description.get_object();
-  if (const auto hex = text(object, "hex")) {
+  if (const auto hex = text_field(object, "hex")) {
     const auto bytes = from_hex(*hex);
     if (!bytes.ok()) return bytes.status();
     return Slice::copy_of(*bytes);

@@ -1,1 +1,1 @@
-wt_fuzz(group_records group_records_fuzz.cc DEPS kafka_groups kafka_groups_classic kafka_groups_consumer)
+wt_fuzz(group_records group_records_fuzz.cc DEPS kafka)

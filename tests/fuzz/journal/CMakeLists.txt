@@ -1,6 +1,1 @@
-wt_fuzz(journal journal_fuzz.cc DEPS journal network formats faults kernel)
-foreach(target corpus_journal fuzz_journal)
-  if(TARGET ${target})
-    target_sources(${target} PRIVATE ${CMAKE_SOURCE_DIR}/tests/unit/gateway/echo.cc)
-  endif()
-endforeach()
+wt_fuzz(journal journal_fuzz.cc DEPS echo)

@@ -3,7 +3,7 @@
 #include "harness/journal/payloads.h"
 #include "harness/journal/replay.h"
 #include "sim/formats/crc32c.h"
-#include "tests/unit/gateway/echo.h"
+#include "tests/echo/echo.h"
 
 using namespace wt;
 using namespace wt::harness;

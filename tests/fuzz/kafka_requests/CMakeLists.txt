@@ -1,7 +1,6 @@
 add_executable(hammer_kafka_requests crowd.cc hammer.cc main.cc messages.cc)
 wt_precompile(hammer_kafka_requests cluster)
-target_link_libraries(hammer_kafka_requests PRIVATE wt_cluster wt_kafka_wire wt_kafka_groups_classic
-                                                    wt_kafka_groups_consumer)
+target_link_libraries(hammer_kafka_requests PRIVATE wt_cluster)
 # Long: hammer_kafka_requests --runs 1000000 --first 1000
 add_test(NAME fuzz.kafka_requests COMMAND hammer_kafka_requests --runs 60)
 add_test(NAME fuzz.kafka_requests.crowd COMMAND hammer_kafka_requests --crowd 20000)

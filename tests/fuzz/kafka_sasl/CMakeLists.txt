@@ -1,1 +1,1 @@
-wt_fuzz(kafka_sasl kafka_sasl_fuzz.cc DEPS kafka_sasl)
+wt_fuzz(kafka_sasl kafka_sasl_fuzz.cc DEPS kafka)

@@ -1,1 +1,1 @@
-wt_fuzz(kafka_server kafka_server_fuzz.cc DEPS cluster kafka_wire)
+wt_fuzz(kafka_server kafka_server_fuzz.cc DEPS cluster)

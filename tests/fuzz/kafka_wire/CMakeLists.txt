@@ -1,1 +1,1 @@
-wt_fuzz(kafka_wire kafka_wire_fuzz.cc DEPS kafka_wire kafka_wire_json)
+wt_fuzz(kafka_wire kafka_wire_fuzz.cc DEPS kafka)

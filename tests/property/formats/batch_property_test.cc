@@ -50,7 +50,7 @@ rc::Gen<std::vector<ModelRecord>> any_records() {
   return rc::gen::nonEmpty(rc::gen::container<std::vector<ModelRecord>>(any_record()));
 }
 
-Slice build(const std::vector<ModelRecord>& records, const BatchOptions& options) {
+Slice batch_of(const std::vector<ModelRecord>& records, const BatchOptions& options) {
   BatchBuilder builder(options);
   for (const ModelRecord& model : records) {
     NewRecord record;
@@ -102,7 +102,7 @@ TEST_CASE("build, validate and read equal the model") {
     made.producer_id = *rc::gen::inRange<std::int64_t>(0, 1000);
     made.base_sequence = *rc::gen::inRange(0, 1000);
     made.transactional = *rc::gen::arbitrary<bool>();
-    const Slice batch = build(records, made);
+    const Slice batch = batch_of(records, made);
     RC_ASSERT(check_produce_records(batch, 12).ok());
     const BatchVerdict verdict = validate_append(batch, options());
     RC_ASSERT(verdict.ok());
@@ -126,7 +126,7 @@ TEST_CASE("a look through a compressed batch sees what its reader sees, whatever
     BatchOptions made;
     made.codec =
         *rc::gen::elementOf(std::vector<Codec>{Codec::kGzip, Codec::kSnappy, Codec::kLz4, Codec::kZstd});
-    const Slice plain = build(*any_records(), {});
+    const Slice plain = batch_of(*any_records(), {});
     std::vector<std::uint8_t> body(plain.data() + kBatchHeader_bytes, plain.data() + plain.size());
     const auto changes = *rc::gen::container<std::vector<std::pair<std::size_t, std::uint8_t>>>(
         rc::gen::arbitrary<std::pair<std::size_t, std::uint8_t>>());
@@ -159,7 +159,7 @@ TEST_CASE("what a Kafka consumer gets holds the same records and a right checksu
     const auto records = *any_records();
     BatchOptions made;
     made.codec = any_codec();
-    const Slice batch = build(records, made);
+    const Slice batch = batch_of(records, made);
     ValidationOptions how = options();
     if (*rc::gen::arbitrary<bool>()) how.timestamp_type = TimestampType::kLogAppendTime;
     const auto base_offset = *rc::gen::inRange<std::int64_t>(0, std::int64_t{1} << 60);
@@ -194,7 +194,7 @@ TEST_CASE("a batch cut anywhere is no batch, and its content cut anywhere fails 
   CHECK(rc::check([] {
     BatchOptions made;
     made.codec = any_codec();
-    const Slice batch = build(*any_records(), made);
+    const Slice batch = batch_of(*any_records(), made);
     const std::size_t step = 1 + batch.size() / 200;
     for (std::size_t size_bytes = 0; size_bytes < batch.size(); size_bytes += step) {
       const Slice cut = batch.sub(0, size_bytes);
@@ -221,7 +221,7 @@ TEST_CASE("any flipped bit behind the checksum is noticed") {
   CHECK(rc::check([] {
     BatchOptions made;
     made.codec = any_codec();
-    const Slice batch = build(*any_records(), made);
+    const Slice batch = batch_of(*any_records(), made);
     std::vector<std::uint8_t> bytes(batch.data(), batch.data() + batch.size());
     const auto at = *rc::gen::inRange<std::size_t>(kBatchCrcAt, bytes.size());
     bytes[at] ^= static_cast<std::uint8_t>(1 << *rc::gen::inRange(0, 8));
@@ -233,7 +233,7 @@ TEST_CASE("any bytes under a right checksum are judged without harm") {
   CHECK(rc::check([] {
     BatchOptions made;
     made.codec = any_codec();
-    const Slice batch = build(*any_records(), made);
+    const Slice batch = batch_of(*any_records(), made);
     std::vector<std::uint8_t> bytes(batch.data(), batch.data() + batch.size());
     for (int i = *rc::gen::inRange(1, 5); i > 0; --i)
       bytes[*rc::gen::inRange<std::size_t>(kBatchAttributesAt, bytes.size())] =
@@ -252,7 +252,7 @@ TEST_CASE("splitting gives back what was joined") {
   CHECK(rc::check([] {
     const int count = *rc::gen::inRange(0, 5);
     SliceList batches;
-    for (int i = 0; i < count; ++i) batches.push_back(build(*any_records(), {}));
+    for (int i = 0; i < count; ++i) batches.push_back(batch_of(*any_records(), {}));
     const BatchSplit split = split_batches(flatten(batches));
     RC_ASSERT(SliceList(split.batches.begin(), split.batches.end()) == batches);
     RC_ASSERT(split.end == SplitEnd::kClean);

@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "harness/journal/replay.h"
-#include "tests/unit/gateway/echo.h"
+#include "tests/echo/echo.h"
 
 using namespace wt;
 using namespace wt::harness;

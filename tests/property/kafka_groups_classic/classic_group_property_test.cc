@@ -114,7 +114,7 @@ class Model {
 
   void join(Client& client, std::uint8_t number) {
     client.synced = false;
-    JoinGroupRequest request = join_request(client.id, client.instance);
+    JoinGroupRequest request = classic_join(client.id, client.instance);
     // Now and then a member comes back without its id, or changes its mind.
     if (number % 10 == 0) request.member_id.clear();
     if (number % 3 == 0) std::swap(request.protocols[0], request.protocols[1]);

@@ -13,7 +13,7 @@
 #include <string>
 #include <utility>
 
-#include "tests/unit/gateway/echo.h"
+#include "tests/echo/echo.h"
 
 namespace wt::harness {
 

@@ -5,8 +5,8 @@
 
 #include "harness/gateway/driver.h"
 #include "harness/journal/replay.h"
+#include "tests/echo/echo.h"
 #include "tests/unit/gateway/client.h"
-#include "tests/unit/gateway/echo.h"
 
 namespace wt::harness {
 

@@ -6,8 +6,6 @@
 namespace wt {
 namespace {
 
-using kafka::ErrorCode;
-
 TEST_CASE("commits of one group take the memory of the last one, and the next coordinator reads no more") {
   test::GroupSim sim(test::group_cluster(3, 1));
   constexpr std::int64_t kCommits = 30'000;

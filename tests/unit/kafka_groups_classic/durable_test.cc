@@ -73,7 +73,7 @@ TEST_CASE("members survive a reload, with their sessions from the start", "[J14]
 TEST_CASE("who waits when the coordinator goes is told to look for it", "[J14]") {
   World world;
   const auto ids = world.make_stable(2);
-  const Ticket joining = world.join(join_request(ids[0]));
+  const Ticket joining = world.join(classic_join(ids[0]));
   world.reload();
   CHECK(world.joined(joining).error_code == ErrorCode::kNotCoordinator);
   CHECK(world.joined(joining).member_id == ids[0]);
@@ -82,7 +82,7 @@ TEST_CASE("who waits when the coordinator goes is told to look for it", "[J14]")
 
   World other;
   std::vector<std::string> pair = {other.new_id(), other.new_id()};
-  for (const std::string& id : pair) other.join(join_request(id));
+  for (const std::string& id : pair) other.join(classic_join(id));
   other.advance(0);
   const std::string follower = *other.group->leader() == pair[0] ? pair[1] : pair[0];
   const Ticket syncing = other.sync(follower, 1);
@@ -90,7 +90,7 @@ TEST_CASE("who waits when the coordinator goes is told to look for it", "[J14]")
   CHECK(other.synced(syncing).error_code == ErrorCode::kNotCoordinator);
   // Ids that were handed out are gone, too.
   CHECK(other.group->state_name() == "Empty");
-  CHECK(other.joined(other.join(join_request(follower))).error_code == ErrorCode::kUnknownMemberId);
+  CHECK(other.joined(other.join(classic_join(follower))).error_code == ErrorCode::kUnknownMemberId);
 }
 
 TEST_CASE("a group that was closed answers like a coordinator that is not there", "[J14]") {
@@ -99,7 +99,7 @@ TEST_CASE("a group that was closed answers like a coordinator that is not there"
   Outcome outcome;
   world.group->close(ErrorCode::kNotCoordinator, outcome);
   CHECK(world.timers.empty());
-  CHECK(world.joined(world.join(join_request(ids[0]))).error_code == ErrorCode::kCoordinatorNotAvailable);
+  CHECK(world.joined(world.join(classic_join(ids[0]))).error_code == ErrorCode::kCoordinatorNotAvailable);
   CHECK(world.synced(world.sync(ids[0], 1)).error_code == ErrorCode::kCoordinatorNotAvailable);
   CHECK(world.heartbeat(ids[0], 1) == ErrorCode::kCoordinatorNotAvailable);
   CHECK(world.leave({{ids[0], ""}}).error_code == ErrorCode::kCoordinatorNotAvailable);
@@ -140,7 +140,7 @@ TEST_CASE("describing a group; a missing one is Dead, from version 6 on an error
   World world;
   const std::string id = world.new_id();
   CHECK(world.group->describe().group_state == "Empty");
-  world.join(join_request(id));
+  world.join(classic_join(id));
   auto described = world.group->describe();
   CHECK(described.group_state == "PreparingRebalance");
   CHECK(described.protocol_type == "consumer");
@@ -186,10 +186,10 @@ TEST_CASE("a group knows which topics its consumers subscribe", "[J19]") {
   CHECK(world.group->subscribes_to("t"));
   CHECK_FALSE(world.group->subscribes_to("u"));
   // Metadata that is no subscription: anything may be wanted.
-  JoinGroupRequest request = join_request(ids[0]);
+  JoinGroupRequest request = classic_join(ids[0]);
   request.protocols = {protocol("range", "?")};
   world.join(request);
-  world.join(join_request(ids[1]));
+  world.join(classic_join(ids[1]));
   CHECK(world.group->subscribes_to("u"));
 }
 

@@ -8,8 +8,8 @@ namespace {
 
 // Two static members "i1" (leader) and "i2"; their ids.
 std::vector<std::string> stable_static(World& world) {
-  const Ticket first = world.join(join_request("", "i1"));
-  const Ticket second = world.join(join_request("", "i2"));
+  const Ticket first = world.join(classic_join("", "i1"));
+  const Ticket second = world.join(classic_join("", "i2"));
   world.advance(0);
   std::vector<std::string> ids = {world.joined(first).member_id, world.joined(second).member_id};
   const std::string leader = *world.group->leader();
@@ -29,7 +29,7 @@ TEST_CASE("static members need no id first; theirs begins with the instance") {
 TEST_CASE("an instance that another member id holds is fenced", "[J4]") {
   World world;
   const auto ids = stable_static(world);
-  const auto& join = world.joined(world.join(join_request(ids[0], "i2")));
+  const auto& join = world.joined(world.join(classic_join(ids[0], "i2")));
   CHECK(join.error_code == ErrorCode::kFencedInstanceId);
   CHECK(join.member_id == ids[0]);
   CHECK(world.synced(world.sync(ids[0], 1, {}, "i2")).error_code == ErrorCode::kFencedInstanceId);
@@ -52,7 +52,7 @@ TEST_CASE("an instance that nobody knows is an unknown member", "[J5]") {
 TEST_CASE("a static member that comes back to a stable group gets a new id and no rebalance", "[J6]") {
   World world;
   const auto ids = stable_static(world);
-  const auto& back = world.joined(world.join(join_request("", "i2")));
+  const auto& back = world.joined(world.join(classic_join("", "i2")));
   CHECK(back.error_code == ErrorCode::kNone);
   CHECK(back.member_id != ids[1]);
   CHECK(back.generation_id == 1);
@@ -75,11 +75,11 @@ TEST_CASE("a static member that comes back to a stable group gets a new id and n
 TEST_CASE("a leader that comes back skips the assignment, or does not know that it leads", "[J6]") {
   World world;
   const auto ids = stable_static(world);
-  const auto old = world.joined(world.join(join_request("", "i1"), 8));
+  const auto old = world.joined(world.join(classic_join("", "i1"), 8));
   CHECK(old.leader == ids[0]);
   CHECK(old.member_id != ids[0]);
   CHECK(old.members.empty());
-  const auto& leader = world.joined(world.join(join_request("", "i1"), 9));
+  const auto& leader = world.joined(world.join(classic_join("", "i1"), 9));
   CHECK(leader.leader == leader.member_id);
   CHECK(leader.skip_assignment);
   CHECK(leader.members.size() == 2);
@@ -87,8 +87,8 @@ TEST_CASE("a leader that comes back skips the assignment, or does not know that 
 
 TEST_CASE("whoever waits under the old id of a static member is fenced", "[J6]") {
   World world(3'000);
-  const Ticket first = world.join(join_request("", "i1"));
-  const Ticket second = world.join(join_request("", "i1"));
+  const Ticket first = world.join(classic_join("", "i1"));
+  const Ticket second = world.join(classic_join("", "i1"));
   CHECK(world.joined(first).error_code == ErrorCode::kFencedInstanceId);
   CHECK_FALSE(world.joined(first).protocol_name);
   world.advance(3'000);
@@ -99,9 +99,9 @@ TEST_CASE("whoever waits under the old id of a static member is fenced", "[J6]")
 TEST_CASE("a static member that wants another protocol makes a rebalance", "[J6]") {
   World world;
   stable_static(world);
-  JoinGroupRequest request = join_request("", "i1");
+  JoinGroupRequest request = classic_join("", "i1");
   std::swap(request.protocols[0], request.protocols[1]);
-  JoinGroupRequest other = join_request("", "i2");
+  JoinGroupRequest other = classic_join("", "i2");
   std::swap(other.protocols[0], other.protocols[1]);
   CHECK(world.joined(world.join(request)).error_code == ErrorCode::kNone);
   const Ticket ticket = world.join(other);
@@ -111,15 +111,15 @@ TEST_CASE("a static member that wants another protocol makes a rebalance", "[J6]
 
 TEST_CASE("a static member that comes back before the assignment restarts the rebalance", "[J7]") {
   World world;
-  const Ticket first = world.join(join_request("", "i1"));
-  const Ticket second = world.join(join_request("", "i2"));
+  const Ticket first = world.join(classic_join("", "i1"));
+  const Ticket second = world.join(classic_join("", "i2"));
   world.advance(0);
   const std::string follower = world.joined(second).member_id;
   const Ticket sync = world.sync(follower, 1, {}, "i2");
-  const Ticket back = world.join(join_request("", "i2"));
+  const Ticket back = world.join(classic_join("", "i2"));
   CHECK(world.synced(sync).error_code == ErrorCode::kFencedInstanceId);
   CHECK(world.group->state_name() == "PreparingRebalance");
-  const Ticket leader = world.join(join_request(world.joined(first).member_id, "i1"));
+  const Ticket leader = world.join(classic_join(world.joined(first).member_id, "i1"));
   CHECK(world.joined(back).error_code == ErrorCode::kNone);
   CHECK(world.joined(back).generation_id == 2);
   CHECK(world.joined(leader).members.size() == 2);
@@ -128,7 +128,7 @@ TEST_CASE("a static member that comes back before the assignment restarts the re
 TEST_CASE("static members that do not rejoin keep their place until their session ends") {
   World world;
   const auto ids = stable_static(world);
-  JoinGroupRequest request = join_request(ids[0], "i1");
+  JoinGroupRequest request = classic_join(ids[0], "i1");
   request.session_timeout_ms = 300'000;
   const Ticket leader = world.join(request);
   world.advance(30'000);
@@ -146,20 +146,20 @@ TEST_CASE("static members that do not rejoin keep their place until their sessio
 
 TEST_CASE("when no static member rejoins, the rebalance goes on until one does") {
   World world;
-  JoinGroupRequest request = join_request("", "i1");
+  JoinGroupRequest request = classic_join("", "i1");
   request.session_timeout_ms = 300'000;
   const Ticket first = world.join(request);
   world.advance(0);
   const std::string id = world.joined(first).member_id;
   world.sync(id, 1, {}, "i1");
   const std::string pending = world.new_id();
-  world.join(join_request(pending));
+  world.join(classic_join(pending));
   world.leave({{pending, ""}});
   CHECK(world.group->state_name() == "PreparingRebalance");
   world.advance(130'000);
   CHECK(world.group->state_name() == "PreparingRebalance");
   CHECK(world.has_timer(GroupTimerKind::join));
-  const Ticket back = world.join(join_request(id, "i1"));
+  const Ticket back = world.join(classic_join(id, "i1"));
   CHECK(world.joined(back).generation_id == 2);
 }
 
@@ -182,7 +182,7 @@ TEST_CASE("a replacement that cannot be written is taken back", "[J15]") {
   World world;
   const auto ids = stable_static(world);
   world.append_error = ErrorCode::kCoordinatorNotAvailable;
-  const auto& failed = world.joined(world.join(join_request("", "i1")));
+  const auto& failed = world.joined(world.join(classic_join("", "i1")));
   CHECK(failed.error_code == ErrorCode::kCoordinatorNotAvailable);
   CHECK(failed.member_id.empty());
   CHECK(failed.leader == ids[0]);

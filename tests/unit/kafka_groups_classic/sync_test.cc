@@ -8,7 +8,7 @@ namespace {
 TEST_CASE("followers wait for the leader's assignment, and get it when it is durable") {
   World world;
   std::vector<std::string> ids = {world.new_id(), world.new_id()};
-  for (const std::string& id : ids) world.join(join_request(id));
+  for (const std::string& id : ids) world.join(classic_join(id));
   world.advance(0);
   const std::string leader = *world.group->leader();
   const std::string follower = leader == ids[0] ? ids[1] : ids[0];
@@ -40,7 +40,7 @@ TEST_CASE("heartbeats in each state", "[J8]") {
   CHECK(world.heartbeat("who", 0) == ErrorCode::kUnknownMemberId);
   const std::string id = world.new_id();
   CHECK(world.heartbeat(id, 0) == ErrorCode::kUnknownMemberId);
-  world.join(join_request(id));
+  world.join(classic_join(id));
   CHECK(world.group->state_name() == "PreparingRebalance");
   CHECK(world.heartbeat(id, 0) == ErrorCode::kRebalanceInProgress);
   world.advance(0);
@@ -65,7 +65,7 @@ TEST_CASE("SyncGroup while a rebalance is prepared, and with another protocol", 
   request.protocol_type = "connect";
   request.protocol_name = "range";
   CHECK(world.synced(world.sync(request)).error_code == ErrorCode::kInconsistentGroupProtocol);
-  world.join(join_request(ids[0]));
+  world.join(classic_join(ids[0]));
   CHECK(world.synced(world.sync(ids[1], 1)).error_code == ErrorCode::kRebalanceInProgress);
 }
 
@@ -75,7 +75,7 @@ TEST_CASE("commits in each state", "[J10]") {
   const std::string id = world.new_id();
   CHECK(world.commit("", -1) == ErrorCode::kNone);
   CHECK(world.commit("", 1) == ErrorCode::kUnknownMemberId);
-  world.join(join_request(id));
+  world.join(classic_join(id));
   world.advance(0);
   CHECK(world.commit(id, 1) == ErrorCode::kRebalanceInProgress);
   CHECK(world.commit(id, 1, true) == ErrorCode::kNone);
@@ -84,7 +84,7 @@ TEST_CASE("commits in each state", "[J10]") {
   world.sync(id, 1);
   CHECK(world.commit(id, 1) == ErrorCode::kNone);
   world.new_id();
-  world.join(join_request(id));
+  world.join(classic_join(id));
   CHECK(world.group->state_name() == "PreparingRebalance");
   CHECK(world.commit(id, 1) == ErrorCode::kNone);
 }
@@ -110,7 +110,7 @@ TEST_CASE("a member that is silent for its session of 45 s is put out") {
   CHECK(world.group->members().size() == 1);
   CHECK(world.heartbeat(ids[0], 1) == ErrorCode::kRebalanceInProgress);
   CHECK(world.heartbeat(ids[1], 1) == ErrorCode::kUnknownMemberId);
-  const Ticket ticket = world.join(join_request(ids[0]));
+  const Ticket ticket = world.join(classic_join(ids[0]));
   CHECK(world.joined(ticket).members.size() == 1);
 }
 
@@ -131,7 +131,7 @@ TEST_CASE("who waits for the assignment is not silent; who never asks is put out
   World world;
   std::vector<std::string> ids = {world.new_id(), world.new_id()};
   for (const std::string& id : ids) {
-    JoinGroupRequest request = join_request(id);
+    JoinGroupRequest request = classic_join(id);
     request.rebalance_timeout_ms = 100'000;
     request.session_timeout_ms = 10'000;
     world.join(request);
@@ -156,7 +156,7 @@ TEST_CASE("an assignment that cannot be written is never seen", "[J15]") {
                                ErrorCode::kNotCoordinator}) {
     World world;
     std::vector<std::string> ids = {world.new_id(), world.new_id()};
-    for (const std::string& id : ids) world.join(join_request(id));
+    for (const std::string& id : ids) world.join(classic_join(id));
     world.advance(0);
     const std::string leader = *world.group->leader();
     const std::string follower = leader == ids[0] ? ids[1] : ids[0];
@@ -171,8 +171,8 @@ TEST_CASE("an assignment that cannot be written is never seen", "[J15]") {
     CHECK(world.group->state_name() == "PreparingRebalance");
     CHECK(world.synced(world.sync(follower, 1)).error_code == ErrorCode::kRebalanceInProgress);
     for (const auto& [id, member] : world.group->members()) CHECK(member.assignment.empty());
-    const Ticket again = world.join(join_request(leader));
-    world.join(join_request(follower));
+    const Ticket again = world.join(classic_join(leader));
+    world.join(classic_join(follower));
     CHECK(world.joined(again).generation_id == 2);
   }
 }
@@ -180,7 +180,7 @@ TEST_CASE("an assignment that cannot be written is never seen", "[J15]") {
 TEST_CASE("a group that cannot be written is not there; who waits to join is told", "[J15]") {
   World world;
   world.append_error = ErrorCode::kNotCoordinator;
-  const auto& answer = world.joined(world.join(join_request(), 3));
+  const auto& answer = world.joined(world.join(classic_join(), 3));
   CHECK(answer.error_code == ErrorCode::kNotCoordinator);
   CHECK(answer.member_id.empty());
   CHECK(world.group->state_name() == "Dead");
@@ -195,7 +195,7 @@ TEST_CASE("leaving: one member, several, the last one", "[J16]") {
   CHECK(one.members[0].member_id == ids[2]);
   CHECK(world.group->state_name() == "PreparingRebalance");
   CHECK_FALSE(world.has_timer(GroupTimerKind::session, ids[2]));
-  const Ticket waiting = world.join(join_request(ids[1]));
+  const Ticket waiting = world.join(classic_join(ids[1]));
   CHECK_FALSE(world.answered(waiting));
   world.leave({{ids[0], ""}});
   CHECK(world.joined(waiting).generation_id == 2);
@@ -210,14 +210,14 @@ TEST_CASE("leaving: one member, several, the last one", "[J16]") {
 TEST_CASE("who leaves while his JoinGroup or SyncGroup waits elsewhere is answered there") {
   World world;
   const auto ids = world.make_stable(2);
-  const Ticket joining = world.join(join_request(ids[0]));
+  const Ticket joining = world.join(classic_join(ids[0]));
   world.leave({{ids[0], ""}});
   CHECK(world.joined(joining).error_code == ErrorCode::kUnknownMemberId);
   CHECK(world.joined(joining).member_id.empty());
 
   World other;
   std::vector<std::string> pair = {other.new_id(), other.new_id()};
-  for (const std::string& id : pair) other.join(join_request(id));
+  for (const std::string& id : pair) other.join(classic_join(id));
   other.advance(0);
   const std::string follower = *other.group->leader() == pair[0] ? pair[1] : pair[0];
   const Ticket syncing = other.sync(follower, 1);

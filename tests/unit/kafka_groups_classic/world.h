@@ -30,7 +30,7 @@ inline JoinProtocol protocol(const std::string& name, const std::string& metadat
   return protocol;
 }
 
-inline JoinGroupRequest join_request(const std::string& member_id = "", const std::string& instance_id = "") {
+inline JoinGroupRequest classic_join(const std::string& member_id = "", const std::string& instance_id = "") {
   JoinGroupRequest request;
   request.group_id = "g";
   request.session_timeout_ms = 45'000;
@@ -170,13 +170,13 @@ class World : public GroupHost {
   const GroupMetadataValue& last_record() const { return *log.back().value.get<GroupMetadataValue>(); }
 
   // A member with an id of its own, as a client of version 4 and later gets it.
-  std::string new_id() { return joined(join(join_request())).member_id; }
+  std::string new_id() { return joined(join(classic_join())).member_id; }
   // `count` dynamic members, all of them waiting for their generation, leader first.
   std::vector<std::string> make_stable(std::size_t count) {
     std::vector<std::string> ids;
     std::map<std::string, std::string> assignments;
     for (std::size_t i = 0; i < count; ++i) ids.push_back(new_id());
-    for (const std::string& id : ids) join(join_request(id));
+    for (const std::string& id : ids) join(classic_join(id));
     advance(0);
     const std::string leader = *group->leader();
     std::erase(ids, leader);

@@ -34,7 +34,7 @@ class World {
     return sim.call<ConsumerGroupHeartbeatResponse>(connection_, 68, 1, request).value().error_code;
   }
   static JoinGroupRequest join_request(const std::vector<std::string>& protocols) {
-    JoinGroupRequest request = kafka::join_request();
+    JoinGroupRequest request = classic_join();
     request.protocols.clear();
     for (const std::string& name : protocols) request.protocols.push_back(protocol(name));
     return request;

@@ -7,14 +7,14 @@
 namespace wt::kafka {
 namespace {
 
-using Response = ConsumerHost::Response;
+using Told = ConsumerHost::Response;
 
 std::set<std::int32_t> numbers(const TestMember& member, const Uuid& topic_id) {
   const auto found = member.owned.find(topic_id);
   return found == member.owned.end() ? std::set<std::int32_t>() : found->second;
 }
 
-void check_refused(const Response& response, ErrorCode code, const std::string& message) {
+void check_refused(const Told& response, ErrorCode code, const std::string& message) {
   CHECK(response.error_code == code);
   CHECK(response.error_message == message);
   CHECK_FALSE(response.member_id);
@@ -33,7 +33,7 @@ TEST_CASE("the first member gets all partitions at once") {
   ConsumerHost host;
   const Uuid topic = host.create_topic("t", 3);
   TestMember a("a");
-  const Response response = a.heartbeat(host);
+  const Told response = a.heartbeat(host);
   CHECK(response.error_code == ErrorCode::kNone);
   CHECK(response.member_id == "a");
   CHECK(response.member_epoch == 2);
@@ -77,21 +77,21 @@ TEST_CASE("a second member waits until the first one gave partitions up") {
   a.heartbeat(host);
   host.advance_ms(1'000);
 
-  const Response joined = b.heartbeat(host);
+  const Told joined = b.heartbeat(host);
   CHECK(joined.member_epoch == 3);
   REQUIRE(joined.assignment);
   CHECK(joined.assignment->topic_partitions.empty());
   CHECK(host.group->state_name() == "Reconciling");
 
   const auto request = a.request();
-  const Response revoke = host.send(request);
+  const Told revoke = host.send(request);
   CHECK(revoke.member_epoch == 2);
   REQUIRE(revoke.assignment);
   CHECK(b.heartbeat(host).assignment->topic_partitions.empty());
   a.take(revoke);
   CHECK(numbers(a, topic).size() == 2);
 
-  const Response gave_up = a.heartbeat(host);
+  const Told gave_up = a.heartbeat(host);
   CHECK(gave_up.member_epoch == 3);
   b.heartbeat(host);
   CHECK(numbers(b, topic).size() == 2);
@@ -107,7 +107,7 @@ TEST_CASE("a heartbeat without news carries no assignment") {
   request.group_id = "g";
   request.member_id = "a";
   request.member_epoch = a.epoch;
-  const Response quiet = host.send(request);
+  const Told quiet = host.send(request);
   CHECK(quiet.error_code == ErrorCode::kNone);
   CHECK(quiet.member_epoch == 2);
   CHECK_FALSE(quiet.assignment);
@@ -116,7 +116,7 @@ TEST_CASE("a heartbeat without news carries no assignment") {
 TEST_CASE("in version 0 the broker names the member") {
   ConsumerHost host;
   host.create_topic("t", 1);
-  const Response response = host.send(join_request("", {"t"}), 0);
+  const Told response = host.send(join_request("", {"t"}), 0);
   CHECK(response.member_id == "uuid-1");
   check_refused(host.send(join_request("", {"t"}), 1), ErrorCode::kInvalidRequest,
                 "MemberId can't be empty.");
@@ -140,7 +140,7 @@ TEST_CASE("members with wrong epochs are fenced") {
   // The answer with the new epoch was lost: once, and only while the member owns nothing else.
   auto behind = a.request();
   behind.member_epoch = 2;
-  const Response again = host.send(behind);
+  const Told again = host.send(behind);
   CHECK(again.member_epoch == 3);
   CHECK(again.assignment);
   behind.topic_partitions->front().partitions = {0, 1, 2, 3};
@@ -156,7 +156,7 @@ TEST_CASE("members with wrong epochs are fenced") {
 
   // Epoch 0 of a known member is a rejoin.
   auto rejoin = join_request("a", {"t"});
-  const Response rejoined = host.send(rejoin);
+  const Told rejoined = host.send(rejoin);
   CHECK(rejoined.error_code == ErrorCode::kNone);
   CHECK(rejoined.member_epoch == 3);
   CHECK(rejoined.assignment);
@@ -249,13 +249,13 @@ TEST_CASE("a static member gets its partitions back under another id") {
   stranger.instance_id = "i-x";
   check_refused(stranger.heartbeat(host), ErrorCode::kUnknownMemberId, "Instance id i-x is unknown.");
 
-  const Response left = a.leave(host, kStaticLeaveEpoch);
+  const Told left = a.leave(host, kStaticLeaveEpoch);
   CHECK(left.error_code == ErrorCode::kNone);
   CHECK(left.member_epoch == -2);
   settle(host, {&b});
   CHECK(b.count() == 2);
 
-  const Response back = next.heartbeat(host);
+  const Told back = next.heartbeat(host);
   CHECK(back.member_epoch == epoch);
   CHECK(next.owned == had);
   CHECK(host.group->epoch() == epoch);
@@ -271,7 +271,7 @@ TEST_CASE("who leaves, or is silent for a session, gives its partitions to the o
   b.heartbeat(host);
   settle(host, {&a, &b});
   SECTION("leaves") {
-    const Response left = b.leave(host);
+    const Told left = b.leave(host);
     CHECK(left.member_epoch == -1);
     CHECK(left.heartbeat_interval_ms == 0);
   }

@@ -111,7 +111,7 @@ TEST_CASE("head and lists tell length and checksum") {
   CHECK(!page->more);
 }
 
-TEST_CASE("faults: refused, lost request, lost answer") {
+TEST_CASE("faults of objects: refused, lost request, lost answer") {
   World w;
   const auto fault = [&w](const char* point, FaultAction action) {
     FaultRule rule;

@@ -1,9 +1,15 @@
-# The program that runs conformance rows, and the library behind it.
-wt_library(conformance DEPS kafka_wire_json kafka_groups_classic kafka_groups_consumer kafka_transactions kafka_sasl formats LINK ZLIB::ZLIB)
+# Rows recorded from real brokers, what plays them, and its own tests.
+wt_library(conformance FOLDERS runner pulsar sim sockets EXCEPT runner/cli DEPS embed LINK protobuf::libprotobuf)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS pulsar/commands.proto)
+set(descriptors ${CMAKE_CURRENT_BINARY_DIR}/commands.pb)
+execute_process(COMMAND ${Protobuf_PROTOC_EXECUTABLE} --proto_path=${CMAKE_CURRENT_SOURCE_DIR}/pulsar
+                        --descriptor_set_out=${descriptors} commands.proto COMMAND_ERROR_IS_FATAL ANY)
+target_compile_definitions(wt_conformance PRIVATE WT_PULSAR_COMMANDS="${descriptors}")
+wt_tests(conformance TIMEOUT 300 FOLDERS self DEPS conformance)
 
-add_executable(conformance cli/main.cc)
+add_executable(conformance runner/cli/main.cc)
 wt_precompile(conformance cluster)
-target_link_libraries(conformance PRIVATE wt_conformance wt_conformance_pulsar wt_conformance_sim wt_conformance_sockets)
+target_link_libraries(conformance PRIVATE wt_conformance)
 target_compile_definitions(conformance PRIVATE WT_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
 add_test(NAME conformance.rows COMMAND conformance --check)

@@ -1,4 +1,4 @@
-#include "tests/unit/gateway/echo.h"
+#include "tests/echo/echo.h"
 
 #include <charconv>
 

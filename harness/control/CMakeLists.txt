@@ -1,2 +1,0 @@
-# The HTTP control API.
-wt_library(control COLD DEPS report embed LINK Threads::Threads)

@@ -1,2 +1,0 @@
-# Fault points, rules and matching.
-wt_library(faults DEPS kernel)

@@ -1,2 +1,0 @@
-# Versioned key store: compare-and-set, lists, ranges.
-wt_library(metadata DEPS network formats faults kernel)

@@ -1,2 +1,0 @@
-# Store of immutable objects.
-wt_library(objects DEPS network formats faults kernel)

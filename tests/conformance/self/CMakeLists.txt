@@ -1,1 +1,0 @@
-wt_test(conformance self DEPS conformance)

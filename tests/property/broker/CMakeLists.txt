@@ -1,1 +1,0 @@
-wt_test(property broker DEPS cluster clients kafka_wire RAPIDCHECK TIMEOUT 600)

@@ -1,1 +1,0 @@
-wt_test(property cluster DEPS cluster clients kafka_wire)

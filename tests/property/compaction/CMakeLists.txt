@@ -1,1 +1,0 @@
-wt_test(property compaction DEPS broker RAPIDCHECK)

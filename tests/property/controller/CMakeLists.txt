@@ -1,1 +1,0 @@
-wt_test(property controller RAPIDCHECK DEPS controller network faults kernel)

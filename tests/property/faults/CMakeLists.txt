@@ -1,1 +1,0 @@
-wt_test(property faults DEPS faults RAPIDCHECK)

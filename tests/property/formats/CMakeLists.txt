@@ -1,1 +1,0 @@
-wt_test(property formats DEPS formats RAPIDCHECK)

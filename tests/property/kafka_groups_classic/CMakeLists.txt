@@ -1,1 +1,0 @@
-wt_test(property kafka_groups_classic DEPS kafka_groups_classic RAPIDCHECK)

@@ -1,1 +1,0 @@
-wt_test(property kafka_groups_consumer DEPS kafka_groups_consumer RAPIDCHECK)

@@ -1,1 +1,0 @@
-wt_test(property kafka_sasl DEPS cluster kafka_sasl kafka_wire RAPIDCHECK TIMEOUT 600)

@@ -1,1 +1,0 @@
-wt_test(property kafka_transactions DEPS kafka_transactions kafka_wire RAPIDCHECK)

@@ -1,1 +1,0 @@
-wt_test(property kafka_wire DEPS kernel kafka_wire kafka_wire_json RAPIDCHECK)

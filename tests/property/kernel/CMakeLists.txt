@@ -1,1 +1,0 @@
-wt_test(property kernel DEPS kernel RAPIDCHECK)

@@ -1,1 +1,0 @@
-wt_test(property metadata DEPS metadata RAPIDCHECK)

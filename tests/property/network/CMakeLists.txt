@@ -1,1 +1,0 @@
-wt_test(property network DEPS network RAPIDCHECK TIMEOUT 900)

@@ -1,1 +1,0 @@
-wt_test(property objects DEPS objects RAPIDCHECK)

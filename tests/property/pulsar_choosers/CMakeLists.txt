@@ -1,1 +1,0 @@
-wt_test(property pulsar_choosers DEPS pulsar_choosers RAPIDCHECK)

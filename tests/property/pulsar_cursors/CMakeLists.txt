@@ -1,1 +1,0 @@
-wt_test(property pulsar_cursors DEPS pulsar_cursors RAPIDCHECK)

@@ -1,1 +1,0 @@
-wt_test(property stream DEPS stream RAPIDCHECK)

@@ -1,1 +1,0 @@
-wt_test(unit broker DEPS broker)

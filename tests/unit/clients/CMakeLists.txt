@@ -1,1 +1,0 @@
-wt_test(unit clients DEPS cluster clients kafka_wire)

@@ -1,1 +1,0 @@
-wt_test(unit cluster DEPS cluster clients kafka_wire)

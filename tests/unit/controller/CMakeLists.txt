@@ -1,1 +1,0 @@
-wt_test(unit controller DEPS controller network faults kernel)

@@ -1,5 +1,0 @@
-pkg_check_modules(rdkafka IMPORTED_TARGET rdkafka)
-wt_test(unit embed DEPS embed cli)
-if(TARGET unit_embed AND TARGET PkgConfig::rdkafka)
-  target_link_libraries(unit_embed PRIVATE PkgConfig::rdkafka)
-endif()

@@ -1,1 +1,0 @@
-wt_test(unit formats DEPS formats)

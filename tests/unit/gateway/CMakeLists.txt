@@ -1,1 +1,0 @@
-wt_test(unit gateway DEPS gateway journal network formats faults kernel)

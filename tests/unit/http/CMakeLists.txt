@@ -1,1 +1,0 @@
-wt_test(unit http DEPS formats)

@@ -1,1 +1,0 @@
-wt_test(unit journal DEPS journal network formats faults kernel)

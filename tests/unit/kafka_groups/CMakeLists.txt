@@ -1,1 +1,0 @@
-wt_test(unit kafka_groups DEPS cluster kafka_groups kafka_wire)

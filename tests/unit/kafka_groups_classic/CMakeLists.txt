@@ -1,1 +1,0 @@
-wt_test(unit kafka_groups_classic DEPS cluster kafka_groups_classic)

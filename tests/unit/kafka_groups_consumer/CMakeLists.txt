@@ -1,1 +1,0 @@
-wt_test(unit kafka_groups_consumer DEPS cluster kafka_groups_consumer kafka_wire)

@@ -1,1 +1,0 @@
-wt_test(unit kafka_handlers DEPS cluster kafka_wire)

@@ -1,1 +1,0 @@
-wt_test(unit kafka_sasl DEPS kafka_sasl)

@@ -1,1 +1,0 @@
-wt_test(unit kernel DEPS kernel)

@@ -1,1 +1,0 @@
-wt_test(unit pulsar_handlers DEPS cluster pulsar_handlers kafka_wire)

@@ -1,1 +1,0 @@
-wt_test(unit pulsar_wire DEPS pulsar_wire)
