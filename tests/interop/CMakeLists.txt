@@ -27,6 +27,7 @@ if(Python3_FOUND AND TARGET wavetank)
   add_interop(librdkafka_transactions interop
               ${CMAKE_CURRENT_SOURCE_DIR}/librdkafka/test_librdkafka_transactions.py)
   add_interop(librdkafka_groups interop ${CMAKE_CURRENT_SOURCE_DIR}/scenario.py librdkafka)
+  set_tests_properties(interop.librdkafka_groups PROPERTIES COST 100)  # what takes longest begins first
 
   # These come from a registry when their test runs: `./dev interop`, not `./dev test`.
   foreach(client confluent_kafka kafka_python aiokafka java_4_4_0 java_3_4_1 java_2_1_1 franz_go kafkajs

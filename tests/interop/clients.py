@@ -204,7 +204,8 @@ class Rust(Client):
         need("cargo", "gcc", "make")
         self.copy(folder)
         run(["cargo", "fetch", "--quiet"], folder, 300, "cargo fetch", fetch=True)
-        run(["cargo", "build", "--quiet", "--offline"], folder, 1200, "cargo build", fetch=False)
+        # A few thousand records need no optimised librdkafka.
+        run(["cargo", "build", "--quiet", "--offline"], folder, 1200, "cargo build", fetch=False, env={"CFLAGS": "-O0 -g0"})
 
     def words(self, folder):
         return [os.path.join(folder, "target", "debug", "client")]
