@@ -174,25 +174,26 @@ void Cluster::start_broker(BrokerSlot& slot) {
   options.follower.controller_node = controller_node_;
   const auto index = static_cast<std::size_t>(slot.id - options_.first_broker_id);
   if (index < options_.racks.size()) options.follower.rack = options_.racks[index];
+  std::vector<controller::Endpoint>& endpoints = options.follower.endpoints.change();
   controller::Endpoint endpoint;
   endpoint.listener = options.listener;
   endpoint.host = slot.host;
   endpoint.port = slot.port;
   endpoint.protocol = protocol_name(options_.security.protocol);
-  options.follower.endpoints.push_back(endpoint);
+  endpoints.push_back(endpoint);
   if (options_.pulsar) {
     endpoint.listener = endpoint.protocol = pulsar::kPulsarListener;
     endpoint.port = slot.pulsar_port;
-    options.follower.endpoints.push_back(endpoint);
+    endpoints.push_back(endpoint);
     endpoint.listener = endpoint.protocol = pulsar::kHttpListener;
     endpoint.port = slot.http_port;
-    options.follower.endpoints.push_back(std::move(endpoint));
+    endpoints.push_back(std::move(endpoint));
   }
-  options.follower.profile = {{"log.kind", "shared"},
-                              {"storage.profile", "OBJECT_WAL_SYNC_OBJECT"},
-                              {"kafka.profile", options_.profile}};
+  options.follower.profile.change() = {{"log.kind", "shared"},
+                                       {"storage.profile", "OBJECT_WAL_SYNC_OBJECT"},
+                                       {"kafka.profile", options_.profile}};
   for (const kafka::FeatureRange& feature : kafka::find_profile(options_.profile)->supported_features)
-    options.follower.features[std::string(feature.name)] = {feature.min, feature.max};
+    options.follower.features.change()[std::string(feature.name)] = {feature.min, feature.max};
   slot.broker = &process.emplace<broker::Broker>(process, calls_, streams_, rules_, options);
 
   kafka::ServiceOptions service;

@@ -59,8 +59,8 @@ json::array describe_brokers(const Cluster& cluster) {
     item["status"] = status_name(cluster.status(id));
     const controller::BrokerState* state = image == nullptr ? nullptr : image->broker(id);
     item["fenced"] = state == nullptr || state->fenced;
-    if (state != nullptr && !state->endpoints.empty()) {
-      item["address"] = state->endpoints.front().host + ":" + std::to_string(state->endpoints.front().port);
+    if (state != nullptr && !state->endpoints->empty()) {
+      item["address"] = state->endpoints->front().host + ":" + std::to_string(state->endpoints->front().port);
     }
     brokers.emplace_back(std::move(item));
   }

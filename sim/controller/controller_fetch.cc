@@ -56,6 +56,7 @@ void Controller::answer_fetch(CallId id, MetadataOffset from_offset) {
 void Controller::answer_waiting() {
   std::vector<Waiting> ready;
   std::vector<Waiting> later;
+  ready.reserve(waiting_.size());
   for (const Waiting& fetch : waiting_) {
     const bool due = fetch.from_offset < image_->end_offset() || fetch.deadline_ns <= process_.now();
     (due ? ready : later).push_back(fetch);

@@ -17,18 +17,24 @@ namespace wt::controller {
 template <class T>
 class CowPtr {
  public:
-  CowPtr() : value_(std::make_shared<T>()) {}
+  // All that are empty share one value, which nobody owns: most stay so, or are replaced at once.
+  CowPtr() : value_(std::shared_ptr<T>(), const_cast<T*>(&nothing())) {}
   explicit CowPtr(T value) : value_(std::make_shared<T>(std::move(value))) {}
   const T& operator*() const noexcept { return *value_; }
   const T* operator->() const noexcept { return value_.get(); }
   T& change() {
-    if (value_.use_count() > 1) value_ = std::make_shared<T>(*value_);
+    if (value_.use_count() != 1) value_ = std::make_shared<T>(*value_);
     return *value_;
   }
   // Whether both share one value. Values that are equal by chance do not count.
   friend bool operator==(const CowPtr& a, const CowPtr& b) noexcept { return a.value_ == b.value_; }
 
  private:
+  static const T& nothing() {
+    static const T* const kNothing = new T();  // clusters may outlive the end of main()
+    return *kNothing;
+  }
+
   std::shared_ptr<T> value_;
 };
 

@@ -30,10 +30,10 @@ struct FollowerOptions {
   BrokerId broker = 0;
   NodeId node = 0;
   NodeId controller_node = 0;
-  std::vector<Endpoint> endpoints;
+  CowPtr<std::vector<Endpoint>> endpoints;
   std::string rack;
-  std::map<std::string, FeatureRange> features;
-  BrokerProfile profile;
+  CowPtr<std::map<std::string, FeatureRange>> features;
+  CowPtr<BrokerProfile> profile;
 
   DurationNs heartbeat_interval_ns = 2 * kSecond_ns;
   DurationNs fetch_wait_ns = 5 * kSecond_ns;  // how long the controller may hold a poll

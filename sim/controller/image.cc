@@ -49,7 +49,7 @@ const std::string* TopicState::property(std::string_view key) const noexcept {
 }
 
 const Endpoint* BrokerState::endpoint(std::string_view listener) const noexcept {
-  for (const Endpoint& endpoint : endpoints) {
+  for (const Endpoint& endpoint : *endpoints) {
     if (endpoint.listener == listener) return &endpoint;
   }
   return nullptr;
@@ -231,8 +231,8 @@ void MetadataImage::on(const RegisterBrokerRecord& record) {
   state.broker_epoch = record.broker_epoch;
   state.endpoints = record.endpoints;
   state.rack = record.rack;
-  state.features.change() = record.features;
-  state.profile.change() = record.profile;
+  state.features = record.features;
+  state.profile = record.profile;
   state.fenced = record.fenced;
   brokers_.change().insert_or_assign(record.broker, std::move(state));
 }
@@ -335,8 +335,8 @@ std::uint64_t MetadataImage::digest() const {
   std::uint64_t hash = static_cast<std::uint64_t>(end_offset_);
   const auto fold_record = [&hash](const Record& record) { hash = fold64(hash, record_digest(record)); };
   for (const auto& [id, b] : *brokers_) {
-    fold_record(RegisterBrokerRecord{id, b.incarnation, b.broker_epoch, b.endpoints, b.rack, *b.features,
-                                     *b.profile, b.fenced});
+    fold_record(RegisterBrokerRecord{id, b.incarnation, b.broker_epoch, b.endpoints, b.rack, b.features,
+                                     b.profile, b.fenced});
     hash = fold64(hash, b.shutting_down ? 1 : 0);
   }
   for_each_topic([&](const TopicState& topic) {

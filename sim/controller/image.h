@@ -53,9 +53,9 @@ struct BrokerState {
   BrokerId broker = kNoBroker;
   Uuid incarnation;
   std::int64_t broker_epoch = 0;
-  std::vector<Endpoint> endpoints;
   std::string rack;
   // Shared, since every change of a broker copies all of them.
+  CowPtr<std::vector<Endpoint>> endpoints;
   CowPtr<std::map<std::string, FeatureRange>> features;
   CowPtr<BrokerProfile> profile;
   bool fenced = true;

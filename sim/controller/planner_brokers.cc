@@ -6,9 +6,9 @@ namespace wt::controller {
 namespace {
 
 bool same_registration(const BrokerState& broker, const RegisterBroker& request) {
-  return broker.incarnation == request.incarnation && broker.endpoints == request.endpoints &&
-         broker.rack == request.rack && *broker.features == request.features &&
-         *broker.profile == request.profile;
+  return broker.incarnation == request.incarnation && *broker.endpoints == *request.endpoints &&
+         broker.rack == request.rack && *broker.features == *request.features &&
+         *broker.profile == *request.profile;
 }
 
 Error stale_epoch(BrokerId broker, std::int64_t broker_epoch) {

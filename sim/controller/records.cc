@@ -19,10 +19,10 @@ void walk(Walker& w, const RegisterBrokerRecord& r) {
   w("broker", r.broker);
   w("incarnation", r.incarnation);
   w("broker_epoch", r.broker_epoch);
-  w("endpoints", r.endpoints);
+  w("endpoints", *r.endpoints);
   w("rack", r.rack);
-  w("features", r.features);
-  w("profile", r.profile);
+  w("features", *r.features);
+  w("profile", *r.profile);
   w("fenced", r.fenced);
 }
 template <class Walker, class BrokerAndEpoch>

@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include "sim/controller/cow_map.h"
 #include "sim/controller/scram.h"
 #include "sim/formats/uuid.h"
 #include "sim/kernel/time.h"
@@ -47,10 +48,10 @@ struct RegisterBrokerRecord {
   BrokerId broker = kNoBroker;
   Uuid incarnation;
   std::int64_t broker_epoch = 0;
-  std::vector<Endpoint> endpoints;
+  CowPtr<std::vector<Endpoint>> endpoints;
   std::string rack;  // empty: none
-  std::map<std::string, FeatureRange> features;
-  BrokerProfile profile;
+  CowPtr<std::map<std::string, FeatureRange>> features;
+  CowPtr<BrokerProfile> profile;
   bool fenced = true;
 };
 struct UnregisterBrokerRecord {

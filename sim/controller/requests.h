@@ -29,10 +29,10 @@ struct RegisterBroker {
   std::string cluster_id;
   BrokerId broker = kNoBroker;
   Uuid incarnation;  // new at every start of the process
-  std::vector<Endpoint> endpoints;
+  CowPtr<std::vector<Endpoint>> endpoints;
   std::string rack;
-  std::map<std::string, FeatureRange> features;
-  BrokerProfile profile;
+  CowPtr<std::map<std::string, FeatureRange>> features;
+  CowPtr<BrokerProfile> profile;
 };
 
 struct BrokerHeartbeat {

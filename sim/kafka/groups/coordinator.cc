@@ -73,15 +73,16 @@ Task<GroupAnswer> GroupCoordinator::run(const GroupCall& call, const GroupOperat
 // --- following the metadata ---
 
 void GroupCoordinator::on_metadata(const controller::ImagePtr& before, const controller::ImagePtr& now) {
-  auto deleted = std::make_shared<DeletedTopics>();
+  DeletedTopics deleted;
   bool own_topic_changed = false;
   controller::MetadataImage::for_each_changed_topic(
       *before, *now, [&](const controller::TopicState* old, const controller::TopicState* topic) {
-        if (topic == nullptr) deleted->push_back({old->name, old->topic_id});
+        if (topic == nullptr) deleted.push_back({old->name, old->topic_id});
         own_topic_changed = own_topic_changed || (topic == nullptr ? old : topic)->name == kOffsetsTopic;
       });
-  if (!deleted->empty()) {
-    for (const auto& [number, shard] : shards_) shard->on_topics_deleted(deleted);
+  if (!deleted.empty()) {
+    const auto shared = std::make_shared<DeletedTopics>(std::move(deleted));
+    for (const auto& [number, shard] : shards_) shard->on_topics_deleted(shared);
   }
   if (own_topic_changed) update_shards();
 }

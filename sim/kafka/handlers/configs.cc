@@ -313,7 +313,7 @@ std::optional<std::string> Describer::static_value(std::string_view key) const {
   const auto endpoint = context_.broker.endpoint_of(context_.broker.id());
   if (!endpoint) return std::nullopt;
   if (key == "listeners") {
-    const auto& listeners = image_.broker(context_.broker.id())->endpoints;
+    const auto& listeners = *image_.broker(context_.broker.id())->endpoints;
     const auto own = std::find_if(listeners.begin(), listeners.end(), [&endpoint](const auto& listener) {
       return listener.host == endpoint->host && listener.port == endpoint->port;
     });

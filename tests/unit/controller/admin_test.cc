@@ -35,10 +35,10 @@ void register_broker(TestCluster& cluster) {
   RegisterBroker request;
   request.cluster_id = ControllerOptions().cluster_id;
   request.broker = 1;
-  request.features = {{"eligible.leader.replicas.version", {0, 1}},
-                      {"group.version", {0, 1}},
-                      {"metadata.version", {7, 33}},
-                      {"transaction.version", {0, 2}}};
+  request.features.change() = {{"eligible.leader.replicas.version", {0, 1}},
+                               {"group.version", {0, 1}},
+                               {"metadata.version", {7, 33}},
+                               {"transaction.version", {0, 2}}};
   REQUIRE(cluster.ask(request)->error.ok());
 }
 

@@ -12,7 +12,7 @@ RegisterBroker registration(BrokerId broker, std::uint64_t incarnation) {
   request.cluster_id = ControllerOptions().cluster_id;
   request.broker = broker;
   request.incarnation = Uuid::from_halves(incarnation, 1);
-  request.profile = {{"log.kind", "shared"}, {"storage.profile", "object"}};
+  request.profile.change() = {{"log.kind", "shared"}, {"storage.profile", "object"}};
   return request;
 }
 

@@ -91,9 +91,9 @@ class TestCluster {
     follower.cluster_id = options_.controller.cluster_id;
     follower.node = nodes_[id];
     follower.controller_node = controller_node_;
-    follower.endpoints = {Endpoint{"PLAINTEXT", "127.0.0.1", 9091 + id, "PLAINTEXT"}};
-    follower.profile = {{"log.kind", "shared"}, {"storage.profile", "object"}};
-    if (options_.profiles.contains(id)) follower.profile = options_.profiles.at(id);
+    follower.endpoints.change() = {Endpoint{"PLAINTEXT", "127.0.0.1", 9091 + id, "PLAINTEXT"}};
+    follower.profile.change() = {{"log.kind", "shared"}, {"storage.profile", "object"}};
+    if (options_.profiles.contains(id)) follower.profile.change() = options_.profiles.at(id);
     followers_[id] = &process.emplace<MetadataFollower>(process, calls_, rules_, follower);
     followers_[id]->start();
   }

@@ -329,8 +329,8 @@ TEST_CASE("records as text", "[controller][records]") {
       "partition_epoch=4");
   RegisterBrokerRecord registered;
   registered.broker = 1;
-  registered.endpoints = {Endpoint{"PLAINTEXT", "127.0.0.1", 9092, "PLAINTEXT"}};
-  registered.profile = {{"a", "b"}};
+  registered.endpoints.change() = {Endpoint{"PLAINTEXT", "127.0.0.1", 9092, "PLAINTEXT"}};
+  registered.profile.change() = {{"a", "b"}};
   CHECK(to_text(registered) ==
         "RegisterBroker broker=1 incarnation=AAAAAAAAAAAAAAAAAAAAAA broker_epoch=0 "
         "endpoints=[['PLAINTEXT','127.0.0.1',9092,'PLAINTEXT']] rack='' features=[] profile=['a','b'] "
