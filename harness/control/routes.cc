@@ -96,7 +96,7 @@ constexpr Route kRoutes[] = {
     {"POST", "/v1/clients/{name}/{word}",
      "send, poll, commit, seek, leave, begin_transaction, commit_transaction, abort_transaction, "
      "send_offset, acknowledge, negative_acknowledge, create_topic, delete_topic, delete_records, "
-     "run_program, pause, resume",
+     "request, run_program, pause, resume",
      R"({"topic":"orders","value":["a","b"]})", order_client},
     {"GET", "/v1/brokers", "all brokers with status and address", "", list_brokers},
     {"POST", "/v1/brokers/{id}/crash", "kill a broker: memory gone, connections broken, port refused", "",

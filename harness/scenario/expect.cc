@@ -14,6 +14,8 @@ std::string differing(const std::string& name, const value& found, const value& 
 std::string compare_objects(const std::string& path, const object& found, const object& wanted);
 
 std::string compare(const std::string& name, const value& found, const value& wanted) {
+  if (name == "response" && wanted.is_string())
+    return compare(name, found, cluster::parse_answer(cluster::view(wanted.get_string())));
   if (found.is_array() && wanted.is_int64()) {
     const auto size = static_cast<std::int64_t>(found.get_array().size());
     return size == wanted.get_int64() ? "" : differing("the number of " + name, size, wanted);

@@ -2,6 +2,7 @@
 
 #include "harness/embed/session_json.h"
 #include "harness/scenario/schema.h"
+#include "sim/cluster/client_orders.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -16,6 +17,18 @@ Status at_line(int line, std::string_view sentence) {
 // `key: "…"`, when there is something.
 void add_text(std::string& out, const char* key, const std::string& value) {
   if (!value.empty()) out += std::string(key) + ": " + in_quotes(value) + "\n";
+}
+
+// The schema cannot tell what is wrong with JSON in a text; empty: nothing.
+std::string wrong_json(const Step& step) {
+  const cluster::json::value* const response = step.expect ? step.expect->if_contains("response") : nullptr;
+  if (response != nullptr && step.expect->contains("error")) return "With an error there is no response.";
+  if (response != nullptr && !cluster::parse_object(cluster::view(response->as_string())).ok())
+    return "The response that is expected is no JSON object.";
+  if (step.word() != "request") return "";
+  Fields fields(step.call);
+  cluster::read_operation(clients::Operation::Kind::request, fields, nullptr);
+  return fields.error();
 }
 
 // What a step says and nobody would look at; empty: nothing.
@@ -78,6 +91,7 @@ StatusOr<Scenario> parse_scenario(std::string_view text) {
     if (step.call.size() > 1 && step.call.contains("do") && step.call.contains("get"))
       return at_line(step.line, "A step either does something or looks at something.");
     if (const std::string problem = useless(step); !problem.empty()) return at_line(step.line, problem);
+    if (const std::string problem = wrong_json(step); !problem.empty()) return at_line(step.line, problem);
     if (step.background && step.name.empty())
       return at_line(step.line, "What goes on in the background needs a name.");
   }

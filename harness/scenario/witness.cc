@@ -31,6 +31,26 @@ bool compacts(const object& call) {
   return policy && policy->find("compact") != std::string::npos;
 }
 
+// The topics that the body of a Produce or a DeleteTopics names.
+void add_topics(const value& part, bool is_name, std::set<std::string>& out) {
+  if (part.is_string() && is_name) out.emplace(cluster::view(part.get_string()));
+  if (part.is_array()) {
+    for (const value& item : part.get_array()) add_topics(item, is_name, out);
+  }
+  if (!part.is_object()) return;
+  for (const auto& field : part.get_object())
+    add_topics(field.value(), field.key() == "name" || field.key() == "topicNames", out);
+}
+
+// No client knows what becomes of them.
+void add_topics_changed_by(const object& request, std::set<std::string>& out) {
+  const std::optional<std::string> api = text_at(request, "api");
+  if (api != "Produce" && api != "DeleteTopics") return;
+  if (request.contains("topic")) out.insert(topic_at(request, "topic"));
+  const StatusOr<object> body = cluster::parse_object(text_at(request, "body").value_or("{}"));
+  if (body.ok()) add_topics(*body, false, out);
+}
+
 }  // namespace
 
 std::set<std::string> compacted_topics(const cluster::Cluster& cluster) {
@@ -49,6 +69,7 @@ std::set<std::string> compacted_topics(const cluster::Cluster& cluster) {
 
 void Witness::see(const Step& step, const cluster::Cluster& cluster) {
   if (step.word() == "delete_topic") known_.deleted.insert(topic_at(step.call, "name"));
+  if (step.word() == "request") add_topics_changed_by(step.call, known_.deleted);
   const std::string point = text_at(step.call, "point").value_or("");
   if (!point.empty() &&
       std::string_view("pulsar.command.received").starts_with(point.substr(0, point.find('*'))) &&

@@ -64,6 +64,9 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"leave", "{client} leaves"},
     {"acknowledge", "{client} acknowledges[ {value}][, cumulative: {cumulative}]"},
     {"negative_acknowledge", "{client} wants again what it has got[: {value}]"},
+    {"request",
+     "{client} sends {api} v{version}[ to broker {broker}][ to the leader of {topic}][-{partition}][ to the "
+     "coordinator of {group}][ to the coordinator of {transaction}]"},
     {"delete_records", "{client} deletes the records of {topic}[-{partition}][ before offset {offset}]"},
     {"run_program", "{client} does {operations}[, {rounds} times]"},
     {"advance", "{ms} ms pass"},
@@ -138,13 +141,17 @@ std::string in_words(const Step& step) {
   // A Pulsar producer need not name its topic.
   if (word == "send" && !step.call.contains("topic"))
     return filled("{client} sends {value}[ to partition {partition}]", step.call, whole);
-  return filled(found->text, step.call, whole);
+  const value* const body = step.call.if_contains("body");
+  const std::string asked = body == nullptr ? "" : text_of(cluster::parse_answer(text_of(*body)));
+  return filled(found->text, step.call, whole) + (asked.empty() ? "" : " " + asked);
 }
 
 std::string outcome_in_words(const object& answer, const Step& step) {
   if (const value* error = answer.if_contains("error"))
     return ": " + (error->is_object() ? text_of(error->get_object().at("code")) : text_of(*error));
   if (const value* offset = answer.if_contains("base_offset")) return ": offset " + text_of(*offset);
+  if (const value* response = answer.if_contains("response"))
+    return ": " + (response->is_string() ? text_of(*response) : cluster::json::serialize(*response));
   if (const value* entry = answer.if_contains("entry"))
     return *entry == -1 ? ": known already" : ": entry " + text_of(*entry);
   if (const value* records = answer.if_contains("records"))

@@ -253,6 +253,8 @@ Task<Outcome> Actor::administer(const Operation& operation) {
     outcome.result = co_await admin_->create_topic(topic, operation.partitions);
   } else if (operation.kind == Operation::Kind::delete_topic) {
     outcome.result = co_await admin_->delete_topic(topic);
+  } else if (operation.kind == Operation::Kind::request) {
+    outcome.result = co_await admin_->send(*operation.request, outcome.response);
   } else {
     outcome.result = co_await admin_->delete_records(topic, operation.batch.partition, operation.offset);
   }

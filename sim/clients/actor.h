@@ -37,6 +37,7 @@ struct Operation {
     create_topic,
     delete_topic,
     delete_records,
+    request,
   };
   Kind kind = Kind::send;
   Outgoing batch;           // send; its topic, partition and values also of others that name them
@@ -46,6 +47,7 @@ struct Operation {
   DurationNs wait_ns = 30 * kSecond_ns;
   bool cumulative = false;       // acknowledge
   std::int32_t partitions = -1;  // create_topic
+  std::shared_ptr<const WrittenRequest> request;
 };
 
 struct Job {
@@ -60,6 +62,7 @@ struct Outcome {
   std::int64_t base_offset = -1;
   std::optional<std::int64_t> entry;  // instead, of a Pulsar producer
   std::vector<Received> records;
+  std::string response;       // to a request, as JSON
   std::int32_t failures = 0;  // of a program: operations that had to be done anew
 };
 

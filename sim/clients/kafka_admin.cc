@@ -1,6 +1,8 @@
 #include "sim/clients/kafka_admin.h"
 
+#include "sim/kafka/wire/messages/produce.h"
 #include "sim/kafka/wire/messages/topics.h"
+#include "sim/kafka/wire/trace_text.h"
 
 namespace wt::clients {
 
@@ -80,6 +82,42 @@ Task<Result> KafkaAdmin::delete_records(const std::string& topic, std::int32_t p
   wanted.offset = offset;
   const Question question{21, 2, &request, &of_trimming, topic, partition};
   co_return co_await insist(question);
+}
+
+// Asked anew each time: nobody reads in the answers that what was believed is wrong.
+Task<std::int32_t> KafkaAdmin::addressee(const WrittenRequest& request) {
+  if (request.broker >= 0) co_return request.broker;
+  client_.forget(request.topic);
+  client_.forget_coordinators();
+  if (request.coordinator)
+    co_return co_await client_.coordinator(*request.coordinator, request.coordinator_key);
+  if (request.topic.empty()) co_return client_.any_broker();
+  co_return co_await client_.leader(request.topic, request.partition);
+}
+
+Task<Result> KafkaAdmin::send(const WrittenRequest& request, std::string& response) {
+  const TimeNs deadline_ns = saturating_add(client_.process().now(), kMaxBlock_ns);
+  std::int32_t broker = -1;
+  KafkaConnection* connection = nullptr;
+  for (;;) {
+    broker = co_await addressee(request);
+    connection = co_await client_.reach(broker);
+    if (connection != nullptr) break;
+    const bool again = co_await client_.back_off(deadline_ns);
+    if (!again) co_return Result{ErrorCode::kBrokerNotAvailable};
+  }
+  const Result lost{.error = ErrorCode::kNetworkException, .unknown = true};
+  const auto* const produce = request.body.get<kafka::ProduceRequest>();
+  if (produce != nullptr && produce->acks == 0) {
+    response = "{}";
+    co_return connection->send_only(*request.api, request.version, produce).ok() ? Result() : lost;
+  }
+  const DurationNs more_ns = request.wait_ns - kDefaultRequestTimeout_ns;
+  const StatusOr<AnyMessage> answer =
+      co_await client_.exchange(broker, *request.api, request.version, request.body.object(), more_ns);
+  if (!answer.ok()) co_return lost;
+  response = kafka::trace_text(answer->table(), answer->object(), request.version);
+  co_return Result();
 }
 
 }  // namespace wt::clients

@@ -6,6 +6,20 @@
 
 namespace wt::clients {
 
+// A request as somebody has written it, which no client that keeps the rules need ever make.
+struct WrittenRequest {
+  const kafka::ApiSpec* api = nullptr;
+  kafka::Version version = 0;
+  kafka::AnyMessage body;
+  DurationNs wait_ns = kDefaultRequestTimeout_ns;
+  // Who gets it: one of these, or else any broker.
+  std::int32_t broker = -1;
+  std::string topic;  // the leader of its partition
+  std::int32_t partition = 0;
+  std::optional<CoordinatorOf> coordinator;
+  std::string coordinator_key;
+};
+
 class KafkaAdmin {
  public:
   KafkaAdmin(Process& process, const Surroundings& surroundings, const std::string& client_id)
@@ -18,8 +32,11 @@ class KafkaAdmin {
   Task<Result> delete_topic(const std::string& name);
   // All before the offset; -1: all.
   Task<Result> delete_records(const std::string& topic, std::int32_t partition, std::int64_t offset);
+  // Sent once. Whatever is answered is a success, and stands in `response` as JSON.
+  Task<Result> send(const WrittenRequest& request, std::string& response);
 
  private:
+  Task<std::int32_t> addressee(const WrittenRequest& request);
   struct Question;
   Task<Result> insist(const Question& question);
 

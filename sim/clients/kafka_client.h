@@ -58,6 +58,8 @@ class KafkaClient {
   std::int32_t any_broker() const { return surroundings_.brokers[next_broker_]; }
   void avoid_broker() { next_broker_ = (next_broker_ + 1) % surroundings_.brokers.size(); }
 
+  // Null: it takes no connection.
+  Task<KafkaConnection*> reach(std::int32_t broker);
   // An error when there was no connection or no answer; the request may have been carried out.
   // `more_ns`: how much longer than usual the answer may take.
   template <class Response, class Request>
@@ -115,7 +117,6 @@ class KafkaClient {
   // -1: nobody could tell.
   Task<std::int32_t> leader(const std::string& topic, std::int32_t partition);
   Task<std::int32_t> coordinator(CoordinatorOf type, const std::string& key);
-  // What it believed was wrong, or may be.
   // What was known of it is not true any more. The broker that told it may be cut off: another one is asked.
   void forget(const std::string& topic) {
     topics_.erase(topic);
@@ -124,7 +125,6 @@ class KafkaClient {
   void forget_coordinators() { coordinators_.clear(); }
 
  private:
-  Task<KafkaConnection*> reach(std::int32_t broker);
   Task<bool> refresh(std::int32_t broker, const std::string& topic);
 
   Process& process_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/controller/names.h"
+#include "sim/kafka/wire/json/from_json.h"
 
 namespace wt::cluster {
 
@@ -145,6 +146,44 @@ std::optional<Options> read_kind(Fields& fields, std::string_view kind, const st
   return options;
 }
 
+void read_addressee(Fields& fields, clients::WrittenRequest& request) {
+  const bool named[] = {fields.has("broker"), fields.has("topic"), fields.has("group"),
+                        fields.has("transaction")};
+  if (std::count(std::begin(named), std::end(named), true) > 1)
+    fields.fail("A request goes to one broker: name one of 'broker', 'topic', 'group' and 'transaction'.");
+  if (fields.has("partition") && !fields.has("topic")) fields.fail("A 'partition' needs its 'topic'.");
+  request.broker =
+      static_cast<std::int32_t>(fields.number("broker", -1, -1, std::numeric_limits<std::int32_t>::max()));
+  request.topic = fields.text("topic", "");
+  request.partition = static_cast<std::int32_t>(fields.number("partition", 0, 0, kMaxPartition));
+  if (fields.has("group")) request.coordinator = clients::CoordinatorOf::group;
+  if (fields.has("transaction")) request.coordinator = clients::CoordinatorOf::transaction;
+  request.coordinator_key = fields.text(fields.has("group") ? "group" : "transaction", "");
+}
+
+clients::WrittenRequest read_request(Fields& fields) {
+  clients::WrittenRequest request;
+  read_addressee(fields, request);
+  request.wait_ns = milliseconds(fields, "wait_ms", request.wait_ns);
+  const std::string name = fields.text("api");
+  for (const kafka::ApiSpec& api : kafka::all_apis()) {
+    if (api.name == name) request.api = &api;
+  }
+  if (request.api == nullptr) {
+    fields.fail("There is no API '" + name +
+                "'; they are called as in Kafka's protocol, such as ListOffsets.");
+    return request;
+  }
+  const schema::Table& table = *request.api->request;
+  request.version = static_cast<kafka::Version>(
+      fields.number("version", std::nullopt, table.versions.first, table.versions.last));
+  request.body = kafka::AnyMessage(table);
+  Status status = kafka::from_json(table, request.body.object(), fields.object_text("body"));
+  if (status.ok()) status = kafka::encode_any(table, request.body.object(), request.version).status();
+  if (!status.ok()) fields.fail("The 'body' is wrong: " + std::string(message_of(status)) + ".");
+  return request;
+}
+
 struct KindName {
   std::string_view name;
   Operation::Kind kind;
@@ -165,6 +204,7 @@ constexpr KindName kKinds[] = {
     {"create_topic", Operation::Kind::create_topic},
     {"delete_topic", Operation::Kind::delete_topic},
     {"delete_records", Operation::Kind::delete_records},
+    {"request", Operation::Kind::request},
 };
 
 }  // namespace
@@ -225,6 +265,8 @@ Operation read_operation(Operation::Kind kind, Fields& fields, const std::string
   if (kind == Operation::Kind::create_topic)
     operation.partitions = static_cast<std::int32_t>(fields.number("partitions", -1, -1, kMaxPartition));
   if (kind == Operation::Kind::delete_records) operation.offset = fields.number("offset", -1, -1);
+  if (kind == Operation::Kind::request)
+    operation.request = std::make_shared<clients::WrittenRequest>(read_request(fields));
   return operation;
 }
 

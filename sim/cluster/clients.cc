@@ -20,14 +20,24 @@ json::value text_or_null(const std::optional<std::string>& text) {
   return json::value(json::string(text->data(), text->size()));
 }
 
+std::string_view why_not(const Job& job, const clients::Result& result) {
+  if (job.operations.front().kind != Operation::Kind::request)
+    return result.unknown ? "The client gave up; whether it was carried out is not known."
+                          : "The client was refused.";
+  if (result.unknown)
+    return "No answer came in time, or the connection ended, as it does for a version that the broker does "
+           "not offer.";
+  if (result.error == kafka::ErrorCode::kBrokerNotAvailable)
+    return "There is no such broker, leader or coordinator, or it takes no connection.";
+  return "Only a kafka_admin sends requests, and in no program.";
+}
+
 std::string answer_of(const Job& job, const Outcome& outcome) {
   if (!outcome.result.ok()) {
     const std::string_view name = outcome.result.pulsar_error.empty()
                                       ? kafka::error_name(outcome.result.error)
                                       : outcome.result.pulsar_error;
-    return error_answer(name, outcome.result.unknown
-                                  ? "The client gave up; whether it was carried out is not known."
-                                  : "The client was refused.");
+    return error_answer(name, why_not(job, outcome.result));
   }
   json::object fields;
   if (job.program) {
@@ -35,6 +45,7 @@ std::string answer_of(const Job& job, const Outcome& outcome) {
     return ok_answer(std::move(fields));
   }
   const Operation::Kind kind = job.operations.front().kind;
+  if (kind == Operation::Kind::request) fields["response"] = parse_answer(outcome.response);
   if (outcome.entry) fields["entry"] = *outcome.entry;
   if (kind == Operation::Kind::send && !outcome.entry) fields["base_offset"] = outcome.base_offset;
   if (kind == Operation::Kind::poll) {

@@ -10,6 +10,7 @@
 //   {"do":"add_client","name":"till","pulsar_producer":{"topic":"orders","access_mode":"Shared"}}
 //   {"do":"add_client","name":"mail","pulsar_consumer":{"topic":"orders","subscription":"s","type":"Shared"}}
 //   {"do":"add_client","name":"ops","kafka_admin":{}}     for create_topic, delete_topic, delete_records
+//   {"do":"request","client":"ops","api":"ListGroups","version":4,"broker":1,"body":{}}
 //   {"do":"remove_client","client":"shop"}    it dies as a process does; also pause_client, resume_client
 //   {"do":"send","client":"shop","topic":"orders","partition":0,"key":"k","value":["a","b"]}   one batch
 //   {"do":"begin_transaction","client":"shop"}   also commit_transaction, abort_transaction

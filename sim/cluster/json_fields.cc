@@ -81,6 +81,12 @@ const json::array* Fields::array(std::string_view name) {
   return &value->get_array();
 }
 
+std::string Fields::object_text(std::string_view name) {
+  const json::value* const value = find(name);
+  if (value == nullptr) return "{}";
+  return value->is_string() ? std::string(view(value->get_string())) : json::serialize(*value);
+}
+
 void Fields::finish() {
   for (const auto& field : object_) {
     const std::string_view name(field.key().data(), field.key().size());

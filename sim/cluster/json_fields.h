@@ -33,6 +33,8 @@ class Fields {
   bool flag(std::string_view name, bool otherwise);
   const json::object* object(std::string_view name);
   const json::array* array(std::string_view name);
+  // An object, given as such or as JSON in a text, as text; an empty one when the field is missing.
+  std::string object_text(std::string_view name);
   // Complains about fields that nobody asked for.
   void finish();
   // The first one stays.

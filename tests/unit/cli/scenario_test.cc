@@ -56,6 +56,50 @@ TEST_CASE("a story ends at the first step that is not as told") {
   CHECK(unhit.problem.find("never hit") != std::string::npos);
 }
 
+TEST_CASE("a request that cannot be sent or checked is a mistake of its file") {
+  const std::pair<std::string, const char*> rows[] = {
+      {"request { api: 'Metdata' version: 1 }", "no API 'Metdata'"},
+      {"request { api: 'Metadata' version: 99 }", "'version'"},
+      {"request { api: 'Metadata' version: 1 broker: 1 group: 'g' }", "goes to one broker"},
+      {R"(request { api: 'Metadata' version: 1 body: '{"topic": 1}' })", "it has topics, "},
+      {R"(request { api: 'ListGroups' version: 1 body: '{"statesFilter": ["a"]}' })", "has no such field"},
+      {"request { api: 'Metadata' version: 1 } expect { response: '[' }", "no JSON object"},
+      {"request { api: 'Metadata' version: 1 } expect { error: 'X' response: '{}' }", "no response"},
+  };
+  for (const auto& [step, problem] : rows)
+    CHECK_THAT(problem_of("step { may_fail: true " + step + " }"), Catch::Contains(problem));
+}
+
+TEST_CASE("a request is sent as written") {
+  const auto outcome = [](const std::string& request, const std::string& rest) {
+    return played(
+               "step { create_topic { name: 't' partitions: 1 } }"
+               "step { add_client { name: 'p' kafka_producer {} } }"
+               "step { send { client: 'p' topic: 't' value: 'a' } }"
+               "step { add_client { name: 'ops' kafka_admin {} } }"
+               "step { request { client: 'ops' " +
+               request + " } " + rest + " } step { judge {} }")
+        .problem;
+  };
+  const std::string list = "api: 'ListGroups' version: 4";
+  CHECK(outcome(list, R"(expect { response: '{"errorCode": "NONE"}' })").empty());
+  CHECK(outcome(list, R"(expect { response: '{"groups": 1}' })") ==
+        "the number of response.groups is 0 instead of 1");
+  CHECK(outcome(list + " broker: 9", "").starts_with("BROKER_NOT_AVAILABLE: There is no such broker"));
+
+  const std::string fetch = R"(api: 'Fetch' version: 12 topic: 't' body: '{"maxWaitMs": 40000, "minBytes": 1,'
+      '"topics": [{"topic": "t", "partitions": [{"fetchOffset": 1}]}]}')";
+  CHECK(outcome(fetch, "").starts_with("NETWORK_EXCEPTION"));
+  CHECK(outcome(fetch + " wait_ms: 41000", "").empty());
+
+  // The producer is not blamed for these.
+  const std::string twin = R"(api: 'Produce' version: 9 topic: 't' body: '{"acks": 0, "topicData":'
+      '[{"name": "t", "partitionData": [{"records": {"values": ["a"]}}]}]}')";
+  CHECK(outcome(twin, "} step { partition { topic: 't' } within_ms: 10 expect { leo: 2 }").empty());
+  CHECK(outcome(R"(api: 'DeleteTopics' version: 5 body: '{"timeoutMs": 1000, "topicNames": ["t"]}')", "")
+            .empty());
+}
+
 TEST_CASE("formatting keeps comments and brings steps on one line") {
   const std::string text =
       "# first\n\nname:'x'  # behind\nstep{\n  # inside\n  crash_controller{}}\nstep {\n "

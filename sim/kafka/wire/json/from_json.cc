@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/formats/base64.h"
+#include "sim/formats/batch_builder.h"
 #include "sim/kafka/wire/error_code.h"
 
 namespace wt::kafka {
@@ -36,8 +37,10 @@ class JsonReader {
       }
       const Field* field = find(table, name);
       if (field == nullptr) {
-        return fail(path, absl::StrCat(table.name, " has no field \"",
-                                       absl::string_view(name.data(), name.size()), "\""));
+        std::string known;
+        for (const Field& one : table.all())
+          known += (known.empty() ? "; it has " : ", ") + schema::camel_name(one.name);
+        return fail(path, std::string(table.name) + " has no field \"" + std::string(name) + "\"" + known);
       }
       const Path here{path, field};
       if (!get_field(*field, object, inner, &here)) return false;
@@ -119,6 +122,40 @@ class JsonReader {
     out = Slice::copy_of(*bytes);
     return true;
   }
+  bool get_batch_option(formats::BatchOptions& options, const std::string& name, const json::value& value,
+                        const Path* path) {
+    if (name == "producerId") return get_integer(options.producer_id, value, path);
+    if (name == "producerEpoch") return get_integer(options.producer_epoch, value, path);
+    if (name == "baseSequence") return get_integer(options.base_sequence, value, path);
+    if (name != "transactional") return fail(path, "a batch has no field \"" + name + "\"");
+    options.transactional = value == true;
+    return value.is_bool() || fail(path, "transactional: true or false is wanted");
+  }
+  bool get_batch(Slice& out, const json::object& batch, const Path* path) {
+    formats::BatchOptions options;
+    formats::NewRecord record;
+    record.timestamp_ms = formats::kNoTimestamp;
+    const json::array* values = nullptr;
+    for (const auto& [key, value] : batch) {
+      const std::string name(key.data(), key.size());
+      if (name == "values") {
+        values = value.if_array();
+      } else if (name == "timestamp") {
+        if (!get_integer(record.timestamp_ms, value, path)) return false;
+      } else if (!get_batch_option(options, name, value, path)) {
+        return false;
+      }
+    }
+    if (values == nullptr || values->empty()) return fail(path, "values: one string or more are wanted");
+    formats::BatchBuilder builder(options);
+    for (const json::value& value : *values) {
+      if (!value.is_string()) return fail(path, "values: strings are wanted");
+      record.value = view(value.get_string());
+      builder.add(record);
+    }
+    out = builder.build();
+    return true;
+  }
   bool get_double(double& out, const json::value& value, const Path* path) {
     if (value.is_string()) {
       const std::string_view text = view(value.get_string());
@@ -166,7 +203,9 @@ class JsonReader {
         return get_bytes(as<Slice>(out), value, path);
       case FieldType::kRecords: {
         Slice bytes;
-        if (!get_bytes(bytes, value, path)) return false;
+        const bool read =
+            value.is_object() ? get_batch(bytes, value.get_object(), path) : get_bytes(bytes, value, path);
+        if (!read) return false;
         auto& records = as<SliceList>(out);
         records.clear();
         if (!bytes.empty()) records.push_back(bytes);

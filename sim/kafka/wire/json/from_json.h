@@ -4,6 +4,9 @@
 // numbers or names, bytes and records as base64, ids as 22 characters of base64. A name that the message
 // does not have, a value of the wrong kind or range, and null where no version allows it are errors that
 // say where. Nothing throws.
+//
+// Records may also be one batch in words, of which only the values are needed:
+// {"values":["a"],"timestamp":0,"producerId":7,"producerEpoch":0,"baseSequence":0,"transactional":false}
 #pragma once
 
 #include <string_view>
