@@ -168,7 +168,10 @@ int failed(const Status& status, int code) {
 }
 
 int run_file(const RunArguments& arguments, const File& file) {
-  const StatusOr<scenario::Scenario> parsed = scenario::parse_scenario(file.text);
+  StatusOr<scenario::Scenario> parsed = scenario::parse_scenario(file.text);
+  // Such as one that was cut short: it must not pass for a test.
+  if (parsed.ok() && parsed->steps.empty())
+    parsed = make_status(StatusCode::kInvalidArgument, "1:1: The story has no step.");
   if (!parsed.ok()) {
     complain(file, parsed.status());
     if (arguments.json) report_damaged(file, parsed.status());

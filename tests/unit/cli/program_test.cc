@@ -631,6 +631,11 @@ TEST_CASE("a search ends in time, also in the middle of a run") {
   CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(30));
 }
 
+TEST_CASE("a file without a step does not pass") {
+  const Workload empty("");
+  CHECK(Child({"run", empty.path}).wait() == kExitDamaged);
+}
+
 TEST_CASE("the exit code of many stories is the highest of theirs, and each has its JSON object") {
   Workload damaged("step { explode {} }");
   const std::string missed = scratch("missed.textproto");
