@@ -86,7 +86,7 @@ std::string SessionBackend::moved_clock(const Status& status) {
   if (!status.ok()) return error_of(status);
   cluster::json::object fields;
   fields["now_ms"] = to_ms(session_.now());
-  return cluster::ok_answer(std::move(fields));
+  return cluster::ok_answer(fields);
 }
 
 namespace {
@@ -119,7 +119,7 @@ std::string SessionBackend::after_wait(const RuleWait& wait,
   fields["hits"] = state->hits;
   fields["holding"] = state->holding;
   if (!fulfils(*state, wait)) fields["report"] = session_.waiting_report();
-  return cluster::ok_answer(std::move(fields));
+  return cluster::ok_answer(fields);
 }
 
 void SessionBackend::wait_state(const StateWait& wait, std::function<void(std::string)> told) {
@@ -147,7 +147,7 @@ void SessionBackend::wait_state(const StateWait& wait, std::function<void(std::s
                                                : standing_of(session_.simulated().cluster(), query);
       fields["report"] = as_utf8(now + "\n") + session_.waiting_report();
     }
-    told(cluster::ok_answer(std::move(fields)));
+    told(cluster::ok_answer(fields));
   };
   session_.driver().watch(looked, wait.timeout_ns, tell);
 }
@@ -164,7 +164,7 @@ std::string SessionBackend::flush_recording() {
   } else {
     fields["path"] = nullptr;
   }
-  return cluster::ok_answer(std::move(fields));
+  return cluster::ok_answer(fields);
 }
 
 }  // namespace wt::harness

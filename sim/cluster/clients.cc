@@ -42,7 +42,7 @@ std::string answer_of(const Job& job, const Outcome& outcome) {
   json::object fields;
   if (job.program) {
     fields["failures"] = outcome.failures;
-    return ok_answer(std::move(fields));
+    return ok_answer(fields);
   }
   const Operation::Kind kind = job.operations.front().kind;
   if (kind == Operation::Kind::request) fields["response"] = parse_answer(outcome.response);
@@ -68,7 +68,7 @@ std::string answer_of(const Job& job, const Outcome& outcome) {
     fields["count"] = records.size();
     fields["records"] = std::move(records);
   }
-  return ok_answer(std::move(fields));
+  return ok_answer(fields);
 }
 
 std::string no_client(const std::string& name) {
@@ -216,7 +216,7 @@ std::string Clients::list(Fields& fields) const {
   }
   json::object out;
   out["clients"] = std::move(all);
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 std::string Clients::describe(Fields& fields) const {
@@ -242,7 +242,7 @@ std::string Clients::describe(Fields& fields) const {
     out["count"] = partitions.size();
     out["partitions"] = std::move(partitions);
   }
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 }  // namespace wt::cluster

@@ -89,7 +89,7 @@ struct CommandTable {
     fields["topic_id"] = result.topic_id.text();
     fields["partitions"] = result.partitions;
     fields["replication_factor"] = result.replication_factor;
-    return ok_answer(std::move(fields));
+    return ok_answer(fields);
   }
 
   static std::string delete_topic(Commands& commands, Fields& fields) {
@@ -136,7 +136,7 @@ struct CommandTable {
     json::object fields;
     fields["leader"] = answer->leader;
     fields["leader_epoch"] = answer->leader_epoch;
-    return ok_answer(std::move(fields));
+    return ok_answer(fields);
   }
 
   static std::string set_configs(Commands& commands, Fields& fields) {

@@ -56,7 +56,7 @@ std::string ControlCommands::add_rule(Commands& commands, Fields& fields) {
   if (!id.ok()) return refused(message_of(id.status()));
   json::object answer;
   answer["rule"] = *id;
-  return ok_answer(std::move(answer));
+  return ok_answer(answer);
 }
 
 std::string ControlCommands::remove_rule(Commands& commands, Fields& fields) {
@@ -103,7 +103,7 @@ std::string ControlCommands::move_all(Commands& commands, const std::vector<cont
     json::object answer;
     answer["moved"] = state->moved;
     if (must_succeed) answer["leader"] = state->leader;
-    commands.finish(operation, ok_answer(std::move(answer)));
+    commands.finish(operation, ok_answer(answer));
   };
   if (moves.empty()) finish();
   for (const controller::MoveLeader& move : moves) {

@@ -24,7 +24,7 @@ std::string get_rules(Cluster& cluster, Fields& fields) {
   for (const FaultRules::RuleState& state : cluster.rules().all()) rules.emplace_back(describe_rule(state));
   json::object out;
   out["rules"] = std::move(rules);
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 std::string get_rule(Cluster& cluster, Fields& fields) {
@@ -53,7 +53,7 @@ std::string get_coordinator(Cluster& cluster, Fields& fields) {
   out["broker"] = topic->partition(number)->leader;
   out["topic"] = topic->name;
   out["partition"] = number;
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 std::string get_transaction(Cluster& cluster, Fields& fields) {
@@ -75,7 +75,7 @@ std::string get_transactions(Cluster& cluster, Fields& fields) {
   }
   json::object out;
   out["transactions"] = std::move(transactions);
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 std::string get_api_versions(Cluster& cluster, Fields& fields) {
@@ -91,7 +91,7 @@ std::string get_api_versions(Cluster& cluster, Fields& fields) {
   }
   json::object out;
   out["caps"] = std::move(caps);
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 json::object describe_request(const kafka::SeenRequest& seen) {
@@ -139,7 +139,7 @@ std::string get_requests(Cluster& cluster, Fields& fields) {
   out["on"] = log.on();
   out["requests"] = std::move(requests);
   out["dropped"] = log.dropped();
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 // Of Pulsar clients.
@@ -153,7 +153,7 @@ std::string get_subscriptions(Cluster& cluster, Fields& fields) {
   for (const SubscriptionView& view : *views) all.emplace_back(describe(view));
   json::object out;
   out["subscriptions"] = std::move(all);
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 // Whether each partition has a leader that serves it. Until then its subscriptions are not all known.
@@ -179,7 +179,7 @@ std::string get_subscription(Cluster& cluster, Fields& fields) {
     for (const char* of_partition : {"partition", "next_unacked"}) out.erase(of_partition);
     if (!is_served(cluster, topic)) out.erase("backlog");
     out["topic"] = topic;
-    return ok_answer(std::move(out));
+    return ok_answer(out);
   }
   return error_answer("not_found", "There is no subscription '" + name + "' to the topic '" + topic + "'.");
 }

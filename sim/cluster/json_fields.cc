@@ -112,7 +112,7 @@ json::object parse_answer(std::string_view answer) {
   return std::move(json::parse({answer.data(), answer.size()}).as_object());
 }
 
-std::string ok_answer(json::object fields) {
+std::string ok_answer(const json::object& fields) {
   if (fields.empty()) return R"({"ok":true})";
   return R"({"ok":true,)" + as_utf8(json::serialize(fields)).substr(1);
 }

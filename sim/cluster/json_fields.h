@@ -55,7 +55,7 @@ StatusOr<json::object> parse_object(std::string_view text);
 // What Commands has answered: always an object, and as long as the records in it.
 json::object parse_answer(std::string_view answer);
 
-std::string ok_answer(json::object fields = {});
+std::string ok_answer(const json::object& fields = {});
 std::string error_answer(std::string_view code, std::string_view message);
 
 }  // namespace wt::cluster

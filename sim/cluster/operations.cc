@@ -13,7 +13,7 @@ constexpr std::size_t kMostOperations = 100'000;  // some may never end
 std::string pending(std::uint64_t operation) {
   json::object answer;
   answer["pending"] = operation;
-  return ok_answer(std::move(answer));
+  return ok_answer(answer);
 }
 
 }  // namespace

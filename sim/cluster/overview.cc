@@ -75,7 +75,7 @@ std::string get_overview(Cluster& cluster, Fields& fields) {
   json::array rules;
   for (const FaultRules::RuleState& state : cluster.rules().all()) rules.emplace_back(describe_rule(state));
   out["rules"] = std::move(rules);
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 }  // namespace wt::cluster

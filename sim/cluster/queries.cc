@@ -75,7 +75,7 @@ std::string get_topic(Cluster& cluster, Fields& fields) {
   json::object properties;
   for (const auto& [key, value] : topic->properties) properties[key] = value;
   out["properties"] = std::move(properties);
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 std::string get_topics(Cluster& cluster, Fields& fields) {
@@ -94,7 +94,7 @@ std::string get_topics(Cluster& cluster, Fields& fields) {
   }
   json::object out;
   out["topics"] = std::move(topics);
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 std::string get_brokers(Cluster& cluster, Fields& fields) {
@@ -103,7 +103,7 @@ std::string get_brokers(Cluster& cluster, Fields& fields) {
   json::object out;
   out["brokers"] = describe_brokers(cluster);
   out["controller"] = cluster.controller() == nullptr ? "down" : "running";
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 std::string get_points(Cluster&, Fields& fields) {
@@ -124,7 +124,7 @@ std::string get_points(Cluster&, Fields& fields) {
   json::object out;
   out["points"] = std::move(points);
   out["about"] = std::move(about);
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 std::string get_finding(Cluster& cluster, Fields& fields) {
@@ -134,7 +134,7 @@ std::string get_finding(Cluster& cluster, Fields& fields) {
   const std::optional<Finding>& finding = cluster.kernel().finding();
   if (!finding) {
     out["finding"] = nullptr;
-    return ok_answer(std::move(out));
+    return ok_answer(out);
   }
   json::object found;
   found["check"] = finding->check;
@@ -144,7 +144,7 @@ std::string get_finding(Cluster& cluster, Fields& fields) {
   found["process"] = finding->process;
   found["last_events"] = finding->last_events;
   out["finding"] = std::move(found);
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 std::string get_status(Cluster& cluster, Fields& fields) {
@@ -160,7 +160,7 @@ std::string get_status(Cluster& cluster, Fields& fields) {
   out["finding"] = kernel.finding().has_value();
   const TimeNs due_ns = kernel.next_due();
   if (due_ns != kNever_ns) out["next_event_ns"] = due_ns;
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 std::string get_connections(Cluster& cluster, Fields& fields) {
@@ -177,7 +177,7 @@ std::string get_connections(Cluster& cluster, Fields& fields) {
   }
   json::object out;
   out["connections"] = std::move(connections);
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 std::string get_group(Cluster& cluster, Fields& fields) {
@@ -205,7 +205,7 @@ std::string get_groups(Cluster& cluster, Fields& fields) {
   }
   json::object out;
   out["groups"] = std::move(groups);
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 std::string get_refusals(Cluster& cluster, Fields& fields) {
@@ -227,7 +227,7 @@ std::string get_refusals(Cluster& cluster, Fields& fields) {
   }
   json::object out;
   out["refusals"] = std::move(refusals);
-  return ok_answer(std::move(out));
+  return ok_answer(out);
 }
 
 struct Query {

@@ -327,7 +327,7 @@ std::string ControlCommands::write_records(Commands& commands, Fields& fields) {
   work->done = [&commands, operation](Work& ended) {
     json::object answer;
     answer["records"] = std::move(ended.written);
-    commands.finish(operation, ended.error.empty() ? ok_answer(std::move(answer)) : refused(ended.error));
+    commands.finish(operation, ended.error.empty() ? ok_answer(answer) : refused(ended.error));
   };
   start(target, work, write_part);
   return commands.settle(operation);
@@ -360,7 +360,7 @@ std::string ControlCommands::read_records(Commands& commands, Fields& fields) {
     }
     json::object answer;
     answer["records"] = std::move(all);
-    commands.finish(operation, ended.error.empty() ? ok_answer(std::move(answer)) : refused(ended.error));
+    commands.finish(operation, ended.error.empty() ? ok_answer(answer) : refused(ended.error));
   };
   start(target, work, read_part);
   return commands.settle(operation);
