@@ -177,6 +177,21 @@ std::string text_at(const object& call, const char* field) {
   return found != nullptr && found->is_string() ? std::string(cluster::view(found->get_string())) : "";
 }
 
+bool lacks_key(Scenario story) {
+  std::set<std::string> compacted;
+  for (const Step& step : story.steps) {
+    const value* const configs = step.call.if_contains("configs");
+    if (configs != nullptr &&
+        text_at(configs->as_object(), "cleanup.policy").find("compact") != std::string::npos)
+      compacted.insert(text_at(step.call, "name"));
+  }
+  const std::vector<object*> all = calls_of(story);
+  return std::any_of(all.begin(), all.end(), [&compacted](const object* call) {
+    return text_at(*call, "do") == "send" && !call->contains("key") &&
+           compacted.contains(text_at(*call, "topic"));
+  });
+}
+
 std::map<std::string, std::int64_t> places_used(Scenario story) {
   std::map<std::string, std::int64_t> out;
   for (const object* const call : calls_of(story)) {

@@ -125,6 +125,7 @@ class Shrinker {
         !lacks_topic(out_.scenario))
       return false;
     if (lacks_partition(candidate) && !lacks_partition(out_.scenario)) return false;
+    if (check_.starts_with("liveness.") && lacks_key(candidate) && !lacks_key(out_.scenario)) return false;
     const bool needs_judge =
         check_.starts_with("history.") || (check_.starts_with("liveness.") && check_ != "liveness.step");
     const auto judges = [](const Step& step) { return step.word() == "judge"; };
