@@ -7,6 +7,8 @@
 #include "harness/campaign/campaign.h"
 #include "sim/kernel/random.h"
 
+#include "harness/scenario/witness.h"
+
 namespace wt::harness::campaign {
 
 using cluster::json::array;
@@ -180,10 +182,7 @@ std::string text_at(const object& call, const char* field) {
 bool lacks_key(Scenario story) {
   std::set<std::string> compacted;
   for (const Step& step : story.steps) {
-    const value* const configs = step.call.if_contains("configs");
-    if (configs != nullptr &&
-        text_at(configs->as_object(), "cleanup.policy").find("compact") != std::string::npos)
-      compacted.insert(text_at(step.call, "name"));
+    if (scenario::compacts(step.call)) compacted.insert(text_at(step.call, "name"));
   }
   const std::vector<object*> all = calls_of(story);
   return std::any_of(all.begin(), all.end(), [&compacted](const object* call) {

@@ -24,13 +24,6 @@ std::string topic_at(const object& from, const char* field) {
   return controller::kafka_topic_name(text_at(from, field).value_or(""));
 }
 
-bool compacts(const object& call) {
-  const value* const configs = call.if_contains("configs");
-  if (configs == nullptr || !configs->is_object()) return false;
-  const std::optional<std::string> policy = text_at(configs->get_object(), "cleanup.policy");
-  return policy && policy->find("compact") != std::string::npos;
-}
-
 // The topics that the body of a Produce or a DeleteTopics names.
 void add_topics(const value& part, bool is_name, std::set<std::string>& out) {
   if (part.is_string() && is_name) out.emplace(cluster::view(part.get_string()));
@@ -52,6 +45,13 @@ void add_topics_changed_by(const object& request, std::set<std::string>& out) {
 }
 
 }  // namespace
+
+bool compacts(const object& call) {
+  const value* const configs = call.if_contains("configs");
+  if (configs == nullptr || !configs->is_object()) return false;
+  const std::optional<std::string> policy = text_at(configs->get_object(), "cleanup.policy");
+  return policy && policy->find("compact") != std::string::npos;
+}
 
 std::set<std::string> compacted_topics(const cluster::Cluster& cluster) {
   std::set<std::string> out;

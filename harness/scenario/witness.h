@@ -7,7 +7,9 @@
 
 namespace wt::harness::scenario {
 
-// Those that keep the last record of a key only, because of their own configs or those of any broker.
+// Whether the configs in the call of a step have a topic compacted.
+bool compacts(const cluster::json::object& call);
+// Topics that keep the last record of a key only, because of their own configs or those of any broker.
 std::set<std::string> compacted_topics(const cluster::Cluster& cluster);
 
 class Witness {
