@@ -4,6 +4,7 @@ project(wavetank VERSION 0.1.0 LANGUAGES C CXX
 
 option(WT_TESTS "Build the tests" ON)
 set(WT_UNIT "" CACHE STRING "Folders of tests/unit to build; empty: all")
+set(WT_PROPERTY "" CACHE STRING "Folders of tests/property to build; empty: all")
 option(WT_BENCHES "Build the benches" ${WT_TESTS})
 option(WT_WERROR "Treat warnings as errors" OFF)
 option(WT_GROUPED "Compile sources in groups: a build from nothing takes half the time" OFF)

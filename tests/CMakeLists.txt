@@ -36,7 +36,7 @@ add_library(wt_catch INTERFACE)
 target_include_directories(wt_catch INTERFACE catch)
 target_link_libraries(wt_catch INTERFACE $<IF:$<TARGET_EXISTS:Catch2::Catch2WithMain>,Catch2::Catch2WithMain,wt_catch_main>)
 
-wt_tests(property TIMEOUT 900 DEPS embed echo LINK rapidcheck protobuf::libprotobuf)
+wt_tests(property TIMEOUT 900 FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf)
 wt_tests(unit TIMEOUT 600 FOLDERS ${WT_UNIT} DEPS tools echo LINK $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka>)
 set_target_properties(unit_tests PROPERTIES LINK_DEPENDS $<TARGET_FILE:wavetank>)  # some cases run it
 # With -Og g++ 12 mistrusts <regex> (GCC bug 105562).
