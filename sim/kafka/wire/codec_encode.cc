@@ -82,7 +82,7 @@ class Writer {
   Block* block_;
   std::uint8_t* at_;
   std::uint8_t* cut_;
-  std::uint8_t* end_;
+  [[maybe_unused]] std::uint8_t* end_;  // Only assertions read it.
   std::size_t inline_below_bytes_;
   Version version_ = 0;
   bool flexible_ = false;
