@@ -4,5 +4,6 @@ wt_library(core FOLDERS kernel faults formats network metadata objects
                 Snappy::snappy ZLIB::ZLIB)
 wt_library(broker FOLDERS stream controller broker DEPS core)
 wt_library(kafka FOLDERS kafka DEPS broker LINK re2)
-wt_library(pulsar FOLDERS pulsar DEPS broker LINK re2)
+wt_library(registry FOLDERS registry DEPS broker LINK re2)
+wt_library(pulsar FOLDERS pulsar DEPS registry)
 wt_library(cluster FOLDERS clients cluster DEPS kafka pulsar)

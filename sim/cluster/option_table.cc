@@ -17,6 +17,8 @@ constexpr OptionRow kRows[] = {
     option<&O::pulsar>("pulsar"),
     option<&O::ursa>("ursa"),
     option<&O::strict_entry_format>("strict_entry_format"),
+    option<&O::apache_schema_rules>("apache_schema_rules"),
+    option<&O::registry>("registry"),
     option<&O::advertise_only_implemented>("advertise_only_implemented"),
     option<&O::default_partitions>("default_partitions").between(1, 100'000).in_file("num.partitions"),
     option<&O::default_replication_factor>("default_replication_factor")

@@ -31,6 +31,10 @@ struct ClusterOptions {
   // Kafka's clients.
   bool ursa = false;
   bool strict_entry_format = false;  // no Pulsar producer comes to a topic in Kafka's format
+  // Pulsar's schemas follow the defaults of Apache Pulsar, where a changed Protobuf or KeyValue schema may
+  // pass without a compatibility strategy.
+  bool apache_schema_rules = false;
+  bool registry = false;  // The cluster has a schema registry.
   bool advertise_only_implemented = false;
 
   std::int32_t default_partitions = 1;

@@ -67,6 +67,16 @@ inline constexpr auto kFaultPoints = [] {
        "a producer's message is in the log; the producer is not told yet"},
       {"pulsar.ack.written", FaultActions(FaultAction::drop_answer),
        "a consumer's acknowledgements are durable; the consumer is not told yet"},
+      {"pulsar.schema.checked", kNothing, "a client's schema has passed the checks and is not stored yet"},
+      {"pulsar.schema.stored", kNothing,
+       "a new schema version is durable, and its client has no response yet"},
+      // Requests to the schema registry. The filter `topic` names a subject.
+      {"registry.request.received",
+       FaultActions(FaultAction::answer, FaultAction::close, FaultAction::drop_request),
+       "the schema registry has received a request and has not handled it yet"},
+      {"registry.written",
+       FaultActions(FaultAction::answer_after, FaultAction::close_after, FaultAction::drop_answer),
+       "a change of the schema registry is durable, and its client has no response yet"},
       // Group coordinator, in the order of an operation that writes; filter by group or api.
       {"group.records.prepared", kNothing, "a group has decided; its records are not written"},
       {"group.records.appended", kNothing, "its records are durable"},
