@@ -2,7 +2,7 @@
 find_package(CLI11 REQUIRED)
 find_package(Protobuf REQUIRED)
 
-wt_library(embed FOLDERS journal gateway embed DEPS cluster LINK Threads::Threads OpenSSL::SSL)
+wt_library(embed FOLDERS journal gateway timeline embed DEPS cluster LINK Threads::Threads OpenSSL::SSL)
 target_include_directories(wt_embed PUBLIC ${CMAKE_SOURCE_DIR}/include)
 # Versions stay the same for months; the commit, as of the last configuration, tells builds apart.
 execute_process(COMMAND git describe --always --dirty --abbrev=12 --exclude "*" WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}

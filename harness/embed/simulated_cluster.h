@@ -37,10 +37,16 @@ class SimulatedCluster final : public Simulated {
   void set_address(std::size_t listener, std::string_view host, std::uint16_t port) override;
   std::string execute(std::string_view request) override {
     if (told_) told_(request);
-    return commands_.execute(request);
+    std::string response = commands_.execute(request);
+    if (executed_) executed_(response);
+    return response;
   }
   // Told of every such call before it is carried out, and must change nothing. One at a time.
   void on_execute(std::function<void(std::string_view request)> told) { told_ = std::move(told); }
+  // Receives the response of every such call, and must change nothing.
+  void on_executed(std::function<void(std::string_view response)> observer) {
+    executed_ = std::move(observer);
+  }
   // Brokers read ahead.
   bool queued_behind(ConnectionId connection) override {
     return Simulated::queued_behind(connection) || cluster_.read_ahead_bytes(connection) > 0;
@@ -52,6 +58,7 @@ class SimulatedCluster final : public Simulated {
   cluster::Cluster cluster_;
   cluster::Commands commands_;
   std::function<void(std::string_view)> told_;
+  std::function<void(std::string_view)> executed_;
   const std::vector<std::int32_t> broker_ids_;  // asked for in every turn of the gateway
   const std::size_t services_;                  // that each broker has a listener for
   std::size_t addresses_known_ = 0;
