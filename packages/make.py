@@ -5,7 +5,7 @@
 
 The program is the portable one; the library is an install tree for libwavetank-dev. With --check each package is
 installed by its ordinary client from dist/ and runs its tests; the last line counts them. A language whose tools
-are not here is skipped."""
+are not here is skipped; with CI=true that is a failure."""
 import argparse
 import os
 import pathlib
@@ -13,11 +13,19 @@ import sys
 import time
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+sys.path.insert(0, os.path.join(sys.path[0], "..", "tools", "ci"))
+import skips  # noqa: E402
 from making import container, deb, go, java, node, program, python  # noqa: E402
 from making.place import CannotBeHad, CheckFailed, Place  # noqa: E402
 
 # The program is in all others, so it comes first.
 KINDS = {"program": program, "python": python, "node": node, "java": java, "go": go, "deb": deb, "container": container}
+
+
+def skip(kind, reason):
+    """Prints why a package is skipped, and returns how that counts."""
+    print(f"package {kind}: {reason}")
+    return skips.outcome(f"package.{kind}", reason)
 
 
 def attempt(kind, what, work, place):
@@ -26,8 +34,7 @@ def attempt(kind, what, work, place):
     try:
         result = work(place)
     except CannotBeHad as reason:
-        print(f"package {kind}: not {what}, no registry gives what that needs: {reason}")
-        return "skipped"
+        return skip(kind, f"not {what}, no registry gives what that needs: {reason}")
     except CheckFailed as failure:
         print(f"package {kind}: FAILED: {failure}")
         return "failed"
@@ -46,8 +53,7 @@ def treat(kind, module, place, and_check):
     for what, missing, work in steps:
         tool = missing()
         if tool:
-            print(f"package {kind}: not {what}, there is no {tool} here")
-            return "skipped"
+            return skip(kind, f"not {what}, there is no {tool} here")
         outcome = attempt(kind, what, work, place)
         if outcome != "passed":
             return outcome

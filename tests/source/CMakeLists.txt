@@ -8,7 +8,9 @@ add_test(NAME source.compile_times COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}
 # ./dev itself, where a mistake shows on somebody else's machine only.
 add_test(NAME source.dev COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/dev_test.py)
 add_test(NAME source.groups COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/groups_test.py)
+add_test(NAME source.summary COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/summary_test.py)
 # The page of results is made from the results.
 add_test(NAME source.clients_page COMMAND ${python} ${CMAKE_SOURCE_DIR}/tests/suites/render.py --check)
-set_tests_properties(source.rules source.self_test source.dev source.groups source.clients_page PROPERTIES LABELS source TIMEOUT 60)
+set_tests_properties(source.rules source.self_test source.dev source.groups source.summary source.clients_page
+                     PROPERTIES LABELS source TIMEOUT 60)
 set_tests_properties(source.compile_times PROPERTIES LABELS source TIMEOUT 900)

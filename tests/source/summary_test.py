@@ -1,0 +1,62 @@
+#!/usr/bin/env python3
+"""Runs ctest on tiny tests and checks how the summary counts skips and retries, with and without CI=true."""
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+NO_TOOL = "echo 'skipped: sarama cannot be had: go is not installed'; exit 77"
+# A long output must not push the reason out of ctest's report.
+NO_DOWNLOAD = "seq 2000; echo 'skipped: kafkajs cannot be had: npm install: timeout'; exit 77"
+
+
+def summarise(tests, ci):
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "CTestTestfile.cmake").write_text("".join(
+            f"add_test({name} sh -c [[{script}]])\nset_tests_properties({name} PROPERTIES SKIP_RETURN_CODE 77)\n"
+            for name, script in tests.items()))
+        report, log = f"{folder}/report.xml", f"{folder}/output.log"
+        subprocess.run(["ctest", "--test-dir", folder, "--repeat", "until-pass:2", "-j2", "--output-junit", report,
+                        "--output-log", log], capture_output=True, check=False)
+        done = subprocess.run([sys.executable, "-B", ROOT / "tools/ci/summary.py", report, log], text=True,
+                              env={**os.environ, "CI": ci}, stdout=subprocess.PIPE, check=False)
+    return done.returncode, done.stdout.splitlines()
+
+
+class SummaryTest(unittest.TestCase):
+    def test_a_missing_tool_is_a_skip_outside_ci(self):
+        self.assertEqual(summarise({"good": "true", "interop.sarama": NO_TOOL}, ci=""),
+                         (0, ["skipped: interop.sarama", "1 passed, 0 failed, 1 skipped"]))
+
+    def test_a_missing_tool_fails_in_ci(self):
+        code, lines = summarise({"good": "true", "interop.sarama": NO_TOOL}, ci="true")
+        self.assertEqual((code, lines[-1]), (1, "1 passed, 1 failed"))
+        self.assertIn("go is not installed", lines[0])
+
+    def test_an_allowed_skip_needs_both_the_name_and_the_reason(self):
+        self.assertEqual(summarise({"interop.kafkajs": NO_DOWNLOAD}, ci="true"),
+                         (0, ["skipped: interop.kafkajs", "0 passed, 0 failed, 1 skipped"]))
+        self.assertEqual(summarise({"browser.page": NO_DOWNLOAD}, ci="true")[0], 1)
+
+    def test_retries_are_listed(self):
+        tests = {"good": "true", "flaky": "test -e tried || { touch tried; false; }", "bad": "false"}
+        code, lines = summarise(tests, ci="true")
+        self.assertEqual((code, lines[-1]), (1, "2 passed, 1 failed"))
+        self.assertCountEqual(lines[:-1], ["retried: flaky (2 attempts, passed)", "retried: bad (2 attempts, failed)"])
+
+    def test_a_run_without_tests_fails(self):
+        self.assertEqual(summarise({}, ci="")[0], 1)
+
+    def test_a_package_without_its_tool_fails_in_ci(self):
+        script = "import make; print(make.treat('node', make.node, None, True))"
+        for ci, expected in (("", "skipped"), ("true", "failed")):
+            done = subprocess.run([sys.executable, "-B", "-c", script], cwd=ROOT / "packages", text=True,
+                                  env={"PATH": "/nonexistent", "CI": ci}, stdout=subprocess.PIPE, check=True)
+            self.assertEqual(done.stdout.splitlines()[-1], expected)
+
+
+if __name__ == "__main__":
+    unittest.main()

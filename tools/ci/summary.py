@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+"""Summarises a ctest run: summary.py JUNIT_REPORT OUTPUT_LOG.
+
+It prints a line for each retried test and each skipped test, then the counts. The exit code is 1 if a test failed
+or none ran.
+"""
+from __future__ import annotations
+
+import re
+import sys
+from collections import Counter
+from pathlib import Path
+from xml.etree import ElementTree
+
+import skips
+
+
+def outcome(case: ElementTree.Element) -> str:
+    """A test that could not start has failed. One that declined to run, or is disabled, was skipped."""
+    if case.get("status") == "run":
+        return "passed"
+    reason = case.find("skipped")
+    message = "" if reason is None else reason.get("message", "")
+    if case.get("status") == "disabled" or message.startswith(("SKIP_", "Disabled")):
+        return skips.outcome(case.get("name", ""), case.findtext("system-out", ""))
+    return "failed"
+
+
+def main(report: Path, log: Path) -> int:
+    outcomes = {case.get("name", ""): outcome(case) for case in ElementTree.parse(report).iter("testcase")}
+    # The report keeps only a test's last attempt, so attempts are counted in the log.
+    attempts = Counter(re.findall(r"(?m)^ +Start +\d+: (\S+)$", log.read_text(encoding="utf-8", errors="replace")))
+    for name, result in outcomes.items():
+        if attempts[name] > 1:
+            print(f"retried: {name} ({attempts[name]} attempts, {result})")
+        if result == "skipped":
+            print(f"skipped: {name}")
+    if not outcomes:
+        print("no test was run: nothing matches the arguments")
+    counts = Counter(outcomes.values())
+    skipped = f", {counts['skipped']} skipped" if counts["skipped"] else ""
+    print(f"{counts['passed']} passed, {counts['failed']} failed{skipped}")
+    return 1 if counts["failed"] or not outcomes else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(Path(sys.argv[1]), Path(sys.argv[2])))

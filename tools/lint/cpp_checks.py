@@ -1,0 +1,137 @@
+"""clang-tidy on groups of files.
+
+Nearly all of clang-tidy's time goes into the headers, so many sources are concatenated into one translation unit.
+cmake/groups.py, which does this for the build, decides which sources fit together and renames their private names.
+The text is pasted and not included, because some checks only look at the main file.
+"""
+from __future__ import annotations
+
+import json
+import os
+import re
+import shlex
+import shutil
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import diagnostics
+from source_tree import HERE
+from workspace import ToolError, Workspace
+
+sys.path.insert(0, str(HERE.parent.parent / "cmake"))
+import groups
+
+_DIAGNOSTIC = re.compile(r"(?m)^(?:(?P<file>/\S+):(?P<line>\d+):\d+: )?(?:error|warning): .*")
+_COMPILE_ERROR = "[clang-diagnostic-error]"
+_PASTED_SOURCE = re.compile(r'#include "(/.*)"')
+# Every program defines one of these, and a unit may hold several programs.
+_ENTRY_POINT = re.compile(r"(?m)^((?:extern \"C\" )?int (?:main|LLVMFuzzerTestOneInput))\(")
+_RENAMED = re.compile(r"(?<=\w)_\d{7,10}\b")
+_CONFIGS = (".clang-tidy", "tests/.clang-tidy")
+
+
+def _preprocessor_flags(workspace: Workspace) -> list[str]:
+    """Returns the include paths and macros of all targets together, so that any files can share a unit."""
+    database = workspace.build / "compile_commands.json" if workspace.build else None
+    if database is None or not database.exists():
+        raise ToolError("--build must name a configured build folder that has a compile_commands.json")
+    flags: dict[str, str] = {}
+    for entry in json.loads(database.read_text(encoding="utf-8")):
+        for flag in shlex.split(entry["command"].replace("-isystem ", "-isystem")):
+            if flag.startswith(("-I", "-isystem", "-D")):
+                flags.setdefault(flag.partition("=")[0], flag)
+    return list(flags.values())
+
+
+def _group(paths: list[str]) -> list[list[str]]:
+    units: list[groups.Group] = []
+    for path in paths:
+        source = groups.Text.of(path)
+        unit = next((unit for unit in units if unit.takes(source)), None)
+        if unit is None:
+            unit = groups.Group()
+            units.append(unit)
+        unit.add(path, source)
+    return [unit.paths for unit in units]
+
+
+def _concatenate(paths: list[str]) -> tuple[str, list[str]]:
+    """Returns the text of a unit, and for each of its lines the "file:line" that it came from."""
+    if all(path.endswith(".h") for path in paths):
+        skeleton = [f"#include <{path}>" for path in paths]
+    else:
+        skeleton = groups.unit(paths).splitlines() if len(paths) > 1 else [f'#include "{paths[0]}"']
+    lines: list[str] = []
+    origins: list[str] = []
+    for line in skeleton:
+        pasted = _PASTED_SOURCE.fullmatch(line)
+        if pasted is None:
+            lines.append(line)
+            origins.append(f"{paths[0]}:1")
+            continue
+        text = groups.Text.of(pasted[1]).text
+        if len(paths) > 1:
+            text = _ENTRY_POINT.sub(rf"\1_{len(lines):07}(", text)
+        for number, source_line in enumerate(text.split("\n"), 1):
+            lines.append(source_line)
+            origins.append(f"{pasted[1]}:{number}")
+    return "\n".join(lines) + "\n", origins
+
+
+class _Tidy:
+    def __init__(self, workspace: Workspace, paths: list[str]) -> None:
+        self._workspace = workspace
+        self._paths = paths
+        self._flags = _preprocessor_flags(workspace)
+
+    def check(self, paths: list[str]) -> list[str]:
+        findings = self._run(paths)
+        errors = [finding for finding in findings if _COMPILE_ERROR in finding]
+        if not errors or len(paths) == 1:
+            return findings
+        # The files may only fail together. The one that failed first is checked alone; failing that, each half is.
+        apart = [path for path in paths if errors[0].startswith(f"{path}:")] or paths[:len(paths) // 2]
+        print(f"clang-tidy: splitting a unit of {len(paths)} files after {errors[0].splitlines()[0]}", flush=True)
+        return self.check(apart) + self.check([path for path in paths if path not in apart])
+
+    def _run(self, paths: list[str]) -> list[str]:
+        root, folder = self._workspace.root, self._workspace.new_folder()
+        is_c = paths[0].endswith(".c")
+        # The unit stands where its first file would, below copies of the configuration files.
+        unit = (folder / Path(paths[0]).relative_to(root)).with_name("unit.c" if is_c else "unit.cc")
+        unit.parent.mkdir(parents=True, exist_ok=True)
+        for config in _CONFIGS:
+            (folder / config).parent.mkdir(exist_ok=True)
+            shutil.copy(root / config, folder / config)
+        text, origins = _concatenate(paths)
+        unit.write_text(text, encoding="utf-8")
+        output = self._workspace.run("clang-tidy-14", "--quiet", f"--header-filter=^{re.escape(str(root))}/", unit,
+                                     "--", "-std=gnu11" if is_c else "-std=c++20", "-w", *self._flags,
+                                     *(f"-iquote{parent}" for parent in sorted(set(map(os.path.dirname, paths)))))
+        located = re.sub(rf"{re.escape(str(unit))}:(\d+)", lambda match: origins[int(match[1]) - 1], output.text)
+        found = diagnostics.split(located, _DIAGNOSTIC)
+        if output.code < 0 or (output.code and not found):
+            raise ToolError(f"clang-tidy failed on {', '.join(paths)}:\n{output.text[-3000:]}")
+        return [_RENAMED.sub("", finding) for match, finding in found
+                if match["file"] in self._paths or _COMPILE_ERROR in match[0]]
+
+
+def clang_tidy(workspace: Workspace, names: list[str]) -> list[str]:
+    groups.ROOT = str(workspace.root)
+    paths = [str(workspace.root / name) for name in names]
+    tidy = _Tidy(workspace, paths)
+    sources = [path for path in paths if path.endswith(".cc")]
+    tests = [path for path in sources if path.startswith(f"{workspace.root}/tests/")]
+    # Tests have a configuration of their own.
+    units = _group([path for path in sources if path not in tests]) + _group(tests)
+    units += [[path] for path in paths if path.endswith(".c")]
+    included = {header for path in sources for header in groups.Text.of(path).headers}
+    headers = [path for path in paths if path.endswith(".h") and path not in included]
+    if headers:
+        units.append(headers)
+    print(f"clang-tidy: {len(names)} files in {len(units)} units", flush=True)
+    with ThreadPoolExecutor(workspace.jobs) as pool:
+        findings = [finding for found in pool.map(tidy.check, units) for finding in found]
+    # A header is reported by every unit that includes it.
+    return list(dict.fromkeys(finding.replace(f"{workspace.root}/", "") for finding in findings))
