@@ -11,7 +11,7 @@ set(WT_PACKAGE_DIR ${CMAKE_INSTALL_LIBDIR}/cmake/wavetank)
 # include/wavetank and the package files (component "wavetank").
 function(wt_install_public target)
   set(map ${CMAKE_SOURCE_DIR}/cmake/wavetank.map)
-  # Before 1.0 a minor version may change the interface, so the soname carries it.
+  # A minor version may change the layout of public structs, so the soname carries it (docs/releases.md).
   set_target_properties(${target} PROPERTIES
     OUTPUT_NAME wavetank EXPORT_NAME wavetank
     VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}
@@ -33,9 +33,9 @@ function(wt_install_public target)
   install(EXPORT wavetankTargets NAMESPACE wavetank:: DESTINATION ${WT_PACKAGE_DIR} COMPONENT wavetank)
   configure_package_config_file(${CMAKE_SOURCE_DIR}/cmake/wavetankConfig.cmake.in
     ${CMAKE_BINARY_DIR}/wavetankConfig.cmake INSTALL_DESTINATION ${WT_PACKAGE_DIR})
-  # Before 1.0 a minor version may change the interface.
+  # Source code that was written against one release compiles against every later one.
   write_basic_package_version_file(${CMAKE_BINARY_DIR}/wavetankConfigVersion.cmake
-    VERSION ${PROJECT_VERSION} COMPATIBILITY SameMinorVersion)
+    VERSION ${PROJECT_VERSION} COMPATIBILITY AnyNewerVersion)
   install(FILES ${CMAKE_BINARY_DIR}/wavetankConfig.cmake ${CMAKE_BINARY_DIR}/wavetankConfigVersion.cmake
           DESTINATION ${WT_PACKAGE_DIR} COMPONENT wavetank)
 endfunction()
