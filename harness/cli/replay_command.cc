@@ -5,7 +5,9 @@
 #include "harness/cli/commands.h"
 #include "harness/embed/replay_session.h"
 #include "harness/report/run_report.h"
+#include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
+#include "sim/formats/utf8.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -33,33 +35,73 @@ std::string hash_text_of(std::uint64_t hash) {
   return text;
 }
 
-int say_result(const ReplayArguments& arguments, const ReplayResult& result) {
-  const std::string hash = hash_text_of(result.trace_hash);
+double seconds_since(TimeNs start_ns, TimeNs time_ns) {
+  return static_cast<double>(time_ns - start_ns) / static_cast<double>(kSecond_ns);
+}
+
+json::object describe(const ResponseSummary& summary, TimeNs start_ns) {
+  json::array listed;
+  for (const ResponseDifference& one : summary.listed)
+    listed.push_back(json::object{{"ms", to_ms(one.time_ns - start_ns)}, {"text", one.text}});
+  json::object out;
+  out["same"] = summary.same;
+  out["retimed"] = summary.retimed;
+  out["same_size"] = summary.same_size;
+  out["different"] = summary.different;
+  out["translated_ids"] = summary.translated_ids;
+  out["undelivered_inputs"] = summary.undelivered_inputs;
+  out["differences"] = std::move(listed);
+  return out;
+}
+
+void print_json(const ReplayResult& result, TimeNs start_ns) {
+  json::object out;
+  out["hash"] = hash_text_of(result.trace_hash);
+  out["events"] = result.steps;
+  out["entries"] = result.entries;
+  out["equal"] = result.equal;
+  out["exact"] = result.exact;
+  out["complete"] = result.complete;
+  if (result.difference) out["difference"] = result.difference->text;
+  if (!result.finding.empty()) out["finding"] = result.finding;
+  if (!result.made_by.empty()) {
+    out["made_by"] = result.made_by;
+    out["responses"] = describe(result.responses, start_ns);
+  }
+  print(as_utf8(json::serialize(out)));
+}
+
+void print_text(const ReplayResult& result, TimeNs start_ns) {
+  const std::string counts = std::to_string(result.steps) + " events, " + std::to_string(result.entries) +
+                             " entries of the recording";
+  if (result.made_by.empty() && result.difference) {
+    print("different at entry " + std::to_string(result.difference->sequence) + ": " +
+          result.difference->text);
+    return;
+  }
+  print(hash_text_of(result.trace_hash));
+  print((result.exact ? "equal: " : result.equal ? "equal responses: " : "different: ") + counts);
+  if (!result.made_by.empty()) print(printable(other_release_notice(result)));
+  const ResponseSummary& summary = result.responses;
+  for (const ResponseDifference& one : summary.listed)
+    std::printf("%10.3f  %s\n", seconds_since(start_ns, one.time_ns), printable(one.text).c_str());
+  if (summary.different > summary.listed.size())
+    print("… and " + std::to_string(summary.different - summary.listed.size()) + " more");
+  if (!result.finding.empty()) print("the run ended with a violated invariant: " + printable(result.finding));
+}
+
+int say_result(const ReplayArguments& arguments, const ReplayResult& result, TimeNs start_ns) {
   if (arguments.json) {
-    json::object out;
-    out["hash"] = hash;
-    out["events"] = result.steps;
-    out["entries"] = result.entries;
-    out["equal"] = result.equal;
-    out["complete"] = result.complete;
-    if (result.difference) out["difference"] = result.difference->text;
-    if (!result.finding.empty()) out["finding"] = result.finding;
-    print(json::serialize(out));
-  } else if (result.equal) {
-    print(hash);
-    print("equal: " + std::to_string(result.steps) + " events, " + std::to_string(result.entries) +
-          " entries of the recording");
-    if (!result.finding.empty()) print("the run ended with a violated invariant: " + result.finding);
+    print_json(result, start_ns);
+  } else {
+    print_text(result, start_ns);
   }
-  if (result.difference) {
-    const Difference& difference = *result.difference;
-    if (!arguments.json)
-      print("different at entry " + std::to_string(difference.sequence) + ": " + difference.text);
-    std::fprintf(stderr, "wavetank: the replay differs; what is to blame lies in the events %llu to %llu\n",
-                 static_cast<unsigned long long>(difference.from_step),
-                 static_cast<unsigned long long>(difference.to_step));
-    return kExitDifference;
+  if (!result.equal && result.made_by.empty()) {
+    std::fprintf(stderr, "wavetank: the replay differs; the cause lies in the events %llu to %llu\n",
+                 static_cast<unsigned long long>(result.difference->from_step),
+                 static_cast<unsigned long long>(result.difference->to_step));
   }
+  if (!result.equal) return kExitDifference;
   if (!result.complete) {
     std::fprintf(stderr, "wavetank: the recording is partial (%s); all that is in it came out again\n",
                  result.problem.c_str());
@@ -74,10 +116,11 @@ int unreadable(const std::string& file, const Status& why) {
   return kExitDamaged;
 }
 
-// What there is has been told.
-int say_problem(const std::string& problem) {
-  if (problem.empty()) return 0;
-  std::fprintf(stderr, "wavetank: not to the end of the run: %s\n", problem.c_str());
+// Follows the output of whatever could be shown.
+int say_problem(const RunReport& shown) {
+  for (const std::string& notice : shown.notices) std::fprintf(stderr, "wavetank: %s\n", notice.c_str());
+  if (shown.problem.empty()) return 0;
+  std::fprintf(stderr, "wavetank: not to the end of the run: %s\n", shown.problem.c_str());
   return kExitDamaged;
 }
 
@@ -85,7 +128,7 @@ int tell_story(const std::string& file) {
   const StatusOr<RunReport> told = tell_run(file);
   if (!told.ok()) return unreadable(file, told.status());
   std::fputs(told->text.c_str(), stdout);
-  return say_problem(told->problem);
+  return say_problem(*told);
 }
 
 }  // namespace
@@ -101,7 +144,7 @@ int report(const ReportArguments& arguments) {
     return 1;
   }
   print(path + ": " + std::to_string(page->events) + " events");
-  return say_problem(page->problem);
+  return say_problem(*page);
 }
 
 int replay(const ReplayArguments& arguments) {
@@ -109,11 +152,12 @@ int replay(const ReplayArguments& arguments) {
   if (!journal.ok())
     return damaged(arguments, "Cannot replay '" + arguments.file +
                                   "': " + std::string(message_of(journal.status())) + ".");
+  const TimeNs start_ns = journal->head().epoch_ns;
   const StatusOr<ReplayResult> result = replay_session(std::move(*journal));
   if (!result.ok())
     return damaged(arguments,
                    "Cannot replay '" + arguments.file + "': " + std::string(message_of(result.status())));
-  return say_result(arguments, *result);
+  return say_result(arguments, *result, start_ns);
 }
 
 int inspect(const InspectArguments& arguments) {
@@ -126,6 +170,7 @@ int inspect(const InspectArguments& arguments) {
   }
   const JournalHead head = journal->head();
   print("code " + head.code_version + ", " + head.compiler + ", " + head.library_versions);
+  print("format " + std::to_string(head.format));
   print("clock " + std::string(clock_mode_name(head.clock)) + ", seed " + std::to_string(head.seed));
   print("options " + head.options_json);
   for (const ListenerAddress& listener : head.listeners) {
@@ -134,7 +179,7 @@ int inspect(const InspectArguments& arguments) {
   Entry entry;
   for (std::uint64_t count = 0; journal->next(entry); ++count) {
     if (arguments.most != 0 && count >= arguments.most) return 0;
-    print(to_text(entry, head.epoch_ns));
+    print(printable(to_text(entry, head.epoch_ns)));
   }
   if (journal->complete()) return 0;
   std::fprintf(stderr, "wavetank: the recording is partial: %s\n", journal->problem().c_str());

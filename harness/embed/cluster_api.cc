@@ -55,6 +55,8 @@ Replay to_replay(const wt::StatusOr<wt::harness::JournalReader>& opened) {
   out.events = result->steps;
   out.text = result->difference ? result->difference->text : result->problem;
   if (out.text.empty()) out.text = result->finding;
+  if (result->exact && !result->made_by.empty())
+    out.text += (out.text.empty() ? "" : "; ") + wt::harness::other_release_notice(*result);
   return out;
 }
 

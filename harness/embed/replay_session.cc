@@ -1,15 +1,29 @@
 #include "harness/embed/replay_session.h"
 
+#include "harness/journal/kafka_translator.h"
+
 namespace wt::harness {
 
+StatusOr<cluster::ClusterOptions> recorded_options(const JournalHead& head) {
+  StatusOr<cluster::ClusterOptions> options = cluster::options_from_json(head.options_json);
+  if (!options.ok()) return options;
+  if (Status valid = cluster::validate(*options); !valid.ok()) return valid;
+  return options;
+}
+
+ReplayResult replay_on(SimulatedCluster& simulated, JournalReader journal, ReplayOptions options) {
+  if (journal.head().listeners.empty()) simulated.start_without_listeners();
+  KafkaTranslator translator;
+  options.translator = &translator;
+  return replay(std::move(journal), simulated, options);
+}
+
 StatusOr<ReplayResult> replay_session(JournalReader journal, bool fast_paths) {
-  StatusOr<cluster::ClusterOptions> options = cluster::options_from_json(journal.head().options_json);
+  StatusOr<cluster::ClusterOptions> options = recorded_options(journal.head());
   if (!options.ok()) return options.status();
   options->fast_paths = fast_paths;
-  if (Status valid = cluster::validate(*options); !valid.ok()) return valid;
   SimulatedCluster simulated(*options);
-  if (journal.head().listeners.empty()) simulated.start_without_listeners();
-  return replay(std::move(journal), simulated);
+  return replay_on(simulated, std::move(journal));
 }
 
 }  // namespace wt::harness

@@ -10,4 +10,8 @@ namespace wt::harness {
 // it was made with fast paths (cluster/options.h); it replays either way.
 StatusOr<ReplayResult> replay_session(JournalReader journal, bool fast_paths = true);
 
+// The same in two steps, for callers that observe the cluster. It must be new, and made from these options.
+StatusOr<cluster::ClusterOptions> recorded_options(const JournalHead& head);
+ReplayResult replay_on(SimulatedCluster& simulated, JournalReader journal, ReplayOptions options = {});
+
 }  // namespace wt::harness

@@ -28,4 +28,11 @@ std::string library_versions() {
          std::to_string(ABSL_LTS_RELEASE_VERSION);
 }
 
+std::string newer_format_message(std::string_view kind_of_file, std::int64_t format, int newest_known,
+                                 std::string_view made_by) {
+  return "the " + std::string(kind_of_file) + " has format version " + std::to_string(format) +
+         ", and Wavetank " + code_version() + " reads up to version " + std::to_string(newest_known) +
+         "; open it with a newer release" + (made_by.empty() ? "" : ", such as " + std::string(made_by));
+}
+
 }  // namespace wt::harness

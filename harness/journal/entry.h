@@ -32,7 +32,13 @@ struct ListenerAddress {
   friend bool operator==(const ListenerAddress&, const ListenerAddress&) = default;
 };
 
+// The format that this release writes. It reads all earlier ones (docs/releases.md).
+//   1: the hash of an output covers everything that its connection has been sent so far.
+//   2: it covers that output alone, so that one response that differs does not hide whether later ones do.
+inline constexpr int kRecordingFormat = 2;
+
 struct JournalHead {
+  int format = kRecordingFormat;  // stored as the last byte of the file's magic
   std::string code_version;
   std::string library_versions;
   std::string compiler;
@@ -107,7 +113,7 @@ struct AddressPayload {
 struct OutputMark {
   std::uint64_t connection = 0;
   std::uint64_t size_bytes = 0;
-  std::uint32_t hash_low = 0;  // of all bytes of the connection so far
+  std::uint32_t hash_low = 0;  // what it covers depends on the format: see kRecordingFormat
 };
 struct OutputPayload {
   std::vector<OutputMark> marks;

@@ -2,46 +2,44 @@
 
 #include <xxhash.h>
 
-namespace wt::harness {
+#include "sim/kernel/hash.h"
 
-namespace {
-constexpr std::size_t kMaxSpare = 64;
-}  // namespace
+namespace wt::harness {
 
 void OutputHashes::FreeState::operator()(XXH3_state_s* state) const noexcept {
   XXH3_freeState(state);
 }
 
-OutputHashes::OutputHashes() = default;
+OutputHashes::OutputHashes(int format) : format_(format), shared_(new_state()) {}
 OutputHashes::~OutputHashes() = default;
+
+OutputHashes::State OutputHashes::new_state() {
+  State state(XXH3_createState());
+  XXH3_64bits_reset(state.get());
+  return state;
+}
 
 ConnectionOutput OutputHashes::update(std::uint64_t connection, const SliceList& bytes) {
   auto [found, added] = connections_.try_emplace(connection);
   Rolling& rolling = found->second;
-  if (added) {
-    rolling.output.connection = connection;
-    if (spare_.empty()) {
-      rolling.state.reset(XXH3_createState());
-    } else {
-      rolling.state = std::move(spare_.back());
-      spare_.pop_back();
-    }
-    XXH3_64bits_reset(rolling.state.get());
-  }
-  if (!rolling.state) return rolling.output;
+  rolling.output.connection = connection;
+  const bool cumulative = format_ == 1;
+  if (added && cumulative) rolling.state = new_state();
+  XXH3_state_s* const state = cumulative ? rolling.state.get() : shared_.get();
+  if (state == nullptr) return rolling.output;
+  if (!cumulative) XXH3_64bits_reset(state);
   for (const Slice& slice : bytes) {
-    XXH3_64bits_update(rolling.state.get(), slice.data(), slice.size());
+    XXH3_64bits_update(state, slice.data(), slice.size());
     rolling.output.total_bytes += slice.size();
   }
-  rolling.output.hash = XXH3_64bits_digest(rolling.state.get());
-  return rolling.output;
+  const std::uint64_t hash = XXH3_64bits_digest(state);
+  rolling.output.hash = cumulative ? hash : fold64(rolling.output.hash, hash);
+  return {connection, rolling.output.total_bytes, hash};
 }
 
 void OutputHashes::finish(std::uint64_t connection) {
   const auto found = connections_.find(connection);
-  if (found == connections_.end() || !found->second.state) return;
-  if (spare_.size() < kMaxSpare) spare_.push_back(std::move(found->second.state));
-  found->second.state.reset();
+  if (found != connections_.end()) found->second.state.reset();
 }
 
 std::vector<ConnectionOutput> OutputHashes::all() const {

@@ -1,4 +1,4 @@
-// A rolling hash (XXH3) of all that each connection was sent, independent of how it was cut.
+// Hashes (XXH3) of what each connection was sent, as a given format of recordings keeps them.
 #pragma once
 
 #include <map>
@@ -13,12 +13,13 @@ namespace wt::harness {
 
 class OutputHashes {
  public:
-  OutputHashes();
+  explicit OutputHashes(int format = kRecordingFormat);
   OutputHashes(const OutputHashes&) = delete;
   OutputHashes& operator=(const OutputHashes&) = delete;
   ~OutputHashes();
 
-  // Adds bytes and gives total and hash so far.
+  // Adds one output. Returns the connection's total so far and the hash that the output's mark carries, which
+  // does not depend on how `bytes` is cut into slices.
   ConnectionOutput update(std::uint64_t connection, const SliceList& bytes);
   // No more bytes will come: keeps the result and frees the rest.
   void finish(std::uint64_t connection);
@@ -31,11 +32,14 @@ class OutputHashes {
   };
   using State = std::unique_ptr<XXH3_state_s, FreeState>;
   struct Rolling {
-    State state;  // null once finished
+    State state;  // of format 1; null once finished
     ConnectionOutput output;
   };
+  static State new_state();
+
+  int format_;
   std::map<std::uint64_t, Rolling> connections_;
-  std::vector<State> spare_;
+  State shared_;  // Later formats hash each output by itself and need only one state.
 };
 
 // Of one text, such as an answer.

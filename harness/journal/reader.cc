@@ -1,9 +1,15 @@
 #include "harness/journal/reader.h"
 
+#include <sys/stat.h>
+
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <memory>
+#include <new>
 
+#include "harness/journal/build_info.h"
 #include "harness/journal/number_reader.h"
 #include "harness/journal/payloads.h"
 #include "harness/journal/writer.h"
@@ -11,35 +17,77 @@
 
 namespace wt::harness {
 
+namespace {
+
+// The format that the first bytes of a file name, or 0 if they are not those of a recording.
+int format_of(std::string_view start) {
+  const std::size_t digit_at = kJournalMagic.size() - 1;
+  if (start.size() <= digit_at || !start.starts_with(kJournalMagic.substr(0, digit_at))) return 0;
+  return std::max(0, static_cast<std::uint8_t>(start[digit_at]) - '0');
+}
+
+// Reads the rest of a file behind `start`. A regular file is read into one block of its size; a pipe needs
+// growing ones.
+Slice read_rest(std::FILE* file, std::string_view start) {
+  struct stat facts {};
+  const bool regular = ::fstat(::fileno(file), &facts) == 0 && S_ISREG(facts.st_mode);
+  // The room beyond the size shows that the end has been reached.
+  std::size_t capacity_bytes = start.size() + (regular ? static_cast<std::size_t>(facts.st_size) : 65536);
+  Slice bytes = Slice::copy_of(start);
+  for (;; capacity_bytes *= 2) {
+    Block* const block = Block::create(capacity_bytes);
+    std::uint8_t* const rest = std::copy(bytes.data(), bytes.data() + bytes.size(), block->data());
+    const std::size_t size_bytes = bytes.size() + std::fread(rest, 1, capacity_bytes - bytes.size(), file);
+    bytes = Slice(block, block->data(), size_bytes);
+    block->unref();
+    if (size_bytes < capacity_bytes) return bytes;
+  }
+}
+
+}  // namespace
+
 StatusOr<JournalReader> JournalReader::open(Slice file) {
   JournalReader reader(std::move(file));
-  if (!reader.file_.text().starts_with(kJournalMagic)) {
-    return make_status(StatusCode::kInvalidArgument, "not a recording, or one of another format");
-  }
+  const int format = format_of(reader.file_.text());
+  if (format == 0) return make_status(StatusCode::kInvalidArgument, "not a recording");
   reader.at_ = kJournalMagic.size();
   Slice body;
-  if (!reader.next_frame(body) || body.data()[0] != 'H' || !decode(body.bytes().subspan(1), reader.head_)) {
+  const bool has_head = reader.next_frame(body) && body.data()[0] == 'H';
+  if (format > kRecordingFormat) {
+    // The head of every format begins with the version of the program that wrote it.
+    ByteReader in(has_head ? body.bytes().subspan(1) : body.bytes().first(0));
+    const std::string version = take_string(in);
+    return make_status(StatusCode::kInvalidArgument,
+                       newer_format_message("recording", format, kRecordingFormat, version));
+  }
+  if (!has_head || !decode(body.bytes().subspan(1), reader.head_)) {
     return make_status(StatusCode::kInvalidArgument, "the head of the recording is broken");
   }
+  reader.head_.format = format;
   reader.last_step_ = reader.head_.start_step;
   reader.last_time_ns_ = reader.head_.epoch_ns;
   return reader;
 }
 
 StatusOr<JournalReader> JournalReader::open_file(const std::string& path) {
-  std::FILE* file = std::fopen(path.c_str(), "rb");
+  const auto close = [](std::FILE* open_one) { std::fclose(open_one); };
+  const std::unique_ptr<std::FILE, decltype(close)> file(std::fopen(path.c_str(), "rb"), close);
   if (file == nullptr) {
     return make_status(StatusCode::kNotFound, "cannot open " + path + ": " + std::strerror(errno));
   }
-  std::vector<std::uint8_t> bytes;
-  std::vector<std::uint8_t> chunk(1024 * 1024);
-  for (;;) {
-    const std::size_t got_bytes = std::fread(chunk.data(), 1, chunk.size(), file);
-    bytes.insert(bytes.end(), chunk.begin(), chunk.begin() + static_cast<std::ptrdiff_t>(got_bytes));
-    if (got_bytes < chunk.size()) break;
+  // A large file of another kind is rejected by its first bytes.
+  std::string magic(kJournalMagic.size(), '\0');
+  magic.resize(std::fread(magic.data(), 1, magic.size(), file.get()));
+  Slice bytes = Slice::copy_of(magic);
+  try {
+    if (format_of(magic) != 0) bytes = read_rest(file.get(), magic);
+  } catch (const std::bad_alloc&) {
+    return make_status(StatusCode::kResourceExhausted, "the recording does not fit into memory");
   }
-  std::fclose(file);
-  return open(Slice::copy_of(bytes));
+  if (std::ferror(file.get()) != 0) {
+    return make_status(StatusCode::kNotFound, "cannot read " + path + ": " + std::strerror(errno));
+  }
+  return open(std::move(bytes));
 }
 
 bool JournalReader::stop(std::string problem) {

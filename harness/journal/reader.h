@@ -11,7 +11,7 @@ namespace wt::harness {
 
 class JournalReader {
  public:
-  // InvalidArgument when the bytes are no recording of this format, or when the head is broken.
+  // InvalidArgument when the bytes are no recording, are of a newer format, or have a broken head.
   static StatusOr<JournalReader> open(Slice file);
   static StatusOr<JournalReader> open_file(const std::string& path);
 

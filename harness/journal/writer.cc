@@ -83,8 +83,10 @@ JournalWriter::JournalWriter(std::unique_ptr<JournalSink> sink, std::uint64_t li
 void JournalWriter::start(const JournalHead& head) {
   last_step_ = head.start_step;
   last_time_ns_ = head.epoch_ns;
-  status_ = sink_->write({reinterpret_cast<const std::uint8_t*>(kJournalMagic.data()), kJournalMagic.size()});
-  written_bytes_ += kJournalMagic.size();
+  std::string magic(kJournalMagic);
+  magic.back() = static_cast<char>('0' + head.format);
+  status_ = sink_->write({reinterpret_cast<const std::uint8_t*>(magic.data()), magic.size()});
+  written_bytes_ += magic.size();
   frame_.clear();
   frame_.u64(0);
   frame_.u8('H');

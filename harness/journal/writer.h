@@ -1,9 +1,9 @@
 // Writing a recording.
 //
-// The file: the magic "WTJOURN1", then frames. A frame is a length and a CRC32C (four bytes each, big
-// endian) and a body: the head, or the entries of one flush. Step and time of an entry are differences to
-// the entry before. A file cut anywhere is readable up to its last whole frame, and a recording without an
-// `end` entry is partial.
+// The file: the magic "WTJOURN" and the format's digit, then frames. A frame is a length and a CRC32C (four
+// bytes each, big endian) and a body: the head, or the entries of one flush. Step and time of an entry are
+// differences to the entry before. A file cut anywhere is readable up to its last whole frame, and a
+// recording without an `end` entry is partial.
 #pragma once
 
 #include <cstdint>
@@ -59,7 +59,8 @@ class MemorySink final : public JournalSink {
   std::shared_ptr<Buffer> buffer_;
 };
 
-inline constexpr std::string_view kJournalMagic = "WTJOURN1";
+inline constexpr std::string_view kJournalMagic = "WTJOURN2";
+static_assert(kJournalMagic.back() == '0' + kRecordingFormat);
 inline constexpr std::uint64_t kDefaultJournalLimit_bytes = 256ULL * 1024 * 1024;
 
 class JournalWriter {

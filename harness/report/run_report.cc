@@ -6,7 +6,7 @@
 #include <optional>
 #include <tuple>
 
-#include "harness/journal/replay.h"
+#include "harness/embed/replay_session.h"
 #include "harness/report/pages.h"
 #include "harness/report/story.h"
 #include "sim/formats/compression.h"
@@ -183,7 +183,7 @@ class Repetition {
   const Samples& samples() const noexcept { return samples_; }
   const ReplayResult& result() const noexcept { return result_; }
   std::string problem() const {
-    if (result_.difference) return result_.difference->text;
+    if (result_.difference && result_.made_by.empty()) return result_.difference->text;
     return result_.complete ? "" : "the recording is partial: " + result_.problem;
   }
 
@@ -195,10 +195,9 @@ class Repetition {
         samples_(simulated_.cluster(), story_, outline_.entries) {}
 
   void repeat(JournalReader journal) {
-    if (outline_.head.listeners.empty()) simulated_.start_without_listeners();
     ReplayOptions options;
     options.outputs = &samples_;
-    result_ = replay(std::move(journal), simulated_, options);
+    result_ = replay_on(simulated_, std::move(journal), options);
     samples_.look();
     story_.give_up_lost();
     for (const Jump& jump : outline_.jumps) story_.tell_jump(jump.from_ns, jump.by_ns);
@@ -278,6 +277,7 @@ StatusOr<RunReport> report_run(const std::string& path) {
   RunReport out;
   out.events = events.size();
   out.problem = (*run)->problem();
+  if (!(*run)->result().made_by.empty()) out.notices.push_back(other_release_notice((*run)->result()));
   out.text = report_page_before();
   out.text += "<script type=\"text/plain\" id=\"run\">" +
               packed(run_as_json(**run, events, last_part(path))) + "</script>\n";
@@ -295,6 +295,7 @@ StatusOr<RunReport> tell_run(const std::string& path) {
   if (!run.ok()) return run.status();
   RunReport out;
   out.problem = (*run)->problem();
+  if (!(*run)->result().made_by.empty()) out.notices.push_back(other_release_notice((*run)->result()));
   for (const StoryEvent* event : in_order((*run)->story(), listed_at)) {
     out.text += to_text(*event, (*run)->outline().head.epoch_ns) + "\n";
     ++out.events;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "harness/journal/reader.h"
 
@@ -12,6 +13,8 @@ struct RunReport {
   std::string text;          // the page, or the story
   std::uint64_t events = 0;  // in it
   std::string problem;       // why it does not reach the end of the run; else empty
+  // What else a reader must know: that another release made the recording, or that events are left out.
+  std::vector<std::string> notices;
 };
 
 // InvalidArgument with a sentence when the recording does not describe a cluster. A run that comes out

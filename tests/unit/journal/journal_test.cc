@@ -219,7 +219,7 @@ TEST_CASE("a sink that fails makes the recording partial and harms nothing else"
 
 TEST_CASE("what is no recording is refused") {
   CHECK(JournalReader::open({}).status().code() == StatusCode::kInvalidArgument);
-  CHECK(JournalReader::open(Slice::copy_of("WTJOURN2 of another format")).status().code() ==
+  CHECK(JournalReader::open(Slice::copy_of("WTJOURN  of no format")).status().code() ==
         StatusCode::kInvalidArgument);
   CHECK(JournalReader::open(Slice::copy_of(kJournalMagic)).status().code() == StatusCode::kInvalidArgument);
 }
@@ -259,10 +259,10 @@ TEST_CASE("payloads come back as they were, and no prefix of one is taken for it
   CHECK(round_trip(end).finding == end.finding);
 }
 
-TEST_CASE("the hash of an output does not depend on how it was cut") {
+TEST_CASE("in format 1 the hash of a connection does not depend on how it was cut") {
   const std::string text(100'000, 'h');
-  OutputHashes once;
-  OutputHashes cut;
+  OutputHashes once(1);
+  OutputHashes cut(1);
   const ConnectionOutput whole = once.update(1, {Slice::copy_of(text)});
   ConnectionOutput last;
   for (std::size_t at = 0; at < text.size(); at += 777)
@@ -274,7 +274,6 @@ TEST_CASE("the hash of an output does not depend on how it was cut") {
   const std::vector<ConnectionOutput> all = once.all();
   REQUIRE(all.size() == 2);
   CHECK(all[0] == whole);
-  // The state is used again for another connection, from the start.
   CHECK(once.update(3, {Slice::copy_of(text)}).hash == whole.hash);
 }
 
@@ -284,4 +283,30 @@ TEST_CASE("an entry is printed with its number, step, time and kind") {
   CHECK(to_text(entry, 0) == "#12 step 42 +1.500000000s bytes connection 3, 3 bytes");
   entry = entry_of(EntryKind::execute, 42, 0, 0, "crash 1");
   CHECK(to_text(entry, 0) == "#0 step 42 +0.000000000s execute crash 1");
+}
+
+TEST_CASE("the hash of an output covers that output alone, and the connection's total covers all") {
+  OutputHashes hashes;
+  hashes.update(1, {Slice::copy_of("one")});
+  hashes.update(2, {Slice::copy_of("two")});
+  const ConnectionOutput first = hashes.update(1, {Slice::copy_of("same")});
+  const ConnectionOutput second = hashes.update(2, {Slice::copy_of("sa"), Slice::copy_of("me")});
+  CHECK(first.hash == second.hash);
+  CHECK(first.total_bytes == 7);
+  CHECK(hashes.all().at(0).hash != hashes.all().at(1).hash);
+}
+
+TEST_CASE("a recording names its format, and a newer one is rejected with the release that made it") {
+  const auto opened = [](int format) {
+    JournalHead head = some_head();
+    head.format = format;
+    head.code_version = "7.1.0";
+    const auto buffer = std::make_shared<MemorySink::Buffer>();
+    JournalWriter(std::make_unique<MemorySink>(buffer), kDefaultJournalLimit_bytes).start(head);
+    return JournalReader::open(buffer->copy());
+  };
+  for (int format = 1; format <= kRecordingFormat; ++format) CHECK(opened(format)->head().format == format);
+  const std::string message(message_of(opened(kRecordingFormat + 1).status()));
+  CHECK_THAT(message, Catch::Contains("has format version " + std::to_string(kRecordingFormat + 1)));
+  CHECK_THAT(message, Catch::Contains("newer release, such as 7.1.0"));
 }

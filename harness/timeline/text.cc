@@ -1,0 +1,72 @@
+#include "harness/timeline/text.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+
+#include "sim/formats/utf8.h"
+
+namespace wt::harness {
+namespace {
+
+std::uint32_t code_point_of(std::string_view character) {
+  if (character.size() == 1) return static_cast<std::uint8_t>(character[0]);
+  std::uint32_t point = static_cast<std::uint8_t>(character[0]) & (0x7FU >> character.size());
+  for (const char byte : character.substr(1))
+    point = (point << 6) | (static_cast<std::uint8_t>(byte) & 0x3FU);
+  return point;
+}
+
+bool needs_escape(std::uint32_t point) {
+  const bool is_control = point < 0x20 || (point >= 0x7F && point <= 0x9F);
+  return is_control || (point >= 0x2028 && point <= 0x202E) || (point >= 0x2066 && point <= 0x2069);
+}
+
+std::string escape_of(std::uint32_t value, bool is_one_byte) {
+  if (value == '\n') return "\\n";
+  if (value == '\r') return "\\r";
+  if (value == '\t') return "\\t";
+  std::array<char, 16> text{};
+  std::snprintf(text.data(), text.size(), is_one_byte ? "\\x%02x" : "\\u%04x", value);
+  return text.data();
+}
+
+std::string escaped(std::string_view text, bool keeps_line_feeds) {
+  std::string out;
+  out.reserve(text.size());
+  while (!text.empty()) {
+    const std::size_t length = utf8_length(text);
+    const std::string_view character = text.substr(0, std::max<std::size_t>(length, 1));
+    const std::uint32_t point = code_point_of(character);
+    if (length == 0 || (needs_escape(point) && !(keeps_line_feeds && point == '\n'))) {
+      out += escape_of(point, character.size() == 1);
+    } else {
+      out += character;
+    }
+    text.remove_prefix(character.size());
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string printable(std::string_view text) {
+  return escaped(text, false);
+}
+
+std::string printable_lines(std::string_view text) {
+  return escaped(text, true);
+}
+
+std::string counted(std::int64_t count, std::string_view noun) {
+  return std::to_string(count) + " " + std::string(noun) + (count == 1 ? "" : "s");
+}
+
+std::string seconds_text(DurationNs duration_ns) {
+  const long long whole_ms = duration_ns / kMillisecond_ns;
+  std::array<char, 32> text{};
+  std::snprintf(text.data(), text.size(), "%lld.%03lld", whole_ms / 1000, whole_ms % 1000);
+  return text.data();
+}
+
+}  // namespace wt::harness

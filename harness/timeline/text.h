@@ -1,0 +1,24 @@
+// Small pieces of the timeline's sentences.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "sim/kernel/time.h"
+
+namespace wt::harness {
+
+// Returns text that is safe on one line of a terminal or a comment. Control characters, line separators,
+// bidirectional overrides and bytes that are not UTF-8 become escapes such as \n, \x1b and \u2028. Applying
+// it twice changes nothing more.
+std::string printable(std::string_view text);
+// The same for a message of several lines: it keeps the line feeds.
+std::string printable_lines(std::string_view text);
+
+// "1 record", "2 records"
+std::string counted(std::int64_t count, std::string_view noun);
+// "4.250"
+std::string seconds_text(DurationNs duration_ns);
+
+}  // namespace wt::harness
