@@ -69,7 +69,7 @@ constexpr const char* kExamples =
   conformance --check                                  can all requests be built, has every entry of the matrix
                                                        a row or a reason? needs no broker
 
-Exit code: 0 no unexplained difference, 1 some, 2 trouble.
+Exit code: 0 no unexplained difference; 1 some, or an obsolete entry in the list of differences; 2 trouble.
 )";
 
 int trouble(const absl::Status& status) {
@@ -122,19 +122,23 @@ class Report {
     settings_.as_json ? print_json(row, result) : print_text(row, result);
     std::fflush(stdout);
   }
-  // With every row run, an explanation that explained nothing is out of date.
+  // When every case has run, an entry that explained nothing is obsolete. It fails the run, because it
+  // misleads readers and would hide a later regression.
   int finish(bool is_everything) const {
+    int obsolete = 0;
     for (const MeantDifference& meant : meant_.list()) {
       if (!is_everything || used_.contains(&meant) || meant.row.starts_with(kPulsar) != settings_.pulsar)
         continue;
-      std::fprintf(stderr, "conformance: not needed any more: `%s` `%s` in %s\n", meant.row.c_str(),
-                   meant.field.c_str(), settings_.differences.c_str());
+      ++obsolete;
+      std::fprintf(stderr,
+                   "conformance: obsolete entry `%s` `%s` explains no difference; remove it from %s\n",
+                   meant.row.c_str(), meant.field.c_str(), settings_.differences.c_str());
     }
     if (!settings_.as_json) {
       std::printf("%d equal, %d differ, %d differ as explained, %d not comparable\n", equal_, different_,
                   explained_, not_comparable_);
     }
-    return different_ > 0 ? kDifferent : 0;
+    return different_ > 0 || obsolete > 0 ? kDifferent : 0;
   }
 
  private:
