@@ -1,10 +1,11 @@
 """Debian packages: `wavetank`, the program, and `libwavetank-dev`, the library with its headers."""
 import os
+import pathlib
 import re
 import shutil
 import subprocess
 
-from .place import CheckFailed, missing, run
+from .place import missing, run
 
 PROGRAM = """Package: wavetank
 Version: {version}
@@ -37,7 +38,7 @@ def missing_to_make():
 
 
 def missing_to_check():
-    return missing("chroot", "dpkg", "g++")
+    return missing("chroot", "apt", "g++", "cmake", "make", "curl", "kcat")
 
 
 def pack(place, root, control, **fields):
@@ -84,32 +85,35 @@ def packages_needed(root):
     return ", ".join(sorted(packages))
 
 
-USER = """#include <wavetank/cluster.h>
-#include <cassert>
-int main() {
-  wavetank::Cluster sim;
-  sim.create_topic("orders");
-  sim.advance(std::chrono::hours(1));
-  assert(sim.partition("orders", 0).leader > 0 && !sim.finding());
-}
+APT_CONFIG = """Dir "{root}";
+Dir::State::status "{root}/var/lib/dpkg/status";
+APT::Get::Assume-Yes "true";
+APT::Sandbox::User "root";
+Dpkg::Use-Pty "false";
+DPkg::Options {{ "--root={root}"; "--log={root}/dpkg.log"; "--force-script-chrootless"; }};
 """
 
 
-def check(place):
-    """Both are installed into a root of their own; a C++ program is built against what is there."""
-    folder = place.empty("deb")
+def private_root(folder):
+    """Returns variables with which apt installs below `folder` and leaves the machine alone.
+
+    apt sees the machine's packages as installed, so it checks our dependencies against them."""
     root = folder / "root"
-    for part in ("info", "updates"):
-        (root / "var/lib/dpkg" / part).mkdir(parents=True)
-    (root / "var/lib/dpkg/status").touch()
-    packages = sorted(place.dist.glob(f"*wavetank*_{place.version}_amd64.deb"))
-    run("dpkg", f"--root={root}", "--force-depends", "--force-script-chrootless", "--install", *packages)
-    if "wavetank" not in run(root / "usr/bin/wavetank", "version"):
-        raise CheckFailed("the installed program does not tell its version")
-    if len(packages) == 1:
-        return
-    (folder / "user.cc").write_text(USER)
-    libraries = next(root.glob("usr/lib/**/libwavetank.so")).parent
-    run("g++", "-std=c++17", f"-I{root}/usr/include", "user.cc", "-o", "user", f"-L{libraries}", "-lwavetank",
-        folder=folder)
-    run(folder / "user", LD_LIBRARY_PATH=libraries)
+    for part in ("var/lib/dpkg/info", "var/lib/dpkg/updates", "var/lib/apt/lists/partial", "var/log/apt",
+                 "var/cache/apt/archives/partial", "etc/apt/apt.conf.d", "etc/apt/preferences.d",
+                 "etc/apt/sources.list.d"):
+        (root / part).mkdir(parents=True)
+    installed = pathlib.Path("/var/lib/dpkg/status").read_text().strip().split("\n\n")
+    others = [entry for entry in installed if not re.match(r"Package: (lib)?wavetank", entry)]
+    (root / "var/lib/dpkg/status").write_text("\n\n".join(others) + "\n\n")
+    (root / "apt.conf").write_text(APT_CONFIG.format(root=root))
+    return {"APT_CONFIG": root / "apt.conf", "CMAKE_PREFIX_PATH": root / "usr",
+            "PATH": f"{root / 'usr/bin'}:{os.environ['PATH']}"}
+
+
+def check(place):
+    """Follows the pages that install these packages."""
+    for page in ["any-language"] + ([] if place.library is None else ["cpp"]):
+        folder = place.empty(f"deb-{page}")
+        # The real sudo would drop the variables, and apt would install into the machine itself.
+        place.follow(f"docs/{page}.md", folder, prelude='sudo() { "$@"; }\n', **private_root(folder))

@@ -2,7 +2,7 @@
 import gzip
 import shutil
 
-from .place import copy_files, fetch, missing, run
+from .place import copy_files, missing, run
 
 
 def missing_to_make():
@@ -25,10 +25,7 @@ def make(place):
 
 def check(place):
     folder = place.empty("go")
-    shutil.copytree(place.sources / "go/tests", folder, dirs_exist_ok=True)
-    run("go", "mod", "init", "orders", folder=folder)
-    run("go", "mod", "edit", "-require", "wavetank@v0.0.0", "-replace", f"wavetank={place.dist / 'go/wavetank'}",
-        folder=folder)
-    fetch("go", "get", "github.com/twmb/franz-go@v1.22.3", folder=folder)
-    fetch("go", "mod", "tidy", folder=folder)
-    run("go", "test", "-count=1", "./...", folder=folder)
+    # A cached result would not run the test.
+    place.follow("docs/go.md", folder, GOFLAGS="-count=1")
+    shutil.copytree(place.sources / "go/tests", folder / "tests")
+    run("go", "test", "-count=1", "./tests/...", folder=folder)

@@ -29,13 +29,11 @@ def make(place):
 
 def check(place):
     folder = place.empty("node")
-    (folder / "package.json").write_text('{"type": "module", "private": true}\n')
-    install = ["npm", "install", "--no-audit", "--no-fund", "--no-package-lock"]
-    fetch(*install, "kafkajs@2", "typescript@5", "@types/node@20", folder=folder)
-    run(*install, "--offline", place.dist / f"wavetank-{place.version}.tgz", folder=folder)
+    place.follow("docs/node.md", folder, npm_config_audit="false", npm_config_fund="false")
+    run("npm", "pkg", "set", "type=module", folder=folder)
+    fetch("npm", "install", "--no-audit", "--no-fund", "typescript@5", "@types/node@20", folder=folder)
     shutil.copytree(place.sources / "node/test", folder / "test")
-    # The example of the page, as it stands there.
-    (folder / "test/page.test.js").write_text(examples(place.root / "docs/node.md", "js")[0])
+    (folder / "test/readme.test.js").write_text(examples(place.sources / "node/README.md", "js")[0])
     run("node_modules/.bin/tsc", "--noEmit", "--strict", "--target", "es2022", "--module", "nodenext", "--lib",
         "es2022,esnext.disposable", "test/types.ts", folder=folder)
     run("node", "--test", "test/", folder=folder, PATH=f"{folder / 'node_modules/.bin'}:{os.environ['PATH']}")

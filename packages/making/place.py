@@ -5,7 +5,11 @@ import re
 import shutil
 import subprocess
 
+from .pages import script_of
+
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
+# What pip, npm, Go and Maven print when they cannot reach their registry.
+NO_REGISTRY = re.compile("NewConnectionError|ConnectTimeoutError|npm (error|ERR!) network|dial tcp|Could not transfer")
 
 
 class CheckFailed(Exception):
@@ -35,6 +39,29 @@ class Place:
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)
         return folder
+
+    def follow(self, page, folder, prelude="", **variables):
+        """Runs the samples of a page in `folder`, as printed, with the packages of this version in $WAVETANK_DIST."""
+        # The pages name packages by wildcards, which would also match those of an earlier version.
+        dist = self.empty("dist")
+        for path in self.dist.iterdir():
+            if self.version in path.name or path.name in ("go", "maven"):
+                (dist / path.name).symlink_to(path)
+        (folder / "dist").symlink_to(dist)
+        try:
+            (folder / "page.sh").write_text(prelude + script_of(self.root / page))
+            return run("bash", "page.sh", folder=folder, WAVETANK_DIST=dist, no_proxy=no_proxy(), **variables)
+        except ValueError as mistake:
+            raise CheckFailed(str(mistake)) from mistake
+        except CheckFailed as failure:
+            if NO_REGISTRY.search(str(failure)):
+                raise CannotBeHad(str(failure)) from failure
+            raise
+
+
+def no_proxy():
+    """The hosts that are reached without a proxy, the cluster among them."""
+    return ",".join(filter(None, [os.environ.get("no_proxy"), "127.0.0.1"]))
 
 
 def examples(page, language):

@@ -4,7 +4,7 @@ import shutil
 import subprocess
 import sys
 
-from .place import examples, fetch, missing, run
+from .place import CheckFailed, examples, missing, run
 
 
 def missing_to_make():
@@ -22,16 +22,23 @@ def make(place):
     return [place.dist / wheel]
 
 
+def check_readme(place):
+    """The example passes as printed, and fails in the way that the README shows once idempotence is off."""
+    folder = place.empty("readme")
+    place.follow("README.md", folder)
+    test = folder / "test_orders.py"
+    test.write_text(test.read_text().replace("enable_idempotence=True", "enable_idempotence=False"))
+    output = run("bash", "-c", "! .venv/bin/pytest test_orders.py", folder=folder)
+    for expected in ("assert ['a', 'a'] == ['a']", "what the cluster saw", "kafka.produce.appended: crash_leader"):
+        if expected not in output:
+            raise CheckFailed(f"without idempotence, the README's example does not print {expected!r}:\n{output}")
+
+
 def check(place):
+    check_readme(place)
     folder = place.empty("python")
-    run("python3", "-m", "venv", folder / "venv")
-    wheel = next(place.dist.glob(f"wavetank-{place.version}-*.whl"))
-    pip = folder / "venv/bin/pip"
-    fetch(pip, "install", "--quiet", "pytest", "confluent-kafka")
-    run(pip, "install", "--quiet", "--no-index", wheel)
+    place.follow("docs/python.md", folder)
     shutil.copytree(place.sources / "python/tests", folder / "tests")
-    # The examples of README and the first one of the page, as they stand there.
-    (folder / "tests/test_readme.py").write_text("\n".join(examples(place.root / "README.md", "python")))
-    (folder / "tests/test_page.py").write_text(examples(place.root / "docs/python.md", "python")[0])
-    path = f"{folder / 'venv/bin'}:{os.environ['PATH']}"
-    run(folder / "venv/bin/pytest", "-q", "tests", folder=folder, PATH=path)
+    (folder / "tests/test_package_readme.py").write_text(examples(place.sources / "python/README.md", "python")[0])
+    path = f"{folder / '.venv/bin'}:{os.environ['PATH']}"
+    run(folder / ".venv/bin/pytest", "-q", "tests", folder=folder, PATH=path)

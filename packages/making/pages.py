@@ -1,0 +1,29 @@
+"""Turns a page of the manual into a shell script that does what a reader would do.
+
+An `sh` block is run as printed. A block in another language starts with a comment that names a file, and is saved
+under that name. A `text` block shows output. Any other block is an error, so no sample goes untested by accident.
+"""
+import pathlib
+import re
+import shlex
+
+BLOCK = re.compile(r"^```(\w*)\n(.*?)^```$", re.DOTALL | re.MULTILINE)
+FILE_NAME = re.compile(r"(?:#|//|<!--) ([\w./-]+\.\w+)(?: -->)?\n")
+
+
+def script_of(page: pathlib.Path) -> str:
+    """Returns the bash script of a page. Raises ValueError for a block that is neither a command nor a file."""
+    steps = []
+    for language, text in BLOCK.findall(page.read_text()):
+        if language == "sh":
+            # ./dev works on the checkout, and it is what runs this script.
+            steps += [line for line in text.splitlines() if not line.startswith("./dev ")]
+        elif named := FILE_NAME.match(text):
+            path = pathlib.PurePosixPath(named.group(1))
+            steps += [f"mkdir -p {path.parent}", f"printf %s {shlex.quote(text)} > {path}"]
+        elif language != "text":
+            raise ValueError(f"{page.name}: a '{language}' block does not start with a comment that names its file")
+    if not steps:
+        raise ValueError(f"{page.name} has no samples")
+    report = f"echo {shlex.quote(page.name)}: this command failed: \"$BASH_COMMAND\""
+    return "\n".join(["set -eo pipefail", f"trap {shlex.quote(report)} ERR", *steps, ""])
