@@ -1,0 +1,5 @@
+# The manual: its links, and the samples that need only the program.
+find_package(Python3 COMPONENTS Interpreter REQUIRED)
+add_test(NAME docs.links COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/links.py)
+add_test(NAME docs.samples COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/samples.py $<TARGET_FILE:wavetank>)
+set_tests_properties(docs.links docs.samples PROPERTIES LABELS docs TIMEOUT 300)

@@ -1,0 +1,60 @@
+"""Runs the samples of the pages that need only the program: samples.py PROGRAM.
+
+`./dev package --check` runs those of the README and the language pages, which need the packages.
+"""
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "packages"))
+from making.pages import script_of  # noqa: E402
+
+
+def follow(page):
+    """Runs a page's samples in an empty directory, with the program on the path."""
+    with tempfile.TemporaryDirectory() as folder:
+        (pathlib.Path(folder) / "wavetank").symlink_to(PROGRAM)
+        environment = {**os.environ, "PATH": f"{folder}:{os.environ['PATH']}", "no_proxy": "127.0.0.1"}
+        return subprocess.run(["bash", "-c", script_of(page)], cwd=folder, env=environment, timeout=120, text=True,
+                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+
+
+def follow_text(text):
+    with tempfile.NamedTemporaryFile("w", suffix=".md") as page:
+        page.write(text)
+        page.flush()
+        return follow(pathlib.Path(page.name))
+
+
+class Samples(unittest.TestCase):
+    def test_pages_run_as_printed(self):
+        for name in ("scenarios.md", "history-checker.md"):
+            with self.subTest(name):
+                done = follow(ROOT / "docs" / name)
+                self.assertEqual(0, done.returncode, done.stdout)
+
+    def test_the_dev_commands_of_the_readme_exist(self):
+        commands = set(re.findall(r"^\./dev (\w+)", (ROOT / "README.md").read_text(), re.MULTILINE))
+        usage = subprocess.run([ROOT / "dev", "help"], text=True, stdout=subprocess.PIPE, check=True).stdout
+        self.assertTrue(commands)
+        self.assertLessEqual(commands, set(re.findall(r"^  (\w+) ", usage, re.MULTILINE)))
+
+    def test_a_failing_command_fails_the_page(self):
+        done = follow_text("```python\n# a/b.py\nprint('it\\'s')\n```\n```sh\ncat a/b.py\nfalse\ntrue\n```\n")
+        self.assertEqual(1, done.returncode)
+        self.assertIn("print('it\\'s')", done.stdout)
+        self.assertIn("this command failed: false", done.stdout)
+
+    def test_a_sample_without_a_file_name_is_rejected(self):
+        with self.assertRaisesRegex(ValueError, "names its file"):
+            follow_text("```sh\ntrue\n```\n```python\nprint(1)\n```\n")
+
+
+if __name__ == "__main__":
+    PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
+    unittest.main()
