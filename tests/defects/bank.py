@@ -34,11 +34,12 @@ SOURCE = re.compile(r" -c (\S+)$")
 
 HEAD = """# Bug bank
 
-Defects that real systems had, and some of our own, put into Wavetank one at a time: `tests/defects/bank.py --build build/dev`
-builds them, searches as a user would, and writes this page. A search ends with its first failure, which is then made small; the
-small scenario fails with the defect and not without it. A client's program counts as all the steps that it does.
+The bug bank measures what [fuzzing](fuzzing.md) can find. Each defect is a patch that puts a bug of a real system, or an
+earlier one of Wavetank, into the code. `tests/defects/bank.py --build build/dev` builds each patch, fuzzes until the first
+failure, shrinks it and writes this page. The shrunk scenario fails with the defect and passes without it. The step counts
+include every operation of a client's program.
 
-| Defect | What is wrong | Found by | Runs | Seconds | As | Steps before → after |
+| Defect | What is wrong | Found by | Runs | Seconds | Failed check | Steps before → after shrinking |
 |---|---|---|---|---|---|---|
 """
 
