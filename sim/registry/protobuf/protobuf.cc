@@ -1,0 +1,130 @@
+#include "sim/registry/protobuf/protobuf.h"
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/formats/base64.h"
+#include "sim/registry/protobuf/compatibility.h"
+#include "sim/registry/protobuf/descriptor.h"
+#include "sim/registry/protobuf/limits.h"
+#include "sim/registry/protobuf/normalizer.h"
+#include "sim/registry/protobuf/parser.h"
+#include "sim/registry/protobuf/printer.h"
+#include "sim/registry/protobuf/resolver.h"
+
+namespace wt::registry {
+namespace {
+
+// A descriptor is printed and parsed again, so that the schema is exactly what its stored text gives later.
+StatusOr<proto::File> file_from_descriptor(const std::vector<std::uint8_t>& bytes) {
+  const StatusOr<proto::File> described =
+      proto::read_descriptor({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+  if (!described.ok()) return described.status();
+  if (described->syntax == "editions") {
+    return make_status(
+        StatusCode::kInvalidArgument,
+        "The descriptor uses editions, which are not supported; use the syntax proto2 or proto3.");
+  }
+  const StatusOr<std::string> text = proto::print_file(*described);
+  if (!text.ok()) return text.status();
+  StatusOr<proto::File> file = proto::parse_file(*text);
+  if (file.ok()) return file;
+  return make_status(file.status().code(), "The descriptor does not describe a valid .proto file. " +
+                                               std::string(message_of(file.status())));
+}
+
+StatusOr<proto::File> file_from_either_form(std::string_view text) {
+  StatusOr<proto::File> file = proto::parse_file(text);
+  if (file.ok()) return file;
+  const std::optional<std::vector<std::uint8_t>> bytes = base64_decode(text, Base64Alphabet::kStandard);
+  if (!bytes) return file;
+  file = file_from_descriptor(*bytes);
+  if (file.ok()) return file;
+  return make_status(file.status().code(),
+                     "The schema is not .proto text, so it was read as a descriptor in base64. " +
+                         std::string(message_of(file.status())));
+}
+
+class ProtobufSchema final : public Schema {
+ public:
+  ProtobufSchema(proto::File file, std::span<const ResolvedReference> references)
+      : file_(std::move(file)), references_(references.begin(), references.end()) {}
+
+  // Resolves and prints the file. This is apart from the constructor because it can fail.
+  Status complete() {
+    proto::Resolver resolver;
+    resolver.declare(file_);
+    add_references(resolver);
+    resolver.resolve(file_);
+    if (!resolver.status().ok()) return resolver.status();
+    StatusOr<std::string> stored = proto::print_file(file_);
+    if (!stored.ok()) return stored.status();
+    StatusOr<std::string> normalized = proto::print_file(proto::normalized_copy(file_));
+    if (!normalized.ok()) return normalized.status();
+    text_ = std::move(*stored);
+    normalized_text_ = std::move(*normalized);
+    return ok_status();
+  }
+
+  SchemaType type() const override { return SchemaType::protobuf; }
+  const std::string& text() const override { return text_; }
+  std::string normalized_text() const override { return normalized_text_; }
+
+  std::optional<std::string> formatted_text(std::string_view format) const override {
+    if (format != "serialized") return std::nullopt;
+    return base64_encode(proto::write_descriptor(file_), Base64Alphabet::kStandard);
+  }
+
+  StatusOr<std::vector<Incompatibility>> check_reads(const Schema& writer) const override {
+    if (writer.type() != SchemaType::protobuf) {
+      return make_status(StatusCode::kInvalidArgument,
+                         "A Protobuf schema can be compared only with another one.");
+    }
+    return proto::find_incompatibilities(file_, static_cast<const ProtobufSchema&>(writer).file_);
+  }
+
+ private:
+  // Adds each file once, however many paths lead to it. If two have one name, the nearer one counts.
+  void add_references(proto::Resolver& resolver) const {
+    std::set<std::string_view> names;
+    for (std::deque<const ProtobufSchema*> pending = {this}; !pending.empty(); pending.pop_front()) {
+      for (const ResolvedReference& reference : pending.front()->references_) {
+        if (!names.insert(reference.name).second) continue;
+        pending.push_back(static_cast<const ProtobufSchema*>(reference.schema.get()));
+        resolver.add_reference(pending.back()->file_);
+      }
+    }
+  }
+
+  proto::File file_;
+  std::vector<ResolvedReference> references_;  // These keep alive the trees that `file_` points into.
+  std::string text_;
+  std::string normalized_text_;
+};
+
+}  // namespace
+
+StatusOr<SchemaPtr> parse_protobuf(std::string_view text, std::span<const ResolvedReference> references) {
+  if (text.size() > proto::kMaxText_bytes) {
+    return make_status(StatusCode::kResourceExhausted,
+                       "The schema is longer than " + std::to_string(proto::kMaxText_bytes) + " bytes.");
+  }
+  for (const ResolvedReference& reference : references) {
+    if (reference.schema->type() == SchemaType::protobuf) continue;
+    return make_status(StatusCode::kInvalidArgument,
+                       "The reference " + reference.name + " is not a Protobuf schema.");
+  }
+  StatusOr<proto::File> file = file_from_either_form(text);
+  if (!file.ok()) return file.status();
+  auto schema = std::make_shared<ProtobufSchema>(std::move(*file), references);
+  if (Status status = schema->complete(); !status.ok()) return status;
+  return SchemaPtr(std::move(schema));
+}
+
+}  // namespace wt::registry
