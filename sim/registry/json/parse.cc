@@ -25,36 +25,47 @@ class JsonTreeBuilder {
 
   JsonValue take_root() { return std::move(root_); }
 
-  bool on_document_begin(Error&) { return true; }                             // unused-ok: Boost calls it.
-  bool on_document_end(Error&) { return true; }                               // unused-ok: Boost calls it.
-  bool on_comment_part(Text, Error&) { return true; }                         // unused-ok: Boost calls it.
-  bool on_comment(Text, Error&) { return true; }                              // unused-ok: Boost calls it.
-  bool on_array_begin(Error&) { return open(JsonValue::array()); }            // unused-ok: Boost calls it.
-  bool on_array_end(std::size_t, Error&) { return close(); }                  // unused-ok: Boost calls it.
-  bool on_object_begin(Error&) { return open(JsonValue::object()); }          // unused-ok: Boost calls it.
-  bool on_object_end(std::size_t, Error&) { return close(); }                 // unused-ok: Boost calls it.
-  bool on_key_part(Text part, std::size_t, Error&) { return collect(part); }  // unused-ok: Boost calls it.
-  bool on_key(Text part, std::size_t, Error&) {                               // unused-ok: Boost calls it.
+  // unused-ok: the parser calls it.
+  bool on_document_begin(Error&) { return true; }
+  // unused-ok: the parser calls it.
+  bool on_document_end(Error&) { return true; }
+  // unused-ok: the parser calls it.
+  bool on_comment_part(Text, Error&) { return true; }
+  // unused-ok: the parser calls it.
+  bool on_comment(Text, Error&) { return true; }
+  // unused-ok: the parser calls it.
+  bool on_array_begin(Error&) { return open(JsonValue::array()); }
+  // unused-ok: the parser calls it.
+  bool on_array_end(std::size_t, Error&) { return close(); }
+  // unused-ok: the parser calls it.
+  bool on_object_begin(Error&) { return open(JsonValue::object()); }
+  // unused-ok: the parser calls it.
+  bool on_object_end(std::size_t, Error&) { return close(); }
+  // unused-ok: the parser calls it.
+  bool on_key_part(Text part, std::size_t, Error&) { return collect(part); }
+  // unused-ok: the parser calls it.
+  bool on_key(Text part, std::size_t, Error&) {
     open_.back().key = finish(part);
     return true;
   }
-  bool on_string_part(Text part, std::size_t, Error&) { return collect(part); }  // unused-ok: Boost calls it.
-  bool on_string(Text part, std::size_t, Error&) {
-    return add(JsonValue::string(finish(part)));
-  }                                                                 // unused-ok: Boost calls it.
-  bool on_number_part(Text part, Error&) { return collect(part); }  // unused-ok: Boost calls it.
-  bool on_int64(std::int64_t, Text part, Error& error) {
+  // unused-ok: the parser calls it.
+  bool on_string_part(Text part, std::size_t, Error&) { return collect(part); }
+  // unused-ok: the parser calls it.
+  bool on_string(Text part, std::size_t, Error&) { return add(JsonValue::string(finish(part))); }
+  // unused-ok: the parser calls it.
+  bool on_number_part(Text part, Error&) { return collect(part); }
+  // unused-ok: the parser calls it.
+  bool on_int64(std::int64_t, Text part, Error& error) { return add_number(part, error); }
+  // unused-ok: the parser calls it.
+  bool on_uint64(std::uint64_t, Text part, Error& error) { return add_number(part, error); }
+  // unused-ok: the parser calls it.
+  bool on_double(double, Text part, Error& error) {  // float-ok: only the text is used.
     return add_number(part, error);
-  }  // unused-ok: Boost calls it.
-  bool on_uint64(std::uint64_t, Text part, Error& error) {
-    return add_number(part, error);
-  }  // unused-ok: Boost calls it.
-  // float-ok: the parser's interface has this value, but only the text is used.
-  bool on_double(double, Text part, Error& error) {
-    return add_number(part, error);
-  }                                                                            // unused-ok: Boost calls it.
-  bool on_bool(bool value, Error&) { return add(JsonValue::boolean(value)); }  // unused-ok: Boost calls it.
-  bool on_null(Error&) { return add(JsonValue()); }                            // unused-ok: Boost calls it.
+  }
+  // unused-ok: the parser calls it.
+  bool on_bool(bool value, Error&) { return add(JsonValue::boolean(value)); }
+  // unused-ok: the parser calls it.
+  bool on_null(Error&) { return add(JsonValue()); }
 
  private:
   struct Container {
