@@ -146,6 +146,7 @@ void Driver::finish() {
   movers_.clear();
   if (jump_) jump_->set_value(make_status(StatusCode::kCancelled, "the driver stopped during the jump"));
   jump_.reset();
+  if (plugin_ != nullptr) plugin_->on_finish();
   if (recorder_ != nullptr && !over_) recorder_->finish();
   over_ = true;
   for (auto& [id, connection] : connections_) {

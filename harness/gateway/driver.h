@@ -88,6 +88,16 @@ struct TurnedAway {
   TimeNs time_ns = 0;
 };
 
+// Something that watches the clients of a driver. The driver destroys it after its last turn.
+class DriverPlugin {
+ public:
+  virtual ~DriverPlugin() = default;
+  // Runs on the driver's thread before the connection's first byte is read.
+  virtual void on_accept(ConnectionId connection, int descriptor) = 0;
+  // Runs on the driver's thread when the run ends.
+  virtual void on_finish() = 0;
+};
+
 class Driver final : private OutputReceiver {
  public:
   // Simulation, clock and recorder must outlive the driver. No recorder: nothing is written down.
@@ -139,6 +149,9 @@ class Driver final : private OutputReceiver {
 
   // The last ones, oldest first. On the driver's thread only: inside call() or post().
   const std::deque<TurnedAway>& turned_away() const noexcept { return turned_away_; }
+  // Replaces the plugin. Call it before start() or on the driver's thread.
+  void set_plugin(std::shared_ptr<DriverPlugin> plugin) { plugin_ = std::move(plugin); }
+  DriverPlugin* plugin() const noexcept { return plugin_.get(); }
 
  private:
   struct Input {
@@ -274,6 +287,7 @@ class Driver final : private OutputReceiver {
   std::vector<ListenerAddress> addresses_;
   DriverStats stats_;
   std::deque<TurnedAway> turned_away_;
+  std::shared_ptr<DriverPlugin> plugin_;
 };
 
 }  // namespace wt::harness

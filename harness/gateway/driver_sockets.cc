@@ -75,6 +75,7 @@ void Driver::accept_from(Listener& listener) {
     ++stats_.connections_accepted;
     connections_[*id] = std::make_unique<Connection>(*id, descriptor, options_.tls.get());
     connections_[*id]->listener = listener.index();
+    if (plugin_ != nullptr) plugin_->on_accept(*id, descriptor);
     boundary_.settle();  // can end the connection again
     const auto accepted = connections_.find(*id);
     if (accepted != connections_.end()) accepted->second->update_interest(poller_);

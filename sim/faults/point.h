@@ -28,7 +28,18 @@ enum class FaultAction : std::uint8_t {
   refuse,        // a service call fails before it has any effect
   lose_answer,   // a service call takes effect, its answer is lost
   lose_request,  // a service call has no effect, and its caller is not told
+
+  expire_member,      // end the session of the group member that sent the request, then handle the request
+  abort_transaction,  // time out the transaction that the request names, then handle the request
+  kill_client,        // kill the client's process instead of handling the request
+  kill_client_after,  // kill the client's process and still handle the request
+  pause_client,       // stop the client's process and hold the request until the rule is released
 };
+
+// Whether the action is aimed at the client that sent a request rather than at the cluster.
+constexpr bool is_client_action(FaultAction action) noexcept {
+  return action >= FaultAction::expire_member;
+}
 
 // A set of actions.
 class FaultActions {
@@ -36,6 +47,10 @@ class FaultActions {
   template <class... Actions>
   constexpr explicit FaultActions(Actions... actions) noexcept : bits_((0u | ... | bit(actions))) {}
   constexpr bool has(FaultAction action) const noexcept { return (bits_ & bit(action)) != 0; }
+  constexpr FaultActions operator|(FaultActions other) const noexcept {
+    other.bits_ |= bits_;
+    return other;
+  }
 
  private:
   static constexpr std::uint32_t bit(FaultAction action) noexcept {

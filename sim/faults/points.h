@@ -20,6 +20,11 @@ inline constexpr FaultActions kCall(FaultAction::refuse, FaultAction::lose_answe
 inline constexpr FaultActions kRequest(FaultAction::answer, FaultAction::answer_after,
                                        FaultAction::drop_request, FaultAction::drop_answer,
                                        FaultAction::close, FaultAction::close_after);
+// The actions on the sender of a request: on its process, and on its session or transaction.
+inline constexpr FaultActions kOnProcess(FaultAction::kill_client, FaultAction::kill_client_after,
+                                         FaultAction::pause_client);
+inline constexpr FaultActions kOnSender =
+    kOnProcess | FaultActions(FaultAction::expire_member, FaultAction::abort_transaction);
 }  // namespace fault_point_detail
 
 inline constexpr auto kFaultPoints = [] {
@@ -53,15 +58,15 @@ inline constexpr auto kFaultPoints = [] {
       {"clean.activated", kNothing,
        "it has taken the place of what it was made from; nothing of that is freed"},
       // Requests of Kafka clients; filter by api.
-      {"kafka.request.received", kRequest, "any request came in; nothing is done yet"},
-      {"kafka.request.answered", kRequest, "any request's work is done; its answer is not sent"},
+      {"kafka.request.received", kRequest | kOnSender, "any request came in; nothing is done yet"},
+      {"kafka.request.answered", kRequest | kOnSender, "any request's work is done; its answer is not sent"},
       {"kafka.sasl.authenticated", FaultActions(FaultAction::answer, FaultAction::close),
        "a client has proved who it is, and is not told yet"},
       {"kafka.produce.received", kRequest,
        "the records of one partition of a Produce are about to be appended"},
       {"kafka.produce.appended", kRequest, "the records of one partition of a Produce are appended"},
       // Commands of Pulsar clients; filter by connection.
-      {"pulsar.command.received", FaultActions(FaultAction::drop_request, FaultAction::close),
+      {"pulsar.command.received", FaultActions(FaultAction::drop_request, FaultAction::close) | kOnProcess,
        "any command came in; nothing is done yet"},
       {"pulsar.publish.appended", FaultActions(FaultAction::drop_answer),
        "a producer's message is in the log; the producer is not told yet"},

@@ -27,13 +27,12 @@ constexpr std::pair<FaultAction, std::string_view> kActionNames[] = {
     {FaultAction::refuse, "refuse"},
     {FaultAction::lose_answer, "lose_answer"},
     {FaultAction::lose_request, "lose_request"},
+    {FaultAction::expire_member, "expire_member"},
+    {FaultAction::abort_transaction, "abort_transaction"},
+    {FaultAction::kill_client, "kill_client"},
+    {FaultAction::kill_client_after, "kill_client_after"},
+    {FaultAction::pause_client, "pause_client"},
 };
-
-bool is_executed(FaultAction action) {
-  return action == FaultAction::crash || action == FaultAction::crash_leader ||
-         action == FaultAction::crash_broker || action == FaultAction::pause ||
-         action == FaultAction::move_leader;
-}
 
 bool point_matches(std::string_view pattern, std::string_view point) {
   if (!pattern.empty() && pattern.back() == '*')
@@ -57,7 +56,7 @@ bool carries_out(const FaultPoint& point, const FaultRule& rule) {
 
 std::string actions_text(const FaultPoint& point) {
   std::string text;
-  for (const std::string_view name : fault_actions_at(point)) {
+  for (const std::string_view name : all_fault_actions_at(point)) {
     if (!text.empty()) text += ", ";
     text += name;
   }
@@ -75,9 +74,10 @@ constexpr Knowledge kKnowledge[] = {
     {"kafka.request.", "broker, topic, partition, client_id, group, transactional_id, api, connection"},
     {"kafka.produce.", "broker, topic, partition, client_id, api, connection"},
     {"kafka.sasl.", "broker, connection"},
-    {"pulsar.command.", "broker, topic, partition, client_id, group, connection"},
+    {"pulsar.command.", "broker, topic, partition, client_id, group, api, connection"},
     {"pulsar.publish.", "broker, topic, partition, client_id"},
     {"pulsar.ack.", "broker, topic, partition, client_id, group"},
+    {"registry.", "topic"},
     {"group.", "broker, topic, partition, client_id, group, api, connection"},
     {"txn.marker.", "broker, topic, partition"},
     {"txn.markers.", "broker, topic, partition, transactional_id"},
@@ -147,6 +147,10 @@ Status check_point(const FaultRule& rule) {
 Status check(const FaultRule& rule) {
   if (Status placed = check_point(rule); !placed.ok()) return placed;
   if (rule.count == 0 || rule.count < -1) return bad("count must be positive, or -1 for always");
+  const bool signals = rule.action == FaultAction::kill_client ||
+                       rule.action == FaultAction::kill_client_after ||
+                       rule.action == FaultAction::pause_client;
+  if (rule.restart && !signals) return bad("restart needs kill_client, kill_client_after or pause_client");
   if (rule.every == 0) return bad("every must be positive");
   if (rule.probability_ppm > kPpmAlways) return bad("a probability is at most 1000000 parts per million");
   if (rule.steps.size() > kMaxSteps) return bad("a rule has at most 10000 steps");
@@ -162,8 +166,7 @@ bool has(const Names& names, std::string_view wanted) {
 
 bool partition_matches(const FaultRule& rule, const FaultSite& site) {
   if (!rule.names_partitions()) return true;
-  if ((rule.topic.empty() || rule.topic == site.topic) &&
-      (!rule.partition || *rule.partition == site.partition))
+  if (topic_matches(rule.topic, site.topic) && (!rule.partition || *rule.partition == site.partition))
     return true;
   if (site.names == nullptr) return false;
   const auto& named = site.names->partitions;
@@ -225,7 +228,22 @@ std::optional<FaultAction> fault_action_from_name(std::string_view name) {
   return std::nullopt;
 }
 
+bool topic_matches(std::string_view filter, std::string_view topic) {
+  const std::size_t star = filter.find('*');
+  if (star == std::string_view::npos) return filter.empty() || filter == topic;
+  return !topic.empty() && topic.size() + 1 >= filter.size() && topic.starts_with(filter.substr(0, star)) &&
+         topic.ends_with(filter.substr(star + 1));
+}
+
 std::vector<std::string_view> fault_actions_at(const FaultPoint& point) {
+  std::vector<std::string_view> names;
+  for (const auto& [action, name] : kActionNames) {
+    if (point.carries_out(action) && !is_client_action(action)) names.push_back(name);
+  }
+  return names;
+}
+
+std::vector<std::string_view> all_fault_actions_at(const FaultPoint& point) {
   std::vector<std::string_view> names;
   for (const auto& [action, name] : kActionNames) {
     if (point.carries_out(action)) names.push_back(name);
@@ -269,6 +287,7 @@ bool FaultRules::release(RuleId id, std::size_t count) {
   held.erase(held.begin(), end);
   for (PointAwaiter* one : freed) {
     one->linked_ = false;
+    one->process_.cancel(one->event_);  // A pause may have a time limit.
     one->event_ = one->process_.resume_soon(one->frame_);
   }
   return true;
@@ -342,52 +361,6 @@ void FaultRules::carry_out(const FaultDecision& decision, const FaultSite& site)
     }
   }
   executor_(decision.action, here, rule);
-}
-
-FaultRules::PointAwaiter FaultRules::at(Process& process, const FaultSite& site) {
-  return PointAwaiter(*this, process, site);
-}
-
-FaultRules::PointAwaiter::PointAwaiter(FaultRules& rules, Process& process, const FaultSite& site)
-    : rules_(rules), process_(process) {
-  if (!rules_.armed(site.point->path) || !process_.alive()) return;  // the dead reach no point
-  decision_ = rules_.decide(site);
-  if (!decision_) return;
-  if (is_executed(decision_.action)) {
-    done_ = true;
-    rules_.carry_out(decision_, site);
-    // A process that this kills goes on to its next suspension with no effect, so suspend at once.
-    suspends_ = !process_.alive() || decision_.action == FaultAction::pause;
-    return;
-  }
-  done_ = decision_.action == FaultAction::delay || decision_.action == FaultAction::hold;
-  suspends_ = done_ || decision_.delay_ns > 0;
-}
-
-FaultRules::PointAwaiter::~PointAwaiter() {
-  process_.cancel(event_);
-  if (!linked_) return;
-  auto found = rules_.rules_.find(decision_.rule);
-  if (found != rules_.rules_.end()) std::erase(found->second.held, this);
-}
-
-void FaultRules::PointAwaiter::await_suspend(std::coroutine_handle<> frame) {
-  frame_ = frame;
-  if (decision_.action == FaultAction::hold) {
-    linked_ = true;
-    rules_.rules_.at(decision_.rule).held.push_back(this);
-  } else if (!is_executed(decision_.action)) {
-    event_ = process_.schedule_at(
-        saturating_add(process_.now(), decision_.delay_ns), TimerKind::protocol,
-        [](void* awaiter, std::uint64_t) {
-          auto& self = *static_cast<PointAwaiter*>(awaiter);
-          self.event_ = {};
-          self.process_.kernel().resume(self.frame_);
-        },
-        this);
-  } else if (process_.alive()) {
-    event_ = process_.resume_soon(frame);
-  }
 }
 
 }  // namespace wt

@@ -26,7 +26,13 @@ namespace wt {
 std::string_view fault_action_name(FaultAction action);
 std::optional<FaultAction> fault_action_from_name(std::string_view name);
 // The names of the actions that a rule may take at the point.
+std::vector<std::string_view> all_fault_actions_at(const FaultPoint& point);
+// The same without the actions on clients. Campaigns draw from this list, so a seed keeps its meaning.
 std::vector<std::string_view> fault_actions_at(const FaultPoint& point);
+
+// Whether a rule's topic filter selects the topic. An empty filter selects all topics. One '*', which no
+// topic name contains, stands for any text.
+bool topic_matches(std::string_view filter, std::string_view topic);
 
 // What one request names. A rule's filter matches when any of the names does.
 struct FaultNames {
@@ -37,6 +43,7 @@ struct FaultNames {
   std::vector<Partition> partitions;
   std::vector<std::string> groups;
   std::vector<std::string> transactional_ids;
+  std::string member_id;
 };
 
 // Where execution is: the point, and what is known there. Views and names must outlive the call.
@@ -84,13 +91,15 @@ struct FaultRule {
   DurationNs delay_ns = 0;  // of `delay`; before any other action that the point carries out itself
   std::int32_t error_code = 0;
   std::int32_t target_broker = -1;
+  // With kill_client and pause_client: another instance of the client's process is started.
+  bool restart = false;
   // Instead of `action`: the n-th hit does the n-th step, and after the last one the rule is used up.
   std::vector<FaultStep> steps;
 
   // Whether it means some of the partitions that a request names.
   bool names_partitions() const noexcept { return !topic.empty() || partition.has_value(); }
   bool means(const FaultNames::Partition& named) const {
-    return (topic.empty() || topic == named.topic) && (!partition || *partition == named.partition);
+    return topic_matches(topic, named.topic) && (!partition || *partition == named.partition);
   }
 };
 
@@ -107,6 +116,15 @@ struct FaultDecision {
   std::optional<std::int32_t> partition;
   bool is(FaultAction a) const noexcept { return rule != 0 && action == a; }
   explicit operator bool() const noexcept { return rule != 0 && action != FaultAction::observe; }
+};
+
+// What the outside world is told about a rule, so that it can signal a real process.
+struct FaultNotice {
+  enum class Kind : std::uint8_t { hit, kill, pause, resume };
+  Kind kind = Kind::hit;
+  RuleId rule = 0;
+  std::uint64_t connection = 0;  // 0: the point does not know one
+  bool restart = false;
 };
 
 class FaultRules {
@@ -149,6 +167,10 @@ class FaultRules {
   using Executor = std::function<void(FaultAction, const FaultSite&, const FaultRule&)>;
   void set_executor(Executor executor) { executor_ = std::move(executor); }
 
+  // The listener must not touch the simulation: a replay has none and takes the same course.
+  using Listener = std::function<void(const FaultNotice&)>;
+  void set_listener(Listener listener) { listener_ = std::move(listener); }
+
   class PointAwaiter;
   // `co_await rules.at(process, site)`: crashes, pauses, moves, delays and holds happen here, and the
   // caller sees no decision; every other action is returned, after its delay, for the caller to carry out.
@@ -173,6 +195,7 @@ class FaultRules {
   std::array<std::size_t, kFaultPaths> armed_ = {};  // how many of them
   RuleId next_id_ = 1;
   Executor executor_;
+  Listener listener_;
 };
 
 class FaultRules::PointAwaiter {
@@ -184,13 +207,22 @@ class FaultRules::PointAwaiter {
 
   bool await_ready() const noexcept { return !suspends_; }
   void await_suspend(std::coroutine_handle<> frame);
-  FaultDecision await_resume() { return done_ ? FaultDecision{} : std::move(decision_); }
+  FaultDecision await_resume() {
+    if (is_client_action(decision_.action)) finish_client_action();
+    return done_ ? FaultDecision{} : std::move(decision_);
+  }
 
  private:
   friend class FaultRules;
+  void notify(FaultNotice::Kind kind);
+  void finish_client_action();
+  void resume_after(DurationNs delay_ns, TimerKind kind);
+  void unlink();
+
   FaultRules& rules_;
   Process& process_;
   FaultDecision decision_;
+  FaultNotice notice_;
   bool done_ = false;  // carried out here
   bool suspends_ = false;
   bool linked_ = false;

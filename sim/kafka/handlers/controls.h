@@ -54,6 +54,16 @@ class RequestWatcher {
   virtual ~RequestWatcher() = default;
   virtual void on_request(const SeenRequest& seen, const schema::AnyMessage& body) = 0;
   virtual void on_answer(const SeenRequest& seen, const schema::AnyMessage& body) = 0;
+  // The response as the broker made it, before a rule can lose or change it.
+  virtual void on_result(const SeenRequest& /*seen*/, const schema::AnyMessage& /*body*/) {}
+};
+
+// The connection over which each group member and each transactional producer was last heard. It tells whose
+// sessions and transactions belong to a process that has died.
+struct Speakers {
+  static constexpr std::size_t kMostEntries = 10'000;                    // A full map starts again empty.
+  std::map<std::pair<std::string, std::string>, std::uint64_t> members;  // by group and member id
+  std::map<std::string, std::uint64_t> transactions;
 };
 
 // Versions of APIs that clients may use, narrower than the release's.
@@ -76,6 +86,7 @@ struct Controls {
   RequestLog requests;
   RequestWatcher* watcher = nullptr;  // outlives its place here
   ApiCaps api_caps;
+  Speakers speakers;
   std::uint64_t answered_now = 0;  // requests that took the fast path
 
   bool is_watched() const noexcept { return requests.on() || watcher != nullptr; }

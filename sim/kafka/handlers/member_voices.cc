@@ -1,16 +1,27 @@
 #include "sim/kafka/handlers/member_voices.h"
 
 #include "sim/kafka/groups/coordinator.h"
+#include "sim/kafka/handlers/controls.h"
 #include "sim/kafka/wire/frame.h"
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/consumer_groups.h"
+#include "sim/kafka/wire/messages/offsets.h"
+#include "sim/kafka/wire/messages/producers.h"
 
 namespace wt::kafka {
 namespace {
 
-// JoinGroup, Heartbeat, SyncGroup, ConsumerGroupHeartbeat.
+// OffsetCommit, JoinGroup, Heartbeat, SyncGroup, ConsumerGroupHeartbeat.
 bool is_of_member(std::int16_t api_key) {
-  return api_key == 11 || api_key == 12 || api_key == 14 || api_key == 68;
+  return api_key == 8 || api_key == 11 || api_key == 12 || api_key == 14 || api_key == 68;
+}
+
+constexpr std::int16_t kInitProducerIdKey = 22;
+
+template <class Key>
+void remember(std::map<Key, std::uint64_t>& speakers, const Key& key, std::uint64_t connection) {
+  if (speakers.size() >= Speakers::kMostEntries) speakers.clear();
+  speakers[key] = connection;
 }
 
 }  // namespace
@@ -18,11 +29,16 @@ bool is_of_member(std::int16_t api_key) {
 void MemberVoices::add(const std::string& group, const std::string& member) {
   if (member.empty() || members_.size() == kMostMembers) return;
   members_[{group, member}] = groups_[group];
+  if (controls_ != nullptr) remember(controls_->speakers.members, std::pair(group, member), connection_);
+}
+
+void MemberVoices::add_transaction(const std::string& id) {
+  if (controls_ != nullptr && !id.empty()) remember(controls_->speakers.transactions, id, connection_);
 }
 
 void MemberVoices::heard(const Slice& frame) {
   const std::optional<RequestPrefix> prefix = read_request_prefix(frame.bytes());
-  if (!prefix || !is_of_member(prefix->api_key)) return;
+  if (!prefix || !(is_of_member(prefix->api_key) || prefix->api_key == kInitProducerIdKey)) return;
   const absl::StatusOr<Request> request = decode_request(frame);
   if (!request.ok()) return;
   if (const auto* join = request->body.get<JoinGroupRequest>()) {
@@ -34,6 +50,10 @@ void MemberVoices::heard(const Slice& frame) {
     add(sync->group_id, sync->member_id);
   } else if (const auto* consumer = request->body.get<ConsumerGroupHeartbeatRequest>()) {
     add(consumer->group_id, consumer->member_id);
+  } else if (const auto* commit = request->body.get<OffsetCommitRequest>()) {
+    add(commit->group_id, commit->member_id);
+  } else if (const auto* init = request->body.get<InitProducerIdRequest>()) {
+    add_transaction(init->transactional_id.value_or(""));
   }
 }
 

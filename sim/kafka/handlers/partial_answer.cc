@@ -28,8 +28,7 @@ void* mutable_element(const Elements& elements, std::size_t i) {
 
 Meant meant_by(const FaultDecision& fault) {
   return [&fault](std::string_view topic, std::int32_t partition) {
-    return (fault.topic.empty() || fault.topic == topic) &&
-           (!fault.partition || *fault.partition == partition);
+    return topic_matches(fault.topic, topic) && (!fault.partition || *fault.partition == partition);
   };
 }
 

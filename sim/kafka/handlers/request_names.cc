@@ -32,6 +32,8 @@ class Walk {
       const void* value = schema::value_of(field, object);
       if (value == nullptr) continue;
       if (field.type == FieldType::kString) {
+        if (field.array == nullptr && std::string_view(field.name) == "member_id" && names_.member_id.empty())
+          names_.member_id = schema::as<std::string>(value);
         take_texts(field, value);
       } else if (field.type == FieldType::kStruct) {
         take_structs(field, value);

@@ -98,7 +98,7 @@ Task<void> KafkaServer::serve(ByteStream stream, [[maybe_unused]] Place place) {
   if (service_.options().sasl) connection.sasl = std::make_unique<SaslSession>(*service_.options().sasl);
   IdleWatch idle(process_, broker_.streams(), connection.id, options_.max_idle_ns,
                  "kafka.connection.idle"_label);
-  MemberVoices voices;
+  MemberVoices voices(service_.controls(), connection.id);
   for (;;) {
     if (connection.sasl) {
       frames.set_max_frame_bytes(connection.sasl->complete() ? options_.max_request_bytes
@@ -124,9 +124,12 @@ Task<void> KafkaServer::serve(ByteStream stream, [[maybe_unused]] Place place) {
     idle.touch();
     if (!answer_now(stream, connection, frame)) {
       const bool go_on = co_await handle_frame(stream, connection, frame);
-      if (go_on) voices.heard(frame);
-      if (!go_on && connection.client_left) voices.client_left(service_.groups());
-      if (!go_on) co_return;
+      // A client that has not authenticated must not start the session timer of somebody else's member.
+      if (go_on || !connection.sasl || connection.sasl->complete()) voices.heard(frame);
+      if (!go_on) {
+        voices.client_left(service_.groups());
+        co_return;
+      }
       idle.touch();
     }
     if (stream.congested()) co_await stream.drained(process_);
@@ -278,6 +281,9 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
   } else {
     reply = co_await run_handler(context);
   }
+  const Controls* const controls = service_.controls();
+  if (controls != nullptr && controls->watcher != nullptr && reply.kind == Reply::Kind::answer)
+    controls->watcher->on_result(seen_at(process_.now(), context), reply.body);
   FaultDecision after;
   if (rules.armed(FaultPath::kafka)) {
     if (!watched) names = names_in(context);

@@ -63,7 +63,7 @@ FaultSite site_of(std::string_view topic, std::int32_t partition) {
 }  // namespace
 
 TEST_CASE("every action has a name of its own") {
-  for (int i = 0; i <= static_cast<int>(FaultAction::lose_request); ++i) {
+  for (int i = 0; i <= static_cast<int>(FaultAction::pause_client); ++i) {
     const auto action = static_cast<FaultAction>(i);
     CHECK(fault_action_from_name(fault_action_name(action)) == action);
   }

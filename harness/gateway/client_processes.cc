@@ -1,0 +1,296 @@
+#include "harness/gateway/client_processes.h"
+
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+
+#include "sim/cluster/cluster.h"
+#include "sim/cluster/json_fields.h"
+
+namespace wt::harness {
+namespace {
+
+using Event = ProcessEvent::Kind;
+namespace json = cluster::json;
+
+constexpr std::size_t kMostPeers = 100'000;
+constexpr std::size_t kMostSupervised = 1000;
+constexpr int kMostRestarts = 10;
+constexpr std::chrono::milliseconds kPollInterval(50);
+// When the exit status is unknown, the test may have stopped the process on its way out.
+constexpr std::chrono::milliseconds kTeardownGrace(700);
+constexpr std::chrono::seconds kLongestTakeover(20);
+
+bool descends_from(int pid, int root) {
+  const std::vector<int> ancestors = ancestors_of(pid);
+  return std::find(ancestors.begin(), ancestors.end(), root) != ancestors.end();
+}
+
+// Shells and the JVM report a signal as an exit code of 128 plus its number.
+bool was_stopped_on_purpose(int wait_status) {
+  const int signal = WIFSIGNALED(wait_status) ? WTERMSIG(wait_status) : WEXITSTATUS(wait_status) - 128;
+  return wait_status == 0 || signal == SIGTERM || signal == SIGINT || signal == SIGKILL;
+}
+
+std::int64_t sum_of_offsets(const cluster::Cluster& cluster, const std::set<std::string>& groups) {
+  std::int64_t sum = 0;
+  for (const std::string& id : groups) {
+    const std::optional<cluster::GroupView> group = cluster.group(id);
+    if (!group) continue;
+    for (const cluster::GroupView::Offset& committed : group->offsets) sum += committed.offset;
+  }
+  return sum;
+}
+
+}  // namespace
+
+void ClientProcesses::install(Driver& driver, cluster::Cluster& cluster, ClientProcessOptions options) {
+  if (options.root == 0) options.root = ::getpid();
+  driver.set_plugin(std::make_shared<ClientProcesses>(driver, cluster, std::move(options)));
+}
+
+ClientProcesses::ClientProcesses(Driver& driver, cluster::Cluster& cluster, ClientProcessOptions options)
+    : driver_(driver), cluster_(cluster), options_(std::move(options)) {
+  cluster_.rules().set_listener([this](const FaultNotice& notice) {
+    const std::lock_guard lock(mutex_);
+    switch (notice.kind) {
+      case FaultNotice::Kind::hit:
+        if (options_.supervise) supervise(signal_target(notice.connection));
+        break;
+      case FaultNotice::Kind::kill:
+        kill(notice.connection, notice.restart);
+        break;
+      case FaultNotice::Kind::pause:
+        pause(notice.connection, notice.rule, notice.restart);
+        break;
+      case FaultNotice::Kind::resume:
+        resume(notice.connection);
+        break;
+    }
+  });
+}
+
+void ClientProcesses::on_accept(ConnectionId connection, int descriptor) {
+  const std::lock_guard lock(mutex_);
+  if (peers_.size() >= kMostPeers)
+    std::erase_if(peers_, [this](const auto& peer) { return !cluster_.streams().exists(peer.first); });
+  peers_[connection].ports = ports_of(descriptor);
+  if (options_.on_event) find_owners();
+}
+
+void ClientProcesses::on_finish() {
+  cluster_.rules().set_listener(nullptr);
+  {
+    const std::lock_guard lock(mutex_);
+    finished_ = true;
+    while (!paused_.empty()) resume(paused_.begin()->first);
+  }
+  finishing_.notify_all();
+  if (supervisor_.joinable()) supervisor_.join();
+}
+
+// --- on the driver's thread ---
+
+void ClientProcesses::emit(Event kind, int pid, ConnectionId connection) const {
+  if (options_.on_event) options_.on_event({kind, pid, connection});
+}
+
+// Looks for the process behind each connection that has not been looked up yet.
+void ClientProcesses::find_owners() {
+  std::map<PortPair, std::uint64_t> inodes;
+  std::map<std::uint64_t, ConnectionId> wanted;
+  std::set<int> known;
+  for (auto& [connection, peer] : peers_) {
+    if (peer.pid != 0) known.insert(peer.pid);
+    const PortPair ports = std::exchange(peer.ports, {});
+    if (ports.client == 0 || !cluster_.streams().exists(connection)) continue;
+    if (inodes.empty()) inodes = socket_inodes();
+    if (const auto found = inodes.find(ports); found != inodes.end()) wanted[found->second] = connection;
+  }
+  const auto search = [this, &wanted](const auto& pids) {
+    for (const int pid : pids) {
+      if (wanted.empty()) return;
+      for (const std::uint64_t inode : sockets_of(pid)) {
+        const auto found = wanted.extract(inode);
+        if (found.empty()) continue;
+        peers_[found.mapped()].pid = pid;
+        emit(Event::connected, pid, found.mapped());
+      }
+    }
+  };
+  search(known);
+  if (!wanted.empty()) search(descendants_of(options_.root));
+}
+
+// Returns 0 unless the process behind the connection may be signalled.
+int ClientProcesses::signal_target(ConnectionId connection) {
+  find_owners();
+  const auto peer = peers_.find(connection);
+  const int pid = peer == peers_.end() ? 0 : peer->second.pid;
+  if (pid == 0 || children_.contains(pid)) return pid;
+  const bool spared = pid == ::getpid() || descends_from(::getpid(), pid) ||
+                      (options_.is_spared && options_.is_spared(pid)) || !descends_from(pid, options_.root);
+  return spared ? 0 : pid;
+}
+
+ClientProcesses::Supervised* ClientProcesses::supervise(int pid) {
+  for (Supervised& service : services_) {
+    for (const Instance& instance : service.instances) {
+      if (instance.pid == pid) return &service;
+    }
+  }
+  const std::optional<ProcessState> state = state_of_process(pid);
+  std::optional<Launch> launch = launch_of(pid);
+  if (!state || !launch || services_.size() >= kMostSupervised) return nullptr;
+  Supervised& service = services_.emplace_back();
+  service.launch = std::move(*launch);
+  service.instances.push_back({pid, state->start_ticks});
+  if (!supervisor_.joinable()) supervisor_ = std::thread([this] { run(); });
+  return &service;
+}
+
+void ClientProcesses::kill(ConnectionId connection, bool restart) {
+  const int pid = signal_target(connection);
+  emit(pid == 0 ? Event::spared : Event::killed, pid, connection);
+  if (pid == 0) return warn_spared();
+  if (restart && supervise(pid) != nullptr) killed_.insert(pid);
+  ::kill(pid, SIGKILL);
+}
+
+void ClientProcesses::pause(ConnectionId connection, std::uint32_t rule, bool restart) {
+  const int pid = signal_target(connection);
+  const std::optional<ProcessState> state = state_of_process(pid);
+  emit(state ? Event::paused : Event::spared, pid, connection);
+  if (!state) return warn_spared();
+  ::kill(pid, SIGSTOP);
+  paused_[connection] = {pid, state->start_ticks};
+  if (Supervised* const service = restart ? supervise(pid) : nullptr)
+    takeovers_.push_back({service, pid, rule});
+}
+
+void ClientProcesses::resume(ConnectionId connection) {
+  const auto paused = paused_.extract(connection);
+  if (paused.empty()) return;
+  const Instance& instance = paused.mapped();
+  const std::optional<ProcessState> state = state_of_process(instance.pid);
+  if (!state || state->start_ticks != instance.start_ticks) return;
+  ::kill(instance.pid, SIGCONT);
+  emit(Event::resumed, instance.pid, connection);
+}
+
+void ClientProcesses::warn_spared() {
+  if (std::exchange(warned_, true)) return;
+  std::fputs(
+      "wavetank: a rule asks to signal a client that is not a process started by the test; only its "
+      "connection is affected\n",
+      stderr);
+}
+
+// --- on the supervisor's thread ---
+
+// Returns false when the run has ended.
+bool ClientProcesses::sleep(std::chrono::milliseconds duration) {
+  std::unique_lock lock(mutex_);
+  return !finishing_.wait_for(lock, duration, [this] { return finished_; });
+}
+
+void ClientProcesses::post(Event kind, int pid) {
+  driver_.post([this, kind, pid] { emit(kind, pid); });
+}
+
+void ClientProcesses::run() {
+  while (sleep(kPollInterval)) {
+    std::vector<Supervised*> services;
+    std::vector<Takeover> takeovers;
+    {
+      const std::lock_guard lock(mutex_);
+      for (Supervised& service : services_) services.push_back(&service);
+      takeovers.swap(takeovers_);
+    }
+    for (const Takeover& takeover : takeovers) take_over(takeover);
+    for (Supervised* service : services) check(*service);
+  }
+  const std::lock_guard lock(mutex_);
+  for (const int child : std::exchange(children_, {})) {
+    for (const int descendant : descendants_of(child)) ::kill(descendant, SIGKILL);
+    ::kill(child, SIGKILL);
+    ::waitpid(child, nullptr, 0);
+  }
+}
+
+// Only this thread changes the instances of a service after its creation, so it reads them without the mutex.
+void ClientProcesses::check(Supervised& service) {
+  for (const Instance instance : std::vector<Instance>(service.instances)) {
+    const std::optional<ProcessState> state = state_of_process(instance.pid);
+    const bool collected = !state || state->start_ticks != instance.start_ticks;
+    if (!collected && !state->ended) continue;
+    bool killed = false;
+    {
+      const std::lock_guard lock(mutex_);
+      std::erase_if(service.instances, [&](const Instance& other) { return other.pid == instance.pid; });
+      if (children_.erase(instance.pid) > 0) ::waitpid(instance.pid, nullptr, 0);
+      killed = killed_.erase(instance.pid) > 0;
+    }
+    if (!killed && (collected ? !sleep(kTeardownGrace) : was_stopped_on_purpose(state->wait_status)))
+      continue;
+    if (!killed) post(Event::exited, instance.pid);
+    // Requests that the process sent before it died are handled first.
+    if (!sleep(kPollInterval)) return;
+    end_sessions(instance.pid);
+    if (service.instances.empty() && service.restarts++ < kMostRestarts) start_instance(service);
+  }
+}
+
+void ClientProcesses::take_over(const Takeover& takeover) {
+  const std::set<std::string> groups = end_sessions(takeover.pid);
+  const auto progress = [&] {
+    return driver_.call([&] { return sum_of_offsets(cluster_, groups); }).value_or(0);
+  };
+  const std::int64_t before = progress();
+  start_instance(*takeover.service);
+  const Clock::time_point deadline = Clock::now() + kLongestTakeover;
+  while (progress() == before && Clock::now() < deadline) {
+    if (!sleep(kPollInterval)) return;
+  }
+  (void)driver_.execute(json::serialize(json::object{{"do", "release_rule"}, {"rule", takeover.rule}}));
+}
+
+// The successor would otherwise wait for the session and transaction timeouts, which is longer than most
+// tests wait. Returns the groups of the process.
+std::set<std::string> ClientProcesses::end_sessions(int pid) {
+  std::set<std::string> groups;
+  std::vector<json::object> commands;
+  (void)driver_.call([&] {
+    const std::lock_guard lock(mutex_);
+    const auto is_own = [&](ConnectionId connection) {
+      const auto peer = peers_.find(connection);
+      return peer != peers_.end() && peer->second.pid == pid;
+    };
+    const kafka::Speakers& speakers = cluster_.controls().speakers;
+    for (const auto& [member, connection] : speakers.members) {
+      if (!is_own(connection)) continue;
+      groups.insert(member.first);
+      commands.push_back({{"do", "expire_member"}, {"group", member.first}, {"member", member.second}});
+    }
+    for (const auto& [id, connection] : speakers.transactions) {
+      if (is_own(connection)) commands.push_back({{"do", "abort_transaction"}, {"transaction", id}});
+    }
+  });
+  // A member that has left, or a transaction that is not open, gives an error that does not matter.
+  for (const json::object& command : commands) (void)driver_.execute(json::serialize(command));
+  return groups;
+}
+
+void ClientProcesses::start_instance(Supervised& service) {
+  const std::lock_guard lock(mutex_);
+  const int pid = finished_ ? -1 : start_process(service.launch);
+  if (pid < 0) return;
+  children_.insert(pid);
+  service.instances.push_back({pid, state_of_process(pid).value_or(ProcessState{}).start_ticks});
+  post(Event::started, pid);
+}
+
+}  // namespace wt::harness

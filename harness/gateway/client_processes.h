@@ -1,0 +1,109 @@
+// The part of kill_client and pause_client that happens outside the simulation: it finds the process behind a
+// connection, signals it and, like an orchestrator, starts it again.
+//
+// The simulation only sees connections close and commands arrive, and both are recorded, so a replay needs
+// none of this.
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+#include <functional>
+#include <list>
+#include <map>
+#include <mutex>
+#include <set>
+#include <thread>
+
+#include "harness/gateway/driver.h"
+#include "harness/gateway/process_tree.h"
+
+namespace wt::cluster {
+class Cluster;
+}
+
+namespace wt::harness {
+
+struct ProcessEvent {
+  enum class Kind : std::uint8_t { connected, killed, paused, resumed, exited, started, spared };
+  Kind kind = Kind::connected;
+  int pid = 0;  // 0: the process is unknown
+  ConnectionId connection = 0;
+};
+
+struct ClientProcessOptions {
+  int root = 0;                            // Only descendants of this process are signalled; 0: this process.
+  std::function<bool(int pid)> is_spared;  // It names descendants that are never signalled.
+  bool supervise = false;  // A process that any rule has hit is started again when it fails afterwards.
+  // It runs on the driver's thread. With it, the process behind each connection is looked up at once.
+  std::function<void(const ProcessEvent&)> on_event;
+};
+
+class ClientProcesses final : public DriverPlugin {
+ public:
+  // Replaces the driver's plugin. Call it before the driver starts or on its thread, before any client
+  // connects.
+  static void install(Driver& driver, cluster::Cluster& cluster, ClientProcessOptions options = {});
+
+  ClientProcesses(Driver& driver, cluster::Cluster& cluster, ClientProcessOptions options);
+  void on_accept(ConnectionId connection, int descriptor) override;
+  void on_finish() override;
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  struct Peer {
+    PortPair ports;
+    int pid = 0;
+  };
+  struct Instance {
+    int pid = 0;
+    std::uint64_t start_ticks = 0;
+  };
+  // A process that is kept running, with the instances that have replaced it.
+  struct Supervised {
+    Launch launch;
+    std::vector<Instance> instances;
+    int restarts = 0;
+  };
+  // A paused process whose work a second instance is to take over.
+  struct Takeover {
+    Supervised* service = nullptr;
+    int pid = 0;
+    std::uint32_t rule = 0;
+  };
+
+  // These run on the driver's thread, with the mutex held.
+  void find_owners();
+  int signal_target(ConnectionId connection);
+  Supervised* supervise(int pid);
+  void kill(ConnectionId connection, bool restart);
+  void pause(ConnectionId connection, std::uint32_t rule, bool restart);
+  void resume(ConnectionId connection);
+  void warn_spared();
+  void emit(ProcessEvent::Kind kind, int pid, ConnectionId connection = 0) const;
+
+  // These run on the supervisor's thread and take the mutex themselves.
+  void run();
+  bool sleep(std::chrono::milliseconds duration);
+  void check(Supervised& service);
+  void take_over(const Takeover& takeover);
+  std::set<std::string> end_sessions(int pid);
+  void start_instance(Supervised& service);
+  void post(ProcessEvent::Kind kind, int pid);
+
+  Driver& driver_;
+  cluster::Cluster& cluster_;
+  const ClientProcessOptions options_;
+  std::mutex mutex_;
+  std::condition_variable finishing_;
+  bool finished_ = false;
+  bool warned_ = false;
+  std::map<ConnectionId, Peer> peers_;
+  std::map<ConnectionId, Instance> paused_;
+  std::list<Supervised> services_;
+  std::vector<Takeover> takeovers_;
+  std::set<int> children_;  // They were started here and are not collected yet.
+  std::set<int> killed_;    // They are supervised, and their end has not been seen yet.
+  std::thread supervisor_;
+};
+
+}  // namespace wt::harness

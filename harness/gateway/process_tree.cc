@@ -1,0 +1,186 @@
+#include "harness/gateway/process_tree.h"
+
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <sstream>
+#include <string_view>
+
+namespace wt::harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string proc_path(int pid, std::string_view name) {
+  return "/proc/" + std::to_string(pid) + "/" + std::string(name);
+}
+
+// A process may vanish at any time, so a file that cannot be read counts as empty.
+std::vector<std::string> read_parts(const std::string& path, char separator) {
+  std::ifstream file(path);
+  std::vector<std::string> parts;
+  for (std::string part; std::getline(file, part, separator);) parts.push_back(part);
+  return parts;
+}
+
+std::vector<fs::path> entries_of(const std::string& folder) {
+  std::vector<fs::path> entries;
+  std::error_code error;
+  for (fs::directory_iterator at(folder, error); !error && at != fs::directory_iterator();
+       at.increment(error))
+    entries.push_back(at->path());
+  return entries;
+}
+
+std::vector<std::string> fields_of(const std::string& line) {
+  std::istringstream stream(line);
+  return {std::istream_iterator<std::string>(stream), std::istream_iterator<std::string>()};
+}
+
+std::uint64_t number_in(const std::string& text, std::size_t from = 0, int base = 10) {
+  return std::strtoull(text.c_str() + from, nullptr, base);
+}
+
+// The table writes an address as "0100007F:2384".
+std::uint16_t port_in(const std::string& address) {
+  return static_cast<std::uint16_t>(number_in(address, address.find(':') + 1, 16));
+}
+
+std::vector<char*> exec_list(const std::vector<std::string>& texts) {
+  std::vector<char*> list(texts.size() + 1, nullptr);
+  for (std::size_t i = 0; i < texts.size(); ++i) list[i] = const_cast<char*>(texts[i].c_str());
+  return list;
+}
+
+}  // namespace
+
+std::optional<ProcessState> state_of_process(int pid) {
+  const std::vector<std::string> text = read_parts(proc_path(pid, "stat"), '\0');
+  if (text.empty()) return std::nullopt;
+  // The name in parentheses may contain anything. The first field after it is field 3 of proc(5).
+  const std::vector<std::string> fields = fields_of(text[0].substr(text[0].rfind(')') + 1));
+  if (fields.size() < 20) return std::nullopt;
+  ProcessState state;
+  state.parent = static_cast<int>(number_in(fields[1]));
+  state.start_ticks = number_in(fields[19]);
+  // The sockets of a process stay open until its last thread has ended.
+  state.ended = fields[0] == "Z" && number_in(fields[17]) <= 1;
+  if (fields.size() > 49) state.wait_status = static_cast<int>(number_in(fields[49]));
+  return state;
+}
+
+std::vector<int> ancestors_of(int pid) {
+  constexpr std::size_t kMostGenerations = 1000;
+  std::vector<int> ancestors;
+  std::optional<ProcessState> state = state_of_process(pid);
+  while (state && state->parent > 0 && ancestors.size() < kMostGenerations) {
+    ancestors.push_back(state->parent);
+    state = state_of_process(state->parent);
+  }
+  return ancestors;
+}
+
+std::vector<int> descendants_of(int root) {
+  std::multimap<int, int> children;
+  for (const fs::path& entry : entries_of("/proc")) {
+    const auto pid = static_cast<int>(number_in(entry.filename().string()));
+    if (pid <= 0) continue;
+    if (const std::optional<ProcessState> state = state_of_process(pid)) children.emplace(state->parent, pid);
+  }
+  std::vector<int> found = {root};
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    const auto [first, last] = children.equal_range(found[i]);
+    for (auto child = first; child != last; ++child) found.push_back(child->second);
+    children.erase(first, last);
+  }
+  found.erase(found.begin());
+  return found;
+}
+
+std::vector<std::string> arguments_of(int pid) {
+  return read_parts(proc_path(pid, "cmdline"), '\0');
+}
+
+std::optional<Launch> launch_of(int pid) {
+  Launch launch;
+  launch.arguments = arguments_of(pid);
+  launch.environment = read_parts(proc_path(pid, "environ"), '\0');
+  std::error_code error;
+  launch.folder = fs::read_symlink(proc_path(pid, "cwd"), error).string();
+  if (error || launch.arguments.empty()) return std::nullopt;
+  const int program = ::open(proc_path(pid, "exe").c_str(), O_RDONLY | O_CLOEXEC);
+  if (program < 0) return std::nullopt;
+  launch.program.reset(new int(program), [](const int* descriptor) {
+    ::close(*descriptor);
+    delete descriptor;
+  });
+  return launch;
+}
+
+int start_process(const Launch& launch) {
+  constexpr unsigned kCloseOnExec = 4;  // CLOSE_RANGE_CLOEXEC, which older headers lack
+  const std::vector<char*> arguments = exec_list(launch.arguments);
+  const std::vector<char*> environment = exec_list(launch.environment);
+  const int child = ::fork();
+  if (child != 0) return child;
+  // The parent has threads, so only system calls are safe from here on.
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  sigset_t none;
+  sigemptyset(&none);
+  ::sigprocmask(SIG_SETMASK, &none, nullptr);
+  ::signal(SIGPIPE, SIG_DFL);
+  ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
+  ::dup2(STDERR_FILENO, STDOUT_FILENO);
+  ::syscall(SYS_close_range, 3U, ~0U, kCloseOnExec);
+  if (::chdir(launch.folder.c_str()) == 0) ::fexecve(*launch.program, arguments.data(), environment.data());
+  ::_exit(127);
+}
+
+PortPair ports_of(int descriptor) {
+  sockaddr_in client{};
+  sockaddr_in server{};
+  socklen_t size_bytes = sizeof client;
+  if (::getpeername(descriptor, reinterpret_cast<sockaddr*>(&client), &size_bytes) != 0) return {};
+  if (::getsockname(descriptor, reinterpret_cast<sockaddr*>(&server), &size_bytes) != 0) return {};
+  // A client on another host could have the same port as an unrelated local process.
+  const bool local = client.sin_addr.s_addr == server.sin_addr.s_addr ||
+                     ntohl(client.sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
+  return local ? PortPair{ntohs(client.sin_port), ntohs(server.sin_port)} : PortPair{};
+}
+
+std::map<PortPair, std::uint64_t> socket_inodes() {
+  std::map<PortPair, std::uint64_t> inodes;
+  // Java connects to IPv4 addresses from IPv6 sockets.
+  for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
+    for (const std::string& line : read_parts(table, '\n')) {
+      // Only the state 01, ESTABLISHED, matters, and a busy machine has thousands of lines in other states.
+      if (line.find(" 01 ") == std::string::npos) continue;
+      const std::vector<std::string> fields = fields_of(line);
+      if (fields.size() >= 10 && fields[3] == "01")
+        inodes[{port_in(fields[1]), port_in(fields[2])}] = number_in(fields[9]);
+    }
+  }
+  return inodes;
+}
+
+std::vector<std::uint64_t> sockets_of(int pid) {
+  constexpr std::string_view kPrefix = "socket:[";
+  std::vector<std::uint64_t> inodes;
+  for (const fs::path& entry : entries_of(proc_path(pid, "fd"))) {
+    std::error_code error;
+    const std::string target = fs::read_symlink(entry, error).string();
+    if (target.starts_with(kPrefix)) inodes.push_back(number_in(target, kPrefix.size()));
+  }
+  return inodes;
+}
+
+}  // namespace wt::harness

@@ -1,0 +1,50 @@
+// What /proc says about the processes on this machine: who descends from whom, how a process was started, and
+// which process holds the other end of a connection.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace wt::harness {
+
+struct ProcessState {
+  int parent = 0;
+  std::uint64_t start_ticks = 0;  // It tells a process from a later one with the same id.
+  bool ended = false;             // The parent has not collected it yet.
+  int wait_status = 0;            // It is valid once the process has ended.
+};
+std::optional<ProcessState> state_of_process(int pid);
+
+// The parent comes first.
+std::vector<int> ancestors_of(int pid);
+std::vector<int> descendants_of(int root);
+std::vector<std::string> arguments_of(int pid);
+
+// All that is needed to start a process again.
+struct Launch {
+  std::vector<std::string> arguments;
+  std::vector<std::string> environment;
+  std::string folder;
+  std::shared_ptr<const int> program;  // It is kept open, because `go run` deletes its program on exit.
+};
+std::optional<Launch> launch_of(int pid);
+// Returns the id of the new child, or -1. The child writes to this process's standard error and is killed
+// when the calling thread ends.
+int start_process(const Launch& launch);
+
+// The TCP ports of a connection that this process has accepted.
+struct PortPair {
+  std::uint16_t client = 0;
+  std::uint16_t server = 0;
+  friend auto operator<=>(const PortPair&, const PortPair&) = default;
+};
+PortPair ports_of(int descriptor);
+// The inode of the socket at the client's end, for all open connections on this machine.
+std::map<PortPair, std::uint64_t> socket_inodes();
+std::vector<std::uint64_t> sockets_of(int pid);
+
+}  // namespace wt::harness
