@@ -16,6 +16,8 @@ struct ServeFlags {
   std::uint16_t port = 0;
   std::uint16_t pulsar_port = 0;
   std::uint16_t admin_port = 0;
+  std::uint16_t registry_port = 0;
+  std::string pulsar_schema_rules = "streamnative";
   std::string token_key;
   std::string anonymous_role;
   std::uint16_t control_port = 0;
@@ -62,8 +64,8 @@ constexpr const char* kServeExamples =
     "can connect. SIGTERM and SIGINT end the program and complete the recording.\n"
     "\n"
     "With '-- COMMAND' the command runs beside the cluster and finds the addresses in its environment:\n"
-    "KAFKA_BOOTSTRAP_SERVERS, SPRING_KAFKA_BOOTSTRAP_SERVERS, PULSAR_SERVICE_URL, WAVETANK_CONTROL.\n"
-    "The cluster ends with it, and its exit code is the program's.";
+    "KAFKA_BOOTSTRAP_SERVERS, SPRING_KAFKA_BOOTSTRAP_SERVERS, PULSAR_SERVICE_URL, SCHEMA_REGISTRY_URL and\n"
+    "WAVETANK_CONTROL. The cluster ends with it, and its exit code is the program's.";
 
 constexpr const char* kReplayExamples =
     "Examples:\n"
@@ -165,6 +167,12 @@ void add_serve(CLI::App& app, ServeFlags& flags) {
   app.add_option("--pulsar-port", flags.pulsar_port, "The same for Pulsar clients")->capture_default_str();
   app.add_option("--admin-port", flags.admin_port, "The same for Pulsar's admin interface")
       ->capture_default_str();
+  app.add_option("--registry-port", flags.registry_port, "Port of the schema registry; 0: any free one")
+      ->check(CLI::Range(0, 65'535));
+  app.add_option("--pulsar-schema-rules", flags.pulsar_schema_rules,
+                 "Whose defaults apply to Pulsar's schemas while no compatibility strategy is set")
+      ->check(CLI::IsMember({"streamnative", "apache"}))
+      ->capture_default_str();
   app.add_option("--control-port", flags.control_port, "Port of the control API; 0: any free one")
       ->check(CLI::Range(0, 65'535))
       ->capture_default_str();
@@ -189,7 +197,7 @@ void add_serve(CLI::App& app, ServeFlags& flags) {
   app.add_option("--partitions", flags.partitions, "Partitions of a topic that is created without a count")
       ->check(CLI::Range(1, 100'000))
       ->capture_default_str();
-  auto* create = app.add_flag("--auto-create");
+  auto* create = app.add_flag("--auto-create", flags.auto_create);
   create->description("Create topics when they are first used: the default");
   app.add_flag_callback(
          "--no-auto-create", [&flags] { flags.auto_create = false; }, "Do not create topics by themselves")
@@ -254,6 +262,8 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   cluster.advertise_only_implemented = flags.advertise_only_implemented;
   cluster.ursa = flags.ursa;
   cluster.strict_entry_format = flags.strict_entry_format;
+  cluster.apache_schema_rules = flags.pulsar_schema_rules == "apache";
+  out.session.registry_port = flags.registry_port;
   cluster.crash_by_session = flags.crash_by_session;
   if (!flags.profile.empty()) cluster.profile = flags.profile;
   out.session.real_delays = flags.real_delays;

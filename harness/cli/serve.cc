@@ -138,11 +138,14 @@ class Lookout {
       }
     }
     for (const TurnedAway& away : session.driver().turned_away()) {
-      const std::string broker = std::to_string(session.simulated().broker_of(away.listener));
+      const std::string owner =
+          session.simulated().is_registry(away.listener)
+              ? "the schema registry"
+              : "broker " + std::to_string(session.simulated().broker_of(away.listener));
       seen.confused[away.connection] =
           away.why == "gateway.refused.plain_text"
-              ? "a client speaks plain text to the TLS listener of broker " + broker
-              : "a client failed at the TLS listener of broker " + broker + " (" + away.why + ")";
+              ? "a client speaks plain text to the TLS listener of " + owner
+              : "a client failed at the TLS listener of " + owner + " (" + away.why + ")";
     }
     seen.ready.store(true);
   }
@@ -209,6 +212,7 @@ std::string ready_line(Session& session, const std::string& control_url) {
   out["kafka"] = session.bootstrap();
   out["pulsar"] = session.pulsar_url();
   out["admin"] = session.admin_url();
+  out["registry"] = session.registry_url();
   out["control"] = control_url;
   json::array brokers;
   for (const BrokerAddress& address : session.addresses()) {
@@ -246,7 +250,8 @@ std::string ready_line(Session& session, const std::string& control_url) {
 std::vector<std::string> addresses_as_variables(const Session& session, const std::string& control_url) {
   const std::string bootstrap = session.bootstrap();
   return {"KAFKA_BOOTSTRAP_SERVERS=" + bootstrap, "SPRING_KAFKA_BOOTSTRAP_SERVERS=" + bootstrap,
-          "PULSAR_SERVICE_URL=" + session.pulsar_url(), "WAVETANK_CONTROL=" + control_url};
+          "PULSAR_SERVICE_URL=" + session.pulsar_url(), "SCHEMA_REGISTRY_URL=" + session.registry_url(),
+          "WAVETANK_CONTROL=" + control_url};
 }
 
 int serve(const ServeArguments& arguments) {

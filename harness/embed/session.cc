@@ -28,6 +28,7 @@ LinkLatency real_link_latency() {
 SessionOptions prepared(SessionOptions options) {
   options.cluster.pulsar = options.clock != ClockMode::virtual_time;
   if (options.clock != ClockMode::virtual_time) {
+    options.cluster.registry = true;
     options.cluster.epoch_ns = starting_epoch_ns(options.clock, system_wall_clock());
   }
   if (options.real_delays && options.cluster.link_latency.is_zero()) {
@@ -97,6 +98,8 @@ Status Session::begin() {
   driver.ports.insert(driver.ports.end(), options_.pulsar_ports.begin(), options_.pulsar_ports.end());
   driver.ports.resize(2 * static_cast<std::size_t>(options_.cluster.brokers));
   driver.ports.insert(driver.ports.end(), options_.admin_ports.begin(), options_.admin_ports.end());
+  driver.ports.resize(3 * static_cast<std::size_t>(options_.cluster.brokers));
+  driver.ports.push_back(options_.registry_port);
   driver.spare_descriptors = options_.spare_descriptors;
   driver.max_connections = options_.cluster.max_connections;
   driver.options_json = cluster::to_json(simulated_.cluster().options());
@@ -110,13 +113,14 @@ Status Session::begin() {
   if (Status started = driver_->start(); !started.ok()) return started;
   const std::vector<ListenerAddress> listening = driver_->addresses();
   const std::vector<std::int32_t> ids = simulated_.cluster().broker_ids();
+  const auto text = [&](std::size_t listener) {
+    if (listener >= listening.size()) return std::string();
+    return listening[listener].host + ":" + std::to_string(listening[listener].port);
+  };
+  registry_address_ = text(3 * ids.size());
   for (std::size_t i = 0; i < ids.size(); ++i) {
     BrokerAddress address;
     address.broker = ids[i];
-    const auto text = [&](std::size_t listener) {
-      if (listener >= listening.size()) return std::string();
-      return listening[listener].host + ":" + std::to_string(listening[listener].port);
-    };
     address.address = text(i);
     address.pulsar = text(ids.size() + i);
     address.admin = text(2 * ids.size() + i);
@@ -242,6 +246,11 @@ std::string Session::pulsar_url() const {
 std::string Session::admin_url() const {
   if (addresses_.empty() || addresses_.front().admin.empty()) return {};
   return (options_.cluster.security.tls() ? "https://" : "http://") + addresses_.front().admin;
+}
+
+std::string Session::registry_url() const {
+  if (registry_address_.empty()) return {};
+  return (options_.cluster.security.tls() ? "https://" : "http://") + registry_address_;
 }
 
 std::string Session::execute(std::string request, DurationNs wait_ns) {

@@ -37,6 +37,7 @@ struct SessionOptions {
   std::vector<std::uint16_t> ports;         // by broker; 0 or missing: any free one
   std::vector<std::uint16_t> pulsar_ports;  // the same, for Pulsar clients
   std::vector<std::uint16_t> admin_ports;   // … and for Pulsar's administrators
+  std::uint16_t registry_port = 0;          // The port of the schema registry; 0 means any free one.
   std::string listen = "127.0.0.1";         // IPv4 address of this machine
   std::string advertise;      // HOST or HOST:PORT that clients are told; empty: where brokers listen
   int spare_descriptors = 0;  // of the process, that clients' connections leave to others
@@ -88,6 +89,8 @@ class Session {
   std::string pulsar_url() const;
   // "http://host:port" of the first broker's admin interface; empty without sockets.
   std::string admin_url() const;
+  // Returns "http://host:port" of the schema registry, or an empty string without sockets.
+  std::string registry_url() const;
   // What clients need when the cluster has made its own certificates; null otherwise.
   const TlsFiles* tls_files() const noexcept { return tls_files_.get(); }
 
@@ -144,6 +147,7 @@ class Session {
   std::unique_ptr<TlsFiles> tls_files_;
   std::unique_ptr<Driver> driver_;
   std::vector<BrokerAddress> addresses_;
+  std::string registry_address_;
 };
 
 // Destroys a session; in a forked child it lets go of it and of nothing else.

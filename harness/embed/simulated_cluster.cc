@@ -19,18 +19,27 @@ std::vector<ListenerSpec> SimulatedCluster::listeners() {
     add("pulsar", Service::pulsar);
     add("admin", kHttpService);
   }
+  if (cluster_.options().registry) {
+    ListenerSpec& listener = listeners.emplace_back();
+    listener.name = "registry";
+    listener.node = cluster_.registry_node();
+    listener.service = kHttpService;
+  }
   return listeners;
 }
 
 bool SimulatedCluster::listening(std::size_t listener) {
-  return listener < broker_ids_.size() * services_ && cluster_.accepts(broker_of(listener));
+  if (is_registry(listener)) return cluster_.registry_status() != cluster::BrokerStatus::down;
+  return cluster_.accepts(broker_of(listener));
 }
 
 void SimulatedCluster::set_address(std::size_t listener, std::string_view host, std::uint16_t port) {
-  const std::size_t all = broker_ids_.size() * services_;
+  const std::size_t all = broker_ids_.size() * services_ + (cluster_.options().registry ? 1 : 0);
   if (started_ || listener >= all) return;
   const Service service = listeners()[listener].service;
-  cluster_.set_broker_address(broker_of(listener), std::string(host), port, service);
+  // Nobody in the cluster needs to know the address of the registry.
+  if (!is_registry(listener))
+    cluster_.set_broker_address(broker_of(listener), std::string(host), port, service);
   if (++addresses_known_ == all) start_once();
 }
 

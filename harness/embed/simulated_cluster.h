@@ -30,9 +30,13 @@ class SimulatedCluster final : public Simulated {
   Streams& streams() override { return cluster_.streams(); }
   NodeId outside_node() override { return cluster_.outside_node(); }
   // "kafka:<id>" in the order of the brokers' ids, then "pulsar:<id>" and "admin:<id>" where there are such
-  // ports.
+  // ports, and last "registry" if the cluster has a schema registry.
   std::vector<ListenerSpec> listeners() override;
-  std::int32_t broker_of(std::size_t listener) const { return broker_ids_[listener % broker_ids_.size()]; }
+  bool is_registry(std::size_t listener) const { return listener >= broker_ids_.size() * services_; }
+  // Returns -1 for the listener of the schema registry.
+  std::int32_t broker_of(std::size_t listener) const {
+    return is_registry(listener) ? -1 : broker_ids_[listener % broker_ids_.size()];
+  }
   bool listening(std::size_t listener) override;
   void set_address(std::size_t listener, std::string_view host, std::uint16_t port) override;
   std::string execute(std::string_view request) override {

@@ -11,6 +11,8 @@
 #include "sim/kafka/transactions/coordinator.h"
 #include "sim/network/http_server.h"
 #include "sim/pulsar/topics/addresses.h"
+#include "sim/registry/limits.h"
+#include "sim/registry/server.h"
 #include "sim/stream/rows.h"
 #include "sim/stream/sweeper.h"
 
@@ -38,6 +40,13 @@ std::string drawn_cluster_id(std::uint64_t seed) {
   return Uuid::from_halves(high, low).text();
 }
 
+metadata::StoreLimits metadata_limits(const ClusterOptions& options) {
+  metadata::StoreLimits limits;
+  if (options.registry)
+    limits.max_operations = std::max(limits.max_operations, registry::kMaxWriteOperations);
+  return limits;
+}
+
 ClusterOptions with_cluster_id(ClusterOptions options) {
   if (options.cluster_id.empty()) options.cluster_id = drawn_cluster_id(options.seed);
   return options;
@@ -52,6 +61,7 @@ Cluster::Cluster(const ClusterOptions& options)
       links_(kernel_, options.link_latency),
       calls_(kernel_, links_, rules_),
       streams_(kernel_, links_, StreamOptions{}),
+      metadata_(metadata_limits(options)),
       rows_(std::make_unique<stream::CommitRows>(options_.cluster_id, rules_, links_, metadata_, objects_)) {
   outside_ = links_.add_node("outside");
   metadata_node_ = links_.add_node("metadata-store");
@@ -75,6 +85,12 @@ Cluster::Cluster(const ClusterOptions& options)
   for (const BrokerSlot& broker : brokers_) {
     links_.set_latency(outside_, broker.node, LinkLatency{});
     links_.set_latency(broker.node, outside_, LinkLatency{});
+  }
+  // It comes last, so that all other nodes have the same ids with it and without it.
+  if (options_.registry) {
+    registry_node_ = links_.add_node("registry");
+    links_.set_latency(outside_, registry_node_, LinkLatency{});
+    links_.set_latency(registry_node_, outside_, LinkLatency{});
   }
   if (options_.security.sasl()) scram_users_ = scram_users(options_.security, options_.seed);
   rules_.set_executor([this](FaultAction action, const FaultSite& site, const FaultRule& rule) {
@@ -102,6 +118,7 @@ void Cluster::start() {
   operator_process_ = admin.id();
   start_controller();
   for (BrokerSlot& broker : brokers_) start_broker(broker);
+  if (options_.registry) start_registry();
 }
 
 stream::StorageOptions Cluster::storage_options(std::int32_t broker, NodeId node) {
@@ -345,6 +362,10 @@ bool Cluster::may_move(const Uuid& topic_id, std::int32_t partition) {
 }
 
 void Cluster::execute_fault(FaultAction action, const FaultSite& site, const FaultRule& rule) {
+  if (site.broker == registry::kFaultActor) {
+    if (action == FaultAction::crash) return crash_registry();
+    if (action == FaultAction::pause) return pause_registry();
+  }
   std::int32_t target = site.broker;
   if (action == FaultAction::crash_broker && rule.target_broker >= 0) target = rule.target_broker;
   const controller::ImagePtr known = image();

@@ -26,9 +26,20 @@
 #include "sim/objects/store.h"
 #include "sim/stream/storage.h"
 
+namespace wt {
+class HttpHandler;
+}
+namespace wt::http {
+struct Request;
+struct Response;
+}  // namespace wt::http
 namespace wt::pulsar {
 class Topics;
 }
+namespace wt::registry {
+class StoreView;
+class Subjects;
+}  // namespace wt::registry
 
 namespace wt::cluster {
 
@@ -124,6 +135,26 @@ class Cluster {
   void crash_controller();
   void restart_controller();
 
+  // --- the schema registry ---
+  // Without `ClusterOptions::registry`, its node is 0, its status is `down`, and it can be neither changed
+  // nor started.
+  NodeId registry_node() const noexcept { return registry_node_; }
+  BrokerStatus registry_status() const;
+  void crash_registry();
+  // A registry that is running or paused crashes first.
+  void restart_registry();
+  void pause_registry();
+  void resume_registry();
+  // Sends one REST request from the operator's process, and calls `done` as an event of that process. It
+  // needs no credentials, and passes the fault points like any other request. The status is Unavailable if
+  // the registry is down or closes the connection, DeadlineExceeded after `timeout_ns` without a response,
+  // and InvalidArgument if the method or the target cannot be sent. `target` is a path with its query, such
+  // as "/subjects?deleted=true".
+  void registry_request(const std::string& method, const std::string& target, const std::string& body,
+                        DurationNs timeout_ns, std::function<void(StatusOr<http::Response>)> done);
+  // Returns what the registry has stored, also while it is down. The reference is valid until the next call.
+  const registry::Subjects& registry_subjects() const;
+
   // --- requests to the controller, as an administrator would make them ---
   // `done` runs as an event of the operator's process.
   void create_topic(const controller::CreateTopics& request,
@@ -175,6 +206,9 @@ class Cluster {
   void start_transactions(BrokerSlot& slot, Process& process);
   Task<void> listen_when_ready(BrokerSlot& slot);
   void start_pulsar(BrokerSlot& slot, Process& process);
+  void start_registry();
+  // Returns a handler that passes requests under /kafka on to the registry, and all others to `admin`.
+  HttpHandler& with_registry_routes(BrokerSlot& slot, Process& process, HttpHandler& admin);
   // `noticed`: the controller is told at once.
   void end_broker(BrokerSlot& slot, bool noticed);
   // Of a process that was asked to stop: it may go, or it has not gone in time.
@@ -211,6 +245,10 @@ class Cluster {
   ProcessId controller_process_ = 0;
   controller::Controller* controller_ = nullptr;
   ProcessId operator_process_ = 0;
+  NodeId registry_node_ = 0;
+  ProcessId registry_process_ = 0;
+  bool registry_paused_ = false;
+  mutable std::unique_ptr<registry::StoreView> registry_view_;
   std::vector<BrokerSlot> brokers_;
   std::vector<controller::UserScramRecord> scram_users_;
   std::map<std::pair<Uuid, std::int32_t>, int> moves_;  // by rules, of partitions, at one instant:

@@ -18,6 +18,9 @@ constexpr OptionRow kRows[] = {
     option<&O::ursa>("ursa"),
     option<&O::strict_entry_format>("strict_entry_format"),
     option<&O::apache_schema_rules>("apache_schema_rules"),
+    option<&O::schema_auto_update>("schema_auto_update").in_file("isAllowAutoUpdateSchemaEnabled"),
+    option<&O::schema_validation_enforced>("schema_validation_enforced")
+        .in_file("isSchemaValidationEnforced"),
     option<&O::registry>("registry"),
     option<&O::advertise_only_implemented>("advertise_only_implemented"),
     option<&O::default_partitions>("default_partitions").between(1, 100'000).in_file("num.partitions"),
@@ -99,6 +102,10 @@ StatusOr<bool> take_file_config(ClusterOptions& options, const std::string& key,
   for (const OptionRow& row : kRows) {
     if (row.config.empty() || row.config != key) continue;
     if (Status taken = take(row, value, options); !taken.ok()) return taken;
+    return true;
+  }
+  if (key == "schemaCompatibilityStrategy") {
+    options.schema_compatibility_strategy = value;
     return true;
   }
   const kafka::GroupConfig* config = kafka::find_group_config(key);

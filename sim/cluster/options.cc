@@ -62,6 +62,17 @@ Status validate_features(const ClusterOptions& options) {
   return ok_status();
 }
 
+Status validate_schema_strategy(const std::string& strategy) {
+  if (strategy.empty()) return ok_status();
+  std::string known;
+  for (const char* name : {"ALWAYS_INCOMPATIBLE", "ALWAYS_COMPATIBLE", "BACKWARD", "BACKWARD_TRANSITIVE",
+                           "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"}) {
+    if (strategy == name) return ok_status();
+    known += " " + std::string(name);
+  }
+  return bad("There is no schema compatibility strategy '" + strategy + "'; there are:" + known + ".");
+}
+
 }  // namespace
 
 Status validate(const ClusterOptions& options) {
@@ -79,6 +90,8 @@ Status validate(const ClusterOptions& options) {
     return bad("There is no profile '" + options.profile + "'; there are:" + known + ".");
   }
   if (Status valid = validate_features(options); !valid.ok()) return valid;
+  if (Status valid = validate_schema_strategy(options.schema_compatibility_strategy); !valid.ok())
+    return valid;
   if (options.default_partitions < 1) return bad("The default number of partitions must be positive.");
   for (const auto& [name, value] : options.group_configs) {
     const kafka::GroupConfig* config = kafka::find_group_config(name);
@@ -119,6 +132,7 @@ std::string to_json(const ClusterOptions& options) {
   }
   out["cluster_id"] = options.cluster_id;
   out["profile"] = options.profile;
+  out["schema_compatibility_strategy"] = options.schema_compatibility_strategy;
   json::array racks;
   for (const std::string& rack : options.racks) racks.emplace_back(rack);
   out["racks"] = std::move(racks);
@@ -199,6 +213,7 @@ StatusOr<ClusterOptions> options_from_json(std::string_view text) {
   }
   options.cluster_id = fields.text("cluster_id", options.cluster_id);
   options.profile = fields.text("profile", options.profile);
+  options.schema_compatibility_strategy = fields.text("schema_compatibility_strategy", "");
   take_racks(fields, options);
   take_features(fields, options);
   take_group_configs(fields, options);

@@ -34,6 +34,11 @@ struct ClusterOptions {
   // Pulsar's schemas follow the defaults of Apache Pulsar, where a changed Protobuf or KeyValue schema may
   // pass without a compatibility strategy.
   bool apache_schema_rules = false;
+  // These are the broker's settings for Pulsar's schemas, which namespaces and topics override. An empty
+  // strategy is not set; any other one is a name such as "FULL_TRANSITIVE".
+  std::string schema_compatibility_strategy;
+  bool schema_auto_update = true;
+  bool schema_validation_enforced = false;
   bool registry = false;  // The cluster has a schema registry.
   bool advertise_only_implemented = false;
 

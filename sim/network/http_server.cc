@@ -33,12 +33,16 @@ void HttpServer::on_accept(ByteStream stream) {
 Task<void> HttpServer::serve(ByteStream stream) {
   http::RequestReader reader(options_.limits);
   bool go_on = true;
+  bool silent = false;
   while (go_on) {
     const std::optional<http::Request> request = co_await next(stream, reader);
     if (!request) break;
+    if (silent) continue;  // The client would take a response for the one that was withheld.
     process_.trace("http.request"_label, stream.id(), hash_text(request->method), request->body.size());
     const std::optional<http::Response> response = co_await handler_.answer(*request);
     if (!response) break;
+    silent = response->status == kWithheldResponse;
+    if (silent) continue;
     process_.trace("http.answered"_label, stream.id(), response->status, response->body.size());
     go_on = request->keep_alive;
     std::string bytes = http::to_bytes(*response, go_on);

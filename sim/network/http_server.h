@@ -15,6 +15,9 @@ namespace wt {
 // The port of a node that speaks HTTP, beside those of its own protocols.
 inline constexpr Service kHttpService{2};
 
+// A response with this status is never sent. The connection stays open and silent until the client closes it.
+inline constexpr int kWithheldResponse = 0;
+
 class HttpHandler {
  public:
   virtual ~HttpHandler() = default;

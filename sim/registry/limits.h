@@ -1,0 +1,20 @@
+// The limits of the schema registry. The formats have limits of their own, and docs/schemas.md lists all.
+#pragma once
+
+#include <cstddef>
+
+namespace wt::registry {
+
+// A name must fit into a key of the metadata store.
+inline constexpr std::size_t kMaxName_bytes = 900;
+// A schema with its references and metadata, or a configuration, must fit into a value of the metadata store.
+inline constexpr std::size_t kMaxRecord_bytes = std::size_t{3} << 20;
+inline constexpr std::size_t kMaxReferences = 1000;
+inline constexpr std::size_t kMaxReferenceDepth = 100;
+inline constexpr std::size_t kMaxVersions = 5000;  // Of one subject, soft-deleted ones included.
+// The largest write deletes a subject: its versions, their schemas, its configuration and mode, and the head.
+inline constexpr std::size_t kMaxWriteOperations = 2 * kMaxVersions + 3;
+inline constexpr std::size_t kMaxRecords = 500'000;
+inline constexpr std::size_t kMaxStored_bytes = std::size_t{256} << 20;
+
+}  // namespace wt::registry

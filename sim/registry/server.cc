@@ -1,0 +1,189 @@
+#include "sim/registry/server.h"
+
+#include <utility>
+
+#include "sim/faults/points.h"
+#include "sim/formats/base64.h"
+#include "sim/formats/token/token.h"
+#include "sim/formats/utf8.h"
+#include "sim/registry/errors.h"
+
+namespace wt::registry {
+namespace {
+
+// A write is aborted only when the fence of an earlier load arrives late.
+constexpr int kWriteAttempts = 3;
+constexpr std::size_t kTracedMessage_bytes = 400;
+
+CallOptions as_registry(CallOptions options) {
+  options.broker = kFaultActor;
+  return options;
+}
+
+Status store_failure(const Status& status) {
+  if (status.code() == StatusCode::kDeadlineExceeded) {
+    return failure(Error::store_timed_out,
+                   "The metadata store did not respond in time. A change may or may not have taken effect.");
+  }
+  return failure(Error::store_failed, "The metadata store failed: " + std::string(message_of(status)) + ".");
+}
+
+// A rule for several points may carry an error code of another protocol.
+Status injected_failure(std::int32_t code) {
+  const bool valid = (code >= 400 && code <= 599) || (code >= 40'000 && code <= 59'999);
+  return failure(valid ? static_cast<Error>(code) : Error::store_failed, "A fault rule injected this error.");
+}
+
+http::Response withheld() {
+  http::Response response;
+  response.status = kWithheldResponse;
+  return response;
+}
+
+std::string shortened(std::string_view message) {
+  if (message.size() <= kTracedMessage_bytes) return as_utf8(std::string(message));
+  return as_utf8(std::string(message.substr(0, kTracedMessage_bytes))) + "...";
+}
+
+}  // namespace
+
+Server::Server(Process& process, Calls& calls, FaultRules& rules, const CallOptions& metadata,
+               std::string cluster_id)
+    : process_(process),
+      rules_(rules),
+      cluster_id_(std::move(cluster_id)),
+      store_(process, calls, as_registry(metadata)),
+      writer_(process) {}
+
+Task<std::optional<http::Response>> Server::answer(const http::Request& request) {
+  const StatusOr<RestCall> call = route_request(request);
+  const std::string subject = call.ok() ? call->subject : std::string();
+  const std::string_view media_type = call.ok() ? call->media_type : kMediaType;
+  const FaultDecision received = co_await reach("registry.request.received"_point, subject);
+  if (received.is(FaultAction::close)) co_return std::nullopt;
+  if (received.is(FaultAction::drop_request)) co_return withheld();
+  if (received.is(FaultAction::answer))
+    co_return reject(injected_failure(received.error_code), subject, media_type);
+  if (!call.ok()) co_return reject(call.status(), subject, media_type);
+
+  const StatusOr<Outcome> outcome = co_await execute(*call);
+  if (!outcome.ok()) co_return reject(outcome.status(), subject, media_type);
+  trace(*outcome, subject);
+  if (!outcome->changes.empty()) {
+    const FaultDecision written = co_await reach("registry.written"_point, subject);
+    if (written.is(FaultAction::close_after)) co_return std::nullopt;
+    if (written.is(FaultAction::drop_answer)) co_return withheld();
+    if (written.is(FaultAction::answer_after))
+      co_return reject(injected_failure(written.error_code), subject, media_type);
+  }
+  co_return response_of(*outcome, media_type);
+}
+
+Task<StatusOr<Outcome>> Server::execute(const RestCall& call) {
+  // A read does not wait for a write that is under way.
+  Lane::Guard guard;
+  if (call.may_write() || !store_.loaded()) guard = co_await writer_.acquire();
+  for (int attempt = 1;; ++attempt) {
+    if (!store_.loaded()) {
+      const Status loaded = co_await store_.load();
+      if (!loaded.ok()) co_return store_failure(loaded);
+    }
+    Environment environment;
+    environment.cluster_id = cluster_id_;
+    environment.now_ms = process_.now() / kMillisecond_ns;
+    StatusOr<Outcome> outcome = handle(store_.subjects(), call, environment);
+    if (!outcome.ok() || outcome->changes.empty()) co_return outcome;
+    const Status written = co_await store_.write(outcome->changes);
+    if (written.ok()) co_return outcome;
+    if (written.code() != StatusCode::kAborted || attempt == kWriteAttempts) co_return store_failure(written);
+  }
+}
+
+Task<FaultDecision> Server::reach(const FaultPoint& point, const std::string& subject) {
+  FaultSite site(point);
+  site.broker = kFaultActor;
+  site.topic = subject;
+  FaultDecision decision = co_await rules_.at(process_, site);
+  co_return decision;
+}
+
+http::Response Server::reject(const Status& error, const std::string& subject, std::string_view media_type) {
+  const auto code = static_cast<std::int32_t>(error_of(error));
+  http::Response response = error_response(code, message_of(error), media_type);
+  // Serializers probe for subjects and configurations all the time, so a 404 is not worth an event.
+  if (response.status != 404) {
+    const TraceValue name = process_.traced(shortened(subject));
+    const TraceValue message = process_.traced(shortened(message_of(error)));
+    process_.trace("registry.rejected"_label, name, code, message);
+  }
+  return response;
+}
+
+void Server::trace(const Outcome& outcome, const std::string& subject) {
+  for (const Change& change : outcome.changes) {
+    if (const auto* version = std::get_if<VersionChange>(&change)) {
+      const TraceValue name = process_.traced(version->subject);
+      if (version->value && !version->value->deleted) {
+        process_.trace("registry.registered"_label, name, version->version, version->value->id);
+      } else {
+        process_.trace("registry.deleted"_label, name, version->version, !version->value);
+      }
+    } else if (const auto* config = std::get_if<ConfigChange>(&change)) {
+      const TraceValue scope = process_.traced(config->scope);
+      const bool has_level = config->value && config->value->level;
+      const TraceValue level = process_.traced(has_level ? level_name(*config->value->level) : "");
+      process_.trace("registry.configured"_label, scope, level);
+    } else if (const auto* mode = std::get_if<ModeChange>(&change)) {
+      const TraceValue scope = process_.traced(mode->scope);
+      const TraceValue name = process_.traced(mode->value ? mode_name(*mode->value) : "");
+      process_.trace("registry.mode"_label, scope, name);
+    }
+  }
+  for (const std::string& field : outcome.ignored) {
+    const TraceValue scope = process_.traced(subject);
+    const TraceValue name = process_.traced(field);
+    process_.trace("registry.ignored"_label, scope, name);
+  }
+}
+
+Authenticator::Authenticator(Process& process, broker::Access access, HttpHandler& next)
+    : process_(process), access_(std::move(access)), next_(next) {}
+
+Task<std::optional<http::Response>> Authenticator::answer(const http::Request& request) {
+  if (admits(request)) {
+    std::optional<http::Response> response = co_await next_.answer(request);
+    co_return response;
+  }
+  constexpr std::string_view kMessage =
+      "The request needs a user's name and password (Basic) or a token (Bearer).";
+  const auto code = static_cast<std::int32_t>(Error::unauthorized);
+  const TraceValue no_subject = process_.traced("");
+  const TraceValue message = process_.traced(kMessage);
+  process_.trace("registry.rejected"_label, no_subject, code, message);
+  http::Response refusal = error_response(code, kMessage);
+  refusal.headers["WWW-Authenticate"] = "Basic realm=\"Schema Registry\"";
+  co_return refusal;
+}
+
+bool Authenticator::admits(const http::Request& request) const {
+  if (access_.users.empty() && access_.key.empty()) return true;
+  const std::string* header = request.header("authorization");
+  if (header == nullptr) return false;
+  const auto is_token = [this](std::string_view token) {
+    return !access_.key.empty() && access_.role_of(token, process_.now()).ok();
+  };
+  const std::string credentials = header->substr(header->find(' ') + 1);
+  if (header->starts_with("Bearer ")) return is_token(credentials);
+  const auto decoded = base64_decode(credentials, Base64Alphabet::kStandard);
+  if (!header->starts_with("Basic ") || !decoded) return false;
+  const std::string pair(decoded->begin(), decoded->end());
+  const std::size_t colon = pair.find(':');
+  if (colon == std::string::npos) return false;
+  const std::string password = pair.substr(colon + 1);
+  const auto user = access_.users.find(pair.substr(0, colon));
+  // As with SASL PLAIN, the password may be a token.
+  return (user != access_.users.end() && user->second == password) ||
+         (password.starts_with(kTokenPrefix) && is_token(password));
+}
+
+}  // namespace wt::registry
