@@ -19,6 +19,7 @@ struct Delivery {
   formats::PulsarView view;
   std::int32_t place = 0;  // of what stays together: a key, or a message in chunks; 0: goes to anybody
   std::uint32_t redeliveries = 0;
+  std::int32_t unacked = 0;  // While it is held: how many of its messages count towards held_messages.
 };
 
 // When something last happened; 0: never.
@@ -40,8 +41,11 @@ struct Consumer {
   // What it holds and has not acknowledged, by ordinal; in Shared and Key_Shared subscriptions only.
   std::map<std::int64_t, Delivery> held;
   std::int64_t held_messages = 0;
+  bool is_draining = false;   // It has reached its limit of held messages and is not yet down to half of it.
   bool knows_active = false;  // was told whether it is served, in a Failover subscription
   bool knows_end = false;     // was told that there will be no more messages
+  bool is_auto_consume =
+      false;  // It adopts the topic's schema, so it does not keep a topic from getting one.
 
   // For administrators.
   TimeNs since_ns = 0;
