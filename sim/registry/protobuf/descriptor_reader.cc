@@ -45,7 +45,7 @@ class DescriptorReader {
     file_.options = options_of(proto, FileProto::kOptions, OptionScope::file);
     file_.declarations = read_declarations(proto, kFileDeclarations, 0);
     for (const std::string_view service : proto.texts(FileProto::kService)) {
-      file_.services.push_back(read_service(open(service)));
+      if (status_.ok()) file_.services.push_back(read_service(open(service)));
     }
     if (!status_.ok()) return status_;
     return std::move(file_);

@@ -57,7 +57,7 @@ class ProtobufSchema final : public Schema {
       : file_(std::move(file)), references_(references.begin(), references.end()) {}
 
   // Resolves and prints the file. This is apart from the constructor because it can fail.
-  Status complete() {
+  Status complete(std::string_view source) {
     proto::Resolver resolver;
     resolver.declare(file_);
     add_references(resolver);
@@ -67,7 +67,10 @@ class ProtobufSchema final : public Schema {
     if (!stored.ok()) return stored.status();
     StatusOr<std::string> normalized = proto::print_file(proto::normalized_copy(file_));
     if (!normalized.ok()) return normalized.status();
+    // The layout puts `default` and `json_name` last, whereas normalization sorts them among the other
+    // options. A text that was stored normalized must not change when it is loaded again.
     text_ = std::move(*stored);
+    if (source == *normalized) text_ = source;
     normalized_text_ = std::move(*normalized);
     return ok_status();
   }
@@ -123,7 +126,7 @@ StatusOr<SchemaPtr> parse_protobuf(std::string_view text, std::span<const Resolv
   StatusOr<proto::File> file = file_from_either_form(text);
   if (!file.ok()) return file.status();
   auto schema = std::make_shared<ProtobufSchema>(std::move(*file), references);
-  if (Status status = schema->complete(); !status.ok()) return status;
+  if (Status status = schema->complete(text); !status.ok()) return status;
   return SchemaPtr(std::move(schema));
 }
 

@@ -70,6 +70,7 @@ TEST_CASE("Protobuf text and descriptors are stored and serialized as by the rea
       const SchemaPtr schema = parsed(row.at(form));
       CHECK(schema->text() == row.at(form + "_stored"));
       CHECK(schema->normalized_text() == row.at(form + "_normalized"));
+      CHECK(parsed(schema->normalized_text())->text() == schema->normalized_text());
       pb::DescriptorPool pool;
       load(pool, serialized(schema));
     }

@@ -1,0 +1,1 @@
+wt_fuzz(protobuf_schema protobuf_schema_fuzz.cc DEPS registry)
