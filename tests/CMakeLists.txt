@@ -43,7 +43,7 @@ set_target_properties(unit_tests PROPERTIES LINK_DEPENDS $<TARGET_FILE:wavetank>
 target_compile_options(unit_tests PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
 wt_tier(fuzz)
-foreach(folder conformance consumer readme interop browser scenario defects)
+foreach(folder compat conformance consumer readme docs interop browser scenario defects)
   add_subdirectory(${folder})
 endforeach()
 if(NOT WT_SANITIZE)

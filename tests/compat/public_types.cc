@@ -1,0 +1,5 @@
+// Compiled for its debug information, from which layout.py reads the layout of every public type. A test
+// checks that no public header is missing here.
+#include "wavetank/campaign.h"
+#include "wavetank/cluster.h"
+#include "wavetank/wavetank.h"

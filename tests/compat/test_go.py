@@ -1,0 +1,47 @@
+"""A Go program that uses every released name of the package with its released type still compiles."""
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+from released import ROOT, SKIPPED, promised
+
+
+def use_of(line):
+    """A declaration that compiles only if the package has what a line of surface/go.txt says."""
+    if match := re.fullmatch(r"field (\w+)\.(\w+) (.*)", line):
+        owner, name, kind = match.groups()
+        return f"var _ = len(new({owner}).{name})" if kind == "[]struct" else f"var _ {kind} = new({owner}).{name}"
+    if match := re.fullmatch(r"func \(\w+ (\S+)\) (\w+)(\(.*)", line):
+        return f"var _ func{match[3]} = ({match[1]})(nil).{match[2]}"
+    if match := re.fullmatch(r"func (\w+)(\(.*)", line):
+        return f"var _ func{match[2]} = {match[1]}"
+    name, kind = re.fullmatch(r"type (\w+) (.*)", line).groups()
+    return f"var _ = {name}{{}}" if kind == "struct" else f"var _ {kind} = {name}{{}}"
+
+
+class Go(unittest.TestCase):
+    def test_every_name_keeps_its_type(self):
+        with tempfile.TemporaryDirectory() as scratch:
+            folder = pathlib.Path(scratch)
+            shutil.copytree(ROOT / "packages" / "go", folder / "package")
+            (folder / "package" / "program.gz").touch()  # Packaging puts the program there.
+            (folder / "go.mod").write_text("module user\n\ngo 1.21\n\nrequire wavetank v0.0.0\n\n"
+                                           "replace wavetank => ./package\n", encoding="utf-8")
+            uses = "\n".join(map(use_of, promised("go")))
+            (folder / "user.go").write_text(f'package user\n\nimport (\n"testing"\n"time"\n. "wavetank"\n)\n\n{uses}\n',
+                                            encoding="utf-8")
+            built = subprocess.run(["go", "build", "-gcflags=-e", "."], cwd=folder, capture_output=True, text=True,
+                                   env={**os.environ, "GOPROXY": "off", "GOTOOLCHAIN": "local"})
+        self.assertEqual(built.returncode, 0, built.stderr)
+
+
+if __name__ == "__main__":
+    if shutil.which("go") is None:
+        print("skipped: go is not installed")
+        sys.exit(SKIPPED)
+    unittest.main()

@@ -1,0 +1,128 @@
+"""The files in stored/, which earlier releases wrote, open whole. The .json file beside each says what is in it."""
+import base64
+import gzip
+import json
+import pathlib
+import re
+import tempfile
+import unittest
+
+from released import HERE, wavetank
+
+PARTITION_FIELDS = ["leader", "leader_epoch", "log_start", "leo", "hw", "lso"]
+
+
+def stored(pattern):
+    files = sorted((HERE / "stored").glob(f"*/{pattern}"))
+    assert files, pattern
+    return files
+
+
+def facts_of(file):
+    return json.loads(file.with_suffix(".json").read_text(encoding="utf-8"))
+
+
+def data_of(page):
+    packed = re.search(r'id="run">([^<]*)', page.read_text(encoding="utf-8"))[1]
+    return json.loads(gzip.decompress(base64.b64decode(packed)))
+
+
+class Scratch(unittest.TestCase):
+    maxDiff = None
+
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.folder = pathlib.Path(scratch.name)
+
+
+class Recordings(Scratch):
+    def each(self, check):
+        for file in stored("recordings/*.wtj"):
+            with self.subTest(str(file.relative_to(HERE))):
+                check(file, facts_of(file))
+
+    def test_inspect_lists_every_entry(self):
+        def check(file, facts):
+            listed = wavetank("inspect", file)
+            self.assertEqual(listed.returncode, 0, listed.stderr)
+            self.assertEqual(len(re.findall(r"^#\d+ ", listed.stdout, re.M)), facts["entries"])
+        self.each(check)
+
+    def test_replay_reaches_the_end_and_names_the_release(self):
+        def check(file, facts):
+            replayed = wavetank("replay", "--json", file)
+            result = json.loads(replayed.stdout)
+            self.assertEqual((result["entries"], result["complete"]), (facts["entries"], True))
+            self.assertEqual(result["made_by"], facts["made_by"])
+            responses = result["responses"]
+            self.assertEqual(responses["undelivered_inputs"], 0)
+            self.assertEqual(len(responses["differences"]), responses["different"])
+            self.assertEqual([one for one in responses["differences"] if "is missing" in one["text"]], [])
+            self.assertEqual(replayed.returncode, 3 if responses["different"] else 0)
+            if result["exact"]:
+                self.assertEqual(result["hash"], facts["hash"])
+            self.assertIn(f"made by version {facts['made_by']}", wavetank("replay", file).stdout)
+        self.each(check)
+
+    def test_the_timeline_is_whole(self):
+        def check(file, facts):
+            shown = wavetank("inspect", "--story", file)
+            self.assertEqual(shown.returncode, 0, shown.stderr)
+            self.assertIn(f"made by version {facts['made_by']}", shown.stderr)
+            for phrase in facts["story"]:
+                self.assertIn(phrase, shown.stdout)
+            for topic, about in facts["topics"].items():
+                acknowledged = re.findall(rf"Produce {topic}-\d+, (\d+) record.*: offsets? \d", shown.stdout)
+                self.assertEqual(sum(map(int, acknowledged)), about["records"]["kafka"])
+        self.each(check)
+
+    def test_the_report_ends_in_the_recorded_state(self):
+        def check(file, facts):
+            page = self.folder / f"{file.parent.parent.name}-{file.stem}.html"
+            reported = wavetank("report", file, "-o", page)
+            self.assertEqual(reported.returncode, 0, reported.stderr)
+            partitions = data_of(page)["partitions"]
+            ends = {one["name"]: dict(zip(PARTITION_FIELDS, one["points"][-1][1:])) for one in partitions}
+            self.assertEqual(ends, {f"{topic}-{number}": end for topic, about in facts["topics"].items()
+                                    for number, end in enumerate(about["ends"])})
+        self.each(check)
+
+
+class OtherFiles(Scratch):
+    def check_response(self, done, facts):
+        self.assertEqual(done.returncode, facts["exit_code"], done.stderr)
+        *findings, last = map(json.loads, done.stdout.splitlines())
+        last["checks"] = sorted(finding["check"] for finding in last.get("findings", findings))
+        self.assertEqual({name: last.get(name) for name in facts["answer"]}, facts["answer"])
+
+    def test_scenarios_pass(self):
+        done = wavetank("run", *stored("scenarios/*.textproto"))
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_histories_have_their_verdict(self):
+        for file in stored("histories/*.jsonl"):
+            self.check_response(wavetank("judge", "--json", file), facts_of(file))
+
+    def test_fuzzing_results_merge(self):
+        for file in stored("searches/*.jsonl"):
+            self.check_response(wavetank("fuzz", "--json", "--merge", file), facts_of(file))
+
+    def test_newer_formats_are_rejected_as_such(self):
+        recording = stored("recordings/*.wtj")[0].read_bytes()
+        newer = [
+            ([["replay"], ["inspect"], ["inspect", "--story"], ["report"]], b"WTJOURN9" + recording[8:]),
+            ([["judge"]], b'{"format_version":9}\n{"event":"not invented yet"}\n'),
+            ([["fuzz", "--merge"]], b'{"format_version":9,"version":"9.0.0","something":"else"}\n'),
+        ]
+        for commands, content in newer:
+            (self.folder / "newer").write_bytes(content)
+            for command in commands:
+                with self.subTest(command):
+                    done = wavetank(*command, self.folder / "newer")
+                    self.assertEqual(done.returncode, 4)
+                    self.assertRegex(done.stderr, "has format version 9.*newer release")
+
+
+if __name__ == "__main__":
+    unittest.main()
