@@ -8,12 +8,14 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <thread>
 
 #include "harness/campaign/campaign.h"
 #include "harness/campaign/guide.h"
 #include "harness/cli/commands.h"
+#include "harness/cli/fuzz_format.h"
+#include "harness/journal/build_info.h"
+#include "harness/journal/text_file.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -175,6 +177,7 @@ void tell(const FuzzArguments& arguments, std::uint64_t all, const Failure& fail
     out["file"] = path;
     if (found.recorded) out["recording"] = recording;
     out["again"] = command_for(failure, all, arguments);
+    out["format_version"] = kFuzzFormat;
     std::printf("%s\n", json::serialize(out).c_str());
     return;
   }
@@ -191,9 +194,10 @@ void tell(const FuzzArguments& arguments, std::uint64_t all, const Failure& fail
 
 StatusOr<scenario::Scenario> workload_of(const FuzzArguments& arguments) {
   if (arguments.workload.empty()) return campaign::default_workload();
-  std::ifstream input(arguments.workload, std::ios::binary);
-  if (!input) return make_status(StatusCode::kNotFound, " it cannot be read");
-  return scenario::parse_scenario(std::string(std::istreambuf_iterator<char>(input), {}));
+  const StatusOr<std::string> text = read_text_file(arguments.workload);
+  if (!text.ok())
+    return make_status(text.status().code(), " it cannot be read: " + std::string(message_of(text.status())));
+  return scenario::parse_scenario(*text);
 }
 
 struct Runs {
@@ -255,6 +259,8 @@ void sum_up(const FuzzArguments& arguments, const campaign::Report& report, std:
     out["hash"] = std::to_string(report.hash);
     out["kinds"] = report.failures.size();
     if (arguments.guided) out["situations"] = report.situations;
+    out["format_version"] = kFuzzFormat;
+    out["version"] = code_version();
     std::printf("%s\n", json::serialize(out).c_str());
     return;
   }

@@ -1,13 +1,13 @@
 // `wavetank judge`
 #include <algorithm>
 #include <cstdio>
-#include <filesystem>
 #include <fstream>
 #include <iostream>
-#include <iterator>
 
 #include "harness/cli/commands.h"
+#include "harness/journal/text_file.h"
 #include "harness/scenario/history_file.h"
+#include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness::cli {
@@ -51,16 +51,17 @@ void print(const JudgeArguments& arguments, const scenario::WrittenHistory& writ
   const std::size_t reads = history.reads.size() + history.deliveries.size();
   if (!arguments.json) {
     for (const clients::Anomaly& anomaly : anomalies)
-      std::printf("history.%s: %s\n", anomaly.kind.c_str(), anomaly.what.c_str());
-    std::printf("%zu writes and %zu reads of %zu clients: %s\n", history.writes.size(), reads,
-                history.clients.size(), anomalies.empty() ? "nothing is wrong" : "this must never be");
+      std::printf("history.%s: %s\n", anomaly.kind.c_str(), printable(anomaly.what).c_str());
+    std::printf("%zu writes and %zu reads of %zu clients: %s\n", written.sends, reads, history.clients.size(),
+                anomalies.empty() ? "no anomaly found" : "anomalies found");
     if (!missing.empty())
-      std::printf("Not judged, because the history tells too little: %s.\n", joined(missing).c_str());
+      std::printf("Not checked, because the history has too little information: %s.\n",
+                  joined(missing).c_str());
     return;
   }
   json::object out;
   out["clients"] = history.clients.size();
-  out["writes"] = history.writes.size();
+  out["writes"] = written.sends;
   out["reads"] = reads;
   json::array list;
   for (const clients::Anomaly& anomaly : anomalies)
@@ -74,20 +75,15 @@ void print(const JudgeArguments& arguments, const scenario::WrittenHistory& writ
 
 int judge(const JudgeArguments& arguments) {
   const bool is_file = arguments.file != "-";
-  std::error_code problem;
   std::ifstream file;
-  if (is_file && !std::filesystem::is_directory(arguments.file, problem))
-    file.open(arguments.file, std::ios::binary);
-  if (is_file && !file.is_open()) {
-    std::fprintf(stderr, "wavetank: cannot read '%s'\n", arguments.file.c_str());
+  if (const Status opened = is_file ? open_text_file(arguments.file, file) : ok_status(); !opened.ok()) {
+    std::fprintf(stderr, "wavetank: cannot read '%s': %s\n", arguments.file.c_str(),
+                 std::string(message_of(opened)).c_str());
     return kExitDamaged;
   }
-  std::istream& input = is_file ? file : std::cin;
-  const std::string text(std::istreambuf_iterator<char>(input), {});
-  const StatusOr<scenario::WrittenHistory> written = scenario::read_history(text);
+  const StatusOr<scenario::WrittenHistory> written = scenario::read_history(is_file ? file : std::cin);
   if (!written.ok()) {
-    std::fprintf(stderr, "%s:%s\n", arguments.file.c_str(),
-                 std::string(message_of(written.status())).c_str());
+    std::fprintf(stderr, "%s:%s\n", arguments.file.c_str(), printable(message_of(written.status())).c_str());
     return kExitDamaged;
   }
   const std::vector<clients::Anomaly> anomalies = scenario::anomalies_of(*written);

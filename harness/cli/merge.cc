@@ -11,6 +11,10 @@
 #include <set>
 
 #include "harness/cli/commands.h"
+#include "harness/cli/fuzz_format.h"
+#include "harness/journal/build_info.h"
+#include "harness/journal/text_file.h"
+#include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness::cli {
@@ -41,14 +45,27 @@ bool has_counts(const json::object& answer) {
   });
 }
 
-int exit_code_of(const std::string& kind) {
+const std::map<std::string, int>& exit_codes() {
   static const std::map<std::string, int> kCodes = {{"missed", kExitMissed},
                                                     {"unsafe", kExitUnsafe},
                                                     {"stuck", kExitStuck},
                                                     {"not repeatable", kExitDifference},
                                                     {"died", kExitDied}};
-  const auto code = kCodes.find(kind);
-  return code == kCodes.end() ? kExitMissed : code->second;
+  return kCodes;
+}
+
+int exit_code_of(const std::string& kind) {
+  const auto code = exit_codes().find(kind);
+  return code == exit_codes().end() ? kExitMissed : code->second;
+}
+
+// Where a summary or a finding begins in a line, judging by its first field. That tells a result which was
+// cut off from a foreign line.
+std::size_t start_of_result(std::string_view line) {
+  std::size_t start = line.find(R"({"runs":)");
+  for (const auto& known : exit_codes())
+    start = std::min(start, line.find(R"({"kind":")" + known.first + "\""));
+  return start;
 }
 
 // Its scenario file, or what finds it again where that has gone with its machine.
@@ -86,30 +103,26 @@ struct Size {
 
 class Merger {
  public:
-  // One answer after the other. False when something is damaged, or the last one has not ended.
-  bool take(const std::string& path) {
-    std::ifstream input(path);
+  // Takes the results in one file. Returns what is wrong with it, or nothing.
+  std::string take(const std::string& path) {
+    std::ifstream input;
+    if (const Status opened = open_text_file(path, input); !opened.ok()) return cannot_read(path, opened);
+    TextReader reader(input);
+    std::string problem;
     bool ended = false;
-    bool whole = true;
-    for (std::string line; std::getline(input, line);) {
-      // The log of a container also has what was told on standard error, and may name the container before
-      // each line.
-      const std::size_t start = line.find('{');
-      if (start == std::string::npos) continue;
-      StatusOr<json::object> answer = cluster::parse_object(std::string_view(line).substr(start));
-      whole = whole && answer.ok();
-      if (!answer.ok()) continue;
-      ended = answer->contains("planned");
-      if (ended && !has_counts(*answer)) {
-        whole = false;
-      } else if (ended) {
-        add_part(*answer);
-      } else {
-        add_finding(std::move(*answer));
-      }
+    for (std::string line; reader.next_line(line);) {
+      const std::string wrong = take_line(line, ended);
+      if (problem.empty() && !wrong.empty())
+        problem = path + ":" + std::to_string(reader.line_number()) + ": " + wrong;
     }
-    return ended && whole;
+    if (!reader.status().ok()) return cannot_read(path, reader.status());
+    if (!problem.empty() || ended) return problem;
+    return "'" + path +
+           "' does not end with the summary line of 'fuzz --json'; the run may have been cut short";
   }
+
+  // The versions of the program that made the parts, as far as the parts name them.
+  const std::set<std::string>& versions() const noexcept { return versions_; }
 
   // What nobody has played, in words; empty when that is nothing.
   std::vector<std::string> missing() const {
@@ -153,11 +166,44 @@ class Merger {
   }
 
  private:
+  static std::string cannot_read(const std::string& path, const Status& why) {
+    return "cannot read '" + path + "': " + std::string(message_of(why));
+  }
+
+  // Returns what is wrong with a line of a result, or nothing. `ended` says whether the latest one was a
+  // summary.
+  std::string take_line(std::string_view line, bool& ended) {
+    // The log of a container has other programs' lines as well, and may name the container before each line.
+    const std::size_t start = line.find('{');
+    if (start == std::string_view::npos) return "";
+    StatusOr<json::object> result = parse_json_line(line.substr(start));
+    if (!result.ok()) {
+      const std::size_t own_start = start_of_result(line);
+      if (own_start == std::string_view::npos) return "";
+      result = parse_json_line(line.substr(own_start));
+      if (!result.ok()) return std::string(message_of(result.status()));
+    }
+    if (const std::uint64_t format = number_of(*result, "format_version"); format > kFuzzFormat) {
+      return newer_format_message("fuzzing result", static_cast<std::int64_t>(format), kFuzzFormat,
+                                  text_of(*result, "version"));
+    }
+    if (result->contains("planned") && result->contains("runs")) {
+      if (!has_counts(*result)) return "The summary line has a count that is missing or not a whole number.";
+      add_part(*result);
+      ended = true;
+    } else if (!text_of(*result, "kind").empty() && !text_of(*result, "check").empty()) {
+      add_finding(std::move(*result));
+      ended = false;
+    }
+    return "";
+  }
+
   // Of a part that was played more than once the longest answer counts.
   void add_part(const json::object& answer) {
     const json::value* const sweep = answer.if_contains("sweep");
     const Part part{sweep != nullptr && *sweep == true, number_of(answer, "first"),
                     number_of(answer, "shards"), number_of(answer, "shard"), number_of(answer, "planned")};
+    if (answer.contains("version")) versions_.insert(text_of(answer, "version"));
     std::uint64_t& runs = runs_[part];
     runs = std::max(runs, number_of(answer, "runs"));
   }
@@ -176,6 +222,7 @@ class Merger {
   }
 
   std::map<Part, std::uint64_t> runs_;
+  std::set<std::string> versions_;
   std::map<std::string, json::object> findings_;
   // How often each kind was found, by the first run that did: it belongs to one part.
   std::map<std::string, std::map<std::string, std::uint64_t>> times_;
@@ -187,9 +234,17 @@ int merge_parts(const FuzzArguments& arguments) {
   Merger merger;
   int code = 0;
   for (const std::string& path : arguments.merged) {
-    if (merger.take(path)) continue;
-    std::fprintf(stderr, "wavetank: '%s' is no whole answer of 'fuzz --json'\n", path.c_str());
+    const std::string problem = merger.take(path);
+    if (problem.empty()) continue;
+    std::fprintf(stderr, "wavetank: %s\n", printable(problem).c_str());
     code = kExitDamaged;
+  }
+  if (merger.versions().size() > 1) {
+    std::fprintf(
+        stderr,
+        "wavetank: warning: the parts come from different versions, such as %s and %s, in which a seed "
+        "can stand for different scenarios\n",
+        printable(*merger.versions().begin()).c_str(), printable(*merger.versions().rbegin()).c_str());
   }
   for (const auto& [kind, finding] : merger.findings()) {
     code = std::max(code, exit_code_of(text_of(finding, "kind")));
@@ -197,10 +252,11 @@ int merge_parts(const FuzzArguments& arguments) {
       std::printf("%s\n", json::serialize(finding).c_str());
       continue;
     }
-    std::printf(
-        "FOUND  %s (%s), in %llu runs, first with: %s\n  %s\n  %s\n", text_of(finding, "check").c_str(),
-        text_of(finding, "kind").c_str(), static_cast<unsigned long long>(number_of(finding, "times")),
-        text_of(finding, "first").c_str(), text_of(finding, "problem").c_str(), way_back(finding).c_str());
+    const std::string text = "FOUND  " + text_of(finding, "check") + " (" + text_of(finding, "kind") +
+                             "), in " + std::to_string(number_of(finding, "times")) +
+                             " runs, first with: " + text_of(finding, "first") + "\n  " +
+                             text_of(finding, "problem") + "\n  " + way_back(finding);
+    std::printf("%s\n", printable_lines(text).c_str());
   }
   const std::vector<std::string> missing = merger.missing();
   if (arguments.json) {
@@ -208,6 +264,7 @@ int merge_parts(const FuzzArguments& arguments) {
     out["runs"] = merger.runs();
     out["kinds"] = merger.findings().size();
     out["missing"] = json::array(missing.begin(), missing.end());
+    out["format_version"] = kFuzzFormat;
     std::printf("%s\n", json::serialize(out).c_str());
   } else {
     std::printf("%llu runs in %zu parts; %zu kinds of failures\n",

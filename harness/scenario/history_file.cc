@@ -6,6 +6,8 @@
 #include <set>
 #include <tuple>
 
+#include "harness/journal/build_info.h"
+#include "harness/journal/text_file.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness::scenario {
@@ -28,7 +30,17 @@ class Reader {
     // A record without a value deletes its key.
     deletes_ = line.contains("value") && line.at("value").is_null();
     if (deletes_) line["value"] = "";
+    // Any other null stands for a field that is absent.
+    for (auto field = line.begin(); field != line.end();)
+      field = field->value().is_null() ? line.erase(field) : field + 1;
+    // These are for people. The order of the lines says when things happened, and the event how they ended.
+    line.erase("time");
+    if (line.contains("event") && (line.at("event") == "refused" || line.at("event") == "aborted"))
+      line.erase("error");
     Fields fields(line);
+    const std::int64_t format = fields.number("format_version", 1, 1);
+    if (format > kHistoryFormat) return newer_format_message("history", format, kHistoryFormat);
+    if (line.size() == 1 && fields.has("format_version")) return fields.error();
     const std::string event = fields.text("event");
     out_.history.last = ++line_;
     if (event == "client") {
@@ -57,6 +69,8 @@ class Reader {
     if (fields.ok()) fields.finish();
     return fields.error();
   }
+
+  bool is_empty() const noexcept { return line_ == 0; }
 
   WrittenHistory finish() {
     spread();
@@ -147,6 +161,7 @@ class Reader {
     // When it began nobody knows if nobody has said so.
     History::Write& write = found == under_way_.end() ? add(what) : out_.history.writes[found->second];
     under_way_.erase(what);
+    repeat_send(fields, write);
     // What deletes a key goes itself one day.
     if (!good || !deletes_) write.fate = good ? Fate::done : Fate::refused;
     write.ended = line_;
@@ -160,6 +175,22 @@ class Reader {
     write.offset = offset(fields);
     note_end(write.place, write.offset);
   }
+  // The line of a response may repeat the key and the transaction of its record, or be the first to name
+  // them.
+  void repeat_send(Fields& fields, History::Write& write) {
+    if (fields.has("key")) {
+      const std::string key = fields.text("key");
+      if (write.key.value_or(key) != key)
+        fields.fail("This value was sent with the key '" + *write.key + "'.");
+      write.key = key;
+    }
+    if (fields.has("transaction")) {
+      const std::uint32_t named = transaction(write.client, fields.text("transaction"));
+      if (write.transaction != 0 && write.transaction != named)
+        fields.fail("This value was sent in another transaction.");
+      write.transaction = named;
+    }
+  }
   void note_end(const History::Place& place, std::int64_t offset) {
     std::int64_t& end = ends_[place];
     end = std::max(end, offset + 1);
@@ -171,6 +202,7 @@ class Reader {
     read.place = {fields.text("topic"), partition(fields)};
     read.offset = offset(fields);
     read.value = fields.text("value");
+    fields.text("key", "");  // A record is known by its value.
     read.seen = line_;
     read.session = fields.has("session")
                        ? static_cast<std::uint64_t>(fields.number("session", std::nullopt, 0))
@@ -215,6 +247,7 @@ class Reader {
   }
   void acknowledge(Fields& fields) {
     const auto found = received_.find(sending(client(fields), fields));
+    fields.text("key", "");
     if (found == received_.end()) return fields.fail("This client has not received that value.");
     out_.history.deliveries[found->second].confirmed = line_;
   }
@@ -260,24 +293,43 @@ class Reader {
       read[end->first] = end->second;
   }
 
-  // Where a record without an answer went nobody knows: it may be in every partition that somebody has read.
+  // A record without a response may be in any partition. That matters only where its value was seen and, in a
+  // compacted topic, where it may have replaced a record with its key.
   void spread() {
-    std::map<std::string, std::set<std::int32_t>> read;
-    for (const History::Read& one : out_.history.reads) read[one.place.first].insert(one.place.second);
-    for (const History::Delivery& one : out_.history.deliveries)
-      read[one.place.first].insert(one.place.second);
-    std::vector<History::Write> writes;
-    for (History::Write& write : out_.history.writes) {
-      if (write.place.second != kAnywhere) {
-        writes.push_back(std::move(write));
-        continue;
-      }
-      for (const std::int32_t partition : read[write.place.first]) {
-        write.place.second = partition;
-        writes.push_back(write);
-      }
+    using Partitions = std::map<std::pair<std::string_view, std::string_view>, std::set<std::int32_t>>;
+    std::vector<History::Write>& all = out_.history.writes;
+    out_.sends = all.size();
+    if (std::ranges::none_of(all, [](const auto& write) { return write.place.second == kAnywhere; })) return;
+    Partitions by_value;
+    Partitions by_key;
+    for (const History::Write& write : all) {
+      if (write.place.second == kAnywhere) by_value.try_emplace({write.place.first, write.value});
     }
-    out_.history.writes = std::move(writes);
+    std::set<History::Place> read;
+    const auto note = [&](const auto& seen) {
+      read.insert(seen.place);
+      const auto found = by_value.find({seen.place.first, seen.value});
+      if (found != by_value.end()) found->second.insert(seen.place.second);
+    };
+    std::ranges::for_each(out_.history.reads, note);
+    std::ranges::for_each(out_.history.deliveries, note);
+    for (const History::Write& write : all) {
+      if (!read.contains(write.place)) continue;
+      note(write);
+      if (write.key && out_.audit.compacted.contains(write.place.first))
+        by_key[{write.place.first, *write.key}].insert(write.place.second);
+    }
+    std::vector<History::Write> writes;
+    for (const History::Write& write : all) {
+      std::set<std::int32_t> partitions{write.place.second};
+      if (write.place.second == kAnywhere) {
+        partitions = by_value[{write.place.first, write.value}];
+        const auto same_key = write.key ? by_key.find({write.place.first, *write.key}) : by_key.end();
+        if (same_key != by_key.end()) partitions.insert(same_key->second.begin(), same_key->second.end());
+      }
+      for (const std::int32_t number : partitions) writes.emplace_back(write).place.second = number;
+    }
+    all = std::move(writes);
   }
 
   WrittenHistory out_;
@@ -294,21 +346,24 @@ class Reader {
 
 }  // namespace
 
-StatusOr<WrittenHistory> read_history(std::string_view text) {
+StatusOr<WrittenHistory> read_history(std::istream& input) {
+  const auto bad = [](std::uint64_t number, std::string_view problem) {
+    return make_status(StatusCode::kInvalidArgument, std::to_string(number) + ": " + std::string(problem));
+  };
   Reader reader;
-  int number = 0;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    ++number;
-    if (line.find_first_not_of(" \t\r") == std::string_view::npos) continue;
-    StatusOr<object> parsed = cluster::parse_object(line);
+  TextReader text(input);
+  for (std::string line; text.next_line(line);) {
+    if (line.find_first_not_of(" \t") == std::string::npos) continue;
+    StatusOr<object> parsed = parse_json_line(line);
     const std::string problem =
         parsed.ok() ? reader.take(std::move(*parsed)) : std::string(message_of(parsed.status()));
-    if (!problem.empty())
-      return make_status(StatusCode::kInvalidArgument, std::to_string(number) + ": " + problem);
+    if (!problem.empty()) return bad(text.line_number(), problem);
   }
+  if (!text.status().ok())
+    return bad(text.line_number() + 1,
+               "The file cannot be read: " + std::string(message_of(text.status())) + ".");
+  // A test whose clients logged nothing must not pass for one without anomalies.
+  if (reader.is_empty()) return bad(1, "The history has no event.");
   return reader.finish();
 }
 

@@ -32,6 +32,9 @@ std::string escape_of(std::uint32_t value, bool is_one_byte) {
 }
 
 std::string escaped(std::string_view text, bool keeps_line_feeds) {
+  // Nearly every text is plain ASCII, and the timeline of a busy cluster sees millions of them.
+  if (std::ranges::all_of(text, [](char byte) { return byte >= ' ' && byte <= '~'; }))
+    return std::string(text);
   std::string out;
   out.reserve(text.size());
   while (!text.empty()) {
@@ -56,6 +59,14 @@ std::string printable(std::string_view text) {
 
 std::string printable_lines(std::string_view text) {
   return escaped(text, true);
+}
+
+std::string shortened(std::string text, std::size_t most_bytes) {
+  if (text.size() <= most_bytes) return text;
+  std::size_t end = most_bytes;
+  while (end > 0 && most_bytes - end < 3 && (static_cast<std::uint8_t>(text[end]) & 0xC0U) == 0x80U) --end;
+  text.resize(end);
+  return text + " …";
 }
 
 std::string counted(std::int64_t count, std::string_view noun) {

@@ -16,6 +16,9 @@ std::string printable(std::string_view text);
 // The same for a message of several lines: it keeps the line feeds.
 std::string printable_lines(std::string_view text);
 
+// Cuts a longer text at a character boundary and marks the cut with an ellipsis.
+std::string shortened(std::string text, std::size_t most_bytes);
+
 // "1 record", "2 records"
 std::string counted(std::int64_t count, std::string_view noun);
 // "4.250"

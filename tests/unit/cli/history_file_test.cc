@@ -1,5 +1,6 @@
 // Histories of real clients: every word of the file counts.
 #include <catch2/catch.hpp>
+#include <sstream>
 
 #include "harness/scenario/history_file.h"
 
@@ -8,7 +9,8 @@ namespace {
 
 // The kinds of what is wrong, one behind the other; a sentence when the text is damaged.
 std::string judged(const std::string& text) {
-  const StatusOr<WrittenHistory> written = read_history(text);
+  std::istringstream input(text);
+  const StatusOr<WrittenHistory> written = read_history(input);
   if (!written.ok()) return std::string(message_of(written.status()));
   std::string kinds;
   for (const clients::Anomaly& anomaly : anomalies_of(*written)) kinds += anomaly.kind + " ";
@@ -47,7 +49,7 @@ std::string told(const std::string& event, const std::string& client, const std:
 }  // namespace
 
 TEST_CASE("a history of real clients is judged") {
-  CHECK(judged("").empty());
+  CHECK(judged("") == "1: The history has no event.");
   CHECK(judged(sent("a", 0) + kAudit + read("a", 0)).empty());
   CHECK(judged(sent("a", 0) + sent("b", 1) + kAudit + read("a", 0)) == "lost ");
   CHECK(judged(sent("a", 0) + read("a", 0, "somebody")).empty());  // nobody has read everything
@@ -200,6 +202,52 @@ TEST_CASE("a history of Pulsar's clients is judged") {
   CHECK(judged(begun + done + comes("Failover") + got("a", 7)) == "undone ");
   CHECK(judged(drained) == "1: Nobody has subscribed to 'orders' as 's'.");
   CHECK(judged(got("a", 7)) == "1: This client has not subscribed to 'orders'.");
+}
+
+TEST_CASE("a send without a response counts once and stands only where it matters") {
+  std::string text = kAudit;
+  for (int partition = 0; partition < 20; ++partition) {
+    const std::string place = ",\"partition\":" + std::to_string(partition) + ",\"offset\":0";
+    text += told("send", "shop", "lost" + std::to_string(partition));
+    text += told("send", "shop", "kept" + std::to_string(partition));
+    text += told("read", "audit", "kept" + std::to_string(partition), place);
+  }
+  std::istringstream input(text);
+  const StatusOr<WrittenHistory> written = read_history(input);
+  REQUIRE(written.ok());
+  CHECK(written->sends == 40);
+  CHECK(written->history.writes.size() == 20);
+  CHECK(anomalies_of(*written).empty());
+}
+
+TEST_CASE("a send without a response may have replaced a record with its key") {
+  const std::string start = R"({"event":"topic","topic":"orders","compacted":true})"
+                            "\n" +
+                            sent("a", 0, R"(,"key":"k")") + sent("b", 1, R"(,"key":"other")");
+  CHECK(judged(start + told("send", "shop", "c", R"(,"key":"k")") + kAudit + read("b", 1)).empty());
+  CHECK(judged(start + told("send", "shop", "c", R"(,"key":"third")") + kAudit + read("b", 1)) == "lost ");
+}
+
+TEST_CASE("null means absent, and the fields that loggers add by habit are allowed") {
+  const std::string place = R"(,"partition":0,"offset":0)";
+  CHECK(judged(told("send", "shop", "a", R"(,"key":null,"transaction":null,"time":1.5)") +
+               told("sent", "shop", "a", place + R"(,"key":"k")") +
+               told("refused", "shop", "b", R"(,"error":"X")") + kAudit +
+               told("read", "audit", "a", place + R"(,"key":"k","time":"12:00")"))
+            .empty());
+  // The transaction counts although only the response names it.
+  CHECK(judged(told("sent", "shop", "a", place + kInTransaction) + transaction("aborted") + kAudit +
+               read("a", 0)) == "aborted-read ");
+  CHECK(judged(told("send", "shop", "a", R"(,"key":"k")") +
+               told("sent", "shop", "a", place + R"(,"key":"x")")) ==
+        "2: This value was sent with the key 'k'.");
+  CHECK(judged(told("sent", "shop", "a", place + R"(,"error":"X")")) == "1: There is no field 'error' here.");
+}
+
+TEST_CASE("a history may name its format") {
+  CHECK(judged("{\"format_version\":1}\n" + sent("a", 0, R"(,"format_version":1)") + kAudit) == "lost ");
+  CHECK(judged("{\"format_version\":1}\n") == "1: The history has no event.");
+  CHECK_THAT(judged("\n{\"format_version\":2}\n"), Catch::StartsWith("2: the history has format version 2"));
 }
 
 }  // namespace wt::harness::scenario

@@ -118,3 +118,27 @@ TEST_CASE("what any part has found is the answer of all") {
   parts.add("no JSON");
   CHECK(parts.merge() == kExitUnsafe);
 }
+
+TEST_CASE("the lines of other programs in a log are passed over") {
+  Parts parts;
+  parts.add(R"({"level":"info","msg":"pod started","kind":"Pod"})"
+            "\nwarning: {something} odd\n{worker 1} " +
+            seeds(1) + R"({"level":"info","planned":"restart"})");
+  CHECK(parts.merge() == 0);
+}
+
+TEST_CASE("a finding that was cut off is not taken for a foreign line") {
+  Parts parts;
+  parts.add(kFound.substr(0, 30) + "\n" + seeds(1));
+  CHECK(parts.merge() == kExitDamaged);
+}
+
+TEST_CASE("a part may be UTF-16, and may not be of a newer format") {
+  std::string utf16 = "\xFF\xFE";
+  for (const char letter : seeds(1)) utf16 += {letter, '\0'};
+  Parts parts;
+  parts.add(utf16);
+  CHECK(parts.merge() == 0);
+  parts.add(R"({"format_version":2,)" + seeds(11).substr(1));
+  CHECK(parts.merge() == kExitDamaged);
+}
