@@ -125,9 +125,10 @@ int say_problem(const RunReport& shown) {
 }
 
 int tell_story(const std::string& file) {
-  const StatusOr<RunReport> told = tell_run(file);
+  const StatusOr<RunReport> told = report_run(file, ReportOptions::Form::text);
   if (!told.ok()) return unreadable(file, told.status());
   std::fputs(told->text.c_str(), stdout);
+  std::fflush(stdout);
   return say_problem(*told);
 }
 

@@ -8,15 +8,16 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <optional>
 
 #include "harness/cli/child.h"
 #include "harness/cli/commands.h"
 #include "harness/control/http_server.h"
 #include "harness/control/session_backend.h"
+#include "harness/journal/text_file.h"
 #include "harness/scenario/play.h"
 #include "harness/scenario/schema.h"
+#include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -30,10 +31,14 @@ struct File {
 };
 
 bool read_file(const std::string& path, std::vector<File>& out) {
-  std::ifstream input(path, std::ios::binary);
-  if (!input) return false;
-  out.push_back({path, std::string(std::istreambuf_iterator<char>(input), {})});
-  return true;
+  StatusOr<std::string> text = read_text_file(path);
+  if (text.ok()) {
+    out.push_back({path, std::move(*text)});
+  } else {
+    std::fprintf(stderr, "wavetank: cannot read '%s': %s\n", path.c_str(),
+                 std::string(message_of(text.status())).c_str());
+  }
+  return text.ok();
 }
 
 // Files as named, and all scenario files of folders, by name. Empty when one cannot be read.
@@ -61,9 +66,7 @@ std::vector<File> read_files(const std::vector<std::string>& paths) {
   }
   std::vector<File> files;
   for (const std::string& path : all) {
-    if (read_file(path, files)) continue;
-    std::fprintf(stderr, "wavetank: cannot read '%s'\n", path.c_str());
-    return {};
+    if (!read_file(path, files)) return {};
   }
   return files;
 }
@@ -85,7 +88,7 @@ bool replace_file(const std::string& path, const std::string& text) {
 
 // "FILE:12:3: what is wrong there"
 void complain(const File& file, const Status& status) {
-  std::fprintf(stderr, "%s:%s\n", file.path.c_str(), std::string(message_of(status)).c_str());
+  std::fprintf(stderr, "%s:%s\n", file.path.c_str(), printable_lines(message_of(status)).c_str());
 }
 
 int exit_code_of(Played::End end) {
@@ -102,12 +105,6 @@ int exit_code_of(Played::End end) {
   return kExitMissed;
 }
 
-std::string seconds(DurationNs duration_ns) {
-  char text[32];
-  std::snprintf(text, sizeof text, "%.3f", static_cast<double>(duration_ns) / 1e9);
-  return text;
-}
-
 std::string hash_text(std::uint64_t hash) {
   char text[17];
   std::snprintf(text, sizeof text, "%016llx", static_cast<unsigned long long>(hash));
@@ -116,13 +113,13 @@ std::string hash_text(std::uint64_t hash) {
 
 void tell_story(const Played& played) {
   for (const scenario::StoryLine& line : played.story)
-    std::printf("%12s  %s\n", seconds(line.at_ns).c_str(), line.text.c_str());
+    std::printf("%12s  %s\n", seconds_text(line.at_ns).c_str(), line.text.c_str());
 }
 
 void report(const RunArguments& arguments, const File& file, const scenario::Scenario& played_one,
             const Played& played, int code) {
   const std::string place = file.path + (played.line > 0 ? ":" + std::to_string(played.line) : "");
-  const std::string& title = played_one.name.empty() ? file.path : played_one.name;
+  const std::string title = printable(played_one.name.empty() ? file.path : played_one.name);
   if (arguments.json) {
     json::object out;
     out["file"] = file.path;
@@ -140,7 +137,7 @@ void report(const RunArguments& arguments, const File& file, const scenario::Sce
     return;
   }
   if (code == 0) {
-    std::printf("ok    %-60s %8s s  %s\n", title.c_str(), seconds(played.duration_ns).c_str(),
+    std::printf("ok    %-60s %8s s  %s\n", title.c_str(), seconds_text(played.duration_ns).c_str(),
                 hash_text(played.hash).c_str());
     if (arguments.story) tell_story(played);
     return;
@@ -171,7 +168,7 @@ int run_file(const RunArguments& arguments, const File& file) {
   StatusOr<scenario::Scenario> parsed = scenario::parse_scenario(file.text);
   // Such as one that was cut short: it must not pass for a test.
   if (parsed.ok() && parsed->steps.empty())
-    parsed = make_status(StatusCode::kInvalidArgument, "1:1: The story has no step.");
+    parsed = make_status(StatusCode::kInvalidArgument, "1:1: The scenario has no step.");
   if (!parsed.ok()) {
     complain(file, parsed.status());
     if (arguments.json) report_damaged(file, parsed.status());
@@ -184,7 +181,7 @@ int run_file(const RunArguments& arguments, const File& file) {
   if (again.ok() && again->hash != played.hash) {
     code = kExitDifference;
     played.check = "repeatable";
-    played.problem = "played again, the same story went another way: " + hash_text(again->hash);
+    played.problem = "the run is not deterministic; a second run had the hash " + hash_text(again->hash);
   }
   report(arguments, file, *parsed, played, code);
   return again.ok() ? code : failed(again.status(), std::max(code, kExitDamaged));
@@ -277,8 +274,7 @@ int run(const RunArguments& arguments) {
     if (one == 0) ++good;
     code = std::max(code, one);
   }
-  if (!arguments.json && files.size() > 1)
-    std::printf("%zu of %zu scenarios went as told\n", good, files.size());
+  if (!arguments.json && files.size() > 1) std::printf("%zu of %zu scenarios passed\n", good, files.size());
   return code;
 }
 
@@ -291,11 +287,12 @@ int explain(const RunArguments& arguments) {
       complain(file, parsed.status());
       return kExitDamaged;
     }
-    std::printf("%s\n%s\n\n", parsed->name.c_str(), parsed->about.c_str());
+    std::printf("%s\n%s\n\n", printable(parsed->name).c_str(), printable_lines(parsed->about).c_str());
     int number = 0;
     for (const scenario::Step& step : parsed->steps) {
-      std::printf("%3d  %s%s\n", ++number, scenario::in_words(step).c_str(),
-                  step.expect ? scenario::outcome_in_words(*step.expect, step).c_str() : "");
+      const std::string outcome = step.expect ? scenario::outcome_in_words(*step.expect, step) : "";
+      std::printf("%3d  %s%s%s\n", ++number, scenario::in_words(step).c_str(), outcome.empty() ? "" : ": ",
+                  outcome.c_str());
     }
     std::printf("\n");
   }

@@ -1,6 +1,7 @@
 #include "harness/control/session_backend.h"
 
 #include "harness/control/routes.h"
+#include "harness/timeline/cluster_state.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/utf8.h"
 
@@ -19,12 +20,12 @@ std::string error_of(const Status& status) {
 }  // namespace
 
 SessionBackend::SessionBackend(Session& session) : session_(session) {
-  (void)session_.driver().call([this] { story_ = std::make_unique<Story>(session_.simulated()); });
+  (void)session_.driver().call([this] { timeline_ = std::make_unique<Timeline>(session_.simulated()); });
 }
 
 SessionBackend::~SessionBackend() {
   // After the session's end nobody else is there.
-  if (!session_.driver().call([this] { story_.reset(); }).ok()) story_.reset();
+  if (!session_.driver().call([this] { timeline_.reset(); }).ok()) timeline_.reset();
 }
 
 std::string SessionBackend::overview(std::uint64_t after) {
@@ -32,38 +33,43 @@ std::string SessionBackend::overview(std::uint64_t after) {
   const StatusOr<std::string> told = session_.driver().call([&]() -> std::string {
     cluster::json::object out =
         cluster::json::parse(session_.simulated().query(R"({"get":"overview"})")).as_object();
-    if (story_ == nullptr) return cluster::json::serialize(out);
-    if (!story_->follows_requests()) story_->follow_requests();
-    story_->give_up_lost();
+    if (timeline_ == nullptr) return cluster::json::serialize(out);
+    if (!timeline_->follows_requests()) timeline_->follow_requests();
+    timeline_->give_up_lost();
     out["clock"] = std::string(clock_mode_name(session_.options().clock));
-    out["change"] = story_->last_change();
-    out["events"] = describe_events(*story_, session_.simulated().kernel().epoch(), after, kMostEvents);
+    out["change"] = timeline_->events().last_change();
+    out["events"] =
+        describe_events(timeline_->events(), session_.simulated().kernel().epoch(), after, kMostEvents);
     return cluster::json::serialize(out);
   });
   return told.ok() ? *told : error_of(told.status());
 }
 
 std::string SessionBackend::story() {
-  return story_ == nullptr ? "The session has ended.\n" : story_of(session_, *story_);
+  if (timeline_ == nullptr) return "The session has ended.\n";
+  const StatusOr<std::string> text = session_.driver().call([this] { return timeline_->failure_text(); });
+  return text.ok() ? *text + session_.waiting_report() : std::string(message_of(text.status())) + "\n";
 }
 
 void SessionBackend::follow(const std::function<void(std::string)>& told) {
-  if (story_ == nullptr) return;
+  if (timeline_ == nullptr) return;
   if (!session_.driver().post([this, told] { told(new_lines(false)); })) told(new_lines(true));
 }
 
 std::string SessionBackend::new_lines(bool all) {
   constexpr DurationNs kPatience_ns = kSecond_ns;  // with a request that has no answer yet
-  if (!story_->follows_requests()) story_->follow_requests();
-  story_->give_up_lost();
+  if (!timeline_->follows_requests()) timeline_->follow_requests();
+  timeline_->give_up_lost();
   const Kernel& kernel = session_.simulated().kernel();
-  const std::deque<StoryEvent>& events = story_->events();
+  const std::deque<TimelineEvent>& events = timeline_->events().all();
   std::string lines;
   // Ids follow one another.
-  const std::uint64_t known = followed_ <= story_->dropped() ? 0 : followed_ - story_->dropped();
+  const std::uint64_t known =
+      followed_ <= timeline_->events().dropped() ? 0 : followed_ - timeline_->events().dropped();
   for (std::size_t i = known; i < events.size(); ++i) {
-    const StoryEvent& event = events[i];
-    const bool waits = event.kind == StoryEvent::Kind::request && event.took_ns < 0 && event.result.empty();
+    const TimelineEvent& event = events[i];
+    const bool waits =
+        event.kind == TimelineEvent::Kind::request && event.took_ns < 0 && event.result.empty();
     if (waits && !all && kernel.now() - event.time_ns < kPatience_ns) break;
     followed_ = event.id;
     if (!event.routine) lines += to_text(event, kernel.epoch()) + "\n";
@@ -73,7 +79,7 @@ std::string SessionBackend::new_lines(bool all) {
 
 std::string SessionBackend::advance(DurationNs by_ns, bool silence_counts) {
   session_.driver().post([this, by_ns] {
-    if (story_ != nullptr) story_->tell_jump(session_.simulated().kernel().now(), by_ns);
+    if (timeline_ != nullptr) timeline_->add_advance(by_ns);
   });
   return moved_clock(session_.advance(by_ns, silence_counts));
 }
@@ -144,7 +150,7 @@ void SessionBackend::wait_state(const StateWait& wait, std::function<void(std::s
     if (!last->reached) {
       const cluster::json::object query = cluster::json::parse(wait.query).as_object();
       const std::string now = error != nullptr ? std::string(cluster::view(error->at("message").as_string()))
-                                               : standing_of(session_.simulated().cluster(), query);
+                                               : queried_state_text(session_.simulated().cluster(), query);
       fields["report"] = as_utf8(now + "\n") + session_.waiting_report();
     }
     told(cluster::ok_answer(fields));

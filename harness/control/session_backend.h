@@ -2,9 +2,8 @@
 #pragma once
 
 #include "harness/control/api.h"
-#include "harness/control/story.h"
 #include "harness/embed/session.h"
-#include "harness/report/story.h"
+#include "harness/timeline/timeline.h"
 
 namespace wt::harness {
 
@@ -38,7 +37,7 @@ class SessionBackend final : public ControlBackend {
 
   Session& session_;
   // Belongs to the driver's thread. Null when the session had ended before.
-  std::unique_ptr<Story> story_;
+  std::unique_ptr<Timeline> timeline_;
   std::uint64_t followed_ = 0;  // the last event that follow() has told
 };
 

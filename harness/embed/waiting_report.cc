@@ -1,18 +1,15 @@
 #include "harness/embed/waiting_report.h"
 
 #include "harness/embed/session.h"
+#include "harness/timeline/text.h"
 #include "sim/cluster/transactions.h"
 #include "sim/formats/utf8.h"
 
 namespace wt::harness {
 namespace {
 
-// "+4.250s"
 std::string seconds(DurationNs duration_ns) {
-  const std::int64_t whole_ms = duration_ns / kMillisecond_ns;
-  std::string text = std::to_string(whole_ms / 1000) + ".";
-  const std::string part = std::to_string(whole_ms % 1000);
-  return text + std::string(3 - part.size(), '0') + part + " s";
+  return seconds_text(duration_ns) + " s";
 }
 
 void report_brokers(cluster::Cluster& cluster, std::string& out) {
@@ -50,11 +47,11 @@ void report_groups(cluster::Cluster& cluster, std::string& out) {
     const auto group = cluster.group(id);
     if (!group || group->members.empty() || group->state == "Stable") continue;
     if (++reported > kMost) break;
-    out += "  group " + id + " is " + group->state + " and waits for its members (";
+    out += "  group " + printable(id) + " is " + group->state + " and waits for its members (";
     for (std::size_t i = 0; i < std::min(group->members.size(), kMost); ++i) {
-      out += (i == 0 ? "" : ", ") + group->members[i].client_id;
+      out += (i == 0 ? "" : ", ") + printable(group->members[i].client_id);
     }
-    out += "); one that has gone is missed when clients' silence counts, or when it is expired\n";
+    out += "); one that is gone is removed only by an advance with silence_counts, or by expiring it\n";
   }
 }
 
@@ -68,7 +65,7 @@ void report_transactions(cluster::Cluster& cluster, std::string& out) {
     for (const auto& partition : view->partitions) {
       if (view->state == "Ongoing" || partition.ended) continue;
       if (++reported > kMost) return;
-      out += "  transaction " + id + " is " + view->state + " and waits for its marker in " +
+      out += "  transaction " + printable(id) + " is " + view->state + " and waits for its marker in " +
              partition.topic + "-" + std::to_string(partition.partition) + "\n";
     }
   }
@@ -104,7 +101,7 @@ std::string waiting_report(cluster::Cluster& cluster) {
   const TimeNs due_ns = kernel.next_due();
   out += due_ns == kNever_ns ? "; nothing is scheduled\n"
                              : "; the next event is due in " + seconds(due_ns - kernel.now()) + "\n";
-  if (kernel.finding()) out += "  an invariant was violated: " + kernel.finding()->message + "\n";
+  if (kernel.finding()) out += "  an invariant was violated: " + printable(kernel.finding()->message) + "\n";
   report_brokers(cluster, out);
   report_partitions(cluster, out);
   report_groups(cluster, out);

@@ -166,9 +166,7 @@ bool Replayer::goes_on_inexactly() {
 }
 
 bool Replayer::feed(const Entry& entry) {
-  AdvancePayload advance;
-  if (options_.on_advance && entry.kind == EntryKind::advance && decode(entry.payload.bytes(), advance))
-    options_.on_advance(advance.by_ns);
+  if (options_.on_input) options_.on_input(entry);
   const Fed fed = feeder_.feed(entry);
   if (fed == Fed::done) return true;
   if (fed == Fed::broken) {

@@ -84,8 +84,8 @@ struct ReplayOptions {
   TraceObserver* trace = nullptr;
   // Adapts the requests of another release's recording to this run. Without one they are fed unchanged.
   Translator* translator = nullptr;
-  // Called when a recorded clock advance begins.
-  std::function<void(DurationNs by_ns)> on_advance;
+  // Sees every input just before it is fed.
+  std::function<void(const Entry& input)> on_input;
 };
 
 // The simulation must be as it was when the recording began: same options, nothing run yet.

@@ -1,25 +1,35 @@
-// A recorded run as a page of its own (`wavetank report`), or as text (`wavetank inspect --story`): it is
-// replayed, and somebody looks on.
+// A recorded run as a page of its own (`wavetank report`) or as text (`wavetank inspect --story`). The
+// recording is replayed while a timeline observes it.
 #pragma once
 
 #include <string>
 #include <vector>
 
+#include "harness/embed/simulated_cluster.h"
 #include "harness/journal/reader.h"
 
 namespace wt::harness {
 
+struct ReportOptions {
+  enum class Form : std::uint8_t { page, text };
+  Form form = Form::page;
+  std::string name;  // of the run, for the page's title
+  // The newest events are kept. With their requests and responses so many take about 200 MB.
+  std::size_t most_events = 250'000;
+};
+
 struct RunReport {
-  std::string text;          // the page, or the story
+  std::string text;          // the page or the timeline
   std::uint64_t events = 0;  // in it
-  std::string problem;       // why it does not reach the end of the run; else empty
+  std::string problem;       // why it does not reach the end of the run, or empty
   // What else a reader must know: that another release made the recording, or that events are left out.
   std::vector<std::string> notices;
 };
 
-// InvalidArgument with a sentence when the recording does not describe a cluster. A run that comes out
-// otherwise now is told as far as it is the same.
-StatusOr<RunReport> report_run(const std::string& path);
-StatusOr<RunReport> tell_run(const std::string& path);
+// Fails if the file is no recording of a cluster. A recording of this release that comes out differently is
+// shown as far as it is the same; one of another release is shown to its end.
+StatusOr<RunReport> report_run(const std::string& path, ReportOptions::Form form = ReportOptions::Form::page);
+// The same on a given cluster, which must be new and made from the recording's options.
+RunReport report_run(SimulatedCluster& simulated, const JournalReader& journal, const ReportOptions& options);
 
 }  // namespace wt::harness

@@ -11,6 +11,8 @@
 #include "harness/scenario/expect.h"
 #include "harness/scenario/judge.h"
 #include "harness/scenario/witness.h"
+#include "harness/timeline/text.h"
+#include "harness/timeline/timeline.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -21,6 +23,7 @@ constexpr DurationNs kPatience_ns = 5 * kMinute_ns;
 // Longer than any session, transaction or time-out of a client.
 constexpr DurationNs kJudgesPatience_ns = 10 * kMinute_ns;
 constexpr std::size_t kLastEvents = 40;
+constexpr std::size_t kMostOtherEvents = 2000;  // in the timeline, besides the steps
 
 // The last one of that name; null: there is none.
 template <class Items>
@@ -45,18 +48,15 @@ std::string error_code_of(const object& answer) {
 class Player {
  public:
   Player(const Scenario& scenario, Stage& stage, clients::History& history)
-      : scenario_(scenario),
-        stage_(stage),
-        cluster_(stage.cluster()),
-        history_(history),
-        witness_(history),
-        story_(std::make_unique<Story>(cluster_.kernel(), cluster_.rules())) {}
-  ~Player() { cluster_.kernel().trace().unobserve(story_.get()); }
+      : scenario_(scenario), stage_(stage), cluster_(stage.cluster()), history_(history), witness_(history) {}
   Player(const Player&) = delete;
   Player& operator=(const Player&) = delete;
 
   Played run() {
     stage_.begin();
+    timeline_ = std::make_unique<Timeline>(
+        cluster_,
+        TimelineOptions{.most_events = scenario_.steps.size() + kMostOtherEvents, .faults_only = true});
     Kernel& kernel = cluster_.kernel();
     bool prepared = false;
     for (const Step& step : scenario_.steps) {
@@ -77,7 +77,7 @@ class Player {
       check_rules();
     }
     if (played_.end == Played::End::good) check_background();
-    played_.story = story_->lines();
+    played_.story = timeline_lines();
     played_.hash = kernel.trace().hash();
     played_.events = kernel.steps();
     played_.duration_ns = kernel.now() - kernel.epoch();
@@ -95,24 +95,36 @@ class Player {
   struct Background {
     std::string name;
     const Step* step = nullptr;
-    std::size_t line = 0;  // of the story
+    std::uint64_t line = 0;  // its event in the timeline
     clients::History::Moment begun = 0;
     std::uint64_t operation = 0;
     std::optional<object> answer = std::nullopt;
     bool judged = false;
   };
 
+  std::vector<StoryLine> timeline_lines() const {
+    const EventList& events = timeline_->events();
+    const TimeNs start_ns = cluster_.kernel().epoch();
+    std::vector<StoryLine> lines;
+    lines.reserve(events.all().size() + 1);
+    if (events.dropped() > 0)
+      lines.push_back({0, "… " + std::to_string(events.dropped()) + " earlier events"});
+    for (const TimelineEvent& event : events.all())
+      lines.push_back({event.time_ns - start_ns, to_sentence(event, start_ns)});
+    return lines;
+  }
+
   // The gravest is told.
-  void end(Played::End how, std::string check, std::string problem) {
+  void end(Played::End how, std::string check, const std::string& problem) {
     if (how <= played_.end) return;
     played_.end = how;
     played_.check = std::move(check);
-    played_.problem = std::move(problem);
+    played_.problem = printable_lines(problem);
   }
-  void miss(const Step& step, std::string problem, const std::string& error_code = "") {
+  void miss(const Step& step, const std::string& problem, const std::string& error_code = "") {
     if (step.may_fail || played_.end != Played::End::good) return;
     end(Played::End::missed, "expectation." + step.word() + (error_code.empty() ? "" : ".") + error_code,
-        std::move(problem));
+        printable(problem));
     played_.line = step.line;
   }
 
@@ -128,7 +140,7 @@ class Player {
 
   void perform(const Step& step) {
     const std::string word = step.word();
-    line_ = story_->begin(in_words(step));
+    line_ = timeline_->add_command(step.call);
     if (word == "advance") {
       cluster::Fields fields(step.call);
       const std::int64_t by_ms = fields.number("ms", 0, 0, to_ms(kLongestJump_ns));
@@ -160,14 +172,15 @@ class Player {
       const std::string wanted = text_at(*step.expect, "error");
       const auto is_it = [&wanted](const clients::Anomaly& one) { return "history." + one.kind == wanted; };
       if (std::ranges::any_of(judgement.anomalies, is_it))
-        return story_->add(line_, wanted + ", as expected");
-      miss(step, "The judge has not found " + wanted + ".", "");
+        return timeline_->set_outcome(line_, wanted + ", as expected", false);
+      miss(step, "The history checker has not found " + wanted + ".", "");
     } else if (!judgement.anomalies.empty()) {
       const clients::Anomaly& first = judgement.anomalies.front();
       end(Played::End::unsafe, "history." + first.kind,
-          first.what + (stored ? "\nThe storage agrees: " + stored->what : ""));
+          printable(first.what) + (stored ? "\nThe storage agrees: " + printable(stored->what) : ""));
     } else if (stored) {
-      end(Played::End::unsafe, "storage." + stored->kind, stored->what + "\nAmong themselves clients agree.");
+      end(Played::End::unsafe, "storage." + stored->kind,
+          printable(stored->what) + "\nAmong themselves clients agree.");
     }
   }
 
@@ -223,7 +236,7 @@ class Player {
     const std::string name = step.name.empty() ? "of line " + std::to_string(step.line) : step.name;
     const bool acts = !step.call.contains("action") || step.call.at("action") != "observe";
     rules_.push_back({name, rule.to_number<std::uint64_t>(), acts && !step.may_fail});
-    story_->name_rule(rule.to_number<RuleId>(), name);
+    timeline_->name_rule(rule.to_number<RuleId>(), name);
   }
 
   void take(Background& work, object answer) {
@@ -244,7 +257,7 @@ class Player {
     if (cluster_.kernel().finding()) return;
     look_for_answer(work);
     if (!work.answer && !step.may_fail)
-      end(Played::End::stuck, "liveness.step", "There is no answer: " + waiting_report(cluster_));
+      end(Played::End::stuck, "liveness.step", "There is no response: " + waiting_report(cluster_));
   }
   TimeNs limit_of(const Step& step) {
     return saturating_add(cluster_.kernel().now(), step.within_ms ? from_ms(*step.within_ms) : kPatience_ns);
@@ -263,7 +276,8 @@ class Player {
     for (Background& work : background_) {
       if (std::exchange(work.judged, true)) continue;
       if (work.answer) expect(*work.step, work.line, *work.answer);
-      if (!work.answer && work.step->expect) miss(*work.step, "There is no answer at the end of the story.");
+      if (!work.answer && work.step->expect)
+        miss(*work.step, "There is no response at the end of the scenario.");
     }
   }
   // `operation { id: "…" }`
@@ -290,11 +304,11 @@ class Player {
     expect(step, line_, answer);
   }
 
-  void expect(const Step& step, std::size_t line, const object& answer) {
+  void expect(const Step& step, std::uint64_t line, const object& answer) {
     if (cluster_.kernel().finding()) return;
-    story_->add(line, outcome_in_words(answer, step));
-    std::string problem = difference(answer, step.expect.value_or(object()));
-    if (!problem.empty()) miss(step, std::move(problem), error_code_of(answer));
+    timeline_->set_outcome(line, outcome_in_words(answer, step), answer.contains("error"));
+    const std::string problem = difference(answer, step.expect.value_or(object()));
+    if (!problem.empty()) miss(step, problem, error_code_of(answer));
   }
 
   // A fault that never happened proves nothing.
@@ -305,7 +319,7 @@ class Player {
     played_.hits[rule->name] = state->hits;
     if (state->hits > 0 || !rule->must_hit) return;
     end(Played::End::missed, "rule",
-        "The rule '" + rule->name + "' at " + state->rule.point + " was never hit; " +
+        "The rule '" + printable(rule->name) + "' at " + state->rule.point + " was never hit; " +
             std::to_string(state->passes) + " passes matched its filters.");
   }
   void check_rules() {
@@ -317,8 +331,8 @@ class Player {
   cluster::Cluster& cluster_;
   clients::History& history_;
   Witness witness_;
-  std::unique_ptr<Story> story_;
-  std::size_t line_ = 0;  // of the story, that of the step under way
+  std::unique_ptr<Timeline> timeline_;
+  std::uint64_t line_ = 0;  // the event of the step under way
   Played played_;
   std::vector<Armed> rules_;
   std::vector<Background> background_;

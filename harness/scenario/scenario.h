@@ -45,9 +45,9 @@ std::string to_text(const Step& step);
 // The same text in the usual form, comments included. InvalidArgument as parse_scenario().
 StatusOr<std::string> format_scenario(std::string_view text);
 
-// A step in words, such as "shop sends \"a\" to orders-0".
+// A step in words, such as "shop sends a to orders-0".
 std::string in_words(const Step& step);
-// What came of it, to stand behind that: ": offset 0".
+// What came of it, such as "offset 0", or nothing.
 std::string outcome_in_words(const cluster::json::object& answer, const Step& step);
 
 }  // namespace wt::harness::scenario

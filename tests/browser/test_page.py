@@ -1,4 +1,5 @@
 """The page of a running cluster in a real browser: each button does what its line for a test does."""
+import shlex
 import time
 
 import clients
@@ -104,8 +105,14 @@ def check_groups_and_transactions(clients_of_tank):
     clients_of_tank.open_transaction("payments-7", "payments", "c")
     click("#transactions button", "Abort", 'wavetank.abort("payments-7")')
     tank.wait(30, transaction="payments-7", state="CompleteAbort")
+    # A shell reads the curl line as it is meant, whatever is in a name.
+    clients_of_tank.open_transaction("o'brien(eu)", "payments", "c")
+    page.eventually("document.querySelector('#transactions').innerText.includes('brien')")
+    click("#transactions button", "Abort", """wavetank.abort("o'brien(eu)")""")
+    curl = page.run("document.querySelector('#lines li:last-child .curl').textContent")
+    assert shlex.split(curl) == ["curl", "-X", "POST", f"{tank.control}/v1/transactions/o'brien(eu)/abort"], curl
     clients_of_tank.produce("careless", "orders", "d", acks=0)
-    page.eventually("document.querySelector('#events').innerText.includes('wants no answer')")
+    page.eventually("document.querySelector('#events').innerText.includes('expects no response')")
 
 
 def check_time_and_story():

@@ -24,9 +24,11 @@ function complain(text) {
 
 // One click: the call, and its lines for a test.
 async function act(python, method, path, body) {
-  const data = body === undefined ? '' : ` -d '${JSON.stringify(body).replaceAll("'", "'\\''")}'`;
+  const quoted = word => `'${word.replaceAll("'", "'\\''")}'`;
+  const url = location.origin + path;
+  const data = body === undefined ? '' : ` -d ${quoted(JSON.stringify(body))}`;
   const line = make('li', {}, make('code.python', {}, python),
-                    make('code.curl', {}, `curl -X ${method} ${location.origin}${path}${data}`));
+                    make('code.curl', {}, `curl -X ${method} ${/^[\w:/.%-]*$/.test(url) ? url : quoted(url)}${data}`));
   line.ariaBusy = 'true';
   $('lines').append(line);
   for (const id of ['lines', 'copy', 'clear']) $(id).hidden = false;

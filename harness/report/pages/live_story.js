@@ -14,7 +14,7 @@ function buildEvent(event) {
       make('span', {}, make('span.who', {}, event.who), make('span.what', {}, event.what), often,
           event.kind === 'request' && ' ', event.kind === 'request' && brokerMark(event.broker),
           result && make('span.result', {}, ` ${result}`)));
-  if (event.took_ms > 0) line.title = `answered after ${duration(event.took_ms)}`;
+  if (event.took_ms > 0) line.title = `response after ${duration(event.took_ms)}`;
   line.event = event;
   return line;
 }
@@ -95,7 +95,7 @@ function showState() {
   const sentence = words.filter(Boolean).join(' · ');
   if (line.textContent !== sentence) line.textContent = sentence;
   $('now').textContent = clock((state.time_ns - state.start_ns) / 1e6);
-  $('clock').textContent = {frozen: 'stands still', flow: 'flows'}[state.clock] || '';
+  $('clock').textContent = {frozen: 'frozen', flow: 'flows'}[state.clock] || '';
   const names = state.topics.map(topic => topic.name).filter(name => !name.startsWith('__')).slice(0, 500);
   if ($('topics').childElementCount !== names.length) $('topics').replaceChildren(...names.map(value => make('option', {value})));
 }
@@ -125,7 +125,7 @@ async function round() {
     if (!$('trouble').hidden && $('trouble').textContent.startsWith('The cluster does not')) complain('');
     pause = Math.max(pause, 8 * (performance.now() - began));
   } catch (error) {
-    complain(`The cluster does not answer: ${error.message}`);
+    complain(`The cluster does not respond: ${error.message}`);
     pause = 2000;
   }
   setTimeout(round, pause);

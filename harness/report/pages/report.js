@@ -96,18 +96,18 @@ async function showDetails() {
   const event = run.events[number];
   const [who, what, result] = textOf(event);
   const is_request = kindOf(event) === 'request';
-  const took = event[TOOK] >= 0 ? `, answered after ${duration(event[TOOK] / 1000)}` : is_request ? ', never answered' : '';
+  const took = event[TOOK] >= 0 ? `, response after ${duration(event[TOOK] / 1000)}` : is_request ? ', no response' : '';
   const parts = [
     make('h3', {}, `${what}`),
     make(`p.${event[FLAGS] & FAILED ? 'bad' : 'second'}`, {}, result),
-    make('p.quiet', {}, `${who} `, ...(is_request ? ['asks broker ', brokerMark(event[BROKER]), ' '] : []), `at ${clock(event[AT] / 1000)}${took}`),
+    make('p.quiet', {}, `${who} `, ...(is_request ? ['to broker ', brokerMark(event[BROKER]), ' '] : []), `at ${clock(event[AT] / 1000)}${took}`),
   ];
   $('details').replaceChildren(...parts);
   if (!is_request) return;
   const [request, answer] = await detailsOf(number);
   if (number !== chosen) return;
-  if (request) $('details').append(make('h4', {}, 'asked'), pretty(request));
-  if (answer) $('details').append(make('h4', {}, 'answered'), pretty(answer));
+  if (request) $('details').append(make('h4', {}, 'request'), pretty(request));
+  if (answer) $('details').append(make('h4', {}, 'response'), pretty(answer));
 }
 
 function choose(number, scroll = false) {
@@ -157,14 +157,15 @@ $('search').addEventListener('keydown', event => {
 
 addEventListener('DOMContentLoaded', async () => {
   run = await unpack($('run'));
-  const {name, events, end_us: end, seed, version, problem, finding} = run;
+  const {name, events, end_us: end, seed, version, problem, finding, notice} = run;
   document.title = `${name} – Wavetank`;
   $('name').textContent = name;
   const earlier = run.dropped ? ` (${grouped(run.dropped)} earlier ones are left out)` : '';
   $('facts').textContent = `${counted(events.length, 'event')}${earlier} in ${duration(end / 1000)}, ` +
       `${new Date(run.start_ms).toISOString().slice(0, 16).replace('T', ' ')} UTC, seed ${seed}`;
   $('facts').title = `made by version ${version}`;
-  $('problem').textContent = finding ? `An invariant was violated: ${finding}` : problem ? `Not to the end of the run: ${problem}` : '';
+  $('problem').textContent = [finding && `An invariant was violated: ${finding}`, problem && `Not to the end of the run: ${problem}`,
+                              notice && `${notice[0].toUpperCase()}${notice.slice(1)}.`].filter(Boolean).join('\n');
   $('problem').hidden = !$('problem').textContent;
   chooseListed();
   timeline.begin();

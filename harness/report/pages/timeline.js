@@ -31,7 +31,8 @@ const timeline = (() => {
       const kind = kindOf(event);
       const who = run.texts[event[WHO]];
       const mine = kind === 'request' ? lane(4, who, 'client') :
-          kind === 'broker' ? (event[BROKER] >= 0 ? lane(3, `broker ${event[BROKER]}`, 'broker') : lane(2, 'controller', 'marks')) :
+          kind === 'broker' ? (event[BROKER] >= 0 ? lane(3, `broker ${event[BROKER]}`, 'broker') : lane(2, who, 'marks')) :
+          kind === 'schema' ? lane(2, who === 'registry' ? who : 'schemas', 'marks') :
           kind in groups ? lane(...groups[kind], 'marks') : lane(5, who, 'marks');
       mine.events.push(number);
       if (event[FLAGS] & FAILED) mine.failed.push(number);
@@ -112,7 +113,7 @@ const timeline = (() => {
     visible(lane, (number, at, right, event) => marks.push([number, at, event]));
     marks.forEach(([number, at, event], i) => {
       const kind = kindOf(event);
-      const colour = kind === 'rule' ? colours.warn : event[FLAGS] & FAILED ? colours.bad :
+      const colour = kind === 'rule' || kind === 'replay' ? colours.warn : event[FLAGS] & FAILED ? colours.bad :
           kind === 'call' || kind === 'time' ? colours.water : colours['ink-2'];
       pen.globalAlpha = fits(number) ? 1 : 0.15;
       pen.fillStyle = colour;
@@ -163,7 +164,7 @@ const timeline = (() => {
       const what = run.texts[run.events[number][WHAT]];
       since = places[number];
       up = what !== 'is down';
-      paused = what === 'stands still';
+      paused = what === 'is paused';
     }
     band(length);
     pen.globalAlpha = 1;

@@ -284,7 +284,7 @@ TEST_CASE("an overview has all that stands, and of what happened what is new") {
   CHECK(row.at(3).as_int64() == 1);
   const json::array& events = first.at("events").as_array();
   REQUIRE(events.size() >= 2);
-  CHECK(events.back().at("what").as_string().find("write records: topic orders") == 0);
+  CHECK(events.back().at("what").as_string().find("write 1 to orders") == 0);
 
   const std::string after = "/v1/overview?after=" + std::to_string(first.at("change").as_int64());
   CHECK(rig.call(200, "GET", after).at("events").as_array().empty());
@@ -317,7 +317,7 @@ TEST_CASE("the story tells how things stand") {
   const std::string story = serve({"GET", "/v1/story", ""}, rig.backend).body;
   INFO(story);
   CHECK(story.find("controller       orders is created, 1 partition\n") != std::string::npos);
-  CHECK(story.find("write records: topic old_orders, 1 of them\n") != std::string::npos);
+  CHECK(story.find("test             write 1 to old_orders") != std::string::npos);
   CHECK(story.find("kafka.produce.appended of orders: crash_leader, never hit") != std::string::npos);
   CHECK(story.find("orders-0: leader ") != std::string::npos);
 }
@@ -350,7 +350,7 @@ TEST_CASE("the story tells of a record that was waited for after it was written,
   rig.call(200, "POST", "/v1/advance", R"({"ms":3600000})");
   const std::string story = serve({"GET", "/v1/story", ""}, rig.backend).body;
   INFO(story);
-  const std::size_t written = story.find("write records: topic orders");
+  const std::size_t written = story.find("write 1 to orders");
   const std::size_t read = story.find("1 record from offset 0");
   REQUIRE(written < read);
   REQUIRE(read < story.size());

@@ -1,31 +1,20 @@
-#include "harness/control/story.h"
+#include "harness/timeline/cluster_state.h"
 
+#include "harness/timeline/text.h"
 #include "sim/cluster/descriptions.h"
 #include "sim/controller/names.h"
-#include "sim/formats/utf8.h"
 
 namespace wt::harness {
 namespace {
 
-void tell_events(const Story& story, TimeNs start_ns, std::string& out) {
-  constexpr std::size_t kMostLines = 300;
-  const std::deque<StoryEvent>& events = story.events();
-  out += "what happened, in seconds since the cluster began:\n";
-  const std::size_t first = events.size() > kMostLines ? events.size() - kMostLines : 0;
-  if (first + story.dropped() > 0)
-    out += "  … " + std::to_string(first + story.dropped()) + " earlier lines\n";
-  for (std::size_t i = first; i < events.size(); ++i) out += to_text(events[i], start_ns) + "\n";
-  if (!story.follows_requests()) out += "  requests are not listed; POST /v1/requests begins with it\n";
-}
-
-void tell_rules(const FaultRules& rules, std::string& out) {
+void add_rules(const FaultRules& rules, std::string& out) {
   const std::vector<FaultRules::RuleState> all = rules.all();
   if (!all.empty()) out += "rules:\n";
   for (const FaultRules::RuleState& state : all) {
     const std::string hits = state.hits == 1 ? "once" : std::to_string(state.hits) + " times";
     out += "  " + std::to_string(state.id) + "  " + state.rule.point;
-    if (!state.rule.topic.empty()) out += " of " + state.rule.topic;
-    if (!state.rule.group.empty()) out += " of group " + state.rule.group;
+    if (!state.rule.topic.empty()) out += " of " + printable(state.rule.topic);
+    if (!state.rule.group.empty()) out += " of group " + printable(state.rule.group);
     out += ": " + std::string(fault_action_name(state.rule.action)) + ", ";
     out += state.hits == 0 ? "never hit" : "hit " + hits;
     out += "\n";
@@ -43,13 +32,9 @@ std::string line_of(const cluster::PartitionView& view) {
   return line;
 }
 
-std::string counted(std::size_t count, const std::string& what) {
-  return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
-}
-
 std::string line_of(const cluster::Cluster& cluster, const cluster::GroupView& group) {
   std::string line =
-      "group " + group.group + ": " + group.state + ", " + counted(group.members.size(), "member");
+      "group " + group.group + ": " + group.state + ", " + counted(std::ssize(group.members), "member");
   for (const cluster::GroupView::Offset& committed : group.offsets) {
     line += ", " + committed.topic + "-" + std::to_string(committed.partition) + " read to " +
             std::to_string(committed.offset);
@@ -58,49 +43,49 @@ std::string line_of(const cluster::Cluster& cluster, const cluster::GroupView& g
   }
   for (const kafka::MemberView::Partition& partition : cluster::uncommitted_of(cluster, group))
     line += ", " + partition.topic + "-" + std::to_string(partition.partition) + " without a commit";
-  return line;
+  return printable(line);
 }
 
 std::string line_of(const std::string& topic, const cluster::SubscriptionView& view) {
-  return "subscription " + view.name + " to " + topic + ": " + counted(view.consumers.size(), "consumer") +
-         ", backlog " + std::to_string(view.backlog);
+  return "subscription " + printable(view.name) + " to " + topic + ": " +
+         counted(std::ssize(view.consumers), "consumer") + ", backlog " + std::to_string(view.backlog);
 }
 
-// Of clients' topics, not of the cluster's own.
-template <class Tell>
-void each_topic(const cluster::Cluster& cluster, Tell tell) {
+// Visits the topics of clients, and not the internal ones.
+template <class Visit>
+void each_topic(const cluster::Cluster& cluster, Visit visit) {
   const controller::ImagePtr image = cluster.image();
   if (image == nullptr) return;
   image->for_each_topic([&](const controller::TopicState& topic) {
-    if (!topic.name.starts_with("__")) tell(topic);
+    if (!topic.name.starts_with("__")) visit(topic);
   });
 }
 
-void tell_partitions(const cluster::Cluster& cluster, std::string& out) {
+void add_partitions(const cluster::Cluster& cluster, std::string& out) {
   constexpr std::size_t kMost = 30;
-  std::size_t told = 0;
+  std::size_t listed = 0;
   each_topic(cluster, [&](const controller::TopicState& topic) {
     for (std::int32_t number = 0; number < topic.partition_count(); ++number) {
       const auto view = cluster.partition(topic.name, number);
-      if (view && ++told <= kMost) out += "  " + line_of(*view) + "\n";
+      if (view && ++listed <= kMost) out += "  " + line_of(*view) + "\n";
     }
   });
-  if (told > kMost) out += "  … and " + std::to_string(told - kMost) + " more partitions\n";
+  if (listed > kMost) out += "  … and " + std::to_string(listed - kMost) + " more partitions\n";
 }
 
-void tell_subscriptions(cluster::Cluster& cluster, std::string& out) {
+void add_subscriptions(cluster::Cluster& cluster, std::string& out) {
   constexpr std::size_t kMost = 30;
-  std::size_t told = 0;
+  std::size_t listed = 0;
   each_topic(cluster, [&](const controller::TopicState& topic) {
     const auto views = cluster::subscriptions_of(cluster, topic.name);
     if (!views) return;
     for (const cluster::SubscriptionView& view : cluster::taken_together(*views))
-      if (++told <= kMost) out += "  " + line_of(topic.name, view) + "\n";
+      if (++listed <= kMost) out += "  " + line_of(topic.name, view) + "\n";
   });
-  if (told > kMost) out += "  … and " + std::to_string(told - kMost) + " more subscriptions\n";
+  if (listed > kMost) out += "  … and " + std::to_string(listed - kMost) + " more subscriptions\n";
 }
 
-void tell_groups(const cluster::Cluster& cluster, std::string& out) {
+void add_groups(const cluster::Cluster& cluster, std::string& out) {
   for (const std::string& id : cluster.groups()) {
     const auto group = cluster.group(id);
     if (group) out += "  " + line_of(cluster, *group) + "\n";
@@ -109,7 +94,7 @@ void tell_groups(const cluster::Cluster& cluster, std::string& out) {
 
 }  // namespace
 
-std::string standing_of(cluster::Cluster& cluster, const cluster::json::object& query) {
+std::string queried_state_text(cluster::Cluster& cluster, const cluster::json::object& query) {
   cluster::Fields fields(query);
   const std::string what = fields.text("get");
   if (what == "group") {
@@ -124,7 +109,7 @@ std::string standing_of(cluster::Cluster& cluster, const cluster::json::object& 
   if (what == "transaction") {
     const auto view = cluster::find_transaction(cluster, fields.text("transaction"));
     if (!view) return {};
-    return "transaction " + view->transactional_id + ": " + view->state + ", epoch " +
+    return "transaction " + printable(view->transactional_id) + ": " + view->state + ", epoch " +
            std::to_string(view->epoch);
   }
   const auto views = cluster::subscriptions_of(cluster, topic);
@@ -135,21 +120,14 @@ std::string standing_of(cluster::Cluster& cluster, const cluster::json::object& 
   return {};
 }
 
-std::string story_of(Session& session, Story& story) {
-  StatusOr<std::string> told = session.driver().call([&session, &story] {
-    cluster::Cluster& cluster = session.simulated().cluster();
-    std::string out;
-    story.give_up_lost();
-    tell_events(story, cluster.kernel().epoch(), out);
-    tell_rules(cluster.rules(), out);
-    out += "now:\n";
-    tell_partitions(cluster, out);
-    tell_groups(cluster, out);
-    tell_subscriptions(cluster, out);
-    return as_utf8(std::move(out));
-  });
-  if (!told.ok()) return std::string(message_of(told.status())) + "\n";
-  return *told + session.waiting_report();
+std::string state_text(cluster::Cluster& cluster) {
+  std::string out;
+  add_rules(cluster.rules(), out);
+  out += "now:\n";
+  add_partitions(cluster, out);
+  add_groups(cluster, out);
+  add_subscriptions(cluster, out);
+  return out;
 }
 
 }  // namespace wt::harness

@@ -1,8 +1,9 @@
-#include "harness/report/words.h"
+#include "harness/timeline/request_phrases.h"
 
 #include <algorithm>
 #include <array>
 
+#include "harness/timeline/text.h"
 #include "sim/formats/batch_header.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
 #include "sim/kafka/wire/api.h"
@@ -19,10 +20,6 @@ namespace wt::harness {
 namespace {
 
 using namespace kafka;  // the messages
-
-std::string counted(std::int64_t count, const std::string& noun) {
-  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
-}
 
 struct Content {
   std::int64_t records = 0;
@@ -92,13 +89,13 @@ std::string and_more(std::size_t count) {
   return count == 0 ? "" : " and " + std::to_string(count) + " more";
 }
 
-Answered produced(const ProduceResponse& response, const Asked& question) {
+ResponsePhrase produced(const ProduceResponse& response, const RequestPhrase& request) {
   if (response.responses.size() != 1 || response.responses[0].partition_responses.size() != 1) return {};
   const std::int64_t base = response.responses[0].partition_responses[0].base_offset;
-  return {base < 0 ? "" : offsets(base, question.records)};
+  return {base < 0 ? "" : offsets(base, request.records)};
 }
 
-Answered fetched(const FetchResponse& response) {
+ResponsePhrase fetched(const FetchResponse& response) {
   Content all;
   for (const auto& topic : response.responses) {
     for (const auto& partition : topic.partitions) {
@@ -107,19 +104,19 @@ Answered fetched(const FetchResponse& response) {
       all.records += content.records;
     }
   }
-  if (all.records == 0) return {"nothing new", false, true};
+  if (all.records == 0) return {"no records", false, true};
   return {counted(all.records, "record") + " from " + offsets(all.first_offset, 1)};
 }
 
-Answered synced(const SyncGroupResponse& response) {
+ResponsePhrase synced(const SyncGroupResponse& response) {
   const auto assignment = response.assignment.empty() ? std::nullopt : parse_assignment(response.assignment);
   if (!assignment) return {};
   std::string text;
-  std::size_t told = 0;
+  std::size_t listed = 0;
   std::size_t more = 0;
   for (const ConsumerProtocolTopic& topic : assignment->assigned_partitions) {
     for (const std::int32_t number : topic.partitions) {
-      if (++told > 4) {
+      if (++listed > 4) {
         ++more;
         continue;
       }
@@ -131,9 +128,9 @@ Answered synced(const SyncGroupResponse& response) {
 
 }  // namespace
 
-Asked asked(const SeenRequest& seen, const schema::AnyMessage& body) {
+RequestPhrase describe_request(const SeenRequest& seen, const schema::AnyMessage& body) {
   const ApiSpec* const api = find_api(seen.api_key);
-  Asked out;
+  RequestPhrase out;
   out.text = api == nullptr ? "request" : api->name;
   out.routine = is_routine(out.text);
   if (!seen.topic.empty()) out.text += " " + seen.topic;
@@ -158,17 +155,17 @@ Asked asked(const SeenRequest& seen, const schema::AnyMessage& body) {
   return out;
 }
 
-Answered answered(const schema::AnyMessage& body, const Asked& question) {
+ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPhrase& request) {
   const ErrorCode code = first_error(body.table(), body.object());
   if (code != ErrorCode::kNone) return {std::string(error_name(code)), true, false};
-  Answered out;
-  if (const auto* produce = body.get<ProduceResponse>()) out = produced(*produce, question);
+  ResponsePhrase out;
+  if (const auto* produce = body.get<ProduceResponse>()) out = produced(*produce, request);
   if (const auto* fetch = body.get<FetchResponse>()) return fetched(*fetch);
   if (const auto* join = body.get<JoinGroupResponse>())
     out.text = "generation " + std::to_string(join->generation_id);
   if (const auto* sync = body.get<SyncGroupResponse>()) out = synced(*sync);
   if (const auto* deleted = body.get<DeleteRecordsResponse>();
-      deleted != nullptr && deleted->topics.size() == 1)
+      deleted != nullptr && deleted->topics.size() == 1 && !deleted->topics[0].partitions.empty())
     out.text = "begins at offset " + std::to_string(deleted->topics[0].partitions.at(0).low_watermark);
   if (const auto* producer = body.get<InitProducerIdResponse>())
     out.text = "producer " + std::to_string(producer->producer_id) + ", epoch " +
@@ -178,7 +175,7 @@ Answered answered(const schema::AnyMessage& body, const Asked& question) {
         coordinator->coordinators.empty() ? coordinator->node_id : coordinator->coordinators[0].node_id;
     out.text = "broker " + std::to_string(node);
   }
-  out.routine = question.routine;
+  out.routine = request.routine;
   return out;
 }
 

@@ -1,0 +1,152 @@
+#include "harness/timeline/cluster_events.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <vector>
+
+#include "harness/timeline/text.h"
+#include "sim/faults/points.h"
+
+namespace wt::harness {
+namespace {
+
+using Kind = TimelineEvent::Kind;
+
+std::string_view point_name(std::uint64_t hash) {
+  for (const FaultPoint& point : kFaultPoints) {
+    if (point.hash == hash) return point.name;
+  }
+  return "a fault point";
+}
+
+std::string leader_text(std::int32_t leader) {
+  return leader < 0 ? "none" : std::to_string(leader);
+}
+
+// What changed between two images, as one sentence each for topics and leaders.
+struct Changes {
+  std::vector<std::string> topics;
+  std::vector<std::string> leaders;
+
+  void add(const controller::TopicState* before, const controller::TopicState* now) {
+    if (now == nullptr) return topics.push_back(before->name + " is deleted");
+    if (before == nullptr) {
+      return topics.push_back(now->name + " is created, " + counted(now->partition_count(), "partition"));
+    }
+    for (std::int32_t number = 0; number < std::min(before->partition_count(), now->partition_count());
+         ++number) {
+      const controller::PartitionState& was = *before->partition(number);
+      const controller::PartitionState& is = *now->partition(number);
+      if (was.leader == is.leader && was.leader_epoch == is.leader_epoch) continue;
+      leaders.push_back(now->name + "-" + std::to_string(number) + ": leader " + leader_text(was.leader) +
+                        " → " + leader_text(is.leader) + ", epoch " + std::to_string(is.leader_epoch));
+    }
+  }
+};
+
+// The first few, and how many more.
+std::string joined(const std::vector<std::string>& sentences) {
+  constexpr std::size_t kMost = 3;
+  std::string out;
+  for (std::size_t i = 0; i < std::min(kMost, sentences.size()); ++i)
+    out += (i == 0 ? "" : "; ") + sentences[i];
+  if (sentences.size() > kMost) out += "; and " + std::to_string(sentences.size() - kMost) + " more";
+  return out;
+}
+
+}  // namespace
+
+std::string server_name(const Kernel& kernel, ProcessId process) {
+  const std::string_view name = kernel.process_name(process);
+  if (name.starts_with("broker-")) return "broker " + std::string(name.substr(name.find('-') + 1));
+  return name == "controller" || name == "registry" ? std::string(name) : "";
+}
+
+void ClusterEvents::on_record(const TraceRecord& record) {
+  switch (record.label->hash) {
+    case ("process.start"_label).hash():
+      return add_process(record.actor, "starts");
+    case ("process.kill"_label).hash():
+      return add_process(record.actor, "is down");
+    case ("process.pause"_label).hash():
+      return add_process(record.actor, "is paused");
+    case ("process.resume"_label).hash():
+      return add_process(record.actor, "resumes");
+    case ("fault.hit"_label).hash():
+      return add_hit(record);
+    case ("controller.batch.applied"_label).hash():
+      return compare_metadata();
+    case ("partition.retention"_label).hash():
+      return add_partition(record, "begins at offset " + std::to_string(record.b) + ": retention");
+    case ("pulsar.producer.kafka_format"_label).hash():
+      return add_partition(record, "has the format kafka: no Pulsar producer should write there");
+    default:
+      return;
+  }
+}
+
+void ClusterEvents::add_process(ProcessId process, std::string_view what) {
+  const std::string name = server_name(cluster_.kernel(), process);
+  if (name.empty()) return;
+  TimelineEvent& event = events_.add(Kind::broker, name, what);
+  event.failed = what == "is down";
+  if (name.starts_with("broker ")) event.broker = std::atoi(name.c_str() + name.find(' '));
+}
+
+void ClusterEvents::add_hit(const TraceRecord& record) {
+  const auto action = static_cast<FaultAction>(record.c);
+  if (faults_only_ && action == FaultAction::observe) return;
+  const auto name = rule_names_.find(static_cast<RuleId>(record.a));
+  const std::string who = "rule " + (name == rule_names_.end() ? std::to_string(record.a) : name->second);
+  const std::string what = std::string(point_name(record.b)) + ": " + std::string(fault_action_name(action));
+  // Rules that keep firing, alone or in turns, get one line each until something else happens.
+  constexpr std::size_t kMostRulesInTurn = 16;
+  const std::deque<TimelineEvent>& all = events_.all();
+  for (std::size_t back = 1; back <= std::min(all.size(), kMostRulesInTurn); ++back) {
+    const TimelineEvent& earlier = all[all.size() - back];
+    if (earlier.kind != Kind::rule) break;
+    if (earlier.who != who || earlier.what != what) continue;
+    TimelineEvent* const same = events_.change(earlier.id);
+    ++same->times;
+    same->last_ns = record.time_ns;
+    return;
+  }
+  events_.add(Kind::rule, who, what).failed = action != FaultAction::observe;
+}
+
+void ClusterEvents::name_rule(RuleId rule, std::string_view name) {
+  rule_names_[rule] = printable(name);
+}
+
+void ClusterEvents::compare_metadata() {
+  controller::ImagePtr now = cluster_.image();
+  if (now == nullptr || now == image_) return;
+  Changes changes;
+  if (image_ != nullptr) {
+    controller::MetadataImage::for_each_changed_topic(
+        *image_, *now, [&](const auto* before, const auto* after) { changes.add(before, after); });
+  }
+  image_ = std::move(now);
+  if (!changes.topics.empty() && !faults_only_)
+    events_.add(Kind::topic, "controller", joined(changes.topics));
+  if (changes.leaders.empty()) return;
+  ++leader_changes_;
+  events_.add(Kind::leader, "controller", joined(changes.leaders));
+}
+
+// The record has the partition's number and the hash of its topic's name.
+void ClusterEvents::add_partition(const TraceRecord& record, const std::string& what) {
+  if (image_ == nullptr || faults_only_) return;
+  // All names are hashed at once, because one clock advance can reach every partition.
+  if (!topics_.contains(record.c)) {
+    topics_.clear();
+    image_->for_each_topic(
+        [this](const controller::TopicState& topic) { topics_[hash_text(topic.name)] = topic.name; });
+  }
+  const auto topic = topics_.find(record.c);
+  if (topic == topics_.end()) return;
+  events_.add(Kind::topic, server_name(cluster_.kernel(), record.actor),
+              topic->second + "-" + std::to_string(record.a) + " " + what);
+}
+
+}  // namespace wt::harness

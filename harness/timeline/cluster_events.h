@@ -1,0 +1,41 @@
+// The timeline's events about servers, fault rules, topics and leaders.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "harness/timeline/event.h"
+#include "sim/cluster/cluster.h"
+
+namespace wt::harness {
+
+// "broker 3", "controller" or "registry". Empty for other processes, such as simulated clients.
+std::string server_name(const Kernel& kernel, ProcessId process);
+
+class ClusterEvents {
+ public:
+  // For `faults_only` see TimelineOptions.
+  ClusterEvents(cluster::Cluster& cluster, EventList& events, bool faults_only)
+      : cluster_(cluster), events_(events), faults_only_(faults_only), image_(cluster.image()) {}
+
+  void on_record(const TraceRecord& record);
+  // The rule's events show this name instead of its number.
+  void name_rule(RuleId rule, std::string_view name);
+  std::uint64_t leader_changes() const noexcept { return leader_changes_; }
+
+ private:
+  void add_process(ProcessId process, std::string_view what);
+  void add_hit(const TraceRecord& record);
+  void add_partition(const TraceRecord& record, const std::string& what);
+  void compare_metadata();
+
+  cluster::Cluster& cluster_;
+  EventList& events_;
+  bool faults_only_;
+  controller::ImagePtr image_;
+  std::uint64_t leader_changes_ = 0;
+  std::map<RuleId, std::string> rule_names_;
+  std::map<std::uint64_t, std::string> topics_;  // by the hash of their names
+};
+
+}  // namespace wt::harness

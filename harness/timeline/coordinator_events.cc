@@ -1,0 +1,93 @@
+#include "harness/timeline/coordinator_events.h"
+
+#include <utility>
+
+#include "sim/cluster/transactions.h"
+
+namespace wt::harness {
+namespace {
+
+using Kind = TimelineEvent::Kind;
+
+constexpr std::size_t kMostNames = 10'000;  // Beyond that, all remembered ones are forgotten.
+
+template <class Key>
+std::string& remembered(std::map<Key, std::string>& names, const Key& key) {
+  if (names.size() >= kMostNames && !names.contains(key)) names.clear();
+  return names[key];
+}
+
+const kafka::Group* find_group(const cluster::Cluster& cluster, const std::string& id) {
+  for (const std::int32_t broker : cluster.broker_ids()) {
+    const kafka::GroupCoordinator* const groups = cluster.group_coordinator(broker);
+    kafka::ErrorCode code = kafka::ErrorCode::kNone;
+    const auto shard = groups == nullptr ? nullptr : groups->shard_of(id, code);
+    const bool ready = shard != nullptr && shard->state() == kafka::GroupShard::State::ready;
+    const kafka::Group* const group = ready ? shard->find(id) : nullptr;
+    if (group != nullptr) return group;
+  }
+  return nullptr;
+}
+
+// A member id that a coordinator made begins with the client id or the instance id. Searching all members
+// instead would be slow when thousands join at once.
+std::string name_of_member(const kafka::Group& group, const std::string& member_id) {
+  constexpr std::size_t kUuid_bytes = 36;
+  const std::size_t dash = member_id.size() - kUuid_bytes - 1;
+  if (member_id.size() > kUuid_bytes + 1 && member_id[dash] == '-') return member_id.substr(0, dash);
+  for (const kafka::MemberView& member : group.member_views()) {
+    if (member.member_id == member_id) return member.client_id;
+  }
+  return "";
+}
+
+}  // namespace
+
+void CoordinatorEvents::on_record(const TraceRecord& record, const TracedTexts& texts) {
+  switch (record.label->hash) {
+    case ("group.member.added"_label).hash():
+      return add_member(record, texts, "joins");
+    case ("group.member.removed"_label).hash():
+    case ("group.consumer.left"_label).hash():
+      return add_member(record, texts, "leaves");
+    case ("group.member.expired"_label).hash():
+    case ("group.member.late"_label).hash():
+    case ("group.consumer.fenced"_label).hash():
+      return add_member(record, texts, "times out");
+    case ("group.rebalance.preparing"_label).hash():
+      return add_group(texts.behind(record.a), "rebalances");
+    case ("group.stable"_label).hash():
+      return add_group(texts.behind(record.a), "is stable, generation " + std::to_string(record.c));
+    case ("group.empty"_label).hash():
+      return add_group(texts.behind(record.a), "is empty");
+    case ("group.consumer.epoch"_label).hash():
+      return add_group(texts.behind(record.a), "rebalances, epoch " + std::to_string(record.c));
+    case ("transaction.state"_label).hash():
+      return add_transaction(texts.behind(record.a));
+    default:
+      return;
+  }
+}
+
+// A group is not found while a new coordinator replays its log, and what happened then is no news.
+void CoordinatorEvents::add_group(const std::string& id, std::string_view what) {
+  if (find_group(cluster_, id) != nullptr) events_.add(Kind::group, "group " + id, what);
+}
+
+void CoordinatorEvents::add_member(const TraceRecord& record, const TracedTexts& texts,
+                                   std::string_view what) {
+  const std::string id = texts.behind(record.a);
+  const kafka::Group* const group = find_group(cluster_, id);
+  if (group == nullptr) return;
+  std::string& name = remembered(members_, record.b);
+  if (name.empty()) name = name_of_member(*group, texts.behind(record.b));
+  events_.add(Kind::group, "group " + id, (name.empty() ? "a member" : name) + " " + std::string(what));
+}
+
+void CoordinatorEvents::add_transaction(const std::string& id) {
+  const auto view = cluster::find_transaction(cluster_, id);
+  if (!view || std::exchange(remembered(transaction_states_, id), view->state) == view->state) return;
+  events_.add(Kind::transaction, "transaction " + id, view->state);
+}
+
+}  // namespace wt::harness

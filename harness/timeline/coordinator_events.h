@@ -1,0 +1,30 @@
+// The timeline's events about consumer groups and transactions.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "harness/timeline/event.h"
+#include "harness/timeline/traced_texts.h"
+#include "sim/cluster/cluster.h"
+
+namespace wt::harness {
+
+class CoordinatorEvents {
+ public:
+  CoordinatorEvents(cluster::Cluster& cluster, EventList& events) : cluster_(cluster), events_(events) {}
+
+  void on_record(const TraceRecord& record, const TracedTexts& texts);
+
+ private:
+  void add_group(const std::string& id, std::string_view what);
+  void add_member(const TraceRecord& record, const TracedTexts& texts, std::string_view what);
+  void add_transaction(const std::string& id);
+
+  cluster::Cluster& cluster_;
+  EventList& events_;
+  std::map<std::uint64_t, std::string> members_;  // client names, by the hash of the member id
+  std::map<std::string, std::string> transaction_states_;
+};
+
+}  // namespace wt::harness

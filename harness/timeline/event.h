@@ -1,0 +1,89 @@
+// An event of the timeline, and the bounded list that holds them.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <string_view>
+
+#include "sim/cluster/json_fields.h"
+#include "sim/kernel/kernel.h"
+
+namespace wt::harness {
+
+struct TimelineEvent {
+  // Reports store these as numbers together with their names; `replay` must stay the last one.
+  enum class Kind : std::uint8_t {
+    request,
+    call,
+    rule,
+    broker,
+    leader,
+    topic,
+    group,
+    transaction,
+    time,
+    schema,
+    replay,
+  };
+  std::uint64_t id = 0;       // from 1, in the order of the list
+  std::uint64_t changed = 0;  // the number of the list's change that last touched it
+  Kind kind = Kind::request;
+  TimeNs time_ns = 0;
+  DurationNs took_ns = -1;   // from a request to its response, or -1 if there is none
+  std::int32_t broker = -1;  // the one that was asked, or that the event is about
+  // These three never contain control characters.
+  std::string who;     // a client's name, "broker 3", "rule 1"
+  std::string what;    // "Produce orders-0, 2 records"
+  std::string result;  // "offsets 0 to 1"
+  bool failed = false;
+  bool routine = false;      // It changed nothing, like an empty Fetch.
+  bool by_response = false;  // It is listed at its response, because nobody cares when a long poll began.
+  std::uint64_t times = 1;   // Equal events are counted in one, which then lasts until `last_ns`.
+  TimeNs last_ns = 0;
+  std::string request;  // Both are JSON, and only kept with TimelineOptions::in_full.
+  std::string response;
+};
+
+std::string_view kind_name(TimelineEvent::Kind kind);
+// The time that decides the event's place in a listing.
+TimeNs listed_at(const TimelineEvent& event);
+// "rdkafka          Produce orders-0, 1 record at broker 3: offset 0"
+std::string to_sentence(const TimelineEvent& event, TimeNs start_ns);
+// The same behind the seconds since `start_ns`.
+std::string to_text(const TimelineEvent& event, TimeNs start_ns);
+
+// The newest events. Their ids have no gaps.
+class EventList {
+ public:
+  EventList(const Kernel& kernel, std::size_t most_events) : kernel_(kernel), most_events_(most_events) {}
+
+  // The reference is valid until the next event is added.
+  TimelineEvent& add(TimelineEvent event);
+  // Adds an event that happens now.
+  TimelineEvent& add(TimelineEvent::Kind kind, std::string_view who, std::string_view what);
+  // Returns the event for changing it, or null if it has been dropped.
+  TimelineEvent* change(std::uint64_t id);
+
+  const std::deque<TimelineEvent>& all() const noexcept { return events_; }
+  std::uint64_t last_change() const noexcept { return changes_; }
+  // How many of the oldest events have been dropped to make room.
+  std::uint64_t dropped() const noexcept { return last_id_ - events_.size(); }
+  // The id of the latest event that is not routine.
+  std::uint64_t last_notable() const noexcept { return last_notable_; }
+
+ private:
+  const Kernel& kernel_;
+  std::size_t most_events_;
+  std::deque<TimelineEvent> events_;
+  std::uint64_t last_id_ = 0;
+  std::uint64_t last_notable_ = 0;
+  std::uint64_t changes_ = 0;
+};
+
+// The newest `most` events that were added or changed since the change `after`, as the control API returns
+// them. Times are milliseconds since `start_ns`.
+cluster::json::array describe_events(const EventList& events, TimeNs start_ns, std::uint64_t after,
+                                     std::size_t most);
+
+}  // namespace wt::harness

@@ -1,0 +1,94 @@
+#include "harness/timeline/request_events.h"
+
+#include "harness/timeline/text.h"
+#include "sim/kafka/wire/trace_text.h"
+
+namespace wt::harness {
+namespace {
+
+std::string details_of(const schema::AnyMessage& body, schema::Version version) {
+  constexpr std::size_t kMost_bytes = 4096;
+  return shortened(kafka::trace_text(body.table(), body.object(), version), kMost_bytes);
+}
+
+}  // namespace
+
+void RequestEvents::on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+  Waiting waiting;
+  waiting.request = describe_request(seen, body);
+  TimelineEvent& event = waiting.event;
+  event.kind = TimelineEvent::Kind::request;
+  event.time_ns = seen.time_ns;
+  event.broker = seen.broker;
+  event.who = seen.client_id.empty() ? "(no name)" : printable(seen.client_id);
+  event.what = printable(waiting.request.text);
+  if (in_full_) event.request = details_of(body, seen.api_version);
+  if (waiting.request.one_way) event.result = "expects no response";
+  // Only its response shows whether a routine request is worth a line of its own.
+  if (!waiting.request.routine) event.id = events_.add(event).id;
+  if (waiting.request.one_way) return;
+  // Clients come and go even if nobody reads the timeline for a week.
+  if (waiting_.size() >= next_sweep_at_) {
+    give_up_lost();
+    next_sweep_at_ = 2 * waiting_.size() + 1000;
+  }
+  waiting_.insert_or_assign({seen.connection, seen.correlation_id}, std::move(waiting));
+}
+
+void RequestEvents::on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+  auto found = waiting_.extract({seen.connection, seen.correlation_id});
+  if (found.empty()) return;
+  const ResponsePhrase response = describe_response(body, found.mapped().request);
+  TimelineEvent& event = found.mapped().event;
+  event.took_ns = seen.time_ns - event.time_ns;
+  event.result = printable(response.text);
+  event.failed = response.failed;
+  event.routine = response.routine;
+  if (in_full_) event.response = details_of(body, seen.api_version);
+  complete(std::move(event));
+}
+
+void RequestEvents::give_up_lost() {
+  for (auto at = waiting_.begin(); at != waiting_.end();) {
+    if (streams_.exists(at->first.first)) {
+      ++at;
+      continue;
+    }
+    Waiting waiting = std::move(at->second);
+    at = waiting_.erase(at);
+    if (waiting.request.routine && !in_full_) continue;  // Every consumer that closes has a Fetch under way.
+    waiting.event.result = "no response";
+    waiting.event.failed = !waiting.request.routine;
+    waiting.event.routine = waiting.request.routine;
+    complete(std::move(waiting.event));
+  }
+}
+
+void RequestEvents::complete(TimelineEvent event) {
+  if (event.id != 0) {
+    TimelineEvent* const listed = events_.change(event.id);
+    if (listed == nullptr) return;
+    event.last_ns = listed->last_ns;
+    event.changed = listed->changed;
+    *listed = std::move(event);
+    return;
+  }
+  event.by_response = event.took_ns >= 0;
+  if (event.routine && !in_full_) return count_routine(std::move(event));
+  events_.add(std::move(event));
+}
+
+void RequestEvents::count_routine(TimelineEvent event) {
+  const bool interrupted = std::exchange(routine_since_, events_.last_notable()) != events_.last_notable();
+  if (interrupted || routine_.size() > events_.all().size()) routine_.clear();
+  std::uint64_t& id =
+      routine_[event.who + "\n" + event.what + "\n" + event.result + "\n" + std::to_string(event.broker)];
+  if (TimelineEvent* const same = events_.change(id)) {
+    ++same->times;
+    same->last_ns = listed_at(event);
+    return;
+  }
+  id = events_.add(std::move(event)).id;
+}
+
+}  // namespace wt::harness

@@ -1,0 +1,45 @@
+// The timeline's events about Kafka requests: one for each request, which its response completes.
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+
+#include "harness/timeline/event.h"
+#include "harness/timeline/request_phrases.h"
+#include "sim/network/byte_stream.h"
+
+namespace wt::harness {
+
+class RequestEvents final : public kafka::RequestWatcher {
+ public:
+  // For `in_full` see TimelineOptions.
+  RequestEvents(const Streams& streams, EventList& events, bool in_full)
+      : streams_(streams), events_(events), in_full_(in_full) {}
+
+  void on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
+  void on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
+  // Completes the requests whose connection is gone, since they will get no response.
+  void give_up_lost();
+
+ private:
+  struct Waiting {
+    RequestPhrase request;
+    TimelineEvent event;  // It has an id if it is in the list already.
+  };
+  using RequestId = std::pair<std::uint64_t, std::int32_t>;  // connection and correlation id
+
+  void complete(TimelineEvent event);
+  void count_routine(TimelineEvent event);
+
+  const Streams& streams_;
+  EventList& events_;
+  bool in_full_;
+  std::map<RequestId, Waiting> waiting_;
+  std::size_t next_sweep_at_ = 1000;  // With so many waiting, the lost ones are looked for.
+  // The ids of the routine events since the event `routine_since_`, by their text.
+  std::map<std::string, std::uint64_t> routine_;
+  std::uint64_t routine_since_ = 0;
+};
+
+}  // namespace wt::harness

@@ -1,0 +1,69 @@
+#include "harness/timeline/schema_events.h"
+
+#include <optional>
+#include <string>
+
+#include "harness/timeline/cluster_events.h"
+#include "harness/timeline/text.h"
+
+namespace wt::harness {
+namespace {
+
+struct Phrase {
+  std::string what;
+  std::optional<std::string> rejection = std::nullopt;  // the reason, if something was rejected
+};
+
+// "sets the global mode to IMPORT", "removes the mode of orders-value"
+Phrase setting(const std::string& name, const std::string& scope, const std::string& value) {
+  const std::string whose = scope.empty() ? "the global " + name : "the " + name + " of " + scope;
+  return {value.empty() ? "removes " + whose : "sets " + whose + " to " + value};
+}
+
+std::optional<Phrase> phrase_of(const TraceRecord& record, const TracedTexts& texts) {
+  // A subject, a scope or a topic.
+  const auto name = [&] { return texts.behind(record.a); };
+  const auto version = [&] { return "version " + std::to_string(record.b); };
+  switch (record.label->hash) {
+    case ("registry.registered"_label).hash():
+      return Phrase{"registers " + name() + " " + version() + ", schema id " + std::to_string(record.c)};
+    case ("registry.deleted"_label).hash():
+      return Phrase{(record.c != 0 ? "permanently deletes " : "soft-deletes ") + name() + " " + version()};
+    case ("registry.configured"_label).hash():
+      return setting("compatibility level", name(), texts.behind(record.b));
+    case ("registry.mode"_label).hash():
+      return setting("mode", name(), texts.behind(record.b));
+    case ("registry.rejected"_label).hash():
+      return Phrase{"rejects a request" + (name().empty() ? "" : " for " + name()),
+                    "error " + std::to_string(record.b) + ", " + texts.behind(record.c)};
+    case ("registry.ignored"_label).hash():
+      return Phrase{"accepts " + texts.behind(record.b) + (name().empty() ? "" : " for " + name()) +
+                    ", which has no effect"};
+    case ("pulsar.schema.registered"_label).hash():
+      return Phrase{name() + " gets schema " + version() + " (" + texts.behind(record.c) + ")"};
+    case ("pulsar.schema.rejected"_label).hash(): {
+      const std::string source = texts.behind(record.b);
+      return Phrase{name() + (source == "upload" ? " rejects an uploaded schema"
+                                                 : " rejects the schema of a " + source),
+                    texts.behind(record.c)};
+    }
+    case ("pulsar.schema.deleted"_label).hash():
+      return Phrase{"the schemas of " + name() + (record.b != 0 ? " are deleted by force" : " are deleted")};
+    default:
+      return std::nullopt;
+  }
+}
+
+}  // namespace
+
+void add_schema_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
+                      EventList& events) {
+  const std::optional<Phrase> phrase = phrase_of(record, texts);
+  if (!phrase) return;
+  TimelineEvent& event =
+      events.add(TimelineEvent::Kind::schema, server_name(kernel, record.actor), phrase->what);
+  event.failed = phrase->rejection.has_value();
+  event.result = printable(phrase->rejection.value_or(""));
+}
+
+}  // namespace wt::harness

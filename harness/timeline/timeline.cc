@@ -1,0 +1,138 @@
+#include "harness/timeline/timeline.h"
+
+#include <utility>
+
+#include "harness/timeline/cluster_events.h"
+#include "harness/timeline/cluster_state.h"
+#include "harness/timeline/command_phrases.h"
+#include "harness/timeline/coordinator_events.h"
+#include "harness/timeline/request_events.h"
+#include "harness/timeline/schema_events.h"
+#include "harness/timeline/text.h"
+
+namespace wt::harness {
+
+// Hands what the simulation traces to the writers of the different subjects.
+class Timeline::Observer final : public TraceObserver {
+ public:
+  Observer(cluster::Cluster& cluster, EventList& events, const TimelineOptions& options)
+      : servers(cluster, events, options.faults_only),
+        requests(cluster.streams(), events, options.in_full),
+        coordinators_(cluster, events),
+        kernel_(cluster.kernel()),
+        events_(events),
+        faults_only_(options.faults_only) {}
+
+  void on_text(std::uint64_t hash, std::string_view text) override { texts_.add(hash, text); }
+  void on_record(const TraceRecord& record) override {
+    servers.on_record(record);
+    if (!faults_only_) coordinators_.on_record(record, texts_);
+    add_schema_event(kernel_, record, texts_, events_);
+    texts_.clear();
+  }
+
+  ClusterEvents servers;
+  RequestEvents requests;
+
+ private:
+  CoordinatorEvents coordinators_;
+  const Kernel& kernel_;
+  EventList& events_;
+  bool faults_only_;
+  TracedTexts texts_;
+};
+
+Timeline::Timeline(cluster::Cluster& cluster, const TimelineOptions& options)
+    : cluster_(cluster),
+      events_(cluster.kernel(), options.most_events),
+      observer_(std::make_unique<Observer>(cluster, events_, options)) {
+  cluster_.kernel().trace().observe(observer_.get());
+  if (options.requests) follow_requests();
+}
+
+Timeline::Timeline(SimulatedCluster& simulated, const TimelineOptions& options)
+    : Timeline(simulated.cluster(), options) {
+  simulated_ = &simulated;
+  simulated.on_execute([this](std::string_view request) { on_execute(request); });
+  simulated.on_executed([this](std::string_view response) { on_executed(response); });
+}
+
+Timeline::~Timeline() {
+  cluster_.kernel().trace().unobserve(observer_.get());
+  if (cluster_.controls().watcher == &observer_->requests) cluster_.controls().watcher = nullptr;
+  if (simulated_ == nullptr) return;
+  simulated_->on_execute(nullptr);
+  simulated_->on_executed(nullptr);
+}
+
+void Timeline::follow_requests() {
+  follows_requests_ = true;
+  cluster_.controls().watcher = &observer_->requests;
+}
+
+void Timeline::give_up_lost() {
+  observer_->requests.give_up_lost();
+}
+
+void Timeline::name_rule(RuleId rule, std::string_view name) {
+  observer_->servers.name_rule(rule, name);
+}
+
+std::uint64_t Timeline::leader_changes() const noexcept {
+  return observer_->servers.leader_changes();
+}
+
+std::uint64_t Timeline::add_command(const cluster::json::object& call) {
+  const CommandPhrase phrase = describe_command(call);
+  return events_.add(TimelineEvent::Kind::call, phrase.who, phrase.what).id;
+}
+
+void Timeline::set_outcome(std::uint64_t event, std::string_view outcome, bool failed) {
+  TimelineEvent* const listed = events_.change(event);
+  if (listed == nullptr) return;
+  listed->result = printable(outcome);
+  listed->failed = failed;
+}
+
+void Timeline::add_advance(DurationNs by_ns) {
+  const std::int64_t ms = by_ns / kMillisecond_ns;
+  events_.add(TimelineEvent::Kind::time, "clock",
+              "skips " + (ms % 1000 == 0 ? std::to_string(ms / 1000) + " s" : std::to_string(ms) + " ms"));
+}
+
+// The event is added first, so that it stands before everything that the command causes.
+void Timeline::on_execute(std::string_view request) {
+  command_ = cluster::parse_object(request).value_or(cluster::json::object());
+  cluster::Fields fields(command_);
+  const std::string name = fields.text("do", "");
+  if (name == "track_requests" && fields.flag("on", false)) follow_requests();
+  // Some commands change nothing, and of topics the controller's event says more.
+  const bool is_quiet = name.empty() || name == "track_requests" || name == "clear_requests" ||
+                        name == "read_records" || name == "create_topic" || name == "delete_topic";
+  command_event_ = is_quiet ? 0 : add_command(command_);
+}
+
+void Timeline::on_executed(std::string_view response) {
+  const cluster::json::object command = std::exchange(command_, {});
+  const bool failed = response.starts_with(R"({"error")");
+  if (failed && command_event_ == 0 && command.contains("do")) command_event_ = add_command(command);
+  if (command_event_ == 0) return;
+  // A response that is too long to be parsed here has too much in it for a line of the timeline.
+  if (const StatusOr<cluster::json::object> fields = cluster::parse_object(response); fields.ok())
+    set_outcome(command_event_, describe_outcome(*fields), failed);
+}
+
+std::string Timeline::failure_text() {
+  constexpr std::size_t kMostLines = 300;
+  give_up_lost();
+  const std::deque<TimelineEvent>& all = events_.all();
+  const std::size_t first = all.size() > kMostLines ? all.size() - kMostLines : 0;
+  std::string out = "what happened, in seconds since the cluster began:\n";
+  if (first + events_.dropped() > 0)
+    out += "  … " + std::to_string(first + events_.dropped()) + " earlier lines\n";
+  for (std::size_t i = first; i < all.size(); ++i) out += to_text(all[i], cluster_.kernel().epoch()) + "\n";
+  if (!follows_requests_) out += "  requests are not listed; POST /v1/requests turns that on\n";
+  return out + state_text(cluster_);
+}
+
+}  // namespace wt::harness

@@ -1,0 +1,78 @@
+// The timeline of a run: requests and their responses, control commands, faults, leader changes, and what
+// happens to groups, transactions and schemas. The live page, reports, `inspect --story`, scenario output and
+// failed tests all show this one list.
+//
+// It observes a simulation, live or replayed, and leaves no mark in it. Everything here belongs to the thread
+// that drives the simulation.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "harness/embed/simulated_cluster.h"
+#include "harness/timeline/event.h"
+
+namespace wt::harness {
+
+struct TimelineOptions {
+  std::size_t most_events = 10'000;  // Beyond that the oldest are dropped.
+  bool requests = false;             // Lists Kafka requests from the start.
+  // Lists each routine request by itself, and keeps the fields of every request and response.
+  bool in_full = false;
+  // Leaves out topics, groups, transactions and rules that only observe. The steps of a scenario say enough
+  // about those, and fuzzing plays scenarios by the thousand.
+  bool faults_only = false;
+};
+
+class Timeline {
+ public:
+  // The cluster must outlive the timeline. This one sees the control commands by itself, and a cluster can
+  // have only one such timeline at a time.
+  explicit Timeline(SimulatedCluster& simulated, const TimelineOptions& options = {});
+  // This one must be given the commands through add_command().
+  Timeline(cluster::Cluster& cluster, const TimelineOptions& options);
+  Timeline(const Timeline&) = delete;
+  Timeline& operator=(const Timeline&) = delete;
+  ~Timeline();
+
+  // Kafka requests are listed from now on.
+  void follow_requests();
+  bool follows_requests() const noexcept { return follows_requests_; }
+  // Marks the requests whose connection is gone as having no response. Call it before reading the events.
+  void give_up_lost();
+
+  // Lists a command or query and returns the event's id, with which its outcome can be added later.
+  std::uint64_t add_command(const cluster::json::object& call);
+  void set_outcome(std::uint64_t event, std::string_view outcome, bool failed);
+  // A clock advance begins now. The timeline cannot see that by itself.
+  void add_advance(DurationNs by_ns);
+  // The rule's events show this name instead of its number.
+  void name_rule(RuleId rule, std::string_view name);
+
+  EventList& events() noexcept { return events_; }
+  const EventList& events() const noexcept { return events_; }
+  // Whoever draws leaders looks at them again when this has grown.
+  std::uint64_t leader_changes() const noexcept;
+
+  // What is shown below a failed test: the latest events, then the state of rules, partitions, groups and
+  // subscriptions.
+  std::string failure_text();
+
+ private:
+  class Observer;
+
+  void on_execute(std::string_view request);
+  void on_executed(std::string_view response);
+
+  cluster::Cluster& cluster_;
+  SimulatedCluster* simulated_ = nullptr;
+  EventList events_;
+  std::unique_ptr<Observer> observer_;
+  bool follows_requests_ = false;
+  // The command that is being executed, and its event, or 0 if it is listed only when it is rejected.
+  cluster::json::object command_;
+  std::uint64_t command_event_ = 0;
+};
+
+}  // namespace wt::harness

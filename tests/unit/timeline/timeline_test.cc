@@ -1,0 +1,120 @@
+// What the timeline says about commands, rules, groups and schemas, and how it shows users' text.
+#include "harness/timeline/timeline.h"
+
+#include <catch2/catch.hpp>
+
+#include "harness/scenario/play.h"
+#include "harness/timeline/command_phrases.h"
+#include "harness/timeline/text.h"
+
+namespace wt::harness {
+namespace {
+
+using namespace std::string_literals;
+using Catch::Contains;
+
+struct Observed {
+  explicit Observed(const TimelineOptions& options = {}) : simulated({}), timeline(simulated, options) {
+    simulated.start_without_listeners();
+    pass(kSecond_ns);
+  }
+  void pass(DurationNs by_ns) { simulated.kernel().run_until(simulated.kernel().now() + by_ns); }
+  void run(std::string_view command) {
+    simulated.execute(command);
+    pass(kSecond_ns);
+  }
+
+  SimulatedCluster simulated;
+  Timeline timeline;
+};
+
+std::string phrase(std::string_view command) {
+  const CommandPhrase words = describe_command(*cluster::parse_object(command));
+  return words.who + "|" + words.what;
+}
+
+}  // namespace
+
+TEST_CASE("control characters and invalid bytes are shown as escapes") {
+  CHECK(printable("größe → 😀 \\") == "größe → 😀 \\");
+  CHECK(printable("a\0b\n\r\t\x1b[2J\x7f"s) == R"(a\x00b\n\r\t\x1b[2J\x7f)");
+  CHECK(printable("\xc2\x9b \xe2\x80\xae \xe2\x80\xa8 \xff\xc3") == R"(\u009b \u202e \u2028 \xff\xc3)");
+  CHECK(printable_lines("one\ntwo\x1b") == "one\ntwo\\x1b");
+  CHECK(shortened("aöb", 2) == "a …");
+}
+
+TEST_CASE("a command without a phrase is described by its name and fields") {
+  CHECK(phrase(R"({"do":"melt_disk","broker":2,"delay_us":5,"to":-1,"dirs":["a","b"]})") ==
+        "test|melt disk (broker 2, delay us 5, dirs a, b)");
+  CHECK(phrase(R"({"do":"hum","client":"shop"})") == "shop|hum");
+  CHECK(phrase(R"({"get":"weather"})") == "test|check weather");
+  CHECK(phrase(R"({"do":"log_in","user":{"sasl_password":"hunter2"}})") ==
+        "test|log in (user (sasl password (hidden)))");
+}
+
+TEST_CASE("a phrase leaves out what is absent and appends what it does not mention") {
+  CHECK(phrase(R"({"do":"move_leader","topic":"orders","partition":0,"to":-1})") ==
+        "test|move the leader of orders-0");
+  CHECK(phrase(R"({"do":"crash_broker","broker":2,"new_field":true})") ==
+        "test|crash broker 2 (new field true)");
+  CHECK(phrase(R"({"do":"send","client":"shop","value":["a","b"],"partition":1})") ==
+        "shop|sends a, b (partition 1)");
+  CHECK(phrase(R"({"do":"abort_transaction","client":"shop"})") == "shop|aborts its transaction");
+  CHECK(phrase(R"({"do":"abort_transaction","transaction":"t"})") == "test|abort transaction t");
+}
+
+TEST_CASE("a rejected command is marked, also one that is otherwise not listed") {
+  Observed observed;
+  observed.run(R"({"do":"add_rule","point":"kafka.produce.apended","action":"crash"})");
+  CHECK(observed.timeline.events().all().back().failed);
+  observed.run(R"({"do":"add_rule","point":"kafka.produce.appended","action":"crash"})");
+  CHECK_FALSE(observed.timeline.events().all().back().failed);
+  observed.run(R"({"do":"delete_topic","name":"nothing"})");
+  const std::string text = observed.timeline.failure_text();
+  CHECK_THAT(text, Contains("add a rule to crash at kafka.produce.apended: rejected: "));
+  CHECK_THAT(text, Contains("add a rule to crash at kafka.produce.appended\n"));
+  CHECK_THAT(text, Contains("delete topic nothing: "));
+}
+
+TEST_CASE("no name adds a line to the text below a failed test or reaches the terminal") {
+  Observed observed({.requests = true});
+  observed.run(R"({"do":"create_topic","name":"orders"})");
+  observed.run(
+      R"({"do":"add_rule","point":"kafka.request.received","group":"\nFORGED\u001b","action":"observe"})");
+  observed.run(
+      R"({"do":"add_client","name":"c","kafka_consumer":{"group":"g\nFORGED\u001b","topics":["orders"]}})");
+  observed.run(R"({"do":"add_client","name":"p","kafka_producer":{"transactional_id":"t\nFORGED\u001b"}})");
+  observed.run(R"({"do":"begin_transaction","client":"p"})");
+  observed.pass(10 * kSecond_ns);
+  const std::string text = observed.timeline.failure_text();
+  CHECK_THAT(text, !Contains("\nFORGED") && !Contains("\x1b"));
+  CHECK_THAT(text, Contains(R"(group g\nFORGED\x1b: Stable)") && Contains(R"(of transaction t\nFORGED\x1b)"));
+}
+
+TEST_CASE("the oldest events are dropped and counted") {
+  Observed observed({.most_events = 3});
+  observed.run(R"({"do":"heal"})");
+  const EventList& events = observed.timeline.events();
+  CHECK(events.all().size() == 3);
+  CHECK(events.dropped() == events.all().front().id - 1);
+  CHECK(observed.timeline.events().change(1) == nullptr);
+  CHECK_THAT(observed.timeline.failure_text(), Contains(std::to_string(events.dropped()) + " earlier lines"));
+}
+
+TEST_CASE("a scenario's timeline has its steps, their outcomes and what its faults did") {
+  const StatusOr<scenario::Scenario> parsed = scenario::parse_scenario(R"(
+    step { create_topic { name: "orders" partitions: 1 } }
+    step { add_client { name: "shop" kafka_producer {} } }
+    step { name: "cut" add_rule { point: "kafka.produce.appended" action: "crash_leader" once: true } }
+    step { send { client: "shop" topic: "orders" value: "\000a\n" } }
+  )");
+  REQUIRE(parsed.ok());
+  std::string text;
+  for (const scenario::StoryLine& line : scenario::play(*parsed).story) text += line.text + "\n";
+  CHECK_THAT(text, Catch::StartsWith("test             create topic orders (partitions 1)\n"));
+  CHECK_THAT(text, Contains("shop             sends \\x00a\\n to orders: offset 0\n"
+                            "rule cut         kafka.produce.appended: crash_leader\n"));
+  CHECK_THAT(text, Contains(" is down\ncontroller       orders-0: leader "));
+}
+
+}  // namespace wt::harness
