@@ -1,16 +1,22 @@
 #include "sim/registry/formats.h"
 
-#include <string>
-
+#include "sim/registry/avro/avro.h"
+#include "sim/registry/json_schema/json_schema.h"
 #include "sim/registry/protobuf/protobuf.h"
 
 namespace wt::registry {
 
 StatusOr<SchemaPtr> parse_schema(SchemaType type, std::string_view text,
                                  std::span<const ResolvedReference> references) {
-  if (type == SchemaType::protobuf) return parse_protobuf(text, references);
-  return make_status(StatusCode::kInvalidArgument,
-                     "The type " + std::string(type_name(type)) + " is not supported.");
+  switch (type) {
+    case SchemaType::avro:
+      return parse_avro(text, references);
+    case SchemaType::json:
+      return parse_json_schema(text, references);
+    case SchemaType::protobuf:
+      break;
+  }
+  return parse_protobuf(text, references);
 }
 
 }  // namespace wt::registry

@@ -1,0 +1,1 @@
+wt_fuzz(registry registry_fuzz.cc DEPS registry)
