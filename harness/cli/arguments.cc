@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <charconv>
 
+#include "harness/cli/help_formatter.h"
 #include "harness/cli/scenario_arguments.h"
 #include "sim/formats/token/token.h"
 
@@ -60,25 +61,27 @@ constexpr const char* kServeExamples =
     "  wavetank serve --set num.partitions=6 --set auto.create.topics.enable=false\n"
     "  wavetank serve --topic orders -- pytest tests/\n"
     "\n"
-    "The first line on standard output is one JSON object with all addresses; it is there once clients\n"
-    "can connect. SIGTERM and SIGINT end the program and complete the recording.\n"
+    "Once clients can connect, the first line on standard output is a JSON object with all addresses.\n"
+    "SIGTERM and SIGINT stop the cluster and complete the recording.\n"
     "\n"
-    "With '-- COMMAND' the command runs beside the cluster and finds the addresses in its environment:\n"
+    "With '-- COMMAND', the command runs against the cluster and finds the addresses in its environment:\n"
     "KAFKA_BOOTSTRAP_SERVERS, SPRING_KAFKA_BOOTSTRAP_SERVERS, PULSAR_SERVICE_URL, SCHEMA_REGISTRY_URL and\n"
-    "WAVETANK_CONTROL. The cluster ends with it, and its exit code is the program's.";
+    "WAVETANK_CONTROL. The cluster stops when the command exits, and wavetank exits with the command's code.";
 
 constexpr const char* kReplayExamples =
     "Examples:\n"
     "  wavetank replay run.wtj\n"
     "  wavetank replay run.wtj --json\n"
     "\n"
-    "Exit code 0: all came out as recorded; the hash is printed. 3: something differs; the first\n"
-    "difference is printed. 4: the recording is damaged, partial or not there.";
+    "Exit codes:\n"
+    "  0  The replay matched the recording. The trace hash is printed.\n"
+    "  3  The replay diverged. The first difference is printed.\n"
+    "  4  The recording is missing, damaged or partial.";
 
 constexpr const char* kDemoExamples =
     "Examples:\n"
-    "  wavetank demo          the story, then the cluster serves until Ctrl-C\n"
-    "  wavetank demo --once   the story only; exit code 1 when something was not as promised";
+    "  wavetank demo          Run the demo, then keep the cluster running until Ctrl-C.\n"
+    "  wavetank demo --once   Run the demo and exit. The exit code is 1 if one of its checks failed.";
 
 constexpr const char* kInspectExamples =
     "Examples:\n"
@@ -90,23 +93,33 @@ constexpr const char* kReportExamples =
     "Examples:\n"
     "  wavetank report run.wtj -o run.html";
 
+// Adds an option whose value `--help` shows as `placeholder`.
+template <class Value>
+CLI::Option* add_value(CLI::App& app, const char* name, const char* placeholder, Value& value,
+                       const char* help) {
+  return app.add_option(name, value, help)->option_text(placeholder);
+}
+
 void add_security(CLI::App& app, ServeFlags& flags) {
-  app.add_option("--security-protocol", flags.protocol, "How clients connect")
+  app.option_defaults()->group("Security");
+  add_value(app, "--security-protocol", "NAME", flags.protocol, "PLAINTEXT, SASL_PLAINTEXT, SSL or SASL_SSL")
       ->check(CLI::IsMember({"PLAINTEXT", "SASL_PLAINTEXT", "SSL", "SASL_SSL"}))
       ->capture_default_str();
-  app.add_option("--sasl-user", flags.users, "A user, NAME:PASSWORD (repeatable)");
-  app.add_option("--token-key", flags.token_key,
-                 "Secret, or public key (PEM), of the tokens by which clients of both protocols log in");
-  app.add_option("--anonymous-role", flags.anonymous_role,
-                 "Role of Pulsar's clients that do not log in, as anonymousUserRole; refused by default");
-  app.add_option("--sasl-mechanisms", flags.mechanisms,
-                 "Of PLAIN,SCRAM-SHA-256,SCRAM-SHA-512; all by default")
+  add_value(app, "--sasl-user", "NAME:PASSWORD", flags.users, "Add a user. Repeatable");
+  add_value(app, "--sasl-mechanisms", "LIST", flags.mechanisms,
+            "Enable only some of PLAIN,SCRAM-SHA-256,SCRAM-SHA-512")
       ->delimiter(',');
-  app.add_option("--tls-cert", flags.tls.certificate_file,
-                 "Server certificate (PEM); made at the start by default");
-  app.add_option("--tls-key", flags.tls.key_file, "Its key (PEM)");
-  app.add_option("--tls-ca", flags.tls.client_ca_file, "Who signs the certificates of clients (PEM)");
-  app.add_option("--tls-client-auth", flags.client_auth, "Whether clients are asked for certificates")
+  add_value(app, "--token-key", "KEY", flags.token_key,
+            "Secret or PEM public key that verifies clients' tokens");
+  add_value(app, "--anonymous-role", "ROLE", flags.anonymous_role,
+            "Role of Pulsar clients that do not authenticate. Without it, they are rejected");
+  add_value(app, "--tls-cert", "FILE", flags.tls.certificate_file,
+            "PEM server certificate. Without it, one is generated");
+  add_value(app, "--tls-key", "FILE", flags.tls.key_file, "PEM private key of the server certificate");
+  add_value(app, "--tls-ca", "FILE", flags.tls.client_ca_file,
+            "PEM certificate authority for client certificates");
+  add_value(app, "--tls-client-auth", "MODE", flags.client_auth,
+            "Client certificates: none, requested or required")
       ->check(CLI::IsMember({"none", "requested", "required"}))
       ->capture_default_str();
 }
@@ -132,11 +145,15 @@ Status take_security(const ServeFlags& flags, SessionOptions& session) {
   for (const std::string& user : flags.users) {
     if (Status added = cluster::add_user(security, user); !added.ok()) return added;
   }
+  if (!flags.token_key.empty() && !security.sasl()) {
+    return make_status(StatusCode::kInvalidArgument,
+                       "--token-key needs --security-protocol SASL_PLAINTEXT or SASL_SSL.");
+  }
   if (!flags.token_key.empty()) security.users[std::string(kTokenPrefix)] = flags.token_key;
   if (!flags.anonymous_role.empty()) {
     if (flags.token_key.empty())
       return make_status(StatusCode::kInvalidArgument,
-                         "--anonymous-role needs --token-key: without it nobody logs in.");
+                         "--anonymous-role needs --token-key: without it, no client authenticates.");
     security.users[std::string(kAnonymousUser)] = flags.anonymous_role;
   }
   const bool wants_tls = !flags.tls.certificate_file.empty() || !flags.tls.key_file.empty() ||
@@ -152,84 +169,104 @@ Status take_security(const ServeFlags& flags, SessionOptions& session) {
   return ok_status();
 }
 
-void add_serve(CLI::App& app, ServeFlags& flags) {
-  app.footer(kServeExamples);
-  app.add_option("--brokers", flags.brokers, "Number of brokers")
+void add_cluster(CLI::App& app, ServeFlags& flags) {
+  app.option_defaults()->group("Cluster");
+  app.add_option("--brokers", flags.brokers, "Number of brokers, from 1 to 64")
       ->check(CLI::Range(1, 64))
       ->capture_default_str();
-  app.add_option("--first-broker-id", flags.first_broker_id, "Id of the first broker; the others follow")
+  app.add_option("--first-broker-id", flags.first_broker_id, "Id of the first broker. The others count up")
       ->check(CLI::Range(0, 1'000'000))
       ->capture_default_str();
-  app.add_option("--port", flags.port,
-                 "Port of the first broker, the others on the next ones; 0: any free ports")
-      ->check(CLI::Range(0, 65'535))
+  add_value(app, "--cluster-id", "ID", flags.cluster_id,
+            "Cluster id. Without it, one is derived from the seed");
+  add_value(app, "--profile", "NAME", flags.profile, "Kafka release to behave like, such as kafka-4.4");
+  add_value(app, "--feature", "NAME=LEVEL", flags.features,
+            "Set a feature level, such as group.version=0. Repeatable");
+  add_value(app, "--set", "KEY=VALUE", flags.settings,
+            "Set a broker config, as in server.properties. Repeatable");
+  app.add_flag("--advertise-only-implemented", flags.advertise_only_implemented,
+               "Advertise only the Kafka APIs that Wavetank implements");
+
+  app.option_defaults()->group("Topics");
+  add_value(app, "--topic", "NAME[:PARTITIONS[:REPLICAS]]", flags.topics,
+            "Create a topic at the start. Repeatable");
+  app.add_option("--partitions", flags.partitions, "Partitions of a topic that is created without a count")
+      ->check(CLI::Range(1, 100'000))
       ->capture_default_str();
-  app.add_option("--pulsar-port", flags.pulsar_port, "The same for Pulsar clients")->capture_default_str();
-  app.add_option("--admin-port", flags.admin_port, "The same for Pulsar's admin interface")
+  auto* create =
+      app.add_flag("--auto-create", flags.auto_create, "Create topics on first use, which is the default");
+  app.add_flag_callback(
+         "--no-auto-create", [&flags] { flags.auto_create = false; }, "Do not create topics on first use")
+      ->excludes(create);
+  app.add_option("--keep-bytes", flags.kept_bytes,
+                 "Keep at most this many bytes in each partition. 0 keeps all")
+      ->check(CLI::NonNegativeNumber)
       ->capture_default_str();
-  app.add_option("--registry-port", flags.registry_port, "Port of the schema registry; 0: any free one")
-      ->check(CLI::Range(0, 65'535));
-  app.add_option("--pulsar-schema-rules", flags.pulsar_schema_rules,
-                 "Whose defaults apply to Pulsar's schemas while no compatibility strategy is set")
+
+  app.option_defaults()->group("Pulsar");
+  add_value(app, "--pulsar-schema-rules", "NAME", flags.pulsar_schema_rules,
+            "Whose schema defaults apply while no compatibility strategy is set: streamnative or apache")
       ->check(CLI::IsMember({"streamnative", "apache"}))
       ->capture_default_str();
-  app.add_option("--control-port", flags.control_port, "Port of the control API; 0: any free one")
-      ->check(CLI::Range(0, 65'535))
+  app.add_flag("--strict-entry-format", flags.strict_entry_format,
+               "Reject Pulsar producers on topics with the entry format kafka");
+  app.add_flag(
+      "--ursa", flags.ursa,
+      "Imitate StreamNative's Ursa engine: the entry format pulsar_non_batched means pulsar, and topic "
+      "statistics omit Kafka clients");
+}
+
+void add_network(CLI::App& app, ServeFlags& flags) {
+  app.option_defaults()->group("Network (a port that is 0 or not given is any free one)");
+  const auto add_port = [&app](const char* name, std::uint16_t& port, const char* help) {
+    add_value(app, name, "PORT", port, help)->check(CLI::Range(0, 65'535));
+  };
+  add_port("--port", flags.port, "Kafka port of the first broker. The other brokers take the next ports");
+  add_port("--pulsar-port", flags.pulsar_port, "Pulsar port of the first broker");
+  add_port("--admin-port", flags.admin_port, "Pulsar admin port of the first broker");
+  add_port("--registry-port", flags.registry_port, "Port of the schema registry");
+  add_port("--control-port", flags.control_port, "Port of the control API and the live page");
+  add_value(app, "--listen", "ADDRESS", flags.listen, "Address to listen on. Use 0.0.0.0 in a container")
       ->capture_default_str();
-  app.add_option("--listen", flags.listen, "Address to listen on; 0.0.0.0: all, as in a container")
-      ->capture_default_str();
-  app.add_option(
-      "--advertise", flags.advertise,
-      "HOST[:PORT] that clients are told, where they come through a proxy or from elsewhere; the port is "
-      "that of the first broker");
-  app.add_option("--seed", flags.seed, "Seed of everything random")
+  add_value(
+      app, "--advertise", "HOST[:PORT]", flags.advertise,
+      "Address that clients are told to use, for example behind a proxy. The port is the first broker's");
+}
+
+void add_simulation(CLI::App& app, ServeFlags& flags) {
+  app.option_defaults()->group("Time and faults");
+  app.add_option("--seed", flags.seed, "Seed of all random choices")
       ->check([](const std::string& text) {
         return std::string(text.starts_with('-') ? "A seed is not negative." : "");
       })
       ->capture_default_str();
-  app.add_option("--clock", flags.clock,
-                 "flow: time follows the wall clock; frozen: it moves on advance only")
+  add_value(app, "--clock", "MODE", flags.clock,
+            "flow follows the wall clock, and frozen moves only when advanced")
       ->check(CLI::IsMember({"flow", "frozen"}))
       ->capture_default_str();
-  app.add_option("--rate", flags.rate, "How much faster than the wall clock time flows")
+  add_value(app, "--rate", "FACTOR", flags.rate, "Speed of the flowing clock relative to the wall clock")
       ->check(CLI::Range(0.001, 1'000'000.0))
       ->capture_default_str();
-  app.add_option("--partitions", flags.partitions, "Partitions of a topic that is created without a count")
-      ->check(CLI::Range(1, 100'000))
-      ->capture_default_str();
-  auto* create = app.add_flag("--auto-create", flags.auto_create);
-  create->description("Create topics when they are first used: the default");
-  app.add_flag_callback(
-         "--no-auto-create", [&flags] { flags.auto_create = false; }, "Do not create topics by themselves")
-      ->excludes(create);
-  app.add_option("--set", flags.settings, "A broker config, KEY=VALUE as in server.properties (repeatable)");
-  app.add_option("--feature", flags.features,
-                 "A level of a feature to begin with, NAME=LEVEL such as group.version=0 (repeatable)");
-  app.add_option("--topic", flags.topics,
-                 "A topic to begin with, NAME[:PARTITIONS[:REPLICATION]] (repeatable)");
-  auto* record = app.add_option("--record", flags.record, "Write the recording to this file");
-  app.add_flag("--no-record", flags.no_record, "Record nothing")->excludes(record);
-  app.add_option("--profile", flags.profile, "Release to behave like, such as kafka-4.4");
-  app.add_option("--cluster-id", flags.cluster_id, "Cluster id; drawn from the seed by default");
-  app.add_option("--keep-bytes", flags.kept_bytes,
-                 "Of each partition at most so many; the oldest records go when there are more. 0: all stay")
-      ->check(CLI::NonNegativeNumber)
-      ->capture_default_str();
-  app.add_flag("--advertise-only-implemented", flags.advertise_only_implemented,
-               "Tell clients only of the APIs that there are");
-  app.add_flag("--ursa", flags.ursa,
-               "As on StreamNative's engine Ursa: the format pulsar_non_batched means pulsar, and the "
-               "statistics of topics lack Kafka's clients");
-  app.add_flag("--strict-entry-format", flags.strict_entry_format,
-               "Refuse Pulsar producers on topics in the format kafka");
   app.add_flag("--crash-by-session", flags.crash_by_session,
-               "A crashed broker is missed when its session expires, not at once");
-  app.add_flag("--real-delays", flags.real_delays, "Links between brokers and services take time");
-  add_security(app, flags);
-  app.add_option("--ready-file", flags.ready_file, "Write the first line of output to this file as well");
-  app.add_flag("--follow", flags.follow, "Tell on standard error what happens, as it happens");
+               "Detect a crashed broker when its session expires, instead of at once");
+  app.add_flag("--real-delays", flags.real_delays, "Add realistic latency between brokers and services");
+
+  app.option_defaults()->group("Recording and output");
+  auto* record = add_value(app, "--record", "FILE", flags.record, "Record the run to this file");
+  app.add_flag("--no-record", flags.no_record, "Record nothing, which is the default")->excludes(record);
+  app.add_flag("--follow", flags.follow, "Print the event timeline to standard error as it happens");
+  add_value(app, "--ready-file", "FILE", flags.ready_file,
+            "Also write the first line of output to this file");
   app.add_flag("--exit-with-parent", flags.exit_with_parent,
-               "End when the process that started this one has ended, however it did");
+               "Exit when the parent process exits or is killed");
+}
+
+void add_serve(CLI::App& app, ServeFlags& flags) {
+  app.footer(kServeExamples);
+  add_cluster(app, flags);
+  add_network(app, flags);
+  add_simulation(app, flags);
+  add_security(app, flags);
 }
 
 bool is_bare_topic_name(const std::string& name) {
@@ -327,7 +364,7 @@ bool has_command(const CLI::App& app, const std::string& name) {
 Arguments usage_error(std::string sentence) {
   Arguments out;
   out.exit_code = kExitUsage;
-  out.error = "wavetank: " + std::move(sentence) + "\nRun 'wavetank --help' for what there is.\n";
+  out.error = "wavetank: " + std::move(sentence) + "\nRun 'wavetank --help' for usage.\n";
   return out;
 }
 
@@ -360,8 +397,10 @@ StatusOr<TopicArgument> parse_topic(const std::string& text) {
 }
 
 Arguments parse_arguments(std::vector<std::string> arguments) {
-  CLI::App app("A Kafka and Pulsar cluster in one process, with a clock and faults that the test owns.",
+  CLI::App app("A Kafka and Pulsar cluster in one process, with a clock and faults that your test controls.",
                "wavetank");
+  app.formatter(std::make_shared<HelpFormatter>());
+  app.group("Commands");
   app.require_subcommand(1);
   app.footer(
       "Examples:\n  wavetank demo\n  wavetank serve --topic orders:3:3\n  wavetank run scenarios/\n"
@@ -372,25 +411,27 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
   CLI::App& serve_app =
       *app.add_subcommand("serve", "Run a cluster for clients to connect to, with a control API");
   add_serve(serve_app, serve);
-  CLI::App& replay_app = *app.add_subcommand("replay", "Repeat a recorded run without sockets and compare");
+  CLI::App& replay_app =
+      *app.add_subcommand("replay", "Replay a recorded run without sockets, and compare the results");
   replay_app.footer(kReplayExamples);
   replay_app.add_option("file", out.replay.file, "The recording")->required();
-  replay_app.add_flag("--json", out.replay.json, "Answer as one JSON object");
-  CLI::App& demo_app = *app.add_subcommand("demo", "Play a short story that shows what Wavetank does");
+  replay_app.add_flag("--json", out.replay.json, "Print the result as one JSON object");
+  CLI::App& demo_app = *app.add_subcommand("demo", "Run a short demo of what Wavetank does");
   demo_app.footer(kDemoExamples);
-  demo_app.add_flag("--once", out.demo.once, "End after the story");
+  demo_app.add_flag("--once", out.demo.once, "Exit after the demo");
   CLI::App& inspect_app = *app.add_subcommand("inspect", "Print the entries of a recording as text");
   inspect_app.footer(kInspectExamples);
   inspect_app.add_option("file", out.inspect.file, "The recording")->required();
-  auto* most = inspect_app.add_option("--most", out.inspect.most, "Print at most so many entries");
-  inspect_app.add_flag("--story", out.inspect.story, "Tell what happened instead, for people")
+  auto* most = inspect_app.add_option("--most", out.inspect.most, "Print at most this many entries");
+  inspect_app.add_flag("--story", out.inspect.story, "Print the event timeline instead of the entries")
       ->excludes(most);
-  CLI::App& report_app =
-      *app.add_subcommand("report", "Make a page of a recording: who asked what, and what came of it");
+  CLI::App& report_app = *app.add_subcommand("report", "Write the timeline of a recording as an HTML page");
   report_app.footer(kReportExamples);
   report_app.add_option("file", out.report.file, "The recording")->required();
-  report_app.add_option("-o,--out", out.report.out,
-                        "The page to write; by default the recording's name with .html");
+  report_app
+      .add_option("-o,--out", out.report.out,
+                  "The page to write. Without it, the recording's name with .html is used")
+      ->option_text("FILE");
   add_scenario_commands(app, out);
   CLI::App& version_app = *app.add_subcommand("version", "Print the version");
   version_app.footer("Examples:\n  wavetank version");

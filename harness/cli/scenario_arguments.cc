@@ -10,10 +10,13 @@ constexpr const char* kRunExamples =
     "  wavetank run --schema\n"
     "  wavetank run --sockets leader_dies.textproto -- pytest tests/\n"
     "\n"
-    "Exit code 0: all went as told. 1: something was otherwise. 3: played again, it went another way.\n"
-    "4: a file is damaged, not there or cannot be written. 5: an invariant was violated, or clients saw what "
-    "must never be.\n"
-    "6: something never ended. Of several files the highest code counts.";
+    "Exit codes (with several files, the highest one):\n"
+    "  0  The scenario passed.\n"
+    "  1  An expectation failed.\n"
+    "  3  The run was not deterministic.\n"
+    "  4  A file is missing or damaged, or cannot be written.\n"
+    "  5  An invariant or a safety check failed.\n"
+    "  6  A liveness check failed.";
 
 constexpr const char* kFuzzExamples =
     "Examples:\n"
@@ -24,35 +27,36 @@ constexpr const char* kFuzzExamples =
     "  wavetank fuzz --seeds 1000000 --shard 3/64 --json > 3.jsonl\n"
     "  wavetank fuzz --merge *.jsonl\n"
     "\n"
-    "What fails is grouped by what was violated; the first run of each group is made small and written to "
-    "a\n"
-    "scenario file, for 'wavetank run'. Exit codes are those of 'run', the highest one counts; 7: the "
-    "process\n"
-    "that played a run died; 143: SIGTERM has cut the search short.";
+    "Failures are grouped by the check that failed. The first run of each group is shrunk and written as a\n"
+    "scenario file for 'wavetank run'. The exit code is the highest one of 'run' among the failures, 7 if a\n"
+    "worker process died, or 143 if SIGTERM ended the search.";
 
 void add_fuzz(CLI::App& app, FuzzArguments& out) {
-  CLI::App& fuzz_app = *app.add_subcommand("fuzz", "Search for mistakes: many runs with faults, each judged");
+  CLI::App& fuzz_app =
+      *app.add_subcommand("fuzz", "Search for bugs by checking many runs with injected faults");
   fuzz_app.footer(kFuzzExamples);
-  CLI::Option_group& what = *fuzz_app.add_option_group("What is played");
-  CLI::Option* const sweep = what.add_flag(
-      "--sweep", out.sweep, "Every single fault once: each point, each action, some of the passes");
+  CLI::Option_group& what = *fuzz_app.add_option_group("What to run (choose one)");
+  CLI::Option* const sweep =
+      what.add_flag("--sweep", out.sweep, "Inject one fault per run, for every fault point and action");
   CLI::Option* const seeds =
-      what.add_option("--seeds", out.seeds, "So many random plans")->check(CLI::PositiveNumber);
-  what.add_option("--merge", out.merged,
-                  "Nothing: sums up what the parts of a search have answered with --json");
+      what.add_option("--seeds", out.seeds, "Run this many generated scenarios")->check(CLI::PositiveNumber);
+  what.add_option("--merge", out.merged, "Run nothing, and merge the --json outputs of several shards")
+      ->option_text("FILE...");
   what.require_option(1);
-  fuzz_app.add_option("--passes", out.passes, "With --sweep: so many passes of each point")
+  fuzz_app
+      .add_option("--passes", out.passes, "With --sweep, how many occurrences of each fault point to try")
       ->check(CLI::Range(1, 1000))
       ->capture_default_str()
       ->needs(sweep);
-  fuzz_app.add_option("--workload", out.workload, "With --sweep: a scenario file with what clients do")
+  fuzz_app.add_option("--workload", out.workload, "With --sweep, a scenario file to use as the workload")
+      ->option_text("FILE")
       ->needs(sweep);
-  fuzz_app.add_option("--first", out.first_seed, "With --seeds: the first of them")
+  fuzz_app.add_option("--first", out.first_seed, "With --seeds, the first seed")
       ->capture_default_str()
       ->needs(seeds);
   CLI::Option* const guided = fuzz_app.add_flag(
       "--guided", out.guided,
-      "With --seeds: go on from plans that brought the cluster to something new. For long searches");
+      "With --seeds, mutate the scenarios that reached new states. This suits long searches");
   guided->needs(seeds);
   fuzz_app
       .add_option_function<std::string>(
@@ -68,54 +72,64 @@ void add_fuzz(CLI::App& app, FuzzArguments& out) {
             if (!whole || out.shard >= out.shards)
               throw CLI::ValidationError("--shard", "'" + text + "' is no part such as 0/8 … 7/8");
           },
-          "Only this part of all runs, for many machines: 0/8 to 7/8")
+          "Run only shard I of N, such as 0/8 to 7/8, to spread a search over machines")
+      ->option_text("I/N")
       ->excludes(guided);
-  fuzz_app.add_option("--jobs", out.jobs, "Processes at once; by default one for each core")
+  fuzz_app
+      .add_option("--jobs", out.jobs, "Number of worker processes. Without it, there is one for each core")
       ->check(CLI::Range(0, 1024));
   fuzz_app
-      .add_option("--twice-every", out.twice_every,
-                  "Of so many runs one is played again and must go the same way; 1: each")
+      .add_option("--twice-every", out.twice_every, "Repeat every Nth run to check that it is deterministic")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1} << 32))
       ->capture_default_str();
-  fuzz_app.add_option("--time", out.time_s, "End after so many seconds")->check(CLI::Range(0, 864'000));
-  fuzz_app.add_flag("--stop", out.stop, "End with the first failure");
-  fuzz_app.add_option("--shrink", out.shrinking_runs, "Play at most so many runs to make a failure small")
+  fuzz_app.add_option("--time", out.time_s, "Stop after this many seconds")
+      ->option_text("SECONDS")
+      ->check(CLI::Range(0, 864'000));
+  fuzz_app.add_flag("--stop", out.stop, "Stop at the first failure");
+  fuzz_app.add_option("--shrink", out.shrinking_runs, "Spend at most this many runs on shrinking a failure")
       ->check(CLI::Range(0, 100'000))
       ->capture_default_str();
-  fuzz_app.add_option("--out", out.out, "Folder for the scenarios of what is found")->capture_default_str();
-  fuzz_app.add_flag("--json", out.json, "Answer as JSON objects: one for each finding, one at the end");
+  fuzz_app.add_option("--out", out.out, "Folder for the scenario files of failures")
+      ->option_text("FOLDER")
+      ->capture_default_str();
+  fuzz_app.add_flag("--json", out.json, "Print one JSON object for each failure, and one summary");
 }
 
 }  // namespace
 
 void add_scenario_commands(CLI::App& app, Arguments& out) {
-  CLI::App& run_app = *app.add_subcommand("run", "Play scenario files in virtual time, each twice");
+  CLI::App& run_app = *app.add_subcommand("run", "Run scenario files in virtual time, each twice");
   run_app.footer(kRunExamples);
   CLI::Option* const files = run_app.add_option("file", out.run.files, "Scenario files, or folders of them");
-  run_app.add_flag("--story", out.run.story, "Tell what happened also when all went well");
-  run_app.add_flag("--trace", out.run.trace, "Print the last events of a run that went wrong");
-  run_app.add_flag("--json", out.run.json, "Answer as one JSON object a file");
-  run_app.add_flag("--schema", out.run.schema, "Print what a scenario file may say")->excludes(files);
+  run_app.add_flag("--story", out.run.story, "Print the event timeline even if the scenario passes");
+  run_app.add_flag("--trace", out.run.trace, "Print the last events of a run that failed");
+  run_app.add_flag("--json", out.run.json, "Print one JSON object for each file");
+  run_app.add_flag("--schema", out.run.schema, "Print the Protobuf definition of scenario files")
+      ->excludes(files);
   run_app.add_flag("--sockets", out.run.sockets,
-                   "Play one file once, in real time and behind sockets, with clients of yours: those that "
-                   "'-- COMMAND' starts,\nor whoever connects to the addresses of the first line");
-  run_app.add_option("--record", out.run.record,
-                     "Write a recording of one file, for 'wavetank replay' and 'report'");
-  CLI::App& explain_app = *app.add_subcommand("explain", "Tell scenario files in words");
+                   "Run one file once, in real time and with sockets, for your own clients: those that "
+                   "'-- COMMAND' starts, or any that connect to the addresses in the first line of output");
+  run_app
+      .add_option("--record", out.run.record,
+                  "Write a recording of one file, for 'wavetank replay' and 'report'")
+      ->option_text("FILE");
+  CLI::App& explain_app = *app.add_subcommand("explain", "Describe scenario files in plain sentences");
   explain_app.footer("Examples:\n  wavetank explain scenarios/zombie_producer.textproto");
   explain_app.add_option("file", out.run.files, "Scenario files, or folders of them")->required();
-  CLI::App& format_app = *app.add_subcommand("fmt", "Bring scenario files into the usual form");
+  CLI::App& format_app = *app.add_subcommand("fmt", "Format scenario files");
   format_app.footer("Examples:\n  wavetank fmt scenarios/\n  wavetank fmt --check scenarios/");
   format_app.add_option("file", out.format.files, "Scenario files, or folders of them")->required();
-  format_app.add_flag("--check", out.format.check, "Only say which are not, with exit code 1");
-  CLI::App& judge_app = *app.add_subcommand("judge", "Judge what clients of any cluster have seen");
+  format_app.add_flag("--check", out.format.check,
+                      "Change nothing. List the unformatted files, and exit with 1 if there are any");
+  CLI::App& judge_app =
+      *app.add_subcommand("judge", "Check the history that clients of any cluster have recorded");
   judge_app.footer(
       "Examples:\n  wavetank judge history.jsonl\n  wavetank judge - < history.jsonl\n"
       "\n"
-      "A history has one JSON object a line, in the order in which things happened: docs/scenarios.md.\n"
-      "Exit code 0: nothing is wrong. 4: the history is damaged. 5: clients saw what must never be.");
+      "A history has one JSON object per line, in the order of the events.\n"
+      "The exit code is 0 if all checks pass, 4 if the history is damaged, and 5 if a safety check fails.");
   judge_app.add_option("file", out.judge.file, "The history; '-' is standard input")->required();
-  judge_app.add_flag("--json", out.judge.json, "Answer as one JSON object");
+  judge_app.add_flag("--json", out.judge.json, "Print the result as one JSON object");
   add_fuzz(app, out.fuzz);
 }
 

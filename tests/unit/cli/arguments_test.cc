@@ -185,6 +185,41 @@ TEST_CASE("every command has help with examples") {
   CHECK(parse({"serve", "--help"}).out.find("{false}") == std::string::npos);
 }
 
+TEST_CASE("help groups the options and shows nothing of the parser") {
+  for (const char* command : {"serve", "replay", "inspect", "report", "run", "fmt", "judge", "fuzz"}) {
+    const std::string help = parse({command, "--help"}).out;
+    INFO(help);
+    for (const char* internal :
+         {" TEXT", "UINT", "INT in", "Excludes:", "Needs:", "Option Group", "Positionals"})
+      CHECK(help.find(internal) == std::string::npos);
+  }
+  const std::string help = parse({"serve", "--help"}).out;
+  CHECK(help.find("\nSecurity:\n  --security-protocol NAME") != std::string::npos);
+  CHECK(help.find("Number of brokers, from 1 to 64. Default: 3.") != std::string::npos);
+}
+
+TEST_CASE("--auto-create takes a value") {
+  CHECK_FALSE(parse({"serve", "--auto-create=false"}).serve.session.cluster.auto_create_topics);
+  CHECK(parse({"serve", "--auto-create=true"}).serve.session.cluster.auto_create_topics);
+  CHECK(parse({"serve", "--auto-create"}).serve.session.cluster.auto_create_topics);
+}
+
+TEST_CASE("the flags of serve configure schemas") {
+  const Arguments out =
+      parse({"serve", "--registry-port", "8081", "--pulsar-schema-rules", "apache", "--set",
+             "schemaCompatibilityStrategy=FORWARD", "--set", "isSchemaValidationEnforced=true", "--set",
+             "isAllowAutoUpdateSchemaEnabled=false"});
+  REQUIRE(out.command == Arguments::Command::serve);
+  const SessionOptions& session = out.serve.session;
+  CHECK(session.registry_port == 8081);
+  CHECK(session.cluster.apache_schema_rules);
+  CHECK(session.cluster.schema_compatibility_strategy == "FORWARD");
+  CHECK(session.cluster.schema_validation_enforced);
+  CHECK_FALSE(session.cluster.schema_auto_update);
+  CHECK(parse({"serve", "--set", "schemaCompatibilityStrategy=SIDEWAYS"}).exit_code == kExitUsage);
+  CHECK(parse({"serve", "--pulsar-schema-rules", "other"}).exit_code == kExitUsage);
+}
+
 TEST_CASE("the other commands") {
   CHECK(parse({"demo"}).command == Arguments::Command::demo);
   CHECK(parse({"demo", "--once"}).demo.once);
