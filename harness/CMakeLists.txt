@@ -19,7 +19,7 @@ set_target_properties(wavetank_shared PROPERTIES LINKER_LANGUAGE CXX)
 target_link_libraries(wavetank_shared PRIVATE wt_embed)
 wt_install_public(wavetank_shared)
 
-wt_library(tools FOLDERS scenario campaign report control cli EXCEPT cli/program DEPS embed
+wt_library(tools FOLDERS scenario campaign report explore control cli EXCEPT cli/program DEPS embed
            LINK CLI11::CLI11 protobuf::libprotobuf)
 include(report/pages/embed.cmake)
 include(scenario/schema.cmake)

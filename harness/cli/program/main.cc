@@ -1,8 +1,10 @@
 // The `wavetank` program: parses its arguments and runs one command.
 #include <algorithm>
 #include <cstdio>
+#include <string_view>
 
 #include "harness/cli/commands.h"
+#include "harness/cli/explore.h"
 
 using wt::harness::cli::Arguments;
 
@@ -40,7 +42,9 @@ static int run(const Arguments& arguments) {
 }
 
 int main(int argc, char** argv) {
-  const int code = run(wt::harness::cli::parse_arguments({argv + 1, argv + argc}));
+  const bool explores = argc > 1 && std::string_view(argv[1]) == "explore";
+  const int code = explores ? wt::harness::cli::run_explore({argv + 2, argv + argc})
+                            : run(wt::harness::cli::parse_arguments({argv + 1, argv + argc}));
   if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return code;
   // Nobody has seen the results.
   std::fputs("wavetank: standard output could not be written\n", stderr);

@@ -1,0 +1,153 @@
+#include "harness/cli/explore_arguments.h"
+
+#include <absl/strings/numbers.h>
+
+#include <CLI/CLI.hpp>
+
+#include "harness/cli/arguments.h"
+
+namespace wt::harness::cli {
+namespace {
+
+constexpr const char* kExploreExamples =
+    "Examples:\n"
+    "  wavetank explore -- pytest test_orders.py::test_billing\n"
+    "  wavetank explore --jobs 8 --time 120 --junit explore.xml -- go test -count=1 -run Ledger .\n"
+    "  wavetank explore --only 'kill before Produce invoices by billing #1' -- pytest test_orders.py\n"
+    "  wavetank explore --spare load-generator --target 'write:invoices' -- ./test.sh\n"
+    "  wavetank explore --shard 0/2 --json -- npm test > 0.json\n"
+    "  wavetank explore --merge 0.json 1.json\n"
+    "  wavetank explore --recording run.wtj\n"
+    "\n"
+    "The command runs twice without faults and then once for each fault, on a new cluster each time. It "
+    "finds\n"
+    "the cluster in KAFKA_BOOTSTRAP_SERVERS and PULSAR_SERVICE_URL, or starts one with a Wavetank fixture.\n"
+    "\n"
+    "Exit codes: 0 no finding; 1 the test fails under a fault; 2 wrong usage; 4 the test fails without\n"
+    "faults; 5 records are lost, duplicated or reordered, or wrongly read or committed; 6 the service is\n"
+    "stuck; 7 Wavetank itself failed; 8 the command never connects; 9 it never ends; 10 no service was\n"
+    "recognised; 127 it cannot be started; 130 interrupted.";
+
+void take_shard(const std::string& text, ExploreArguments& out) {
+  const std::size_t slash = text.find('/');
+  if (slash == std::string::npos || !absl::SimpleAtoi(text.substr(0, slash), &out.shard) ||
+      !absl::SimpleAtoi(text.substr(slash + 1), &out.shards) || out.shard < 0 || out.shard >= out.shards)
+    throw CLI::ValidationError("--shard", "'" + text + "' is not a shard such as 0/8 or 7/8");
+}
+
+void check_allowed(const std::string& entry) {
+  using explore::VerdictKind;
+  const std::size_t colon = entry.find(':');
+  const VerdictKind kind = explore::verdict_from_name(entry.substr(0, colon)).value_or(VerdictKind::passed);
+  if (!explore::is_failure(kind) || kind == VerdictKind::internal_error) {
+    throw CLI::ValidationError("--allow", "'" + entry +
+                                              "' is none of lost, duplicate, reordered, aborted-read, "
+                                              "foreign-commit, stuck and test-fails");
+  }
+  if (kind >= VerdictKind::stuck && colon != std::string::npos)
+    throw CLI::ValidationError("--allow", "stuck and test-fails take no topic");
+}
+
+void add_options(CLI::App& app, ExploreArguments& out) {
+  constexpr std::int64_t kYear_s = std::int64_t{365} * 24 * 3600;
+  const auto repeatable = [&app](const char* name, std::vector<std::string>& values, const char* type,
+                                 const char* help) {
+    return app.add_option(name, values, help)->allow_extra_args(false)->type_name(type);
+  };
+  app.add_option("--jobs", out.jobs, "Runs at a time; they share the test's database and ports")
+      ->check(CLI::Range(1, 256))
+      ->capture_default_str();
+  app.add_option("--time", out.time_s, "Try no new fault after so many seconds")
+      ->check(CLI::Range(std::int64_t{1}, kYear_s));
+  app.add_option(
+         "--timeout", out.timeout_s,
+         "Seconds for one run; by default 300 without faults, then 120 plus five times what that took")
+      ->check(CLI::Range(std::int64_t{1}, kYear_s));
+  app.add_option("--repeats", out.repeats, "How often a fault is repeated to confirm a finding")
+      ->check(CLI::Range(0, 1000))
+      ->capture_default_str();
+  auto* only = repeatable("--only", out.only, "FAULT", "Try only the fault of this name (repeatable)");
+  app.add_flag("--pairs", out.pairs, "Also try pairs of faults, after the single ones")->excludes(only);
+  auto* list = app.add_flag("--list", out.list, "Print the roles and the faults, and try none");
+  repeatable(
+      "--spare", out.overrides.spare, "PATTERN",
+      "This belongs to the test: a client id, process name, group, read:TOPIC or write:TOPIC (repeatable)");
+  repeatable("--target", out.overrides.target, "PATTERN", "This belongs to the service (repeatable)");
+  repeatable("--allow", out.policy.allow, "VERDICT[:TOPIC]",
+             "Make a note of this instead of a finding (repeatable)");
+  repeatable("--exactly-once", out.policy.exactly_once, "TOPIC",
+             "Duplicates here are a finding even after a redelivery (repeatable)");
+  for (const std::string name : {"--topic", "--set", "--brokers"}) {
+    const auto pass_on = [&out, name](const std::vector<std::string>& values) {
+      for (const std::string& value : values)
+        out.serve_options.insert(out.serve_options.end(), {name, value});
+    };
+    app.add_option_function<std::vector<std::string>>(name, pass_on, "As for 'wavetank serve'")
+        ->allow_extra_args(false);
+  }
+  app.add_option_function<std::string>(
+      "--shard", [&out](const std::string& text) { take_shard(text, out); },
+      "Try only one share of the faults, from 0/N to N-1/N");
+  app.add_option("--out", out.out, "The folder for the recordings and pages of findings")
+      ->capture_default_str();
+  app.add_option("--language", out.language,
+                 "The language of the rules to paste; by default that of the command")
+      ->check(CLI::IsMember({"python", "java", "node", "go", "http"}));
+  auto* as_json = app.add_flag("--json", out.json, "Print the result as one JSON object")->excludes(list);
+  auto* junit =
+      app.add_option("--junit", out.junit, "Also write a JUnit report to this file")->excludes(list);
+  auto* merge = app.add_option("--merge", out.merged, "Combine the --json results of all shards");
+  app.add_option("--recording", out.recording, "Print the warnings for a recording, and run nothing")
+      ->excludes(merge)
+      ->excludes(as_json)
+      ->excludes(junit);
+}
+
+ExploreArguments exit_with(int code, std::string message) {
+  ExploreArguments out;
+  out.exit_code = code;
+  out.message = std::move(message);
+  return out;
+}
+
+ExploreArguments wrong_usage(const std::string& sentence) {
+  return exit_with(kExitUsage, "wavetank: " + sentence + "\nSee 'wavetank explore --help'.\n");
+}
+
+}  // namespace
+
+ExploreArguments parse_explore_arguments(std::vector<std::string> arguments) {
+  ExploreArguments out;
+  CLI::App app("Find the faults that your service does not survive, with the test that it already has.",
+               "wavetank explore");
+  app.footer(kExploreExamples);
+  add_options(app, out);
+  const auto dashes = std::find(arguments.begin(), arguments.end(), "--");
+  if (dashes != arguments.end()) out.command.assign(dashes + 1, arguments.end());
+  arguments.erase(dashes, arguments.end());
+  std::reverse(arguments.begin(), arguments.end());
+  try {
+    app.parse(arguments);
+    std::for_each(out.policy.allow.begin(), out.policy.allow.end(), check_allowed);
+  } catch (const CLI::CallForHelp&) {
+    std::string help = app.help();
+    help.insert(help.find("[OPTIONS]") + std::string_view("[OPTIONS]").size(), " -- COMMAND");
+    return exit_with(0, std::move(help));
+  } catch (const CLI::ExtrasError& error) {
+    return wrong_usage(std::string(error.what()) + ". The test's command goes after '--'.");
+  } catch (const CLI::ParseError& error) {
+    return wrong_usage(error.what());
+  }
+  const bool runs_nothing = !out.merged.empty() || !out.recording.empty();
+  if (runs_nothing && !out.command.empty()) return wrong_usage("--merge and --recording take no command.");
+  if (!runs_nothing && out.command.empty())
+    return wrong_usage(
+        "Name the test's command after '--', as in 'wavetank explore -- pytest test_orders.py'.");
+  std::vector<std::string> serve = out.serve_options;
+  serve.insert(serve.begin(), "serve");
+  if (const Arguments parsed = parse_arguments(serve); parsed.command != Arguments::Command::serve)
+    return exit_with(kExitUsage, parsed.error);
+  return out;
+}
+
+}  // namespace wt::harness::cli

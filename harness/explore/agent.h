@@ -1,0 +1,59 @@
+// The part of `wavetank explore` that runs inside `wavetank serve`.
+//
+// Every cluster that starts below an explored command finds the folder of the run in WAVETANK_EXPLORE,
+// whether explore or a fixture of the test has started it. The folder holds these files:
+//
+//   plan.json               the rules of this run, and the number of the cluster that is to arm them
+//   command                 the process id of the user's command
+//   cluster-N/run.wtj       the recording of the N-th cluster to start, counted from 0
+//   cluster-N/processes     which process owns each connection and what happened to it, as JSON lines
+//   cluster-N/ready.json    the cluster's process id, and the variables that hold its addresses
+#pragma once
+
+#include <chrono>
+#include <fstream>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/embed/session.h"
+
+namespace wt::harness {
+struct ProcessEvent;
+}
+
+namespace wt::harness::explore {
+
+inline constexpr const char* kRunFolderVariable = "WAVETANK_EXPLORE";
+std::string cluster_folder(const std::string& run_folder, std::size_t number);
+
+// Outside an exploration it only decides which processes the rules of this cluster may signal.
+class Agent {
+ public:
+  // It makes sure that the session is recorded to a file. It must outlive the session.
+  explicit Agent(SessionOptions& options);
+  Agent(const Agent&) = delete;
+  Agent& operator=(const Agent&) = delete;
+  ~Agent();
+
+  // Call it before clients learn the addresses. `fixture` says that the parent process is the test.
+  Status attach(Session& session, bool fixture, const std::vector<std::string>& variables);
+  // Call it a few times a second. It restarts a broker that the run's fault has crashed.
+  void tick(Session& session);
+
+ private:
+  bool is_host(int pid) const;
+  void log(const ProcessEvent& event, TimeNs time_ns);
+
+  std::string run_folder_;  // empty outside an exploration
+  std::string folder_;
+  std::string recording_to_copy_;
+  std::size_t number_ = 0;
+  std::ofstream log_;
+  std::set<int> described_;
+  std::set<std::uint32_t> crash_rules_;
+  std::optional<std::chrono::steady_clock::time_point> restart_at_;
+};
+
+}  // namespace wt::harness::explore

@@ -1,0 +1,101 @@
+// What the clients of one cluster did in one run. Planning and judging see nothing else, so unit tests can
+// write a history by hand.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/kernel/time.h"
+
+namespace wt::harness::explore {
+
+// A Kafka request or a Pulsar command. All times in a history count from the start of the cluster.
+struct ClientRequest {
+  TimeNs time_ns = 0;
+  std::uint64_t connection = 0;
+  int pid = 0;  // 0: unknown
+  bool pulsar = false;
+  std::string api;        // "Produce", "SEND"
+  std::string client_id;  // For Pulsar it is the name that the client gave its producer or consumer.
+  std::string group;      // For Pulsar it is the subscription.
+  std::string transactional_id;
+  std::vector<std::string> topics;
+  std::string details;   // ", 2 records"
+  std::string error;     // The first error in the response.
+  bool handled = false;  // The broker made a response, which may have been lost afterwards.
+  bool hit = false;      // A fault rule acted on it.
+  bool read_uncommitted = false;
+
+  bool writes() const { return api == "Produce" || api == "SEND"; }
+  bool commits() const { return api == "OffsetCommit" || api == "TxnOffsetCommit" || api == "ACK"; }
+  bool reads() const { return api == "Fetch" || api == "SUBSCRIBE" || api == "FLOW" || commits(); }
+};
+
+struct RecordPosition {
+  std::string topic;
+  std::int32_t partition = 0;
+  std::int64_t offset = 0;
+  friend auto operator<=>(const RecordPosition&, const RecordPosition&) = default;
+};
+
+enum class WriteState : std::uint8_t { committed, open, aborted };
+
+struct WrittenRecord {
+  RecordPosition at;
+  std::optional<std::string> key;
+  std::optional<std::string> value;
+  std::optional<std::size_t> request;  // Its index in the history; it is unknown for Pulsar.
+  WriteState state = WriteState::committed;
+  bool transactional = false;
+  bool idempotent = false;
+};
+
+// A record that a broker sent to a consumer.
+struct Delivery {
+  RecordPosition at;
+  std::optional<std::string> key;
+  std::size_t request = 0;  // the Fetch, or the SUBSCRIBE of a Pulsar consumer
+  TimeNs time_ns = 0;
+};
+
+// An offset that a coordinator accepted.
+struct OffsetCommit {
+  RecordPosition at;
+  std::size_t request = 0;
+  WriteState state = WriteState::committed;
+  bool foreign = false;  // The partition was not assigned to the member.
+};
+
+struct ClientProcess {
+  std::vector<std::string> arguments;
+  std::vector<int> ancestors;
+  bool is_host = false;      // It is the user's command, or it started the cluster.
+  bool replacement = false;  // Wavetank started it in place of another process.
+};
+
+struct ProcessChange {
+  TimeNs time_ns = 0;
+  std::string what;  // "killed", "paused", "resumed", "exited", "started" or "spared"
+  int pid = 0;
+};
+
+struct History {
+  std::vector<ClientRequest> requests;
+  std::vector<WrittenRecord> records;  // The records of a partition are in the order of their offsets.
+  std::vector<Delivery> deliveries;
+  std::vector<OffsetCommit> commits;
+  // The number of unacknowledged Pulsar entries at the end, by topic and subscription.
+  std::map<std::pair<std::string, std::string>, std::int64_t> backlogs;
+  std::map<std::uint64_t, std::string> software;  // the client library's name and version, by connection
+  std::map<int, ClientProcess> processes;
+  std::vector<ProcessChange> changes;
+  TimeNs end_ns = 0;
+  bool frozen_clock = false;
+  std::string violation;  // an invariant of Wavetank itself that was violated
+  std::string problem;    // why the history is incomplete; empty when it is complete
+};
+
+}  // namespace wt::harness::explore

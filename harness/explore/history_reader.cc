@@ -1,0 +1,99 @@
+#include "harness/explore/history_reader.h"
+
+#include <set>
+#include <sstream>
+
+#include "harness/explore/json_access.h"
+#include "harness/explore/kafka_tap.h"
+#include "harness/explore/pulsar_tap.h"
+#include "harness/journal/replay.h"
+#include "sim/faults/points.h"
+
+namespace wt::harness::explore {
+namespace {
+
+class Taps final : public TraceObserver {
+ public:
+  Taps(SimulatedCluster& simulated, History& history, const JournalReader& journal)
+      : kafka(simulated.cluster(), history), pulsar(simulated, history, journal), history_(history) {}
+
+  // A request passes its fault point in the same step in which a tap sees it or its result.
+  void on_record(const TraceRecord& record) override {
+    if (record.label->name == std::string_view("pulsar.command")) return pulsar.on_command(record.a);
+    if (record.label->name != std::string_view("fault.hit") || history_.requests.empty()) return;
+    const auto action = static_cast<FaultAction>(record.c);
+    if (action == FaultAction::observe) return;
+    if (record.b == "kafka.request.answered"_point.hash) history_.requests[kafka.last_handled()].hit = true;
+    if (record.b == "kafka.request.received"_point.hash || record.b == "pulsar.command.received"_point.hash) {
+      history_.requests.back().hit = true;
+      if (action == FaultAction::kill_client || action == FaultAction::close)
+        history_.requests.back().handled = false;
+    }
+  }
+
+  KafkaTap kafka;
+  PulsarTap pulsar;
+
+ private:
+  History& history_;
+};
+
+}  // namespace
+
+StatusOr<History> read_history(const JournalReader& journal) {
+  const StatusOr<cluster::ClusterOptions> options = cluster::options_from_json(journal.head().options_json);
+  if (!options.ok()) return options.status();
+  if (Status valid = cluster::validate(*options); !valid.ok()) return valid;
+  History history;
+  history.frozen_clock = journal.head().clock == ClockMode::frozen;
+  SimulatedCluster simulated(*options);
+  Taps taps(simulated, history, journal);
+  simulated.cluster().controls().watcher = &taps.kafka;
+  simulated.kernel().trace().observe(&taps);
+  if (journal.head().listeners.empty()) simulated.start_without_listeners();
+  ReplayOptions watching;
+  watching.outputs = &taps.pulsar;
+  const ReplayResult result = replay(journal, simulated, watching);
+  simulated.kernel().trace().unobserve(&taps);
+  simulated.cluster().controls().watcher = nullptr;
+  history.end_ns = simulated.kernel().now() - simulated.kernel().epoch();
+  history.violation = result.finding;
+  if (result.difference)
+    history.problem = "the replay differs from the recording: " + result.difference->text;
+  JournalReader rest = journal;
+  for (Entry entry; rest.next(entry);) {
+    if (entry.kind == EntryKind::overflow) history.problem = "the recording has reached its size limit";
+  }
+  if (!history.violation.empty()) return history;
+  taps.kafka.finish();
+  taps.pulsar.finish();
+  return history;
+}
+
+void add_processes(const std::string& log, History& history) {
+  std::map<std::uint64_t, int> owners;
+  std::set<int> replacements;
+  std::istringstream lines(log);
+  for (std::string line; std::getline(lines, line);) {
+    const json::value event = parse_or_null(line);
+    const std::string what = text_at(event, "event");
+    const auto pid = static_cast<int>(number_at(event, "pid"));
+    if (what == "connected") {
+      owners[static_cast<std::uint64_t>(number_at(event, "connection"))] = pid;
+    } else if (what == "process") {
+      ClientProcess& process = history.processes[pid];
+      process.arguments = texts_at(event, "arguments");
+      process.is_host = flag_at(event, "host");
+      for (const json::value& ancestor : items(member(event, "ancestors"))) {
+        if (ancestor.is_int64()) process.ancestors.push_back(static_cast<int>(ancestor.get_int64()));
+      }
+    } else if (!what.empty()) {
+      history.changes.push_back({number_at(event, "time_ns"), what, pid});
+      if (what == "started") replacements.insert(pid);
+    }
+  }
+  for (auto& [pid, process] : history.processes) process.replacement = replacements.contains(pid);
+  for (ClientRequest& request : history.requests) request.pid = owners[request.connection];
+}
+
+}  // namespace wt::harness::explore

@@ -1,0 +1,262 @@
+#include "harness/explore/kafka_tap.h"
+
+#include <algorithm>
+
+#include "sim/cluster/transactions.h"
+#include "sim/formats/record_batch.h"
+#include "sim/kafka/groups/consumer/consumer_protocol.h"
+#include "sim/kafka/wire/api.h"
+#include "sim/kafka/wire/messages/classic_groups.h"
+#include "sim/kafka/wire/messages/offsets.h"
+#include "sim/kafka/wire/messages/transactions.h"
+
+namespace wt::harness::explore {
+namespace {
+
+using kafka::ErrorCode;
+
+constexpr std::size_t kMostBatch_bytes = std::size_t{64} << 20;
+
+std::optional<std::string> copy_of(const std::optional<std::span<const std::uint8_t>>& bytes) {
+  if (!bytes) return std::nullopt;
+  return std::string(bytes->begin(), bytes->end());
+}
+
+template <class Visit>
+void for_each_record(const std::optional<SliceList>& records, const Visit& visit) {
+  if (!records) return;
+  for (const Slice& batch : formats::split_batches(flatten(*records)).batches) {
+    const auto header = formats::parse_batch_header(batch.bytes());
+    if (!header.ok() || header->control()) continue;
+    const auto content = formats::BatchRecords::open(batch, *header, kMostBatch_bytes);
+    if (!content.ok()) continue;
+    formats::RecordReader reader(*header, content->bytes());
+    for (formats::RecordView record; reader.next(record);) visit(*header, record);
+  }
+}
+
+void note_error(ClientRequest& request, ErrorCode code) {
+  if (code != ErrorCode::kNone && request.error.empty()) request.error = kafka::error_name(code);
+}
+
+void note_topic(ClientRequest& request, const std::string& topic) {
+  if (std::find(request.topics.begin(), request.topics.end(), topic) == request.topics.end())
+    request.topics.push_back(topic);
+}
+
+}  // namespace
+
+std::string KafkaTap::topic_name(const std::string& name, const Uuid& id) const {
+  const controller::ImagePtr image = name.empty() ? cluster_.image() : nullptr;
+  const controller::TopicState* const topic = image == nullptr ? nullptr : image->topic(id);
+  return topic == nullptr ? name : topic->name;
+}
+
+// --- requests ---
+
+void KafkaTap::on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+  Pending& pending = pending_[seen.connection] = {};
+  pending.request = history_.requests.size();
+  ClientRequest& request = history_.requests.emplace_back();
+  request.time_ns = seen.time_ns - cluster_.kernel().epoch();
+  request.connection = seen.connection;
+  request.api = kafka::find_api(seen.api_key)->name;
+  request.client_id = seen.client_id;
+  request.group = seen.group;
+  request.transactional_id = seen.transactional_id;
+  if (!seen.topic.empty()) request.topics.push_back(seen.topic);
+  if (const auto* produce = body.get<kafka::ProduceRequest>()) {
+    take_produce(*produce, pending);
+  } else if (const auto* fetch = body.get<kafka::FetchRequest>()) {
+    request.read_uncommitted = fetch->isolation_level == 0;
+    for (const auto& topic : fetch->topics) {
+      const std::string name = topic_name(topic.topic, topic.topic_id);
+      note_topic(request, name);
+      for (const auto& partition : topic.partitions)
+        fetch_offsets_[{seen.connection, name, partition.partition}] = partition.fetch_offset;
+    }
+  } else if (const auto* commit = body.get<kafka::OffsetCommitRequest>()) {
+    take_commit(*commit, pending);
+  } else if (const auto* transactional = body.get<kafka::TxnOffsetCommitRequest>()) {
+    take_commit(*transactional, pending);
+    pending.producer = {transactional->producer_id, transactional->producer_epoch};
+  } else if (const auto* end = body.get<kafka::EndTxnRequest>()) {
+    pending.producer = {end->producer_id, end->producer_epoch};
+    pending.commit = end->committed;
+    request.details = end->committed ? ": commit" : ": abort";
+  } else if (const auto* sync = body.get<kafka::SyncGroupRequest>()) {
+    pending.member_id = sync->member_id;
+  } else if (const auto* versions = body.get<kafka::ApiVersionsRequest>()) {
+    history_.software[seen.connection] =
+        versions->client_software_name + " " + versions->client_software_version;
+  }
+}
+
+void KafkaTap::take_produce(const kafka::ProduceRequest& produce, Pending& pending) {
+  ClientRequest& request = history_.requests[pending.request];
+  for (const auto& topic : produce.topic_data) {
+    const std::string name = topic_name(topic.name, topic.topic_id);
+    note_topic(request, name);
+    for (const auto& partition : topic.partition_data) {
+      std::int64_t index = 0;
+      for_each_record(partition.records,
+                      [&](const formats::BatchHeader& header, const formats::RecordView& view) {
+                        WrittenRecord& record = pending.records.emplace_back();
+                        record.at = {name, partition.index, index++};
+                        record.key = copy_of(view.key);
+                        record.value = copy_of(view.value);
+                        record.request = pending.request;
+                        record.transactional = header.transactional();
+                        record.idempotent = header.has_producer_id();
+                        pending.producer = {header.producer_id, header.producer_epoch};
+                      });
+      // With acks=0 no response tells the offsets, so the records count as appended at the known end.
+      if (produce.acks == 0) add_records(pending, name, partition.index, log_ends_[{name, partition.index}]);
+    }
+  }
+  request.handled = produce.acks == 0;
+  const std::size_t count = pending.records.size();
+  request.details = ", " + std::to_string(count) + (count == 1 ? " record" : " records");
+}
+
+template <class Commit>
+void KafkaTap::take_commit(const Commit& commit, Pending& pending) {
+  ClientRequest& request = history_.requests[pending.request];
+  pending.member_id = commit.member_id;
+  for (const auto& topic : commit.topics) {
+    const std::string name = topic_name(topic.name, topic.topic_id);
+    note_topic(request, name);
+    for (const auto& partition : topic.partitions) {
+      pending.offsets[{name, partition.partition_index}] = partition.committed_offset;
+      if (pending.offsets.size() > 3) continue;
+      request.details += ", partition " + std::to_string(partition.partition_index) + " at " +
+                         std::to_string(partition.committed_offset);
+    }
+  }
+  if (pending.offsets.size() > 3) request.details += " and more";
+}
+
+// --- responses ---
+
+void KafkaTap::on_result(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+  const Pending& pending = pending_.at(seen.connection);
+  last_handled_ = pending.request;
+  ClientRequest& request = history_.requests[pending.request];
+  request.handled = true;
+  if (const auto* produce = body.get<kafka::ProduceResponse>()) {
+    for (const auto& topic : produce->responses) {
+      for (const auto& partition : topic.partition_responses) {
+        note_error(request, partition.error_code);
+        if (partition.error_code == ErrorCode::kNone)
+          add_records(pending, topic_name(topic.name, topic.topic_id), partition.index,
+                      partition.base_offset);
+      }
+    }
+  } else if (const auto* commit = body.get<kafka::OffsetCommitResponse>()) {
+    add_commits(*commit, pending);
+  } else if (const auto* transactional = body.get<kafka::TxnOffsetCommitResponse>()) {
+    add_commits(*transactional, pending);
+  } else if (const auto* end = body.get<kafka::EndTxnResponse>()) {
+    note_error(request, end->error_code);
+    if (end->error_code == ErrorCode::kNone)
+      end_transaction(pending.producer, pending.commit ? WriteState::committed : WriteState::aborted);
+  } else if (const auto* sync = body.get<kafka::SyncGroupResponse>()) {
+    const auto parsed = sync->assignment.empty() ? std::nullopt : kafka::parse_assignment(sync->assignment);
+    if (!parsed) return;
+    Assignment& assignment = assignments_[pending.member_id];
+    assignment.previous = std::exchange(assignment.current, {});
+    for (const kafka::ConsumerProtocolTopic& topic : parsed->assigned_partitions) {
+      note_topic(request, topic.topic);
+      for (const std::int32_t partition : topic.partitions)
+        assignment.current.emplace(topic.topic, partition);
+    }
+  }
+}
+
+void KafkaTap::on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+  if (const auto* fetch = body.get<kafka::FetchResponse>())
+    add_deliveries(*fetch, pending_.at(seen.connection), seen.time_ns - cluster_.kernel().epoch());
+}
+
+void KafkaTap::add_records(const Pending& pending, const std::string& topic, std::int32_t partition,
+                           std::int64_t base) {
+  for (const WrittenRecord& sent : pending.records) {
+    if (sent.at.topic != topic || sent.at.partition != partition || base < 0) continue;
+    // The broker gives a batch that an idempotent producer repeats the offsets of the first attempt.
+    const RecordPosition at{topic, partition, base + sent.at.offset};
+    if (!written_.insert(at).second) continue;
+    log_ends_[{topic, partition}] = at.offset + 1;
+    if (sent.transactional) transaction_of(pending).records.push_back(history_.records.size());
+    WrittenRecord& record = history_.records.emplace_back(sent);
+    record.at = at;
+    record.state = sent.transactional ? WriteState::open : WriteState::committed;
+  }
+}
+
+template <class Response>
+void KafkaTap::add_commits(const Response& response, const Pending& pending) {
+  const auto assignment = assignments_.find(pending.member_id);
+  for (const auto& topic : response.topics) {
+    for (const auto& partition : topic.partitions) {
+      note_error(history_.requests[pending.request], partition.error_code);
+      const std::pair name(topic_name(topic.name, topic.topic_id), partition.partition_index);
+      const auto offset = pending.offsets.find(name);
+      if (partition.error_code != ErrorCode::kNone || offset == pending.offsets.end()) continue;
+      const bool transactional = pending.producer.first >= 0;
+      if (transactional) transaction_of(pending).commits.push_back(history_.commits.size());
+      OffsetCommit& commit = history_.commits.emplace_back();
+      commit.at = {name.first, name.second, offset->second};
+      commit.request = pending.request;
+      commit.state = transactional ? WriteState::open : WriteState::committed;
+      // A cooperative consumer commits the partitions that it gives up after it has received its new
+      // assignment.
+      commit.foreign = assignment != assignments_.end() && !assignment->second.current.contains(name) &&
+                       !assignment->second.previous.contains(name);
+    }
+  }
+}
+
+void KafkaTap::add_deliveries(const kafka::FetchResponse& response, const Pending& pending, TimeNs time_ns) {
+  ClientRequest& request = history_.requests[pending.request];
+  for (const auto& topic : response.responses) {
+    const std::string name = topic_name(topic.topic, topic.topic_id);
+    note_topic(request, name);
+    for (const auto& partition : topic.partitions) {
+      // A consumer skips the records of a batch that precede the offset that it asked for.
+      const std::int64_t first = fetch_offsets_[{request.connection, name, partition.partition_index}];
+      for_each_record(
+          partition.records, [&](const formats::BatchHeader& header, const formats::RecordView& view) {
+            const RecordPosition at{name, partition.partition_index, header.base_offset + view.offset_delta};
+            if (at.offset >= first)
+              history_.deliveries.push_back({at, copy_of(view.key), pending.request, time_ns});
+          });
+    }
+  }
+}
+
+// --- transactions ---
+
+KafkaTap::OpenTransaction& KafkaTap::transaction_of(const Pending& pending) {
+  OpenTransaction& transaction = transactions_[pending.producer];
+  transaction.id = history_.requests[pending.request].transactional_id;
+  return transaction;
+}
+
+void KafkaTap::end_transaction(ProducerEpoch producer, WriteState state) {
+  const auto ended = transactions_.extract(producer);
+  if (ended.empty()) return;
+  for (const std::size_t record : ended.mapped().records) history_.records[record].state = state;
+  for (const std::size_t commit : ended.mapped().commits) history_.commits[commit].state = state;
+}
+
+// Every abort that the producer did not ask for raises its epoch.
+void KafkaTap::finish() {
+  std::vector<ProducerEpoch> aborted;
+  for (const auto& [producer, transaction] : transactions_) {
+    const std::optional<cluster::TransactionView> now = cluster::find_transaction(cluster_, transaction.id);
+    if (now && ProducerEpoch(now->producer_id, now->epoch) != producer) aborted.push_back(producer);
+  }
+  for (const ProducerEpoch& producer : aborted) end_transaction(producer, WriteState::aborted);
+}
+
+}  // namespace wt::harness::explore

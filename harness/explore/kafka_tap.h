@@ -1,0 +1,74 @@
+// Adds the Kafka traffic of a replayed cluster to a history.
+//
+// Records are taken from the requests and not from the logs, so a test may delete or compact its topics.
+#pragma once
+
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "harness/explore/history.h"
+#include "sim/cluster/cluster.h"
+#include "sim/kafka/wire/messages/fetch.h"
+#include "sim/kafka/wire/messages/produce.h"
+
+namespace wt::harness::explore {
+
+class KafkaTap final : public kafka::RequestWatcher {
+ public:
+  KafkaTap(cluster::Cluster& cluster, History& history) : cluster_(cluster), history_(history) {}
+
+  void on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
+  void on_result(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
+  void on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
+  // The index of the request whose response was made last.
+  std::size_t last_handled() const noexcept { return last_handled_; }
+  // Marks the writes of transactions that have ended without a commit as aborted.
+  void finish();
+
+ private:
+  using ProducerEpoch = std::pair<std::int64_t, std::int16_t>;
+  using Partitions = std::set<std::pair<std::string, std::int32_t>>;
+  // What a request has asked for. A connection has one request in progress at a time.
+  struct Pending {
+    std::size_t request = 0;
+    std::vector<WrittenRecord> records;  // Their offsets count from the start of their batch.
+    std::map<std::pair<std::string, std::int32_t>, std::int64_t> offsets;
+    std::string member_id;
+    ProducerEpoch producer = {-1, -1};
+    bool commit = false;  // of an EndTxn
+  };
+  struct OpenTransaction {
+    std::string id;
+    std::vector<std::size_t> records;
+    std::vector<std::size_t> commits;
+  };
+  struct Assignment {
+    Partitions current;
+    Partitions previous;
+  };
+
+  std::string topic_name(const std::string& name, const Uuid& id) const;
+  void take_produce(const kafka::ProduceRequest& produce, Pending& pending);
+  template <class Commit>
+  void take_commit(const Commit& commit, Pending& pending);
+  void add_records(const Pending& pending, const std::string& topic, std::int32_t partition,
+                   std::int64_t base);
+  template <class Response>
+  void add_commits(const Response& response, const Pending& pending);
+  void add_deliveries(const kafka::FetchResponse& response, const Pending& pending, TimeNs time_ns);
+  OpenTransaction& transaction_of(const Pending& pending);
+  void end_transaction(ProducerEpoch producer, WriteState state);
+
+  cluster::Cluster& cluster_;
+  History& history_;
+  std::size_t last_handled_ = 0;
+  std::map<std::uint64_t, Pending> pending_;  // by connection
+  std::set<RecordPosition> written_;
+  std::map<std::pair<std::string, std::int32_t>, std::int64_t> log_ends_;
+  std::map<std::tuple<std::uint64_t, std::string, std::int32_t>, std::int64_t> fetch_offsets_;
+  std::map<ProducerEpoch, OpenTransaction> transactions_;
+  std::map<std::string, Assignment> assignments_;  // by member id, for classic consumer groups
+};
+
+}  // namespace wt::harness::explore

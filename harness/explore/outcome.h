@@ -1,0 +1,27 @@
+// What is kept of one run with faults.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/explore/oracle.h"
+
+namespace wt::harness::explore {
+
+struct Outcome {
+  std::string fault;  // the name of the trial
+  Verdict verdict;
+  std::string test;                   // "passes", "fails", "timed out" or "was stopped early"
+  std::vector<std::string> timeline;  // the few lines around the fault
+  std::vector<std::string> output;    // the last lines that the command printed
+  json::array rules;
+  std::string recording;  // its path
+};
+
+json::object outcome_to_json(const Outcome& outcome);
+Outcome outcome_from_json(const json::value& value);
+
+// The service's writes and commits around the first fault, and what happened to its processes.
+std::vector<std::string> timeline_around_fault(const Baseline& baseline, const History& history);
+
+}  // namespace wt::harness::explore

@@ -1,0 +1,55 @@
+// The faults that are tried, in the order in which they are most likely to find something.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/explore/baseline.h"
+#include "harness/explore/json_access.h"
+
+namespace wt::harness::explore {
+
+enum class FaultKind : std::uint8_t {
+  kill_before,
+  kill_after,
+  refused,  // an error that the client does not retry; it stands for retries that are used up
+  evict,
+  fence,
+  zombie,
+  slow,
+  retriable,
+  lost_response,
+  lost_request,
+  crash,  // of the leader or coordinator that has the request
+};
+
+struct PlannedFault {
+  FaultKind kind = FaultKind::retriable;
+  Site site;
+  std::uint64_t nth = 1;
+  bool restartable = false;
+  bool delays = true;  // A frozen clock would never end a delay.
+};
+
+// The faults of one run: one, or a pair.
+struct Trial {
+  std::size_t cluster = 0;  // among the clusters of the run that clients use
+  std::vector<PlannedFault> faults;
+  std::string name;  // "kill before Produce invoices by billing #1"
+};
+
+bool has_faults(const std::string& api);
+bool changes_state(const std::string& api);
+std::string site_name(const Site& site);
+
+// `baselines` has an entry for each cluster. Pairs come after all single faults.
+std::vector<Trial> plan_trials(const std::vector<Baseline>& baselines, bool pairs);
+// The trial of that name, in which the numbers after '#' are free.
+StatusOr<Trial> find_trial(const std::vector<Baseline>& baselines, const std::string& name);
+// It does not depend on the rest of the plan, which may differ a little between machines.
+std::uint64_t shard_of(const Trial& trial, std::uint64_t shards);
+
+// The body for POST /v1/rules.
+json::object rule_of(const PlannedFault& fault);
+
+}  // namespace wt::harness::explore

@@ -1,0 +1,150 @@
+#include "harness/explore/pulsar_tap.h"
+
+#include <absl/strings/escaping.h>
+
+#include <set>
+
+#include "harness/explore/json_access.h"
+#include "sim/cluster/subscriptions.h"
+#include "sim/controller/names.h"
+#include "sim/formats/protobuf.h"
+#include "sim/pulsar/wire/commands_consume.h"
+#include "sim/pulsar/wire/commands_publish.h"
+#include "sim/pulsar/wire/frame.h"
+
+namespace wt::harness::explore {
+namespace {
+
+using pulsar::CommandType;
+
+constexpr std::size_t kMostMessages = 10'000;  // One read_records command returns no more.
+
+std::optional<std::string> bytes_at(const json::value& record, const std::string& name) {
+  if (const json::value& text = member(record, name); text.is_string()) return text_of(text);
+  const json::value& encoded = member(record, name + "_base64");
+  std::string bytes;
+  if (encoded.is_string() && absl::Base64Unescape(text_of(encoded), &bytes)) return bytes;
+  return std::nullopt;
+}
+
+template <class Command>
+Command decoded(const pulsar::Frame& frame) {
+  return protobuf::decode<Command>(frame.command).value_or(Command{});
+}
+
+}  // namespace
+
+PulsarTap::PulsarTap(SimulatedCluster& simulated, History& history, JournalReader journal)
+    : simulated_(simulated), history_(history) {
+  for (Entry entry; journal.next(entry);) {
+    if (entry.kind == EntryKind::bytes) links_[entry.connection].sent.push_back(entry.payload);
+  }
+}
+
+PulsarTap::Endpoint PulsarTap::open(ClientRequest& request, const std::string& topic) const {
+  const std::string name = controller::kafka_topic_name(topic);
+  const std::optional<controller::PartitionName> split = controller::split_partition_name(name);
+  request.topics = {split ? std::string(split->topic) : name};
+  return {history_.requests.size(), split ? split->partition : 0};
+}
+
+void PulsarTap::copy_names(const std::map<std::uint64_t, Endpoint>& endpoints, std::uint64_t id,
+                           ClientRequest& to) const {
+  const auto found = endpoints.find(id);
+  if (found == endpoints.end()) return;
+  const ClientRequest& opening = history_.requests[found->second.request];
+  to.topics = opening.topics;
+  to.client_id = opening.client_id;
+  to.group = opening.group;
+}
+
+void PulsarTap::on_command(std::uint64_t connection) {
+  Link& link = links_[connection];
+  link.is_pulsar = true;
+  for (const Slice& bytes : std::exchange(link.sent, {})) link.inbound.feed(bytes);
+  if (link.inbound.state() != FrameBuffer::State::ready) return;
+  const absl::StatusOr<pulsar::Frame> frame = pulsar::parse_frame(link.inbound.pop());
+  if (!frame.ok()) return;
+  ClientRequest request;
+  request.time_ns = simulated_.kernel().now() - simulated_.kernel().epoch();
+  request.connection = connection;
+  request.pulsar = request.handled = true;
+  const pulsar::CommandInfo* const info = pulsar::find_command(frame->type);
+  request.api = info == nullptr ? "UNKNOWN" : info->name;
+  const auto type = static_cast<CommandType>(frame->type);
+  if (type == CommandType::producer) {
+    const auto command = decoded<pulsar::CommandProducer>(*frame);
+    if (command.user_provided_producer_name) request.client_id = command.producer_name.value_or("");
+    link.producers[command.producer_id] = open(request, command.topic);
+  } else if (type == CommandType::subscribe) {
+    const auto command = decoded<pulsar::CommandSubscribe>(*frame);
+    request.client_id = command.consumer_name.value_or("");
+    request.group = command.subscription;
+    link.consumers[command.consumer_id] = open(request, command.topic);
+  } else if (type == CommandType::send) {
+    copy_names(link.producers, decoded<pulsar::CommandSend>(*frame).producer_id, request);
+  } else if (type == CommandType::flow) {
+    copy_names(link.consumers, decoded<pulsar::CommandFlow>(*frame).consumer_id, request);
+  } else if (type == CommandType::ack) {
+    const auto command = decoded<pulsar::CommandAck>(*frame);
+    copy_names(link.consumers, command.consumer_id, request);
+    if (!command.message_id.empty())
+      request.details = ", entry " + std::to_string(command.message_id.back().entry_id);
+  }
+  history_.requests.push_back(std::move(request));
+}
+
+void PulsarTap::on_outputs(std::vector<Output>& outputs) {
+  for (const Output& output : outputs) {
+    Link& link = links_[output.connection];
+    if (!link.is_pulsar) continue;
+    for (const Slice& bytes : output.bytes) link.outbound.feed(bytes);
+    while (link.outbound.state() == FrameBuffer::State::ready) {
+      const absl::StatusOr<pulsar::Frame> frame = pulsar::parse_frame(link.outbound.pop());
+      if (!frame.ok() || static_cast<CommandType>(frame->type) != CommandType::message) continue;
+      const auto message = decoded<pulsar::CommandMessage>(*frame);
+      const auto consumer = link.consumers.find(message.consumer_id);
+      if (consumer == link.consumers.end()) continue;
+      Delivery& delivery = history_.deliveries.emplace_back();
+      delivery.request = consumer->second.request;
+      delivery.at = {history_.requests[delivery.request].topics.front(), consumer->second.partition,
+                     static_cast<std::int64_t>(message.message_id.entry_id)};
+      delivery.time_ns = simulated_.kernel().now() - simulated_.kernel().epoch();
+    }
+  }
+}
+
+void PulsarTap::add_messages(const std::string& topic) {
+  const json::value response = cluster::parse_answer(
+      simulated_.execute(json::serialize(json::object{{"do", "read_records"}, {"topic", topic}})));
+  const json::array& messages = items(member(response, "records"));
+  if (!member(response, "records").is_array() || messages.size() >= kMostMessages)
+    history_.problem = "the messages of the Pulsar topic " + topic + " could not all be read at the end";
+  std::erase_if(history_.records, [&](const WrittenRecord& record) { return record.at.topic == topic; });
+  for (const json::value& message : messages) {
+    WrittenRecord& record = history_.records.emplace_back();
+    record.at = {topic, static_cast<std::int32_t>(number_at(message, "partition")),
+                 number_at(message, "offset")};
+    record.key = bytes_at(message, "key");
+    record.value = bytes_at(message, "value");
+  }
+}
+
+void PulsarTap::finish() {
+  std::set<std::string> written;
+  std::set<std::string> read;
+  for (const ClientRequest& request : history_.requests) {
+    if (!request.pulsar || request.topics.empty()) continue;
+    if (request.writes()) written.insert(request.topics.front());
+    if (request.reads()) read.insert(request.topics.front());
+  }
+  for (const std::string& topic : read) {
+    const auto subscriptions = cluster::subscriptions_of(simulated_.cluster(), topic);
+    if (!subscriptions) continue;
+    for (const cluster::SubscriptionView& view : cluster::taken_together(*subscriptions))
+      history_.backlogs[{topic, view.name}] = view.backlog;
+  }
+  for (const std::string& topic : written) add_messages(topic);
+}
+
+}  // namespace wt::harness::explore

@@ -1,0 +1,49 @@
+// Adds the Pulsar traffic of a replayed cluster to a history.
+#pragma once
+
+#include <map>
+
+#include "harness/embed/simulated_cluster.h"
+#include "harness/explore/history.h"
+#include "harness/journal/boundary.h"
+#include "harness/journal/reader.h"
+#include "sim/network/frame_buffer.h"
+
+namespace wt::harness::explore {
+
+class PulsarTap final : public OutputReceiver {
+ public:
+  // It reads what the clients sent from `journal` ahead of the replay.
+  PulsarTap(SimulatedCluster& simulated, History& history, JournalReader journal);
+
+  // A broker begins to handle the next command of this connection.
+  void on_command(std::uint64_t connection);
+  void on_outputs(std::vector<Output>& outputs) override;
+  // Adds the messages and backlogs that the cluster holds now. The replay must be over.
+  void finish();
+
+ private:
+  struct Endpoint {
+    std::size_t request = 0;  // the PRODUCER or SUBSCRIBE that created it
+    std::int32_t partition = 0;
+  };
+  struct Link {
+    SliceList sent;
+    FrameBuffer inbound{std::numeric_limits<std::int32_t>::max()};
+    FrameBuffer outbound{std::numeric_limits<std::int32_t>::max()};
+    bool is_pulsar = false;
+    std::map<std::uint64_t, Endpoint> producers;
+    std::map<std::uint64_t, Endpoint> consumers;
+  };
+
+  Endpoint open(ClientRequest& request, const std::string& topic) const;
+  void copy_names(const std::map<std::uint64_t, Endpoint>& endpoints, std::uint64_t id,
+                  ClientRequest& to) const;
+  void add_messages(const std::string& topic);
+
+  SimulatedCluster& simulated_;
+  History& history_;
+  std::map<std::uint64_t, Link> links_;
+};
+
+}  // namespace wt::harness::explore

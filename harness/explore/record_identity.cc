@@ -1,0 +1,88 @@
+#include "harness/explore/record_identity.h"
+
+#include <absl/strings/escaping.h>
+#include <absl/strings/str_split.h>
+
+#include <map>
+
+#include "harness/explore/json_access.h"
+
+namespace wt::harness::explore {
+namespace {
+
+using Fields = std::map<std::string, std::string>;
+
+constexpr const char* kKey = "key";
+
+void add_json(const json::value& value, const std::string& path, Fields& fields) {
+  if (value.is_object()) {
+    for (const auto& entry : value.get_object())
+      add_json(entry.value(), path + "." + std::string(entry.key().data(), entry.key().size()), fields);
+  } else {
+    fields[path] = json::serialize(value);
+  }
+}
+
+Fields fields_of(const WrittenRecord& record) {
+  Fields fields;
+  if (record.key) fields[kKey] = *record.key;
+  if (!record.value) return fields;
+  if (const json::value parsed = parse_or_null(*record.value); parsed.is_object()) {
+    add_json(parsed, "value", fields);
+    return fields;
+  }
+  const std::vector<std::string> words = absl::StrSplit(*record.value, absl::ByAnyChar(" ,;|:=@\t\n"));
+  for (std::size_t i = 0; i < words.size(); ++i) fields["word " + std::to_string(i)] = words[i];
+  return fields;
+}
+
+std::map<std::string, std::multiset<std::string>> columns_of(const Records& records) {
+  std::map<std::string, std::multiset<std::string>> columns;
+  for (const WrittenRecord* record : records) {
+    for (auto& [name, value] : fields_of(*record)) columns[name].insert(std::move(value));
+  }
+  return columns;
+}
+
+}  // namespace
+
+RecordIdentity::RecordIdentity(const Records& first, const Records& second) {
+  auto others = columns_of(second);
+  for (const auto& [name, values] : columns_of(first)) {
+    if (others[name] == values) stable_.insert(name);
+  }
+  const auto agree = [&] {
+    std::multiset<std::string> one;
+    std::multiset<std::string> other;
+    for (const WrittenRecord* record : first) one.insert(of(*record));
+    for (const WrittenRecord* record : second) other.insert(of(*record));
+    return one == other;
+  };
+  // Each field may have the same values in both runs and still combine differently, like a sequence number.
+  if (!agree()) std::erase_if(stable_, [](const std::string& name) { return name != kKey; });
+}
+
+std::string RecordIdentity::of(const WrittenRecord& record) const {
+  std::string identity;
+  for (const auto& [name, value] : fields_of(record)) {
+    if (stable_.contains(name)) identity.append(name).append(1, '\0').append(value).append(1, '\0');
+  }
+  return identity;
+}
+
+bool RecordIdentity::has_stable_key() const {
+  return stable_.contains(kKey);
+}
+
+std::string quote(const WrittenRecord& record) {
+  constexpr std::size_t kMost_bytes = 60;
+  const auto shown = [](const std::string& text) {
+    const bool printable = std::all_of(text.begin(), text.end(), [](char c) { return c >= ' ' && c <= '~'; });
+    const std::string start = text.substr(0, kMost_bytes);
+    return "'" + (printable ? start : absl::CHexEscape(start)) + (text.size() > kMost_bytes ? "...'" : "'");
+  };
+  return (record.value ? shown(*record.value) : "a tombstone") +
+         (record.key ? " (key " + shown(*record.key) + ")" : "");
+}
+
+}  // namespace wt::harness::explore

@@ -1,0 +1,34 @@
+// Recognises a record in another run although its key or value contains timestamps or random ids.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/explore/history.h"
+
+namespace wt::harness::explore {
+
+using Records = std::vector<const WrittenRecord*>;
+
+// The fields of a topic's records that were equal in both runs without faults. A field is the key, a member
+// of a JSON value, or a word of any other value.
+class RecordIdentity {
+ public:
+  RecordIdentity() = default;
+  RecordIdentity(const Records& first, const Records& second);
+
+  // Two records are the same when this is equal. Without stable fields all are the same, so only their number
+  // is compared.
+  std::string of(const WrittenRecord& record) const;
+  bool has_stable_key() const;
+  bool counts_only() const noexcept { return stable_.empty(); }
+
+ private:
+  std::set<std::string> stable_;
+};
+
+// A short, printable form of the record for a report.
+std::string quote(const WrittenRecord& record);
+
+}  // namespace wt::harness::explore

@@ -1,0 +1,348 @@
+#include "harness/explore/roles.h"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_join.h>
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <limits>
+#include <tuple>
+
+namespace wt::harness::explore {
+namespace {
+
+constexpr TimeNs kNever = std::numeric_limits<TimeNs>::max();
+
+bool matches(const std::string& pattern, const std::string& text) {
+  return !text.empty() && (pattern == text || ::fnmatch(pattern.c_str(), text.c_str(), 0) == 0);
+}
+
+bool matches_any(std::initializer_list<const char*> patterns, const std::string& text) {
+  const std::string lower = absl::AsciiStrToLower(text);
+  return std::any_of(patterns.begin(), patterns.end(),
+                     [&](const char* pattern) { return matches(pattern, lower); });
+}
+
+// Only the words of a test runner count here. A service is often started with a path that contains "test".
+bool runs_tests(const std::vector<std::string>& arguments) {
+  return matches_any(
+      {"pytest", "py.test", "unittest", "surefire*", "*junit*", "*testng*", "*gradleworkermain", "jest*",
+       "mocha*", "_mocha", "vitest*", "rspec", "*.test", "*.test.*", "*.spec.*"},
+      process_name(arguments));
+}
+
+bool sounds_like_test(const std::string& name) {
+  return matches_any({"test*", "*[-_.]test*", "*check*", "*verif*", "*assert*", "*probe*"}, name);
+}
+
+// When a process first wrote to each topic and first received a record from each.
+struct Flow {
+  std::map<std::string, TimeNs> first_write;
+  std::map<std::string, TimeNs> first_read;  // kNever: it reads the topic and has received nothing
+  TimeNs first_delivery_ns = kNever;
+  TimeNs first_request_ns = kNever;
+  TimeNs last_request_ns = 0;
+
+  // Whether the writes to the topic can be a reaction to something that the process has read.
+  bool derives(const std::string& topic) const { return first_write.at(topic) >= first_delivery_ns; }
+};
+
+class Inference {
+ public:
+  explicit Inference(const History& history) : history_(history) {
+    for (const ClientRequest& request : history.requests) add_request(request);
+    for (const Delivery& delivery : history.deliveries) {
+      Flow& flow = flows_[history.requests[delivery.request].pid];
+      TimeNs& first_ns = flow.first_read.try_emplace(delivery.at.topic, kNever).first->second;
+      first_ns = std::min(first_ns, delivery.time_ns);
+      flow.first_delivery_ns = std::min(flow.first_delivery_ns, delivery.time_ns);
+    }
+    drop_ungrouped_twins();
+  }
+
+  Roles infer(const RoleOverrides& overrides) {
+    std::set<int> services;
+    for (const auto& [pid, flow] : flows_) {
+      if (is_service_process(pid)) services.insert(pid);
+    }
+    for (Activity& activity : roles_.activities) activity.service = services.contains(activity.pid);
+    if (services.empty()) split_within_processes();
+    apply(overrides.target, true);
+    apply(overrides.spare, false);
+    for (const auto& [pid, flow] : flows_) {
+      const bool mixed = any([id = pid](const Activity& one) { return one.pid == id && !one.service; });
+      if (!mixed && !flow.first_read.empty() && !must_survive(pid)) roles_.restartable.insert(pid);
+    }
+    return std::move(roles_);
+  }
+
+ private:
+  template <class Predicate>
+  bool any(const Predicate& predicate) const {
+    return std::any_of(roles_.activities.begin(), roles_.activities.end(), predicate);
+  }
+
+  std::string name_of(int pid) const {
+    const auto found = history_.processes.find(pid);
+    return found == history_.processes.end() ? "" : process_name(found->second.arguments);
+  }
+
+  void add_request(const ClientRequest& request) {
+    Flow& flow = flows_[request.pid];
+    flow.first_request_ns = std::min(flow.first_request_ns, request.time_ns);
+    flow.last_request_ns = request.time_ns;
+    // These two tell which group reads a topic even when the group never commits.
+    const bool joins = request.api == "SyncGroup" || request.api == "OffsetFetch";
+    if (!request.writes() && !request.reads() && !joins) return;
+    // A transactional producer commits on behalf of a consumer that has an activity of its own.
+    if (request.api == "TxnOffsetCommit") return;
+    for (const std::string& topic : request.topics) {
+      if (topic.starts_with("__")) continue;
+      if (request.writes()) flow.first_write.try_emplace(topic, request.time_ns);
+      if (!request.writes()) flow.first_read.try_emplace(topic, kNever);
+      if (!seen_.emplace(request.pid, request.client_id, request.group, topic, request.writes()).second)
+        continue;
+      roles_.activities.push_back({request.pid, name_of(request.pid), request.client_id, request.group,
+                                   request.transactional_id, topic, request.writes()});
+    }
+  }
+
+  // A Fetch names no group, so a member of a group has shown up twice.
+  void drop_ungrouped_twins() {
+    const std::vector<Activity> all = roles_.activities;
+    std::erase_if(roles_.activities, [&all](const Activity& one) {
+      return !one.writes && one.group.empty() &&
+             std::any_of(all.begin(), all.end(), [&one](const Activity& other) {
+               return !other.group.empty() && std::tie(other.pid, other.client_id, other.topic) ==
+                                                  std::tie(one.pid, one.client_id, one.topic);
+             });
+    });
+  }
+
+  // --- processes ---
+
+  // Killing such a process would kill the test.
+  bool must_survive(int pid) const {
+    const auto found = history_.processes.find(pid);
+    if (found == history_.processes.end() || found->second.is_host || runs_tests(found->second.arguments))
+      return true;
+    return std::any_of(history_.processes.begin(), history_.processes.end(), [pid](const auto& other) {
+      return std::count(other.second.ancestors.begin(), other.second.ancestors.end(), pid) > 0;
+    });
+  }
+
+  // It writes something before it has read anything, and a client reads what it wrote.
+  bool feeds(int pid) const {
+    const Flow& flow = flows_.at(pid);
+    return std::any_of(flow.first_write.begin(), flow.first_write.end(), [&](const auto& write) {
+      return !flow.derives(write.first) &&
+             any([&](const Activity& other) { return !other.writes && other.topic == write.first; });
+    });
+  }
+
+  // It writes in reaction to what it reads from somebody else.
+  bool transforms(int pid) const {
+    const Flow& flow = flows_.at(pid);
+    const bool reacts = std::any_of(flow.first_write.begin(), flow.first_write.end(),
+                                    [&](const auto& write) { return flow.derives(write.first); });
+    if (!reacts || !feeds(pid)) return reacts;
+    // A service may announce itself before it consumes. A test has started all that it reads later.
+    return std::any_of(flow.first_read.begin(), flow.first_read.end(), [&](const auto& read) {
+      return std::any_of(flows_.begin(), flows_.end(), [&](const auto& other) {
+        return other.first != pid && other.second.first_write.contains(read.first) &&
+               must_survive(other.first) && !other.second.derives(read.first);
+      });
+    });
+  }
+
+  bool is_test_process(int pid) const {
+    const Flow& flow = flows_.at(pid);
+    return must_survive(pid) || (!transforms(pid) && feeds(pid) && !flow.first_read.empty());
+  }
+
+  bool is_service_process(int pid) const {
+    const Flow& flow = flows_.at(pid);
+    if (is_test_process(pid) || (flow.first_read.empty() && flow.first_write.empty())) return false;
+    if (transforms(pid)) return true;
+    // It only reads or only writes, like a sink, a source, or a tool that the test has started.
+    const std::string name = name_of(pid);
+    if (sounds_like_test(name) || matches_any({"kcat", "kafkacat", "*console*", "*pulsarclienttool"}, name))
+      return false;
+    const bool reads = !flow.first_read.empty();
+    bool test_is_client = false;
+    for (const auto& [other, its_flow] : flows_) {
+      if (other == pid) continue;
+      test_is_client = test_is_client || (is_test_process(other) && other != 0);
+      const bool reads_mine =
+          std::any_of(its_flow.first_read.begin(), its_flow.first_read.end(),
+                      [&](const auto& read) { return flow.first_write.contains(read.first); });
+      if (!reads && reads_mine && !is_test_process(other) && transforms(other)) return false;
+    }
+    if (test_is_client) return true;
+    // Among the tools of a script, the service is the one that keeps running while the others come and go.
+    constexpr DurationNs kPollGap_ns = kSecond_ns;
+    return std::all_of(flows_.begin(), flows_.end(), [&](const auto& other) {
+      if (other.first == pid || other.first == 0 || sounds_like_test(name_of(other.first))) return true;
+      return !transforms(other.first) &&
+             flow.last_request_ns + (reads ? kPollGap_ns : 0) >= other.second.last_request_ns &&
+             (reads || flow.first_request_ns < other.second.first_request_ns);
+    });
+  }
+
+  // --- a service inside the test's process ---
+
+  void split_within_processes() {
+    std::set<std::string> outputs;
+    for (const auto& [pid, flow] : flows_) {
+      for (const auto& [topic, time_ns] : flow.first_write) {
+        // What a process reads before it first writes there is input too, as with a retry topic.
+        const auto read = flow.first_read.find(topic);
+        if (flow.derives(topic) && (read == flow.first_read.end() || read->second >= time_ns))
+          outputs.insert(topic);
+      }
+    }
+    for (const auto& [pid, flow] : flows_) {
+      std::erase_if(outputs, [&its = flow](const std::string& topic) {
+        return its.first_write.contains(topic) && !its.derives(topic);
+      });
+    }
+    if (outputs.empty()) return split_single_stage();
+    const auto reads_input = [&](const Activity& one) { return !one.writes && !outputs.contains(one.topic); };
+    for (Activity& activity : roles_.activities) {
+      // A stream processor reads its intermediate topics in the same group as its input.
+      const bool in_service_group = !activity.group.empty() && any([&](const Activity& other) {
+        return reads_input(other) && other.group == activity.group;
+      });
+      activity.service =
+          activity.writes ? outputs.contains(activity.topic) : reads_input(activity) || in_service_group;
+    }
+    spare_clients_named_test();
+  }
+
+  void spare_clients_named_test() {
+    if (!any([](const Activity& one) { return one.service && !sounds_like_test(one.client_id); })) return;
+    for (Activity& activity : roles_.activities) activity.service &= !sounds_like_test(activity.client_id);
+  }
+
+  // One client writes a topic and another reads it: either a source or a sink is under test.
+  void split_single_stage() {
+    const auto named = [this](bool writes) {
+      return any([writes](const Activity& one) {
+        return one.writes == writes && (sounds_like_test(one.client_id) || sounds_like_test(one.process));
+      });
+    };
+    const bool has_writer = any([](const Activity& one) { return one.writes; });
+    const bool has_reader = any([](const Activity& one) { return !one.writes; });
+    const bool commits = std::any_of(history_.requests.begin(), history_.requests.end(),
+                                     [](const ClientRequest& request) { return request.commits(); });
+    bool reader_is_service = !has_writer || (has_reader && commits);
+    if (has_writer && has_reader && named(true) != named(false)) reader_is_service = named(true);
+    roles_.guessed = has_writer && has_reader && named(true) == named(false);
+    for (Activity& activity : roles_.activities) activity.service = activity.writes != reader_is_service;
+    spare_clients_named_test();
+  }
+
+  void apply(const std::vector<std::string>& patterns, bool service) {
+    for (const std::string& pattern : patterns) {
+      for (Activity& activity : roles_.activities) {
+        const std::string access = (activity.writes ? "write:" : "read:") + activity.topic;
+        for (const std::string& name :
+             {activity.client_id, activity.process, activity.group, activity.transactional_id, access}) {
+          if (!matches(pattern, name)) continue;
+          activity.service = service;
+          roles_.matched_overrides.insert(pattern);
+          roles_.guessed = false;
+        }
+      }
+    }
+  }
+
+  const History& history_;
+  Roles roles_;
+  std::map<int, Flow> flows_;
+  std::set<std::tuple<int, std::string, std::string, std::string, bool>> seen_;
+};
+
+// Keeps the candidates that have the property, unless none has it.
+template <class Predicate>
+void prefer(std::vector<const Activity*>& candidates, const Predicate& predicate) {
+  const auto lacks = [&](const Activity* one) { return !predicate(*one); };
+  if (!std::all_of(candidates.begin(), candidates.end(), lacks)) std::erase_if(candidates, lacks);
+}
+
+bool are_all_service(std::vector<const Activity*> candidates, const ClientRequest& request) {
+  if (!request.group.empty())
+    prefer(candidates, [&](const Activity& one) { return one.group == request.group; });
+  if (!request.transactional_id.empty())
+    prefer(candidates, [&](const Activity& one) { return one.transactional_id == request.transactional_id; });
+  prefer(candidates, [&](const Activity& one) { return one.client_id == request.client_id; });
+  return !candidates.empty() &&
+         std::all_of(candidates.begin(), candidates.end(), [](const Activity* one) { return one->service; });
+}
+
+}  // namespace
+
+bool Roles::is_service(const ClientRequest& request) const {
+  std::vector<const Activity*> candidates;
+  for (const Activity& activity : activities) {
+    if (activity.pid == request.pid) candidates.push_back(&activity);
+  }
+  if (request.writes() || request.reads() || request.api == "ListOffsets") {
+    prefer(candidates, [&](const Activity& one) {
+      return one.writes == request.writes() &&
+             std::count(request.topics.begin(), request.topics.end(), one.topic) > 0;
+    });
+  }
+  return are_all_service(std::move(candidates), request);
+}
+
+bool Roles::resembles_service(const ClientRequest& request, const std::string& topic) const {
+  std::vector<const Activity*> candidates;
+  for (const Activity& activity : activities) {
+    if (activity.topic == topic && activity.writes == request.writes()) candidates.push_back(&activity);
+  }
+  return are_all_service(std::move(candidates), request);
+}
+
+Roles infer_roles(const History& history, const RoleOverrides& overrides) {
+  return Inference(history).infer(overrides);
+}
+
+std::vector<std::string> describe_roles(const Roles& roles) {
+  std::map<std::string, std::vector<std::string>> clients;
+  for (const Activity& activity : roles.activities) {
+    std::string client = activity.service ? "service   " : "test      ";
+    if (!activity.process.empty()) client += activity.process + ", ";
+    client += activity.client_id.empty() ? "unnamed client" : "client " + activity.client_id;
+    std::string access = (activity.writes ? "writes " : "reads ") + activity.topic;
+    if (!activity.group.empty()) access += " as " + activity.group;
+    std::vector<std::string>& all = clients[client];
+    if (std::count(all.begin(), all.end(), access) == 0) all.push_back(access);
+  }
+  std::vector<std::string> lines;
+  lines.reserve(clients.size());
+  for (const auto& [client, accesses] : clients)
+    lines.push_back(client + ": " + absl::StrJoin(accesses, ", "));
+  return lines;
+}
+
+std::string process_name(const std::vector<std::string>& arguments) {
+  const auto base = [](const std::string& path) { return path.substr(path.rfind('/') + 1); };
+  if (arguments.empty()) return "";
+  std::string program = base(arguments[0]);
+  if (!matches_any({"python*", "pypy*", "node", "java", "ruby", "dotnet", "bun"}, program)) return program;
+  for (std::size_t i = 1; i < arguments.size(); ++i) {
+    const std::string& argument = arguments[i];
+    if (argument == "-c" || argument == "-e") break;
+    if (matches_any({"-cp", "-classpath", "--class-path", "--module-path", "--add-opens", "--add-modules",
+                     "-r", "--require", "--import", "--loader", "-w", "-x"},
+                    argument)) {
+      ++i;  // The next argument is the option's value.
+    } else if (!argument.starts_with('-') && !argument.starts_with('@')) {
+      return base(argument);
+    }
+  }
+  return program;
+}
+
+}  // namespace wt::harness::explore

@@ -1,0 +1,55 @@
+// Tells the test from the service, by what each process reads and writes and by who started whom.
+//
+// Faults are aimed only at the service. When the evidence is unclear, a client counts as part of the test,
+// because a false alarm costs more than a missed bug.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/explore/history.h"
+
+namespace wt::harness::explore {
+
+// One client that reads or writes one topic.
+struct Activity {
+  int pid = 0;
+  std::string process;  // its name
+  std::string client_id;
+  std::string group;             // of a reader; empty when it has none
+  std::string transactional_id;  // of a writer
+  std::string topic;
+  bool writes = false;
+  bool service = false;
+};
+
+// Shell patterns from --spare and --target. They match a client id, a process name, a group, a transactional
+// id, "read:TOPIC" or "write:TOPIC". When both lists match, the client is spared.
+struct RoleOverrides {
+  std::vector<std::string> spare;
+  std::vector<std::string> target;
+};
+
+struct Roles {
+  std::vector<Activity> activities;
+  // These processes hold nothing but the service and consume input, so they can be killed and started again.
+  std::set<int> restartable;
+  std::set<std::string> matched_overrides;
+  bool guessed = false;  // The traffic would also fit the opposite roles.
+
+  // For a request of the run from which the roles were inferred.
+  bool is_service(const ClientRequest& request) const;
+  // For a request of another run, whose processes have other ids.
+  bool resembles_service(const ClientRequest& request, const std::string& topic) const;
+};
+
+Roles infer_roles(const History& history, const RoleOverrides& overrides = {});
+
+// One line for each client: "service  billing.py, client billing: reads orders, writes invoices".
+std::vector<std::string> describe_roles(const Roles& roles);
+
+// The script, module, jar or main class that an interpreter runs, or else the program's own name.
+std::string process_name(const std::vector<std::string>& arguments);
+
+}  // namespace wt::harness::explore

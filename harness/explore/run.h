@@ -1,0 +1,65 @@
+// One run of the user's command beside a new cluster, and the processes in which such runs take place.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/explore/history.h"
+#include "harness/explore/json_access.h"
+
+namespace wt::harness::explore {
+
+struct RunSetup {
+  std::vector<std::string> command;
+  std::vector<std::string> serve_options;
+  std::string folder;  // It exists and is empty; agent.h lists what it will hold.
+  std::size_t number = 0;
+  DurationNs timeout_ns = 0;
+  json::object plan;
+  // It is asked now and then, from `first_look_ns` on, whether the result is certain already.
+  std::function<bool()> is_decided;
+  DurationNs first_look_ns = 0;
+};
+
+struct RunEnd {
+  enum class How : std::uint8_t { exited, timed_out, decided, interrupted, no_command, no_cluster };
+  How how = How::no_cluster;
+  int exit_code = 0;
+  DurationNs took_ns = 0;
+  std::string message;  // why the command or the cluster did not start
+};
+
+// It takes over the calling process, which must be a child of a RunPool. When it returns, every process that
+// the run has started is gone, even one that has left its process group or lost its parent.
+RunEnd perform_run(const RunSetup& setup);
+
+// What the command and the clusters have printed.
+std::string output_of_run(const std::string& folder);
+std::vector<std::string> last_lines(const std::string& text, std::size_t count);
+StatusOr<History> history_of_cluster(const std::string& folder, std::size_t number);
+
+// Runs functions in child processes. The calling process must have no other thread.
+class RunPool {
+ public:
+  // SIGINT, SIGTERM and SIGHUP are taken by wait() from now on.
+  RunPool();
+  RunPool(const RunPool&) = delete;
+  RunPool& operator=(const RunPool&) = delete;
+  // It interrupts the runs that are left and waits until they have cleaned up.
+  ~RunPool();
+
+  bool start(std::size_t id, const std::function<void()>& work);
+  // Returns the id of a run that has ended, or nothing after a moment.
+  std::optional<std::size_t> wait();
+  std::size_t running() const noexcept { return children_.size(); }
+  bool interrupted() const noexcept { return interrupted_; }
+
+ private:
+  std::map<int, std::size_t> children_;
+  bool interrupted_ = false;
+};
+
+}  // namespace wt::harness::explore

@@ -1,0 +1,117 @@
+#include "harness/explore/summary.h"
+
+#include <algorithm>
+
+#include "sim/formats/utf8.h"
+
+namespace wt::harness::explore {
+namespace {
+
+constexpr std::int64_t kFormat = 1;
+
+Status invalid(const std::string& message) {
+  return make_status(StatusCode::kInvalidArgument, message);
+}
+
+void add_new(std::vector<std::string>& all, const std::vector<std::string>& more) {
+  for (const std::string& line : more) {
+    if (std::count(all.begin(), all.end(), line) == 0) all.push_back(line);
+  }
+}
+
+void add_finding(std::vector<Finding>& all, const Finding& finding) {
+  const auto same = std::find_if(all.begin(), all.end(), [&](const Finding& other) {
+    return have_same_cause(other.example.verdict, finding.example.verdict);
+  });
+  if (same == all.end()) return all.push_back(finding);
+  std::vector<std::string> faults = same->faults;
+  add_new(faults, finding.faults);
+  if (!same->confirmed && finding.confirmed) *same = finding;
+  same->faults = std::move(faults);
+}
+
+}  // namespace
+
+bool counts(const Finding& finding) {
+  return finding.confirmed && finding.example.verdict.known_defect.empty();
+}
+
+json::object summary_to_json(const Summary& summary) {
+  json::object out;
+  out["explore_format"] = kFormat;
+  out["command"] = as_utf8(summary.command);
+  out["language"] = summary.language;
+  out["shard"] = summary.shard;
+  out["shards"] = summary.shards;
+  out["planned"] = summary.planned;
+  out["roles"] = to_array(summary.roles);
+  out["warnings"] = to_array(summary.warnings);
+  out["limits"] = to_array(summary.limits);
+  json::array runs;
+  for (const Outcome& outcome : summary.outcomes) {
+    json::object run = outcome_to_json(outcome);
+    for (const char* detail : {"timeline", "output", "recording"}) run.erase(detail);
+    runs.emplace_back(std::move(run));
+  }
+  out["runs"] = std::move(runs);
+  json::array findings;
+  for (const Finding& finding : summary.findings) {
+    json::object one = outcome_to_json(finding.example);
+    one["faults"] = to_array(finding.faults);
+    one["repeats"] = finding.repeats;
+    one["recurrences"] = finding.recurrences;
+    one["confirmed"] = finding.confirmed;
+    one["page"] = finding.page;
+    findings.emplace_back(std::move(one));
+  }
+  out["findings"] = std::move(findings);
+  return out;
+}
+
+StatusOr<Summary> summary_from_json(const json::value& value) {
+  Summary summary;
+  summary.shard = number_at(value, "shard");
+  summary.shards = number_at(value, "shards");
+  if (number_at(value, "explore_format") != kFormat || summary.shard < 0 || summary.shard >= summary.shards)
+    return invalid("it is not the output of 'wavetank explore --json'");
+  summary.command = text_at(value, "command");
+  summary.language = text_at(value, "language");
+  summary.planned = number_at(value, "planned");
+  summary.roles = texts_at(value, "roles");
+  summary.warnings = texts_at(value, "warnings");
+  summary.limits = texts_at(value, "limits");
+  for (const json::value& run : items(member(value, "runs")))
+    summary.outcomes.push_back(outcome_from_json(run));
+  for (const json::value& one : items(member(value, "findings"))) {
+    summary.findings.push_back({outcome_from_json(one), texts_at(one, "faults"), number_at(one, "repeats"),
+                                number_at(one, "recurrences"), flag_at(one, "confirmed"),
+                                text_at(one, "page")});
+  }
+  return summary;
+}
+
+StatusOr<Summary> merge_summaries(const std::vector<Summary>& parts) {
+  if (parts.empty()) return invalid("There is nothing to merge.");
+  Summary all;
+  all.command = parts[0].command;
+  all.language = parts[0].language;
+  all.roles = parts[0].roles;
+  std::set<std::int64_t> seen;
+  for (const Summary& part : parts) {
+    if (part.command != all.command || part.shards != parts[0].shards)
+      return invalid("The files come from different commands or different numbers of shards.");
+    if (!seen.insert(part.shard).second)
+      return invalid("Shard " + std::to_string(part.shard) + " is given twice.");
+    all.planned += part.planned;
+    add_new(all.warnings, part.warnings);
+    add_new(all.limits, part.limits);
+    all.outcomes.insert(all.outcomes.end(), part.outcomes.begin(), part.outcomes.end());
+    for (const Finding& finding : part.findings) add_finding(all.findings, finding);
+  }
+  for (std::int64_t shard = 0; shard < parts[0].shards; ++shard) {
+    if (!seen.contains(shard)) return invalid("Shard " + std::to_string(shard) + " is missing.");
+  }
+  return all;
+}
+
+}  // namespace wt::harness::explore

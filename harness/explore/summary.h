@@ -1,0 +1,37 @@
+// The result of an exploration, as text for people, as JSON, and as a JUnit report.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/explore/sweep.h"
+
+namespace wt::harness::explore {
+
+struct Summary {
+  std::string command;
+  std::string language;  // of the rules to paste; see rule_text.h
+  std::int64_t shard = 0;
+  std::int64_t shards = 1;
+  std::int64_t planned = 0;  // More than the outcomes means that the exploration was cut short.
+  std::vector<std::string> roles;
+  std::vector<std::string> warnings;
+  std::vector<std::string> limits;
+  std::vector<Outcome> outcomes;
+  std::vector<Finding> findings;
+};
+
+// Whether the finding makes the exploration fail: it is confirmed, and no library is known to cause it.
+bool counts(const Finding& finding);
+
+// What is known after the runs without faults.
+std::string introduction_text(const Summary& summary);
+std::string results_text(const Summary& summary);
+std::string junit_text(const Summary& summary);
+
+json::object summary_to_json(const Summary& summary);
+StatusOr<Summary> summary_from_json(const json::value& value);
+// InvalidArgument unless the parts are all the shards of one exploration.
+StatusOr<Summary> merge_summaries(const std::vector<Summary>& parts);
+
+}  // namespace wt::harness::explore

@@ -1,0 +1,89 @@
+#include "harness/explore/sweep.h"
+
+#include <absl/strings/str_split.h>
+
+#include <algorithm>
+
+namespace wt::harness::explore {
+namespace {
+
+// So many different faults of a finding are repeated before it counts as unconfirmed.
+constexpr int kMostAttempts = 3;
+
+// An anomaly on the wire is evidence by itself. A timeout may be the fault of a busy machine.
+bool is_confirmed(const Finding& finding, std::int64_t repeats) {
+  if (finding.example.verdict.kind < VerdictKind::stuck) return repeats == 0 || finding.recurrences > 0;
+  return repeats == 0 || 2 * finding.recurrences > repeats;
+}
+
+}  // namespace
+
+bool have_same_cause(const Verdict& one, const Verdict& other) {
+  return one.kind == other.kind && one.topic == other.topic && one.known_defect == other.known_defect;
+}
+
+std::optional<Job> Sweep::next() {
+  if (!queued_.empty()) {
+    const Job job = queued_.front();
+    queued_.pop_front();
+    return job;
+  }
+  while (!stopped_ && next_ < trials_.size()) {
+    // A pair says nothing new when one of its faults fails alone.
+    const std::vector<std::string> parts = absl::StrSplit(trials_[next_++].name, " + ");
+    if (std::none_of(parts.begin(), parts.end(),
+                     [this](const std::string& part) { return failed_.contains(part); }))
+      return Job{next_ - 1, std::nullopt, true};
+    ++skipped_;
+  }
+  return std::nullopt;
+}
+
+void Sweep::finish(const Job& job, const Outcome& outcome) {
+  if (!job.finding) {
+    outcomes_.push_back(outcome);
+    if (is_failure(outcome.verdict.kind)) add_failure(job, outcome);
+    return;
+  }
+  Finding& finding = findings_[*job.finding];
+  ++finding.repeats;
+  if (have_same_cause(outcome.verdict, finding.example.verdict)) {
+    ++finding.recurrences;
+    if (!job.may_stop_early) finding.example = outcome;
+  }
+  finding.confirmed = is_confirmed(finding, repeats_);
+  --confirmations_[*job.finding].unfinished;
+  confirm_next(*job.finding);
+}
+
+void Sweep::add_failure(const Job& job, const Outcome& outcome) {
+  failed_.insert(outcome.fault);
+  const auto found = std::find_if(findings_.begin(), findings_.end(), [&](const Finding& finding) {
+    return have_same_cause(finding.example.verdict, outcome.verdict);
+  });
+  const auto index = static_cast<std::size_t>(found - findings_.begin());
+  if (found == findings_.end()) {
+    findings_.emplace_back();
+    confirmations_.emplace_back();
+  }
+  findings_[index].faults.push_back(outcome.fault);
+  confirmations_[index].candidates.emplace_back(job.trial, outcome);
+  confirm_next(index);
+}
+
+void Sweep::confirm_next(std::size_t index) {
+  Finding& finding = findings_[index];
+  Confirmation& confirmation = confirmations_[index];
+  if (finding.confirmed || confirmation.unfinished > 0) return;
+  if (confirmation.candidates.empty() || confirmation.attempts == kMostAttempts) return;
+  ++confirmation.attempts;
+  const std::size_t trial_index = confirmation.candidates.front().first;
+  finding.example = std::move(confirmation.candidates.front().second);
+  confirmation.candidates.pop_front();
+  finding.repeats = finding.recurrences = 0;
+  finding.confirmed = is_confirmed(finding, repeats_);
+  confirmation.unfinished = repeats_;
+  for (std::int64_t i = 0; i < repeats_; ++i) queued_.push_back({trial_index, index, i > 0});
+}
+
+}  // namespace wt::harness::explore

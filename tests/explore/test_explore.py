@@ -1,0 +1,89 @@
+"""Runs `wavetank explore` against the sample service and against commands that cannot be explored."""
+import json
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from pathlib import Path
+from xml.etree import ElementTree
+
+import rdkafka
+
+PROGRAM = os.path.join(os.environ["WT_BUILD_DIR"], "bin", "wavetank")
+TEST = [sys.executable, "-B", str(Path(__file__).resolve().with_name("greets_everybody.py"))]
+CLUSTER = ["--topic", "signups", "--topic", "greetings", "--set", "offsets.topic.num.partitions=1"]
+KILL = "kill before Produce greetings by rdkafka #2"
+# This leaves behind an orphan in a session of its own that ignores SIGTERM, and then waits.
+STUBBORN = """(setsid sh -c 'trap "" TERM; echo $$ > orphan.new; mv orphan.new orphan; exec sleep 600' &); sleep 600"""
+
+
+class Explore(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+
+    def run_program(self, *arguments, code):
+        done = subprocess.run([PROGRAM, *arguments], cwd=self.folder, capture_output=True, text=True, timeout=400)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done
+
+    def explore(self, *arguments, code):
+        return self.run_program("explore", *arguments, code=code)
+
+    def test_finds_the_bug_behind_a_wrapper_script(self):
+        done = self.explore(*CLUSTER, "--jobs", "2", "--only", KILL, "--repeats", "1", "--json", "--junit", "junit.xml",
+                            "--", "sh", "-c", '"$@"; exit $?', "sh", *TEST, "buggy", code=5)
+        result = json.loads(done.stdout)
+        self.assertEqual(result["roles"], [
+            "service   greeter.py, client rdkafka: reads signups as greeter, writes greetings",
+            "test      greets_everybody.py, client rdkafka: writes signups, reads greetings as reader"])
+        self.assertIn("commits a record of signups before it writes that key to greetings", result["warnings"][0])
+        [finding] = result["findings"]
+        self.assertEqual((finding["verdict"], finding["topic"], finding["recurrences"]), ("lost", "greetings", 1))
+        self.assertIn("(key 'bo')", finding["message"])
+        self.assertIn('.topic("greetings").client_id("rdkafka").nth(2).restart().kill_client()', done.stderr)
+        self.assertIn("<html", (self.folder / "found/lost.html").read_text())
+        self.assertEqual(ElementTree.parse(self.folder / "junit.xml").getroot().get("failures"), "1")
+        self.run_program("replay", "found/lost.wtj", code=0)
+        self.assertIn("before it writes that key", self.explore("--recording", "found/lost.wtj", code=0).stdout)
+        (self.folder / "0.json").write_text(done.stdout)
+        self.assertIn("LOST      greetings lacks", self.explore("--merge", "0.json", code=5).stdout)
+
+    def test_passes_the_corrected_twin_on_a_cluster_that_the_command_starts(self):
+        faults = ["--only", KILL, "--only", "zombie at OffsetCommit signups by rdkafka #1"]
+        command = [PROGRAM, "serve", *CLUSTER, "--", *TEST, "corrected"]
+        done = self.explore("--jobs", "2", *faults, "--json", "--", *command, code=0)
+        result = json.loads(done.stdout)
+        self.assertEqual((result["warnings"], result["findings"]), ([], []))
+        verdicts = {run["fault"].split()[0]: run["verdict"] for run in result["runs"]}
+        self.assertEqual(verdicts, {"kill": "passed", "zombie": "redelivered"})
+
+    def test_explains_commands_that_cannot_be_explored(self):
+        self.assertIn("Cannot run 'no-such-program'", self.explore("--", "no-such-program", code=127).stderr)
+        self.assertIn("| it broke", self.explore("--", "sh", "-c", "echo it broke; exit 3", code=4).stderr)
+        self.assertIn("never connected", self.explore("--", "true", code=8).stderr)
+        self.assertIn("did not end within 1 s", self.explore("--timeout", "1", "--", "sleep", "600", code=9).stderr)
+        self.assertIn("after '--'", self.explore("pytest", code=2).stderr)
+        self.assertIn("no such file", self.explore("--merge", "absent.json", code=4).stderr)
+
+    def test_leaves_no_process_behind_after_an_interrupt(self):
+        with subprocess.Popen([PROGRAM, "explore", "--", "sh", "-c", STUBBORN], cwd=self.folder,
+                              env={**os.environ, "TMPDIR": str(self.folder)}, stderr=subprocess.DEVNULL) as explore:
+            while not (self.folder / "orphan").exists():
+                self.assertIsNone(explore.poll())
+                time.sleep(0.05)
+            explore.send_signal(signal.SIGINT)
+            self.assertEqual(explore.wait(120), 130)
+        self.assertFalse(Path("/proc", (self.folder / "orphan").read_text().strip()).exists())
+        self.assertEqual(os.listdir(self.folder), ["orphan"])
+
+
+if __name__ == "__main__":
+    if rdkafka.LIBRARY is None:
+        print("librdkafka is not installed")
+        sys.exit(77)
+    unittest.main()
