@@ -25,11 +25,6 @@ ReplayedLog::~ReplayedLog() {
   if (!stopped()) partition_->unlisten(*this);
 }
 
-void ReplayedLog::start(std::weak_ptr<void> owner) {
-  owner_ = std::move(owner);
-  follow();
-}
-
 void ReplayedLog::stop() {
   if (stopped()) return;
   state_ = State::stopped;
@@ -37,44 +32,45 @@ void ReplayedLog::stop() {
   follower_.on_stopped();
 }
 
-void ReplayedLog::on_partition_changed(const PartitionChange& change) {
-  if (change.from.role != change.to.role || change.from.leader_epoch != change.to.leader_epoch) follow();
-}
-
 void ReplayedLog::follow() {
   const bool mine = partition_->leader_epoch() == epoch_;
   if (mine && partition_->role() == Role::leader) {
-    if (state_ != State::opening) return;
-    state_ = State::loading;
-    applied_ = partition_->log_start_offset();
-    process_.spawn(load(owner_.lock()));
+    if (state_ == State::opening) {
+      state_ = State::loading;
+      applied_ = partition_->log_start_offset();
+      follower_.on_opened();
+    } else if (ready() && applied_ < partition_->log_end_offset()) {
+      follower_.on_appended();
+    }
   } else if (!mine || partition_->role() != Role::opening) {
     stop();
   }
 }
 
-Task<void> ReplayedLog::load([[maybe_unused]] std::shared_ptr<void> owner) {
+Task<bool> ReplayedLog::load() {
   const bool known = co_await catch_up();
-  if (!known) co_return;
-  state_ = State::ready;
-  follower_.on_ready();
+  if (known) state_ = State::ready;
+  co_return known;
 }
 
-Task<void> ReplayedLog::recover([[maybe_unused]] std::shared_ptr<void> owner) {
+bool ReplayedLog::skip_own(std::int64_t base_offset, std::int64_t count) {
+  if (applied_ != base_offset) return false;
+  applied_ += count;
+  return true;
+}
+
+void ReplayedLog::begin_recovery() {
+  if (ready()) state_ = State::recovering;
+}
+
+Task<bool> ReplayedLog::settle() {
   co_await partition_->settled();
   const bool known = co_await catch_up();
-  if (!known) co_return;
-  state_ = State::ready;
-  follower_.on_ready();
+  co_return known;
 }
 
-Task<ProduceResult> ReplayedLog::append(const Slice& batch, const AdmissionOptions& options) {
-  const ProduceResult result = co_await partition_->produce(batch, options);
-  if (result.refusal == Refusal::storage_unknown && state_ == State::ready) {
-    state_ = State::recovering;
-    process_.spawn(recover(owner_.lock()));
-  }
-  co_return result;
+void ReplayedLog::end_recovery() {
+  if (state_ == State::recovering) state_ = State::ready;
 }
 
 Task<bool> ReplayedLog::catch_up() {
@@ -101,7 +97,7 @@ Task<bool> ReplayedLog::catch_up() {
 void ReplayedLog::replay(const formats::Entry& entry) {
   if (entry.header.next_offset() <= applied_) return;
   const auto header = formats::parse_batch_header(entry.payload.bytes());
-  if (entry.header.kind == formats::PayloadKind::kKafkaBatch && header.ok() && !header->control()) {
+  if (entry.header.kind == formats::PayloadKind::kKafkaBatch && header.ok()) {
     const auto records = formats::BatchRecords::open(entry.payload, *header, kContentLimit_bytes);
     if (records.ok()) replay_records(*header, records->bytes(), entry.header.base_offset);
   }
@@ -120,7 +116,14 @@ void ReplayedLog::replay_records(const formats::BatchHeader& header, std::span<c
   while (reader.next(record)) {
     place.offset = base_offset + record.offset_delta;
     place.timestamp_ms = record.timestamp;
-    if (place.offset >= applied_) follower_.on_record(record, place);
+    if (place.offset < applied_) continue;
+    if (!header.control()) {
+      follower_.on_record(record, place);
+      continue;
+    }
+    const auto marker = formats::parse_control_record(record);
+    if (marker.ok() && (marker->type == formats::kControlCommit || marker->type == formats::kControlAbort))
+      follower_.on_marker(header.producer_id, marker->type == formats::kControlCommit);
   }
 }
 

@@ -26,9 +26,13 @@ struct RecordPlace {
 class LogFollower {
  public:
   virtual ~LogFollower() = default;
+  // The broker now leads the partition. The follower must run load() in a task that keeps it alive.
+  virtual void on_opened() = 0;
   virtual void on_record(const formats::RecordView& record, const RecordPlace& place) = 0;
-  // Everything has been read: at first, and again after an unknown outcome was settled.
-  virtual void on_ready() = 0;
+  // A marker has committed or aborted this producer's transaction.
+  virtual void on_marker(std::int64_t /*producer_id*/, bool /*commit*/) {}
+  // The log is ready and has records that catch_up() has not passed on yet.
+  virtual void on_appended() {}
   // Nothing happens here any more.
   virtual void on_stopped() = 0;
 };
@@ -46,8 +50,8 @@ class ReplayedLog final : public PartitionListener {
   // The follower owns this object.
   ReplayedLog(Process& process, std::shared_ptr<Partition> partition, LogFollower& follower);
   ~ReplayedLog() override;
-  // Once; tasks that read the log keep `owner` alive, which owns the follower.
-  void start(std::weak_ptr<void> owner);
+  // Call this once, when the follower can receive its callbacks.
+  void start() { follow(); }
   void stop();
 
   State state() const noexcept { return state_; }
@@ -55,18 +59,33 @@ class ReplayedLog final : public PartitionListener {
   bool stopped() const noexcept { return state_ == State::stopped; }
   std::int32_t leader_epoch() const noexcept { return epoch_; }
   const Partition& partition() const noexcept { return *partition_; }
+  // The end of the records that the follower has applied.
+  std::int64_t applied_offset() const noexcept { return applied_; }
+
+  // Reads the whole log and becomes ready. Returns false if the log was stopped meanwhile.
+  Task<bool> load();
 
   // Appends one batch of records. They are told to the follower by catch_up().
-  Task<ProduceResult> append(const Slice& batch, const AdmissionOptions& options);
+  Task<ProduceResult> append(const Slice& batch, const AdmissionOptions& options) {
+    return partition_->produce(batch, options);
+  }
+  // Lets a follower apply the `count` records that it has appended at `base_offset` without reading them
+  // back. Returns false, and changes nothing, if unread records precede them.
+  bool skip_own(std::int64_t base_offset, std::int64_t count);
   // Reads up to the end of the log. False when it was stopped meanwhile.
   Task<bool> catch_up();
 
-  void on_partition_changed(const PartitionChange& change) override;
+  // Recovery from an append of unknown outcome takes three steps. The follower may append again before the
+  // last.
+  void begin_recovery();
+  // Waits until the storage knows the outcome, and reads on. Returns false if the log was stopped meanwhile.
+  Task<bool> settle();
+  void end_recovery();
+
+  void on_partition_changed(const PartitionChange&) override { follow(); }
 
  private:
   void follow();
-  Task<void> load(std::shared_ptr<void> owner);
-  Task<void> recover(std::shared_ptr<void> owner);
   void replay(const formats::Entry& entry);
   void replay_records(const formats::BatchHeader& header, std::span<const std::uint8_t> records,
                       std::int64_t base_offset);
@@ -74,7 +93,6 @@ class ReplayedLog final : public PartitionListener {
   Process& process_;
   const std::shared_ptr<Partition> partition_;
   LogFollower& follower_;
-  std::weak_ptr<void> owner_;
   const std::int32_t epoch_;
   State state_ = State::opening;
   std::int64_t applied_ = 0;  // end of what the follower has been told

@@ -50,54 +50,27 @@ GroupShard::GroupShard(Process& process, broker::Broker& broker, const GroupCoor
       broker_(broker),
       options_(options),
       codec_(codec),
-      partition_(std::move(partition)),
-      epoch_(partition_->leader_epoch()),
-      lane_(process) {
-  partition_->listen(*this);
-}
+      log_(process, std::move(partition), *this),
+      lane_(process) {}
 
 GroupShard::~GroupShard() {
   for (auto& [timer, armed] : timers_) process_.cancel(armed.event);
   process_.cancel(cleanup_);
-  if (!stopped()) partition_->unlisten(*this);
 }
 
 // --- life ---
 
-void GroupShard::start() {
-  follow_leadership();
-}
-
-bool GroupShard::leads() const noexcept {
-  return partition_->role() == broker::Role::leader && partition_->leader_epoch() == epoch_;
-}
-
-void GroupShard::follow_leadership() {
-  const bool opening = partition_->role() == broker::Role::opening && partition_->leader_epoch() == epoch_;
-  if (leads()) {
-    if (state_ == State::opening) begin_loading();
-    // Who appends here holds the lane.
-    const bool by_others = state_ == State::ready && !lane_.held() && applied_ < partition_->log_end_offset();
-    if (by_others) process_.spawn(read_on(shared_from_this()));
-  } else if (!opening) {
-    stop();
-  }
-}
-
-void GroupShard::begin_loading() {
-  state_ = State::loading;
-  applied_ = partition_->log_start_offset();
+void GroupShard::on_opened() {
   process_.spawn(load(shared_from_this()));
 }
 
 Task<void> GroupShard::load([[maybe_unused]] std::shared_ptr<GroupShard> self) {
   Lane::Guard lane = co_await lane_.acquire();
-  const bool loaded = co_await catch_up();
+  const bool loaded = co_await log_.load();
   if (!loaded) co_return;
-  state_ = State::ready;
   loaded_ns_ = process_.now();
   schedule_cleanup();
-  process_.trace("group.shard.loaded"_label, index(), applied_, groups_.size());
+  process_.trace("group.shard.loaded"_label, index(), log_.applied_offset(), groups_.size());
   for (const GroupModule* module : options_.modules) {
     if (module->loaded == nullptr) continue;
     const GroupCall call;
@@ -114,7 +87,7 @@ Task<void> GroupShard::load([[maybe_unused]] std::shared_ptr<GroupShard> self) {
 
 // Nobody enters until it is known what the log holds.
 void GroupShard::begin_recovery(Lane::Guard lane, std::string_view group, Outcome rest) {
-  state_ = State::recovering;
+  log_.begin_recovery();
   auto kept = std::make_shared<Outcome>(std::move(rest));
   process_.spawn(recover(std::move(lane), std::string(group), std::move(kept), shared_from_this()));
 }
@@ -125,23 +98,19 @@ Task<void> GroupShard::recover([[maybe_unused]] Lane::Guard lane, std::string gr
   GroupCall call;
   call.group = group;
   while (outcome_unknown_) {
-    co_await partition_->settled();
-    const bool known = co_await catch_up();
+    const bool known = co_await log_.settle();
     if (!known) co_return;
     outcome_unknown_ = false;
     follow_up(call.group, *rest);
     co_await commit(call, *rest);
     if (stopped()) co_return;
   }
-  state_ = State::ready;
-  process_.trace("group.shard.recovered"_label, index(), applied_);
+  log_.end_recovery();
+  process_.trace("group.shard.recovered"_label, index(), log_.applied_offset());
 }
 
-void GroupShard::stop() {
-  if (stopped()) return;
-  state_ = State::stopped;
-  partition_->unlisten(*this);
-  process_.trace("group.shard.stopped"_label, index(), epoch_);
+void GroupShard::on_stopped() {
+  process_.trace("group.shard.stopped"_label, index(), leader_epoch());
   process_.cancel(cleanup_);
   for (auto timer = timers_.begin(); timer != timers_.end();) timer = end_timer(timer);
   Outcome outcome;
@@ -151,7 +120,7 @@ void GroupShard::stop() {
 }
 
 ErrorCode GroupShard::refusal() const noexcept {
-  switch (state_) {
+  switch (state()) {
     case State::ready:
       return ErrorCode::kNone;
     case State::stopped:
@@ -198,7 +167,7 @@ Task<void> GroupShard::perform([[maybe_unused]] std::shared_ptr<GroupShard> self
                                Ticket ticket) {
   Lane::Guard lane = co_await lane_.acquire();
   if (stopped()) co_return;
-  const bool known = co_await catch_up();
+  const bool known = co_await log_.catch_up();
   if (!known) co_return;
   Outcome outcome;
   (*operation)(*this, ticket, outcome);
@@ -297,7 +266,7 @@ void GroupShard::trace(Label label, std::string_view group, std::string_view mem
 
 void GroupShard::schedule_cleanup() {
   // Loading ends with a call of this; a shard without groups has nothing that could grow old.
-  if (cleanup_ || groups_.empty() || state_ != State::ready) return;
+  if (cleanup_ || groups_.empty() || !log_.ready()) return;
   const DurationNs interval_ns = from_ms(std::max<std::int64_t>(1, options_.retention_check_interval_ms));
   const DurationNs since_ns = (process_.now() - loaded_ns_) % interval_ns;
   cleanup_ = process_.schedule_at(saturating_add(process_.now(), interval_ns - since_ns), TimerKind::protocol,
@@ -311,7 +280,7 @@ void GroupShard::on_cleanup_event(void* shard, std::uint64_t) {
 }
 
 void GroupShard::on_topics_deleted(std::shared_ptr<const DeletedTopics> topics) {
-  const bool has_none = state_ == State::ready && groups_.empty() && !lane_.held();
+  const bool has_none = log_.ready() && groups_.empty() && !lane_.held();
   if (!stopped() && !has_none) process_.spawn(clean_up(std::move(topics), shared_from_this()));
 }
 
@@ -319,7 +288,7 @@ Task<void> GroupShard::clean_up(std::shared_ptr<const DeletedTopics> topics,
                                 [[maybe_unused]] std::shared_ptr<GroupShard> self) {
   Lane::Guard lane = co_await lane_.acquire();
   if (stopped()) co_return;
-  const bool known = co_await catch_up();
+  const bool known = co_await log_.catch_up();
   if (!known) co_return;
   Outcome all;
   if (topics == nullptr) {
@@ -386,7 +355,7 @@ void GroupShard::on_timer_event(void* shard, std::uint64_t number) {
 Task<void> GroupShard::expire(std::uint64_t number, [[maybe_unused]] std::shared_ptr<GroupShard> self) {
   Lane::Guard lane = co_await lane_.acquire();
   if (stopped()) co_return;
-  const bool known = co_await catch_up();
+  const bool known = co_await log_.catch_up();
   if (!known) co_return;
   const auto found = timer_numbers_.find(number);
   // Set again, or cancelled, while this waited for the lane.

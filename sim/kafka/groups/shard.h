@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "sim/broker/broker.h"
-#include "sim/formats/record.h"
+#include "sim/broker/replayed_log.h"
 #include "sim/kafka/groups/call.h"
 #include "sim/kafka/groups/hash_order.h"
 #include "sim/kafka/groups/module.h"
@@ -33,39 +33,25 @@ struct DeletedTopic {
 };
 using DeletedTopics = std::vector<DeletedTopic>;
 
-// Where a replayed record stands in the log.
-struct RecordPlace {
-  std::int64_t offset = -1;
-  std::int64_t timestamp_ms = -1;
-  std::int64_t producer_id = -1;  // of a transaction; -1: a plain record
-  std::int16_t producer_epoch = -1;
-};
+using broker::RecordPlace;
 
 class GroupShard final : public GroupHost,
-                         public broker::PartitionListener,
+                         public broker::LogFollower,
                          public std::enable_shared_from_this<GroupShard> {
  public:
-  enum class State : std::uint8_t {
-    opening,  // the broker does not lead the partition yet
-    loading,  // the log is read
-    ready,
-    recovering,  // an append of unknown outcome is settled, then the log is read on
-    stopped,     // somebody else's
-  };
+  using State = broker::ReplayedLog::State;
 
   GroupShard(Process& process, broker::Broker& broker, const GroupCoordinatorOptions& options,
              const RecordCodec& codec, std::shared_ptr<broker::Partition> partition);
   ~GroupShard() override;
   // Once, when a shared pointer owns it.
-  void start();
+  void start() { log_.start(); }
 
-  std::int32_t index() const noexcept { return partition_->identity().index; }
-  std::int32_t leader_epoch() const noexcept { return epoch_; }
-  const broker::Partition& partition() const noexcept { return *partition_; }
-  State state() const noexcept { return state_; }
-  bool stopped() const noexcept { return state_ == State::stopped; }
-  // Whoever waits is told NOT_COORDINATOR; nothing happens here any more.
-  void stop();
+  std::int32_t index() const noexcept { return partition().identity().index; }
+  std::int32_t leader_epoch() const noexcept { return log_.leader_epoch(); }
+  const broker::Partition& partition() const noexcept { return log_.partition(); }
+  State state() const noexcept { return log_.state(); }
+  bool stopped() const noexcept { return log_.stopped(); }
 
   // Gives one operation to its group and waits for the answer.
   Task<GroupAnswer> run(const GroupCall& call, const GroupOperation& operation);
@@ -113,8 +99,13 @@ class GroupShard final : public GroupHost,
   void cancel_timer(const GroupTimer& timer) override;
   void trace(Label label, std::string_view group, std::string_view member, std::int64_t number) override;
 
-  // --- broker::PartitionListener ---
-  void on_partition_changed(const broker::PartitionChange&) override { follow_leadership(); }
+  // --- broker::LogFollower ---
+  void on_opened() override;
+  void on_record(const formats::RecordView& view, const RecordPlace& place) override;
+  void on_marker(std::int64_t producer_id, bool committed) override;
+  void on_appended() override;
+  // Every request that still waits gets NOT_COORDINATOR.
+  void on_stopped() override;
 
  private:
   class Waiter;
@@ -127,10 +118,6 @@ class GroupShard final : public GroupHost,
 
   // What a request gets that comes now; kNone when it may enter.
   ErrorCode refusal() const noexcept;
-  bool leads() const noexcept;
-  // Begins to load when the partition is open, and stops when this broker does not lead it any more.
-  void follow_leadership();
-  void begin_loading();
   Task<void> load(std::shared_ptr<GroupShard> self);
   // After an append of unknown outcome. `rest` is what the group wants to write after all.
   void begin_recovery(Lane::Guard lane, std::string_view group, Outcome rest);
@@ -152,14 +139,8 @@ class GroupShard final : public GroupHost,
   FaultSite site(const FaultPoint& point, const GroupCall& call) const;
 
   // --- reading the log; defined in shard_replay.cc ---
-  // Takes in everything up to the end of the log. False when the shard was stopped meanwhile.
-  Task<bool> catch_up();
   // Others have appended, such as the markers of transactions.
   Task<void> read_on(std::shared_ptr<GroupShard> self);
-  void replay_entry(const formats::Entry& entry);
-  void replay_batch(const formats::BatchHeader& header, std::span<const std::uint8_t> records,
-                    std::int64_t base_offset);
-  void replay_marker(const formats::RecordView& view, std::int64_t producer_id);
   void replay(const GroupRecord& record, const RecordPlace& place);
 
   // --- work that nobody asks for ---
@@ -179,12 +160,9 @@ class GroupShard final : public GroupHost,
   broker::Broker& broker_;
   const GroupCoordinatorOptions& options_;
   const RecordCodec& codec_;
-  std::shared_ptr<broker::Partition> partition_;
-  std::int32_t epoch_;
+  broker::ReplayedLog log_;
 
-  State state_ = State::opening;
   Lane lane_;
-  std::int64_t applied_ = 0;  // end of what the groups know of the log
   RecordPlace place_;
   bool outcome_unknown_ = false;  // of the last append
   Groups groups_;

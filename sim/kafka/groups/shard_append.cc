@@ -82,7 +82,7 @@ Task<ErrorCode> GroupShard::append(const GroupCall& call, const std::vector<Grou
   if (options.transactional) admission.origin = formats::AppendOrigin::kCoordinator;
   admission.guard = call.guard;
   const std::int64_t now_ms = to_ms(process_.now());
-  const broker::ProduceResult result = co_await partition_->produce(*batch, admission);
+  const broker::ProduceResult result = co_await log_.append(*batch, admission);
   process_.trace("group.records.appended"_label, hash_text(call.group), result.base_offset, result.refusal);
   if (result.refusal != broker::Refusal::none) {
     outcome_unknown_ = result.refusal == broker::Refusal::storage_unknown;
@@ -92,17 +92,18 @@ Task<ErrorCode> GroupShard::append(const GroupCall& call, const std::vector<Grou
   co_await broker_.rules().at(process_, appended);
   // Durable, but the next coordinator answers for it.
   if (stopped()) co_return ErrorCode::kNotCoordinator;
-  if (applied_ != result.base_offset) {
-    const bool known = co_await catch_up();
+  if (!log_.skip_own(result.base_offset, std::ssize(records))) {
+    const bool known = co_await log_.catch_up();
     co_return known ? ErrorCode::kNone : ErrorCode::kNotCoordinator;
   }
   RecordPlace place;
+  place.offset = result.base_offset;
   place.timestamp_ms = now_ms;
   place.producer_id = call.producer_id;
   place.producer_epoch = call.producer_epoch;
   for (const GroupRecord& record : records) {
-    place.offset = applied_++;
     replay(record, place);
+    ++place.offset;
   }
   co_return ErrorCode::kNone;
 }

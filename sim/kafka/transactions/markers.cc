@@ -1,5 +1,6 @@
 // TransactionShard: from a decided transaction to the markers in its partitions.
 #include "sim/faults/points.h"
+#include "sim/kafka/transactions/invariants.h"
 #include "sim/kafka/transactions/peer_requests.h"
 #include "sim/kafka/transactions/shard.h"
 #include "sim/kernel/kernel.h"
@@ -120,6 +121,7 @@ Task<void> TransactionShard::complete(std::shared_ptr<Ending> ending, [[maybe_un
     while (is_current(ending) && !log_.ready()) co_await wait_for_change();
     if (!is_current(ending)) co_return;
     const Transaction next = plan_complete(ending->decided, to_ms(process_.now()));
+    check_completion(ending->id, ending->decided, next, ending->left.size());
     const ErrorCode code = co_await write(call, next);
     if (code == ErrorCode::kNone || !is_current(ending)) co_return;
     co_await wait_for_change();

@@ -2,6 +2,7 @@
 
 #include "sim/faults/points.h"
 #include "sim/kafka/coordinators/append.h"
+#include "sim/kafka/transactions/invariants.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::kafka {
@@ -62,6 +63,9 @@ Task<TransactionPlan> TransactionShard::run(const TransactionCall& call, const T
     process_.trace("transaction.planned"_label, hash_text(call.transactional_id), hash_text(plan.check),
                    plan.code);
     if (!plan.next) co_return plan;
+    const TransactionEntry* entry = find(call.transactional_id);
+    const Transaction unused;
+    check_transition(call.transactional_id, entry != nullptr ? entry->now : unused, *plan.next);
     if (now.cluster_version == 0 && end_raises_epoch(plan.next->client_version)) {
       // The log's old format cannot say so, and the id waits for ever for its record.
       ids_[std::string(call.transactional_id)].entry.pending = true;
@@ -131,6 +135,10 @@ Task<ErrorCode> TransactionShard::append(const TransactionCall& call,
   admission.client_id = call.client_id;
   admission.all_in_sync = true;
   const broker::ProduceResult result = co_await log_.append(*batch, admission);
+  if (result.refusal == broker::Refusal::storage_unknown && log_.ready()) {
+    log_.begin_recovery();
+    process_.spawn(recover(shared_from_this()));
+  }
   process_.trace("transaction.appended"_label, hash_text(call.transactional_id), result.base_offset,
                  result.refusal);
   const bool in_log = result.refusal == broker::Refusal::none ||
@@ -160,6 +168,22 @@ void TransactionShard::give_up(Kept& kept) {
 }
 
 // --- from the log ---
+
+void TransactionShard::on_opened() {
+  process_.spawn(load(shared_from_this()));
+}
+
+Task<void> TransactionShard::load([[maybe_unused]] Self self) {
+  const bool loaded = co_await log_.load();
+  if (loaded) on_ready();
+}
+
+Task<void> TransactionShard::recover([[maybe_unused]] Self self) {
+  const bool known = co_await log_.settle();
+  if (!known) co_return;
+  log_.end_recovery();
+  on_ready();
+}
 
 void TransactionShard::on_record(const formats::RecordView& record, const broker::RecordPlace& place) {
   if (!record.key) return;

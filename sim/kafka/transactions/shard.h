@@ -50,7 +50,7 @@ class TransactionShard final : public broker::LogFollower,
   TransactionShard(const TransactionServices& services, std::shared_ptr<broker::Partition> partition);
   ~TransactionShard() override;
   // Once, when a shared pointer owns it.
-  void start() { log_.start(weak_from_this()); }
+  void start() { log_.start(); }
 
   const broker::ReplayedLog& log() const noexcept { return log_; }
   bool stopped() const noexcept { return log_.stopped(); }
@@ -75,8 +75,8 @@ class TransactionShard final : public broker::LogFollower,
   void on_metadata();
 
   // --- broker::LogFollower ---
+  void on_opened() override;
   void on_record(const formats::RecordView& record, const broker::RecordPlace& place) override;
-  void on_ready() override;
   void on_stopped() override;
 
  private:
@@ -101,6 +101,11 @@ class TransactionShard final : public broker::LogFollower,
   };
   using Self = std::shared_ptr<TransactionShard>;
   using Markers = std::vector<Marked>;
+
+  Task<void> load(Self self);
+  Task<void> recover(Self self);
+  // The whole log has been read, after loading or after a recovery.
+  void on_ready();
 
   Kept* kept(std::string_view id);
   PlanContext context() const;
