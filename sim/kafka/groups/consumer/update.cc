@@ -1,6 +1,7 @@
 // ConsumerGroup: the steps that heartbeats and joins have in common, from a changed member to its next
 // assignment. They only add records; the group changes when those are replayed.
 #include "sim/kafka/groups/consumer/consumer_group.h"
+#include "sim/kafka/groups/consumer/invariants.h"
 #include "sim/kafka/groups/consumer/regex.h"
 
 namespace wt::kafka {
@@ -145,6 +146,7 @@ void ConsumerGroup::update_epoch(Update& update, bool bump) {
 }
 
 void ConsumerGroup::write_epoch(std::int32_t epoch, std::int64_t hash, std::vector<GroupRecord>& records) {
+  check_group_epoch(id_, epoch_, epoch);
   records.push_back(group_epoch_record(id_, epoch, hash));
   host_.trace("group.consumer.epoch"_label, id_, {}, epoch);
 }
@@ -208,6 +210,7 @@ void ConsumerGroup::update_target(Update& update) {
   if (waits) return;
   const AssignorInput input = assignor_input(update);
   TargetAssignment result = assign(preferred_assignor(&update), input);
+  check_target_assignment(id_, input, result);
   for (const AssignorMember& member : input.members) {
     const TopicPartitions& next = result[member.member_id];
     const bool takes_over = member.member_id == update.after.member_id && holder != static_members_.end();
@@ -243,6 +246,7 @@ MaybeRefused ConsumerGroup::reconcile_member(Update& update, const OwnedTopics& 
         "and rejoin."};
   }
   if (*next == update.after) return std::nullopt;
+  check_reconciliation(id_, update.after, *next, input);
   update.after = *std::move(next);
   const ConsumerMember& member = update.after;
   update.records.push_back(current_assignment_record(id_, member));
