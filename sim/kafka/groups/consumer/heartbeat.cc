@@ -246,7 +246,8 @@ MaybeRefused ConsumerGroup::leaving_heartbeat(const ConsumerGroupHeartbeatReques
   response.member_id = request.member_id;
   response.member_epoch = request.member_epoch;
   if (!request.instance_id || request.member_epoch == kLeaveEpoch) {
-    fence_member(found.member_id, outcome);
+    host_.trace("group.consumer.left"_label, id_, found.member_id, found.epoch);
+    fence({&members_.at(found.member_id)}, outcome);
     return std::nullopt;
   }
   // It comes back: what it has stays assigned for the session, to whoever comes with its instance id.
