@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <bit>
 
+#include "absl/strings/str_cat.h"
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
+#include "sim/kernel/finding.h"
 
 namespace wt::pulsar {
 namespace {
@@ -117,7 +119,12 @@ Slice AckState::encode() const {
   out.i64(mark_);
   std::size_t left = std::min(ranges_.size(), kMostRanges);
   out.u32(static_cast<std::uint32_t>(left));
+  std::int64_t previous_end = mark_;
   for (auto range = ranges_.begin(); left > 0; ++range, --left) {
+    WT_INVARIANT(previous_end < range->first && range->first < range->second, "pulsar.cursor.ranges",
+                 absl::StrCat("the acknowledged range [", range->first, ", ", range->second,
+                              ") is empty or does not lie clear of what ends at ", previous_end));
+    previous_end = range->second;
     out.i64(range->first);
     out.i64(range->second);
   }
@@ -129,6 +136,8 @@ Slice AckState::encode() const {
   out.u32(static_cast<std::uint32_t>(std::distance(parts_.begin(), parts_end)));
   for (auto part = parts_.begin(); part != parts_end; ++part) {
     const auto& [ordinal, words] = *part;
+    WT_INVARIANT(!is_acked(ordinal) && count_unacked(words) > 0, "pulsar.cursor.batch",
+                 absl::StrCat("entry ", ordinal, " is acknowledged both in part and as a whole"));
     out.i64(ordinal);
     out.u32(static_cast<std::uint32_t>(words.size()));
     for (const std::int64_t word : words) out.i64(word);

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+
 namespace wt::pulsar {
 namespace {
 
@@ -95,6 +97,7 @@ Cursor::Cursor(Process& process, CursorStore& store, CursorStore::Stored stored,
       key_(std::move(stored.key)),
       version_(stored.version),
       record_(std::move(stored.record)),
+      lowest_mark_(record_.acks.mark()),
       changed_(process) {
   record_.leader_epoch = leader_epoch;
 }
@@ -103,7 +106,17 @@ void Cursor::touch() {
   record_.last_active_ms = to_ms(process_.now());
 }
 
+void Cursor::reset(AckState acks) {
+  record_.acks = std::move(acks);
+  lowest_mark_ = record_.acks.mark();
+}
+
 void Cursor::save() {
+  const std::int64_t mark = record_.acks.mark();
+  WT_INVARIANT(mark >= lowest_mark_, "pulsar.cursor.monotonic",
+               absl::StrCat("the cursor '", key_, "' moved back from ", lowest_mark_, " to ", mark,
+                            " without a seek or a reset"));
+  lowest_mark_ = mark;
   ++wanted_;
   if (store_ == nullptr) written_ = wanted_;
   if (store_ == nullptr || writing_ || lost_) return;

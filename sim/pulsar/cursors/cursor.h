@@ -54,9 +54,7 @@ class CursorStore {
 class Cursor : public std::enable_shared_from_this<Cursor> {
  public:
   // In memory only, as of a reader.
-  Cursor(Process& process, AckState acks) : process_(process), changed_(process) {
-    record_.acks = std::move(acks);
-  }
+  Cursor(Process& process, AckState acks) : process_(process), changed_(process) { reset(std::move(acks)); }
   // Durable, with what is stored; kAbsent for a new one, which the first save() creates.
   Cursor(Process& process, CursorStore& store, CursorStore::Stored stored, std::int32_t leader_epoch);
 
@@ -76,6 +74,9 @@ class Cursor : public std::enable_shared_from_this<Cursor> {
   // A new record has no version that would keep a former leader from writing it: this does.
   void create_as(CursorStore::Owner owner) { owner_ = std::move(owner); }
 
+  // Replaces the acknowledgements, for a seek or a reset. Nothing else may move the mark back.
+  void reset(AckState acks);
+
   void save();
   // Returns when everything that save() was called for is durable: true; or when this broker must not write
   // any more: false.
@@ -94,6 +95,7 @@ class Cursor : public std::enable_shared_from_this<Cursor> {
   std::string key_;
   metadata::Version version_ = metadata::kAbsent;
   CursorRecord record_;
+  std::int64_t lowest_mark_ = 0;  // The mark at the last save() or reset().
   std::uint64_t wanted_ = 0;
   std::uint64_t written_ = 0;
   bool writing_ = false;

@@ -44,6 +44,26 @@ std::int64_t deliver_at_ms(const Slice& entry) {
   return 0;
 }
 
+void DelayedMessages::add(std::int64_t due_ms, std::int64_t ordinal) {
+  if (due_ms_.emplace(ordinal, due_ms).second) waiting_.emplace(due_ms, ordinal);
+}
+
+void DelayedMessages::erase(std::int64_t ordinal) {
+  const auto found = due_ms_.find(ordinal);
+  if (found == due_ms_.end()) return;
+  waiting_.erase({found->second, ordinal});
+  due_ms_.erase(found);
+}
+
+void DelayedMessages::erase_before(std::int64_t ordinal) {
+  while (!due_ms_.empty() && due_ms_.begin()->first < ordinal) erase(due_ms_.begin()->first);
+}
+
+void DelayedMessages::clear() {
+  waiting_.clear();
+  due_ms_.clear();
+}
+
 std::optional<std::int64_t> DelayedMessages::next_due_ms() const {
   if (waiting_.empty()) return std::nullopt;
   return waiting_.begin()->first;
@@ -52,7 +72,7 @@ std::optional<std::int64_t> DelayedMessages::next_due_ms() const {
 std::optional<std::int64_t> DelayedMessages::take(std::int64_t now_ms) {
   if (!is_due(now_ms)) return std::nullopt;
   const std::int64_t ordinal = waiting_.begin()->second;
-  waiting_.erase(waiting_.begin());
+  erase(ordinal);
   return ordinal;
 }
 

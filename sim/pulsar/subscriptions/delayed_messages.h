@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -17,8 +18,11 @@ std::int64_t deliver_at_ms(const Slice& entry);
 
 class DelayedMessages {
  public:
-  void add(std::int64_t due_ms, std::int64_t ordinal) { waiting_.emplace(due_ms, ordinal); }
-  void clear() { waiting_.clear(); }
+  void add(std::int64_t due_ms, std::int64_t ordinal);
+  // These forget messages that were acknowledged, skipped or expired before their time.
+  void erase(std::int64_t ordinal);
+  void erase_before(std::int64_t ordinal);
+  void clear();
   std::size_t size() const noexcept { return waiting_.size(); }
   std::optional<std::int64_t> next_due_ms() const;
   bool is_due(std::int64_t now_ms) const { return next_due_ms().value_or(now_ms + 1) <= now_ms; }
@@ -27,6 +31,7 @@ class DelayedMessages {
 
  private:
   std::set<std::pair<std::int64_t, std::int64_t>> waiting_;  // time, ordinal
+  std::map<std::int64_t, std::int64_t> due_ms_;              // The same, by ordinal.
 };
 
 }  // namespace wt::pulsar

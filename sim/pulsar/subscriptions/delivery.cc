@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "sim/formats/base64.h"
 #include "sim/formats/pulsar_entry.h"
 #include "sim/pulsar/subscriptions/subscription.h"
@@ -94,13 +95,9 @@ Subscription::Sent Subscription::offer(Delivery& delivery) {
   if (consumer == nullptr) return Sent::blocked;
   send(*consumer, delivery);
   if (!holds()) return Sent::yes;
-  if (auto* keys = std::get_if<KeyShared>(&choice_)) keys->sent(delivery.place, consumer->candidate.key);
   if (type_ == SubscriptionType::shared && delivery.place != 0)
     follow_chunk(delivery, consumer->candidate.key);
-  consumer->held_messages += delivery.view.message_count;
-  held_messages_ += delivery.view.message_count;
-  const std::int64_t ordinal = delivery.view.ordinal;
-  consumer->held[ordinal] = std::move(delivery);
+  hold(*consumer, std::move(delivery));
   return Sent::yes;
 }
 
@@ -145,6 +142,8 @@ bool Subscription::is_done(const formats::PulsarView& view) {
 
 void Subscription::send(Consumer& consumer, const Delivery& delivery) {
   const formats::PulsarView& view = delivery.view;
+  WT_INVARIANT(!cursor_->acks().is_acked(view.ordinal), "pulsar.subscription.acked_delivery",
+               absl::StrCat("subscription '", name_, "' delivers the acknowledged entry ", view.ordinal));
   const std::shared_ptr<ClientLink> link = consumer.link.lock();
   CommandMessage command;
   command.consumer_id = consumer.id;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "sim/controller/names.h"
 
 namespace wt::pulsar {
@@ -59,6 +60,10 @@ Consumer* Subscription::find(ConsumerKey key) const {
 }
 
 void Subscription::set_limits(const SubscriptionLimits& limits) {
+  if (limits.held_per_consumer != limits_.held_per_consumer) {
+    for (const auto& consumer : consumers_)
+      consumer->is_draining = consumer->held_messages >= limits.held_per_consumer;
+  }
   limits_ = limits;
   wake();
 }
@@ -220,16 +225,8 @@ void Subscription::flow(Consumer& consumer, std::uint32_t permits) {
 // Whoever holds the message: any consumer may acknowledge it.
 void Subscription::let_go(std::int64_t ordinal) {
   returned_.erase(ordinal);
-  for (const auto& consumer : consumers_) {
-    const auto held = consumer->held.find(ordinal);
-    if (held == consumer->held.end()) continue;
-    consumer->held_messages -= held->second.view.message_count;
-    held_messages_ -= held->second.view.message_count;
-    if (auto* keys = std::get_if<KeyShared>(&choice_))
-      keys->settled(held->second.place, consumer->candidate.key);
-    consumer->held.erase(held);
-    return;
-  }
+  delayed_.erase(ordinal);
+  if (Consumer* holder = holder_of(ordinal)) release(*holder, ordinal);
 }
 
 void Subscription::ack_one(const MessageId& id) {
@@ -241,7 +238,11 @@ void Subscription::ack_one(const MessageId& id) {
   } else {
     acks.ack_part(ordinal, id.batch_size.value_or(std::numeric_limits<std::int32_t>::max()), id.ack_set);
   }
-  if (acks.is_acked(ordinal)) let_go(ordinal);
+  if (acks.is_acked(ordinal)) {
+    let_go(ordinal);
+  } else if (Consumer* holder = holder_of(ordinal)) {
+    recount(*holder, holder->held.at(ordinal));
+  }
 }
 
 void Subscription::ack_up_to(const MessageId& id) {
@@ -273,6 +274,7 @@ bool Subscription::pass(std::int64_t ordinal) {
   if (!cursor_->acks().ack_before(ordinal)) return false;
   const std::int64_t mark = cursor_->acks().mark();
   next_ = std::max(next_, mark);
+  delayed_.erase_before(mark);
   for (const auto& consumer : consumers_) {
     while (!consumer->held.empty() && consumer->held.begin()->first < mark)
       let_go(consumer->held.begin()->first);
@@ -297,14 +299,11 @@ void Subscription::tell_end() {
 
 // It goes out again before anything new. Only what a client has asked for again counts as a redelivery.
 void Subscription::take_back(Consumer& consumer, std::int64_t ordinal, std::uint32_t redeliveries) {
-  const auto held = consumer.held.find(ordinal);
-  if (held == consumer.held.end()) return;
-  Delivery& back = returned_[ordinal] = std::move(held->second);
+  if (!consumer.held.contains(ordinal)) return;
+  Delivery& back = returned_[ordinal] = release(consumer, ordinal);
   back.redeliveries += redeliveries;
-  consumer.held_messages -= back.view.message_count;
-  held_messages_ -= back.view.message_count;
-  if (auto* keys = std::get_if<KeyShared>(&choice_)) keys->settled(back.place, consumer.candidate.key);
-  consumer.held.erase(held);
+  // A consumer that asks for a redelivery must be able to receive it.
+  consumer.is_draining = false;
 }
 
 void Subscription::redeliver(Consumer& consumer, const CommandRedeliverUnacknowledgedMessages& command) {
@@ -323,7 +322,7 @@ void Subscription::redeliver(Consumer& consumer, const CommandRedeliverUnacknowl
 }
 
 void Subscription::reset(std::int64_t ordinal, const AckSet& left) {
-  cursor_->acks() = AckState(ordinal);
+  cursor_->reset(AckState(ordinal));
   if (!left.empty()) cursor_->acks().ack_part(ordinal, std::numeric_limits<std::int32_t>::max(), left);
   cursor_->save();
   rewind(ordinal);
@@ -331,6 +330,9 @@ void Subscription::reset(std::int64_t ordinal, const AckSet& left) {
 
 // Reading begins anew there; nothing is left of what was read before.
 void Subscription::rewind(std::int64_t ordinal) {
+  WT_INVARIANT(
+      held_messages_ == 0, "pulsar.subscription.rewind",
+      absl::StrCat("subscription '", name_, "' rewinds while consumers hold ", held_messages_, " messages"));
   shown_ = -1;
   reading_ = nullptr;
   returned_.clear();

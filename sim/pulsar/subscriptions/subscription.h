@@ -65,7 +65,11 @@ class Subscription : public std::enable_shared_from_this<Subscription> {
   bool is_blocked() const noexcept { return held_messages_ >= limits_.held; }
   // The consumer holds as much as it may, or all of them together do.
   bool is_blocked(const Consumer& consumer) const noexcept {
-    return consumer.held_messages >= limits_.held_per_consumer || is_blocked();
+    return is_at_own_limit(consumer) || is_blocked();
+  }
+  // A consumer that reaches its limit of unacknowledged messages stays blocked until half of them are left.
+  bool is_at_own_limit(const Consumer& consumer) const noexcept {
+    return consumer.is_draining || consumer.held_messages >= limits_.held_per_consumer;
   }
 
   void set_limits(const SubscriptionLimits& limits);
@@ -119,6 +123,14 @@ class Subscription : public std::enable_shared_from_this<Subscription> {
   void let_go(std::int64_t ordinal);
   void rewind(std::int64_t ordinal);
   void take_back(Consumer& consumer, std::int64_t ordinal, std::uint32_t redeliveries);
+
+  // holding.cc: the entries that consumers of Shared and Key_Shared subscriptions have not acknowledged.
+  Consumer* holder_of(std::int64_t ordinal) const;
+  void hold(Consumer& consumer, Delivery delivery);
+  Delivery release(Consumer& consumer, std::int64_t ordinal);
+  // Counts the messages of a held entry again, after a part of it was acknowledged.
+  void recount(Consumer& consumer, Delivery& held);
+  void set_unacked(Consumer& consumer, Delivery& held, std::int32_t unacked);
 
   // dispatch.cc
   Task<void> run(std::shared_ptr<Subscription> self);
