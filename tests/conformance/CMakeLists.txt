@@ -23,3 +23,5 @@ endforeach()
 # Wavetank over sockets beside the simulation: no difference, whatever is asked.
 add_test(NAME conformance.random COMMAND conformance --against sockets --random 100)
 set_tests_properties(conformance.random PROPERTIES LABELS conformance TIMEOUT 300)
+add_test(NAME conformance.obsolete_entry COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/obsolete_entry_test.sh $<TARGET_FILE:conformance>)
+set_tests_properties(conformance.obsolete_entry PROPERTIES LABELS conformance TIMEOUT 60)
