@@ -11,7 +11,7 @@ from .root import make_root
 
 # What `docker run` does without a command of its own.
 SERVE = ["serve", "--listen", "0.0.0.0", "--advertise", "localhost", "--port", "9092", "--pulsar-port", "6650",
-         "--control-port", "8080"]
+         "--control-port", "8080", "--registry-port", "8081"]
 
 
 def missing_to_make():
@@ -40,7 +40,7 @@ def make(place):
     config = json.dumps({
         "architecture": "amd64", "os": "linux", "created": "2026-01-01T00:00:00Z",
         "config": {"Entrypoint": ["/wavetank"], "Cmd": SERVE, "Env": ["PATH=/"], "StopSignal": "SIGTERM",
-                   "ExposedPorts": {f"{port}/tcp": {} for port in (6650, 6651, 6652, 8080, 9092, 9093, 9094)}},
+                   "ExposedPorts": {f"{port}/tcp": {} for port in (6650, 6651, 6652, 8080, 8081, 9092, 9093, 9094)}},
         "rootfs": {"type": "layers", "diff_ids": [f"sha256:{digest}"]},
         "history": [{"created": "2026-01-01T00:00:00Z", "created_by": "wavetank"}],
     }).encode()
