@@ -69,6 +69,7 @@ SubscriptionStats collect_subscription(Subscription& subscription, const broker:
     one.name = consumer->candidate.name;
     one.permits = consumer->permits;
     one.unacked = consumer->held_messages;
+    one.is_blocked = subscription.is_at_own_limit(*consumer);
     one.received = flow_of(consumer->received, consumer->since_ns, now_ns);
     one.last = consumer->last;
     one.client = client_of(consumer->link, consumer->since_ns, consumer->metadata);
@@ -99,7 +100,7 @@ void merge(std::vector<Stats>& into, const std::vector<Stats>& from, Add&& add) 
 
 // What other parts of a broker count, and there is nothing of here.
 constexpr std::string_view kQuietConsumer =
-    R"("chunkedMessageRate":0.0,"blockedConsumerOnUnackedMsgs":false,"drainingHashesCount":0,"drainingHashesClearedTotal":0,"drainingHashesUnackedMessages":0)";
+    R"("chunkedMessageRate":0.0,"drainingHashesCount":0,"drainingHashesClearedTotal":0,"drainingHashesUnackedMessages":0)";
 constexpr std::string_view kQuietSubscription =
     R"("msgRateRedeliver":0.0,"messageAckRate":0.0,"chunkedMessageRate":0.0,"earliestMsgPublishTimeInBacklog":0,"msgRateExpired":0.0,"msgExpired":0,"totalMsgExpired":0,"lastExpireTimestamp":0,"lastMarkDeleteAdvancedTimestamp":0)";
 constexpr std::string_view kQuietEnd =
@@ -151,6 +152,7 @@ void write_consumer(const ConsumerStats& consumer, JsonWriter& out) {
   out.begin_object();
   write_out(consumer.received, out);
   out.raw(R"("msgRateRedeliver":0.0,"messageAckRate":0.0)").raw(kQuietConsumer);
+  out.member("blockedConsumerOnUnackedMsgs", consumer.is_blocked);
   out.member("consumerName", consumer.name).member("availablePermits", consumer.permits);
   out.member("unackedMessages", consumer.unacked).member("avgMessagesPerEntry", 0);
   write_times(consumer.last, out);
@@ -164,7 +166,7 @@ void write_subscription(const SubscriptionStats& stats, bool with_consumers, Jso
   write_times(stats.last, out);
   out.raw(kQuietSubscription)
       .member("msgBacklog", stats.backlog)
-      .member("msgBacklogNoDelayed", stats.backlog);
+      .member("msgBacklogNoDelayed", stats.backlog - stats.delayed);
   out.member("blockedSubscriptionOnUnackedMsgs", stats.is_blocked).member("msgDelayed", stats.delayed);
   out.member("backlogSize", stats.backlog_bytes)
       .member("msgInReplay", stats.in_replay)
@@ -217,6 +219,7 @@ void TopicStats::add(const TopicStats& other) {
     merge(one.consumers, more.consumers, [](ConsumerStats& consumer, const ConsumerStats& its) {
       consumer.permits += its.permits;
       consumer.unacked += its.unacked;
+      consumer.is_blocked = consumer.is_blocked || its.is_blocked;
       consumer.received.add(its.received);
     });
   }

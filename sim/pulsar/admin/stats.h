@@ -46,6 +46,7 @@ struct ConsumerStats {
   std::string name;
   std::int64_t permits = 0;
   std::int64_t unacked = 0;
+  bool is_blocked = false;  // It has reached its own limit of unacknowledged messages.
   Flow received;
   LastTimes last;
   ClientStats client;
