@@ -56,6 +56,8 @@ def private_names(text, everything=False):
             continue
         if line == "}  // namespace":
             unnamed = everything
+        if line.startswith("using enum "):
+            continue  # It declares no name of its own.
         macro, alias = _MACRO.match(line), _ALIAS.match(line)
         if macro or alias:
             names[next(filter(None, (macro or alias).groups()))] = line
