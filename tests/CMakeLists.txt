@@ -43,9 +43,9 @@ set_target_properties(unit_tests PROPERTIES LINK_DEPENDS $<TARGET_FILE:wavetank>
 target_compile_options(unit_tests PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
 wt_tier(fuzz)
-foreach(folder compat conformance consumer readme docs interop browser scenario defects)
+foreach(folder compat conformance consumer readme docs interop explore browser scenario defects)
   add_subdirectory(${folder})
 endforeach()
 if(NOT WT_SANITIZE)
-  add_subdirectory(source)  # nothing in it runs what was built
+  add_subdirectory(source)  # It checks the sources, so one build is enough.
 endif()

@@ -432,6 +432,8 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
       .add_option("-o,--out", out.report.out,
                   "The page to write. Without it, the recording's name with .html is used")
       ->option_text("FILE");
+  // This subcommand has a parser of its own, and is only listed here.
+  app.add_subcommand("explore", "Find the faults that your service does not survive");
   add_scenario_commands(app, out);
   CLI::App& version_app = *app.add_subcommand("version", "Print the version");
   version_app.footer("Examples:\n  wavetank version");

@@ -15,6 +15,7 @@
 #include "harness/cli/follow.h"
 #include "harness/control/http_server.h"
 #include "harness/control/session_backend.h"
+#include "harness/explore/agent.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/token/token.h"
 #include "sim/kafka/handlers/missing.h"
@@ -263,6 +264,7 @@ int serve(const ServeArguments& arguments) {
   raise_descriptor_limit();
   SessionOptions options = arguments.session;
   options.spare_descriptors = 64;  // for the control API
+  explore::Agent agent(options);
   StatusOr<std::unique_ptr<Session>> started = Session::start(std::move(options));
   if (!started.ok()) {
     (void)complain(message_of(started.status()));
@@ -283,6 +285,9 @@ int serve(const ServeArguments& arguments) {
   if (!control.ok()) return complain(message_of(control.status()));
   std::string url = (*control)->url();
   if (!told.empty()) url = "http://" + http.advertised_host + ":" + std::to_string((*control)->port());
+  const Status attached =
+      agent.attach(session, arguments.exit_with_parent, addresses_as_variables(session, url));
+  if (!attached.ok()) return complain(message_of(attached));
   Follower follower(backend);
   if (arguments.follow) follower.look();  // before the first client can come
   const std::string line = ready_line(session, url);
@@ -299,7 +304,8 @@ int serve(const ServeArguments& arguments) {
     if (!begun.ok()) return complain(message_of(begun.status()), kExitNoCommand);
     child = *begun;
   }
-  const auto over = [&child, &follower, &arguments, parent] {
+  const auto over = [&child, &follower, &arguments, &agent, &session, parent] {
+    agent.tick(session);
     if (arguments.follow) follower.look();
     return (parent != 0 && ::getppid() != parent) || (child && child->exit_code());
   };

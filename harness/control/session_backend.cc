@@ -1,6 +1,7 @@
 #include "harness/control/session_backend.h"
 
 #include "harness/control/routes.h"
+#include "harness/explore/recording_checks.h"
 #include "harness/timeline/cluster_state.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/utf8.h"
@@ -48,7 +49,8 @@ std::string SessionBackend::overview(std::uint64_t after) {
 std::string SessionBackend::story() {
   if (timeline_ == nullptr) return "The session has ended.\n";
   const StatusOr<std::string> text = session_.driver().call([this] { return timeline_->failure_text(); });
-  return text.ok() ? *text + session_.waiting_report() : std::string(message_of(text.status())) + "\n";
+  return text.ok() ? *text + session_.waiting_report() + explore::warnings_paragraph(session_)
+                   : std::string(message_of(text.status())) + "\n";
 }
 
 void SessionBackend::follow(const std::function<void(std::string)>& told) {

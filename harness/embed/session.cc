@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "harness/gateway/client_processes.h"
 #include "harness/journal/file_sink.h"
 #include "sim/cluster/json_fields.h"
 
@@ -109,6 +110,7 @@ Status Session::begin() {
   }
   if (Status tls = begin_tls(driver); !tls.ok()) return tls;
   driver_ = std::make_unique<Driver>(simulated_, driver, system_wall_clock(), recorder_.get());
+  if (driver.listen) ClientProcesses::install(*driver_, simulated_.cluster());
   if (!driver.listen) simulated_.start_without_listeners();
   if (Status started = driver_->start(); !started.ok()) return started;
   const std::vector<ListenerAddress> listening = driver_->addresses();

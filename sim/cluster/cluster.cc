@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/cluster/client_faults.h"
 #include "sim/cluster/option_table.h"
 #include "sim/kafka/groups/classic/module.h"
 #include "sim/kafka/groups/consumer/module.h"
@@ -362,6 +363,7 @@ bool Cluster::may_move(const Uuid& topic_id, std::int32_t partition) {
 }
 
 void Cluster::execute_fault(FaultAction action, const FaultSite& site, const FaultRule& rule) {
+  if (is_client_action(action)) return execute_client_fault(*this, action, site);
   if (site.broker == registry::kFaultActor) {
     if (action == FaultAction::crash) return crash_registry();
     if (action == FaultAction::pause) return pause_registry();
