@@ -1,7 +1,6 @@
 #include "harness/control/api.h"
 
 #include <algorithm>
-#include <charconv>
 #include <future>
 
 #include "harness/control/routes.h"
@@ -62,28 +61,8 @@ bool matches(const std::vector<std::string_view>& pattern, const std::vector<std
   return true;
 }
 
-// A name may look like a number or a truth: only these parameters are any.
-constexpr std::string_view kNumbers[] = {
-    "after",        "api",        "backlog",     "broker",     "connection", "coordinator", "delayed",
-    "epoch",        "from",       "hits",        "holding",    "hw",         "lag",         "leader",
-    "leader_epoch", "leo",        "limit",       "log_start",  "lso",        "members",     "next_unacked",
-    "partition",    "partitions", "producer_id", "timeout_ms", "unacked"};
-constexpr std::string_view kTruths[] = {"uncommitted", "writable"};
-
-cluster::json::value parameter_value(std::string_view name, const std::string& text) {
-  const auto is_one_of = [name](const auto& names) {
-    return std::find(std::begin(names), std::end(names), name) != std::end(names);
-  };
-  if (is_one_of(kTruths) && (text == "true" || text == "false")) return text == "true";
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool is_number = error == std::errc() && end == text.data() + text.size();
-  if (is_number && is_one_of(kNumbers)) return number;
-  return cluster::json::string(text.data(), text.size());
-}
-
 // "a=1&b=two" as fields; false for a broken escape or a parameter without a value.
-bool read_parameters(std::string_view query, object& out) {
+bool read_parameters(const Route& route, std::string_view query, object& out) {
   while (!query.empty()) {
     const std::size_t end = std::min(query.find('&'), query.size());
     const std::string_view one = query.substr(0, end);
@@ -95,7 +74,7 @@ bool read_parameters(std::string_view query, object& out) {
         !decode_part(one.substr(equals + 1), value)) {
       return false;
     }
-    out[name] = parameter_value(name, value);
+    out[name] = parameter_value(route, name, value);
   }
   return true;
 }
@@ -113,7 +92,7 @@ ControlCall run_route(const Route& route, RouteInput input, const std::string& b
     if (!parsed.ok()) return answered_with(error_response(400, "bad_request", message_of(parsed.status())));
     for (auto& field : *parsed) input.body[field.key()] = std::move(field.value());
   }
-  return route.plan(input);
+  return route.plan(route, input);
 }
 
 }  // namespace
@@ -137,14 +116,15 @@ ControlCall plan(const HttpRequest& request) {
     if (!matches(split_path(route.path), parts, input.parts)) continue;
     if (route.method == request.method) {
       const bool wanted = route.takes_parameters || parameters.empty();
-      if (!wanted || !read_parameters(parameters, input.body)) {
+      if (!wanted || !read_parameters(route, parameters, input.body)) {
         return answered_with(error_response(
             400, "bad_request",
             wanted ? "A parameter is broken." : "This call takes no parameters behind a '?'."));
       }
       return run_route(route, std::move(input), request.body);
     }
-    allow += (allow.empty() ? "" : ", ") + std::string(route.method);
+    if (allow.find(route.method) == std::string::npos)
+      allow += (allow.empty() ? "" : ", ") + std::string(route.method);
   }
   if (allow.empty()) {
     return answered_with(error_response(
@@ -162,7 +142,7 @@ int status_of_code(std::string_view code) {
   };
   static constexpr Row kRows[] = {
       {"invalid_argument", 422}, {"not_found", 404}, {"already_exists", 409}, {"finding", 409},
-      {"timed_out", 503},        {"stopped", 503},   {"interrupted", 409},
+      {"timed_out", 503},        {"stopped", 503},   {"interrupted", 409},    {"unavailable", 503},
   };
   for (const Row& row : kRows) {
     if (row.code == code) return row.status;

@@ -1,173 +1,207 @@
 #include "harness/control/routes.h"
 
-#include "harness/control/route_calls.h"
-#include "harness/control/route_plans.h"
+#include <charconv>
+
+#include "harness/control/openapi.h"
+#include "harness/control/session_commands.h"
+#include "harness/report/pages.h"
 
 namespace wt::harness {
 namespace {
 
-using namespace control;  // the plans, in the table below
-using cluster::json::object;
-using cluster::json::serialize;
+namespace json = cluster::json;
+using cluster::json_view;
+using cluster::commands::Command;
+using cluster::commands::Type;
 
-ControlCall get_finding(const RouteInput&) {
-  return query("finding");
-}
-ControlCall get_status(const RouteInput&) {
-  return query("status");
-}
-ControlCall get_refusals(const RouteInput&) {
-  return query("refusals");
-}
-
-ControlCall flush_recording(const RouteInput& input) {
-  if (!input.body.empty()) return body_not_wanted(input);
+ControlCall nothing_there(const std::string& message) {
   ControlCall call;
-  call.kind = ControlCall::Kind::flush;
+  call.response = error_response(404, "not_found", message);
   return call;
 }
 
-ControlCall list_routes(const RouteInput&) {
-  cluster::json::array list;
+json::object object_in(std::string_view text) {
+  return text.empty() ? json::object() : cluster::parse_answer(text);
+}
+
+// Returns the kind of a field's value, whether the field is optional or not.
+Type::Kind value_kind(const Command& command, std::string_view name) {
+  const cluster::commands::Field* const field = command.request().field(name);
+  if (field == nullptr) return Type::Kind::text;
+  return field->type().kind == Type::Kind::optional ? field->type().item().kind : field->type().kind;
+}
+
+bool is_integer(Type::Kind kind) {
+  return kind == Type::Kind::int32 || kind == Type::Kind::int64;
+}
+
+// Returns the fields that the path and the route itself give. The status is NotFound for a path without a
+// target.
+StatusOr<json::object> bound_fields(const Route& route, const std::vector<std::string>& parts) {
+  json::object fields = object_in(route.definition->fixed);
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    const std::string& name = route.path_fields[i];
+    if (!is_integer(value_kind(*route.command, name))) {
+      fields[name] = parts[i];
+      continue;
+    }
+    const json::value number = parameter_value(route, name, parts[i]);
+    if (!number.is_int64() || number.get_int64() < 0)
+      return make_status(StatusCode::kNotFound,
+                         "There is no " + name + " '" + parts[i] + "': a number is expected.");
+    fields[name] = number;
+  }
+  return fields;
+}
+
+ControlCall plan_command_route(const Route& route, const RouteInput& input) {
+  const StatusOr<json::object> bound = bound_fields(route, input.parts);
+  if (!bound.ok()) return nothing_there(std::string(message_of(bound.status())));
+  json::object fields;
+  if (!route.definition->body_field.empty()) {
+    fields[json_view(route.definition->body_field)] = input.body;
+  } else if (route.method != "GET" || route.takes_parameters) {
+    fields = input.body;
+  }
+  for (const auto& field : *bound) {
+    if (fields.emplace(field.key(), field.value()).first->value() != field.value())
+      return unprocessable("The field '" + std::string(cluster::key_of(field)) + "' contradicts the path.");
+  }
+  ControlCall call = plan_command(*route.command, fields);
+  call.success_status = route.definition->status;
+  return call;
+}
+
+// Turns "{id:group}" into "{id}", and notes that the part gives the field "group".
+void take_path(std::string_view path, Route& route) {
+  while (!path.empty()) {
+    const std::size_t open = std::min(path.find('{'), path.size());
+    route.path += path.substr(0, open);
+    if (open == path.size()) return;
+    const std::string_view inside = path.substr(open + 1, path.find('}') - open - 1);
+    const std::size_t colon = inside.find(':');
+    route.path += "{" + std::string(inside.substr(0, colon)) + "}";
+    route.path_fields.emplace_back(colon == std::string_view::npos ? inside : inside.substr(colon + 1));
+    path.remove_prefix(open + inside.size() + 2);
+  }
+}
+
+std::string example_body(const Route& route) {
+  const json::object whole = object_in(route.definition->example.empty() ? route.command->example_request
+                                                                         : route.definition->example);
+  if (!route.definition->body_field.empty())
+    return json::serialize(whole.at(json_view(route.definition->body_field)));
+  json::object body;
+  for (const auto& field : whole) {
+    if (!route.binds(cluster::key_of(field))) body.emplace(field.key(), field.value());
+  }
+  return body.empty() ? "" : json::serialize(body);
+}
+
+Route route_of(const Command& command, const cluster::commands::Route& definition) {
+  Route route{definition.method, "", definition.summary.empty() ? command.summary : definition.summary,
+              &plan_command_route};
+  route.command = &command;
+  route.definition = &definition;
+  take_path(definition.path, route);
+  route.example = example_body(route);
+  route.takes_parameters =
+      route.method == "GET" && std::ranges::any_of(command.request().fields, [&route](const auto& field) {
+        return !route.binds(field.name);
+      });
+  return route;
+}
+
+ControlCall plan_named_command(const Route&, const RouteInput& input) {
+  for (const cluster::commands::Subject* subject : all_subjects()) {
+    for (const Command& command : subject->commands) {
+      if (command.method_name() == input.parts[0]) return plan_command(command, input.body);
+    }
+  }
+  return nothing_there("There is no command '" + input.parts[0] + "'; GET /v1/openapi.json lists them.");
+}
+
+// Each operation of a client has a route of its own, which matches before this one.
+ControlCall plan_unknown_operation(const Route&, const RouteInput& input) {
+  return nothing_there("A client cannot '" + input.parts[1] + "'.");
+}
+
+ControlCall document(std::string body) {
+  ControlCall call;
+  call.response.body = std::move(body);
+  return call;
+}
+
+ControlCall plan_page(const Route&, const RouteInput&) {
+  ControlCall call = document(std::string(live_page()));
+  call.response.is_page = true;
+  return call;
+}
+
+ControlCall plan_timeline(const Route&, const RouteInput&) {
+  ControlCall call;
+  call.kind = ControlCall::Kind::story;
+  return call;
+}
+
+ControlCall plan_openapi(const Route&, const RouteInput&) {
+  return document(json::serialize(openapi_document()));
+}
+
+ControlCall plan_route_list(const Route&, const RouteInput&) {
+  json::array list;
   for (const Route& route : routes()) {
-    object item;
-    item["method"] = std::string(route.method);
-    item["path"] = std::string(route.path);
-    item["help"] = std::string(route.help);
-    if (!route.example.empty())
-      item["example"] = cluster::json::parse({route.example.data(), route.example.size()});
+    json::object item{
+        {"method", json_view(route.method)}, {"path", route.path}, {"help", json_view(route.help)}};
+    if (!route.example.empty()) item["example"] = json::parse(route.example);
     list.emplace_back(std::move(item));
   }
-  object out;
+  json::object out;
   out["routes"] = std::move(list);
-  ControlCall call;
-  call.response.body = serialize(out);
-  return call;
+  return document(json::serialize(out));
 }
 
-constexpr Route kRoutes[] = {
-    {"GET", "/", "a page to look at, for browsers", "", get_page},
-    {"GET", "/v1", "this list", "", list_routes},
-    {"GET", "/v1/overview",
-     "how all stands, and the events of the story that are new since the change 'after'; requests are "
-     "among them from the first time on",
-     "", get_overview, true},
-    {"GET", "/v1/status", "cluster id, virtual time, whether all is settled, number of connections", "",
-     get_status},
-    {"GET", "/v1/topics", "all topics", "", list_topics},
-    {"POST", "/v1/topics", "create a topic; partitions, replication_factor and configs may be left out",
-     R"({"name":"orders","partitions":3,"replication_factor":3,"configs":{"retention.ms":"60000"}})",
-     create_topic},
-    {"GET", "/v1/topics/{name}", "a topic with its partitions and configs", "", get_topic},
-    {"GET", "/v1/topics/{name}/subscriptions", "Pulsar's subscriptions, as the leaders have them", "",
-     list_subscriptions},
-    {"POST", "/v1/topics/{name}/unload", "other leaders, or the same ones anew: Pulsar's clients come back",
-     "", unload_topic},
-    {"DELETE", "/v1/topics/{name}", "delete a topic", "", delete_topic},
-    {"PATCH", "/v1/topics/{name}/configs", "set configs of a topic; null removes one",
-     R"({"retention.ms":"60000"})", set_topic_configs},
-    {"PATCH", "/v1/brokers/configs", "set dynamic configs of all brokers; null removes one",
-     R"({"log.retention.ms":"60000"})", set_broker_configs},
-    {"GET", "/v1/groups", "all groups: kind, state, coordinator", "", list_groups},
-    {"GET", "/v1/groups/{id}", "a group with its members and committed offsets", "", get_group},
-    {"POST", "/v1/groups/{id}/members/{member}/expire",
-     "end the session of one member, named by its member id, client id or instance id", "", expire_member},
-    {"GET", "/v1/transactions", "all transactional ids with their transactions", "", list_transactions},
-    {"GET", "/v1/transactions/{id}", "state, producer, partitions, and the time that an open one has left",
-     "", get_transaction},
-    {"POST", "/v1/transactions/{id}/abort",
-     "abort the open transaction as if its time were over; its producer is fenced", "", abort_transaction},
-    {"GET", "/v1/topics/{name}/partitions/{n}", "leader, epoch, log start, LEO, HW, LSO, ISR, replicas", "",
-     get_partition},
-    {"POST", "/v1/topics/{name}/partitions/{n}/move",
-     "make a broker the leader, or any other one without 'to'", R"({"to":2})", move_leader},
-    {"GET", "/v1/topics/{name}/records",
-     "records as a committed reader gets them; parameters partition, from, limit, uncommitted", "",
-     read_records, true},
-    {"POST", "/v1/topics/{name}/records", "write records; the partition is chosen by key, else in turn",
-     R"({"records":[{"key":"a","value":"1"},{"value":{"total":3},"partition":0}]})", write_records},
-    {"GET", "/v1/clients", "clients inside the simulation, and how much each has left to do", "",
-     list_clients},
-    {"POST", "/v1/clients",
-     "start one: a producer or consumer of Kafka or Pulsar, or an admin (docs/scenarios.md)",
-     R"({"name":"shop","kafka_producer":{}})", add_client},
-    {"GET", "/v1/clients/{name}", "how much it has to do, and its place in a group", "", get_client},
-    {"DELETE", "/v1/clients/{name}", "let it die", "", remove_client},
-    {"POST", "/v1/clients/{name}/{word}",
-     "send, poll, commit, seek, leave, begin_transaction, commit_transaction, abort_transaction, "
-     "send_offset, acknowledge, negative_acknowledge, create_topic, delete_topic, delete_records, "
-     "request, run_program, pause, resume",
-     R"({"topic":"orders","value":["a","b"]})", order_client},
-    {"GET", "/v1/brokers", "all brokers with status and address", "", list_brokers},
-    {"POST", "/v1/brokers/{id}/crash", "kill a broker: memory gone, connections broken, port refused", "",
-     crash_broker},
-    {"POST", "/v1/brokers/{id}/stop", "end a broker as SIGTERM does: others take its leaders over first", "",
-     stop_broker},
-    {"POST", "/v1/brokers/{id}/restart", "start a broker again, on the same port", "", restart_broker},
-    {"POST", "/v1/brokers/{id}/pause", "stop a broker without killing it, as SIGSTOP does", "", pause_broker},
-    {"POST", "/v1/brokers/{id}/resume", "let a paused broker go on", "", resume_broker},
-    {"POST", "/v1/brokers/{id}/close_port",
-     "clients lose their connections to a broker and get no new ones; it stays a leader", "", close_port},
-    {"POST", "/v1/brokers/{id}/open_port", "let clients connect again", "", open_port},
-    {"POST", "/v1/round_trip", "answers of a broker come so much later; without 'broker' those of all",
-     R"({"broker":1,"ms":20})", round_trip},
-    {"POST", "/v1/leaders/move", "another leader for every partition, of a topic or without 'topic' of all",
-     R"({"topic":"orders"})", move_leaders},
-    {"GET", "/v1/coordinators/{type}/{key}", "the coordinator of a group or transaction", "",
-     get_coordinator},
-    {"POST", "/v1/coordinators/{type}/{key}/move",
-     "make a broker the coordinator, or any other one without 'to'", R"({"to":2})", move_coordinator},
-    {"POST", "/v1/controller/crash", "kill the controller", "", crash_controller},
-    {"POST", "/v1/controller/restart", "start the controller again from its log", "", restart_controller},
-    {"POST", "/v1/advance", "jump in virtual time; clients' silence during the jump counts only when asked",
-     R"({"ms":900000,"silence_counts":false})", advance},
-    {"DELETE", "/v1/advance", "end the jump that another call has begun; time stays where it is", "",
-     end_advance},
-    {"GET", "/v1/points", "all fault points that a rule may name", "", list_points},
-    {"GET", "/v1/rules", "all rules with their hits", "", list_rules},
-    {"POST", "/v1/rules", "arm a fault rule (docs/faults.md)",
-     R"({"point":"kafka.produce.appended","topic":"orders","action":"crash_leader","once":true})", add_rule},
-    {"DELETE", "/v1/rules", "remove all rules", "", remove_rules},
-    {"GET", "/v1/rules/{id}", "a rule: passes, hits, what it holds", "", get_rule},
-    {"DELETE", "/v1/rules/{id}", "remove a rule and release what it holds", "", remove_rule},
-    {"POST", "/v1/rules/{id}/release", "let go what the rule holds now, or the first 'count' of it",
-     R"({"count":1})", release_rule},
-    {"POST", "/v1/rules/{id}/wait",
-     "wait until the rule was hit so often, or holds so many; answers whether it was",
-     R"({"hits":1,"timeout_ms":5000})", wait_rule},
-    {"GET", "/v1/rules/{id}/wait", "the same with hits, holding and timeout_ms as parameters", "", wait_rule,
-     true},
-    {"GET", "/v1/wait",
-     "wait until a group, partition, subscription or transaction is as wanted: "
-     "group=ID&state=Stable&members=1&lag=0, topic=NAME&leo=3, topic=NAME&subscription=NAME&backlog=0, or "
-     "transaction=ID&state=CompleteCommit",
-     R"({"group":"totals","state":"Stable","members":1,"lag":0,"timeout_ms":5000})", wait_state, true},
-    {"GET", "/v1/story", "what happened, as text: requests, rules, how things stand", "", get_story},
-    {"GET", "/v1/requests",
-     "requests that were seen; parameters api, broker, client_id, group, connection, after, limit", "",
-     list_requests, true},
-    {"POST", "/v1/requests", "list requests from now on, the last 'limit', or no more",
-     R"({"on":true,"limit":10000})", track_requests},
-    {"DELETE", "/v1/requests", "forget the requests that were seen", "", clear_requests},
-    {"GET", "/v1/api_versions", "the caps on versions of APIs", "", list_api_versions},
-    {"POST", "/v1/api_versions", "cap the versions of an API; -1 and -1 take it away",
-     R"({"api":"Fetch","min":4,"max":11})", set_api_versions},
-    {"DELETE", "/v1/api_versions", "remove a cap, or without 'api' all of them", R"({"api":"Fetch"})",
-     reset_api_versions},
-    {"POST", "/v1/network", "block, unblock, clog, unclog, heal or latency on the link between two nodes",
-     R"({"action":"block","from":"broker-1","to":"controller","both_ways":true})", network},
-    {"GET", "/v1/connections", "all connections of clients", "", list_connections},
-    {"DELETE", "/v1/connections/{id}", "break a connection", "", reset_connection},
-    {"GET", "/v1/refusals", "requests that were answered by closing their connection, and why", "",
-     get_refusals},
-    {"GET", "/v1/finding", "the invariant that was violated, or null", "", get_finding},
-    {"POST", "/v1/recording/flush", "write what was recorded so far", "", flush_recording},
-};
+std::vector<Route> make_routes() {
+  std::vector<Route> all = {
+      {"GET", "/", "Returns the live page, for a browser.", &plan_page, "text/html"},
+      {"GET", "/v1", "Lists all routes.", &plan_route_list},
+      {"GET", "/v1/openapi.json", "Returns the OpenAPI 3.1 document of this API.", &plan_openapi},
+      {"GET", "/v1/story", "Returns the timeline and the current state as text.", &plan_timeline,
+       "text/plain"},
+  };
+  for (const cluster::commands::Subject* subject : all_subjects()) {
+    for (const Command& command : subject->commands) {
+      for (const cluster::commands::Route& definition : command.routes)
+        all.push_back(route_of(command, definition));
+    }
+  }
+  all.push_back({"POST", "/v1/commands/{command}",
+                 "Runs any command by its name. The body is its whole request.", &plan_named_command});
+  all.push_back({"POST", "/v1/clients/{name}/{word}",
+                 "Lets a simulated client run one of the operations above.", &plan_unknown_operation});
+  return all;
+}
 
 }  // namespace
 
+bool Route::binds(std::string_view field) const {
+  return std::ranges::find(path_fields, field) != path_fields.end() ||
+         object_in(definition->fixed).contains(json_view(field));
+}
+
 std::span<const Route> routes() {
-  return kRoutes;
+  static const auto* const kRoutes = new std::vector<Route>(make_routes());
+  return *kRoutes;
+}
+
+json::value parameter_value(const Route& route, std::string_view name, const std::string& text) {
+  const Type::Kind kind = value_kind(*route.command, name);
+  if (kind == Type::Kind::boolean && (text == "true" || text == "false")) return text == "true";
+  std::int64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  const bool is_number = error == std::errc() && end == text.data() + text.size();
+  if (is_number && (is_integer(kind) || kind == Type::Kind::loose)) return number;
+  return json::value(json_view(text));
 }
 
 }  // namespace wt::harness

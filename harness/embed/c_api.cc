@@ -11,6 +11,7 @@ struct wt_cluster {
   std::string bootstrap;
   std::string pulsar_url;
   std::string admin_url;
+  std::string registry_url;
   std::string tls_ca_file;
 };
 
@@ -76,6 +77,7 @@ wt_cluster* wt_cluster_new(const char* options) {
     cluster->bootstrap = cluster->session->bootstrap();
     cluster->pulsar_url = cluster->session->pulsar_url();
     cluster->admin_url = cluster->session->admin_url();
+    cluster->registry_url = cluster->session->registry_url();
     if (const auto* files = cluster->session->tls_files()) cluster->tls_ca_file = files->ca();
     return cluster.release();
   });
@@ -96,6 +98,10 @@ const char* wt_pulsar_url(const wt_cluster* cluster) {
 
 const char* wt_admin_url(const wt_cluster* cluster) {
   return cluster == nullptr ? "" : cluster->admin_url.c_str();
+}
+
+const char* wt_registry_url(const wt_cluster* cluster) {
+  return cluster == nullptr ? "" : cluster->registry_url.c_str();
 }
 
 const char* wt_tls_ca_file(const wt_cluster* cluster) {

@@ -127,6 +127,9 @@ void RunImpl::heal() {
 // What runs is left alone: to start it again would be one more fault.
 void RunImpl::bring_back() {
   if (ask({{"get", "brokers"}}).at("controller") == "down") cluster_.restart_controller();
+  const json::value registry = ask({{"get", "registry"}}).at("state");
+  if (registry != "running")
+    cluster_.execute(registry == "paused" ? R"({"do":"resume_registry"})" : R"({"do":"restart_registry"})");
   for (const int broker : cluster_.brokers()) {
     const BrokerStatus status = cluster_.broker_status(broker);
     if (status == BrokerStatus::paused) cluster_.resume(broker);

@@ -84,6 +84,10 @@ std::string Cluster::admin_url() const {
   return impl_->session().admin_url();
 }
 
+std::string Cluster::registry_url() const {
+  return impl_->session().registry_url();
+}
+
 std::string Cluster::tls_ca_file() const {
   const auto impl = impl_;
   const wt::harness::TlsFiles* files = impl->session().tls_files();

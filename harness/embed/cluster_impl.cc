@@ -30,13 +30,19 @@ class InPredicate {
 ErrorCode code_from_name(std::string_view name) {
   if (name == "not_found") return ErrorCode::not_found;
   if (name == "already_exists") return ErrorCode::already_exists;
-  if (name == "timed_out") return ErrorCode::timed_out;
+  if (name == "timed_out" || name == "unavailable") return ErrorCode::timed_out;
   if (name == "finding") return ErrorCode::finding;
   if (name == "stopped") return ErrorCode::stopped;
   return ErrorCode::invalid_argument;
 }
 
-// Throws the error in an answer.
+void print_finding(const Finding& finding) {
+  std::fprintf(stderr, "wavetank: an invariant was violated and nobody asked: %s: %s (step %llu)\n",
+               finding.check.c_str(), finding.message.c_str(), static_cast<unsigned long long>(finding.step));
+}
+
+}  // namespace
+
 json::object unwrap(const std::string& answer) {
   boost::system::error_code problem;
   json::value value = json::parse(answer, problem);
@@ -48,13 +54,6 @@ json::object unwrap(const std::string& answer) {
   throw Error(code_from_name(code),
               std::string(wt::cluster::view(error->get_object().at("message").as_string())));
 }
-
-void print_finding(const Finding& finding) {
-  std::fprintf(stderr, "wavetank: an invariant was violated and nobody asked: %s: %s (step %llu)\n",
-               finding.check.c_str(), finding.message.c_str(), static_cast<unsigned long long>(finding.step));
-}
-
-}  // namespace
 
 ClusterImpl::ClusterImpl(const Options& options) : options_(options) {
   check_callable(true);
@@ -277,6 +276,7 @@ void take_security(const Options& options, wt::harness::SessionOptions& out) {
 wt::harness::SessionOptions to_session_options(const Options& options) {
   wt::harness::SessionOptions out;
   take_security(options, out);
+  out.cluster.registry = true;
   out.cluster.seed = options.seed;
   out.cluster.brokers = options.brokers;
   out.cluster.first_broker_id = options.first_broker_id;

@@ -59,6 +59,9 @@ class ViewImpl {
   View view_;
 };
 
+// Returns the object of a response, or throws the error in it.
+json::object unwrap(const std::string& answer);
+
 TimePoint to_time_point(wt::TimeNs time_ns);
 // Saturated, and not negative.
 wt::DurationNs to_duration_ns(Duration duration);

@@ -123,6 +123,14 @@ RuleBuilder& RuleBuilder::api(int key) {
   state_->body["api"] = key;
   return *this;
 }
+RuleBuilder& RuleBuilder::command(std::string_view name) {
+  state_->body["command"] = json_text_of(name);
+  return *this;
+}
+RuleBuilder& RuleBuilder::restart() {
+  state_->body["restart"] = true;
+  return *this;
+}
 RuleBuilder& RuleBuilder::broker(int id) {
   state_->body["broker"] = id;
   return *this;
@@ -239,6 +247,21 @@ Rule RuleBuilder::lose_answer() {
 }
 Rule RuleBuilder::lose_request() {
   return arm("lose_request");
+}
+Rule RuleBuilder::expire_member() {
+  return arm("expire_member");
+}
+Rule RuleBuilder::abort_transaction() {
+  return arm("abort_transaction");
+}
+Rule RuleBuilder::kill_client() {
+  return arm("kill_client");
+}
+Rule RuleBuilder::kill_client_after() {
+  return arm("kill_client_after");
+}
+Rule RuleBuilder::pause_client() {
+  return arm("pause_client");
 }
 
 }  // namespace v1

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstdio>
 
 #include "harness/gateway/client_processes.h"
 #include "harness/journal/file_sink.h"
@@ -55,6 +56,14 @@ bool is_host(const std::string& text) {
 std::string error_of_status(const Status& status) {
   const bool finding = status.code() == StatusCode::kFailedPrecondition;
   return cluster::error_answer(finding ? "finding" : "stopped", message_of(status));
+}
+
+// A caller that ignores the response of its command still has to see a warning in it.
+void print_warning(const std::string& response) {
+  if (response.find(R"("warning":")") == std::string::npos) return;
+  const cluster::json::object fields = cluster::parse_answer(response);
+  if (const cluster::json::value* const warning = fields.if_contains("warning"))
+    std::fprintf(stderr, "wavetank: warning: %s\n", warning->as_string().c_str());
 }
 
 }  // namespace
@@ -258,6 +267,7 @@ std::string Session::registry_url() const {
 std::string Session::execute(std::string request, DurationNs wait_ns) {
   StatusOr<std::string> answer = driver_->execute(std::move(request));
   if (!answer.ok()) return error_of_status(answer.status());
+  print_warning(*answer);
   return finish_pending(std::move(*answer), wait_ns);
 }
 
@@ -327,6 +337,7 @@ std::string Session::finish_pending(std::string answer, DurationNs wait_ns) {
 void Session::execute(std::string request, std::function<void(std::string)> told) {
   StatusOr<std::string> answer = driver_->execute(std::move(request));
   if (!answer.ok()) return told(error_of_status(answer.status()));
+  print_warning(*answer);
   const std::string operation = pending_operation(*answer);
   if (operation.empty()) return told(std::move(*answer));
   const auto latest = std::make_shared<std::string>();

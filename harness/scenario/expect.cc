@@ -14,8 +14,6 @@ std::string differing(const std::string& name, const value& found, const value& 
 std::string compare_objects(const std::string& path, const object& found, const object& wanted);
 
 std::string compare(const std::string& name, const value& found, const value& wanted) {
-  if (name == "response" && wanted.is_string())
-    return compare(name, found, cluster::parse_answer(cluster::view(wanted.get_string())));
   if (found.is_array() && wanted.is_int64()) {
     const auto size = static_cast<std::int64_t>(found.get_array().size());
     return size == wanted.get_int64() ? "" : differing("the number of " + name, size, wanted);
@@ -59,7 +57,11 @@ std::string difference(const object& answer, const object& expected) {
   }
   if (wanted != nullptr)
     return "it went well instead of being refused as " + cluster::json::serialize(*wanted);
-  return compare_objects("", answer, expected);
+  if (!expected.contains("response")) return compare_objects("", answer, expected);
+  // A scenario file holds the expected response as JSON text, which its parser has checked.
+  object parsed = expected;
+  parsed["response"] = cluster::json::parse(expected.at("response").as_string());
+  return compare_objects("", answer, parsed);
 }
 
 }  // namespace wt::harness::scenario

@@ -85,6 +85,10 @@ class Ending {
     stage_.execute(object{{"do", "remove_rules"}});
     stage_.execute(object{{"do", "heal"}});
     if (cluster_.controller() == nullptr) stage_.execute(object{{"do", "restart_controller"}});
+    if (cluster_.options().registry && cluster_.registry_status() != cluster::BrokerStatus::running) {
+      const bool is_paused = cluster_.registry_status() == cluster::BrokerStatus::paused;
+      stage_.execute(object{{"do", is_paused ? "resume_registry" : "restart_registry"}});
+    }
     for (const std::int32_t broker : cluster_.broker_ids()) {
       if (cluster_.status(broker) == cluster::BrokerStatus::paused)
         stage_.execute(object{{"do", "resume_broker"}, {"broker", broker}});

@@ -342,9 +342,14 @@ class Player {
 
 cluster::ClusterOptions simulated_options(const Scenario& scenario) {
   cluster::ClusterOptions options = scenario.options;
-  for (const Step& step : scenario.steps)
+  for (const Step& step : scenario.steps) {
     options.pulsar =
         options.pulsar || step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer");
+    // A scenario that does not use the schema registry runs without one, and so keeps its trace hash.
+    options.registry = options.registry || step.word().find("registry") != std::string::npos ||
+                       text_at(step.call, "point").starts_with("registry") ||
+                       text_at(step.call, "from") == "registry" || text_at(step.call, "to") == "registry";
+  }
   return options;
 }
 

@@ -2,7 +2,8 @@
 
 #include "harness/embed/session_json.h"
 #include "harness/scenario/schema.h"
-#include "sim/cluster/client_orders.h"
+#include "sim/clients/actor.h"
+#include "sim/cluster/commands/command.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -23,12 +24,18 @@ void add_text(std::string& out, const char* key, const std::string& value) {
 std::string wrong_json(const Step& step) {
   const cluster::json::value* const response = step.expect ? step.expect->if_contains("response") : nullptr;
   if (response != nullptr && step.expect->contains("error")) return "With an error there is no response.";
-  if (response != nullptr && !cluster::parse_object(cluster::view(response->as_string())).ok())
+  boost::system::error_code error;
+  const cluster::json::value parsed =
+      response == nullptr ? nullptr : cluster::json::parse(response->as_string(), error);
+  if (error) return "The expected response is not JSON: " + error.message() + ".";
+  if (response != nullptr && step.word() == "request" && !parsed.is_object())
     return "The response that is expected is no JSON object.";
   if (step.word() != "request") return "";
-  Fields fields(step.call);
-  cluster::read_operation(clients::Operation::Kind::request, fields, nullptr);
-  return fields.error();
+  object fields = step.call;
+  fields.erase("do");
+  clients::Operation unused;
+  const auto* const command = cluster::commands::find(cluster::commands::Command::Kind::change, "request");
+  return std::string(message_of(command->read_operation(fields, nullptr, unused)));
 }
 
 // What a step says and nobody would look at; empty: nothing.

@@ -12,6 +12,8 @@
 #include <cstdlib>
 #include <map>
 
+#include "harness/journal/build_info.h"
+
 namespace wt::harness::scenario {
 namespace {
 
@@ -19,6 +21,9 @@ namespace pb = google::protobuf;
 using cluster::json::array;
 using cluster::json::object;
 using cluster::json::value;
+
+constexpr int kScenarioFormat = 1;
+constexpr int kMaxNesting = 100;
 
 // Keeps the first error.
 class Errors final : public pb::io::ErrorCollector {
@@ -113,6 +118,26 @@ std::string field_text(const pb::FieldDescriptor& field, const value& from) {
   return field.name() + (inside.empty() ? " {}" : " { " + inside + " }");
 }
 
+// A file of a newer format may have fields that are unknown here, and its version has to be found among them.
+Status check_format(std::string_view text, const pb::Descriptor& type) {
+  if (text.find("format_version") == std::string_view::npos) return ok_status();
+  const std::unique_ptr<pb::Message> message(schema().messages.GetPrototype(&type)->New());
+  Errors ignored;
+  pb::TextFormat::Parser parser;
+  parser.RecordErrorsTo(&ignored);
+  parser.AllowUnknownField(true);
+  parser.SetRecursionLimit(kMaxNesting);
+  // The version counts even when the parser has stopped behind it.
+  (void)parser.ParseFromString(std::string(text), message.get());
+  const pb::FieldDescriptor* const field = type.FindFieldByName("format_version");
+  if (!message->GetReflection()->HasField(*message, field)) return ok_status();
+  const std::int64_t format = message->GetReflection()->GetInt64(*message, field);
+  if (format < 1) return make_status(StatusCode::kInvalidArgument, "1:1: The first format version is 1.");
+  if (format <= kScenarioFormat) return ok_status();
+  return make_status(StatusCode::kInvalidArgument,
+                     "1:1: " + newer_format_message("scenario file", format, kScenarioFormat));
+}
+
 }  // namespace
 
 std::string in_quotes(std::string_view text) {
@@ -125,6 +150,7 @@ const pb::Descriptor* message_type(const std::string& name) {
 
 StatusOr<ParsedFile> parse_file(std::string_view text) {
   const pb::Descriptor* const type = message_type("Scenario");
+  if (Status known = check_format(text, *type); !known.ok()) return known;
   ParsedFile out;
   out.scenario.reset(schema().messages.GetPrototype(type)->New());
   Errors errors;

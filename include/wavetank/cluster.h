@@ -335,6 +335,7 @@ class WAVETANK_API RuleBuilder {
   RuleBuilder& transactional_id(std::string_view id);
   RuleBuilder& api(std::string_view name);  // "Produce"
   RuleBuilder& api(int key);
+  RuleBuilder& command(std::string_view name);  // A Pulsar command, such as "SEND".
   RuleBuilder& broker(int id);
   RuleBuilder& connection(std::uint64_t id);
 
@@ -348,6 +349,8 @@ class WAVETANK_API RuleBuilder {
 
   // Whatever happens happens so much later.
   RuleBuilder& after(Duration delay);
+  // With kill_client() and pause_client(), another instance of the client's process is started.
+  RuleBuilder& restart();
 
   // What happens.
   Rule observe();       // count
@@ -371,6 +374,12 @@ class WAVETANK_API RuleBuilder {
   Rule refuse();        // a service call fails without effect
   Rule lose_answer();   // a service call has its effect, the caller is not told
   Rule lose_request();  // a service call has no effect, the caller is not told
+  // These act on the client that sent the request. Only a descendant of this process receives a signal.
+  Rule expire_member();      // Ends the client's group session, and then handles the request.
+  Rule abort_transaction();  // Times the client's transaction out, and then handles the request.
+  Rule kill_client();        // Kills the client's process, and does not handle the request.
+  Rule kill_client_after();  // Kills the client's process, and still handles the request.
+  Rule pause_client();       // Stops the client's process until release().
 
  private:
   friend class Cluster;
@@ -415,6 +424,7 @@ class WAVETANK_API Cluster {
   std::string kafka_bootstrap() const;  // "127.0.0.1:…,127.0.0.1:…"
   std::string pulsar_url() const;       // "pulsar://127.0.0.1:…,127.0.0.1:…"
   std::string admin_url() const;        // "http://127.0.0.1:…": Pulsar's admin interface
+  std::string registry_url() const;     // "http://127.0.0.1:…": the schema registry
   std::string broker_address(int id) const;
   std::vector<int> brokers() const;
   // With TLS and a certificate of the cluster's own: whom clients have to trust, and a certificate with its

@@ -34,6 +34,8 @@ WT_API const char* wt_bootstrap(const wt_cluster* cluster);
  * "http://127.0.0.1:…". */
 WT_API const char* wt_pulsar_url(const wt_cluster* cluster);
 WT_API const char* wt_admin_url(const wt_cluster* cluster);
+/* The address of the schema registry, "http://127.0.0.1:…"; valid as long as the cluster. */
+WT_API const char* wt_registry_url(const wt_cluster* cluster);
 
 /* The PEM file of the authority that clients have to trust; "" unless the cluster has made its own
  * certificate. Valid as long as the cluster. */

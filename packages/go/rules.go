@@ -39,6 +39,9 @@ func (builder *RuleBuilder) TransactionalID(name string) *RuleBuilder {
 // API is one of Kafka's, such as "Produce".
 func (builder *RuleBuilder) API(name string) *RuleBuilder { return builder.with("api", name) }
 
+// Command limits the rule to a Pulsar command, such as "SEND".
+func (builder *RuleBuilder) Command(name string) *RuleBuilder { return builder.with("command", name) }
+
 // Which of the passes; without any of these every one.
 
 func (builder *RuleBuilder) Once() *RuleBuilder            { return builder.Times(1) }
@@ -54,6 +57,9 @@ func (builder *RuleBuilder) Probability(share float64) *RuleBuilder {
 func (builder *RuleBuilder) After(delay time.Duration) *RuleBuilder {
 	return builder.with("delay_ms", milliseconds(delay))
 }
+
+// Restart makes a rule that kills or pauses a client start another instance of its process.
+func (builder *RuleBuilder) Restart() *RuleBuilder { return builder.with("restart", true) }
 
 func milliseconds(duration time.Duration) float64 {
 	return float64(duration) / float64(time.Millisecond)
@@ -93,6 +99,26 @@ func (builder *RuleBuilder) Close() *Rule       { return builder.act("close") }
 func (builder *RuleBuilder) Refuse() *Rule      { return builder.act("refuse") }
 func (builder *RuleBuilder) LoseRequest() *Rule { return builder.act("lose_request") }
 func (builder *RuleBuilder) LoseAnswer() *Rule  { return builder.act("lose_answer") }
+
+// MoveLeaderTo makes that broker the leader, whereas MoveLeader elects any other one.
+func (builder *RuleBuilder) MoveLeaderTo(broker int) *Rule {
+	return builder.with("to", broker).act("move_leader")
+}
+
+// ExpireMember ends the group session of the client that sent the request, and then handles the request.
+func (builder *RuleBuilder) ExpireMember() *Rule { return builder.act("expire_member") }
+
+// AbortTransaction times out the transaction that the request names, and then handles the request.
+func (builder *RuleBuilder) AbortTransaction() *Rule { return builder.act("abort_transaction") }
+
+// KillClient kills the client's process, and does not handle the request.
+func (builder *RuleBuilder) KillClient() *Rule { return builder.act("kill_client") }
+
+// KillClientAfter kills the client's process, and still handles the request.
+func (builder *RuleBuilder) KillClientAfter() *Rule { return builder.act("kill_client_after") }
+
+// PauseClient stops the client's process until the rule is released.
+func (builder *RuleBuilder) PauseClient() *Rule { return builder.act("pause_client") }
 
 // Delay lets things go on so much later.
 func (builder *RuleBuilder) Delay(by time.Duration) *Rule { return builder.After(by).act("delay") }

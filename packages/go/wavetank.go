@@ -23,12 +23,15 @@ import (
 	"net/http"
 	"net/url"
 	"os/exec"
+	"sort"
 	"strconv"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
+
+	"wavetank/api"
 )
 
 // An Option of Start: more arguments of `wavetank serve`.
@@ -72,6 +75,8 @@ type Tank struct {
 	PulsarURL string
 	// Control is the address of the control API.
 	Control string
+	// RegistryURL is the address of the schema registry.
+	RegistryURL string
 
 	t       testing.TB
 	process *exec.Cmd
@@ -105,11 +110,12 @@ func Start(t testing.TB, options ...Option) *Tank {
 		tank.process.Wait()
 		t.Fatalf("%s", tank.errors.String())
 	}
-	var addresses struct{ Kafka, Pulsar, Control string }
+	var addresses struct{ Kafka, Pulsar, Control, Registry string }
 	if err := json.Unmarshal(line, &addresses); err != nil {
 		t.Fatalf("wavetank: %v in %s", err, line)
 	}
 	tank.Bootstrap, tank.PulsarURL, tank.Control = addresses.Kafka, addresses.Pulsar, addresses.Control
+	tank.RegistryURL = addresses.Registry
 	tank.Call("POST", "/v1/requests", fields{"on": true}, nil)
 	return tank
 }
@@ -203,28 +209,43 @@ func (tank *Tank) Write(topic string, messages ...Message) {
 // Records is what is in a topic, as a committed reader gets it.
 func (tank *Tank) Records(topic string) []Message {
 	tank.t.Helper()
-	var found struct {
-		Records []struct {
-			Partition   int
-			Offset      int64
-			Key, Value  *string
-			KeyBase64   []byte `json:"key_base64"`
-			ValueBase64 []byte `json:"value_base64"`
-		}
-	}
-	tank.Call("GET", "/v1/topics/"+url.PathEscape(topic)+"/records", nil, &found)
-	content := func(text *string, binary []byte) []byte {
+	content := func(text, binary *string) []byte {
 		if text != nil {
 			return []byte(*text)
 		}
-		return binary
+		if binary == nil {
+			return nil
+		}
+		decoded, err := base64.StdEncoding.DecodeString(*binary)
+		if err != nil {
+			tank.t.Fatalf("wavetank: %v", err)
+		}
+		return decoded
 	}
-	messages := make([]Message, len(found.Records))
-	for i, record := range found.Records {
+	records := tank.StoredRecords(topic)
+	messages := make([]Message, len(records))
+	for i, record := range records {
 		messages[i] = Message{record.Partition, record.Offset, content(record.Key, record.KeyBase64),
 			content(record.Value, record.ValueBase64)}
 	}
 	return messages
+}
+
+// StoredRecords returns the same records as Records, with their timestamps, headers and schemas.
+func (tank *Tank) StoredRecords(topic string) []api.StoredRecord {
+	tank.t.Helper()
+	var records []api.StoredRecord
+	for unread := []api.Continuation{{Partition: -1}}; len(unread) > 0; unread = unread[1:] {
+		page, err := tank.API().ReadRecords(
+			api.ReadRecordsRequest{Topic: topic, Partition: &unread[0].Partition, From: &unread[0].Offset})
+		if err != nil {
+			tank.t.Fatalf("wavetank: %v", err)
+		}
+		records = append(records, page.Records...)
+		unread = append(unread, page.More...)
+	}
+	sort.SliceStable(records, func(i, j int) bool { return records[i].Partition < records[j].Partition })
+	return records
 }
 
 // A Group as its coordinator has it.
@@ -409,6 +430,17 @@ func (tank *Tank) Story() string {
 }
 
 type fields map[string]any
+
+// API returns every control command, with its types. Its methods return errors instead of failing the test.
+func (tank *Tank) API() *api.Client {
+	return api.NewClient(func(name string, request, response any) error {
+		body, err := tank.request("POST", "/v1/commands/"+name, request)
+		if err != nil || response == nil {
+			return err
+		}
+		return json.Unmarshal(body, response)
+	})
+}
 
 // Call is one call of the control API: what GET /v1 lists. The answer goes to `into`, if that is not nil.
 func (tank *Tank) Call(method, path string, body, into any) {

@@ -1,3 +1,7 @@
+import type {Api, RecordSchema} from './api.js';
+
+export type * as api from './api.js';
+
 export interface Options {
   /** Names, with the number of partitions where it is not 1: `['orders', 'totals:3']`. */
   topics?: string | string[];
@@ -78,6 +82,8 @@ export interface Read {
   key: Content;
   value: Content;
   headers?: Record<string, string>;
+  /** The schema that the record names, if a registry has it. */
+  schema?: RecordSchema;
 }
 
 /** A duration is in milliseconds everywhere. */
@@ -102,6 +108,8 @@ export interface RuleBuilder {
   transactionalId(name: string): RuleBuilder;
   /** Such as `'Produce'`. */
   api(name: string): RuleBuilder;
+  /** Limits the rule to a Pulsar command, such as "SEND". */
+  command(name: string): RuleBuilder;
   broker(number: number): RuleBuilder;
 
   once(): RuleBuilder;
@@ -112,6 +120,8 @@ export interface RuleBuilder {
   probability(share: number): RuleBuilder;
   /** Whatever happens happens so much later. */
   after(ms: number): RuleBuilder;
+  /** Makes a rule that kills or pauses a client start another instance of its process. */
+  restart(): RuleBuilder;
 
   observe(): Promise<Rule>;
   crash(): Promise<Rule>;
@@ -136,6 +146,16 @@ export interface RuleBuilder {
   refuse(): Promise<Rule>;
   loseRequest(): Promise<Rule>;
   loseAnswer(): Promise<Rule>;
+  /** Ends the group session of the client that sent the request, and then handles the request. */
+  expireMember(): Promise<Rule>;
+  /** Times out the transaction that the request names, and then handles the request. */
+  abortTransaction(): Promise<Rule>;
+  /** Kills the client's process, and does not handle the request. */
+  killClient(): Promise<Rule>;
+  /** Kills the client's process, and still handles the request. */
+  killClientAfter(): Promise<Rule>;
+  /** Stops the client's process until the rule is released. */
+  pauseClient(): Promise<Rule>;
 }
 
 export type Wanted = {timeoutMs?: number} & (
@@ -154,6 +174,10 @@ export class Wavetank {
   readonly pulsarUrl: string;
   /** The address of the control API. */
   readonly control: string;
+  /** The address of the schema registry. */
+  readonly registryUrl: string;
+  /** Every control command, with its types: `tank.api.block({from: 'broker-1', to: 'controller'})`. */
+  readonly api: Api;
   /** For `new Kafka(…)` of kafkajs: finds this cluster and does not dawdle. */
   clientConfig<More extends object>(more?: More): {
     brokers: string[]; connectionTimeout: number;

@@ -4,6 +4,7 @@
 const {spawn} = require('node:child_process');
 const http = require('node:http');
 const {join} = require('node:path');
+const {Api} = require('./api.js');
 
 const PROGRAM = join(__dirname, 'bin', 'wavetank');
 
@@ -61,17 +62,20 @@ class RuleBuilder {
 for (const [method, field] of Object.entries({
   topic: 'topic', partition: 'partition', clientId: 'client_id', group: 'group', api: 'api', broker: 'broker',
   transactionalId: 'transactional_id', times: 'times', skip: 'skip', nth: 'nth', every: 'every',
-  probability: 'probability', after: 'delay_ms',
+  probability: 'probability', after: 'delay_ms', command: 'command',
 })) {
   RuleBuilder.prototype[method] = function (value) { return this.with({[field]: value}); };
 }
 RuleBuilder.prototype.once = function () { return this.times(1); };
+RuleBuilder.prototype.restart = function () { return this.with({restart: true}); };
 for (const [method, action, field] of [
   ['observe', 'observe'], ['crash', 'crash'], ['crashLeader', 'crash_leader'], ['crashBroker', 'crash_broker', 'to'],
   ['pause', 'pause'], ['moveLeader', 'move_leader', 'to'], ['delay', 'delay', 'delay_ms'], ['hold', 'hold'],
   ['answer', 'answer', 'error'], ['answerAfter', 'answer_after', 'error'], ['dropRequest', 'drop_request'],
   ['dropAnswer', 'drop_answer'], ['close', 'close'], ['closeAfter', 'close_after'], ['refuse', 'refuse'],
-  ['loseRequest', 'lose_request'], ['loseAnswer', 'lose_answer'],
+  ['loseRequest', 'lose_request'], ['loseAnswer', 'lose_answer'], ['expireMember', 'expire_member'],
+  ['abortTransaction', 'abort_transaction'], ['killClient', 'kill_client'], ['killClientAfter', 'kill_client_after'],
+  ['pauseClient', 'pause_client'],
 ]) {
   RuleBuilder.prototype[method] = function (value) {
     return this.arm(field === undefined || value === undefined ? {action} : {action, [field]: value});
@@ -95,6 +99,7 @@ function content(name, value) {
 class Wavetank {
   #process;
   #errors = '';
+  api = new Api((name, request) => this.call('POST', `/v1/commands/${name}`, request));
 
   static async start({topics = [], brokers = 3, clock = 'flow', rate = 1, seed = 1, settings = {}, record,
                       arguments: more = []} = {}) {
@@ -135,6 +140,7 @@ class Wavetank {
 
   get bootstrap() { return this.addresses.kafka; }
   get pulsarUrl() { return this.addresses.pulsar; }
+  get registryUrl() { return this.addresses.registry; }
   get control() { return this.addresses.control; }
   clientConfig(more = {}) {
     return {brokers: this.bootstrap.split(','), connectionTimeout: 1000,
@@ -154,8 +160,15 @@ class Wavetank {
     return (await this.call('POST', `/v1/topics/${quoted(topic)}/records`, {records})).records;
   }
   async records(topic, {partition, from = 0} = {}) {
-    const where = partition === undefined ? '' : `&partition=${partition}`;
-    const {records} = await this.call('GET', `/v1/topics/${quoted(topic)}/records?from=${from}${where}`);
+    const pages = [];
+    const unread = [{partition, offset: from}];
+    while (unread.length > 0) {
+      const rest = unread.pop();
+      const page = await this.api.readRecords({topic, partition: rest.partition, from: rest.offset});
+      pages.push(page.records);
+      unread.push(...page.more ?? []);
+    }
+    const records = pages.flat().sort((one, other) => one.partition - other.partition);
     for (const record of records) {
       for (const name of ['key', 'value']) {
         const bytes = record[`${name}_base64`];

@@ -1,4 +1,4 @@
-// Parts of the cluster as JSON objects, as every query tells them.
+// How far consumer groups are behind, as queries and reports show it.
 #pragma once
 
 #include "sim/cluster/cluster.h"
@@ -8,13 +8,9 @@
 
 namespace wt::cluster {
 
-json::array describe_brokers(const Cluster& cluster);
 // How far a group is behind in a partition; -1: nobody leads it.
 std::int64_t lag_of(const Cluster& cluster, const GroupView::Offset& committed);
 // Partitions with records that a member reads while the group has committed nothing there.
 std::vector<kafka::MemberView::Partition> uncommitted_of(const Cluster& cluster, const GroupView& view);
-json::object describe(const Cluster& cluster, const GroupView& view);
-json::object describe(const TransactionView& view);
-json::object describe(const SubscriptionView& view);
 
 }  // namespace wt::cluster

@@ -81,12 +81,6 @@ const json::array* Fields::array(std::string_view name) {
   return &value->get_array();
 }
 
-std::string Fields::object_text(std::string_view name) {
-  const json::value* const value = find(name);
-  if (value == nullptr) return "{}";
-  return value->is_string() ? std::string(view(value->get_string())) : json::serialize(*value);
-}
-
 void Fields::finish() {
   for (const auto& field : object_) {
     const std::string_view name(field.key().data(), field.key().size());
@@ -98,7 +92,11 @@ void Fields::finish() {
 
 StatusOr<json::object> parse_object(std::string_view text) {
   if (text.size() > kMaxText_bytes)
-    return make_status(StatusCode::kInvalidArgument, "The request is too long.");
+    return make_status(StatusCode::kInvalidArgument, "The request is longer than the limit of 1 MiB.");
+  // Editors on Windows begin a file with a byte order mark.
+  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF"))
+    return make_status(StatusCode::kInvalidArgument, "The request is in UTF-16; send it in UTF-8.");
   boost::system::error_code error;
   json::value value = json::parse({text.data(), text.size()}, error);
   if (error)

@@ -17,6 +17,13 @@ inline std::string_view view(const json::string& text) {
   return {text.data(), text.size()};
 }
 
+inline json::string_view json_view(std::string_view text) {
+  return {text.data(), text.size()};
+}
+inline std::string_view key_of(const json::key_value_pair& field) {
+  return {field.key().data(), field.key().size()};
+}
+
 // Reads the fields of one object; the first problem sticks.
 class Fields {
  public:
@@ -33,8 +40,6 @@ class Fields {
   bool flag(std::string_view name, bool otherwise);
   const json::object* object(std::string_view name);
   const json::array* array(std::string_view name);
-  // An object, given as such or as JSON in a text, as text; an empty one when the field is missing.
-  std::string object_text(std::string_view name);
   // Complains about fields that nobody asked for.
   void finish();
   // The first one stays.

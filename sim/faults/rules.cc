@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/faults/points.h"
+#include "sim/faults/retired.h"
 #include "sim/kernel/status.h"
 
 namespace wt {
@@ -126,6 +127,7 @@ std::string_view unknown_filter(const FaultPoint& point, const FaultRule& rule) 
 
 // A rule that means several points needs one where it can act.
 Status check_point(const FaultRule& rule) {
+  if (rule.point == kRetiredFaultPoint) return ok_status();
   const FaultPoint* known = nullptr;
   const FaultPoint* able = nullptr;
   for (const FaultPoint& point : kFaultPoints) {

@@ -40,6 +40,7 @@ class Library(unittest.TestCase):
         folder = ROOT / "include" / "wavetank"
         texts = "".join((folder / name).read_text(encoding="utf-8") for name in included)
         included += re.findall(r'#include ["<]wavetank/(.*)[">]', texts)
+        included.append("api.h")  # Its structs are converted inside the header, and never reach the library.
         self.assertEqual({str(header.relative_to(folder)) for header in folder.rglob("*.h")} - set(included), set())
 
 

@@ -14,3 +14,5 @@ add_test(NAME source.clients_page COMMAND ${python} ${CMAKE_SOURCE_DIR}/tests/su
 set_tests_properties(source.rules source.self_test source.dev source.groups source.summary source.clients_page
                      PROPERTIES LABELS source TIMEOUT 60)
 set_tests_properties(source.compile_times PROPERTIES LABELS source TIMEOUT 900)
+add_test(NAME source.generated COMMAND ${python} ${CMAKE_SOURCE_DIR}/tools/generate/main.py --check --program $<TARGET_FILE:wavetank>)
+set_tests_properties(source.generated PROPERTIES LABELS source TIMEOUT 120)

@@ -10,3 +10,4 @@ export const orders = withWavetank({topics: ['orders'], settings: {'log.retentio
   return [await rule.hits(), leo, brokers];
 });
 export const other: Promise<string> = start().then(tank => tank.story());
+export const moved: Promise<number> = start().then(async tank => (await tank.api.moveLeader({topic: 'orders'})).leader);

@@ -67,6 +67,10 @@ class RuleBuilder:
         """Such as "Produce"."""
         return self._with(api=name)
 
+    def command(self, name: str) -> RuleBuilder:
+        """Limits the rule to a Pulsar command, such as "SEND"."""
+        return self._with(command=name)
+
     # Which of the passes; without any of these every one.
     def once(self) -> RuleBuilder: return self._with(times=1)
     def times(self, count: int) -> RuleBuilder: return self._with(times=count)
@@ -78,6 +82,10 @@ class RuleBuilder:
     def after(self, delay: Any) -> RuleBuilder:
         """Whatever happens happens so many seconds later."""
         return self._with(delay_ms=self._tank.milliseconds(delay))
+
+    def restart(self) -> RuleBuilder:
+        """Makes a rule that kills or pauses a client start another instance of its process."""
+        return self._with(restart=True)
 
     # What happens.
     def observe(self) -> Rule: return self._arm("observe")
@@ -115,3 +123,23 @@ class RuleBuilder:
     def answers(self, turns: list) -> Rule:
         """To the next requests in turn: errors, "NONE", "close", "drop", or {"error": …, "delay_ms": …}."""
         return Rule(self._tank, self._tank.call("POST", "/v1/rules", {**self._rule, "answers": turns}).rule)
+
+    def expire_member(self) -> Rule:
+        """Ends the group session of the client that sent the request, and then handles the request."""
+        return self._arm("expire_member")
+
+    def abort_transaction(self) -> Rule:
+        """Times out the transaction that the request names, and then handles the request."""
+        return self._arm("abort_transaction")
+
+    def kill_client(self) -> Rule:
+        """Kills the client's process, and does not handle the request."""
+        return self._arm("kill_client")
+
+    def kill_client_after(self) -> Rule:
+        """Kills the client's process, and still handles the request."""
+        return self._arm("kill_client_after")
+
+    def pause_client(self) -> Rule:
+        """Stops the client's process until the rule is released."""
+        return self._arm("pause_client")

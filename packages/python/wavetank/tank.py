@@ -13,6 +13,7 @@ import urllib.parse
 import weakref
 from typing import Any, Iterable, Mapping
 
+from .api import Api
 from .rules import RuleBuilder
 
 
@@ -103,6 +104,17 @@ class Wavetank:
         """The address of the control API."""
         return self.addresses.control
 
+    @property
+    def registry_url(self) -> str:
+        """The address of the schema registry."""
+        return self.addresses.registry
+
+    @property
+    def api(self) -> Api:
+        """Every control command, with its types: `tank.api.block(from_="broker-1", to="controller")`."""
+        # The longest wait of a command is ten minutes.
+        return Api(lambda name, request: self.call("POST", f"/v1/commands/{name}", request, limit=660))
+
     def client_config(self, group: str | None = None, **more: Any) -> dict:
         """Settings for confluent-kafka that find this cluster and do not dawdle; with a group for a consumer.
 
@@ -153,9 +165,8 @@ class Wavetank:
         return self.call("POST", f"/v1/topics/{_quoted(topic)}/records", {"records": records}).records
 
     def records(self, topic: str, partition: int | None = None, start: int = 0) -> list[Answer]:
-        """What is in a topic, as a committed reader gets it: partition, offset, key, value, headers."""
-        where = "" if partition is None else f"&partition={partition}"
-        found = self.call("GET", f"/v1/topics/{_quoted(topic)}/records?from={start}{where}").records
+        """What is in a topic, as a committed reader gets it: partition, offset, key, value, headers, schema."""
+        found = self._read_to_end(topic, partition, start)
         for record in found:
             for name in ("key", "value"):
                 if f"{name}_base64" in record:
@@ -296,6 +307,16 @@ class Wavetank:
 
     def __exit__(self, *_: Any) -> None:
         self.close()
+
+    def _read_to_end(self, topic: str, partition: int | None, start: int) -> list[Any]:
+        page = self.api.read_records(topic=topic, partition=partition, from_=start)
+        found, unread = page["records"], page.get("more", [])
+        while unread:
+            rest = unread.pop()
+            page = self.api.read_records(topic=topic, partition=rest["partition"], from_=rest["offset"])
+            found += page["records"]
+            unread += page.get("more", [])
+        return sorted(found, key=lambda record: record["partition"])
 
     def _broker(self, broker: int, verb: str) -> None:
         self.call("POST", f"/v1/brokers/{broker}/{verb}")

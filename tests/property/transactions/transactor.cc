@@ -1,6 +1,6 @@
 #include "tests/property/transactions/transactor.h"
 
-#include "sim/cluster/control_commands.h"
+#include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/wire/messages/produce.h"
 #include "sim/kafka/wire/messages/producers.h"
 #include "sim/kafka/wire/messages/transactions.h"
@@ -17,7 +17,7 @@ constexpr DurationNs kRetry_ns = 20 * kMillisecond_ns;
 constexpr std::int32_t kInternalPartitions = 50;
 
 std::int32_t place_of(const std::string& key) {
-  return cluster::coordinator_partition(key, kInternalPartitions);
+  return kafka::group_partition(key, kInternalPartitions);
 }
 
 }  // namespace

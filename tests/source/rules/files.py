@@ -27,7 +27,8 @@ def _check_header(source):
 
 
 def check(source):
-    if source.path.endswith(COUNTED) or source.path == "dev":
+    is_generated = source.lines[0].endswith("DO NOT EDIT.")
+    if (source.path.endswith(COUNTED) or source.path == "dev") and not is_generated:
         count = len(source.lines) - (source.lines[-1] == "")
         if count > MAX_LINES:
             yield MAX_LINES + 1, "size", f"{count} lines, at most {MAX_LINES}: split by meaning into files that read in one sitting"

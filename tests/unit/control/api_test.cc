@@ -53,7 +53,8 @@ std::string code_of(const HttpResponse& response) {
 std::string target_of(const Route& route) {
   std::string target(route.path);
   for (const auto& [name, value] :
-       {std::pair("{id}", "1"), std::pair("{n}", "1"), std::pair("{word}", "send")}) {
+       {std::pair("{id}", "1"), std::pair("{n}", "1"), std::pair("{type}", "group"),
+        std::pair("{word}", "commit"), std::pair("{command}", "heal")}) {
     if (const auto at = target.find(name); at != std::string::npos)
       target.replace(at, std::strlen(name), value);
   }

@@ -40,6 +40,8 @@ public final class RuleBuilder {
   public RuleBuilder broker(int number) { return with("broker", number); }
   /** Such as "Produce". */
   public RuleBuilder api(String name) { return with("api", name); }
+  /** Limits the rule to a Pulsar command, such as "SEND". */
+  public RuleBuilder command(String name) { return with("command", name); }
 
   // Which of the passes; without any of these every one.
   public RuleBuilder once() { return times(1); }
@@ -50,6 +52,8 @@ public final class RuleBuilder {
   public RuleBuilder probability(double share) { return with("probability", share); }
   /** Whatever happens happens so much later. */
   public RuleBuilder after(Duration delay) { return with("delay_ms", delay.toNanos() / 1e6); }
+  /** Makes a rule that kills or pauses a client start another instance of its process. */
+  public RuleBuilder restart() { return with("restart", true); }
 
   // What happens.
   public Rule observe() { return act("observe"); }
@@ -58,6 +62,8 @@ public final class RuleBuilder {
   public Rule crashBroker(int number) { return with("to", number).act("crash_broker"); }
   public Rule pause() { return act("pause"); }
   public Rule moveLeader() { return act("move_leader"); }
+  /** Makes that broker the leader. */
+  public Rule moveLeader(int to) { return with("to", to).act("move_leader"); }
   public Rule delay(Duration by) { return after(by).act("delay"); }
   /** Until {@link Rule#release()}. */
   public Rule hold() { return act("hold"); }
@@ -75,4 +81,14 @@ public final class RuleBuilder {
   public Rule refuse() { return act("refuse"); }
   public Rule loseRequest() { return act("lose_request"); }
   public Rule loseAnswer() { return act("lose_answer"); }
+  /** Ends the group session of the client that sent the request, and then handles the request. */
+  public Rule expireMember() { return act("expire_member"); }
+  /** Times out the transaction that the request names, and then handles the request. */
+  public Rule abortTransaction() { return act("abort_transaction"); }
+  /** Kills the client's process, and does not handle the request. */
+  public Rule killClient() { return act("kill_client"); }
+  /** Kills the client's process, and still handles the request. */
+  public Rule killClientAfter() { return act("kill_client_after"); }
+  /** Stops the client's process until the rule is released. */
+  public Rule pauseClient() { return act("pause_client"); }
 }

@@ -2,17 +2,22 @@ package wavetank;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +41,10 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 public final class Wavetank
     implements AutoCloseable, BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback,
         TestExecutionExceptionHandler {
+  // HttpURLConnection cannot send PATCH.
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY).build();
+
   private final List<String> arguments = new ArrayList<>(List.of("serve", "--exit-with-parent"));
   private boolean ofClass;
   private Process process;
@@ -82,6 +91,12 @@ public final class Wavetank
   /** One more argument of {@code wavetank serve}. */
   public Wavetank argument(String name, Object value) {
     arguments.addAll(List.of(name, value.toString()));
+    return this;
+  }
+
+  /** More arguments of {@code wavetank serve}, such as a flag without a value. */
+  public Wavetank arguments(String... more) {
+    arguments.addAll(List.of(more));
     return this;
   }
 
@@ -170,6 +185,16 @@ public final class Wavetank
     return start().addresses.text("pulsar");
   }
 
+  /** The address of the schema registry. */
+  public String registryUrl() {
+    return start().addresses.text("registry");
+  }
+
+  /** Every control command, with its types: {@code tank.api().block(new Api.BlockRequest("broker-1", "controller"))}. */
+  public Api api() {
+    return new Api((name, request) -> Json.parse(request("POST", "/v1/commands/" + name, request)));
+  }
+
   /** The address of the control API. */
   public String control() {
     return start().addresses.text("control");
@@ -243,16 +268,30 @@ public final class Wavetank
 
   /** As a committed reader gets it. */
   public List<Read> records(String topic) {
-    return call("GET", "/v1/topics/" + quoted(topic) + "/records", null).list("records").stream()
-        .map(record -> new Read((int) record.number("partition"), record.number("offset"), bytes(record, "key"),
-            bytes(record, "value")))
+    return storedRecords(topic).stream()
+        .map(record -> new Read(record.partition(), record.offset(), bytes(record.key(), record.keyBase64()),
+            bytes(record.value(), record.valueBase64())))
         .toList();
   }
 
-  private static byte[] bytes(Answer record, String name) {
-    String binary = record.text(name + "_base64");
+  /** Returns the same records as {@link #records}, with their timestamps, headers and schemas. */
+  public List<Api.StoredRecord> storedRecords(String topic) {
+    List<Api.StoredRecord> records = new ArrayList<>();
+    Deque<Api.ReadRecordsRequest> unread = new ArrayDeque<>(List.of(new Api.ReadRecordsRequest(topic)));
+    while (!unread.isEmpty()) {
+      Api.RecordPage page = api().readRecords(unread.pop());
+      records.addAll(page.records());
+      if (page.more() == null) continue;
+      for (Api.Continuation rest : page.more()) {
+        unread.add(new Api.ReadRecordsRequest(topic).partition(rest.partition()).from(rest.offset()));
+      }
+    }
+    records.sort(Comparator.comparingInt(Api.StoredRecord::partition));
+    return records;
+  }
+
+  private static byte[] bytes(String text, String binary) {
     if (binary != null) return Base64.getDecoder().decode(binary);
-    String text = record.text(name);
     return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
   }
 
@@ -391,23 +430,20 @@ public final class Wavetank
   }
 
   private String request(String method, String path, Map<String, Object> body) {
+    HttpRequest request = HttpRequest.newBuilder(URI.create(control() + path))
+        .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(Json.write(body)))
+        .build();
     try {
-      var connection = (HttpURLConnection) URI.create(control() + path).toURL().openConnection(Proxy.NO_PROXY);
-      connection.setRequestMethod(method);
-      if (body != null) {
-        connection.setDoOutput(true);
-        connection.getOutputStream().write(Json.write(body).getBytes(StandardCharsets.UTF_8));
-      }
-      boolean refused = connection.getResponseCode() >= 400;
-      try (InputStream answer = refused ? connection.getErrorStream() : connection.getInputStream()) {
-        String text = new String(answer.readAllBytes(), StandardCharsets.UTF_8);
-        if (!refused) return text;
-        @SuppressWarnings("unchecked")
-        Answer error = new Answer((Map<String, Object>) object(text).get("error"));
-        throw new WavetankException(error.text("code"), error.text("message"));
-      }
+      HttpResponse<String> response = HTTP.send(request, BodyHandlers.ofString(StandardCharsets.UTF_8));
+      if (response.statusCode() < 400) return response.body();
+      @SuppressWarnings("unchecked")
+      Answer error = new Answer((Map<String, Object>) object(response.body()).get("error"));
+      throw new WavetankException(error.text("code"), error.text("message"));
     } catch (IOException error) {
-      throw new WavetankException("stopped", "The cluster does not answer: " + error.getMessage() + ". " + said());
+      throw new WavetankException("stopped", "The cluster does not respond: " + error + ". " + said());
+    } catch (InterruptedException error) {
+      Thread.currentThread().interrupt();
+      throw new WavetankException("interrupted", "The thread was interrupted while it waited for the cluster.");
     }
   }
 

@@ -1,0 +1,53 @@
+package orders
+
+import (
+	"strconv"
+	"testing"
+
+	"wavetank"
+	"wavetank/api"
+)
+
+func TestRecordsReadsToTheEnd(t *testing.T) {
+	tank := wavetank.Start(t, wavetank.Topics("orders:2"))
+	messages := make([]wavetank.Message, 12001)
+	for i := range messages {
+		messages[i] = wavetank.Message{Partition: i / 12000, Value: []byte(strconv.Itoa(i))}
+	}
+	tank.Write("orders", messages[:6000]...)
+	tank.Write("orders", messages[6000:]...)
+	records := tank.Records("orders")
+	if len(records) != len(messages) {
+		t.Fatalf("read %d records", len(records))
+	}
+	for i, record := range records {
+		if string(record.Value) != strconv.Itoa(i) {
+			t.Fatalf("record %d is %q", i, record.Value)
+		}
+	}
+}
+
+func TestCommandsAreTypedMethods(t *testing.T) {
+	tank := wavetank.Start(t, wavetank.Topics("orders"))
+	target := tank.Partition("orders", 0).Leader%3 + 1
+	moved, err := tank.API().MoveLeader(api.MoveLeaderRequest{Topic: "orders", To: api.Ptr(target)})
+	if err != nil || moved.Leader != target {
+		t.Fatalf("moved to %d: %v", moved.Leader, err)
+	}
+	if err := tank.API().Block(api.BlockRequest{From: "broker-1", To: "moon"}); err == nil {
+		t.Error("an unknown node was accepted")
+	}
+	if err := tank.API().Heal(); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestARuleNamesTheNextLeader(t *testing.T) {
+	tank := wavetank.Start(t, wavetank.Topics("orders"))
+	target := tank.Partition("orders", 0).Replicas[2]
+	tank.On("append.index.written").Topic("orders").Once().MoveLeaderTo(target)
+	tank.API().WriteRecords(api.WriteRecordsRequest{Topic: "orders", Records: []api.NewRecord{{Value: api.Ptr("a")}}})
+	if leader := tank.Partition("orders", 0).Leader; leader != target {
+		t.Errorf("%d leads instead of %d", leader, target)
+	}
+}

@@ -1,0 +1,49 @@
+package orders;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import wavetank.Api;
+import wavetank.Wavetank;
+import wavetank.WavetankException;
+
+/** The generated interface, and what the fixture builds on it. */
+class ApiTest {
+  @RegisterExtension Wavetank tank = Wavetank.brokers(3).topic("orders", 2).arguments("--no-auto-create");
+
+  private void write(int from, int to) {
+    List<Api.NewRecord> records =
+        IntStream.range(from, to).mapToObj(i -> new Api.NewRecord().value("" + i).partition(i / 12_000)).toList();
+    tank.api().writeRecords(new Api.WriteRecordsRequest("orders", records));
+  }
+
+  @Test
+  void recordsReadsToTheEnd() {
+    write(0, 6000);
+    write(6000, 12_001);
+    assertEquals(IntStream.range(0, 12_001).mapToObj(i -> "" + i).toList(),
+        tank.records("orders").stream().map(Wavetank.Read::text).toList());
+  }
+
+  @Test
+  void commandsAreTypedMethods() {
+    tank.call("PATCH", "/v1/topics/orders/configs", Map.of("retention.ms", "60000"));
+    assertEquals(Map.of("retention.ms", "60000"), tank.api().getTopic(new Api.GetTopicRequest("orders")).configs());
+    assertNull(tank.api().getFinding().finding());
+    assertThrows(WavetankException.class, () -> tank.api().block(new Api.BlockRequest("broker-1", "moon")));
+  }
+
+  @Test
+  void aRuleNamesTheNextLeader() {
+    int target = tank.api().getPartition(new Api.GetPartitionRequest("orders")).replicas().get(2);
+    tank.on("append.index.written").topic("orders").once().moveLeader(target);
+    write(0, 1);
+    assertEquals(target, tank.partition("orders", 0).leader());
+  }
+}

@@ -1,0 +1,113 @@
+// The commands for the processes of brokers and the controller.
+#include "sim/cluster/commands/states.h"
+
+namespace wt::cluster::commands {
+namespace {
+
+struct BrokerRequest {
+  std::int32_t broker = 0;
+
+  void describe(Table& table) {
+    table.name("Broker");
+    table.field("broker", broker, "The id of the broker.").required().between(0, kMaxId);
+  }
+};
+
+template <void (Cluster::*kAction)(std::int32_t)>
+Result<Nothing> on_broker(const Context& context, const BrokerRequest& request) {
+  if (!context.cluster.has_broker(request.broker)) return no_broker(request.broker);
+  (context.cluster.*kAction)(request.broker);
+  return run_ready(context);
+}
+
+template <void (Cluster::*kAction)(std::int32_t)>
+Command broker_command(std::string_view name, std::string_view path, std::string_view summary) {
+  return command<&on_broker<kAction>>(name, summary).route("POST", path).example(R"({"broker":1})");
+}
+
+template <void (Cluster::*kAction)()>
+Result<Nothing> on_controller(const Context& context, const Nothing&) {
+  (context.cluster.*kAction)();
+  return run_ready(context);
+}
+
+struct BrokerList {
+  std::vector<BrokerState> brokers;
+  std::string controller;
+
+  void describe(Table& table) {
+    table.name("BrokerList");
+    table.field("brokers", brokers, "All brokers, by id.");
+    table.field("controller", controller, "The status of the controller.").one_of({"running", "down"});
+  }
+};
+
+Result<BrokerList> get_brokers(const Context& context, const Nothing&) {
+  return BrokerList{broker_states(context.cluster),
+                    context.cluster.controller() == nullptr ? "down" : "running"};
+}
+
+}  // namespace
+
+void BrokerState::describe(Table& table) {
+  table.name("BrokerState");
+  table.field("id", id, "The id of the broker.");
+  table.field("status", status, "The status of its process.").one_of({"running", "paused", "down"});
+  table.field("fenced", fenced, "Whether the controller has fenced the broker.");
+  table.field("address", address, "The host and port that it has registered for Kafka clients.");
+}
+
+std::string status_name(BrokerStatus status) {
+  if (status == BrokerStatus::running) return "running";
+  return status == BrokerStatus::paused ? "paused" : "down";
+}
+
+std::vector<BrokerState> broker_states(const Cluster& cluster) {
+  const controller::ImagePtr image = cluster.image();
+  std::vector<BrokerState> states;
+  for (const std::int32_t id : cluster.broker_ids()) {
+    const controller::BrokerState* const registered = image == nullptr ? nullptr : image->broker(id);
+    BrokerState& state = states.emplace_back();
+    state.id = id;
+    state.status = status_name(cluster.status(id));
+    state.fenced = registered == nullptr || registered->fenced;
+    if (registered != nullptr && !registered->endpoints->empty())
+      state.address =
+          registered->endpoints->front().host + ":" + std::to_string(registered->endpoints->front().port);
+  }
+  return states;
+}
+
+Subject broker_commands() {
+  return {
+      "Brokers and the controller",
+      {
+          query<&get_brokers>("brokers", "Lists all brokers with their status and address.")
+              .route("GET", "/v1/brokers"),
+          broker_command<&Cluster::crash>(
+              "crash_broker", "/v1/brokers/{id:broker}/crash",
+              "Kills a broker. Its memory is lost, its connections break and its ports refuse clients."),
+          broker_command<&Cluster::stop>(
+              "stop_broker", "/v1/brokers/{id:broker}/stop",
+              "Shuts a broker down as SIGTERM does, after other brokers have taken over its partitions."),
+          broker_command<&Cluster::restart>("restart_broker", "/v1/brokers/{id:broker}/restart",
+                                            "Starts a broker again on the same ports."),
+          broker_command<&Cluster::pause>("pause_broker", "/v1/brokers/{id:broker}/pause",
+                                          "Pauses a broker as SIGSTOP does."),
+          broker_command<&Cluster::resume>("resume_broker", "/v1/brokers/{id:broker}/resume",
+                                           "Resumes a paused broker."),
+          broker_command<&Cluster::close_port>("close_port", "/v1/brokers/{id:broker}/close_port",
+                                               "Closes the connections of clients to a broker and refuses "
+                                               "new ones. The broker keeps its partitions."),
+          broker_command<&Cluster::open_port>("open_port", "/v1/brokers/{id:broker}/open_port",
+                                              "Lets clients connect to a broker again."),
+          command<&on_controller<&Cluster::crash_controller>>("crash_controller", "Kills the controller.")
+              .route("POST", "/v1/controller/crash"),
+          command<&on_controller<&Cluster::restart_controller>>("restart_controller",
+                                                                "Starts the controller again from its log.")
+              .route("POST", "/v1/controller/restart"),
+      },
+  };
+}
+
+}  // namespace wt::cluster::commands

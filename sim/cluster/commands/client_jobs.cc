@@ -1,0 +1,38 @@
+#include "sim/cluster/commands/client_jobs.h"
+
+#include "sim/controller/names.h"
+
+namespace wt::cluster::commands {
+namespace {
+
+std::string failure_message(const clients::Job& job, const clients::Result& result) {
+  if (job.operations.front().kind != clients::Operation::Kind::request)
+    return result.unknown ? "The client gave up, and does not know whether the operation took effect."
+                          : "The client received an error.";
+  if (result.unknown)
+    return "No response came in time, or the connection was closed, as it is for a version that the broker "
+           "does not offer.";
+  if (result.error == kafka::ErrorCode::kBrokerNotAvailable)
+    return "There is no such broker, leader or coordinator, or it accepts no connection.";
+  return "Only a kafka_admin sends requests, and not in a program.";
+}
+
+}  // namespace
+
+Failure no_client(const std::string& name) {
+  return not_found("There is no client '" + name + "'.");
+}
+
+Failure client_failure(const clients::Job& job, const clients::Result& result) {
+  const std::string_view code =
+      result.pulsar_error.empty() ? kafka::error_name(result.error) : result.pulsar_error;
+  return {std::string(code), failure_message(job, result)};
+}
+
+// A short name that Kafka does not allow is known by its full name.
+std::string broker_topic_name(const std::string& topic) {
+  const std::optional<controller::TopicName> name = controller::parse_topic_name(topic);
+  return name ? name->kafka() : topic;
+}
+
+}  // namespace wt::cluster::commands

@@ -1,0 +1,452 @@
+// The commands that let a simulated client do something. A client does one operation after the other, and the
+// code of a failure is the name of its protocol's error, such as PRODUCER_FENCED or ConsumerBusy.
+#include "sim/cluster/commands/client_jobs.h"
+#include "sim/cluster/commands/shorthands.h"
+#include "sim/kafka/wire/json/from_json.h"
+
+namespace wt::cluster::commands {
+namespace {
+
+using clients::Operation;
+
+Status wrong_operation(const std::string& message) {
+  return make_status(StatusCode::kInvalidArgument, message);
+}
+
+// The partition that an operation concerns.
+struct PartitionFields {
+  std::optional<std::string> topic;
+  std::optional<std::int32_t> partition;
+
+  void describe(Table& table) {
+    table.field("topic", topic, "The name of the topic. A Pulsar client uses its own.");
+    table.field("partition", partition, "The index of the partition. Without it, partition 0 is meant.")
+        .between(0, kMaxId);
+  }
+
+  Status fill(Operation::Kind kind, const std::string* own_topic, Operation& out) const {
+    if (own_topic == nullptr && !topic && kind != Operation::Kind::poll)
+      return wrong_operation("The field 'topic' is missing.");
+    if (own_topic != nullptr && topic && broker_topic_name(*topic) != *own_topic)
+      return wrong_operation("This client has the topic '" + *own_topic + "' and no other.");
+    out.kind = kind;
+    out.batch.topic = own_topic != nullptr ? *own_topic : topic.value_or("");
+    out.batch.partition = partition.value_or(0);
+    return ok_status();
+  }
+};
+
+template <Operation::Kind kKind>
+Status plain_operation(const ClientRequest&, const std::string*, Operation& out) {
+  out.kind = kKind;
+  return ok_status();
+}
+
+struct SendRequest : ClientRequest {
+  PartitionFields where;
+  std::optional<std::string> key;
+  std::vector<std::string> value;
+
+  void describe(Table& table) {
+    ClientRequest::describe(table);
+    table.name("Send");
+    where.describe(table);
+    table.field("key", key, "The key of all records.");
+    table.field("value", value, "The values, which form one batch.").required().not_empty();
+  }
+};
+
+Status send_operation(const SendRequest& request, const std::string* topic, Operation& out) {
+  out.batch.key = request.key;
+  out.batch.values = request.value;
+  return request.where.fill(Operation::Kind::send, topic, out);
+}
+
+struct SentBatch {
+  std::optional<std::int64_t> entry;
+  std::optional<std::int64_t> base_offset;
+
+  void describe(Table& table) {
+    table.name("SentBatch");
+    table.field(
+        "entry", entry,
+        "The entry id that a Pulsar producer received; -1 means that the broker had the message already.");
+    table.field("base_offset", base_offset, "The offset of a Kafka producer's first record.");
+  }
+  void take(const clients::Outcome& outcome) {
+    entry = outcome.entry;
+    if (!entry) base_offset = outcome.base_offset;
+  }
+};
+
+struct SendOffsetRequest : ClientRequest {
+  std::string group;
+  PartitionFields where;
+  std::int64_t offset = 0;
+
+  void describe(Table& table) {
+    ClientRequest::describe(table);
+    table.name("SendOffset");
+    table.field("group", group, "The id of the group.").required();
+    where.describe(table);
+    table.field("offset", offset, "The offset to commit.").required().at_least(0);
+  }
+};
+
+Status send_offset_operation(const SendOffsetRequest& request, const std::string* topic, Operation& out) {
+  out.group = request.group;
+  out.offset = request.offset;
+  return request.where.fill(Operation::Kind::send_offset, topic, out);
+}
+
+struct PollRequest : ClientRequest {
+  PartitionFields where;
+  std::int64_t count = 0;
+  std::int64_t wait_ms = 30'000;
+
+  void describe(Table& table) {
+    ClientRequest::describe(table);
+    table.name("Poll");
+    where.describe(table);
+    table.field("count", count, "How many records to wait for and return; 0 means all that can be read now.")
+        .between(0, kMaxClientCount);
+    table.field("wait_ms", wait_ms, "How long to wait for `count` records.").between(0, kMaxClientTimeout_ms);
+  }
+};
+
+Status poll_operation(const PollRequest& request, const std::string* topic, Operation& out) {
+  if (topic != nullptr && request.where.partition)
+    return wrong_operation("A Pulsar consumer reads all partitions of its topic.");
+  out.count = static_cast<std::size_t>(request.count);
+  out.wait_ns = from_ms(request.wait_ms);
+  return request.where.fill(Operation::Kind::poll, topic, out);
+}
+
+struct PolledRecord {
+  std::string topic;
+  std::int32_t partition = 0;
+  std::optional<std::int64_t> offset;
+  std::optional<std::int64_t> entry;
+  std::optional<std::int32_t> batch_index;
+  std::optional<std::int32_t> redelivery_count;
+  Nullable<std::string> key;
+  Nullable<std::string> value;
+
+  void describe(Table& table) {
+    table.name("PolledRecord");
+    table.field("topic", topic, "The name of the topic.");
+    table.field("partition", partition, "The index of the partition.");
+    table.field("offset", offset, "The offset, for a Kafka consumer.");
+    table.field("entry", entry, "The entry id, for a Pulsar consumer.");
+    table.field("batch_index", batch_index, "The index in a Pulsar batch, or -1 outside a batch.");
+    table.field("redelivery_count", redelivery_count, "Pulsar's redelivery count.");
+    table.field("key", key, "The key.");
+    table.field("value", value, "The value.");
+  }
+};
+
+struct PolledRecords {
+  std::int64_t count = 0;
+  std::vector<PolledRecord> records;
+
+  void describe(Table& table) {
+    table.name("PolledRecords");
+    table.field("count", count, "The number of records.");
+    table.field("records", records, "The records, in the order of delivery.")
+        .in_scenarios("record", "Record");
+  }
+  void take(const clients::Outcome& outcome) {
+    count = std::ssize(outcome.records);
+    for (const clients::Received& received : outcome.records) {
+      PolledRecord record{received.topic, received.partition};
+      if (received.entry < 0) {
+        record.offset = received.offset;
+      } else {
+        record.entry = received.entry;
+        record.batch_index = received.batch_index;
+        record.redelivery_count = static_cast<std::int32_t>(received.redelivery_count);
+      }
+      record.key.value = received.key;
+      record.value.value = received.value;
+      records.push_back(std::move(record));
+    }
+  }
+};
+
+struct SeekRequest : ClientRequest {
+  PartitionFields where;
+  std::int64_t offset = 0;
+
+  void describe(Table& table) {
+    ClientRequest::describe(table);
+    table.name("Seek");
+    where.describe(table);
+    table.field("offset", offset, "The next offset to read.").required().at_least(0);
+  }
+};
+
+Status seek_operation(const SeekRequest& request, const std::string* topic, Operation& out) {
+  out.offset = request.offset;
+  return request.where.fill(Operation::Kind::seek, topic, out);
+}
+
+struct NegativeAcknowledgeRequest : ClientRequest {
+  std::vector<std::string> value;
+
+  void describe(Table& table) {
+    ClientRequest::describe(table);
+    table.name("NegativeAcknowledge");
+    table.field("value", value, "Only the polled messages with these values. Without it, all are meant.");
+  }
+};
+
+Status negative_acknowledge_operation(const NegativeAcknowledgeRequest& request, const std::string*,
+                                      Operation& out) {
+  out.kind = Operation::Kind::negative_acknowledge;
+  out.batch.values = request.value;
+  return ok_status();
+}
+
+struct AcknowledgeRequest : NegativeAcknowledgeRequest {
+  bool cumulative = false;
+
+  void describe(Table& table) {
+    NegativeAcknowledgeRequest::describe(table);
+    table.name("Acknowledge");
+    table.field(
+        "cumulative", cumulative,
+        "Whether all earlier messages are acknowledged too, which shared subscriptions do not allow.");
+  }
+};
+
+Status acknowledge_operation(const AcknowledgeRequest& request, const std::string*, Operation& out) {
+  out.kind = Operation::Kind::acknowledge;
+  out.batch.values = request.value;
+  out.cumulative = request.cumulative;
+  return ok_status();
+}
+
+struct DeleteRecordsRequest : ClientRequest {
+  PartitionFields where;
+  std::int64_t offset = -1;
+
+  void describe(Table& table) {
+    ClientRequest::describe(table);
+    table.name("DeleteRecords");
+    where.describe(table);
+    table.field("offset", offset, "The records before this offset are deleted; -1 means all.").at_least(-1);
+  }
+};
+
+Status delete_records_operation(const DeleteRecordsRequest& request, const std::string* topic,
+                                Operation& out) {
+  out.offset = request.offset;
+  return request.where.fill(Operation::Kind::delete_records, topic, out);
+}
+
+struct RawRequest : ClientRequest {
+  std::string api;
+  std::int32_t version = 0;
+  std::optional<std::int32_t> broker;
+  std::optional<std::string> topic;
+  std::optional<std::int32_t> partition;
+  std::optional<std::string> group;
+  std::optional<std::string> transaction;
+  std::optional<Loose> body;
+  std::int64_t wait_ms = 30'000;
+
+  void describe(Table& table) {
+    ClientRequest::describe(table);
+    table.name("Request");
+    table.field("api", api, "The name of the API, such as Produce.").required();
+    table.field("version", version, "The API version.").required();
+    table
+        .field("broker", broker,
+               "The request goes to this broker. Without any addressee, it goes to any broker.")
+        .at_least(-1);
+    table.field("topic", topic, "The request goes to the leader of a partition of this topic.");
+    table.field("partition", partition, "The index of that partition. Without it, partition 0 is meant.")
+        .between(0, kMaxId);
+    table.field("group", group, "The request goes to the coordinator of this group.");
+    table.field("transaction", transaction, "The request goes to the coordinator of this transactional id.");
+    table.field("body", body, "The fields of the request, as JSON text or as an object.");
+    table.field("wait_ms", wait_ms, "How long to wait for the response.").between(0, kMaxClientTimeout_ms);
+  }
+};
+
+Status set_addressee(const RawRequest& request, clients::WrittenRequest& out) {
+  const std::array<bool, 4> named = {request.broker.has_value(), request.topic.has_value(),
+                                     request.group.has_value(), request.transaction.has_value()};
+  if (std::ranges::count(named, true) > 1)
+    return wrong_operation(
+        "A request goes to one broker: name one of 'broker', 'topic', 'group' and 'transaction'.");
+  if (request.partition && !request.topic) return wrong_operation("A 'partition' needs its 'topic'.");
+  out.broker = request.broker.value_or(-1);
+  out.topic = request.topic.value_or("");
+  out.partition = request.partition.value_or(0);
+  if (request.group) out.coordinator = clients::CoordinatorOf::group;
+  if (request.transaction) out.coordinator = clients::CoordinatorOf::transaction;
+  out.coordinator_key = request.group.value_or(request.transaction.value_or(""));
+  return ok_status();
+}
+
+Status request_operation(const RawRequest& request, const std::string*, Operation& out) {
+  const auto written = std::make_shared<clients::WrittenRequest>();
+  if (Status status = set_addressee(request, *written); !status.ok()) return status;
+  written->wait_ns = from_ms(request.wait_ms);
+  const std::optional<std::int16_t> key = api_key_from_name(request.api);
+  if (!key)
+    return wrong_operation("There is no API '" + request.api +
+                           "'. The names are those of the protocol, such as ListOffsets.");
+  written->api = kafka::find_api(*key);
+  const schema::Table& table = *written->api->request;
+  if (request.version < table.versions.first || request.version > table.versions.last) {
+    return wrong_operation("The field 'version' must be between " + std::to_string(table.versions.first) +
+                           " and " + std::to_string(table.versions.last) + ".");
+  }
+  written->version = static_cast<kafka::Version>(request.version);
+  written->body = kafka::AnyMessage(table);
+  Status status = kafka::from_json(table, written->body.object(), request.body ? request.body->text() : "{}");
+  if (status.ok()) status = kafka::encode_any(table, written->body.object(), written->version).status();
+  if (!status.ok()) return wrong_operation("The 'body' is wrong: " + std::string(message_of(status)) + ".");
+  out.kind = Operation::Kind::request;
+  out.request = written;
+  return ok_status();
+}
+
+struct RawResponse {
+  Json response;
+
+  void describe(Table& table) {
+    table.name("RawResponse");
+    table.field("response", response,
+                "The fields of the broker's response. A scenario file expects some of them as JSON text.");
+  }
+  void take(const clients::Outcome& outcome) { response.value = parse_answer(outcome.response); }
+};
+
+struct ProgramRequest : ClientRequest {
+  std::int32_t rounds = 1;
+  std::int64_t every_ms = 0;
+  std::vector<Json> operations;
+
+  void describe(Table& table) {
+    ClientRequest::describe(table);
+    table.name("Program");
+    table.field("rounds", rounds, "How often the operations run.").between(1, kMaxClientCount);
+    table.field("every_ms", every_ms, "The pause between two rounds.").between(0, kMaxClientTimeout_ms);
+    table
+        .field("operations", operations,
+               "The operations of one round. Each has the name of a client's command in `do`, and its fields "
+               "without `client`.")
+        .required()
+        .not_empty()
+        .in_scenarios("operation", "ProgramStep");
+  }
+};
+
+struct ProgramOutcome {
+  std::int32_t failures = 0;
+
+  void describe(Table& table) {
+    table.name("ProgramOutcome");
+    table.field("failures", failures, "How many operations failed and were repeated.");
+  }
+  void take(const clients::Outcome& outcome) { failures = outcome.failures; }
+};
+
+Status read_program_step(const std::string& client, const json::value& step, const std::string* topic,
+                         Operation& out) {
+  const json::value* const name = step.is_object() ? step.get_object().if_contains("do") : nullptr;
+  if (name == nullptr || !name->is_string())
+    return wrong_operation("Each of the 'operations' must be an object with the field 'do'.");
+  const Command* const known = find(Command::Kind::change, view(name->get_string()));
+  if (known == nullptr || known->read_operation == nullptr)
+    return wrong_operation("A client cannot '" + std::string(view(name->get_string())) + "'.");
+  json::object fields = step.get_object();
+  fields.erase("do");
+  if (!fields.emplace("client", client).second)
+    return wrong_operation("An operation of a program names no 'client'.");
+  return known->read_operation(fields, topic, out);
+}
+
+Result<ProgramOutcome> run_program(const Context& context, const ProgramRequest& request) {
+  clients::Job job;
+  job.program = true;
+  job.rounds = request.rounds;
+  job.every_ns = from_ms(request.every_ms);
+  const std::string* const topic = context.clients.topic_of(request.client);
+  for (const Json& step : request.operations) {
+    const Status status = read_program_step(request.client, step.value, topic, job.operations.emplace_back());
+    if (!status.ok()) return invalid(message_of(status));
+  }
+  return run_job<ProgramOutcome>(context, request.client, std::move(job));
+}
+
+template <class Request, auto kConvert, class Response>
+Result<Response> perform_operation(const Context& context, const Request& request) {
+  return run_operation<Response>(context, request.client, request, kConvert);
+}
+
+template <class Request, ToOperation<Request> kConvert, class Response = Nothing>
+Command operation_command(std::string_view name, std::string_view summary, std::string_view example) {
+  return with_operation<kConvert>(command<&perform_operation<Request, kConvert, Response>>(name, summary))
+      .route("POST", "/v1/clients/{name:client}/" + std::string(name))
+      .example(example);
+}
+
+template <Operation::Kind kKind>
+Command plain_command(std::string_view name, std::string_view summary, std::string_view example) {
+  return operation_command<ClientRequest, &plain_operation<kKind>>(name, summary, example);
+}
+
+}  // namespace
+
+Subject client_operation_commands() {
+  constexpr std::string_view kProducer = R"({"client":"shop"})";
+  constexpr std::string_view kConsumer = R"({"client":"audit"})";
+  constexpr std::string_view kPulsarConsumer = R"({"client":"mail"})";
+  return {
+      "Operations of simulated clients",
+      {
+          operation_command<SendRequest, &send_operation, SentBatch>(
+              "send", "Lets a producer send one batch.",
+              R"({"client":"shop","topic":"orders","value":["a","b"]})"),
+          plain_command<Operation::Kind::begin_transaction>(
+              "begin_transaction", "Lets a producer begin a transaction.", kProducer),
+          plain_command<Operation::Kind::commit_transaction>(
+              "commit_transaction", "Lets a producer commit its transaction.", kProducer),
+          operation_command<SendOffsetRequest, &send_offset_operation>(
+              "send_offset", "Lets a producer commit a group's offset in its transaction.",
+              R"({"client":"shop","group":"totals","topic":"orders","offset":1})"),
+          operation_command<PollRequest, &poll_operation, PolledRecords>(
+              "poll", "Lets a consumer read records.", R"({"client":"audit","count":1})"),
+          operation_command<SeekRequest, &seek_operation>(
+              "seek", "Sets the position of a Kafka consumer.",
+              R"({"client":"audit","topic":"orders","offset":0})"),
+          plain_command<Operation::Kind::commit>("commit", "Lets a Kafka consumer commit its positions.",
+                                                 kConsumer),
+          plain_command<Operation::Kind::leave>("leave", "Lets a Kafka consumer leave its group.", kConsumer),
+          operation_command<AcknowledgeRequest, &acknowledge_operation>(
+              "acknowledge", "Lets a Pulsar consumer acknowledge polled messages and wait for the receipt.",
+              kPulsarConsumer),
+          operation_command<NegativeAcknowledgeRequest, &negative_acknowledge_operation>(
+              "negative_acknowledge", "Lets a Pulsar consumer ask for polled messages again, at once.",
+              kPulsarConsumer),
+          operation_command<DeleteRecordsRequest, &delete_records_operation>(
+              "delete_records", "Lets a `kafka_admin` delete the oldest records of a partition.",
+              R"({"client":"ops","topic":"orders","offset":1})"),
+          operation_command<RawRequest, &request_operation, RawResponse>(
+              "request", "Lets a `kafka_admin` send any Kafka request once, exactly as written.",
+              R"({"client":"ops","api":"ListGroups","version":4,"broker":1})"),
+          command<&run_program>("run_program",
+                                "Lets a client repeat operations and retry those that fail. A `%` in a value "
+                                "becomes a running number.")
+              .route("POST", "/v1/clients/{name:client}/run_program")
+              .example(
+                  R"({"client":"shop","rounds":3,"operations":[{"do":"send","topic":"orders","value":["v%"]}]})"),
+      },
+  };
+}
+
+}  // namespace wt::cluster::commands

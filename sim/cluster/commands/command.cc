@@ -1,0 +1,97 @@
+#include "sim/cluster/commands/command.h"
+
+namespace wt::cluster::commands {
+
+Failure invalid(std::string_view message) {
+  return {"invalid_argument", std::string(message)};
+}
+
+Failure not_found(std::string_view message) {
+  return {"not_found", std::string(message)};
+}
+
+Failure no_broker(std::int32_t broker) {
+  return not_found("There is no broker " + std::to_string(broker) + ".");
+}
+
+Failure no_topic(const std::string& name) {
+  return not_found("There is no topic '" + name + "'.");
+}
+
+Nothing run_ready(const Context& context) {
+  context.cluster.kernel().run_ready();
+  return {};
+}
+
+Command& Command::route(const Route& added) {
+  routes.push_back(added);
+  return *this;
+}
+
+Command& Command::example(std::string_view request_json) {
+  example_request = request_json;
+  return *this;
+}
+
+Command& Command::checked_by(Status (*check)(const json::object& fields)) {
+  check_new = check;
+  return *this;
+}
+
+std::string Command::method_name() const {
+  return (kind == Kind::query ? "get_" : "") + std::string(name);
+}
+
+Command detail::define(Command::Kind kind, std::string_view name, std::string_view summary, TypeOf request,
+                       TypeOf response) {
+  Command made;
+  made.kind = kind;
+  made.name = name;
+  made.summary = summary;
+  made.request = request;
+  made.response = response;
+  return made;
+}
+
+std::span<const Subject> subjects() {
+  // The list is never destroyed, because a cluster may outlive the static objects of its host.
+  static const auto* const kSubjects = new std::vector<Subject>{
+      topic_commands(),
+      record_commands(),
+      broker_commands(),
+      leader_commands(),
+      group_commands(),
+      transaction_commands(),
+      subscription_commands(),
+      registry_commands(),
+      rule_commands(),
+      network_commands(),
+      request_commands(),
+      client_commands(),
+      client_operation_commands(),
+      status_commands(),
+  };
+  return *kSubjects;
+}
+
+const Command* find(Command::Kind kind, std::string_view name) {
+  for (const Subject& subject : subjects()) {
+    for (const Command& one : subject.commands) {
+      if (one.kind == kind && one.name == name) return &one;
+    }
+  }
+  return nullptr;
+}
+
+StatusOr<json::object> prepare(const Command& command, const json::object& fields) {
+  StatusOr<json::object> call = expand_shorthands(command.request(), fields);
+  if (!call.ok()) return call;
+  Status status = validate(command.request(), *call);
+  if (status.ok() && command.check_new != nullptr) status = command.check_new(*call);
+  if (!status.ok()) return status;
+  if (command.kind != Command::Kind::session)
+    call->emplace(command.kind == Command::Kind::query ? "get" : "do", json_view(command.name));
+  return call;
+}
+
+}  // namespace wt::cluster::commands

@@ -1,0 +1,61 @@
+#include "sim/cluster/commands/record_schema.h"
+
+#include "absl/strings/escaping.h"
+#include "sim/registry/subjects.h"
+
+namespace wt::cluster::commands {
+namespace {
+
+constexpr std::uint8_t kMagicOfId = 0;
+constexpr std::uint8_t kMagicOfGuid = 1;
+constexpr std::size_t kId_bytes = 4;
+constexpr std::size_t kGuid_bytes = 16;
+
+std::optional<registry::Subjects::SchemaId> framed_schema_id(const Cluster& cluster,
+                                                             std::span<const std::uint8_t> bytes) {
+  if (bytes.size() > kId_bytes && bytes[0] == kMagicOfId) {
+    std::uint32_t id = 0;
+    for (const std::uint8_t byte : bytes.subspan(1, kId_bytes)) id = id << 8 | byte;
+    return registry::Subjects::SchemaId{"", static_cast<std::int32_t>(id)};
+  }
+  if (bytes.size() <= kGuid_bytes || bytes[0] != kMagicOfGuid) return std::nullopt;
+  std::string guid = absl::BytesToHexString(std::string(bytes.begin() + 1, bytes.begin() + 1 + kGuid_bytes));
+  for (const std::size_t at : {8U, 13U, 18U, 23U}) guid.insert(at, "-");
+  const std::vector<registry::Subjects::SchemaId> ids = cluster.registry_subjects().ids_with_guid(guid);
+  return ids.empty() ? std::nullopt : std::optional(ids.front());
+}
+
+}  // namespace
+
+void RecordSchema::describe(Table& table) {
+  table.name("RecordSchema");
+  table.field("registry", registry, "The registry that has the schema.").one_of({"kafka", "pulsar"});
+  table.field("type", type, "The type of the schema, such as AVRO.");
+  table.field("version", version, "The version in its subject, or in its Pulsar topic.");
+  table.field("id", id, "The id in the Kafka schema registry.");
+  table.field("subject", subject,
+              "The subject that is named after the topic, or else the first one that has the schema.");
+}
+
+std::optional<RecordSchema> registry_schema(const Cluster& cluster, const std::string& topic,
+                                            const std::string& part,
+                                            const std::optional<std::span<const std::uint8_t>>& data,
+                                            const formats::RecordView& record) {
+  if (!cluster.options().registry) return std::nullopt;
+  std::optional<std::span<const std::uint8_t>> framing = data;
+  for (const formats::HeaderView& header : record.headers()) {
+    if (header.key == "__" + part + "_schema_id") framing = header.value;
+  }
+  const auto id = framing ? framed_schema_id(cluster, *framing) : std::nullopt;
+  const registry::StoredSchema* const stored =
+      id ? cluster.registry_subjects().schema(id->second, id->first) : nullptr;
+  if (stored == nullptr || stored->uses.empty()) return std::nullopt;
+  const registry::SubjectVersion* use = &stored->uses.begin()->second;
+  for (const auto& [sequence, other] : stored->uses) {
+    if (other.subject == topic + "-" + part) use = &other;
+  }
+  return RecordSchema{"kafka", std::string(registry::type_name(stored->definition.type)), use->version,
+                      id->second, use->subject};
+}
+
+}  // namespace wt::cluster::commands

@@ -1,0 +1,202 @@
+// The queries for the cluster as a whole.
+#include "sim/cluster/commands/states.h"
+
+namespace wt::cluster::commands {
+namespace {
+
+constexpr std::size_t kMaxInOverview = 200;
+
+struct ClusterStatus {
+  std::string cluster_id;
+  std::int64_t time_ns = 0;
+  std::int64_t step = 0;
+  bool settled = false;
+  std::int64_t connections = 0;
+  bool finding = false;
+  std::optional<std::int64_t> next_event_ns;
+
+  void describe(Table& table) {
+    table.name("ClusterStatus");
+    table.field("cluster_id", cluster_id, "The id of the cluster.");
+    table.field("time_ns", time_ns, "The virtual time, since 1970.");
+    table.field("step", step, "The number of events that the simulation has run.");
+    table.field("settled", settled,
+                "Whether the controller is active and all running brokers and leaders are ready.");
+    table.field("connections", connections, "The number of open client connections.");
+    table.field("finding", finding, "Whether an internal invariant was violated.");
+    table.field("next_event_ns", next_event_ns, "The virtual time of the next scheduled event.");
+  }
+};
+
+Result<ClusterStatus> get_status(const Context& context, const Nothing&) {
+  Kernel& kernel = context.cluster.kernel();
+  ClusterStatus out;
+  out.cluster_id = context.cluster.cluster_id();
+  out.time_ns = kernel.now();
+  out.step = static_cast<std::int64_t>(kernel.steps());
+  out.settled = context.cluster.settled();
+  out.connections = static_cast<std::int64_t>(context.cluster.streams().open_connections());
+  out.finding = kernel.finding().has_value();
+  if (const TimeNs due_ns = kernel.next_due(); due_ns != kNever_ns) out.next_event_ns = due_ns;
+  return out;
+}
+
+struct Violation {
+  std::string check;
+  std::string message;
+  std::int64_t step = 0;
+  std::int64_t time_ns = 0;
+  std::string process;
+  std::string last_events;
+
+  void describe(Table& table) {
+    table.name("Finding");
+    table.field("check", check, "The name of the invariant.");
+    table.field("message", message, "What was wrong.");
+    table.field("step", step, "The number of the event that violated it.");
+    table.field("time_ns", time_ns, "The virtual time, since 1970.");
+    table.field("process", process, "The simulated process.");
+    table.field("last_events", last_events, "The end of the trace, as text.");
+  }
+};
+
+struct FindingState {
+  Nullable<Violation> finding;
+
+  void describe(Table& table) {
+    table.name("FindingState");
+    table.field("finding", finding, "The violation, or null when there is none.");
+  }
+};
+
+Result<FindingState> get_finding(const Context& context, const Nothing&) {
+  FindingState out;
+  if (const std::optional<Finding>& found = context.cluster.kernel().finding()) {
+    out.finding.value = Violation{found->check,   found->message, static_cast<std::int64_t>(found->step),
+                                  found->time_ns, found->process, found->last_events};
+  }
+  return out;
+}
+
+struct OperationRequest {
+  std::int64_t id = 0;
+
+  void describe(Table& table) {
+    table.name("Operation");
+    table.field("id", id, "The id of the operation. A scenario file gives the name of a background step.")
+        .required()
+        .at_least(0)
+        .in_scenarios("id", "string");
+  }
+};
+
+struct OperationState {
+  std::optional<std::int64_t> pending;
+
+  void describe(Table& table) {
+    table.name("OperationState");
+    table.field("pending", pending,
+                "The id while the operation goes on. Afterwards the response is that of the command itself.");
+  }
+};
+
+Result<OperationState> get_operation(const Context& context, const OperationRequest& request) {
+  return Pending<OperationState>::look(context, static_cast<std::uint64_t>(request.id));
+}
+
+void add_topic(Cluster& cluster, const controller::TopicState& topic, Overview& out) {
+  Overview::Topic& shown = out.topics.emplace_back();
+  shown.name = topic.name;
+  for (std::int32_t index = 0; index < topic.partition_count(); ++index) {
+    const std::optional<PartitionView> one = cluster.partition(topic.name, index);
+    if (!one) continue;
+    shown.partitions.push_back(
+        {one->leader, one->leader_epoch, one->log_start, one->leo, one->hw, one->lso, one->writable ? 1 : 0});
+  }
+  if (out.subscriptions.size() >= kMaxInOverview) return;
+  for (const SubscriptionView& one :
+       subscriptions_of(cluster, topic.name).value_or(std::vector<SubscriptionView>()))
+    out.subscriptions.push_back(subscription_state(topic.name, one));
+}
+
+Result<Overview> get_overview(const Context& context, const Nothing&) {
+  Cluster& cluster = context.cluster;
+  Kernel& kernel = cluster.kernel();
+  Overview out;
+  out.cluster_id = cluster.cluster_id();
+  out.time_ns = kernel.now();
+  out.start_ns = kernel.epoch();
+  out.settled = cluster.settled();
+  out.connections = static_cast<std::int64_t>(cluster.streams().open_connections());
+  if (const std::optional<Finding>& found = kernel.finding())
+    out.finding = found->check + ": " + found->message;
+  out.controller = cluster.controller() == nullptr ? "down" : "running";
+  out.brokers = broker_states(cluster);
+  out.columns = {"leader", "leader_epoch", "log_start", "leo", "hw", "lso", "writable"};
+  if (const controller::ImagePtr image = cluster.image())
+    image->for_each_topic([&](const controller::TopicState& topic) { add_topic(cluster, topic, out); });
+  const std::vector<std::string> group_ids = cluster.groups();
+  for (std::size_t i = 0; i < std::min(group_ids.size(), kMaxInOverview); ++i) {
+    if (const auto group = cluster.group(group_ids[i])) out.groups.push_back(group_state(cluster, *group));
+  }
+  const std::vector<std::string> transaction_ids = transactional_ids(cluster);
+  for (std::size_t i = 0; i < std::min(transaction_ids.size(), kMaxInOverview); ++i) {
+    if (const auto found = find_transaction(cluster, transaction_ids[i]))
+      out.transactions.push_back(transaction_state(*found));
+  }
+  out.counts.entries = {{"groups", std::ssize(group_ids)}, {"transactions", std::ssize(transaction_ids)}};
+  out.rules = rule_states(cluster);
+  if (cluster.options().registry) out.registry = registry_state(cluster);
+  return out;
+}
+
+}  // namespace
+
+void Overview::Topic::describe(Table& table) {
+  table.name("OverviewTopic");
+  table.field("name", name, "The name of the topic.");
+  table.field("partitions", partitions, "One row of numbers for each partition, in the order of `columns`.");
+}
+
+void Overview::describe(Table& table) {
+  table.name("Overview");
+  table.field("cluster_id", cluster_id, "The id of the cluster.");
+  table.field("time_ns", time_ns, "The virtual time, since 1970.");
+  table.field("start_ns", start_ns, "The virtual time at which the cluster started.");
+  table.field("settled", settled,
+              "Whether the controller is active and all running brokers and leaders are ready.");
+  table.field("connections", connections, "The number of open client connections.");
+  table.field("finding", finding, "The internal invariant that was violated.");
+  table.field("controller", controller, "The status of the controller.").one_of({"running", "down"});
+  table.field("brokers", brokers, "All brokers.");
+  table.field("columns", columns, "The names of the numbers in the row of a partition.");
+  table.field("topics", topics, "All topics.");
+  table.field("subscriptions", subscriptions,
+              "The subscriptions of the first topics, until there are 200 or more.");
+  table.field("groups", groups, "The first 200 groups.");
+  table.field("transactions", transactions, "The first 200 transactional ids.");
+  table.field("counts", counts, "The total numbers of `groups` and `transactions`.");
+  table.field("rules", rules, "All fault rules.");
+  table.field("registry", registry, "The schema registry, if the cluster has one.");
+}
+
+Subject status_commands() {
+  return {
+      "The state of the cluster",
+      {
+          query<&get_status>("status",
+                             "Returns the cluster id, the virtual time and whether the cluster has settled.")
+              .route("GET", "/v1/status"),
+          query<&get_finding>("finding", "Returns the internal invariant that was violated, if there is one.")
+              .route("GET", "/v1/finding"),
+          query<&get_overview>("overview",
+                               "Returns the brokers, topics, groups, transactions and rules at once."),
+          query<&get_operation>("operation",
+                                "Returns the response of a command that outlasted the wait of its caller.")
+              .route("GET", "/v1/operations/{id}")
+              .example(R"({"id":1})"),
+      },
+  };
+}
+
+}  // namespace wt::cluster::commands

@@ -1,0 +1,325 @@
+// The commands for topics and configs.
+#include "sim/cluster/commands/client_jobs.h"
+#include "sim/cluster/commands/controller_errors.h"
+#include "sim/controller/names.h"
+#include "sim/controller/policies.h"
+
+namespace wt::cluster::commands {
+namespace {
+
+constexpr std::int64_t kMaxPartitions = 100'000;
+constexpr std::int64_t kMaxReplicationFactor = 1000;
+
+struct CreateTopicRequest {
+  std::string name;
+  std::int32_t partitions = -1;
+  std::int32_t replication_factor = -1;
+  Map<Loose> configs;
+  Map<Loose> properties;
+  bool deduplication = false;
+  std::optional<std::string> client;
+
+  void describe(Table& table) {
+    table.name("CreateTopic");
+    table.field("name", name, "The name of the topic, or its full Pulsar name.").required();
+    table.field("partitions", partitions, "The number of partitions; -1 means `num.partitions`.")
+        .between(-1, kMaxPartitions);
+    table
+        .field("replication_factor", replication_factor,
+               "The number of replicas; -1 means the cluster's default.")
+        .between(-1, kMaxReplicationFactor);
+    table.field("configs", configs, "Kafka's topic configs.");
+    table.field("properties", properties, "Pulsar's topic properties.");
+    table.field("deduplication", deduplication, "Whether Pulsar's deduplication is on for this topic.");
+    table.field("client", client,
+                "A simulated `kafka_admin` that sends the request through a broker, with `name` and "
+                "`partitions` only.");
+  }
+};
+
+struct CreatedTopic {
+  std::optional<std::string> name;
+  std::optional<std::string> topic_id;
+  std::optional<std::int32_t> partitions;
+  std::optional<std::int32_t> replication_factor;
+
+  void describe(Table& table) {
+    table.name("CreatedTopic");
+    table.field("name", name,
+                "The name as Kafka shows it. All fields are absent when a client created the topic.");
+    table.field("topic_id", topic_id, "The id of the topic.");
+    table.field("partitions", partitions, "The number of partitions.");
+    table.field("replication_factor", replication_factor, "The number of replicas.");
+  }
+};
+
+Status create_topic_operation(const CreateTopicRequest& request, const std::string*,
+                              clients::Operation& out) {
+  if (request.replication_factor != -1 || !request.configs.entries.empty() ||
+      !request.properties.entries.empty() || request.deduplication) {
+    return make_status(StatusCode::kInvalidArgument,
+                       "A client creates a topic with 'name' and 'partitions' only.");
+  }
+  out.kind = clients::Operation::Kind::create_topic;
+  out.batch.topic = request.name;
+  out.partitions = request.partitions;
+  return ok_status();
+}
+
+Result<CreatedTopic> created_topic(const StatusOr<controller::CreateTopics::Response>& response) {
+  if (!response.ok()) return controller_failure(response.status());
+  const controller::CreateTopics::Result& result = response->results.front();
+  if (!result.error.ok()) return controller_failure(result.error);
+  return CreatedTopic{result.name, result.topic_id.text(), result.partitions, result.replication_factor};
+}
+
+Result<CreatedTopic> create_topic(const Context& context, const CreateTopicRequest& request) {
+  if (request.client)
+    return run_operation<CreatedTopic>(context, *request.client, request, &create_topic_operation);
+  controller::CreateTopics creation;
+  creation.allow_full_names = true;
+  controller::CreateTopics::Topic& topic = creation.topics.emplace_back();
+  topic.name = controller::kafka_topic_name(request.name);
+  topic.partitions = request.partitions;
+  topic.replication_factor = static_cast<std::int16_t>(request.replication_factor);
+  for (const auto& [key, value] : request.configs.entries) topic.configs.push_back({key, value.text()});
+  for (const auto& [key, value] : request.properties.entries) topic.properties[key] = value.text();
+  if (request.deduplication)
+    topic.properties[std::string(controller::kPolicyProperty) + "deduplicationEnabled"] = "true";
+  const Pending<CreatedTopic> pending(context);
+  context.cluster.create_topic(creation,
+                               [pending](const auto& response) { pending.finish(created_topic(response)); });
+  return pending.settle();
+}
+
+// Returns the result of a request to the controller that named one resource.
+template <class Response>
+Result<Nothing> only_result(const StatusOr<Response>& response) {
+  if (!response.ok()) return controller_failure(response.status());
+  const controller::Error& error = response->results.front().error;
+  if (!error.ok()) return controller_failure(error);
+  return Nothing();
+}
+
+struct DeleteTopicRequest {
+  std::string name;
+  std::optional<std::string> client;
+
+  void describe(Table& table) {
+    table.name("TopicName");
+    table.field("name", name, "The name of the topic.").required();
+    table.field("client", client, "A simulated `kafka_admin` that sends the request through a broker.");
+  }
+};
+
+Status delete_topic_operation(const DeleteTopicRequest& request, const std::string*,
+                              clients::Operation& out) {
+  out.kind = clients::Operation::Kind::delete_topic;
+  out.batch.topic = request.name;
+  return ok_status();
+}
+
+Result<Nothing> delete_topic(const Context& context, const DeleteTopicRequest& request) {
+  if (request.client)
+    return run_operation<Nothing>(context, *request.client, request, &delete_topic_operation);
+  controller::DeleteTopics deletion;
+  deletion.topics.emplace_back().name = controller::kafka_topic_name(request.name);
+  const Pending<Nothing> pending(context);
+  context.cluster.delete_topic(deletion,
+                               [pending](const auto& response) { pending.finish(only_result(response)); });
+  return pending.settle();
+}
+
+struct SetConfigsRequest {
+  std::string type;
+  std::optional<std::string> name;
+  Map<Nullable<Loose>> configs;
+
+  void describe(Table& table) {
+    table.name("SetConfigs");
+    table.field("type", type, "The kind of resource.").required().one_of({"topic", "broker"});
+    table.field(
+        "name", name,
+        "The name of the topic or the id of the broker. Without it, the configs apply to all brokers.");
+    table.field("configs", configs, "The configs to set. The value null removes a config.")
+        .required()
+        .not_empty();
+  }
+};
+
+Result<Nothing> set_configs(const Context& context, const SetConfigsRequest& request) {
+  const bool of_topic = request.type == "topic";
+  if (of_topic && !request.name) return invalid("The field 'name' is missing.");
+  controller::IncrementalAlterConfigs change;
+  controller::IncrementalAlterConfigs::Resource& resource = change.resources.emplace_back();
+  resource.name = of_topic ? controller::kafka_topic_name(*request.name) : request.name.value_or("");
+  resource.type = static_cast<std::int8_t>(of_topic ? controller::ConfigResourceType::topic
+                                                    : controller::ConfigResourceType::broker);
+  for (const auto& [key, setting] : request.configs.entries) {
+    controller::IncrementalAlterConfigs::Op& op = resource.ops.emplace_back();
+    op.key = key;
+    op.op = static_cast<std::int8_t>(setting.value ? controller::AlterOp::set : controller::AlterOp::remove);
+    if (setting.value) op.value = setting.value->text();
+  }
+  const Pending<Nothing> pending(context);
+  context.cluster.alter_configs(change,
+                                [pending](const auto& response) { pending.finish(only_result(response)); });
+  return pending.settle();
+}
+
+struct PartitionRequest {
+  std::string topic;
+  std::int32_t partition = 0;
+
+  void describe(Table& table) {
+    table.name("PartitionName");
+    table.field("topic", topic, "The name of the topic.").required();
+    table.field("partition", partition, "The index of the partition.").between(0, kMaxId);
+  }
+};
+
+struct PartitionState : PartitionView {
+  void describe(Table& table) {
+    table.name("PartitionState");
+    table.field("topic", topic, "The name of the topic.");
+    table.field("partition", partition, "The index of the partition.");
+    table.field("topic_id", topic_id, "The id of the topic.");
+    table.field("leader", leader, "The id of the leader, or -1 while there is none.");
+    table.field("leader_epoch", leader_epoch, "The leader epoch.");
+    table.field("log_start", log_start, "The log start offset. All offsets are -1 while there is no leader.");
+    table.field("leo", leo, "The log end offset.");
+    table.field("hw", hw, "The high watermark.");
+    table.field("lso", lso, "The last stable offset.");
+    table.field("replicas", replicas, "The brokers that may lead the partition.");
+    table.field("isr", isr, "The in-sync replicas.");
+    table.field("writable", writable, "Whether the leader has opened the log.");
+  }
+};
+
+Result<PartitionState> get_partition(const Context& context, const PartitionRequest& request) {
+  const std::string topic = controller::kafka_topic_name(request.topic);
+  const std::optional<PartitionView> found = context.cluster.partition(topic, request.partition);
+  if (!found)
+    return not_found("There is no partition " + std::to_string(request.partition) + " of a topic '" + topic +
+                     "'.");
+  return PartitionState{*found};
+}
+
+struct TopicRequest {
+  std::string topic;
+
+  void describe(Table& table) {
+    table.name("Topic");
+    table.field("topic", topic, "The name of the topic.").required();
+  }
+};
+
+struct TopicDetails {
+  std::string name;
+  std::string topic_id;
+  std::vector<PartitionState> partitions;
+  Map<std::string> configs;
+  Map<std::string> properties;
+
+  void describe(Table& table) {
+    table.name("TopicState");
+    table.field("name", name, "The name as Kafka shows it.");
+    table.field("topic_id", topic_id, "The id of the topic.");
+    table.field("partitions", partitions, "The partitions, by index.");
+    table.field("configs", configs, "The configs that were set for this topic.");
+    table.field("properties", properties, "Pulsar's topic properties.");
+  }
+};
+
+Result<TopicDetails> get_topic(const Context& context, const TopicRequest& request) {
+  const std::string name = controller::kafka_topic_name(request.topic);
+  const controller::ImagePtr image = context.cluster.image();
+  const controller::TopicState* const topic = image == nullptr ? nullptr : image->topic(name);
+  if (topic == nullptr) return no_topic(name);
+  TopicDetails out;
+  out.name = topic->name;
+  out.topic_id = topic->topic_id.text();
+  for (std::int32_t index = 0; index < topic->partition_count(); ++index) {
+    if (const auto found = context.cluster.partition(topic->name, index)) out.partitions.push_back({*found});
+  }
+  for (const auto& [key, value] : image->configs(controller::ConfigResourceType::topic, topic->name))
+    out.configs.entries.emplace_back(key, value);
+  out.properties.entries.assign(topic->properties.begin(), topic->properties.end());
+  return out;
+}
+
+struct TopicSummary {
+  std::string name;
+  std::string topic_id;
+  std::int32_t partitions = 0;
+
+  void describe(Table& table) {
+    table.name("TopicSummary");
+    table.field("name", name, "The name as Kafka shows it.");
+    table.field("topic_id", topic_id, "The id of the topic.");
+    table.field("partitions", partitions, "The number of partitions.");
+  }
+};
+
+struct TopicList {
+  std::vector<TopicSummary> topics;
+
+  void describe(Table& table) {
+    table.name("TopicList");
+    table.field("topics", topics, "All topics. The list is empty while the controller is down.");
+  }
+};
+
+Result<TopicList> get_topics(const Context& context, const Nothing&) {
+  TopicList out;
+  if (const controller::ImagePtr image = context.cluster.image()) {
+    image->for_each_topic([&out](const controller::TopicState& topic) {
+      out.topics.push_back({topic.name, topic.topic_id.text(), topic.partition_count()});
+    });
+  }
+  return out;
+}
+
+}  // namespace
+
+Subject topic_commands() {
+  return {
+      "Topics and configs",
+      {
+          query<&get_topics>("topics", "Lists all topics.").route("GET", "/v1/topics"),
+          with_operation<&create_topic_operation>(command<&create_topic>("create_topic", "Creates a topic."))
+              .route({.method = "POST", .path = "/v1/topics", .status = 201})
+              .route({.method = "POST",
+                      .path = "/v1/clients/{name:client}/create_topic",
+                      .example = R"({"client":"ops","name":"payments"})"})
+              .example(R"({"name":"payments","partitions":3})"),
+          query<&get_topic>("topic", "Returns a topic with its partitions and configs.")
+              .route("GET", "/v1/topics/{name:topic}")
+              .example(R"({"topic":"orders"})"),
+          query<&get_partition>("partition",
+                                "Returns the leader, the offsets and the replicas of a partition.")
+              .route("GET", "/v1/topics/{name:topic}/partitions/{n:partition}")
+              .example(R"({"topic":"orders","partition":0})"),
+          with_operation<&delete_topic_operation>(command<&delete_topic>("delete_topic", "Deletes a topic."))
+              .route("DELETE", "/v1/topics/{name}")
+              .route({.method = "POST",
+                      .path = "/v1/clients/{name:client}/delete_topic",
+                      .example = R"({"client":"ops","name":"orders"})"})
+              .example(R"({"name":"orders"})"),
+          command<&set_configs>("set_configs", "Sets or removes dynamic configs of a topic or of brokers.")
+              .route({.method = "PATCH",
+                      .path = "/v1/topics/{name}/configs",
+                      .fixed = R"({"type":"topic"})",
+                      .body_field = "configs",
+                      .summary = "Sets configs of a topic. The value null removes one."})
+              .route({.method = "PATCH",
+                      .path = "/v1/brokers/configs",
+                      .fixed = R"({"type":"broker","name":""})",
+                      .body_field = "configs",
+                      .summary = "Sets dynamic configs of all brokers. The value null removes one."})
+              .example(R"({"type":"topic","name":"orders","configs":{"compression.type":"zstd"}})"),
+      },
+  };
+}
+
+}  // namespace wt::cluster::commands

@@ -1,0 +1,204 @@
+// The command that writes records without a client.
+#include <map>
+
+#include "absl/strings/escaping.h"
+#include "sim/cluster/commands/partition_tasks.h"
+#include "sim/controller/names.h"
+#include "sim/formats/record_batch.h"
+#include "sim/kafka/handlers/partition_errors.h"
+
+namespace wt::cluster::commands {
+namespace {
+
+struct GivenRecord {
+  std::optional<Nullable<Loose>> key;
+  std::optional<Nullable<Loose>> value;
+  std::optional<std::int32_t> partition;
+  Map<Nullable<Loose>> headers;
+  std::optional<std::int64_t> timestamp_ms;
+  std::optional<std::string> key_base64;
+  std::optional<std::string> value_base64;
+
+  void describe(Table& table) {
+    table.name("NewRecord");
+    table.field("key", key, "The key. A JSON value that is not a string is stored as its JSON text.");
+    table.field("value", value,
+                "The value, which is stored like the key. Without it, the record is a tombstone.");
+    table
+        .field("partition", partition,
+               "The partition. Without it, the key chooses one as in Kafka's Java producer, and records "
+               "without a key take turns.")
+        .between(0, kMaxId - 1);
+    table.field("headers", headers, "The headers.");
+    table.field("timestamp_ms", timestamp_ms, "The timestamp. Without it, the record gets the virtual time.");
+    table.field("key_base64", key_base64, "The key as bytes, in base64.");
+    table.field("value_base64", value_base64, "The value as bytes, in base64.");
+  }
+};
+
+struct WriteRecordsRequest {
+  std::string topic;
+  std::vector<GivenRecord> records;
+
+  void describe(Table& table) {
+    table.name("WriteRecords");
+    table.field("topic", topic, "The name of the topic.").required();
+    table.field("records", records, "The records, which form one batch in each partition.")
+        .required()
+        .between(1, kMaxRecordsAtOnce)
+        .in_scenarios("record");
+  }
+};
+
+struct RecordPosition {
+  std::int32_t partition = 0;
+  std::int64_t offset = 0;
+
+  void describe(Table& table) {
+    table.name("RecordPosition");
+    table.field("partition", partition, "The index of the partition.");
+    table.field("offset", offset, "The offset of the record.");
+  }
+};
+
+struct WrittenRecords {
+  std::vector<RecordPosition> records;
+
+  void describe(Table& table) {
+    table.name("WrittenRecords");
+    table.field("records", records, "The position of each record, in the order of the request.")
+        .in_scenarios("record", "Record");
+  }
+};
+
+struct WritePart : LeaderPart {
+  Slice batch;
+  std::vector<std::size_t> indexes;  // These are the places of its records in the request.
+  std::int64_t base_offset = 0;
+};
+using WriteTasks = PartitionTasks<WritePart>;
+
+// Kafka's own producer chooses the partition of a key by this hash, which is murmur2.
+std::uint32_t key_hash(std::string_view key) {
+  constexpr std::uint32_t kFactor = 0x5BD1E995;
+  const auto byte = [&](std::size_t at) { return std::uint32_t{static_cast<std::uint8_t>(key[at])}; };
+  std::uint32_t hash = 0x9747B28C ^ static_cast<std::uint32_t>(key.size());
+  std::size_t at = 0;
+  for (; at + 4 <= key.size(); at += 4) {
+    std::uint32_t word = byte(at) | byte(at + 1) << 8 | byte(at + 2) << 16 | byte(at + 3) << 24;
+    word *= kFactor;
+    word ^= word >> 24;
+    hash = hash * kFactor ^ word * kFactor;
+  }
+  for (std::size_t left = key.size() - at; left > 0; --left) {
+    hash ^= byte(at + left - 1) << 8 * (left - 1);
+    if (left == 1) hash *= kFactor;
+  }
+  hash ^= hash >> 13;
+  hash *= kFactor;
+  return hash ^ hash >> 15;
+}
+
+// Returns the bytes of a key or a value, and nothing for null.
+StatusOr<std::optional<std::string>> record_bytes(const std::string& name,
+                                                  const std::optional<Nullable<Loose>>& text,
+                                                  const std::optional<std::string>& base64) {
+  const bool has_text = text && text->value;
+  if (!base64) return has_text ? std::optional(text->value->text()) : std::nullopt;
+  if (has_text)
+    return make_status(StatusCode::kInvalidArgument,
+                       "The fields '" + name + "' and '" + name + "_base64' exclude each other.");
+  std::string bytes;
+  if (!absl::Base64Unescape(*base64, &bytes))
+    return make_status(StatusCode::kInvalidArgument, "The field '" + name + "_base64' must be in base64.");
+  return std::optional(std::move(bytes));
+}
+
+// Makes one batch for each partition that gets a record.
+StatusOr<std::vector<WritePart>> make_batches(const std::vector<GivenRecord>& records,
+                                              std::int32_t partitions, std::int64_t now_ms) {
+  std::map<std::int32_t, std::pair<formats::BatchBuilder, WritePart>> building;
+  for (std::size_t i = 0; i < records.size(); ++i) {
+    const GivenRecord& given = records[i];
+    const StatusOr<std::optional<std::string>> key = record_bytes("key", given.key, given.key_base64);
+    const StatusOr<std::optional<std::string>> value = record_bytes("value", given.value, given.value_base64);
+    if (!key.ok() || !value.ok()) return key.ok() ? value.status() : key.status();
+    formats::NewRecord record;
+    record.timestamp_ms = given.timestamp_ms.value_or(now_ms);
+    if (*key) record.key = **key;
+    if (*value) record.value = **value;
+    // The record only views its headers.
+    std::vector<std::string> header_values;
+    header_values.reserve(given.headers.entries.size());
+    for (const auto& [name, header] : given.headers.entries)
+      record.headers.emplace_back(name, header_values.emplace_back(header.value ? header.value->text() : ""));
+    const std::size_t turn = *key ? key_hash(**key) & 0x7FFFFFFF : i;
+    auto& [batch, part] = building[given.partition.value_or(
+        static_cast<std::int32_t>(turn % static_cast<std::size_t>(partitions)))];
+    batch.add(record);
+    part.indexes.push_back(i);
+  }
+  std::vector<WritePart> parts;
+  for (auto& [index, built] : building) {
+    built.second.index = index;
+    built.second.batch = built.first.build();
+    parts.push_back(std::move(built.second));
+  }
+  return parts;
+}
+
+Task<void> write_part(std::shared_ptr<WriteTasks> tasks, std::size_t at) {
+  WritePart& part = tasks->parts[at];
+  broker::AdmissionOptions admission;
+  admission.all_in_sync = true;
+  const broker::ProduceResult result = co_await part.partition->produce(part.batch, admission);
+  if (result.refusal != broker::Refusal::none) {
+    const bool bad_batch = result.refusal == broker::Refusal::bad_batch;
+    const ErrorCode code = bad_batch ? result.verdict.error_code : kafka::error_of(result.refusal);
+    tasks->error = "The records were rejected: " + std::string(error_name(code));
+    if (!result.verdict.message.empty()) tasks->error += ": " + result.verdict.message;
+  }
+  part.base_offset = result.base_offset;
+  tasks->end_part();
+}
+
+Result<WrittenRecords> written_records(const WriteTasks& tasks, std::size_t count) {
+  if (!tasks.error.empty()) return invalid(tasks.error);
+  WrittenRecords out;
+  out.records.resize(count);
+  for (const WritePart& part : tasks.parts) {
+    std::int64_t offset = part.base_offset;
+    for (const std::size_t index : part.indexes) out.records[index] = {part.index, offset++};
+  }
+  return out;
+}
+
+Result<WrittenRecords> write_records(const Context& context, const WriteRecordsRequest& request) {
+  const std::string topic = controller::kafka_topic_name(request.topic);
+  const std::int32_t partitions = partition_count(context.cluster, topic);
+  if (partitions == 0) return no_topic(topic);
+  StatusOr<std::vector<WritePart>> parts =
+      make_batches(request.records, partitions, to_ms(context.cluster.kernel().now()));
+  if (!parts.ok()) return invalid(message_of(parts.status()));
+  const auto tasks = std::make_shared<WriteTasks>();
+  tasks->parts = std::move(*parts);
+  if (const std::optional<Failure> failure = tasks->find_leaders(context.cluster, topic)) return *failure;
+  const Pending<WrittenRecords> pending(context);
+  tasks->done = [pending, count = request.records.size()](WriteTasks& ended) {
+    pending.finish(written_records(ended, count));
+  };
+  start_tasks(context.cluster, tasks, &write_part);
+  return pending.settle();
+}
+
+}  // namespace
+
+Command write_records_command() {
+  return command<&write_records>(
+             "write_records",
+             "Appends records without a client. Rules at the points `kafka.*` do not act on them.")
+      .route({.method = "POST", .path = "/v1/topics/{name:topic}/records", .status = 201})
+      .example(R"({"topic":"orders","records":[{"key":"a","value":"1"},{"value":"2","partition":0}]})");
+}
+
+}  // namespace wt::cluster::commands
