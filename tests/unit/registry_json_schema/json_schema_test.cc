@@ -160,8 +160,7 @@ TEST_CASE("a JSON Schema's reference may be a pointer, an anchor or an identifie
            "{'$ref':'#/x/1','x':[{},{'type':'string'}]}",
            "{'$ref':'#s','definitions':{'a':{'$id':'#s','type':'string'}}}",
            "{'$ref':'#s','$defs':{'enum':{'$anchor':'s','type':'string'}}}",
-           "{'$id':'http://x.example/a/b.json','$ref':'../c.json','$defs':{'a':{'$id':'/"
-           "c.json','type':'string'}}}",
+           "{'$id':'http://x/a/b','$ref':'../c','$defs':{'a':{'$id':'/c','type':'string'}}}",
        }) {
     INFO(text);
     CHECK(rules_of("{'type':'string'}", text).empty());
