@@ -14,6 +14,7 @@
 #include "harness/explore/rule_text.h"
 #include "harness/explore/summary.h"
 #include "harness/report/run_report.h"
+#include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -31,7 +32,7 @@ int stop_exploring(int exit_code, std::string_view message) {
 
 // With --json, standard output holds nothing but the JSON.
 void print_text(const ExploreArguments& arguments, const std::string& text) {
-  std::fputs(text.c_str(), arguments.json ? stderr : stdout);
+  std::fputs(printable_lines(text).c_str(), arguments.json ? stderr : stdout);
   std::fflush(stdout);
 }
 

@@ -22,6 +22,8 @@ constexpr std::size_t kLearningRuns = 2;
 constexpr DurationNs kLearningTimeout_ns = 300 * kSecond_ns;
 // A run stops before the test's own deadline when records are lost and nothing has moved for this long.
 constexpr DurationNs kCertainAfter_ns = 4 * kSecond_ns;
+// It also stops when a known stall of a client library has lasted this long.
+constexpr DurationNs kStalledAfter_ns = 10 * kSecond_ns;
 constexpr const char* kHowToConnect =
     "Its clients must use KAFKA_BOOTSTRAP_SERVERS or PULSAR_SERVICE_URL, or a fixture of this Wavetank "
     "release. "
@@ -174,9 +176,12 @@ Outcome ExploreRuns::try_faults(explore::RunSetup setup, const explore::Trial& t
   if (may_stop_early) {
     setup.is_decided = [&] {
       const StatusOr<History> history = history_now();
-      return history.ok() && explore::idle_time(baseline, *history) >= kCertainAfter_ns &&
-             explore::judge(baseline, trial, *history, {true, ""}, arguments_.policy).kind ==
-                 VerdictKind::lost;
+      const DurationNs idle_ns = history.ok() ? explore::idle_time(baseline, *history) : 0;
+      if (idle_ns < kCertainAfter_ns) return false;
+      const explore::Verdict verdict =
+          explore::judge(baseline, trial, *history, {true, ""}, arguments_.policy);
+      return verdict.kind == VerdictKind::lost ||
+             (!verdict.known_defect.empty() && idle_ns >= kStalledAfter_ns);
     };
   }
   const RunEnd end = explore::perform_run(setup);

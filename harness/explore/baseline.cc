@@ -129,7 +129,7 @@ void learn_output(const Activity& writer, const Run& first, const Run& second, B
   for (const WrittenRecord* record : ones) {
     const std::string identity = output.identity.of(*record);
     ++output.counts[identity];
-    output.quotes.try_emplace(identity, output.identity.counts_only() ? "a record" : quote(*record));
+    output.quotes.try_emplace(identity, output.identity.quote(*record));
     output.transactional = output.transactional || record->transactional;
     output.idempotent = output.idempotent || record->idempotent;
   }
@@ -137,7 +137,8 @@ void learn_output(const Activity& writer, const Run& first, const Run& second, B
   auto other_orders = orders_by_key(others, output.identity);
   std::erase_if(output.orders, [&](const auto& order) { return other_orders[order.first] != order.second; });
   for (const Activity& reader : first.roles.activities) {
-    if (reader.service && !reader.writes && reader.pid == writer.pid && reader.topic != writer.topic)
+    if (writer.reacts && reader.service && !reader.writes && reader.pid == writer.pid &&
+        reader.topic != writer.topic)
       output.inputs.insert(reader.topic);
   }
 }
@@ -153,8 +154,9 @@ void learn_limits(Baseline& baseline) {
                                                  : activity.process);
   }
   for (const std::string& process : unkillable) {
-    baseline.limits.push_back("Kills and pauses are left out for " + process +
-                              ", because it is not a consumer with a process of its own.");
+    baseline.limits.push_back(
+        "Kills and pauses are left out for " + process +
+        ": they need a service that has a process of its own and is driven by its input.");
   }
   if (reads && baseline.outputs.empty())
     baseline.limits.emplace_back(

@@ -3,10 +3,10 @@
 #include <set>
 #include <sstream>
 
+#include "harness/embed/replay_session.h"
 #include "harness/explore/json_access.h"
 #include "harness/explore/kafka_tap.h"
 #include "harness/explore/pulsar_tap.h"
-#include "harness/journal/replay.h"
 #include "sim/faults/points.h"
 
 namespace wt::harness::explore {
@@ -14,8 +14,11 @@ namespace {
 
 class Taps final : public TraceObserver {
  public:
-  Taps(SimulatedCluster& simulated, History& history, const JournalReader& journal)
-      : kafka(simulated.cluster(), history), pulsar(simulated, history, journal), history_(history) {}
+  Taps(SimulatedCluster& simulated, History& history, const JournalReader& journal, std::size_t planned_rules)
+      : kafka(simulated.cluster(), history),
+        pulsar(simulated, history, journal),
+        history_(history),
+        planned_rules_(planned_rules) {}
 
   // A request passes its fault point in the same step in which a tap sees it or its result.
   void on_record(const TraceRecord& record) override {
@@ -23,12 +26,15 @@ class Taps final : public TraceObserver {
     if (record.label->name != std::string_view("fault.hit") || history_.requests.empty()) return;
     const auto action = static_cast<FaultAction>(record.c);
     if (action == FaultAction::observe) return;
-    if (record.b == "kafka.request.answered"_point.hash) history_.requests[kafka.last_handled()].hit = true;
-    if (record.b == "kafka.request.received"_point.hash || record.b == "pulsar.command.received"_point.hash) {
-      history_.requests.back().hit = true;
-      if (action == FaultAction::kill_client || action == FaultAction::close)
-        history_.requests.back().handled = false;
-    }
+    const bool answered = record.b == "kafka.request.answered"_point.hash;
+    if (!answered && record.b != "kafka.request.received"_point.hash &&
+        record.b != "pulsar.command.received"_point.hash)
+      return;
+    ClientRequest& request = answered ? history_.requests[kafka.last_handled()] : history_.requests.back();
+    request.hit = record.a <= planned_rules_;
+    const bool drops =
+        action == FaultAction::kill_client || action == FaultAction::close || action == FaultAction::crash;
+    if (drops && !answered) request.handled = false;
   }
 
   KafkaTap kafka;
@@ -36,29 +42,28 @@ class Taps final : public TraceObserver {
 
  private:
   History& history_;
+  const std::size_t planned_rules_;
 };
 
 }  // namespace
 
-StatusOr<History> read_history(const JournalReader& journal) {
-  const StatusOr<cluster::ClusterOptions> options = cluster::options_from_json(journal.head().options_json);
+StatusOr<History> read_history(const JournalReader& journal, std::size_t planned_rules) {
+  const StatusOr<cluster::ClusterOptions> options = recorded_options(journal.head());
   if (!options.ok()) return options.status();
-  if (Status valid = cluster::validate(*options); !valid.ok()) return valid;
   History history;
   history.frozen_clock = journal.head().clock == ClockMode::frozen;
   SimulatedCluster simulated(*options);
-  Taps taps(simulated, history, journal);
+  Taps taps(simulated, history, journal, planned_rules);
   simulated.cluster().controls().watcher = &taps.kafka;
   simulated.kernel().trace().observe(&taps);
-  if (journal.head().listeners.empty()) simulated.start_without_listeners();
   ReplayOptions watching;
   watching.outputs = &taps.pulsar;
-  const ReplayResult result = replay(journal, simulated, watching);
+  const ReplayResult result = replay_on(simulated, journal, watching);
   simulated.kernel().trace().unobserve(&taps);
   simulated.cluster().controls().watcher = nullptr;
   history.end_ns = simulated.kernel().now() - simulated.kernel().epoch();
   history.violation = result.finding;
-  if (result.difference)
+  if (result.difference && !result.equal)
     history.problem = "the replay differs from the recording: " + result.difference->text;
   JournalReader rest = journal;
   for (Entry entry; rest.next(entry);) {

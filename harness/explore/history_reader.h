@@ -8,8 +8,9 @@
 
 namespace wt::harness::explore {
 
-// A recording that is still being written gives the history so far.
-StatusOr<History> read_history(const JournalReader& journal);
+// A recording that is still being written gives the history so far. The first `planned_rules` rules are the
+// faults of an exploration; later ones belong to the test itself and mark no request as hit.
+StatusOr<History> read_history(const JournalReader& journal, std::size_t planned_rules = 0);
 
 // Adds what the agent of that cluster has logged about processes, one JSON object per line.
 void add_processes(const std::string& log, History& history);

@@ -20,6 +20,7 @@ constexpr std::array kVerdictNames = {"passed",       "missed",     "redelivered
 constexpr DurationNs kStuckAfter_ns = 3 * kSecond_ns;
 // A test that still reads a topic this long after the fault is waiting for a record.
 constexpr DurationNs kWaitingAfter_ns = 3 * kSecond_ns;
+constexpr DurationNs kTeardown_ns = 5 * kSecond_ns;
 
 bool contains(const std::string& text, const char* part) {
   return text.find(part) != std::string::npos;
@@ -29,7 +30,8 @@ bool contains(const std::string& text, const char* part) {
 struct Difference {
   std::int64_t missing = 0;
   std::int64_t extra = 0;
-  std::int64_t unknown = 0;  // They may be missing records with a changed field.
+  std::int64_t unknown = 0;     // They may be missing records with a changed field.
+  std::int64_t superseded = 0;  // Missing records whose key has its last record nevertheless.
   std::string first_missing;
   std::string first_extra;
 
@@ -44,6 +46,11 @@ struct Difference {
       if (surplus < 0 && missing == 0) first_missing = expected.quotes.at(identity);
       if (surplus > 0 && extra == 0) first_extra = expected.quotes.at(identity);
       (surplus < 0 ? missing : extra) += std::abs(surplus);
+    }
+    for (const auto& [key, order] : expected.orders) {
+      if (key.empty() || order.empty() || counts[order.back()] == 0) continue;
+      superseded +=
+          std::count_if(order.begin(), order.end(), [&](const std::string& one) { return counts[one] == 0; });
     }
   }
 };
@@ -80,7 +87,7 @@ class Judge {
       return make(Kind::not_judged, "The history is incomplete: " + history_.problem + ".");
     if (changed("spared")) return make(Kind::not_judged, "The client's process could not be signalled.");
     if (hits_.empty()) return make(Kind::missed, "The request that the fault was aimed at never came.");
-    if (test_.failed && (changed("killed") || changed("exited")) && !replacement_worked()) {
+    if (test_.failed && (changed("killed") || crashed()) && !replacement_worked()) {
       return make(Kind::not_judged,
                   "The service's process ended, and the test failed before another instance was at work.");
     }
@@ -134,6 +141,15 @@ class Judge {
                        [&](const ProcessChange& change) { return change.what == what; });
   }
 
+  // An exit long after the fault and shortly before the end is the test stopping its service.
+  bool crashed() const {
+    return std::any_of(history_.changes.begin(), history_.changes.end(), [this](const ProcessChange& change) {
+      const bool teardown = change.time_ns > hits_.front()->time_ns + kTeardown_ns &&
+                            change.time_ns > history_.end_ns - kTeardown_ns;
+      return change.what == "exited" && !teardown;
+    });
+  }
+
   bool replacement_worked() const {
     return any_request_after_hit([this](const ClientRequest& request) {
       const auto process = history_.processes.find(request.pid);
@@ -177,6 +193,8 @@ class Judge {
     });
     // A test that has passed may have stopped the service in the middle of its work.
     if (!test_.failed && !went_on) return;
+    // An aggregation may skip intermediate updates of a key.
+    if (!test_.failed && !expected.inputs.empty() && difference.superseded == difference.missing) return;
     if (!expected.inputs.empty())
       return add(Kind::lost, topic, lack + ", although the service has committed all its input.");
     // Without input, the service may have handed the error to its caller, and then nothing was promised.
@@ -199,6 +217,7 @@ class Judge {
     const bool promised = std::count(policy_.exactly_once.begin(), policy_.exactly_once.end(), topic) > 0;
     const Kind kind = promised ? Kind::duplicate : Kind::redelivered;
     if (redelivered_) return add(kind, topic, twice + ", after its input was delivered again.");
+    if (changed("started")) return add(kind, topic, twice + ", after the service was started again.");
     // A consumer that writes without transactions can only be at-least-once, so its readers expect
     // duplicates.
     if (!expected.idempotent && !expected.inputs.empty())

@@ -17,8 +17,6 @@ namespace {
 
 using pulsar::CommandType;
 
-constexpr std::size_t kMostMessages = 10'000;  // One read_records command returns no more.
-
 std::optional<std::string> bytes_at(const json::value& record, const std::string& name) {
   if (const json::value& text = member(record, name); text.is_string()) return text_of(text);
   const json::value& encoded = member(record, name + "_base64");
@@ -118,7 +116,7 @@ void PulsarTap::add_messages(const std::string& topic) {
   const json::value response = cluster::parse_answer(
       simulated_.execute(json::serialize(json::object{{"do", "read_records"}, {"topic", topic}})));
   const json::array& messages = items(member(response, "records"));
-  if (!member(response, "records").is_array() || messages.size() >= kMostMessages)
+  if (!member(response, "records").is_array() || !items(member(response, "more")).empty())
     history_.problem = "the messages of the Pulsar topic " + topic + " could not all be read at the end";
   std::erase_if(history_.records, [&](const WrittenRecord& record) { return record.at.topic == topic; });
   for (const json::value& message : messages) {

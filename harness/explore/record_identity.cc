@@ -3,6 +3,7 @@
 #include <absl/strings/escaping.h>
 #include <absl/strings/str_split.h>
 
+#include <algorithm>
 #include <map>
 
 #include "harness/explore/json_access.h"
@@ -74,15 +75,25 @@ bool RecordIdentity::has_stable_key() const {
   return stable_.contains(kKey);
 }
 
-std::string quote(const WrittenRecord& record) {
+std::string RecordIdentity::quote(const WrittenRecord& record) const {
+  if (counts_only()) return "a record";
   constexpr std::size_t kMost_bytes = 60;
   const auto shown = [](const std::string& text) {
     const bool printable = std::all_of(text.begin(), text.end(), [](char c) { return c >= ' ' && c <= '~'; });
     const std::string start = text.substr(0, kMost_bytes);
     return "'" + (printable ? start : absl::CHexEscape(start)) + (text.size() > kMost_bytes ? "...'" : "'");
   };
-  return (record.value ? shown(*record.value) : "a tombstone") +
-         (record.key ? " (key " + shown(*record.key) + ")" : "");
+  std::string value = record.value.value_or("");
+  if (const json::value parsed = parse_or_null(value); parsed.is_object()) {
+    json::object members;
+    for (const auto& [name, text] : fields_of(record)) {
+      if (name != kKey && stable_.contains(name))
+        members[name.substr(name.find('.') + 1)] = parse_or_null(text);
+    }
+    value = json::serialize(members);
+  }
+  return (record.value ? shown(value) : "a tombstone") +
+         (record.key && has_stable_key() ? " (key " + shown(*record.key) + ")" : "");
 }
 
 }  // namespace wt::harness::explore

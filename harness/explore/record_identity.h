@@ -21,14 +21,13 @@ class RecordIdentity {
   // Two records are the same when this is equal. Without stable fields all are the same, so only their number
   // is compared.
   std::string of(const WrittenRecord& record) const;
+  // A short, printable form for a report. It leaves out a key and the JSON members that vary.
+  std::string quote(const WrittenRecord& record) const;
   bool has_stable_key() const;
   bool counts_only() const noexcept { return stable_.empty(); }
 
  private:
   std::set<std::string> stable_;
 };
-
-// A short, printable form of the record for a report.
-std::string quote(const WrittenRecord& record);
 
 }  // namespace wt::harness::explore

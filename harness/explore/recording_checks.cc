@@ -5,7 +5,7 @@
 #include "harness/explore/checks.h"
 #include "harness/explore/history_reader.h"
 #include "harness/explore/summary.h"
-#include "sim/formats/utf8.h"
+#include "harness/timeline/text.h"
 
 namespace wt::harness::explore {
 
@@ -54,7 +54,7 @@ std::string warnings_paragraph(Session& session) {
   std::string text;
   for (const std::string& warning : find_warnings(*history, infer_roles(*history)))
     text += "  " + warning + "\n";
-  return text.empty() ? "" : as_utf8("\nWarnings:\n" + text);
+  return text.empty() ? "" : printable_lines("\nWarnings:\n" + text);
 }
 
 }  // namespace wt::harness::explore

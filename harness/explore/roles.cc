@@ -65,13 +65,18 @@ class Inference {
     for (const auto& [pid, flow] : flows_) {
       if (is_service_process(pid)) services.insert(pid);
     }
-    for (Activity& activity : roles_.activities) activity.service = services.contains(activity.pid);
+    for (Activity& activity : roles_.activities) {
+      activity.service = services.contains(activity.pid);
+      activity.reacts = activity.writes && flows_.at(activity.pid).derives(activity.topic);
+    }
     if (services.empty()) split_within_processes();
     apply(overrides.target, true);
     apply(overrides.spare, false);
     for (const auto& [pid, flow] : flows_) {
       const bool mixed = any([id = pid](const Activity& one) { return one.pid == id && !one.service; });
-      if (!mixed && !flow.first_read.empty() && !must_survive(pid)) roles_.restartable.insert(pid);
+      // What a process writes unprompted, it would write again, and the test may be calling it over HTTP.
+      const bool driven_by_input = !flow.first_read.empty() && (!feeds(pid) || transforms(pid));
+      if (!mixed && driven_by_input && !must_survive(pid)) roles_.restartable.insert(pid);
     }
     return std::move(roles_);
   }
@@ -157,7 +162,14 @@ class Inference {
 
   bool is_test_process(int pid) const {
     const Flow& flow = flows_.at(pid);
-    return must_survive(pid) || (!transforms(pid) && feeds(pid) && !flow.first_read.empty());
+    return must_survive(pid) ||
+           (!transforms(pid) && feeds(pid) && !flow.first_read.empty() && !started_by_client(pid));
+  }
+
+  bool started_by_client(int pid) const {
+    const std::vector<int>& ancestors = history_.processes.at(pid).ancestors;
+    return std::any_of(ancestors.begin(), ancestors.end(),
+                       [this](int ancestor) { return flows_.contains(ancestor); });
   }
 
   bool is_service_process(int pid) const {
@@ -226,10 +238,12 @@ class Inference {
 
   // One client writes a topic and another reads it: either a source or a sink is under test.
   void split_single_stage() {
-    const auto named = [this](bool writes) {
-      return any([writes](const Activity& one) {
-        return one.writes == writes && (sounds_like_test(one.client_id) || sounds_like_test(one.process));
-      });
+    const auto sounds = [this](bool writes, const std::string Activity::*name) {
+      return any([=](const Activity& one) { return one.writes == writes && sounds_like_test(one.*name); });
+    };
+    const bool by_client = sounds(true, &Activity::client_id) != sounds(false, &Activity::client_id);
+    const auto named = [&](bool writes) {
+      return sounds(writes, by_client ? &Activity::client_id : &Activity::process);
     };
     const bool has_writer = any([](const Activity& one) { return one.writes; });
     const bool has_reader = any([](const Activity& one) { return !one.writes; });

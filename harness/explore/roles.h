@@ -22,6 +22,7 @@ struct Activity {
   std::string topic;
   bool writes = false;
   bool service = false;
+  bool reacts = false;  // It began to write only after its process had received records.
 };
 
 // Shell patterns from --spare and --target. They match a client id, a process name, a group, a transactional

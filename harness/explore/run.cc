@@ -170,7 +170,8 @@ StatusOr<History> history_of_cluster(const std::string& folder, std::size_t numb
   const StatusOr<JournalReader> journal =
       JournalReader::open_file(cluster_folder(folder, number) + "/run.wtj");
   if (!journal.ok()) return journal.status();
-  StatusOr<History> history = read_history(*journal);
+  const json::value plan = parse_or_null(read_file(folder + "/plan.json"));
+  StatusOr<History> history = read_history(*journal, items(member(plan, "rules")).size());
   if (history.ok()) add_processes(read_file(cluster_folder(folder, number) + "/processes"), *history);
   return history;
 }

@@ -81,9 +81,11 @@ void Sweep::confirm_next(std::size_t index) {
   finding.example = std::move(confirmation.candidates.front().second);
   confirmation.candidates.pop_front();
   finding.repeats = finding.recurrences = 0;
-  finding.confirmed = is_confirmed(finding, repeats_);
-  confirmation.unfinished = repeats_;
-  for (std::int64_t i = 0; i < repeats_; ++i) queued_.push_back({trial_index, index, i > 0});
+  // A known defect does not count, and each repeat of it would wait for a timeout.
+  const std::int64_t repeats = finding.example.verdict.known_defect.empty() ? repeats_ : 0;
+  finding.confirmed = is_confirmed(finding, repeats);
+  confirmation.unfinished = repeats;
+  for (std::int64_t i = 0; i < repeats; ++i) queued_.push_back({trial_index, index, i > 0});
 }
 
 }  // namespace wt::harness::explore

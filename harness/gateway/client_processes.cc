@@ -21,7 +21,7 @@ constexpr std::size_t kMostSupervised = 1000;
 constexpr int kMostRestarts = 10;
 constexpr std::chrono::milliseconds kPollInterval(50);
 // When the exit status is unknown, the test may have stopped the process on its way out.
-constexpr std::chrono::milliseconds kTeardownGrace(700);
+constexpr std::chrono::milliseconds kTeardownGrace(1500);
 constexpr std::chrono::seconds kLongestTakeover(20);
 
 bool descends_from(int pid, int root) {

@@ -1,0 +1,92 @@
+// Writes the histories of small applications by hand.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "harness/explore/oracle.h"
+
+namespace wt::harness::explore::test {
+
+inline constexpr int kTest = 10;
+inline constexpr int kService = 20;
+
+// Every client has the same id, and every topic has one partition.
+struct Script {
+  History history;
+  std::map<std::string, std::int64_t> ends;
+
+  Script() {
+    history.processes[kTest].arguments = {"python3", "orders_flow.py"};
+    history.processes[kService].arguments = {"python3", "-u", "/app/tests/billing.py"};
+  }
+
+  ClientRequest& request(int pid, const std::string& api, const std::string& topic) {
+    ClientRequest& added = history.requests.emplace_back();
+    added.time_ns = history.end_ns += kMillisecond_ns;
+    added.pid = pid;
+    added.api = api;
+    added.client_id = "rdkafka";
+    added.topics = {topic};
+    added.handled = true;
+    return added;
+  }
+  WrittenRecord& write(int pid, const std::string& topic, const std::string& key, const std::string& value) {
+    request(pid, "Produce", topic);
+    WrittenRecord& record = history.records.emplace_back();
+    record.at = {topic, 0, ends[topic]++};
+    record.key = key;
+    record.value = value;
+    record.request = history.requests.size() - 1;
+    record.idempotent = true;
+    return record;
+  }
+  ClientRequest& read(int pid, const std::string& topic, std::int64_t offset) {
+    ClientRequest& fetch = request(pid, "Fetch", topic);
+    for (const WrittenRecord& record : history.records) {
+      if (record.at == RecordPosition{topic, 0, offset})
+        history.deliveries.push_back({record.at, record.key, history.requests.size() - 1, history.end_ns});
+    }
+    return fetch;
+  }
+  OffsetCommit& commit(int pid, const std::string& topic, std::int64_t offset) {
+    request(pid, "OffsetCommit", topic).group = "billing";
+    OffsetCommit& added = history.commits.emplace_back();
+    added.at = {topic, 0, offset};
+    added.request = history.requests.size() - 1;
+    return added;
+  }
+
+  void feed(const std::string& topic = "orders") {
+    for (int order = 0; order < 3; ++order) write(kTest, topic, "k" + std::to_string(order), "order");
+  }
+  // Each invoice has a field that differs in every run.
+  WrittenRecord& invoice(int order, int pid = kService) {
+    static int serial = 0;
+    const std::string number = std::to_string(order);
+    return write(pid, "invoices", "k" + number,
+                 R"({"order":)" + number + R"(,"id":)" + std::to_string(++serial) + "}");
+  }
+  void bill(int order, int pid = kService, const std::string& input = "orders") {
+    read(pid, input, order);
+    invoice(order, pid);
+    commit(pid, input, order + 1);
+  }
+  void fault() {
+    ClientRequest& hit = request(kService, "Produce", "invoices");
+    hit.hit = true;
+    hit.handled = false;
+  }
+};
+
+// The test feeds three orders, the process `pid` bills them, and the test reads the invoices.
+inline History billing(int pid = kService, const std::string& input = "orders") {
+  Script script;
+  script.feed(input);
+  for (int order = 0; order < 3; ++order) script.bill(order, pid, input);
+  script.read(kTest, "invoices", 0);
+  if (pid == kTest) script.history.processes.erase(kService);
+  return script.history;
+}
+
+}  // namespace wt::harness::explore::test

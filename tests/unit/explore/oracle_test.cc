@@ -1,0 +1,161 @@
+// The verdict for each way in which a run can differ from the runs without faults.
+#include <catch2/catch.hpp>
+
+#include "harness/explore/checks.h"
+#include "tests/unit/explore/histories.h"
+
+namespace wt::harness::explore::test {
+namespace {
+
+// The first order has been billed when the fault strikes.
+struct Faulty : Script {
+  Baseline baseline = learn(billing(), billing());
+  Trial trial = find_trial({baseline}, "lose response to Produce invoices by rdkafka #2").value();
+  Policy policy;
+
+  Faulty() {
+    feed();
+    bill(0);
+    fault();
+  }
+  Verdict result(bool test_fails = true) const {
+    return judge(baseline, trial, history, {test_fails, ""}, policy);
+  }
+  std::string verdict(bool test_fails = true) const { return verdict_name(result(test_fails).kind); }
+};
+
+TEST_CASE("fields that vary do not matter, and a test that fails anyway is reported") {
+  Faulty run;
+  run.bill(1);
+  run.bill(2);
+  CHECK(run.verdict(false) == "passed");
+  CHECK(run.verdict(true) == "test-fails");
+  run.trial.faults[0].kind = FaultKind::crash;
+  CHECK(run.verdict(true) == "not-judged");
+  for (ClientRequest& request : run.history.requests) request.hit = false;
+  CHECK(run.verdict(true) == "missed");
+}
+
+TEST_CASE("a missing record is lost only when its input is committed and it went nowhere else") {
+  Faulty run;
+  run.read(kService, "orders", 1);
+  run.history.end_ns += 10 * kSecond_ns;
+  CHECK(run.verdict() == "stuck");
+  run.bill(2);
+  CHECK(run.verdict(false) == "lost");
+  CHECK_THAT(run.result().sentence, Catch::Contains(R"(lacks '{"order":1}' (key 'k1'))"));
+  run.policy.allow = {"lost:other"};
+  CHECK(run.verdict() == "lost");
+  run.policy.allow = {"lost:invoices"};
+  CHECK(run.verdict() == "allowed");
+  run.write(kService, "dead-letters", "k1", "order");
+  CHECK(run.verdict() == "diverted");
+}
+
+TEST_CASE("a duplicate is a note after a redelivery, unless exactly-once is promised") {
+  Faulty run;
+  run.bill(1);
+  run.invoice(1);
+  run.bill(2);
+  CHECK(run.verdict() == "duplicate");
+  run.read(kService, "orders", 1);
+  CHECK(run.verdict() == "redelivered");
+  SECTION("by the user") {
+    run.policy.exactly_once = {"invoices"};
+  }
+  SECTION("by transactions") {
+    run.baseline.outputs.at("invoices").transactional = true;
+  }
+  CHECK(run.verdict() == "duplicate");
+}
+
+TEST_CASE("a killed process is not judged when the test does not outlive it") {
+  Faulty run;
+  run.history.changes.push_back({run.history.end_ns, "killed", kService});
+  run.history.end_ns += 10 * kSecond_ns;
+  CHECK(run.verdict() == "not-judged");
+  run.history.processes[21].replacement = true;
+  run.request(21, "JoinGroup", "");
+  CHECK(run.verdict() == "stuck");
+}
+
+TEST_CASE("a stuck service is reported although the test ends its process on the way out") {
+  Faulty run;
+  run.history.end_ns += 30 * kSecond_ns;
+  run.history.changes.push_back({run.history.end_ns - kSecond_ns, "exited", kService});
+  CHECK(run.verdict() == "stuck");
+  run.history.changes[0].time_ns = kSecond_ns;
+  CHECK(run.verdict() == "not-judged");
+}
+
+TEST_CASE("an aborted read counts against the service only when the service is the reader") {
+  Faulty run;
+  run.bill(1);
+  run.bill(2);
+  run.invoice(2).state = WriteState::aborted;
+  run.read(kTest, "invoices", 3).read_uncommitted = true;
+  CHECK(run.verdict() == "not-judged");
+  run.write(kTest, "orders", "k3", "order").state = WriteState::aborted;
+  run.read(kService, "orders", 3).read_uncommitted = true;
+  CHECK(run.verdict() == "aborted-read");
+}
+
+TEST_CASE("a commit for a partition of another member is found although the test passes") {
+  Faulty run;
+  run.bill(1);
+  run.bill(2);
+  run.commit(kService, "orders", 3).foreign = true;
+  CHECK(run.verdict(false) == "foreign-commit");
+}
+
+TEST_CASE("a stall of librdkafka is named only with its evidence") {
+  Faulty run;
+  run.trial.faults[0].kind = FaultKind::retriable;
+  run.request(kService, "OffsetFetch", "orders").hit = true;
+  run.history.end_ns += 10 * kSecond_ns;
+  CHECK(run.result().known_defect.empty());
+  run.history.software[0] = "librdkafka 2.12.1";
+  CHECK_THAT(run.result().known_defect, Catch::Contains("5586"));
+  run.request(kService, "Fetch", "orders");
+  CHECK(run.result().known_defect.empty());
+}
+
+TEST_CASE("a producer without input may reorder, lose, or tell its caller") {
+  const auto publish = [](const std::string& values) {
+    Script script;
+    for (const char value : values) {
+      if (value == '!') script.fault();
+      if (value != '!') script.write(kTest, "invoices", "account", std::string(1, value));
+    }
+    script.read(kTest, "invoices", 0);
+    return script.history;
+  };
+  const Baseline baseline = learn(publish("123"), publish("123"));
+  const Trial trial = find_trial({baseline}, "refuse Produce invoices by rdkafka #2").value();
+  const auto verdict = [&](const std::string& values, const std::string& output) {
+    return verdict_name(judge(baseline, trial, publish(values), {true, output}).kind);
+  };
+  CHECK(verdict("1!32", "") == "reordered");
+  CHECK(verdict("1!3", "") == "lost");
+  CHECK(verdict("1!3", "UnknownServerException") == "surfaced");
+  CHECK(verdict("1!", "") == "surfaced");
+}
+
+TEST_CASE("three habits give warnings without any fault") {
+  CHECK(find_warnings(billing(), infer_roles(billing())).empty());
+  Script script;
+  script.feed();
+  script.read(kService, "orders", 0);
+  script.commit(kService, "orders", 1);
+  script.invoice(0).transactional = true;
+  script.request(kService, "EndTxn", "");
+  script.read(kTest, "invoices", 0).read_uncommitted = true;
+  const std::vector<std::string> warnings = find_warnings(script.history, infer_roles(script.history));
+  REQUIRE(warnings.size() == 3);
+  CHECK_THAT(warnings[0], Catch::Contains("before it writes that key to invoices"));
+  CHECK_THAT(warnings[1], Catch::Contains("with read_uncommitted"));
+  CHECK_THAT(warnings[2], Catch::Contains("commits orders outside them"));
+}
+
+}  // namespace
+}  // namespace wt::harness::explore::test

@@ -1,0 +1,154 @@
+// Roles, sites, the order of faults, confirmation and merging.
+#include <catch2/catch.hpp>
+
+#include "harness/explore/rule_text.h"
+#include "harness/explore/summary.h"
+#include "tests/unit/explore/histories.h"
+
+namespace wt::harness::explore::test {
+namespace {
+
+using Texts = std::vector<std::string>;
+
+Texts names_of(const std::vector<Trial>& trials) {
+  Texts names;
+  names.reserve(trials.size());
+  for (const Trial& trial : trials) names.push_back(trial.name);
+  return names;
+}
+
+Outcome outcome_of(const std::string& fault, VerdictKind kind) {
+  Outcome outcome;
+  outcome.fault = fault;
+  outcome.verdict.kind = kind;
+  return outcome;
+}
+
+TEST_CASE("the process that feeds the input is the test, even below a wrapper and with the same client id") {
+  const Roles roles = infer_roles(billing());
+  CHECK(describe_roles(roles) ==
+        Texts{"service   billing.py, client rdkafka: writes invoices, reads orders as billing",
+              "test      orders_flow.py, client rdkafka: writes orders, reads invoices"});
+  CHECK(roles.restartable == std::set<int>{kService});
+}
+
+TEST_CASE("a service inside the test's process gets faults on its own topics only, and no signals") {
+  const Baseline baseline = learn(billing(kTest), billing(kTest));
+  const std::vector<Trial> trials = plan_trials({baseline}, false);
+  REQUIRE_FALSE(trials.empty());
+  CHECK(trials.front().name == "refuse Produce invoices by rdkafka #1");
+  for (const Trial& trial : trials) {
+    const Site& site = trial.faults[0].site;
+    CHECK(site.topic == (site.api == "Produce" ? "invoices" : "orders"));
+    CHECK_FALSE(rule_of(trial.faults[0]).contains("restart"));
+  }
+  CHECK_THAT(baseline.limits.at(0), Catch::Contains("Kills and pauses are left out"));
+}
+
+TEST_CASE("the tools of a shell script are not taken for the service") {
+  Script script;
+  script.history.processes[30].arguments = {"./reader"};
+  script.feed();
+  script.bill(0);
+  script.read(30, "invoices", 0);
+  for (const Activity& activity : infer_roles(script.history).activities)
+    CHECK(activity.service == (activity.pid == kService));
+}
+
+TEST_CASE("--spare and --target correct the roles, but never make the command killable") {
+  History history = billing();
+  CHECK(plan_trials({learn(history, history, {{"billing.*"}, {}})}, false).empty());
+  history.processes[kTest].is_host = true;
+  const Roles roles = infer_roles(history, {{}, {"write:orders", "read:invoices", "absent"}});
+  CHECK(roles.is_service(history.requests.front()));
+  CHECK(roles.matched_overrides == std::set<std::string>{"write:orders", "read:invoices"});
+  CHECK_FALSE(roles.restartable.contains(kTest));
+}
+
+TEST_CASE("a request that the test sends too gets no fault") {
+  History history = billing();
+  history.requests.push_back(history.requests.front());
+  history.requests.back().topics = {"invoices"};
+  const Baseline baseline = learn(history, history);
+  for (const SiteUse& use : baseline.sites) CHECK(use.site.api != "Produce");
+  CHECK_THAT(baseline.limits.at(0), Catch::Contains("the test sends the same request"));
+}
+
+TEST_CASE("names that differ between runs stay out of the faults") {
+  History second = billing(kService, "orders-7fb2");
+  for (ClientRequest& request : second.requests) request.client_id = "host-4711";
+  CHECK_THAT(names_of(plan_trials({learn(billing(kService, "orders-7a31"), second)}, false)),
+             Catch::VectorContains(std::string("evict before OffsetCommit orders-* #2")));
+}
+
+TEST_CASE("every planned fault can be named, and kills come first") {
+  const std::vector<Baseline> baselines = {learn(billing(), billing())};
+  const std::vector<Trial> trials = plan_trials(baselines, true);
+  CHECK(trials.front().name == "kill before Produce invoices by rdkafka #1");
+  CHECK(trials.back().faults.size() == 2);
+  std::set<std::uint64_t> shards;
+  for (const Trial& trial : trials) {
+    const StatusOr<Trial> found = find_trial(baselines, trial.name);
+    REQUIRE(found.ok());
+    CHECK(rule_of(found->faults.back()) == rule_of(trial.faults.back()));
+    shards.insert(shard_of(trial, 3));
+  }
+  CHECK(shards == std::set<std::uint64_t>{0, 1, 2});
+  for (const char* wrong :
+       {"", "kill before Produce orders by rdkafka #1", "slow Produce invoices by rdkafka #0"})
+    CHECK_FALSE(find_trial(baselines, wrong).ok());
+}
+
+TEST_CASE("a rule is spelled for each language") {
+  const json::value rule = parse_or_null(
+      R"({"point":"p","api":"Produce","client_id":"a \"b","nth":2,"action":"answer","error":"E","delay_ms":200})");
+  CHECK(rule_text(rule, "python") ==
+        R"(wavetank.on("p").api("Produce").client_id("a \"b").nth(2).after(0.2).answer("E"))");
+  CHECK(rule_text(rule, "go") ==
+        R"(tank.On("p").API("Produce").ClientID("a \"b").Nth(2).After(200 * time.Millisecond).Answer("E"))");
+  CHECK(rule_text(rule, "node") ==
+        R"(await tank.on("p").api("Produce").clientId("a \"b").nth(2).after(200).answer("E");)");
+  CHECK(language_of({{"./test.sh"}, {"/usr/bin/java", "-jar", "x.jar"}}) == "java");
+}
+
+TEST_CASE("a failure that does not recur is not confirmed, and the next fault with that cause is repeated") {
+  Sweep sweep({{0, {}, "a"}, {0, {}, "b"}, {0, {}, "a + c"}}, 2);
+  const auto run = [&sweep](const std::string& expected, VerdictKind kind) {
+    const Job job = sweep.next().value();
+    REQUIRE(sweep.trial(job).name == expected);
+    sweep.finish(job, outcome_of(expected, kind));
+  };
+  run("a", VerdictKind::stuck);
+  run("a", VerdictKind::stuck);
+  run("a", VerdictKind::passed);
+  CHECK_FALSE(sweep.findings().at(0).confirmed);
+  for (int i = 0; i < 3; ++i) run("b", VerdictKind::stuck);
+  CHECK_FALSE(sweep.next());
+  REQUIRE(sweep.findings().size() == 1);
+  CHECK(sweep.findings()[0].confirmed);
+  CHECK(sweep.findings()[0].example.fault == "b");
+  CHECK(sweep.planned() == 2);
+}
+
+TEST_CASE("shards merge through JSON, and a missing or repeated shard is an error") {
+  std::vector<Summary> parts;
+  for (const std::int64_t shard : {0, 1}) {
+    Summary part;
+    part.shard = shard;
+    part.shards = part.planned = 2;
+    part.outcomes = {outcome_of("fault " + std::to_string(shard), VerdictKind::lost)};
+    part.findings = {{part.outcomes[0], {part.outcomes[0].fault}, 2, shard, shard == 1, ""}};
+    parts.push_back(summary_from_json(parse_or_null(json::serialize(summary_to_json(part)))).value());
+  }
+  const Summary all = merge_summaries(parts).value();
+  REQUIRE(all.findings.size() == 1);
+  CHECK(counts(all.findings[0]));
+  CHECK(all.findings[0].faults == Texts{"fault 0", "fault 1"});
+  CHECK_THAT(results_text(all), Catch::Contains("cut short: 2 faults not tried"));
+  CHECK_FALSE(merge_summaries({parts[0]}).ok());
+  CHECK_FALSE(merge_summaries({parts[0], parts[0]}).ok());
+  CHECK_FALSE(summary_from_json(parse_or_null("[1]")).ok());
+}
+
+}  // namespace
+}  // namespace wt::harness::explore::test
