@@ -27,8 +27,7 @@ Status add_reasons(const Schema& reader, const Schema& writer, const std::string
     const Incompatibility& one = (*found)[i];
     reasons.push_back(direction + " (" + one.rule + " at '" + one.path + "'): " + one.message);
   }
-  if (found->size() > kMaxReasons)
-    reasons.push_back(std::to_string(found->size() - kMaxReasons) + " more differences are not listed.");
+  if (found->size() > kMaxReasons) reasons.emplace_back("More differences are not listed.");
   return ok_status();
 }
 

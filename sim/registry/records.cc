@@ -243,7 +243,8 @@ std::optional<Mode> mode_from_name(std::string_view name) {
 }
 
 std::string guid_of(const Definition& definition) {
-  // For a schema without metadata, these are the bytes that Confluent's registry hashes.
+  // These are the bytes that Confluent's registry hashes. How it hashes tags and sensitive names is not
+  // known.
   ByteWriter hashed;
   hashed.text(definition.text);
   for (const Reference& reference : definition.references) {
@@ -251,7 +252,10 @@ std::string guid_of(const Definition& definition) {
     hashed.text(reference.subject);
     hashed.i32(reference.version);
   }
-  if (!definition.metadata.empty()) write(hashed, definition.metadata);
+  const Metadata& metadata = definition.metadata;
+  if (!metadata.empty()) hashed.u8(1);
+  for (const auto& [name, value] : metadata.properties) hashed.text(name + value);
+  if (!metadata.tags.empty() || !metadata.sensitive.empty()) write(hashed, metadata);
   Uuid digest;
   const int done =
       EVP_Digest(hashed.view().data(), hashed.size(), digest.bytes.data(), nullptr, EVP_md5(), nullptr);

@@ -232,6 +232,10 @@ TEST_CASE("metadata is inherited, and can form compatibility groups") {
   CHECK(rest.add("m", kTextA, major("2")).version() == 3);
   REQUIRE(rest.restart());
   CHECK(rest.send("GET /subjects/m/metadata?key=major&value=1").version() == 2);
+  const std::string owned = R"(,"metadata":{"properties":{"owner":"x"}})";
+  CHECK(rest.add("k", avro_record(R"({"name":"k","type":"int"})"), owned)
+            .field("guid")
+            .starts_with("d41f95dc-b9d8-"));
   REQUIRE(rest.send("PUT /config/other", R"({"alias":"m"})").code() == 200);
   CHECK(rest.send("GET /subjects/other/versions/3").field("subject") == "m");
 }
