@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <sstream>
 #include <string>
+#include <utility>
 
 namespace wt::harness::cli {
 
@@ -18,6 +19,11 @@ class HelpFormatter final : public CLI::Formatter {
 
   std::string make_description(const CLI::App* app) const override {
     return wrapped(app->get_description(), kColumns) + "\n";
+  }
+
+  // CLI11 leaves two empty lines between groups of options.
+  std::string make_help(const CLI::App* app, std::string name, CLI::AppFormatMode mode) const override {
+    return CLI::detail::find_and_replace(Formatter::make_help(app, std::move(name), mode), "\n\n\n", "\n\n");
   }
 
   // An option group is shown like any other group of options.
