@@ -3,6 +3,7 @@
 #include <array>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "harness/campaign/campaign.h"
 #include "sim/faults/points.h"
@@ -19,6 +20,19 @@ using scenario::Step;
 
 constexpr std::int32_t kBrokers = 3;
 constexpr std::int64_t kMostActs = 4;
+
+// The clients of a random plan use no schemas, so a rule at a point for schemas would never act.
+const std::vector<FaultPoint>& plan_points() {
+  static const std::vector<FaultPoint> points = [] {
+    std::vector<FaultPoint> reachable;
+    for (const FaultPoint& point : kFaultPoints) {
+      if (!point.name.starts_with("registry.") && !point.name.starts_with("pulsar.schema."))
+        reachable.push_back(point);
+    }
+    return reachable;
+  }();
+  return points;
+}
 
 // What a trouble may be. A plan has some of them only.
 enum class Trouble : std::uint8_t {
@@ -501,7 +515,7 @@ class Plan {
     std::string_view own_way = with_pulsar_ ? any(kPulsarWays) : "";
     if (!compacted_.empty() && one_in(2)) own_way = any(kCleanerWays);
     for (;;) {
-      const FaultPoint& point = any(kFaultPoints);
+      const FaultPoint& point = any(plan_points());
       if (!own_way.empty()) {
         if (point.name.starts_with(own_way)) return point;
         continue;
@@ -512,7 +526,7 @@ class Plan {
     }
   }
   void add_rule(std::string action = "") {
-    const FaultPoint& point = one_in(2) ? any(kFaultPoints) : point_of_clients();
+    const FaultPoint& point = one_in(2) ? any(plan_points()) : point_of_clients();
     const std::vector<std::string_view> actions = fault_actions_at(point);
     if (action.empty()) action = one_in(3) ? "delay" : std::string(any(actions));
     object call{{"do", "add_rule"}, {"point", std::string(point.name)}, {"action", action}};

@@ -14,6 +14,8 @@ using scenario::Step;
 
 // Producers, a transaction that takes an offset along, readers, two kinds of groups, a log that is compacted,
 // Pulsar's clients among Kafka's; meanwhile leaders move, and a broker and the controller go and come back.
+// Two schemas are each registered before and after a restart of the registry. One fault spoils at most one of
+// the two attempts, so both schemas must be there in the end, each exactly once.
 // At the end there is time enough for a broker that stands still to lose its place.
 constexpr const char* kWorkload = R"(
 cluster {
@@ -88,8 +90,15 @@ step { restart_broker { broker: 2 } }
 step { crash_controller {} }
 step { advance { ms: 200 } }
 step { restart_controller {} }
+step { may_fail: true registry_request { method: "POST" path: "/subjects/orders-value/versions" body: '{"schemaType":"PROTOBUF","schema":"message Order { optional int32 id = 1; }"}' } }
+step { restart_registry {} }
+step { may_fail: true registry_request { method: "POST" path: "/subjects/orders-value/versions" body: '{"schemaType":"PROTOBUF","schema":"message Order { optional int32 id = 1; }"}' } }
+step { may_fail: true registry_request { method: "POST" path: "/subjects/orders-value/versions" body: '{"schemaType":"PROTOBUF","schema":"message Order { optional int32 id = 1; optional string note = 2; }"}' } }
+step { restart_registry {} }
+step { may_fail: true registry_request { method: "POST" path: "/subjects/orders-value/versions" body: '{"schemaType":"PROTOBUF","schema":"message Order { optional int32 id = 1; optional string note = 2; }"}' } }
 step { advance { ms: 12000 } }
 step { judge {} }
+step { registry_request { path: "/schemas" } expect { status: 200 response: '[{"id":1,"version":1},{"id":2,"version":2}]' } }
 )";
 
 // Before the first client comes.
@@ -125,7 +134,10 @@ std::string play_calm(const Scenario& workload) {
 StatusOr<Calm> watch(Scenario workload, const Wanted& wanted) {
   const std::size_t at = place_of_faults(workload);
   std::size_t armed = 0;
+  const bool has_registry = scenario::simulated_options(workload).registry;
   for (const FaultPoint& point : kFaultPoints) {
+    // Such a rule would add a registry that the runs with a fault do not have.
+    if (point.name.starts_with("registry.") && !has_registry) continue;
     const Step step = rule_step(std::string(point.name), {std::string(point.name), "observe", 0});
     workload.steps.insert(workload.steps.begin() + static_cast<std::ptrdiff_t>(at + armed++), step);
   }
