@@ -107,7 +107,8 @@ class _Tidy:
         text, origins = _concatenate(paths)
         unit.write_text(text, encoding="utf-8")
         output = self._workspace.run("clang-tidy-14", "--quiet", f"--header-filter=^{re.escape(str(root))}/", unit,
-                                     "--", "-std=gnu11" if is_c else "-std=c++20", "-w", *self._flags,
+                                     "--", "-std=gnu11" if is_c else "-std=c++20", "-w", "-ferror-limit=0",
+                                     *self._flags,
                                      *(f"-iquote{parent}" for parent in sorted(set(map(os.path.dirname, paths)))))
         located = re.sub(rf"{re.escape(str(unit))}:(\d+)", lambda match: origins[int(match[1]) - 1], output.text)
         found = diagnostics.split(located, _DIAGNOSTIC)
