@@ -116,12 +116,13 @@ std::vector<Change> changes_of(const Subjects& subjects, const std::string& subj
   }
   changes.emplace_back(VersionChange{subject, registration.version,
                                      Version{registration.id, subjects.next_sequence(), now_ms, false}});
-  if (known == nullptr) return changes;
+  const Subjects::Versions* versions = subjects.versions(subject);
+  if (known == nullptr || versions == nullptr) return changes;
   // The new version takes the place of soft-deleted ones with the same schema, unless a reference needs them.
-  for (const auto& [sequence, use] : known->uses) {
-    if (use.subject == subject && use.version < registration.version &&
-        subjects.version(subject, use.version)->deleted && subjects.referrers(subject, use.version).empty())
-      changes.emplace_back(VersionChange{subject, use.version, std::nullopt});
+  for (const auto& [number, old] : *versions) {
+    if (old.deleted && old.id == registration.id && number < registration.version &&
+        subjects.referrers(subject, number).empty())
+      changes.emplace_back(VersionChange{subject, number, std::nullopt});
   }
   return changes;
 }
