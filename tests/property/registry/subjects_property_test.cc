@@ -15,13 +15,21 @@ namespace {
 constexpr std::uint64_t kSeeds = 30;
 constexpr int kSteps = 120;
 
-// Avro promotes each of these types to the later ones, so a type can read itself and the earlier ones.
-const std::vector<std::string> kTypes = {"int", "long", "float", "double"};
-const std::vector<std::string> kLevels = {"NONE",    "BACKWARD",           "BACKWARD_TRANSITIVE",
-                                          "FORWARD", "FORWARD_TRANSITIVE", "FULL"};
+// Reading is not transitive among these: the first schema reads all others and can be read by two that cannot
+// read each other.
+const std::vector<std::string> kSchemas = {
+    avro_record(""), avro_record(R"({"name":"a","type":"int","default":0})"),
+    avro_record(R"({"name":"a","type":"string","default":""})"), avro_record(R"({"name":"a","type":"int"})")};
+// A row is a reader, and a column is a writer.
+constexpr bool kReads[4][4] = {{true, true, true, true},
+                               {true, true, false, true},
+                               {true, false, true, false},
+                               {false, true, false, true}};
+const std::vector<std::string> kLevels = {
+    "NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"};
 
 struct ModelVersion {
-  std::size_t type = 0;
+  std::size_t schema = 0;
   bool deleted = false;
 };
 
@@ -30,16 +38,18 @@ class Model {
  public:
   std::map<std::string, std::map<int, ModelVersion>> subjects;
   std::map<std::string, std::string> levels;
-  std::map<std::size_t, int> ids;  // By type.
+  std::map<std::size_t, int> ids;  // By schema.
+  std::map<std::string, int>
+      rejections_by_older;  // By level, where the latest version alone would have passed.
 
-  int add(const std::string& subject, std::size_t type) {
+  int add(const std::string& subject, std::size_t schema) {
     auto& versions = subjects[subject];
-    if (live_version(subject, type) != 0) return 200;
-    if (!is_compatible(subject, type)) return 40901;
-    if (!ids.contains(type)) ids[type] = ++max_id_;
+    if (live_version(subject, schema) != 0) return 200;
+    if (!is_compatible(subject, schema)) return 40901;
+    if (!ids.contains(schema)) ids[schema] = ++max_id_;
     const int number = versions.empty() ? 1 : versions.rbegin()->first + 1;
-    std::erase_if(versions, [type](const auto& entry) { return entry.second.type == type; });
-    versions[number].type = type;
+    std::erase_if(versions, [schema](const auto& entry) { return entry.second.schema == schema; });
+    versions[number].schema = schema;
     return 200;
   }
 
@@ -65,9 +75,9 @@ class Model {
     return 200;
   }
 
-  int live_version(const std::string& subject, std::size_t type) {
+  int live_version(const std::string& subject, std::size_t schema) {
     for (const auto& [number, version] : subjects[subject]) {
-      if (!version.deleted && version.type == type) return number;
+      if (!version.deleted && version.schema == schema) return number;
     }
     return 0;
   }
@@ -83,14 +93,20 @@ class Model {
   int max_id() const { return max_id_; }
 
  private:
-  bool is_compatible(const std::string& subject, std::size_t type) {
+  bool is_compatible(const std::string& subject, std::size_t schema) {
     const std::string level = levels.contains(subject) ? levels[subject] : "BACKWARD";
     const auto& versions = subjects[subject];
+    bool is_latest = true;
     for (auto each = versions.rbegin(); each != versions.rend() && level != "NONE"; ++each) {
       if (each->second.deleted) continue;
-      if (!level.starts_with("FORWARD") && type < each->second.type) return false;
-      if (!level.starts_with("BACKWARD") && type > each->second.type) return false;
+      const bool backward = level.starts_with("FORWARD") || kReads[schema][each->second.schema];
+      const bool forward = level.starts_with("BACKWARD") || kReads[each->second.schema][schema];
+      if (!backward || !forward) {
+        if (!is_latest) ++rejections_by_older[level];
+        return false;
+      }
       if (!level.ends_with("TRANSITIVE")) break;
+      is_latest = false;
     }
     return true;
   }
@@ -99,7 +115,7 @@ class Model {
     if (subjects[subject].empty()) levels.erase(subject);
     std::map<std::size_t, int> used;
     for (const auto& [name, versions] : subjects) {
-      for (const auto& [number, version] : versions) used[version.type] = ids.at(version.type);
+      for (const auto& [number, version] : versions) used[version.schema] = ids.at(version.schema);
     }
     ids = used;
   }
@@ -109,24 +125,24 @@ class Model {
 
 // Makes one random change in both, and returns the code of the response.
 std::int64_t play_step(RandomStream& random, RestDriver& rest, Model& model, const std::string& subject) {
-  const std::uint64_t kind = random.below(10);
+  const std::uint64_t kind = random.below(12);
   const bool permanent = random.below(2) == 0;
   const std::string query = permanent ? "?permanent=true" : "";
   Reply reply;
   int expected = 200;
-  if (kind < 5) {
-    const std::size_t type = random.below(kTypes.size());
-    reply = rest.add(subject, quote_json(kTypes[type]));
-    expected = model.add(subject, type);
+  if (kind < 6) {
+    const std::size_t schema = random.below(kSchemas.size());
+    reply = rest.add(subject, kSchemas[schema]);
+    expected = model.add(subject, schema);
     if (expected == 200) {
-      REQUIRE(reply.id() == model.ids.at(type));
-      REQUIRE(reply.version() == model.live_version(subject, type));
+      REQUIRE(reply.id() == model.ids.at(schema));
+      REQUIRE(reply.version() == model.live_version(subject, schema));
     }
-  } else if (kind < 7) {
+  } else if (kind < 9) {
     const int number = 1 + static_cast<int>(random.below(4));
     reply = rest.send("DELETE /subjects/" + subject + "/versions/" + std::to_string(number) + query);
     expected = model.remove(subject, number, permanent);
-  } else if (kind < 9) {
+  } else if (kind < 10) {
     reply = rest.send("DELETE /subjects/" + subject + query);
     expected = model.remove_all(subject, permanent);
   } else {
@@ -148,13 +164,14 @@ void compare_contents(RestDriver& rest, Model& model, const std::string& subject
     const auto known = std::find_if(model.ids.begin(), model.ids.end(), has_id);
     const StoredSchema* stored = rest.subjects().schema(id);
     REQUIRE((stored == nullptr ? "" : stored->definition.text) ==
-            (known == model.ids.end() ? "" : quote_json(kTypes[known->first])));
+            (known == model.ids.end() ? "" : kSchemas[known->first]));
   }
   REQUIRE(rest.subjects().record_count() == rest.records().size());
 }
 
 TEST_CASE("the registry follows a model of ids, versions, levels and deletion through restarts") {
   std::map<std::int64_t, int> codes;
+  std::map<std::string, int> rejections_by_older;
   for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
     RandomStream random(seed);
     RestDriver rest;
@@ -166,8 +183,11 @@ TEST_CASE("the registry follows a model of ids, versions, levels and deletion th
       if (random.below(8) == 0) REQUIRE(rest.restart());
       compare_contents(rest, model, subject);
     }
+    for (const auto& [level, count] : model.rejections_by_older) rejections_by_older[level] += count;
   }
   for (const int code : {200, 40401, 40402, 40404, 40405, 40406, 40407, 40901}) CHECK(codes[code] > 0);
+  // Each of the three transitive levels has made a difference.
+  CHECK(rejections_by_older.size() == 3);
 }
 
 }  // namespace
