@@ -20,6 +20,7 @@ constexpr std::array kVerdictNames = {"passed",       "missed",     "redelivered
 constexpr DurationNs kStuckAfter_ns = 3 * kSecond_ns;
 // A test that still reads a topic this long after the fault is waiting for a record.
 constexpr DurationNs kWaitingAfter_ns = 3 * kSecond_ns;
+constexpr DurationNs kLongRebalance_ns = 10 * kSecond_ns;
 constexpr DurationNs kTeardown_ns = 5 * kSecond_ns;
 
 bool contains(const std::string& text, const char* part) {
@@ -202,8 +203,11 @@ class Judge {
       return request.reads() && uses(request, topic) &&
              request.time_ns > hits_.front()->time_ns + kWaitingAfter_ns;
     });
-    if (went_on && (awaited || !test_names_error()))
-      return add(Kind::lost, topic, lack + ", and the producer went on without it.");
+    // The text of the error is known only for a refusal. For other faults each library has its own.
+    const bool told = test_.failed && !awaited && (test_names_error() || !has_fault(FaultKind::refused));
+    if (told)
+      add(Kind::surfaced, topic, lack + ", and the test failed without waiting for it, as after an error.");
+    if (went_on && !told) return add(Kind::lost, topic, lack + ", and the producer went on without it.");
     if (awaited && has_fault(FaultKind::refused) && !test_names_error() && !has_own_process())
       return add(Kind::lost, topic, lack + ", and the test was left waiting for it.");
     unfinished_output_ = lack;
@@ -281,6 +285,10 @@ class Judge {
     if (fatal && !trial_.faults.front().restartable && (unfinished || (notes_.empty() && !redelivered_)))
       return make(Kind::surfaced,
                   "The service gave up at the injected error, and it cannot be started again here.");
+    if (unfinished && waited_for_rebalance()) {
+      return make(Kind::not_judged,
+                  "The test gave up while the group waited for a former member's session to expire.");
+    }
     if (unfinished && idle_time(baseline_, history_) >= kStuckAfter_ns) {
       const std::string what =
           unfinished_output_.empty() ? "input is left in " + *unfinished_inputs_.begin() : unfinished_output_;
@@ -296,6 +304,20 @@ class Judge {
     return unless_allowed(Kind::test_fails, "",
                           redelivered_ ? "The test fails after input was delivered again; no topic shows why."
                                        : "The test fails, and no topic shows why.");
+  }
+
+  // A client that rejoins under a new member id after such a fault has to wait until its old one expires.
+  bool waited_for_rebalance() const {
+    const std::string& api = hits_.front()->api;
+    if (api != "JoinGroup" && api != "SyncGroup" && api != "Heartbeat") return false;
+    const ClientRequest* const end = history_.requests.data() + history_.requests.size();
+    return any_request_after_hit([&](const ClientRequest& join) {
+      if (join.api != "JoinGroup" || join.group != hits_.front()->group) return false;
+      const ClientRequest* const next = std::find_if(
+          &join + 1, end, [&](const ClientRequest& later) { return later.connection == join.connection; });
+      if (next == end) return !join.handled && history_.end_ns - join.time_ns >= kStuckAfter_ns;
+      return next->time_ns - join.time_ns >= kLongRebalance_ns;
+    });
   }
 
   // Each entry needs its own evidence on the wire, so that it cannot hide a bug of the service.

@@ -14,6 +14,11 @@ namespace {
 using Fields = std::map<std::string, std::string>;
 
 constexpr const char* kKey = "key";
+constexpr const char* kSeparators = " ,;|:=@\t\n";
+
+std::string word_field(std::size_t index) {
+  return "word " + std::to_string(index);
+}
 
 void add_json(const json::value& value, const std::string& path, Fields& fields) {
   if (value.is_object()) {
@@ -32,8 +37,8 @@ Fields fields_of(const WrittenRecord& record) {
     add_json(parsed, "value", fields);
     return fields;
   }
-  const std::vector<std::string> words = absl::StrSplit(*record.value, absl::ByAnyChar(" ,;|:=@\t\n"));
-  for (std::size_t i = 0; i < words.size(); ++i) fields["word " + std::to_string(i)] = words[i];
+  const std::vector<std::string> words = absl::StrSplit(*record.value, absl::ByAnyChar(kSeparators));
+  for (std::size_t i = 0; i < words.size(); ++i) fields[word_field(i)] = words[i];
   return fields;
 }
 
@@ -91,6 +96,15 @@ std::string RecordIdentity::quote(const WrittenRecord& record) const {
         members[name.substr(name.find('.') + 1)] = parse_or_null(text);
     }
     value = json::serialize(members);
+  } else {
+    std::string stable_words;
+    for (std::size_t start = 0, word = 0; start <= value.size(); ++word) {
+      const std::size_t end = std::min(value.find_first_of(kSeparators, start), value.size());
+      stable_words += stable_.contains(word_field(word)) ? value.substr(start, end - start) : "*";
+      stable_words += value.substr(end, 1);
+      start = end + 1;
+    }
+    value = std::move(stable_words);
   }
   return (record.value ? shown(value) : "a tombstone") +
          (record.key && has_stable_key() ? " (key " + shown(*record.key) + ")" : "");

@@ -88,6 +88,24 @@ TEST_CASE("a stuck service is reported although the test ends its process on the
   CHECK(run.verdict() == "not-judged");
 }
 
+TEST_CASE("a member that waits for its own former session is not stuck") {
+  Faulty run;
+  run.history.requests.back().api = "SyncGroup";
+  run.request(kService, "JoinGroup", "");
+  run.history.end_ns += 30 * kSecond_ns;
+  CHECK(run.verdict() == "stuck");
+  run.history.requests.back().handled = false;
+  CHECK(run.verdict() == "not-judged");
+}
+
+TEST_CASE("a report shows only the words of a record that do not vary") {
+  WrittenRecord first;
+  WrittenRecord second;
+  first.value = "paid 30 at=1700000001";
+  second.value = "paid 30 at=1700000007";
+  CHECK(RecordIdentity({&first}, {&second}).quote(first) == "'paid 30 at=*'");
+}
+
 TEST_CASE("an aborted read counts against the service only when the service is the reader") {
   Faulty run;
   run.bill(1);
@@ -139,6 +157,9 @@ TEST_CASE("a producer without input may reorder, lose, or tell its caller") {
   CHECK(verdict("1!3", "") == "lost");
   CHECK(verdict("1!3", "UnknownServerException") == "surfaced");
   CHECK(verdict("1!", "") == "surfaced");
+  const Trial other = find_trial({baseline}, "lose response to Produce invoices by rdkafka #2").value();
+  CHECK(judge(baseline, other, publish("1!3"), {true, ""}).kind == VerdictKind::surfaced);
+  CHECK(judge(baseline, other, publish("1!3"), {false, ""}).kind == VerdictKind::lost);
 }
 
 TEST_CASE("three habits give warnings without any fault") {
