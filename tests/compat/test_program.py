@@ -1,8 +1,10 @@
 """No subcommand, flag, route, response field, fault point or scenario field of a release is gone."""
 import re
+import socket
+import struct
 import unittest
 
-from released import gone, serve, wavetank
+from released import TIMEOUT_S, gone, serve, wavetank
 
 # Calls whose responses programs read, in an order that gives each something to describe. The first column is the
 # call's name in surface/responses.txt.
@@ -60,6 +62,15 @@ def scenario_fields(schema):
             yield f"{message}.{match[3]} {match[2]}"
 
 
+def ask_for_metadata(bootstrap, topic):
+    """Sends Metadata v4 with allow_auto_topic_creation and waits for the response."""
+    request = struct.pack(">hhihih", 3, 4, 1, 0, 1, len(topic)) + topic.encode() + b"\x01"
+    host, _, port = bootstrap.split(",")[0].rpartition(":")
+    with socket.create_connection((host, int(port)), TIMEOUT_S) as connection:
+        connection.sendall(struct.pack(">i", len(request)) + request)
+        assert connection.recv(4)
+
+
 class Surface(unittest.TestCase):
     maxDiff = None
 
@@ -92,6 +103,23 @@ class Surface(unittest.TestCase):
 
     def test_scenario_fields(self):
         self.assertEqual(gone("scenario", set(scenario_fields(wavetank("run", "--schema").stdout))), [])
+
+
+class FirstRelease(unittest.TestCase):
+    """What fe2093d offered and the lists of 2d2fec4 lack."""
+
+    def test_auto_create_takes_a_value(self):
+        for flag, expected in [("--auto-create=false", 404), ("--auto-create=true", 200)]:
+            with self.subTest(flag), serve(flag) as cluster:
+                ask_for_metadata(cluster.addresses["kafka"], "fresh")
+                cluster.call("POST", "/v1/advance", {"ms": 1000})
+                self.assertEqual(cluster.call("GET", "/v1/topics/fresh")[0], expected)
+
+    def test_its_fault_points_take_rules(self):
+        with serve() as cluster:
+            for point in ["metadata.session", "kafka.fetch.received", "kafka.fetch.answered", "kafka.produce.answered"]:
+                status, response = cluster.call("POST", "/v1/rules", {"point": point, "action": "observe"})
+                self.assertLess(status, 300, response)
 
 
 if __name__ == "__main__":

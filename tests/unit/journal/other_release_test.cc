@@ -88,6 +88,23 @@ struct Stored {
   cluster::ClusterOptions options;
 };
 
+// The same recording, as if the network had delivered the clients' bytes in pieces of that size.
+JournalReader in_pieces(JournalReader journal, std::size_t piece_bytes) {
+  const auto buffer = std::make_shared<MemorySink::Buffer>();
+  JournalWriter writer(std::make_unique<MemorySink>(buffer), kDefaultJournalLimit_bytes);
+  writer.start(journal.head());
+  for (Entry entry; journal.next(entry);) {
+    while (entry.kind == EntryKind::bytes && entry.payload.size() > piece_bytes) {
+      writer.append(entry, entry.payload.bytes().first(piece_bytes));
+      entry.payload = entry.payload.from(piece_bytes);
+      entry.first_of_batch = false;
+    }
+    writer.append(entry);
+  }
+  writer.flush();
+  return *JournalReader::open(buffer->copy());
+}
+
 std::int64_t committed_offsets(cluster::Cluster& cluster, const std::string& group) {
   std::int64_t sum = 0;
   const auto view = cluster.group(group);
@@ -192,7 +209,8 @@ TEST_CASE("a stored recording survives new listeners and responses that come lat
 
 TEST_CASE("groups commit their offsets although member ids and topic ids are now others") {
   const bool translates = GENERATE(true, false);
-  const Stored stored("2d2fec4", "groups");
+  Stored stored("2d2fec4", "groups");
+  stored.journal = in_pieces(stored.journal, GENERATE(as<std::size_t>(), 3, 50, 1'000'000));
   SimulatedCluster simulated(stored.options);
   for (const Label stream : {"kafka.groups"_label, "controller.topic.ids"_label, "kafka.fetch_session"_label})
     (void)simulated.kernel().random(stream).next();
