@@ -57,6 +57,8 @@ StatusOr<std::string> read_text_file(const std::string& path) {
     text += piece;
   }
   if (!reader.status().ok()) return reader.status();
+  // Otherwise a comment in the first line would swallow the whole file.
+  if (text.find('\n') == std::string::npos) std::ranges::replace(text, '\r', '\n');
   return text;
 }
 

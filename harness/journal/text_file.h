@@ -21,7 +21,7 @@ inline constexpr std::size_t kMostTextFile_bytes = std::size_t{256} << 20;
 
 // All errors here are clauses without the file's name, such as "it is a directory".
 Status open_text_file(const std::string& path, std::ifstream& file);
-// The whole text, with its line ends as they are. A file with a NUL character is rejected.
+// The whole text, in which lines end with LF or CRLF. A file with a NUL character is rejected.
 StatusOr<std::string> read_text_file(const std::string& path);
 
 class TextReader {

@@ -94,6 +94,7 @@ TEST_CASE("a whole file is rejected by its size or its first bytes") {
     return text.ok() ? *text : std::string(message_of(text.status()));
   };
   CHECK(result_of("\xEF\xBB\xBFstep\r\n", 9) == "step\r\n");
+  CHECK(result_of("# a\rstep\r", 9) == "# a\nstep\n");
   CHECK(result_of("step", 100'000'000) == "it is not a text file");
   CHECK(result_of(std::string(100'000, '#'), kMostTextFile_bytes + 1) == "it is larger than 256 MiB");
   CHECK(message_of(read_text_file(WT_BUILD_DIR).status()) == "it is a directory");
