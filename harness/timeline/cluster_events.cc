@@ -130,6 +130,9 @@ void ClusterEvents::compare_metadata() {
   if (!changes.topics.empty() && !faults_only_)
     events_.add(Kind::topic, "controller", joined(changes.topics));
   if (changes.leaders.empty()) return;
+  // Only the first few are named, and those should be the user's partitions.
+  std::stable_partition(changes.leaders.begin(), changes.leaders.end(),
+                        [](const std::string& one) { return !one.starts_with("__"); });
   ++leader_changes_;
   events_.add(Kind::leader, "controller", joined(changes.leaders));
 }

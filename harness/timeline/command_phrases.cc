@@ -74,6 +74,7 @@ constexpr auto kPhrases = std::to_array<Phrase>({
      "[ to the coordinator of {group}][ to the coordinator of {transaction}][{body}]"},
     {"delete_records", "deletes the records of {topic}[-{partition}][ before offset {offset}]"},
     {"run_program", "runs {operations}"},
+    {"registry_request", "send[ {method}] {path} to the registry"},
     {"advance", "advance the clock by {ms} ms"},
     {"judge", "remove all faults, let the clients finish, and check their history"},
     {"partition", "check partition {topic}[-{partition}]"},
@@ -220,7 +221,9 @@ std::string outcome_text(const object& response, const object* of_interest) {
   if (const value* error = response.if_contains("error")) return error_text(*error);
   if (const value* offset = response.if_contains("base_offset")) return "offset " + text_of(*offset);
   if (const value* message = response.if_contains("response")) {
-    return shortened(message->is_string() ? std::string(cluster::view(message->get_string()))
+    const value* const status = response.if_contains("status");
+    return (status == nullptr ? "" : "status " + text_of(*status) + ", ") +
+           shortened(message->is_string() ? std::string(cluster::view(message->get_string()))
                                           : cluster::json::serialize(*message),
                      kMostMessage_bytes);
   }

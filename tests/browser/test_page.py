@@ -1,4 +1,5 @@
 """The page of a running cluster in a real browser: each button does what its line for a test does."""
+import json
 import shlex
 import time
 
@@ -115,13 +116,34 @@ def check_groups_and_transactions(clients_of_tank):
     page.eventually("document.querySelector('#events').innerText.includes('expects no response')")
 
 
+def check_schemas():
+    def register(kind):
+        body = {"schema": json.dumps(kind)}
+        return tank.call("POST", "/v1/commands/registry_request",
+                         {"method": "POST", "path": "/subjects/orders-value/versions", "body": body})
+    assert [register(kind).status for kind in ("int", "string")] == [200, 409]
+    page.eventually("document.querySelector('#subjects').innerText.includes('version 1, id 1')")
+    page.eventually("document.querySelector('#events').innerText.includes('rejects a request for orders-value')")
+    tank.write("orders", b"\0\0\0\0\x01\xfe\x01", partition=2)
+    end = tank.partition("orders", 2).lso
+    page.fill("#filter", "orders-2")
+    page.eventually(f"document.querySelector('#depth .row:not([hidden])').lastChild.innerText === '{end}'")
+    page.click("#depth .row:not([hidden])")
+    click("#chosen button", "Latest records", f'wavetank.records("orders", partition=2, start={max(0, end - 10)})')
+    assert page.text("#records li:last-child .schema") == "AVRO, orders-value version 1, id 1"
+    page.fill("#filter", "")
+    for label, verb, wanted in (("Crash", "crash", "down"), ("Restart", "restart", "running")):
+        click("#registry button", label, f'wavetank.call("POST", "/v1/registry/{verb}")')
+        page.eventually(f"document.querySelector('#registry .status').innerText === '{wanted}'")
+
+
 def check_time_and_story():
     def now_ms():
         return tank.call("GET", "/v1/status").time_ns // 1_000_000
     before_ms = now_ms()
     click(".skip button", "15 min", "wavetank.advance(900)")
     soon(lambda: now_ms() - before_ms >= 900_000)
-    page.eventually("document.querySelector('#now').innerText.startsWith('15:')")
+    page.eventually("parseInt(document.querySelector('#now').innerText) >= 15")
     page.fill("#search", "skips 900 s")
     page.eventually("document.querySelectorAll('#events li').length === 1")
     page.fill("#search", "")
@@ -153,7 +175,8 @@ if __name__ == "__main__":
     with clients.Wavetank(topics=topics) as tank, clients.Clients(tank) as of_tank, Page(tank.control) as page:
         page.eventually("document.querySelectorAll('#brokers li').length === 3")
         for check, arguments in ((check_brokers, ()), (check_partitions, ()), (check_faults, (of_tank,)),
-                                 (check_groups_and_transactions, (of_tank,)), (check_time_and_story, ())):
+                                 (check_groups_and_transactions, (of_tank,)), (check_schemas, ()),
+                                 (check_time_and_story, ())):
             check(*arguments)
             print(f"{check.__name__}: done after {time.monotonic() - began:.1f} s", flush=True)
         assert not page.complaints, page.complaints

@@ -22,8 +22,8 @@ function complain(text) {
   if (text) complain.later = setTimeout(complain, 7000, '');
 }
 
-// One click: the call, and its lines for a test.
-async function act(python, method, path, body) {
+// One click: the call, and its lines for a test. `show` gets the response.
+async function act(python, method, path, body, show) {
   const quoted = word => `'${word.replaceAll("'", "'\\''")}'`;
   const url = location.origin + path;
   const data = body === undefined ? '' : ` -d ${quoted(JSON.stringify(body))}`;
@@ -35,7 +35,8 @@ async function act(python, method, path, body) {
   $('code-hint').hidden = true;
   $('lines').scrollTop = $('lines').scrollHeight;
   try {
-    await call(method, path, body);
+    const response = await call(method, path, body);
+    show?.(response);
     complain('');
   } catch (error) {
     line.classList.add('refused');

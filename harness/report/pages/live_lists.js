@@ -88,6 +88,7 @@ function choose(key) {
 function showChosen() {
   const partition = partitions.find(one => one.key === chosen);
   $('chosen').hidden = !partition;
+  if ($('records').partition !== partition?.key) $('records').replaceChildren();
   const place = shown.indexOf(partition);
   if (place >= 0) $('partitions').setAttribute('aria-activedescendant', `p-${place}`);
   if (!partition) return;
@@ -103,7 +104,33 @@ function showChosen() {
       act(`wavetank.crash_leader(${text(topic)}, ${number})`, 'POST', `/v1/brokers/${leader}/crash`));
   const write = button('Write a record', '', () => act(`wavetank.write(${text(topic)}, "hello", partition=${number})`, 'POST',
       `${topicPath(topic)}/records`, {records: [{value: 'hello', partition: number}]}));
-  $('chosen').replaceChildren(make('strong', {}, chosen), ...moves, ...(crash ? [crash] : []), write);
+  const read = button('Latest records', '', readLatest);
+  $('chosen').replaceChildren(make('strong', {}, chosen), ...moves, ...(crash ? [crash] : []), write, read);
+}
+
+// Reading records is a command that a recording keeps, so it happens only on a click.
+function readLatest() {
+  const mostRecords = 10;
+  const {key, topic, number, log_start: start, lso} = partitions.find(one => one.key === chosen);
+  const from = Math.max(0, start, lso - mostRecords);
+  return act(`wavetank.records(${text(topic)}, partition=${number}, start=${from})`, 'GET',
+      `${topicPath(topic)}/records?partition=${number}&from=${from}&limit=${mostRecords}`, undefined, ({records}) => {
+        $('records').partition = key;
+        $('records').replaceChildren(...(records.length ? records.map(buildRecord) : [make('li.quiet', {}, 'no records')]));
+      });
+}
+
+function buildRecord(record) {
+  const content = part => {
+    if (record[`${part}_base64`] !== undefined) return counted(atob(record[`${part}_base64`]).length, 'byte');
+    return text(record[part]?.slice(0, 200) ?? null);
+  };
+  const schemaText = ({type, subject, version, id}) =>
+      `${type}, ${subject === undefined ? '' : `${subject} `}version ${version}${id === undefined ? '' : `, id ${id}`}`;
+  const schemas = [record.key_schema && `key: ${schemaText(record.key_schema)}`, record.schema && schemaText(record.schema)];
+  return make('li', {}, make('span.quiet', {}, grouped(record.offset)),
+      content('key') !== 'null' && make('code.second', {}, content('key')), make('code', {}, content('value')),
+      make('span.schema.second', {}, schemas.filter(Boolean).join(' · ')));
 }
 
 $('partitions').addEventListener('scroll', showPartitions, {passive: true});
@@ -186,4 +213,31 @@ function showLists() {
     const count = state.counts[name];
     if (count > items.length) $(`${name}-count`).textContent = `the first ${items.length} of ${grouped(count)}`;
   }
+}
+
+// --- the schema registry ---
+
+const mostSubjects = 100;
+
+function buildRegistry(status) {
+  const does = (verb, label, kind) => button(label, kind, () =>
+      act(`wavetank.call("POST", "/v1/registry/${verb}")`, 'POST', `/v1/registry/${verb}`));
+  return make('li', {}, make(`span.status.${status === 'running' ? 'second' : 'warn'}`, {}, status),
+      status === 'down' ? does('restart', 'Restart', 'main') : does('crash', 'Crash', 'harm'),
+      status === 'running' && does('pause', 'Pause'), status === 'paused' && does('resume', 'Resume', 'main'));
+}
+
+function buildSubject({subject, compatibility, versions, ids}) {
+  return make('li', {}, make('strong', {}, subject), make('span.second', {}, `version ${versions.at(-1)}, id ${ids.at(-1)}`),
+      make('span.quiet', {}, `${counted(versions.length, 'version')}, compatibility ${compatibility}`));
+}
+
+function showRegistry() {
+  $('registry-section').hidden = !state.registry;
+  if (!state.registry) return;
+  const {state: status, subjects} = state.registry;
+  keep($('registry'), [status], () => 'registry', buildRegistry);
+  keep($('subjects'), subjects.slice(0, mostSubjects), one => one.subject, buildSubject);
+  $('subjects-count').textContent = subjects.length > mostSubjects ?
+      `the first ${mostSubjects} of ${grouped(subjects.length)} subjects` : counted(subjects.length, 'subject');
 }

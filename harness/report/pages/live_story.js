@@ -112,6 +112,7 @@ async function look() {
   showBrokers();
   showPartitions();
   showLists();
+  showRegistry();
   showEvents(answer.events);
 }
 

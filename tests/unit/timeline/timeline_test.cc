@@ -14,7 +14,8 @@ using namespace std::string_literals;
 using Catch::Contains;
 
 struct Observed {
-  explicit Observed(const TimelineOptions& options = {}) : simulated({}), timeline(simulated, options) {
+  explicit Observed(const TimelineOptions& options = {}, const cluster::ClusterOptions& cluster_options = {})
+      : simulated(cluster_options), timeline(simulated, options) {
     simulated.start_without_listeners();
     pass(kSecond_ns);
   }
@@ -89,6 +90,32 @@ TEST_CASE("no name adds a line to the text below a failed test or reaches the te
   const std::string text = observed.timeline.failure_text();
   CHECK_THAT(text, !Contains("\nFORGED") && !Contains("\x1b"));
   CHECK_THAT(text, Contains(R"(group g\nFORGED\x1b: Stable)") && Contains(R"(of transaction t\nFORGED\x1b)"));
+}
+
+TEST_CASE("what the registry stores, rejects and deletes is listed, and so is its crash") {
+  cluster::ClusterOptions with_registry;
+  with_registry.registry = true;
+  Observed observed({}, with_registry);
+  const auto send = [&observed](const std::string& method, const std::string& path, const std::string& body) {
+    cluster::json::object command{{"do", "registry_request"}, {"method", method}, {"path", path}};
+    if (!body.empty()) command["body"] = body;
+    observed.run(cluster::json::serialize(command));
+  };
+  send("POST", "/subjects/orders-value/versions", R"({"schema":"\"int\""})");
+  send("POST", "/subjects/orders-value/versions", R"({"schema":"\"string\""})");
+  send("PUT", "/config/orders-value", R"({"compatibility":"NONE"})");
+  send("DELETE", "/subjects/orders-value/versions/1", "");
+  send("PUT", "/mode", R"({"mode":"READONLY"})");
+  observed.run(R"({"do":"crash_registry"})");
+  const std::string text = observed.timeline.failure_text();
+  for (const char* const line :
+       {"registers orders-value version 1, schema id 1\n", "rejects a request for orders-value: error 409",
+        "sets the compatibility level of orders-value to NONE\n", "soft-deletes orders-value version 1\n",
+        "sets the global mode to READONLY\n", "is down\n"}) {
+    CHECK_THAT(text, Contains("registry         "s + line));
+  }
+  CHECK_THAT(text,
+             Contains("send PUT /mode to the registry") && Contains("test             crash registry\n"));
 }
 
 TEST_CASE("the oldest events are dropped and counted") {
