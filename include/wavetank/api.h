@@ -113,6 +113,20 @@ struct Nothing {
   }
 };
 
+struct PulsarSchema {
+  // The type of the schema. It is one of NONE, STRING, JSON, PROTOBUF, AVRO, BOOLEAN, INT8, INT16, INT32,
+  // INT64, FLOAT, DOUBLE, DATE, TIME, TIMESTAMP, KEY_VALUE, INSTANT, LOCAL_DATE, LOCAL_TIME, LOCAL_DATE_TIME,
+  // PROTOBUF_NATIVE, AUTO_CONSUME, EXTERNAL. The default is AVRO.
+  std::optional<std::string> type{};
+  // The definition, which primitive types do not have. The default is .
+  std::optional<std::string> definition{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("type", self.type);
+    visit("definition", self.definition);
+  }
+};
+
 struct PulsarProducer {
   // The client's only topic.
   std::string topic{};
@@ -123,12 +137,16 @@ struct PulsarProducer {
   std::optional<std::int64_t> send_timeout_ms{};
   // How long the client tries an operation. The default is 30000.
   std::optional<std::int64_t> operation_timeout_ms{};
+  // The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
+  // read.
+  std::optional<PulsarSchema> schema{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("topic", self.topic);
     visit("access_mode", self.access_mode);
     visit("send_timeout_ms", self.send_timeout_ms);
     visit("operation_timeout_ms", self.operation_timeout_ms);
+    visit("schema", self.schema);
   }
 };
 
@@ -145,6 +163,9 @@ struct PulsarConsumer {
   std::optional<std::int32_t> receiver_queue_size{};
   // How long the client tries an operation. The default is 30000.
   std::optional<std::int64_t> operation_timeout_ms{};
+  // The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
+  // read.
+  std::optional<PulsarSchema> schema{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("topic", self.topic);
@@ -153,6 +174,7 @@ struct PulsarConsumer {
     visit("initial_position", self.initial_position);
     visit("receiver_queue_size", self.receiver_queue_size);
     visit("operation_timeout_ms", self.operation_timeout_ms);
+    visit("schema", self.schema);
   }
 };
 

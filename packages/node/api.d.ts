@@ -63,6 +63,17 @@ export interface KafkaConsumer {
 
 export type Nothing = Record<string, never>;
 
+export interface PulsarSchema {
+  /**
+   * The type of the schema. It is one of NONE, STRING, JSON, PROTOBUF, AVRO, BOOLEAN, INT8, INT16, INT32,
+   * INT64, FLOAT, DOUBLE, DATE, TIME, TIMESTAMP, KEY_VALUE, INSTANT, LOCAL_DATE, LOCAL_TIME, LOCAL_DATE_TIME,
+   * PROTOBUF_NATIVE, AUTO_CONSUME, EXTERNAL. The default is AVRO.
+   */
+  type?: 'NONE' | 'STRING' | 'JSON' | 'PROTOBUF' | 'AVRO' | 'BOOLEAN' | 'INT8' | 'INT16' | 'INT32' | 'INT64' | 'FLOAT' | 'DOUBLE' | 'DATE' | 'TIME' | 'TIMESTAMP' | 'KEY_VALUE' | 'INSTANT' | 'LOCAL_DATE' | 'LOCAL_TIME' | 'LOCAL_DATE_TIME' | 'PROTOBUF_NATIVE' | 'AUTO_CONSUME' | 'EXTERNAL';
+  /** The definition, which primitive types do not have. The default is . */
+  definition?: string;
+}
+
 export interface PulsarProducer {
   /** The client's only topic. */
   topic: string;
@@ -75,6 +86,11 @@ export interface PulsarProducer {
   send_timeout_ms?: number;
   /** How long the client tries an operation. The default is 30000. */
   operation_timeout_ms?: number;
+  /**
+   * The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
+   * read.
+   */
+  schema?: PulsarSchema;
 }
 
 export interface PulsarConsumer {
@@ -92,6 +108,11 @@ export interface PulsarConsumer {
   receiver_queue_size?: number;
   /** How long the client tries an operation. The default is 30000. */
   operation_timeout_ms?: number;
+  /**
+   * The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
+   * read.
+   */
+  schema?: PulsarSchema;
 }
 
 export interface CreateTopicRequest {

@@ -112,6 +112,7 @@ Task<void> Actor::work() {
     } else {
       outcome = co_await perform(next->job.operations.front());
     }
+    if (pulsar_ != nullptr && !outcome.result.ok()) outcome.explanation = pulsar_->explanation();
     next->done(next->job, outcome);
   }
 }

@@ -63,6 +63,7 @@ struct Outcome {
   std::optional<std::int64_t> entry;  // instead, of a Pulsar producer
   std::vector<Received> records;
   std::string response;       // to a request, as JSON
+  std::string explanation;    // It says what is wrong with the schema of a Pulsar client that has failed.
   std::int32_t failures = 0;  // of a program: operations that had to be done anew
 };
 

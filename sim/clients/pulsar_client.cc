@@ -81,6 +81,10 @@ Result pulsar_timeout() {
   return named_failure("Timeout");
 }
 
+Result pulsar_unreadable_message() {
+  return named_failure("SchemaSerializationError");
+}
+
 PulsarClient::PulsarClient(Process& process, Surroundings surroundings, PulsarOptions options)
     : process_(process),
       common_(std::move(options)),
@@ -118,6 +122,7 @@ void PulsarClient::fail(const Result& why) {
 }
 
 Result PulsarClient::obstacle() const {
+  if (failure_.ok() && !explanation_.empty()) return pulsar_unreadable_message();
   for (const auto& link : links_) {
     if (failure_.ok() && !link->refusal.ok()) return link->refusal;
   }
@@ -220,7 +225,10 @@ Task<std::optional<ServerError>> PulsarClient::attend(Link& link) {
   TimeNs deadline_ns = after(common_.operation_timeout_ns);
   for (;;) {
     const Frame frame = co_await link.connection.next(deadline_ns);
-    if (const auto refusal = command_in<pulsar::CommandError>(frame)) co_return refusal->error;
+    if (const auto refusal = command_in<pulsar::CommandError>(frame)) {
+      if (refusal->error == ServerError::incompatible_schema) explanation_ = refusal->message;
+      co_return refusal->error;
+    }
     const auto type = static_cast<CommandType>(frame.type);
     if (frame.type == 0 || type == CommandType::close_producer || type == CommandType::close_consumer) break;
     on_frame(link, frame);

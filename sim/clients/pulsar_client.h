@@ -6,11 +6,13 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/clients/kafka_client.h"
 #include "sim/clients/pulsar_connection.h"
+#include "sim/pulsar/wire/common.h"
 #include "sim/pulsar/wire/server_error.h"
 
 namespace wt::clients {
@@ -19,10 +21,13 @@ struct PulsarOptions {
   std::string name;
   std::string topic;  // as Kafka calls it
   DurationNs operation_timeout_ns = 30 * kSecond_ns;
+  std::optional<pulsar::Schema> schema;
 };
 
 Result pulsar_refusal(pulsar::ServerError error);
 Result pulsar_timeout();
+// A consumer has met a message that its schema cannot read.
+Result pulsar_unreadable_message();
 
 // It must live as long as its process.
 class PulsarClient {
@@ -39,6 +44,8 @@ class PulsarClient {
   const Result& failure() const noexcept { return failure_; }
   // Why it does not get on, where that is no passing trouble: its failure, or somebody else in its place.
   Result obstacle() const;
+  // Says why its schema was rejected, or why it cannot read a message. It is empty otherwise.
+  const std::string& explanation() const noexcept { return explanation_; }
 
  protected:
   struct Link {
@@ -76,6 +83,7 @@ class PulsarClient {
   std::vector<std::unique_ptr<Link>> links_;  // by partition; none until it is known how many there are
   WaitQueue changed_;
   std::uint64_t next_request_ = 1;
+  std::string explanation_;
 
  private:
   Task<void> start();

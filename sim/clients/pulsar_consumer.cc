@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "sim/formats/record_batch.h"
+#include "sim/pulsar/schemas/parsed.h"
+#include "sim/pulsar/schemas/types.h"
 
 namespace wt::clients {
 
@@ -80,6 +82,7 @@ void PulsarConsumer::ask_for_place(Link& link) {
   Part& part = parts_[link.partition];
   clear_queue(link);  // all of it comes again, here or elsewhere
   part.freed = 0;
+  part.awaited_schema.reset();
   if (history_ != nullptr) part.asked = ++history_->last;
   pulsar::CommandSubscribe command;
   command.topic = link.topic;
@@ -87,6 +90,7 @@ void PulsarConsumer::ask_for_place(Link& link) {
   command.sub_type = options_.type;
   command.request_id = next_request_++;
   command.consumer_name = common_.name;
+  command.schema = common_.schema;
   command.initial_position = options_.initial_position;
   command.consumer_epoch = part.epoch;
   link.connection.send(command);
@@ -98,6 +102,8 @@ void PulsarConsumer::on_frame(Link& link, const pulsar::Frame& frame) {
     free_permits(link, options_.receiver_queue_size);
   } else if (const auto message = command_in<pulsar::CommandMessage>(frame)) {
     receive(link, *message, frame.message);
+  } else if (const auto schema = command_in<pulsar::CommandGetSchemaResponse>(frame)) {
+    learn_schema(link, *schema);
   } else if (const auto receipt = command_in<pulsar::CommandAckResponse>(frame)) {
     if (receipt->request_id == awaited_)
       receipt_ = receipt->error ? pulsar_refusal(*receipt->error) : Result();
@@ -113,6 +119,8 @@ void PulsarConsumer::receive(Link& link, const pulsar::CommandMessage& command, 
   const auto entry =
       std::make_shared<Entry>(Entry{command.message_id, metadata.partition_key, link.attempt, part.asked});
   if (metadata.ordering_key) entry->key = std::string(metadata.ordering_key->text());
+  if (common_.schema && metadata.schema_version)
+    entry->schema_version = pulsar::decode_schema_version(*metadata.schema_version);
   entry->id.batch_size = metadata.num_messages_in_batch;
   const std::vector<std::int64_t>& left = command.ack_set;
   std::int32_t permits = left.empty() ? metadata.message_count() : 0;  // that it has cost
@@ -150,6 +158,46 @@ std::size_t PulsarConsumer::clear_queue(const Link& link) {
   });
 }
 
+// --- schemas ---
+
+// Values are not encoded with their schema here, so a message counts as readable if its schema is.
+const Status* PulsarConsumer::readability_of_next() {
+  static const Status kReadable;
+  const Message& next = queue_.front();
+  const std::optional<std::int64_t> version = next.entry->schema_version;
+  if (!version) return &kReadable;
+  if (const auto known = readability_.find(*version); known != readability_.end()) return &known->second;
+  Link& link = *links_[static_cast<std::size_t>(next.record.partition)];
+  if (link.attached && !parts_[link.partition].awaited_schema) {
+    parts_[link.partition].awaited_schema = version;
+    pulsar::CommandGetSchema command;
+    command.request_id = next_request_++;
+    command.topic = link.topic;
+    command.schema_version = pulsar::encode_schema_version(*version);
+    link.connection.send(command);
+  }
+  return nullptr;
+}
+
+void PulsarConsumer::learn_schema(Link& link, const pulsar::CommandGetSchemaResponse& response) {
+  const std::optional<std::int64_t> version =
+      std::exchange(parts_[link.partition].awaited_schema, std::nullopt);
+  if (!version) return;
+  if (!response.schema && response.error != pulsar::ServerError::topic_not_found)
+    return link.connection.close();
+  Status readable = make_status(StatusCode::kNotFound, "The topic has no such version.");
+  if (response.schema) {
+    const StatusOr<pulsar::ParsedSchema> reader = pulsar::parse_schema(*common_.schema);
+    const StatusOr<pulsar::ParsedSchema> writer = pulsar::parse_schema(*response.schema);
+    // The broker has accepted both, so only AUTO_CONSUME does not parse. It reads with the writer's schema.
+    readable = reader.ok() && writer.ok() ? check_readable(*reader, *writer, pulsar::ProtobufCheck::as_avro)
+                                          : ok_status();
+  }
+  readability_[*version] =
+      make_status(readable.code(), "The consumer cannot read a message of schema version " +
+                                       std::to_string(*version) + ". " + std::string(message_of(readable)));
+}
+
 // --- what the application does ---
 
 Received PulsarConsumer::take() {
@@ -174,14 +222,24 @@ Received PulsarConsumer::take() {
 }
 
 Task<Polled> PulsarConsumer::poll(std::size_t count, DurationNs wait_ns) {
+  if (failure().ok()) explanation_.clear();
   const TimeNs deadline_ns = after(wait_ns);
   Polled polled;
   for (bool goes_on = failure().ok(); goes_on;) {
-    while (!queue_.empty() && (count == 0 || polled.records.size() < count)) polled.records.push_back(take());
+    while (!queue_.empty() && (count == 0 || polled.records.size() < count)) {
+      const Status* readable = readability_of_next();
+      if (readable == nullptr) break;
+      if (!readable->ok()) {
+        explanation_ = message_of(*readable);
+        polled.result = pulsar_unreadable_message();
+        co_return polled;
+      }
+      polled.records.push_back(take());
+    }
     if (count != 0 && polled.records.size() == count) co_return polled;
     // A pause says nothing while it is on its way to a broker; where another one has its place, nothing
     // comes.
-    if (count == 0 && failure().ok() && (all_attached() || !obstacle().ok())) {
+    if (count == 0 && queue_.empty() && failure().ok() && (all_attached() || !obstacle().ok())) {
       const bool more = co_await changed_.wait_until(after(kPause_ns), TimerKind::park);
       if (!more || process_.now() >= deadline_ns) co_return polled;
     } else {

@@ -5,11 +5,13 @@
 #pragma once
 
 #include <deque>
+#include <map>
 
 #include "sim/clients/history.h"
 #include "sim/clients/kafka_consumer.h"
 #include "sim/clients/pulsar_client.h"
 #include "sim/pulsar/wire/commands_consume.h"
+#include "sim/pulsar/wire/commands_schema.h"
 
 namespace wt::clients {
 
@@ -36,6 +38,7 @@ class PulsarConsumer final : public PulsarClient {
         self_(self) {}
 
   // Waits for `count` messages and takes no more; 0: takes what comes until there is a pause.
+  // It fails at a message that the consumer's schema cannot read, and never gets past that message.
   Task<Polled> poll(std::size_t count, DurationNs wait_ns);
   // These mean what it holds with one of the values; without any, all that it holds.
   Task<Result> acknowledge(const std::vector<std::string>& values, pulsar::AckType type);
@@ -48,6 +51,8 @@ class PulsarConsumer final : public PulsarClient {
     std::optional<std::string> key;  // by which brokers share entries out
     std::uint64_t attempt = 0;       // of its link
     History::Moment asked = 0;
+    std::optional<std::int64_t> schema_version =
+        std::nullopt;  // It is set only if the consumer has a schema.
   };
   struct Message {
     std::shared_ptr<Entry> entry;
@@ -59,12 +64,16 @@ class PulsarConsumer final : public PulsarClient {
     std::uint32_t freed = 0;    // permits that the broker has not been given yet
     History::Moment asked = 0;  // when it last subscribed
     std::deque<Message> held;
+    std::optional<std::int64_t> awaited_schema;  // The broker has been asked for this version.
   };
 
   void on_partitions(std::size_t count) override { parts_.resize(count); }
   void ask_for_place(Link& link) override;
   void on_frame(Link& link, const pulsar::Frame& frame) override;
   void receive(Link& link, const pulsar::CommandMessage& command, const Slice& message);
+  // Returns whether the next message can be read, or nullptr while the broker is asked for its schema.
+  const Status* readability_of_next();
+  void learn_schema(Link& link, const pulsar::CommandGetSchemaResponse& response);
   void free_permits(Link& link, std::size_t count);
   // How many there were.
   std::size_t clear_queue(const Link& link);
@@ -79,8 +88,9 @@ class PulsarConsumer final : public PulsarClient {
   std::uint32_t self_;
   std::vector<Part> parts_;
   std::deque<Message> queue_;
-  std::uint64_t awaited_ = 0;      // the request of the last acknowledgement
-  std::optional<Result> receipt_;  // of that
+  std::map<std::int64_t, Status> readability_;  // The keys are the schema versions that have been fetched.
+  std::uint64_t awaited_ = 0;                   // the request of the last acknowledgement
+  std::optional<Result> receipt_;               // of that
 };
 
 }  // namespace wt::clients

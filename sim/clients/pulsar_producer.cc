@@ -11,6 +11,7 @@ void PulsarProducer::ask_for_place(Link& link) {
   command.topic = link.topic;
   command.request_id = next_request_++;
   command.producer_name = common_.name;
+  command.schema = common_.schema;
   command.epoch = link.attempt;
   command.producer_access_mode = options_.access_mode;
   command.topic_epoch = parts_[link.partition].topic_epoch;
@@ -28,6 +29,7 @@ void PulsarProducer::on_frame(Link& link, const pulsar::Frame& frame) {
     link.queued = !success->producer_ready;
     if (!link.attached) return;
     part.topic_epoch = success->topic_epoch;
+    if (common_.schema) part.schema_version = success->schema_version;
     // It goes on where a former producer of its name has left off.
     if (part.next_sequence == 0)
       part.next_sequence = static_cast<std::uint64_t>(success->last_sequence_id + 1);
@@ -45,6 +47,7 @@ SliceList PulsarProducer::frames_of(const Outgoing& batch, std::uint64_t sequenc
   metadata.sequence_id = command.sequence_id = sequence;
   metadata.publish_time = static_cast<std::uint64_t>(to_ms(process_.now()));
   metadata.partition_key = batch.key;
+  metadata.schema_version = parts_[static_cast<std::size_t>(batch.partition)].schema_version;
   if (batch.values.size() > 1) {
     metadata.num_messages_in_batch = command.num_messages = static_cast<std::int32_t>(batch.values.size());
     metadata.highest_sequence_id = command.highest_sequence_id = sequence + batch.values.size() - 1;

@@ -30,6 +30,7 @@ class PulsarProducer final : public PulsarClient {
     std::optional<std::uint64_t> topic_epoch;  // under which it had the partition for itself
     std::uint64_t awaited = 0;                 // the sequence id of the last batch
     std::optional<Sent> answer;                // to that
+    std::optional<Slice> schema_version;
   };
 
   void on_partitions(std::size_t count) override { parts_.resize(count); }

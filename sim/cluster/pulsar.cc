@@ -2,6 +2,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/handlers/server.h"
+#include "sim/pulsar/schemas/store.h"
 
 namespace wt::cluster {
 
@@ -28,12 +29,20 @@ void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   if (!options_.ursa) slot.broker->traffic().turn_on();
   auto& loaded = process.emplace<pulsar::Topics>(process, calls_, *slot.broker, topics);
   slot.topics = &loaded;
-  auto& listener = process.emplace<pulsar::PulsarServer>(process, loaded, server);
+  pulsar::SchemaPolicy policy;
+  policy.strategy = pulsar::strategy_from_name(options_.schema_compatibility_strategy);
+  policy.auto_update = options_.schema_auto_update;
+  policy.validation_enforced = options_.schema_validation_enforced;
+  policy.apache_rules = options_.apache_schema_rules;
+  auto& schemas =
+      process.emplace<pulsar::SchemaStore>(process, calls_, topics.metadata, *slot.broker, policy);
+  auto& listener = process.emplace<pulsar::PulsarServer>(process, loaded, schemas, server);
   streams_.listen(slot.node, process, listener, Service::pulsar);
   pulsar::AdminOptions admin;
   admin.tls = server.tls;
-  auto& handler = process.emplace<pulsar::Admin>(process, loaded, *slot.peers, admin);
-  auto& web = process.emplace<HttpServer>(process, streams_, handler, HttpServerOptions());
+  auto& handler = process.emplace<pulsar::Admin>(process, loaded, schemas, *slot.peers, admin);
+  HttpHandler& routes = with_registry_routes(slot, process, handler);
+  auto& web = process.emplace<HttpServer>(process, streams_, routes, HttpServerOptions());
   streams_.listen(slot.node, process, web, kHttpService);
 }
 

@@ -634,6 +634,16 @@ type KafkaConsumer struct {
 
 type Nothing struct{}
 
+type PulsarSchema struct {
+	// The type of the schema. It is one of NONE, STRING, JSON, PROTOBUF, AVRO, BOOLEAN, INT8, INT16, INT32,
+	// INT64, FLOAT, DOUBLE, DATE, TIME, TIMESTAMP, KEY_VALUE, INSTANT, LOCAL_DATE, LOCAL_TIME, LOCAL_DATE_TIME,
+	// PROTOBUF_NATIVE, AUTO_CONSUME, EXTERNAL. The default is AVRO.
+	Type *string `json:"type,omitempty"`
+
+	// The definition, which primitive types do not have. The default is .
+	Definition *string `json:"definition,omitempty"`
+}
+
 type PulsarProducer struct {
 	// The client's only topic.
 	Topic string `json:"topic"`
@@ -647,6 +657,10 @@ type PulsarProducer struct {
 
 	// How long the client tries an operation. The default is 30000.
 	OperationTimeoutMs *int64 `json:"operation_timeout_ms,omitempty"`
+
+	// The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
+	// read.
+	Schema *PulsarSchema `json:"schema,omitempty"`
 }
 
 type PulsarConsumer struct {
@@ -667,6 +681,10 @@ type PulsarConsumer struct {
 
 	// How long the client tries an operation. The default is 30000.
 	OperationTimeoutMs *int64 `json:"operation_timeout_ms,omitempty"`
+
+	// The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
+	// read.
+	Schema *PulsarSchema `json:"schema,omitempty"`
 }
 
 type CreateTopicRequest struct {

@@ -72,6 +72,15 @@ class Nothing(TypedDict):
     pass
 
 
+class PulsarSchema(TypedDict, total=False):
+    # The type of the schema. It is one of NONE, STRING, JSON, PROTOBUF, AVRO, BOOLEAN, INT8, INT16, INT32,
+    # INT64, FLOAT, DOUBLE, DATE, TIME, TIMESTAMP, KEY_VALUE, INSTANT, LOCAL_DATE, LOCAL_TIME,
+    # LOCAL_DATE_TIME, PROTOBUF_NATIVE, AUTO_CONSUME, EXTERNAL. The default is AVRO.
+    type: str
+    # The definition, which primitive types do not have. The default is .
+    definition: str
+
+
 class _PulsarProducerRequired(TypedDict):
     # The client's only topic.
     topic: str
@@ -85,6 +94,9 @@ class PulsarProducer(_PulsarProducerRequired, total=False):
     send_timeout_ms: int
     # How long the client tries an operation. The default is 30000.
     operation_timeout_ms: int
+    # The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
+    # read.
+    schema: PulsarSchema
 
 
 class _PulsarConsumerRequired(TypedDict):
@@ -103,6 +115,9 @@ class PulsarConsumer(_PulsarConsumerRequired, total=False):
     receiver_queue_size: int
     # How long the client tries an operation. The default is 30000.
     operation_timeout_ms: int
+    # The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
+    # read.
+    schema: PulsarSchema
 
 
 class TopicSummary(TypedDict):

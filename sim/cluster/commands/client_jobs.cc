@@ -23,10 +23,12 @@ Failure no_client(const std::string& name) {
   return not_found("There is no client '" + name + "'.");
 }
 
-Failure client_failure(const clients::Job& job, const clients::Result& result) {
+Failure client_failure(const clients::Job& job, const clients::Outcome& outcome) {
+  const clients::Result& result = outcome.result;
   const std::string_view code =
       result.pulsar_error.empty() ? kafka::error_name(result.error) : result.pulsar_error;
-  return {std::string(code), failure_message(job, result)};
+  return {std::string(code),
+          outcome.explanation.empty() ? failure_message(job, result) : outcome.explanation};
 }
 
 // A short name that Kafka does not allow is known by its full name.

@@ -22,7 +22,7 @@ struct ClientRequest {
 
 Failure no_client(const std::string& name);
 // Returns the failure of a job, whose code is the name of the protocol's error.
-Failure client_failure(const clients::Job& job, const clients::Result& result);
+Failure client_failure(const clients::Job& job, const clients::Outcome& outcome);
 // Returns the name by which the brokers know a Pulsar client's topic.
 std::string broker_topic_name(const std::string& topic);
 
@@ -34,8 +34,7 @@ Result<Response> run_job(const Context& context, const std::string& client, clie
   const Pending<Response> pending(context);
   context.clients.submit(client, pending.id(), std::move(job),
                          [pending](const clients::Job& done, const clients::Outcome& outcome) {
-                           if (!outcome.result.ok())
-                             return pending.finish(client_failure(done, outcome.result));
+                           if (!outcome.result.ok()) return pending.finish(client_failure(done, outcome));
                            Response response;
                            if constexpr (requires(Response any) { any.take(outcome); })
                              response.take(outcome);

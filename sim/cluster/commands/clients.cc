@@ -2,6 +2,7 @@
 #include "sim/cluster/commands/client_jobs.h"
 #include "sim/cluster/commands/states.h"
 #include "sim/controller/names.h"
+#include "sim/pulsar/schemas/types.h"
 
 namespace wt::cluster::commands {
 namespace {
@@ -91,14 +92,29 @@ struct KafkaConsumerSettings {
   }
 };
 
+struct PulsarSchemaSettings {
+  std::string type = "AVRO";
+  std::string definition;
+
+  void describe(Table& table) {
+    table.name("PulsarSchema");
+    table.field("type", type, "The type of the schema.").one_of(pulsar::schema_type_names());
+    table.field("definition", definition, "The definition, which primitive types do not have.");
+  }
+};
+
 struct PulsarSettings {
   std::string topic;
   std::int64_t operation_timeout_ms = 30'000;
+  std::optional<PulsarSchemaSettings> schema;
 
   void describe_topic(Table& table) { table.field("topic", topic, "The client's only topic.").required(); }
   void describe_rest(Table& table) {
     table.field("operation_timeout_ms", operation_timeout_ms, "How long the client tries an operation.")
         .between(0, kMaxClientTimeout_ms);
+    table.field("schema", schema,
+                "The client's schema. Values stay plain text, but a consumer fails at a message whose schema "
+                "it cannot read.");
   }
 
   clients::PulsarOptions common_options(const std::string& name) const {
@@ -106,6 +122,7 @@ struct PulsarSettings {
     out.name = name;
     out.topic = broker_topic_name(topic);
     out.operation_timeout_ns = from_ms(operation_timeout_ms);
+    if (schema) out.schema = pulsar::make_schema(schema->type, schema->definition).value();
     return out;
   }
 };

@@ -85,7 +85,7 @@ struct RecordPage {
 };
 
 struct ReadPart : LeaderPart {
-  const Cluster* cluster = nullptr;
+  Cluster* cluster = nullptr;
   std::shared_ptr<const ReadRecordsRequest> request;
   std::vector<StoredRecord> records;
   std::size_t read_bytes = 0;
@@ -146,6 +146,10 @@ void take_records(const formats::Entry& entry, std::int64_t from, ReadPart& part
   if (!header.ok()) return;
   const auto content = formats::BatchRecords::open(batch, *header, kMaxOpenedBatch_bytes);
   if (!content.ok()) return;
+  const std::optional<RecordSchema> of_pulsar =
+      pulsar_schema(*part.cluster, part.partition->identity().topic, entry);
+  // The value of any other Pulsar schema could look like the registry's framing by chance.
+  const bool may_be_framed = !of_pulsar || of_pulsar->type == "EXTERNAL";
   formats::RecordReader reader(*header, content->bytes());
   formats::RecordView record;
   while (reader.next(record) && !part.is_full()) {
@@ -153,7 +157,9 @@ void take_records(const formats::Entry& entry, std::int64_t from, ReadPart& part
     if (offset < from) continue;
     part.read_bytes += record.size_bytes;
     StoredRecord& stored = part.records.emplace_back(stored_record(part.index, offset, record));
-    stored.schema = registry_schema(*part.cluster, part.request->topic, "value", record.value, record);
+    if (may_be_framed)
+      stored.schema = registry_schema(*part.cluster, part.request->topic, "value", record.value, record);
+    if (!stored.schema) stored.schema = of_pulsar;
     stored.key_schema = registry_schema(*part.cluster, part.request->topic, "key", record.key, record);
   }
 }

@@ -1,6 +1,7 @@
 #include "sim/cluster/commands/record_schema.h"
 
 #include "absl/strings/escaping.h"
+#include "sim/pulsar/schemas/inspect.h"
 #include "sim/registry/subjects.h"
 
 namespace wt::cluster::commands {
@@ -56,6 +57,17 @@ std::optional<RecordSchema> registry_schema(const Cluster& cluster, const std::s
   }
   return RecordSchema{"kafka", std::string(registry::type_name(stored->definition.type)), use->version,
                       id->second, use->subject};
+}
+
+std::optional<RecordSchema> pulsar_schema(Cluster& cluster, const std::string& topic,
+                                          const formats::Entry& entry) {
+  if (entry.header.kind != formats::PayloadKind::kPulsarEntry) return std::nullopt;
+  const StatusOr<formats::PulsarPayload> message = formats::read_pulsar_payload(entry.payload);
+  if (!message.ok()) return std::nullopt;
+  const std::optional<pulsar::MessageSchema> found = pulsar::schema_of_message(
+      cluster.metadata_store(), cluster.options().cluster_id, topic, message->metadata);
+  if (!found || found->type.empty()) return std::nullopt;
+  return RecordSchema{"pulsar", std::string(found->type), found->version, std::nullopt, std::nullopt};
 }
 
 }  // namespace wt::cluster::commands

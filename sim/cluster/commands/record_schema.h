@@ -2,6 +2,7 @@
 #pragma once
 
 #include "sim/cluster/commands/command.h"
+#include "sim/formats/entry.h"
 #include "sim/formats/record_batch.h"
 
 namespace wt::cluster::commands {
@@ -21,5 +22,9 @@ std::optional<RecordSchema> registry_schema(const Cluster& cluster, const std::s
                                             const std::string& part,
                                             const std::optional<std::span<const std::uint8_t>>& data,
                                             const formats::RecordView& record);
+
+// Returns the Pulsar schema of all records of an entry, if the entry names a version that its topic has.
+std::optional<RecordSchema> pulsar_schema(Cluster& cluster, const std::string& topic,
+                                          const formats::Entry& entry);
 
 }  // namespace wt::cluster::commands

@@ -71,8 +71,9 @@ http::Response refuse(const Refusal& refusal) {
   return refuse(status_of(refusal.error), refusal.message);
 }
 
-Admin::Admin(Process& process, Topics& topics, broker::Peers& peers, const AdminOptions& options)
-    : process_(process), topics_(topics), peers_(peers), options_(options) {
+Admin::Admin(Process& process, Topics& topics, SchemaStore& schemas, broker::Peers& peers,
+             const AdminOptions& options)
+    : process_(process), topics_(topics), schemas_(schemas), peers_(peers), options_(options) {
   peers_.serve<ForwardedRequest>(*this);
   peers_.serve<AskStats>(*this);
 }

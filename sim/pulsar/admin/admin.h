@@ -19,6 +19,8 @@
 
 namespace wt::pulsar {
 
+class SchemaStore;
+
 struct AdminOptions {
   bool tls = false;  // clients reach the brokers by https://
   std::string version = "4.2.4";
@@ -46,7 +48,8 @@ class Admin final : public ProcessPart,
                     public broker::PeerService<ForwardedRequest>,
                     public broker::PeerService<AskStats> {
  public:
-  Admin(Process& process, Topics& topics, broker::Peers& peers, const AdminOptions& options);
+  Admin(Process& process, Topics& topics, SchemaStore& schemas, broker::Peers& peers,
+        const AdminOptions& options);
 
   Task<std::optional<http::Response>> answer(const http::Request& request) override;
   Task<ForwardedRequest::Response> answer(const ForwardedRequest& forwarded) override;
@@ -55,6 +58,7 @@ class Admin final : public ProcessPart,
   // --- for the functions of the routes ---
   Process& process() noexcept { return process_; }
   Topics& topics() noexcept { return topics_; }
+  SchemaStore& schemas() noexcept { return schemas_; }
   broker::Broker& broker() noexcept { return topics_.broker(); }
   const controller::MetadataImage& image() { return broker().image(); }
   const AdminOptions& options() const noexcept { return options_; }
@@ -99,6 +103,7 @@ class Admin final : public ProcessPart,
 
   Process& process_;
   Topics& topics_;
+  SchemaStore& schemas_;
   broker::Peers& peers_;
   AdminOptions options_;
 };

@@ -3,6 +3,7 @@
 #include "sim/pulsar/policies/policies.h"
 
 #include "sim/pulsar/admin/admin.h"
+#include "sim/pulsar/schemas/store.h"
 
 namespace wt::pulsar {
 namespace {
@@ -74,6 +75,17 @@ Taken take(const PolicyRow& row, std::string_view name, const std::string& body)
   return taken;
 }
 
+// Returns the value that holds for a policy about schemas, which also depends on the brokers' options.
+// Returns nothing for other policies.
+std::optional<std::string> applied_to_schemas(const SchemaPolicy& policy, std::string_view name) {
+  JsonWriter out;
+  if (name == "schemaCompatibilityStrategy")
+    return out.value(strategy_name(policy.effective_strategy())).take();
+  if (name == "schemaValidationEnforced") return out.value(policy.validation_enforced).take();
+  if (name == "isAllowAutoUpdateSchema") return out.value(policy.auto_update).take();
+  return std::nullopt;
+}
+
 // --- namespaces ---
 
 Task<http::Response> write_of_namespace(Admin& admin, const Call& call, std::string key,
@@ -96,6 +108,12 @@ Task<http::Response> get_of_namespace(Admin& admin, const Call& call) {
     co_return json_reply(describe_members(*policies, std::string(kQuotaPolicy)));
   const PolicyRow* row = find_namespace_policy(call["p"]);
   if (row == nullptr) co_return no_such_policy();
+  if (call["p"] == "isAllowAutoUpdateSchema" ||
+      (call["p"] == "schemaValidationEnforced" && call.flag("applied"))) {
+    const SchemaPolicy policy =
+        namespace_schema_policy(admin.image(), call.name_space(), admin.schemas().broker_policy());
+    co_return json_reply(applied_to_schemas(policy, call["p"]).value());
+  }
   const auto found = policies->find(row->name_space);
   const bool is_204 = row->unset_is_204 && row->topic.empty();
   co_return answer_value(found == policies->end() ? nullptr : &found->second, row->unset, is_204);
@@ -250,7 +268,8 @@ Task<http::Response> get_of_topic(Admin& admin, const Call& call) {
   const PolicyRow* row = find_topic_policy(call["p"]);
   if (row == nullptr) co_return no_such_policy();
   if (call.flag("applied")) {
-    const std::string value = policy_of(admin.image(), *topic, call["p"]);
+    const std::string value = applied_to_schemas(admin.schemas().policy(topic->name), call["p"])
+                                  .value_or(policy_of(admin.image(), *topic, call["p"]));
     co_return answer_value(value.empty() ? nullptr : &value, "", row->unset_is_204);
   }
   // The only one that a topic has always.

@@ -7,11 +7,8 @@ namespace {
 Task<http::Response> no_transactions(Admin&, const Call&) {
   co_return refuse(503, "This Broker is not configured with transactionCoordinatorEnabled=true.");
 }
-Task<http::Response> no_schema(Admin&, const Call&) {
-  co_return refuse(404, "Schema not found");
-}
-Task<http::Response> no_schemas(Admin&, const Call&) {
-  co_return json_reply(R"({"getSchemaResponses":[]})");
+Task<http::Response> no_schema_ledgers(Admin&, const Call&) {
+  co_return refuse(405, "Wavetank keeps schemas in the metadata store, so they have no ledgers");
 }
 
 Task<http::Response> never_compacted(Admin& admin, const Call& call) {
@@ -21,7 +18,7 @@ Task<http::Response> never_compacted(Admin& admin, const Call& call) {
 }
 
 Task<http::Response> not_built(Admin&, const Call&) {
-  co_return refuse(405, "Wavetank has no schemas and no compaction by Pulsar's means yet");
+  co_return refuse(405, "Wavetank has no compaction by Pulsar's means yet");
 }
 
 constexpr Route kSwitchedOffRoutes[] = {
@@ -33,11 +30,7 @@ constexpr Route kSwitchedOffRoutes[] = {
     {"GET", "admin/v3/transactions/transactionInBufferStats/*t/*n/*x/*m/*l", &no_transactions},
     {"GET", "admin/v3/transactions/transactionInPendingAckStats/*t/*n/*x/*s/*m/*l", &no_transactions},
     {"POST", "admin/v3/transactions/abortTransaction/*m/*l", &no_transactions},
-    {"GET", "admin/v2/schemas/*t/*n/*x/schema", &no_schema, Partitions::itself, {}, Audience::clients},
-    {"GET", "admin/v2/schemas/*t/*n/*x/schema/*v", &no_schema, Partitions::itself, {}, Audience::clients},
-    {"GET", "admin/v2/schemas/*t/*n/*x/schemas", &no_schemas},
-    {"POST", "admin/v2/schemas/*t/*n/*x/*what", &not_built},
-    {"DELETE", "admin/v2/schemas/*t/*n/*x/schema", &not_built},
+    {"GET", "admin/v2/schemas/*t/*n/*x/metadata", &no_schema_ledgers},
     {"GET", "admin/v2/persistent/*t/*n/*x/compaction", &never_compacted, Partitions::not_found},
     {"PUT", "admin/v2/persistent/*t/*n/*x/compaction", &not_built},
 };

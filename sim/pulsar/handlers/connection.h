@@ -94,8 +94,24 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
   bool on_get_topics(const Frame& frame);
   bool on_watch_topics(const Frame& frame);
   bool on_watch_topics_close(const Frame& frame);
+
+  // schema.cc
+  using VersionOrRefusal = std::variant<Slice, Refusal>;
+  // Such a schema ends the connection, as it does on a real broker.
+  static bool has_unknown_type(const std::optional<Schema>& schema);
+  bool enforces_schemas(const Topic& topic) const;
+  // `schema` is null for a producer without one, whose version is empty.
+  Task<VersionOrRefusal> admit_producer_schema(TopicPtr topic, const Schema* schema,
+                                               std::string producer_name);
+  Task<std::optional<Refusal>> admit_consumer_schema(TopicPtr topic,
+                                                     std::shared_ptr<const CommandSubscribe> command);
+  // Counts the request in `schema_requests_`, unless it returns a refusal.
+  std::optional<Refusal> begin_schema_request(std::string_view topic, bool is_authorized);
   bool on_get_schema(const Frame& frame);
+  Task<void> get_schema(std::shared_ptr<Connection> self, std::shared_ptr<const CommandGetSchema> command);
   bool on_get_or_create_schema(const Frame& frame);
+  Task<void> get_or_create_schema(std::shared_ptr<Connection> self,
+                                  std::shared_ptr<const CommandGetOrCreateSchema> command);
 
   // producer.cc
   bool on_producer(const Frame& frame);
@@ -149,7 +165,8 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
   std::string role_;
   std::map<std::uint64_t, Publisher> publishers_;
   std::map<std::uint64_t, Receiver> receivers_;
-  TopicPtr full_topic_;  // that the last message found without room
+  std::size_t schema_requests_ = 0;  // So many have no response yet.
+  TopicPtr full_topic_;              // that the last message found without room
 
   bool draining_ = false;
   WaitQueue drained_;

@@ -45,7 +45,7 @@ void Connection::drop_consumer(std::uint64_t id) {
 
 bool Connection::on_subscribe(const Frame& frame) {
   StatusOr<CommandSubscribe> command = protobuf::decode<CommandSubscribe>(frame.command);
-  if (!command.ok()) return false;
+  if (!command.ok() || has_unknown_type(command->schema)) return false;
   const std::uint64_t request_id = command->request_id;
   const auto known = receivers_.find(command->consumer_id);
   const std::string_view problem = subscription_name_problem(command->subscription);
@@ -114,6 +114,8 @@ Task<std::optional<Refusal>> Connection::subscribe(TopicPtr topic,
                                                    std::uint64_t key) {
   co_await topic->check_ownership();
   std::optional<Refusal> early = topic->refuse_consumer(*command);
+  const bool is_auto_consume = command->schema && command->schema->type == SchemaType::auto_consume;
+  if (!early && command->schema && !is_auto_consume) early = co_await admit_consumer_schema(topic, command);
   if (early) co_return std::move(*early);
   std::shared_ptr<Subscription> subscription = topic->find(command->subscription);
   if (subscription == nullptr) {
@@ -147,6 +149,7 @@ Task<std::optional<Refusal>> Connection::subscribe(TopicPtr topic,
   consumer->metadata = command->metadata;
   consumer->key_shared = command->key_shared_meta;
   consumer->epoch = command->consumer_epoch;
+  consumer->is_auto_consume = is_auto_consume;
   // Others may have come, and a grant may have gone, while the record was written.
   std::optional<Refusal> refusal = topic->refuse_consumer(*command);
   if (!may_consume(command->topic, command->subscription)) refusal = not_authorized();

@@ -1,4 +1,4 @@
-// Where topics are, which there are, and what schemas they have.
+// Where topics are, and which there are.
 #include "sim/controller/names.h"
 #include "sim/formats/protobuf.h"
 #include "sim/pulsar/handlers/connection.h"
@@ -150,35 +150,6 @@ bool Connection::on_watch_topics_close(const Frame& frame) {
   if (!command.ok()) return false;
   server_.watches().remove(*this, command->watcher_id);
   answer_success(command->request_id);
-  return true;
-}
-
-// --- schemas: answered as by a broker that keeps none ---
-
-bool Connection::on_get_schema(const Frame& frame) {
-  const StatusOr<CommandGetSchema> command = protobuf::decode<CommandGetSchema>(frame.command);
-  if (!command.ok()) return false;
-  CommandGetSchemaResponse response;
-  response.request_id = command->request_id;
-  response.error = ServerError::topic_not_found;
-  response.message = "Topic not found or no-schema " + command->topic;
-  answer(response);
-  return true;
-}
-
-bool Connection::on_get_or_create_schema(const Frame& frame) {
-  const StatusOr<CommandGetOrCreateSchema> command =
-      protobuf::decode<CommandGetOrCreateSchema>(frame.command);
-  if (!command.ok()) return false;
-  CommandGetOrCreateSchemaResponse response;
-  response.request_id = command->request_id;
-  if (find_topic(server_.broker().image(), command->topic).standing == TopicStanding::absent) {
-    response.error = ServerError::topic_not_found;
-    response.message = "Topic not found " + command->topic;
-  } else {
-    response.schema_version.emplace();
-  }
-  answer(response);
   return true;
 }
 

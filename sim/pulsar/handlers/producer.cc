@@ -15,7 +15,7 @@ bool Connection::is_pending(const Publisher& publisher) {
 
 bool Connection::on_producer(const Frame& frame) {
   StatusOr<CommandProducer> command = protobuf::decode<CommandProducer>(frame.command);
-  if (!command.ok()) return false;
+  if (!command.ok() || has_unknown_type(command->schema)) return false;
   const auto known = publishers_.find(command->producer_id);
   if (known != publishers_.end() && is_pending(known->second)) {
     answer_error(command->request_id,
@@ -31,7 +31,7 @@ bool Connection::on_producer(const Frame& frame) {
     again.request_id = command->request_id;
     again.producer_name = known->second.producer->name;
     again.last_sequence_id = known->second.topic->last_sequence(again.producer_name);
-    again.schema_version.emplace();
+    again.schema_version = known->second.producer->schema_version;
     answer(again);
     return true;
   }
@@ -63,7 +63,7 @@ bool Connection::on_producer(const Frame& frame) {
 // Producers may name a subscription that is to get all they send, also before its first consumer comes.
 Task<bool> Connection::prepare_subscription(TopicPtr topic, std::shared_ptr<const CommandProducer> command) {
   const std::string name = command->initial_subscription_name.value_or("");
-  if (!name.empty() && topic->find(name) == nullptr) {
+  if (!name.empty() && topic->is_open() && topic->find(name) == nullptr) {
     const std::int64_t start = topic->start_ordinal(InitialPosition::earliest);
     const std::shared_ptr<Subscription> created = topic->create_durable(name, start, {});
     const bool durable = co_await topic->hold(created);
@@ -75,10 +75,22 @@ Task<bool> Connection::prepare_subscription(TopicPtr topic, std::shared_ptr<cons
 Task<void> Connection::open_producer([[maybe_unused]] std::shared_ptr<Connection> self,
                                      std::shared_ptr<const CommandProducer> command, std::uint64_t key) {
   TopicOrRefusal opened = co_await server_.topics().open(command->topic, true);
+  Slice schema_version;
   if (const TopicPtr* topic = std::get_if<TopicPtr>(&opened)) {
     const TopicPtr kept = *topic;
     std::optional<Refusal> refusal = co_await kept->refuse_producer(command);
     if (!refusal) refusal = judge_format(*kept);
+    if (!refusal && (command->schema || enforces_schemas(*kept))) {
+      const Schema* schema = command->schema ? &*command->schema : nullptr;
+      const VersionOrRefusal admitted =
+          co_await admit_producer_schema(kept, schema, command->producer_name.value_or(""));
+      if (const Refusal* rejected = std::get_if<Refusal>(&admitted)) {
+        refusal = *rejected;
+      } else {
+        schema_version = std::get<Slice>(admitted);
+        refusal = co_await kept->refuse_producer(command);  // Other producers may have come meanwhile.
+      }
+    }
     if (!refusal) {
       const bool ready = co_await prepare_subscription(kept, command);
       if (!ready) refusal = Refusal{ServerError::service_not_ready, "The topic has moved to another broker"};
@@ -112,6 +124,7 @@ Task<void> Connection::open_producer([[maybe_unused]] std::shared_ptr<Connection
   producer.since_ns = process_.now();
   producer.mode = command->producer_access_mode;
   producer.metadata = command->metadata;
+  producer.schema_version = std::move(schema_version);
   producer.name = command->producer_name ? *command->producer_name : server_.new_name();
   publisher.topic->add_producer(publisher.producer, *command);
 }

@@ -9,6 +9,8 @@
 
 namespace wt::pulsar {
 
+class SchemaStore;
+
 struct ServerOptions {
   std::string server_version = "4.2.4";
   std::int32_t max_message_bytes = 5 * 1024 * 1024;
@@ -21,13 +23,18 @@ struct ServerOptions {
 
 class PulsarServer final : public ProcessPart, public Acceptor {
  public:
-  PulsarServer(Process& process, Topics& topics, const ServerOptions& options)
-      : process_(process), topics_(topics), watches_(topics.broker().follower()), options_(options) {}
+  PulsarServer(Process& process, Topics& topics, SchemaStore& schemas, const ServerOptions& options)
+      : process_(process),
+        topics_(topics),
+        schemas_(schemas),
+        watches_(topics.broker().follower()),
+        options_(options) {}
 
   void on_accept(ByteStream stream) override;
 
   Process& process() noexcept { return process_; }
   Topics& topics() noexcept { return topics_; }
+  SchemaStore& schemas() noexcept { return schemas_; }
   TopicWatches& watches() noexcept { return watches_; }
   broker::Broker& broker() noexcept { return topics_.broker(); }
   const ServerOptions& options() const noexcept { return options_; }
@@ -40,6 +47,7 @@ class PulsarServer final : public ProcessPart, public Acceptor {
  private:
   Process& process_;
   Topics& topics_;
+  SchemaStore& schemas_;
   TopicWatches watches_;
   ServerOptions options_;
   std::size_t connections_ = 0;

@@ -38,7 +38,7 @@ void Topic::confirm(Producer& producer, std::uint64_t request_id, std::optional<
   answer.request_id = request_id;
   answer.producer_name = producer.name;
   answer.last_sequence_id = last_sequence(producer.name);
-  answer.schema_version.emplace();  // Java clients up to 3.0 cannot do without it
+  answer.schema_version = producer.schema_version;  // Java clients up to 3.0 need it even if it is empty.
   answer.topic_epoch = topic_epoch;
   answer.producer_ready = is_ready;
   send_command(*link, answer);

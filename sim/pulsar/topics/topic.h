@@ -38,6 +38,8 @@ struct Producer {
   bool fenced = false;           // by another one; whoever sends all the same has to connect anew
   std::size_t unanswered = 0;    // messages on their way into the log
 
+  Slice schema_version;  // It is empty for a producer without a schema.
+
   // For administrators.
   TimeNs since_ns = 0;
   AccessMode mode = AccessMode::shared;

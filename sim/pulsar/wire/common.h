@@ -28,6 +28,7 @@ struct MessageId {
   WT_HAS_TABLE;
 };
 
+// The numbers 5 to 14 and 16 to 19 are primitive types, which sim/pulsar/schemas/types.h knows by name.
 enum class SchemaType : std::int32_t {
   none = 0,
   string = 1,
@@ -37,6 +38,7 @@ enum class SchemaType : std::int32_t {
   key_value = 15,
   protobuf_native = 20,
   auto_consume = 21,
+  external = 22,
 };
 
 struct Schema {

@@ -1,11 +1,13 @@
 """Plays rows.txt against an admin interface: each request, and what a real Pulsar 4.2.4 has answered.
 
 A row is a request ("PUT tenants/t1 < body", from /admin/v2/ on) and, indented, the status and the body of the answer;
-"…" stands for any body. Lists of texts are compared without their order."""
+"…" stands for any body, and "timestamp":0 for any time.
+Lists of texts are compared without their order."""
 
 import http.client
 import json
 import os
+import re
 from urllib.parse import urlsplit
 
 ROWS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "rows.txt")
@@ -39,6 +41,8 @@ def ask(url, request, hops=3):
 
 
 def same(body, wanted):
+    if '"timestamp":0' in wanted:
+        body = re.sub(r'"timestamp":[1-9]\d*', '"timestamp":0', body)
     if wanted == "…" or body == wanted:
         return True
     try:

@@ -1,4 +1,4 @@
-// Lists of topics, patterns, and clients that are told of changes; schemas, of which there are none.
+// Lists of topics, patterns, and clients that are told of changes; a topic without a schema.
 #include <catch2/catch.hpp>
 
 #include "sim/pulsar/topics/topic_list.h"
@@ -91,7 +91,7 @@ TEST_CASE("a client is told of topics that come and go, until it has enough") {
   CHECK(sim.hear<CommandError>(client)->error == ServerError::not_allowed);
 }
 
-TEST_CASE("no topic has a schema, and a message that brings one is taken as it is") {
+TEST_CASE("a topic has no schema at first, and a message without one gets an empty version") {
   PulsarSim sim;
   auto client = sim.client(1);
   CommandGetSchema ask;

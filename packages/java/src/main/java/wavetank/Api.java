@@ -631,6 +631,27 @@ public final class Api {
     }
   }
 
+  public static final class PulsarSchema extends ApiObject {
+    public PulsarSchema() {
+    }
+
+    /**
+     * The type of the schema. It is one of NONE, STRING, JSON, PROTOBUF, AVRO, BOOLEAN, INT8, INT16, INT32,
+     * INT64, FLOAT, DOUBLE, DATE, TIME, TIMESTAMP, KEY_VALUE, INSTANT, LOCAL_DATE, LOCAL_TIME,
+     * LOCAL_DATE_TIME, PROTOBUF_NATIVE, AUTO_CONSUME, EXTERNAL. The default is AVRO.
+     */
+    public PulsarSchema type(String type) {
+      set("type", type);
+      return this;
+    }
+
+    /** The definition, which primitive types do not have. The default is . */
+    public PulsarSchema definition(String definition) {
+      set("definition", definition);
+      return this;
+    }
+  }
+
   public static final class PulsarProducer extends ApiObject {
     /** {@code topic}: The client's only topic. */
     public PulsarProducer(String topic) {
@@ -655,6 +676,15 @@ public final class Api {
     /** How long the client tries an operation. The default is 30000. */
     public PulsarProducer operationTimeoutMs(long operationTimeoutMs) {
       set("operation_timeout_ms", operationTimeoutMs);
+      return this;
+    }
+
+    /**
+     * The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
+     * read.
+     */
+    public PulsarProducer schema(PulsarSchema schema) {
+      set("schema", schema);
       return this;
     }
   }
@@ -689,6 +719,15 @@ public final class Api {
     /** How long the client tries an operation. The default is 30000. */
     public PulsarConsumer operationTimeoutMs(long operationTimeoutMs) {
       set("operation_timeout_ms", operationTimeoutMs);
+      return this;
+    }
+
+    /**
+     * The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
+     * read.
+     */
+    public PulsarConsumer schema(PulsarSchema schema) {
+      set("schema", schema);
       return this;
     }
   }

@@ -1,0 +1,37 @@
+// A valid Pulsar schema of any type, ready to be compared. These are pure functions.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/kernel/status.h"
+#include "sim/pulsar/wire/common.h"
+#include "sim/registry/avro/definition.h"
+
+namespace wt::pulsar {
+
+struct ParsedSchema {
+  SchemaType type = SchemaType::none;
+  Slice data;
+  std::optional<registry::avro::Definition>
+      avro;                         // AVRO, JSON and PROTOBUF are all defined in Avro's notation.
+  std::string root_message;         // PROTOBUF_NATIVE has one.
+  std::vector<ParsedSchema> parts;  // KEY_VALUE has the key's schema and the value's.
+};
+
+// The status is InvalidArgument for an invalid schema, and ResourceExhausted for one beyond a limit.
+StatusOr<ParsedSchema> parse_schema(const Schema& schema);
+
+// Tells whether both are the same version of a topic's schema. Properties do not count.
+bool is_same_schema(const ParsedSchema& left, const ParsedSchema& right);
+
+// Apache Pulsar has no checker for the type PROTOBUF by default.
+enum class ProtobufCheck : std::uint8_t { none, as_avro };
+
+// Succeeds if `reader` can read what was written with `writer`. Otherwise the status is FailedPrecondition
+// with sentences that name the field and the rule, or ResourceExhausted.
+Status check_readable(const ParsedSchema& reader, const ParsedSchema& writer, ProtobufCheck protobuf);
+
+}  // namespace wt::pulsar

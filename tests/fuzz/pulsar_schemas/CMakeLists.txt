@@ -1,0 +1,1 @@
+wt_fuzz(pulsar_schemas pulsar_schemas_fuzz.cc DEPS pulsar)
