@@ -77,7 +77,7 @@ step {
 step { name: "totals" background: true run_program { client: "totals" rounds: 10 every_ms: 50 operation { poll {} } operation { commit {} } } }
 step { name: "mail 1" background: true run_program { client: "mail 1" rounds: 10 every_ms: 50 operation { poll {} } operation { commit {} } } }
 step { name: "mail 2" background: true run_program { client: "mail 2" rounds: 10 every_ms: 50 operation { poll {} } operation { commit {} } } }
-step { name: "till comes" background: true may_fail: true add_client { name: "till" pulsar_producer { topic: "bills" send_timeout_ms: 2000 operation_timeout_ms: 2000 } } }
+step { name: "till comes" background: true may_fail: true add_client { name: "till" pulsar_producer { topic: "bills" schema { type: "STRING" } send_timeout_ms: 2000 operation_timeout_ms: 2000 } } }
 step { name: "print comes" background: true may_fail: true add_client { name: "print" pulsar_consumer { topic: "bills" subscription: "print" type: "Key_Shared" operation_timeout_ms: 2000 } } }
 step { name: "till" background: true run_program { client: "till" rounds: 5 every_ms: 100 operation { send { key: "apple" value: "till-%" value: "till-%" } } } }
 step { name: "print" background: true run_program { client: "print" rounds: 5 every_ms: 20 operation { poll {} } operation { acknowledge {} } } }
