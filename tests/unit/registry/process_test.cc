@@ -222,6 +222,19 @@ TEST_CASE("with users or tokens, clients must authenticate") {
   CHECK(outcome(sim.send("GET", "/subjects")) == "200");
 }
 
+TEST_CASE("a broker's admin port passes requests under /kafka on to the registry") {
+  RegistrySim sim;
+  REQUIRE(id_of(sim.add("int")) == 1);
+  const NodeId broker = sim.cluster.broker_node(1);
+  CHECK(sim.from_outside(broker, "GET /kafka/subjects?limit=1").ends_with(R"(["int"])"));
+  CHECK_THAT(sim.from_outside(broker, "GET /kafka/subjects", "Accept: text/html\r\n"),
+             Catch::StartsWith("HTTP/1.1 406"));
+  CHECK_THAT(sim.from_outside(broker, "GET /kafkaesque"), !Catch::Contains("error_code"));
+  sim.cluster.crash_registry();
+  CHECK_THAT(sim.from_outside(broker, "GET /kafka/subjects"), Catch::Contains("50003"));
+  CHECK_THAT(sim.from_outside(broker, "GET /admin/v2/tenants"), Catch::Contains("public"));
+}
+
 TEST_CASE("a cluster without the option has no registry") {
   RegistrySim sim{cluster::ClusterOptions()};
   sim.cluster.restart_registry();
