@@ -3,14 +3,11 @@
   <groupId>wavetank</groupId>
   <artifactId>pulsar-schemas</artifactId>
   <version>1</version>
-  <properties>
-    <client.version>4.2.4</client.version>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>org.apache.pulsar</groupId>
       <artifactId>pulsar-client</artifactId>
-      <version>${client.version}</version>
+      <version>4.2.4</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
