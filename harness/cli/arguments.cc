@@ -400,7 +400,6 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
   CLI::App app("A Kafka and Pulsar cluster in one process, with a clock and faults that your test controls.",
                "wavetank");
   app.formatter(std::make_shared<HelpFormatter>());
-  app.group("Commands");
   app.require_subcommand(1);
   app.footer(
       "Examples:\n  wavetank demo\n  wavetank serve --topic orders:3:3\n  wavetank run scenarios/\n"
