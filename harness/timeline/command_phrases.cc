@@ -208,7 +208,7 @@ class Wording {
 std::string error_text(const value& error) {
   if (!error.is_object()) return text_of(error);
   cluster::Fields fields(error.get_object());
-  const std::string code = fields.text("code", "");
+  std::string code = fields.text("code", "");
   // A broker's error, such as PRODUCER_FENCED, is the outcome of a command that was carried out.
   const bool is_of_broker = !code.empty() && code.front() >= 'A' && code.front() <= 'Z';
   const std::string message = shortened(fields.text("message", ""), kMostText_bytes);
