@@ -1,5 +1,6 @@
 #include "sim/pulsar/schemas/admission.h"
 
+#include <algorithm>
 #include <string>
 
 #include "sim/pulsar/schemas/types.h"
@@ -75,7 +76,10 @@ Status check_versions(const ParsedSchema& schema, const SchemaVersions& versions
                      std::string(schema_type_name(versions[i]->parsed.type)) +
                      ". Only the strategy ALWAYS_COMPATIBLE allows another type.");
   }
-  if (is_frozen_by_default(schema.type, policy) && find_same(schema, versions) == nullptr)
+  const auto is_unchanged = [&schema](const auto& version) {
+    return has_same_definition(schema, version->parsed);
+  };
+  if (is_frozen_by_default(schema.type, policy) && std::ranges::none_of(versions, is_unchanged))
     return rejection("A schema of the type " + type +
                      " cannot change until a compatibility strategy is set.");
   // The external registry decides how an EXTERNAL schema evolves.

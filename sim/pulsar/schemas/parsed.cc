@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/formats/base64.h"
+#include "sim/formats/protobuf.h"
 #include "sim/pulsar/schemas/key_value.h"
 #include "sim/pulsar/schemas/types.h"
 #include "sim/registry/avro/parser.h"
@@ -17,6 +18,12 @@ namespace avro = registry::avro;
 
 constexpr int kMaxKeyValueDepth = 8;
 constexpr std::size_t kMaxReasons = 3;
+
+struct EncodedFiles {
+  std::vector<std::string> files;
+  WT_HAS_TABLE;
+};
+WT_STRUCT(EncodedFiles, WT_FIELD(files).maybe(1));
 
 Status invalid(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
@@ -50,8 +57,14 @@ Status parse_protobuf_native(ParsedSchema& parsed) {
   const auto bytes = base64_decode(files->text(), Base64Alphabet::kStandard);
   if (!bytes) return invalid("The member 'fileDescriptorSet' is not base64.");
   parsed.root_message = root_message->text();
-  const std::string_view descriptors(reinterpret_cast<const char*>(bytes->data()), bytes->size());
-  return registry::check_descriptor_set(descriptors, root_file->text(), parsed.root_message);
+  const Slice descriptors = Slice::copy_of(*bytes);
+  Status status = registry::check_descriptor_set(descriptors.text(), root_file->text(), parsed.root_message);
+  if (!status.ok()) return status;
+  StatusOr<EncodedFiles> encoded = protobuf::decode<EncodedFiles>(descriptors);
+  if (!encoded.ok()) return encoded.status();
+  parsed.proto_files = std::move(encoded->files);
+  std::ranges::stable_sort(parsed.proto_files);
+  return ok_status();
 }
 
 Status parse_into(const Schema& schema, int depth, ParsedSchema& parsed);
@@ -127,6 +140,16 @@ StatusOr<ParsedSchema> parse_schema(const Schema& schema) {
 bool is_same_schema(const ParsedSchema& left, const ParsedSchema& right) {
   if (left.type != right.type) return false;
   return left.data == right.data || (left.avro && avro::is_equal(*left.avro, *right.avro));
+}
+
+bool has_same_definition(const ParsedSchema& left, const ParsedSchema& right) {
+  if (left.type != right.type) return false;
+  if (left.type == SchemaType::key_value)
+    return std::ranges::equal(left.parts, right.parts, has_same_definition);
+  if (left.type == SchemaType::protobuf_native)
+    return left.root_message == right.root_message && left.proto_files == right.proto_files;
+  // Primitive types have nothing to define, whatever data they carry.
+  return !left.avro || avro::is_equal(*left.avro, *right.avro);
 }
 
 Status check_readable(const ParsedSchema& reader, const ParsedSchema& writer, ProtobufCheck protobuf) {

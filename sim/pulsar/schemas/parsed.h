@@ -16,9 +16,10 @@ struct ParsedSchema {
   SchemaType type = SchemaType::none;
   Slice data;
   std::optional<registry::avro::Definition>
-      avro;                         // AVRO, JSON and PROTOBUF are all defined in Avro's notation.
-  std::string root_message;         // PROTOBUF_NATIVE has one.
-  std::vector<ParsedSchema> parts;  // KEY_VALUE has the key's schema and the value's.
+      avro;                              // AVRO, JSON and PROTOBUF are all defined in Avro's notation.
+  std::string root_message;              // PROTOBUF_NATIVE has one.
+  std::vector<std::string> proto_files;  // These are its encoded file descriptors, sorted.
+  std::vector<ParsedSchema> parts;       // KEY_VALUE has the key's schema and the value's.
 };
 
 // The status is InvalidArgument for an invalid schema, and ResourceExhausted for one beyond a limit.
@@ -26,6 +27,10 @@ StatusOr<ParsedSchema> parse_schema(const Schema& schema);
 
 // Tells whether both are the same version of a topic's schema. Properties do not count.
 bool is_same_schema(const ParsedSchema& left, const ParsedSchema& right);
+
+// Tells whether both define the same types, even if they count as different versions. The Go client, for one,
+// lists the files of a PROTOBUF_NATIVE schema in a random order.
+bool has_same_definition(const ParsedSchema& left, const ParsedSchema& right);
 
 // Apache Pulsar has no checker for the type PROTOBUF by default.
 enum class ProtobufCheck : std::uint8_t { none, as_avro };

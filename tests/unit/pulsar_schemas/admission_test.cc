@@ -25,12 +25,15 @@ Schema key_value(const Schema& key, const Schema& value) {
   return both;
 }
 
-// The descriptors are those of a file "f" with the empty messages A and B.
-Schema protobuf_native(const std::string& root, const std::string& more = "") {
-  return schema_of("PROTOBUF_NATIVE",
-                   R"({"fileDescriptorSet":"Cg0KAWYiAwoBQSIDCgFC","rootFileDescriptorName":"f",)"
-                   R"("rootMessageTypeName":")" +
-                       root + "\"" + more + "}");
+// These are descriptor sets of a file "f" with the empty messages A and B, and of an empty file "g".
+const std::string kFileF = "Cg0KAWYiAwoBQSIDCgFC";
+const std::string kFilesFG = "Cg0KAWYiAwoBQSIDCgFCCgMKAWc=";
+const std::string kFilesGF = "CgMKAWcKDQoBZiIDCgFBIgMKAUI=";
+
+Schema protobuf_native(const std::string& root, const std::string& files = kFileF) {
+  return schema_of("PROTOBUF_NATIVE", R"({"fileDescriptorSet":")" + files +
+                                          R"(","rootFileDescriptorName":"f","rootMessageTypeName":")" + root +
+                                          "\"}");
 }
 
 TEST_CASE("producers register versions, and a rejection names the strategy, the rule and the field") {
@@ -171,7 +174,7 @@ TEST_CASE("Protobuf and KeyValue schemas change only under a strategy, or under 
   const Schema text = schema_of("STRING");
   const std::tuple<std::string, Schema, Schema> changes[] = {
       {"proto", record_with("a", "PROTOBUF"), record_with("aB", "PROTOBUF")},
-      {"native", protobuf_native("A"), protobuf_native("A", " ")},
+      {"native", protobuf_native("A"), protobuf_native("A", kFilesFG)},
       {"pairs", key_value(text, record_with("a")), key_value(text, record_with("aB"))}};
   for (const auto& [topic, first, second] : changes) {
     CHECK(sim.producer(first, topic) == 0);
@@ -190,6 +193,16 @@ TEST_CASE("Protobuf and KeyValue schemas change only under a strategy, or under 
   CHECK_THAT(sim.reason, Contains("In the value schema") && Contains("'z'"));
   CHECK(sim.producer(key_value(schema_of("INT32"), record_with("aBC")), "pairs") == kRejected);
   CHECK_THAT(sim.reason, Contains("In the key schema"));
+}
+
+TEST_CASE("a definition that is only written differently is no change, even without a strategy") {
+  SchemaSim sim;
+  CHECK(sim.producer(protobuf_native("A", kFilesFG)) == 0);
+  CHECK(sim.consumer(protobuf_native("A", kFilesGF)) == kAdmitted);
+  CHECK(sim.producer(protobuf_native("A", kFilesGF)) == 1);
+  CHECK(sim.producer(key_value(schema_of("STRING"), schema_of("AVRO", R"("int")")), "pairs") == 0);
+  CHECK(sim.consumer(key_value(schema_of("STRING", "null"), schema_of("AVRO", R"({"type":"int"})")),
+                     "pairs") == kAdmitted);
 }
 
 TEST_CASE("a topic takes a limited number of versions") {
