@@ -34,6 +34,10 @@ if(Python3_FOUND AND TARGET wavetank)
                  platformatic_kafka sarama kafka_go confluent_kafka_go rust_rdkafka)
     add_interop(${client} "interop;registry" ${CMAKE_CURRENT_SOURCE_DIR}/scenario.py ${client})
   endforeach()
+  foreach(language python go java)
+    add_interop(pulsar_schemas_${language} "interop;registry"
+                ${CMAKE_CURRENT_SOURCE_DIR}/pulsar_schemas/test_pulsar_schemas.py ${language})
+  endforeach()
   add_interop(kafka_tools "interop;registry" ${CMAKE_CURRENT_SOURCE_DIR}/kafka_tools/test_kafka_tools.py)
   add_interop(kafka_group_tools "interop;registry" ${CMAKE_CURRENT_SOURCE_DIR}/kafka_tools/test_kafka_group_tools.py)
   add_interop(kafka_transaction_tools "interop;registry"
