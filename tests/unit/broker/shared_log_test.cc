@@ -56,7 +56,7 @@ TEST_CASE("a log is not trimmed while nothing can be kept of what goes") {
   CHECK(log.partition->log_start_offset() == 1);
 }
 
-TEST_CASE("S2.26: damaged checkpoints do no harm to a whole log, and keep a trimmed one closed") {
+TEST_CASE("damaged checkpoints do no harm to a whole log, and keep a trimmed one closed") {
   Leaders log;
   log.lead(0);
   for (std::int32_t sequence = 0; sequence < 3; ++sequence) log.produce(sequence);
