@@ -61,7 +61,8 @@ def render_declarations(api: Api) -> str:
 def _method(command: Command) -> str:
     parameter, request = ("request = {}", "request") if command.request.fields else ("", "{}")
     ending = "return" if command.response.fields else "await"
-    return f"  async {camel_case(command.method)}({parameter}) {{ {ending} this.#call('{command.method}', {request}); }}"
+    body = f"{ending} this.#call('{command.method}', {request});"
+    return f"  async {camel_case(command.method)}({parameter}) {{ {body} }}"
 
 
 def render_code(api: Api) -> str:

@@ -8,8 +8,8 @@ from model import NOTICE, Api, Command, Field, Schema, Struct, Type
 
 SCALARS = {"bool": "boolean", "int32": "integer", "int64": "integer", "decimal": "number", "string": "string",
            "loose": "string or other JSON", "json": "any JSON"}
-BOUNDS = (("minimum", "maximum", ""), ("minItems", "maxItems", " items"), ("minProperties", "maxProperties", " entries"),
-          ("minLength", "maxLength", " bytes"))
+BOUNDS = (("minimum", "maximum", ""), ("minItems", "maxItems", " items"),
+          ("minProperties", "maxProperties", " entries"), ("minLength", "maxLength", " bytes"))
 
 COMMANDS_HEAD = f"""<!-- {NOTICE} -->
 # Command reference
@@ -44,6 +44,10 @@ def _limits(field: Field) -> str:
     return ""
 
 
+def _row(field: Field, *cells: str) -> str:
+    return f"| `{field.name}` | {_type_text(field.type)} | {' | '.join(cells)} |"
+
+
 def _request_table(struct: Struct) -> list[str]:
     def default(field: Field) -> str:
         return "required" if field.required else f"`{field.default}`" if field.default else ""
@@ -51,14 +55,12 @@ def _request_table(struct: Struct) -> list[str]:
     if not struct.fields:
         return []
     return ["", "| Field | Type | Default | Values | Meaning |", "|---|---|---|---|---|",
-            *(f"| `{field.name}` | {_type_text(field.type)} | {default(field)} | {_limits(field)} | {field.description} |"
-              for field in struct.fields)]
+            *(_row(field, default(field), _limits(field), field.description) for field in struct.fields)]
 
 
 def _response_table(struct: Struct) -> list[str]:
     return ["", "| Field | Type | Present | Meaning |", "|---|---|---|---|",
-            *(f"| `{field.name}` | {_type_text(field.type)} | {'always' if field.required else 'sometimes'} | {field.help} |"
-              for field in struct.fields)]
+            *(_row(field, "always" if field.required else "sometimes", field.help) for field in struct.fields)]
 
 
 def _command(command: Command) -> list[str]:
