@@ -207,7 +207,35 @@ void write(const std::vector<Field>& fields, Field::Kind of, std::size_t depth, 
   }
 }
 
+std::vector<std::string> empty_lists_of(const Field& step) {
+  std::vector<std::string> names;
+  for (const Field& part : step.fields) {
+    if (part.name != "expect") continue;
+    for (const Field& expected : part.fields) {
+      const auto is_item = [](const Field& item) { return item.kind != Field::Kind::comments; };
+      if (expected.kind == Field::Kind::list && std::ranges::none_of(expected.fields, is_item))
+        names.push_back(expected.name);
+    }
+  }
+  return names;
+}
+
 }  // namespace
+
+std::vector<std::vector<std::string>> expected_empty_lists(std::string_view text) {
+  std::vector<std::vector<std::string>> of_steps;
+  for (const Field& field : Reader(text).fields()) {
+    if (field.name != "step") continue;
+    if (field.kind == Field::Kind::message) {
+      of_steps.push_back(empty_lists_of(field));
+      continue;
+    }
+    for (const Field& item : field.fields) {
+      if (item.kind == Field::Kind::message) of_steps.push_back(empty_lists_of(item));
+    }
+  }
+  return of_steps;
+}
 
 StatusOr<std::string> format_scenario(std::string_view text) {
   const StatusOr<Scenario> valid = parse_scenario(text);

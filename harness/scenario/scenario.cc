@@ -1,9 +1,12 @@
 #include "harness/scenario/scenario.h"
 
+#include "harness/embed/rule_request.h"
 #include "harness/embed/session_json.h"
 #include "harness/scenario/schema.h"
 #include "sim/clients/actor.h"
-#include "sim/cluster/commands/command.h"
+#include "sim/cluster/commands/rule_request.h"
+#include "sim/faults/points.h"
+#include "sim/faults/retired.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -27,15 +30,37 @@ std::string wrong_json(const Step& step) {
   boost::system::error_code error;
   const cluster::json::value parsed =
       response == nullptr ? nullptr : cluster::json::parse(response->as_string(), error);
-  if (error) return "The expected response is not JSON: " + error.message() + ".";
   if (response != nullptr && step.word() == "request" && !parsed.is_object())
     return "The response that is expected is no JSON object.";
+  if (error) return "The expected response is not JSON: " + error.message() + ".";
   if (step.word() != "request") return "";
   object fields = step.call;
   fields.erase("do");
+  fields.emplace("client", "");  // The client is looked up when the step runs.
   clients::Operation unused;
   const auto* const command = cluster::commands::find(cluster::commands::Command::Kind::change, "request");
   return std::string(message_of(command->read_operation(fields, nullptr, unused)));
+}
+
+void expect_empty(const std::string& name, object& expect) {
+  const google::protobuf::FieldDescriptor& field = *message_type("Expect")->FindFieldByName(name);
+  if (!field.is_map()) expect.emplace(field.json_name(), cluster::json::array());
+}
+
+// With `may_fail`, a rule that the cluster rejects would pass without having been armed.
+std::string misspelt_rule(const Step& step) {
+  if (!step.may_fail || step.word() != "add_rule") return "";
+  object fields = step.call;
+  fields.erase("do");
+  StatusOr<object> call = rule_request(fields);
+  if (!call.ok()) return std::string(message_of(call.status()));
+  call->erase("do");
+  const StatusOr<FaultRule> rule =
+      to_fault_rule(*cluster::commands::read<cluster::commands::RuleRequest>(*call));
+  if (!rule.ok()) return std::string(message_of(rule.status()));
+  const bool is_known = rule->point.ends_with('*') || find_fault_point(rule->point) != nullptr ||
+                        rule->point == kRetiredFaultPoint;
+  return is_known ? "" : "There is no fault point '" + rule->point + "'.";
 }
 
 // What a step says and nobody would look at; empty: nothing.
@@ -81,6 +106,7 @@ StatusOr<Scenario> parse_scenario(std::string_view text) {
   const StatusOr<cluster::ClusterOptions> options = options_of(out.cluster);
   if (!options.ok()) return at_line(1, "cluster: " + std::string(message_of(options.status())));
   out.options = *options;
+  const std::vector<std::vector<std::string>> empty_lists = expected_empty_lists(text);
   for (std::size_t i = 0; i < file->lines.size(); ++i) {
     const auto& one = read.GetRepeatedMessage(message, type.FindFieldByName("step"), static_cast<int>(i));
     const object own = plain_fields(one);
@@ -93,12 +119,14 @@ StatusOr<Scenario> parse_scenario(std::string_view text) {
     step.may_fail = fields.flag("may_fail", false);
     if (own.contains("within_ms")) step.within_ms = fields.number("within_ms", 0, 0);
     if (const object* expect = fields.object("expect")) step.expect = *expect;
+    for (const std::string& name : empty_lists.at(i)) expect_empty(name, *step.expect);
     if (!fields.ok()) return at_line(step.line, fields.error());
     if (step.call.empty()) return at_line(step.line, "The step does nothing.");
     if (step.call.size() > 1 && step.call.contains("do") && step.call.contains("get"))
       return at_line(step.line, "A step either does something or looks at something.");
     if (const std::string problem = useless(step); !problem.empty()) return at_line(step.line, problem);
     if (const std::string problem = wrong_json(step); !problem.empty()) return at_line(step.line, problem);
+    if (const std::string problem = misspelt_rule(step); !problem.empty()) return at_line(step.line, problem);
     if (step.background && step.name.empty())
       return at_line(step.line, "What goes on in the background needs a name.");
   }

@@ -226,6 +226,7 @@ std::string to_text(const object& from, const pb::Descriptor& type) {
             " }");
     } else if (field.is_repeated()) {
       for (const value& item : found->as_array()) add(field_text(field, item));
+      if (found->as_array().empty() && type.name() == "Expect") add(field.name() + ": []");
     } else {
       add(field_text(field, *found));
     }

@@ -28,6 +28,10 @@ struct ParsedFile {
 // InvalidArgument: "12:3: what is wrong there".
 StatusOr<ParsedFile> parse_file(std::string_view text);
 
+// Returns the names of the fields that each step expects as an empty list, such as `record: []`. Protobuf
+// reads such a field as absent. `text` must be a valid file.
+std::vector<std::vector<std::string>> expected_empty_lists(std::string_view text);
+
 // Whether both are scenarios that say the same, however they are written.
 bool says_the_same(std::string_view one, std::string_view other);
 
