@@ -92,6 +92,7 @@ ControlCall run_route(const Route& route, RouteInput input, const std::string& b
     if (!parsed.ok()) return answered_with(error_response(400, "bad_request", message_of(parsed.status())));
     for (auto& field : *parsed) input.body[field.key()] = std::move(field.value());
   }
+  input.body_text = body;
   return route.plan(route, input);
 }
 

@@ -5,6 +5,7 @@
 #include "harness/control/openapi.h"
 #include "harness/control/session_commands.h"
 #include "harness/report/pages.h"
+#include "sim/cluster/commands/written_numbers.h"
 
 namespace wt::harness {
 namespace {
@@ -59,9 +60,13 @@ ControlCall plan_command_route(const Route& route, const RouteInput& input) {
   if (!bound.ok()) return nothing_there(std::string(message_of(bound.status())));
   json::object fields;
   if (!route.definition->body_field.empty()) {
-    fields[json_view(route.definition->body_field)] = input.body;
+    const std::string name(route.definition->body_field);
+    fields[name] = input.body;
+    keep_numbers_as_written(route.command->request(),
+                            "{\"" + name + "\":" + std::string(input.body_text) + "}", fields);
   } else if (route.method != "GET" || route.takes_parameters) {
     fields = input.body;
+    keep_numbers_as_written(route.command->request(), input.body_text, fields);
   }
   for (const auto& field : *bound) {
     if (fields.emplace(field.key(), field.value()).first->value() != field.value())
@@ -115,7 +120,10 @@ Route route_of(const Command& command, const cluster::commands::Route& definitio
 ControlCall plan_named_command(const Route&, const RouteInput& input) {
   for (const cluster::commands::Subject* subject : all_subjects()) {
     for (const Command& command : subject->commands) {
-      if (command.method_name() == input.parts[0]) return plan_command(command, input.body);
+      if (command.method_name() != input.parts[0]) continue;
+      json::object fields = input.body;
+      keep_numbers_as_written(command.request(), input.body_text, fields);
+      return plan_command(command, fields);
     }
   }
   return nothing_there("There is no command '" + input.parts[0] + "'; GET /v1/openapi.json lists them.");

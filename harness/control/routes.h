@@ -12,6 +12,7 @@ namespace wt::harness {
 struct RouteInput {
   std::vector<std::string> parts;
   cluster::json::object body;
+  std::string_view body_text;
 };
 
 struct Route {

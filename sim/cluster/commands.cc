@@ -1,6 +1,7 @@
 #include "sim/cluster/commands.h"
 
 #include "sim/cluster/commands/command.h"
+#include "sim/cluster/commands/written_numbers.h"
 
 namespace wt::cluster {
 namespace {
@@ -35,8 +36,11 @@ std::string run_command(const Command& command, const commands::Context& context
 }  // namespace
 
 std::string Commands::execute(std::string_view request) {
-  const StatusOr<json::object> object = parse_object(request);
-  return object.ok() ? execute(*object) : rejected(object.status());
+  StatusOr<json::object> object = parse_object(request);
+  if (!object.ok()) return rejected(object.status());
+  const StatusOr<const Command*> command = command_of(Command::Kind::change, *object);
+  if (command.ok()) commands::keep_numbers_as_written((*command)->request(), request, *object);
+  return execute(*object);
 }
 
 std::string Commands::execute(const json::object& request) {

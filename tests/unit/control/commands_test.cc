@@ -54,8 +54,10 @@ class ExampleCluster {
     run("request", R"({"client":"ops","api":"ListGroups","version":4})");
   }
 
+  Session& session() { return *session_; }
+  HttpResponse send(const HttpRequest& request) { return serve(request, backend_); }
   HttpResponse post(const std::string& command, std::string_view body) {
-    return serve({"POST", "/v1/commands/" + command, std::string(body)}, backend_);
+    return send({"POST", "/v1/commands/" + command, std::string(body)});
   }
   json::object run(const std::string& command, std::string_view body) {
     const HttpResponse response = post(command, body);
@@ -287,4 +289,46 @@ TEST_CASE("a record shows the schema that its first bytes or its header name") {
   CHECK(records.at(3).at("schema").at("id") == 1);
   CHECK(cluster.post("registry_request", R"({"path":"/subjects"})").status == 503);
   CHECK(cluster.run("get_registry", "{}").at("subjects").at(1).at("ids") == json::array{2, 1});
+}
+
+TEST_CASE("numbers in a value or a config are stored as they were written") {
+  const std::string value = R"({"price":19.9,"total":100.0,"id":12345678901234567890123})";
+  const std::string request = R"("topic":"orders","records":[{"key":0.10,"value":)" + value + "}]}";
+  ExampleCluster cluster;
+  cluster.run("write_records", "{" + request);
+  cluster.session().execute(R"({"do":"write_records",)" + request);
+  const json::object page = cluster.run("read_records", R"({"topic":"orders","from":3,"uncommitted":true})");
+  REQUIRE(page.at("records").as_array().size() == 2);
+  for (const json::value& record : page.at("records").as_array()) {
+    CHECK(record.at("key") == "0.10");
+    CHECK(record.at("value") == value.c_str());
+  }
+  CHECK(
+      cluster.send({"PATCH", "/v1/topics/orders/configs", R"({"min.cleanable.dirty.ratio":0.25})"}).status ==
+      200);
+  CHECK(cluster.run("get_topic", R"({"topic":"orders"})").at("configs").at("min.cleanable.dirty.ratio") ==
+        "0.25");
+}
+
+TEST_CASE("an expected empty list is checked, also after the scenario was written out") {
+  const std::string read = R"(step { read_records { topic: "t" } expect { record: [] } })";
+  const auto ending = [](const std::string& steps) {
+    const scenario::Scenario parsed =
+        scenario::parse_scenario(R"(step { create_topic { name: "t" } })" + steps).value();
+    return scenario::play(scenario::parse_scenario(to_text(parsed)).value()).end;
+  };
+  CHECK(ending(read) == scenario::Played::End::good);
+  CHECK(ending(R"(step: [{ write_records { topic: "t" record { value: "a" } } }, { heal {} }])" + read) ==
+        scenario::Played::End::missed);
+}
+
+TEST_CASE("a misspelt rule is a mistake of its file even when it may fail") {
+  const auto problem = [](const std::string& rule) {
+    return scenario_error("step { may_fail: true add_rule { " + rule + " } }");
+  };
+  CHECK(problem(R"(point: "kafka.produce.appended" action: "crash")").empty());
+  CHECK_THAT(problem(R"(point: "kafka.produce.apended" action: "crash")"), Catch::Contains("no fault point"));
+  CHECK_THAT(problem(R"(point: "kafka.produce.appended" action: "crush")"), Catch::Contains("no action"));
+  CHECK_THAT(problem(R"(point: "kafka.*" action: "answer" error: "NOT_HOME")"),
+             Catch::Contains("no Kafka error"));
 }
