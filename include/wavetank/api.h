@@ -238,6 +238,15 @@ struct DeleteTopicRequest {
   }
 };
 
+struct ClearTopicRequest {
+  // The name of the topic.
+  std::string topic{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("topic", self.topic);
+  }
+};
+
 struct SetConfigsRequest {
   // The kind of resource. It is one of topic, broker.
   std::string type{};
@@ -2150,6 +2159,11 @@ class Client {
   // Deletes a topic.
   void delete_topic(const DeleteTopicRequest& fields) const {
     return detail::call<void>(*cluster_, "do", "delete_topic", fields);
+  }
+  // Deletes all records of a topic as DeleteRecords does. Offsets go on counting, so running consumers miss
+  // nothing.
+  void clear_topic(const ClearTopicRequest& fields) const {
+    return detail::call<void>(*cluster_, "do", "clear_topic", fields);
   }
   // Sets or removes dynamic configs of a topic or of brokers.
   void set_configs(const SetConfigsRequest& fields) const {

@@ -151,6 +151,11 @@ export interface DeleteTopicRequest {
   client?: string;
 }
 
+export interface ClearTopicRequest {
+  /** The name of the topic. */
+  topic: string;
+}
+
 export interface SetConfigsRequest {
   /** The kind of resource. It is one of topic, broker. */
   type: 'topic' | 'broker';
@@ -1512,6 +1517,11 @@ export class Api {
   getPartition(request: GetPartitionRequest): Promise<PartitionState>;
   /** Deletes a topic. */
   deleteTopic(request: DeleteTopicRequest): Promise<void>;
+  /**
+   * Deletes all records of a topic as DeleteRecords does. Offsets go on counting, so running consumers miss
+   * nothing.
+   */
+  clearTopic(request: ClearTopicRequest): Promise<void>;
   /** Sets or removes dynamic configs of a topic or of brokers. */
   setConfigs(request: SetConfigsRequest): Promise<void>;
   /** Appends records without a client. Rules at the points `kafka.*` do not act on them. */

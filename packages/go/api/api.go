@@ -53,6 +53,12 @@ func (client *Client) DeleteTopic(request DeleteTopicRequest) error {
 	return client.call("delete_topic", request, nil)
 }
 
+// ClearTopic deletes all records of a topic as DeleteRecords does. Offsets go on counting, so running
+// consumers miss nothing.
+func (client *Client) ClearTopic(request ClearTopicRequest) error {
+	return client.call("clear_topic", request, nil)
+}
+
 // SetConfigs sets or removes dynamic configs of a topic or of brokers.
 func (client *Client) SetConfigs(request SetConfigsRequest) error {
 	return client.call("set_configs", request, nil)
@@ -729,6 +735,11 @@ type DeleteTopicRequest struct {
 
 	// A simulated `kafka_admin` that sends the request through a broker.
 	Client *string `json:"client,omitempty"`
+}
+
+type ClearTopicRequest struct {
+	// The name of the topic.
+	Topic string `json:"topic"`
 }
 
 type SetConfigsRequest struct {

@@ -995,6 +995,22 @@ class Api:
         }
         self._run("delete_topic", fields)
 
+    def clear_topic(
+        self,
+        *,
+        topic: str,
+    ) -> None:
+        """
+        Deletes all records of a topic as DeleteRecords does. Offsets go on counting, so running consumers
+        miss nothing.
+
+        :param topic: The name of the topic.
+        """
+        fields: dict[str, Any] = {
+            "topic": topic,
+        }
+        self._run("clear_topic", fields)
+
     def set_configs(
         self,
         *,

@@ -1,8 +1,10 @@
 // The commands for topics and configs.
 #include "sim/cluster/commands/client_jobs.h"
 #include "sim/cluster/commands/controller_errors.h"
+#include "sim/cluster/commands/partition_tasks.h"
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
+#include "sim/kafka/handlers/partition_errors.h"
 
 namespace wt::cluster::commands {
 namespace {
@@ -127,6 +129,44 @@ Result<Nothing> delete_topic(const Context& context, const DeleteTopicRequest& r
   const Pending<Nothing> pending(context);
   context.cluster.delete_topic(deletion,
                                [pending](const auto& response) { pending.finish(only_result(response)); });
+  return pending.settle();
+}
+
+struct ClearTopicRequest {
+  std::string topic;
+
+  void describe(Table& table) {
+    table.name("ClearTopic");
+    table.field("topic", topic, "The name of the topic.").required();
+  }
+};
+
+using ClearTasks = PartitionTasks<LeaderPart>;
+
+Task<void> clear_part(std::shared_ptr<ClearTasks> tasks, std::size_t at) {
+  constexpr std::int64_t kHighWatermark = -1;
+  const broker::Refusal refusal = co_await tasks->parts[at].partition->delete_before(kHighWatermark);
+  if (refusal != broker::Refusal::none)
+    tasks->error = "The records were not deleted: " + std::string(error_name(kafka::error_of(refusal))) + ".";
+  tasks->end_part();
+}
+
+Result<Nothing> clear_topic(const Context& context, const ClearTopicRequest& request) {
+  const std::string topic = controller::kafka_topic_name(request.topic);
+  const std::int32_t partitions = partition_count(context.cluster, topic);
+  if (partitions == 0) return no_topic(topic);
+  if (controller::is_internal_topic(topic))
+    return invalid("The internal topic '" + topic + "' cannot be cleared.");
+  const auto tasks = std::make_shared<ClearTasks>();
+  for (std::int32_t index = 0; index < partitions; ++index) tasks->parts.push_back({index});
+  if (const std::optional<Failure> failure = tasks->find_leaders(context.cluster, topic)) return *failure;
+  if (!tasks->parts.front().partition->settings().segments.deletable)
+    return invalid("The topic '" + topic + "' cannot be cleared, because its cleanup.policy lacks 'delete'.");
+  const Pending<Nothing> pending(context);
+  tasks->done = [pending](ClearTasks& ended) {
+    pending.finish(ended.error.empty() ? Result<Nothing>(Nothing()) : invalid(ended.error));
+  };
+  start_tasks(context.cluster, tasks, &clear_part);
   return pending.settle();
 }
 
@@ -306,6 +346,11 @@ Subject topic_commands() {
                       .path = "/v1/clients/{name:client}/delete_topic",
                       .example = R"({"client":"ops","name":"orders"})"})
               .example(R"({"name":"orders"})"),
+          command<&clear_topic>("clear_topic",
+                                "Deletes all records of a topic as DeleteRecords does. Offsets go on "
+                                "counting, so running consumers miss nothing.")
+              .route("DELETE", "/v1/topics/{name:topic}/records")
+              .example(R"({"topic":"orders"})"),
           command<&set_configs>("set_configs", "Sets or removes dynamic configs of a topic or of brokers.")
               .route({.method = "PATCH",
                       .path = "/v1/topics/{name}/configs",

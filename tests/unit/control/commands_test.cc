@@ -332,3 +332,16 @@ TEST_CASE("a misspelt rule is a mistake of its file even when it may fail") {
   CHECK_THAT(problem(R"(point: "kafka.*" action: "answer" error: "NOT_HOME")"),
              Catch::Contains("no Kafka error"));
 }
+
+TEST_CASE("a cleared topic is empty, and its consumers get the next records") {
+  ExampleCluster cluster;
+  cluster.run("commit_transaction", R"({"client":"shop"})");
+  cluster.run("poll", R"({"client":"audit","count":2})");
+  cluster.run("clear_topic", R"({"topic":"orders"})");
+  CHECK(cluster.run("read_records", R"({"topic":"orders"})").at("records").as_array().empty());
+  cluster.run("write_records", R"({"topic":"orders","records":[{"value":"next"}]})");
+  CHECK(cluster.run("poll", R"({"client":"audit","count":1})").at("records").at(0).at("value") == "next");
+  cluster.run("create_topic", R"({"name":"table","configs":{"cleanup.policy":"compact"}})");
+  CHECK(cluster.post("clear_topic", R"({"topic":"table"})").status == 422);
+  CHECK(cluster.post("clear_topic", R"({"topic":"__consumer_offsets"})").status == 422);
+}

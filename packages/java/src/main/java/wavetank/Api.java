@@ -41,6 +41,14 @@ public final class Api {
     call.apply("delete_topic", request.fields());
   }
 
+  /**
+   * Deletes all records of a topic as DeleteRecords does. Offsets go on counting, so running consumers miss
+   * nothing.
+   */
+  public void clearTopic(ClearTopicRequest request) {
+    call.apply("clear_topic", request.fields());
+  }
+
   /** Sets or removes dynamic configs of a topic or of brokers. */
   public void setConfigs(SetConfigsRequest request) {
     call.apply("set_configs", request.fields());
@@ -808,6 +816,13 @@ public final class Api {
     public DeleteTopicRequest client(String client) {
       set("client", client);
       return this;
+    }
+  }
+
+  public static final class ClearTopicRequest extends ApiObject {
+    /** {@code topic}: The name of the topic. */
+    public ClearTopicRequest(String topic) {
+      set("topic", topic);
     }
   }
 
