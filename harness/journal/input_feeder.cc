@@ -4,6 +4,7 @@
 
 #include "harness/journal/output_hash.h"
 #include "harness/journal/payloads.h"
+#include "harness/journal/response_hash.h"
 
 namespace wt::harness {
 namespace {
@@ -112,10 +113,16 @@ InputFeeder::Fed InputFeeder::to_connection(const Entry& entry) {
 }
 
 InputFeeder::Fed InputFeeder::execute(const Entry& entry) {
+  if (index_ != nullptr && index_->unknown_points.contains(entry.sequence)) {
+    const RecordingIndex::UnknownPoint& rejected = index_->unknown_points.at(entry.sequence);
+    boundary_.execute(rejected.call);
+    response_hash_ = rejected.response_hash;
+    return Fed::done;
+  }
   std::string call(entry.payload.text());
   if (!exact_ && translator_ != nullptr)
     call = translator_->translate_call(call, [this](ConnectionId recorded) { return id_now(recorded); });
-  response_hash_ = hash_bytes(boundary_.execute(call));
+  response_hash_ = hash_response(boundary_.execute(call), format_);
   return Fed::done;
 }
 

@@ -27,9 +27,13 @@ class InputFeeder {
   using AcceptObserver = std::function<void(ConnectionId recorded, const std::string& listener)>;
 
   // `index` and `translator` are null for a recording of this release, and must outlive the feeder.
-  InputFeeder(Boundary& boundary, const RecordingIndex* index, Translator* translator,
+  InputFeeder(Boundary& boundary, int format, const RecordingIndex* index, Translator* translator,
               AcceptObserver on_accept)
-      : boundary_(boundary), index_(index), translator_(translator), on_accept_(std::move(on_accept)) {}
+      : boundary_(boundary),
+        format_(format),
+        index_(index),
+        translator_(translator),
+        on_accept_(std::move(on_accept)) {}
 
   // Tells the simulation the recorded address of each listener. One that the recording lacks gets a port that
   // no recorded listener has, because a cluster starts only when it knows all its addresses.
@@ -53,6 +57,7 @@ class InputFeeder {
   std::optional<std::size_t> listener_now(std::uint64_t recorded) const;
 
   Boundary& boundary_;
+  int format_;
   const RecordingIndex* index_;
   Translator* translator_;
   AcceptObserver on_accept_;

@@ -1,6 +1,7 @@
 #include "harness/journal/recorder.h"
 
 #include "harness/journal/build_info.h"
+#include "harness/journal/response_hash.h"
 
 namespace wt::harness {
 
@@ -43,7 +44,7 @@ void Recorder::received(EntryKind kind, ConnectionId connection, const Slice& by
 
 void Recorder::executed(std::string_view answer) {
   ExecutedPayload payload;
-  payload.result_hash = hash_bytes(answer);
+  payload.result_hash = hash_response(answer, kRecordingFormat);
   scratch_.clear();
   encode(scratch_, payload);
   writer_.append(stamp(EntryKind::executed), scratch_.view());

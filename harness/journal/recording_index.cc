@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/journal/payloads.h"
+#include "harness/journal/response_hash.h"
 
 namespace wt::harness {
 namespace {
@@ -30,6 +31,27 @@ std::map<std::uint64_t, ConnectionId> match_accepts(const std::vector<std::uint6
   return accepted;
 }
 
+// A recording holds only the hash of a response, so the rejection is recognised by writing it out again. From
+// format 2 on, the hash covers the code alone, and an invalid rule never has an effect whatever its defect
+// is.
+void note_unknown_point(const Entry& call, const Entry& executed, int format, RecordingIndex& index) {
+  constexpr std::string_view kField = R"("point":")";
+  const std::string_view text = call.payload.text();
+  const std::size_t field = text.find(kField);
+  ExecutedPayload payload;
+  if (field == std::string_view::npos || text.find(R"("do":"add_rule")") == std::string_view::npos ||
+      !decode(executed.payload.bytes(), payload))
+    return;
+  const std::size_t begin = field + kField.size();
+  const std::size_t end = std::min(text.find('"', begin), text.size());
+  const std::string rejection =
+      R"({"error":{"code":"invalid_argument","message":"there is no fault point ')" +
+      std::string(text.substr(begin, end - begin)) + R"('"}})";
+  if (hash_response(rejection, format) != payload.result_hash) return;
+  index.unknown_points[call.sequence] = {std::string(text).insert(end, " (rejected when recorded)"),
+                                         payload.result_hash};
+}
+
 }  // namespace
 
 RecordingIndex index_recording(JournalReader journal) {
@@ -38,8 +60,11 @@ RecordingIndex index_recording(JournalReader journal) {
   std::map<ConnectionId, std::uint64_t> accepts_before;
   std::vector<std::uint64_t> releases;  // the park_expired entries of the latest batch
   Entry entry;
+  Entry call;
   OutputPayload output;
   while (journal.next(entry)) {
+    if (entry.kind == EntryKind::execute) call = entry;
+    if (entry.kind == EntryKind::executed) note_unknown_point(call, entry, journal.head().format, index);
     if (entry.first_of_batch) releases.clear();
     if (entry.connection != 0) accepts_before.try_emplace(entry.connection, accepts.size());
     if (entry.kind == EntryKind::accept) accepts.push_back(entry.sequence);

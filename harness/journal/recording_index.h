@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <string>
 #include <vector>
 
 #include "harness/journal/reader.h"
@@ -28,6 +29,13 @@ struct RecordingIndex {
   // For each park_expired entry, the connections that were sent something as a result of its batch.
   std::map<std::uint64_t, std::vector<ConnectionId>> woken;
   std::map<ConnectionId, std::vector<SentOutput>> outputs;
+
+  // A rule that the recording release rejected for its fault point, which this release may know.
+  struct UnknownPoint {
+    std::string call;  // It names a point that no release has, so that it is rejected again.
+    std::uint64_t response_hash = 0;
+  };
+  std::map<std::uint64_t, UnknownPoint> unknown_points;  // The key is the sequence number of the call.
 };
 
 RecordingIndex index_recording(JournalReader journal);

@@ -42,7 +42,7 @@ class Replayer final : public OutputReceiver {
         hashes_(journal_.head().format),
         exact_(boundary_, journal_.head().start_step),
         responses_(index_, journal_.head().format),
-        feeder_(boundary_, foreign_ ? &index_ : nullptr, translator_,
+        feeder_(boundary_, journal_.head().format, foreign_ ? &index_ : nullptr, translator_,
                 [this](ConnectionId recorded, const std::string& listener) {
                   responses_.add_connection(recorded, listener);
                 }) {}

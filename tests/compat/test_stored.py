@@ -65,6 +65,15 @@ class Recordings(Scratch):
             self.assertIn(f"made by version {facts['made_by']}", wavetank("replay", file).stdout)
         self.each(check)
 
+    def test_a_rule_that_was_rejected_for_its_point_stays_without_effect(self):
+        shown = wavetank("inspect", "--story", HERE / "samples/rejected_rule.wtj").stdout
+        self.assertIn("kafka.produce.answered (rejected when recorded)", shown)
+        self.assertRegex(shown, r"Produce o-0, 1 record.*: offset 0")
+
+    def test_the_error_of_a_simulated_client_is_the_recorded_one(self):
+        result = json.loads(wavetank("replay", "--json", HERE / "stored/2d2fec4/recordings/run_record.wtj").stdout)
+        self.assertEqual(result["responses"]["differences"], [])
+
     def test_the_timeline_is_whole(self):
         def check(file, facts):
             shown = wavetank("inspect", "--story", file)

@@ -5,16 +5,18 @@
 namespace wt::cluster::commands {
 namespace {
 
+// A recording of format 1 holds a hash of these sentences, so it would differ from its replay if they
+// changed.
 std::string failure_message(const clients::Job& job, const clients::Result& result) {
   if (job.operations.front().kind != clients::Operation::Kind::request)
-    return result.unknown ? "The client gave up, and does not know whether the operation took effect."
-                          : "The client received an error.";
+    return result.unknown ? "The client gave up; whether it was carried out is not known."
+                          : "The client was refused.";
   if (result.unknown)
-    return "No response came in time, or the connection was closed, as it is for a version that the broker "
-           "does not offer.";
+    return "No answer came in time, or the connection ended, as it does for a version that the broker does "
+           "not offer.";
   if (result.error == kafka::ErrorCode::kBrokerNotAvailable)
-    return "There is no such broker, leader or coordinator, or it accepts no connection.";
-  return "Only a kafka_admin sends requests, and not in a program.";
+    return "There is no such broker, leader or coordinator, or it takes no connection.";
+  return "Only a kafka_admin sends requests, and in no program.";
 }
 
 }  // namespace
