@@ -219,7 +219,7 @@ class OpenApiWriter {
     const std::string_view body_field = route.definition->body_field;
     json::object body = body_field.empty() ? object_schema(request, Direction::request, &route)
                                            : field_schema(*request.field(body_field), Direction::request);
-    if (route.method != "GET" && (!body_field.empty() || !body.at("properties").get_object().empty()))
+    if (route.reads_body() && (!body_field.empty() || !body.at("properties").get_object().empty()))
       operation["requestBody"] =
           request_body(std::move(body), route.example.empty() ? json::value() : json::parse(route.example));
     add_operation(route.method, route.path, std::move(operation));
@@ -230,7 +230,11 @@ class OpenApiWriter {
     for (const Route& route : routes()) {
       if (route.command != &command) continue;
       add_route(route, tag);
-      route_names.emplace_back(std::string(route.method) + " " + route.path);
+      const std::string body_field(route.definition->body_field);
+      route_names.emplace_back(
+          "`" + std::string(route.method) + " " + route.path + "`" +
+          (body_field.empty() ? "" : ", whose body is the value of `" + body_field + "`") +
+          (route.definition->summary.empty() ? "" : ". " + std::string(route.help)));
     }
     constexpr std::array<const char*, 3> kKinds = {"change", "query", "session"};
     json::object operation = operation_of(command, command.summary, tag, 200);

@@ -55,6 +55,14 @@ StatusOr<json::object> bound_fields(const Route& route, const std::vector<std::s
   return fields;
 }
 
+// Programs may send any body to these routes, which have never read one.
+bool ignores_body(const Route& route) {
+  if (route.method == "GET") return !route.takes_parameters;
+  if (route.method != "DELETE") return route.path == "/v1/topics/{name}/unload";
+  return route.path == "/v1/topics/{name}" || route.path == "/v1/rules/{id}" ||
+         route.path == "/v1/connections/{id}";
+}
+
 ControlCall plan_command_route(const Route& route, const RouteInput& input) {
   const StatusOr<json::object> bound = bound_fields(route, input.parts);
   if (!bound.ok()) return nothing_there(std::string(message_of(bound.status())));
@@ -64,12 +72,14 @@ ControlCall plan_command_route(const Route& route, const RouteInput& input) {
     fields[name] = input.body;
     keep_numbers_as_written(route.command->request(),
                             "{\"" + name + "\":" + std::string(input.body_text) + "}", fields);
-  } else if (route.method != "GET" || route.takes_parameters) {
+  } else if (!ignores_body(route)) {
     fields = input.body;
     keep_numbers_as_written(route.command->request(), input.body_text, fields);
   }
   for (const auto& field : *bound) {
-    if (fields.emplace(field.key(), field.value()).first->value() != field.value())
+    json::value& given = fields[field.key()];
+    if (given.is_null()) given = field.value();
+    if (given != field.value())
       return unprocessable("The field '" + std::string(cluster::key_of(field)) + "' contradicts the path.");
   }
   ControlCall call = plan_command(*route.command, fields);
@@ -191,6 +201,10 @@ std::vector<Route> make_routes() {
 }
 
 }  // namespace
+
+bool Route::reads_body() const {
+  return method != "GET" && !ignores_body(*this);
+}
 
 bool Route::binds(std::string_view field) const {
   return std::ranges::find(path_fields, field) != path_fields.end() ||

@@ -32,6 +32,7 @@ struct Route {
 
   // Returns whether the path or the route itself gives the field, so that the body does not.
   bool binds(std::string_view field) const;
+  bool reads_body() const;
 };
 
 std::span<const Route> routes();

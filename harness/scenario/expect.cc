@@ -14,6 +14,9 @@ std::string differing(const std::string& name, const value& found, const value& 
 std::string compare_objects(const std::string& path, const object& found, const object& wanted);
 
 std::string compare(const std::string& name, const value& found, const value& wanted) {
+  // Whether an object that may be null is there is expected as true or false.
+  if (wanted.is_bool() && (found.is_null() || found.is_object()))
+    return compare(name, !found.is_null(), wanted);
   if (found.is_array() && wanted.is_int64()) {
     const auto size = static_cast<std::int64_t>(found.get_array().size());
     return size == wanted.get_int64() ? "" : differing("the number of " + name, size, wanted);

@@ -84,6 +84,7 @@ class Ending {
   void heal() {
     stage_.execute(object{{"do", "remove_rules"}});
     stage_.execute(object{{"do", "heal"}});
+    if (!cluster_.controls().api_caps.all().empty()) stage_.execute(object{{"do", "reset_api_versions"}});
     if (cluster_.controller() == nullptr) stage_.execute(object{{"do", "restart_controller"}});
     if (cluster_.options().registry && cluster_.registry_status() != cluster::BrokerStatus::running) {
       const bool is_paused = cluster_.registry_status() == cluster::BrokerStatus::paused;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <vector>
 
 #include "harness/timeline/text.h"
@@ -120,10 +121,18 @@ std::string text_of(const value& from) {
   if (from.is_string()) return shortened(std::string(cluster::view(from.get_string())), kMostText_bytes);
   std::vector<std::string> parts;
   if (const auto* const items = from.if_array()) {
-    for (std::size_t i = 0; i < std::min(items->size(), kMostItems); ++i)
-      parts.push_back(text_of((*items)[i]));
+    for (std::size_t i = 0; i < std::min(items->size(), kMostItems); ++i) {
+      const std::string item = text_of((*items)[i]);
+      parts.push_back(item.empty() ? "(empty)" : item);
+    }
     return joined(parts) +
            (items->size() > kMostItems ? " and " + std::to_string(items->size() - kMostItems) + " more" : "");
+  }
+  if (from.is_double()) {
+    // Boost.JSON would write 0.5 as 5E-1.
+    std::array<char, 32> digits{};
+    return {digits.data(),
+            std::to_chars(digits.data(), digits.data() + digits.size(), from.get_double()).ptr};
   }
   if (!from.is_object()) return cluster::json::serialize(from);
   // A record is known by its value, and an operation of a client by its name.

@@ -29,8 +29,12 @@ std::optional<Phrase> phrase_of(const TraceRecord& record, const TracedTexts& te
       return Phrase{"registers " + name() + " " + version() + ", schema id " + std::to_string(record.c)};
     case ("registry.deleted"_label).hash():
       return Phrase{(record.c != 0 ? "permanently deletes " : "soft-deletes ") + name() + " " + version()};
-    case ("registry.configured"_label).hash():
-      return setting("compatibility level", name(), texts.behind(record.b));
+    case ("registry.configured"_label).hash(): {
+      const std::string level = texts.behind(record.b);
+      const std::string others = texts.behind(record.c);
+      if (others.empty()) return setting("compatibility level", name(), level);
+      return setting("configuration", name(), level.empty() ? others : level + ", " + others);
+    }
     case ("registry.mode"_label).hash():
       return setting("mode", name(), texts.behind(record.b));
     case ("registry.rejected"_label).hash():

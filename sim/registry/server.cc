@@ -45,6 +45,18 @@ std::string shortened(std::string_view message) {
   return as_utf8(std::string(message.substr(0, kTracedMessage_bytes))) + "...";
 }
 
+// Returns the settings besides the compatibility level, for the timeline.
+std::string other_settings(const Config& config) {
+  std::string text;
+  const auto add = [&text](const std::string& part) { text += (text.empty() ? "" : ", ") + part; };
+  if (config.normalize) add(*config.normalize ? "normalize true" : "normalize false");
+  if (config.alias) add("alias " + *config.alias);
+  if (config.compatibility_group) add("compatibility group " + *config.compatibility_group);
+  if (config.default_metadata) add("default metadata");
+  if (config.override_metadata) add("override metadata");
+  return text;
+}
+
 }  // namespace
 
 Server::Server(Process& process, Calls& calls, FaultRules& rules, const CallOptions& metadata,
@@ -132,7 +144,8 @@ void Server::trace(const Outcome& outcome, const std::string& subject) {
       const TraceValue scope = process_.traced(config->scope);
       const bool has_level = config->value && config->value->level;
       const TraceValue level = process_.traced(has_level ? level_name(*config->value->level) : "");
-      process_.trace("registry.configured"_label, scope, level);
+      const TraceValue others = process_.traced(config->value ? other_settings(*config->value) : "");
+      process_.trace("registry.configured"_label, scope, level, others);
     } else if (const auto* mode = std::get_if<ModeChange>(&change)) {
       const TraceValue scope = process_.traced(mode->scope);
       const TraceValue name = process_.traced(mode->value ? mode_name(*mode->value) : "");

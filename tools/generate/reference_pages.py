@@ -45,7 +45,9 @@ def _limits(field: Field) -> str:
 
 
 def _row(field: Field, *cells: str) -> str:
-    return f"| `{field.name}` | {_type_text(field.type)} | {' | '.join(cells)} |"
+    in_scenarios = field.schema.get("x-scenario", {}).get("name", field.name)
+    name = f"`{field.name}`" + ("" if in_scenarios == field.name else f" (`{in_scenarios}` in a scenario file)")
+    return f"| {name} | {_type_text(field.type)} | {' | '.join(cells)} |"
 
 
 def _request_table(struct: Struct) -> list[str]:
@@ -64,7 +66,7 @@ def _response_table(struct: Struct) -> list[str]:
 
 
 def _command(command: Command) -> list[str]:
-    facts = [f"* Route: `{route}`" for route in command.routes]
+    facts = [f"* Route: {route}" for route in command.routes]
     if command.kind != "session":
         facts.append(f"* Scenario step: `{command.name}`")
     if command.example:

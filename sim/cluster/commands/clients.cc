@@ -335,9 +335,11 @@ Subject client_commands() {
           command<&signal_client<&Kernel::pause>>("pause_client",
                                                   "Pauses a simulated client as SIGSTOP does.")
               .route("POST", "/v1/clients/{name:client}/pause")
+              .route("POST", "/v1/clients/{name:client}/pause_client")
               .example(kExample),
           command<&signal_client<&Kernel::resume>>("resume_client", "Resumes a paused client.")
               .route("POST", "/v1/clients/{name:client}/resume")
+              .route("POST", "/v1/clients/{name:client}/resume_client")
               .example(kExample),
           command<&signal_client<&Kernel::kill>>("remove_client", "Kills a simulated client.")
               .route("DELETE", "/v1/clients/{name:client}")

@@ -2,6 +2,7 @@
 
 #include "absl/strings/escaping.h"
 #include "sim/pulsar/schemas/inspect.h"
+#include "sim/registry/names.h"
 #include "sim/registry/subjects.h"
 
 namespace wt::cluster::commands {
@@ -12,18 +13,22 @@ constexpr std::uint8_t kMagicOfGuid = 1;
 constexpr std::size_t kId_bytes = 4;
 constexpr std::size_t kGuid_bytes = 16;
 
-std::optional<registry::Subjects::SchemaId> framed_schema_id(const Cluster& cluster,
-                                                             std::span<const std::uint8_t> bytes) {
+// Returns the schemas that the bytes may name. Each context counts its own ids, and the default context comes
+// first.
+std::vector<registry::Subjects::SchemaId> framed_schema_ids(const Cluster& cluster,
+                                                            std::span<const std::uint8_t> bytes) {
   if (bytes.size() > kId_bytes && bytes[0] == kMagicOfId) {
     std::uint32_t id = 0;
     for (const std::uint8_t byte : bytes.subspan(1, kId_bytes)) id = id << 8 | byte;
-    return registry::Subjects::SchemaId{"", static_cast<std::int32_t>(id)};
+    std::vector<registry::Subjects::SchemaId> ids;
+    for (const auto& context : cluster.registry_subjects().contexts())
+      ids.emplace_back(context.first, static_cast<std::int32_t>(id));
+    return ids;
   }
-  if (bytes.size() <= kGuid_bytes || bytes[0] != kMagicOfGuid) return std::nullopt;
+  if (bytes.size() <= kGuid_bytes || bytes[0] != kMagicOfGuid) return {};
   std::string guid = absl::BytesToHexString(std::string(bytes.begin() + 1, bytes.begin() + 1 + kGuid_bytes));
   for (const std::size_t at : {8U, 13U, 18U, 23U}) guid.insert(at, "-");
-  const std::vector<registry::Subjects::SchemaId> ids = cluster.registry_subjects().ids_with_guid(guid);
-  return ids.empty() ? std::nullopt : std::optional(ids.front());
+  return cluster.registry_subjects().ids_with_guid(guid);
 }
 
 }  // namespace
@@ -47,16 +52,20 @@ std::optional<RecordSchema> registry_schema(const Cluster& cluster, const std::s
   for (const formats::HeaderView& header : record.headers()) {
     if (header.key == "__" + part + "_schema_id") framing = header.value;
   }
-  const auto id = framing ? framed_schema_id(cluster, *framing) : std::nullopt;
-  const registry::StoredSchema* const stored =
-      id ? cluster.registry_subjects().schema(id->second, id->first) : nullptr;
-  if (stored == nullptr || stored->uses.empty()) return std::nullopt;
-  const registry::SubjectVersion* use = &stored->uses.begin()->second;
-  for (const auto& [sequence, other] : stored->uses) {
-    if (other.subject == topic + "-" + part) use = &other;
+  if (!framing) return std::nullopt;
+  std::optional<RecordSchema> first;
+  for (const auto& [context, id] : framed_schema_ids(cluster, *framing)) {
+    const registry::StoredSchema* const stored = cluster.registry_subjects().schema(id, context);
+    if (stored == nullptr) continue;
+    for (const auto& [sequence, use] : stored->uses) {
+      const bool is_of_topic = registry::local_name(use.subject) == topic + "-" + part;
+      if (first && !is_of_topic) continue;
+      first = RecordSchema{"kafka", std::string(registry::type_name(stored->definition.type)), use.version,
+                           id, use.subject};
+      if (is_of_topic) return first;
+    }
   }
-  return RecordSchema{"kafka", std::string(registry::type_name(stored->definition.type)), use->version,
-                      id->second, use->subject};
+  return first;
 }
 
 std::optional<RecordSchema> pulsar_schema(Cluster& cluster, const std::string& topic,

@@ -137,6 +137,14 @@ StatusOr<FaultStep> to_fault_step(const std::string& point, const RuleStep& step
                       "'. GET /v1/points lists the actions of each point.");
   if (step.error_code > kMaxKafkaError && !point.starts_with("registry."))
     return wrong_rule("The code of a Kafka error is at most " + std::to_string(kMaxKafkaError) + ".");
+  const bool responds = *action == FaultAction::answer || *action == FaultAction::answer_after;
+  const auto is_between = [&step](int low, int high) {
+    return step.error_code >= low && step.error_code <= high;
+  };
+  if (point.starts_with("registry.") && responds && step.error_code != 0 && !is_between(400, 599) &&
+      !is_between(40'000, kMaxRegistryError))
+    return wrong_rule(
+        "An error of the schema registry is an HTTP status from 400 to 599, or a code such as 50001.");
   return FaultStep{*action, step.error_code, step.delay_us * kMicrosecond_ns};
 }
 

@@ -297,6 +297,9 @@ StatusOr<json::object> expand_shorthands(const Type& type, const json::object& f
     if (!fields.ok()) return fields;
     for (auto& field : *fields) {
       const auto [origin, is_first] = origins.emplace(field.key(), given.key());
+      const bool repeats_field = !is_first && (field.key() == given.key() || origin->value() == field.key());
+      if (repeats_field && out.at(field.key()).is_null()) out[field.key()] = field.value();
+      if (repeats_field && (field.value().is_null() || out.at(field.key()) == field.value())) continue;
       if (!is_first) {
         return make_status(StatusCode::kInvalidArgument,
                            "The fields '" + std::string(view(origin->value().get_string())) + "' and '" +

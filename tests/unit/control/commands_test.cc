@@ -345,3 +345,66 @@ TEST_CASE("a cleared topic is empty, and its consumers get the next records") {
   CHECK(cluster.post("clear_topic", R"({"topic":"table"})").status == 422);
   CHECK(cluster.post("clear_topic", R"({"topic":"__consumer_offsets"})").status == 422);
 }
+
+TEST_CASE("a record's schema is looked for in the context that has the topic's subject") {
+  ExampleCluster cluster;
+  for (const auto& [subject, type] :
+       {std::pair("users-value", "long"), std::pair(":.team:typed-value", "int")}) {
+    const json::object body{{"schema", "\"" + std::string(type) + "\""}};
+    const json::object request{
+        {"method", "POST"}, {"path", "/subjects/" + std::string(subject) + "/versions"}, {"body", body}};
+    CHECK(cluster.run("registry_request", json::serialize(request)).at("response").at("id") == 1);
+  }
+  cluster.run("create_topic", R"({"name":"typed"})");
+  cluster.run("write_records", R"({"topic":"typed","records":[{"value_base64":"AAAAAAEC"}]})");
+  const json::object page = cluster.run("read_records", R"({"topic":"typed"})");
+  CHECK(page.at("records").at(0).at("schema").at("subject") == ":.team:typed-value");
+}
+
+TEST_CASE("a rule at the registry needs an error that the registry can give") {
+  ExampleCluster cluster;
+  const auto status = [&cluster](const std::string& error) {
+    return cluster
+        .post("add_rule", R"({"point":"registry.request.received","action":"answer","error":)" + error + "}")
+        .status;
+  };
+  for (const char* error : {"503", "\"50001\""}) CHECK(status(error) == 200);
+  for (const char* error : {"200", "600", "-1", "\"NOT_COORDINATOR\""}) CHECK(status(error) == 422);
+}
+
+TEST_CASE("the timeline names the registry's settings, and writes fractions as people do") {
+  ExampleCluster cluster;
+  cluster.run("registry_request", R"({"method":"PUT","path":"/config/a","body":{"alias":"b"}})");
+  cluster.session().execute(R"({"do":"set_latency","from":"broker-1","to":"broker-2","base_ms":0.5})");
+  const std::string timeline = cluster.send({"GET", "/v1/story", ""}).body;
+  CHECK_THAT(timeline, Catch::Contains("sets the configuration of a to alias b"));
+  CHECK_THAT(timeline, Catch::Contains("base ms 0.5"));
+}
+
+TEST_CASE("requests that the last release accepted are still accepted") {
+  ExampleCluster cluster;
+  const HttpRequest requests[] = {
+      {"POST", "/v1/clients/shop/pause_client", ""},
+      {"POST", "/v1/clients/shop/resume_client", ""},
+      {"POST", "/v1/topics/orders/unload", R"({"reopen":false})"},
+      {"POST", "/v1/topics/orders/partitions/0/move", R"({"topic":null,"partition":0})"},
+      {"POST", "/v1/round_trip", R"({"ms":0,"delay_us":null})"},
+      {"POST", "/v1/api_versions", R"({"api":"Fetch","api_key":1,"min":4,"max":11})"},
+      {"DELETE", "/v1/rules/1", R"({"force":true})"},
+  };
+  for (const HttpRequest& request : requests) {
+    INFO(request.target);
+    CHECK(cluster.send(request).status == 200);
+  }
+}
+
+TEST_CASE("a scenario expects that there is no finding, and its judge lifts the limits on API versions") {
+  const std::string text =
+      R"(step { create_topic { name: "t" } } step { add_client { name: "p" kafka_producer {} } }
+      step { send { client: "p" topic: "t" value: "a" } } step { set_api_versions { api: "Fetch" min: -1 max: -1 } }
+      step { judge {} } step { finding {} expect { finding: )";
+  CHECK(scenario::play(scenario::parse_scenario(text + "false } }").value()).end ==
+        scenario::Played::End::good);
+  CHECK(scenario::play(scenario::parse_scenario(text + "true } }").value()).end ==
+        scenario::Played::End::missed);
+}
