@@ -136,6 +136,16 @@ TEST_CASE("formatting keeps comments and items wherever they stand") {
   }
 }
 
+// A brace in a description is a placeholder or JSON that was not put into words, unless it belongs to a
+// schema.
+static Step without_schema(Step step) {
+  if (step.word() == "registry_request") step.call.erase("body");
+  for (const char* kind : {"pulsar_producer", "pulsar_consumer"}) {
+    if (step.call.contains(kind)) step.call[kind].as_object().erase("schema");
+  }
+  return step;
+}
+
 TEST_CASE("a story is the same after it was written and read again") {
   for (const auto& entry : std::filesystem::directory_iterator(WT_SOURCE_DIR "/scenarios")) {
     INFO(entry.path());
@@ -150,7 +160,8 @@ TEST_CASE("a story is the same after it was written and read again") {
     CHECK(to_text(*again) == written);
     CHECK_FALSE(scenario->name.empty());
     CHECK_FALSE(scenario->about.empty());
-    for (const Step& step : scenario->steps) CHECK(in_words(step).find('{') == std::string::npos);
+    for (const Step& step : scenario->steps)
+      CHECK(in_words(without_schema(step)).find('{') == std::string::npos);
   }
 }
 
