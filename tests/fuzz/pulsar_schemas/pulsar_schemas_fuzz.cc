@@ -16,8 +16,8 @@ void require(bool condition) {
   if (!condition) std::abort();
 }
 
-SchemaType type_of(std::uint8_t byte) {
-  return static_cast<SchemaType>(byte % (static_cast<int>(SchemaType::external) + 1));
+wt::pulsar::SchemaType type_of(std::uint8_t byte) {
+  return static_cast<wt::pulsar::SchemaType>(byte % (static_cast<int>(wt::pulsar::SchemaType::external) + 1));
 }
 
 }  // namespace
@@ -31,7 +31,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t leng
   schema.schema_data = wt::Slice::copy_of(std::span<const std::uint8_t>(data + 3, length - 3));
   const wt::StatusOr<ParsedSchema> parsed = parse_schema(schema);
   require(parsed.ok() ? is_same_schema(*parsed, *parsed) : !parsed.status().message().empty());
-  if (parsed.ok() && schema.type == SchemaType::key_value) {
+  if (parsed.ok() && schema.type == wt::pulsar::SchemaType::key_value) {
     require(parsed->parts.size() == 2);
     require(key_value_to_json(schema).starts_with(R"({"key":)"));
   }
