@@ -29,7 +29,7 @@ std::string broker_topic_name(const std::string& topic);
 // A response type with the function `take(outcome)` is filled from the outcome, and any other one stays
 // empty.
 template <class Response>
-Result<Response> run_job(const Context& context, const std::string& client, clients::Job job) {
+Result<Response> run_job(const Context& context, const std::string& client, clients::Job&& job) {
   if (context.clients.find(client) == nullptr) return no_client(client);
   const Pending<Response> pending(context);
   context.clients.submit(client, pending.id(), std::move(job),
