@@ -149,6 +149,11 @@ final class Recipes extends Sides {
   }
 
   public static void main(String[] words) throws Exception {
+    // The client's threads would keep a failed program alive, and its test would wait until its time limit.
+    Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+      failure.printStackTrace();
+      System.exit(1);
+    });
     login = loginWith(words[0], words[2], words[3]);
     kafka = producer();
     pulsar = connect(words[1], words[2], words[3]);

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.apache.pulsar.PulsarVersion;
 import org.apache.pulsar.client.api.CompressionType;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.ConsumerBuilder;
@@ -122,13 +123,22 @@ final class Stories {
     consumer.close();
   }
 
+  // Client 2.8 cannot write a schema version into a second chunk (apache/pulsar#12720), so it sends without a schema.
+  static MessageId sendInChunks(Producer<String> producer, String text) throws Exception {
+    if (!PulsarVersion.getVersion().startsWith("2.8.")) return producer.send(text);
+    try (Producer<byte[]> schemaless =
+        client.newProducer().topic(producer.getTopic()).enableBatching(false).enableChunking(true).create()) {
+      return schemaless.send(Schema.STRING.encode(text));
+    }
+  }
+
   // Larger than a broker takes at once. The second time another broker has it.
   static void chunks() throws Exception {
     Producer<String> producer = producer("chunks").enableChunking(true).create();
     Consumer<String> consumer = consumer(SubscriptionType.Exclusive).topic(prefix + "chunks")
         .startMessageIdInclusive().subscribe();
     String text = "0123456789".repeat(600_000);
-    MessageId id = producer.send(text);
+    MessageId id = sendInChunks(producer, text);
     producer.send("behind");
     Message<String> message = receive(consumer);
     expect(message.getValue().equals(text), "chunked message");
@@ -270,6 +280,11 @@ final class Stories {
   }
 
   public static void main(String[] words) throws Exception {
+    // The client's threads would keep a failed program alive, and its test would wait until its time limit.
+    Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+      failure.printStackTrace();
+      System.exit(1);
+    });
     prefix = words[1];
     client = PulsarClient.builder().serviceUrl(words[0]).operationTimeout(PATIENCE_S, TimeUnit.SECONDS).build();
     Map<String, Story> stories = new LinkedHashMap<>();
