@@ -3,21 +3,17 @@
 
 CMake names one library file for all programs of a build. Here each shared one gives way to the archive that lies
 beside it, so that the portable program is linked from the objects that are compiled already. What comes from no
-archive stops the link, except the libraries in LEFT_OUT: the program has its own code for what it uses of them."""
+archive stops the link."""
 import os
 import re
 import subprocess
 import sys
-
-LEFT_OUT = {"libisal"}  # Debian has no archive of it
 
 
 def archive_of(path: str) -> list[str]:
     """What stands for a shared library on the command line."""
     folder, file = os.path.split(path)
     name = re.sub(r"\.so[.0-9]*$", "", file)
-    if name in LEFT_OUT:
-        return []
     archive = os.path.join(folder, name + ".a")
     if not os.path.exists(archive):
         sys.exit(f"link_portable: {archive} is not there, and the program must not need {file}")

@@ -1,6 +1,6 @@
 # The simulation, bottom layer first (docs/architecture.md). Who may include whom is a rule of tests/source.
 wt_library(core FOLDERS kernel faults formats network metadata objects
-           LINK absl::flat_hash_map OpenSSL::Crypto PkgConfig::isal PkgConfig::lz4 PkgConfig::xxhash PkgConfig::zstd
+           LINK absl::flat_hash_map OpenSSL::Crypto PkgConfig::lz4 PkgConfig::xxhash PkgConfig::zstd
                 Snappy::snappy ZLIB::ZLIB)
 wt_library(broker FOLDERS stream controller broker DEPS core)
 wt_library(kafka FOLDERS kafka DEPS broker LINK re2)

@@ -27,3 +27,16 @@ TEST_CASE("CRC32C in pieces equals CRC32C of the whole") {
           whole);
   }
 }
+
+TEST_CASE("CRC32C equals its bitwise definition at every length and alignment") {
+  std::vector<std::uint8_t> bytes(2500);
+  for (std::size_t i = 0; i < bytes.size(); ++i) bytes[i] = static_cast<std::uint8_t>(i * i / 7 + i);
+  for (std::size_t start = 0; start < 8; ++start) {
+    std::uint32_t state = 0xFFFFFFFF;
+    for (std::size_t end = start; end < bytes.size(); ++end) {
+      state ^= bytes[end];
+      for (int bit = 0; bit < 8; ++bit) state = state >> 1 ^ (state & 1) * 0x82F63B78;
+      REQUIRE(crc32c(std::span(bytes).subspan(start, end + 1 - start)) == ~state);
+    }
+  }
+}
