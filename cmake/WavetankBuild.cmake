@@ -1,4 +1,4 @@
-# Compilers, flags, libraries and the precompiled header: what every target shares.
+# Compilers, flags and the precompiled header: what every target shares.
 include_guard()
 
 set(CMAKE_CXX_STANDARD 20)
@@ -7,15 +7,17 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 add_compile_options(-fPIC)  # one setting for libraries and programs: they share the precompiled header
 set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
-set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
-set(CMAKE_FIND_PACKAGE_PREFER_CONFIG ON)
+set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${wavetank_BINARY_DIR}/bin)
 
 # "Dev": optimised as far as is quickly done, short debug information, assertions of the standard library off, ours on.
-set(CMAKE_CXX_FLAGS_DEV "-O1 -g1" CACHE STRING "" FORCE)
-set(CMAKE_C_FLAGS_DEV "-O2 -g1" CACHE STRING "" FORCE)
-set(CMAKE_CXX_FLAGS_RELEASE "-O2" CACHE STRING "" FORCE)
-mark_as_advanced(CMAKE_CXX_FLAGS_DEV CMAKE_C_FLAGS_DEV)
-if(NOT CMAKE_BUILD_TYPE)
+# These are plain variables, because the cache may belong to a project that includes this one.
+set(CMAKE_CXX_FLAGS_DEV "-O1 -g1")
+set(CMAKE_C_FLAGS_DEV "-O2 -g1")
+set(CMAKE_CXX_FLAGS_RELEASE "-O2")
+if(NOT PROJECT_IS_TOP_LEVEL)
+  # A user who debugs a test still wants a fast cluster, and has not asked for warnings about our sources.
+  add_compile_options("$<$<CONFIG:,Debug>:-O1;-g1>" -w)
+elseif(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Dev CACHE STRING "" FORCE)
 endif()
 
@@ -50,7 +52,7 @@ if(WT_SANITIZE)
     add_compile_options(-fno-sanitize=function)
     # Nobody asks for this check, which is off at run time, and every function pays for it.
     add_compile_options(-fsanitize-address-use-after-return=never
-                        -fsanitize-ignorelist=${CMAKE_SOURCE_DIR}/cmake/sanitizers.txt)
+                        -fsanitize-ignorelist=${wavetank_SOURCE_DIR}/cmake/sanitizers.txt)
   endif()
 else()
   # Abseil and Boost check themselves in the sanitizer build only. Our invariants are on in every one.
@@ -59,47 +61,34 @@ else()
 endif()
 # lld links in a quarter of the time. g++ looks for it under its plain name, which Debian keeps in LLVM's folder.
 find_program(WT_LLD ld.lld PATHS /usr/lib/llvm-14/bin)
-if(WT_LLD)
+if(WT_LLD AND NOT CMAKE_CROSSCOMPILING)
   cmake_path(GET WT_LLD PARENT_PATH lld_folder)
   add_link_options(-fuse-ld=lld $<$<CXX_COMPILER_ID:GNU>:-B${lld_folder}>)
   # What every record passes lies side by side: tests/bench/sockets/hot_functions.py.
-  add_link_options(LINKER:--symbol-ordering-file=${CMAKE_SOURCE_DIR}/cmake/hot_functions.txt LINKER:--no-warn-symbol-ordering)
+  add_link_options(LINKER:--symbol-ordering-file=${wavetank_SOURCE_DIR}/cmake/hot_functions.txt LINKER:--no-warn-symbol-ordering)
 endif()
 add_compile_definitions(_FILE_OFFSET_BITS=64)
-include_directories(${CMAKE_SOURCE_DIR})
+include_directories(${wavetank_SOURCE_DIR})
 
 find_program(WT_CCACHE ccache)
-if(WT_CCACHE AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
+if(WT_CCACHE AND PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
   # With its cache of inodes it does not hash a precompiled header again for each unit.
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
-      CCACHE_DEPEND=1 CCACHE_INODECACHE=1 CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${WT_CCACHE})
+      CCACHE_DEPEND=1 CCACHE_INODECACHE=1 CCACHE_BASEDIR=${wavetank_SOURCE_DIR} ${WT_CCACHE})
 endif()
 if(WT_GROUPED)
   find_package(Python3 COMPONENTS Interpreter REQUIRED)
   # The interpreter itself: it may stand behind a script that picks one, which would be run for each source.
   execute_process(COMMAND ${Python3_EXECUTABLE} -c "import sys; print(sys.executable, end='')" OUTPUT_VARIABLE python)
-  list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER ${python} -ISB ${CMAKE_SOURCE_DIR}/cmake/groups.py --compile)
+  list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER ${python} -ISB ${wavetank_SOURCE_DIR}/cmake/groups.py --compile)
 endif()
-
-find_package(absl REQUIRED)
-find_package(Threads REQUIRED)
-find_package(OpenSSL REQUIRED)
-find_package(Boost 1.81 REQUIRED)
-find_package(ZLIB REQUIRED)
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(zstd REQUIRED IMPORTED_TARGET libzstd)
-pkg_check_modules(lz4 REQUIRED IMPORTED_TARGET liblz4)
-pkg_check_modules(isal REQUIRED IMPORTED_TARGET libisal)
-pkg_check_modules(xxhash REQUIRED IMPORTED_TARGET libxxhash)
-find_package(Snappy REQUIRED)
-find_library(WT_RE2 re2 REQUIRED)  # its pkg-config file asks for -pthread, which the precompiled header lacks
 
 # Precompiled headers, which targets take over with REUSE_FROM: one for all, and one for what stands on a whole
 # cluster and would read the headers of half the project again and again.
-file(WRITE ${CMAKE_BINARY_DIR}/pch/pch.cc "// carrier of a precompiled header\n")
+file(WRITE ${wavetank_BINARY_DIR}/pch/pch.cc "// carrier of a precompiled header\n")
 foreach(header pch pch_cluster)
-  add_library(wt_${header} OBJECT ${CMAKE_BINARY_DIR}/pch/pch.cc)
-  target_precompile_headers(wt_${header} PRIVATE ${CMAKE_SOURCE_DIR}/cmake/${header}.h)
+  add_library(wt_${header} OBJECT ${wavetank_BINARY_DIR}/pch/pch.cc)
+  target_precompile_headers(wt_${header} PRIVATE ${wavetank_SOURCE_DIR}/cmake/${header}.h)
   target_link_libraries(wt_${header} PRIVATE absl::status absl::statusor)
 endforeach()

@@ -10,7 +10,7 @@ set(WT_PACKAGE_DIR ${CMAKE_INSTALL_LIBDIR}/cmake/wavetank)
 # wavetank::wavetank, with only the symbols of cmake/wavetank.map, and is installed with the headers of
 # include/wavetank and the package files (component "wavetank").
 function(wt_install_public target)
-  set(map ${CMAKE_SOURCE_DIR}/cmake/wavetank.map)
+  set(map ${wavetank_SOURCE_DIR}/cmake/wavetank.map)
   # A minor version may change the layout of public structs, so the soname carries it (docs/releases.md).
   set_target_properties(${target} PROPERTIES
     OUTPUT_NAME wavetank EXPORT_NAME wavetank
@@ -22,25 +22,30 @@ function(wt_install_public target)
     target_link_options(${target} PRIVATE -Wl,--no-undefined)
   endif()
   target_include_directories(${target} PUBLIC
-    $<BUILD_INTERFACE:${CMAKE_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
+    $<BUILD_INTERFACE:${wavetank_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
   target_compile_features(${target} INTERFACE cxx_std_17)
   add_library(wavetank::wavetank ALIAS ${target})
 
   install(TARGETS ${target} EXPORT wavetankTargets
           LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT wavetank NAMELINK_COMPONENT wavetank)
-  install(DIRECTORY ${CMAKE_SOURCE_DIR}/include/wavetank DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}
+  install(DIRECTORY ${wavetank_SOURCE_DIR}/include/wavetank DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}
           COMPONENT wavetank FILES_MATCHING PATTERN "*.h")
   install(EXPORT wavetankTargets NAMESPACE wavetank:: DESTINATION ${WT_PACKAGE_DIR} COMPONENT wavetank)
-  configure_package_config_file(${CMAKE_SOURCE_DIR}/cmake/wavetankConfig.cmake.in
-    ${CMAKE_BINARY_DIR}/wavetankConfig.cmake INSTALL_DESTINATION ${WT_PACKAGE_DIR})
+  configure_package_config_file(${wavetank_SOURCE_DIR}/cmake/wavetankConfig.cmake.in
+    ${wavetank_BINARY_DIR}/wavetankConfig.cmake INSTALL_DESTINATION ${WT_PACKAGE_DIR})
   # Source code that was written against one release compiles against every later one.
-  write_basic_package_version_file(${CMAKE_BINARY_DIR}/wavetankConfigVersion.cmake
+  write_basic_package_version_file(${wavetank_BINARY_DIR}/wavetankConfigVersion.cmake
     VERSION ${PROJECT_VERSION} COMPATIBILITY AnyNewerVersion)
-  install(FILES ${CMAKE_BINARY_DIR}/wavetankConfig.cmake ${CMAKE_BINARY_DIR}/wavetankConfigVersion.cmake
+  install(FILES ${wavetank_BINARY_DIR}/wavetankConfig.cmake ${wavetank_BINARY_DIR}/wavetankConfigVersion.cmake
           DESTINATION ${WT_PACKAGE_DIR} COMPONENT wavetank)
 endfunction()
 
 # wt_install_program(target): the command-line program (component "wavetank_program").
 function(wt_install_program target)
   install(TARGETS ${target} RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT wavetank_program)
+endfunction()
+
+# wt_install_in_wheel(target): the program at its place in the Python package, for `pip install` from the sources.
+function(wt_install_in_wheel target)
+  install(PROGRAMS $<TARGET_FILE:${target}> DESTINATION wavetank/bin RENAME wavetank COMPONENT wavetank_wheel)
 endfunction()

@@ -1,11 +1,8 @@
 # The only door to the outside world: the public library, and the program around it.
-find_package(CLI11 REQUIRED)
-find_package(Protobuf REQUIRED)
-
 wt_library(embed FOLDERS journal gateway timeline embed DEPS cluster LINK Threads::Threads OpenSSL::SSL)
-target_include_directories(wt_embed PUBLIC ${CMAKE_SOURCE_DIR}/include)
+target_include_directories(wt_embed PUBLIC ${wavetank_SOURCE_DIR}/include)
 # Versions stay the same for months; the commit, as of the last configuration, tells builds apart.
-execute_process(COMMAND git describe --always --dirty --abbrev=12 --exclude "*" WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
+execute_process(COMMAND git describe --always --dirty --abbrev=12 --exclude "*" WORKING_DIRECTORY ${wavetank_SOURCE_DIR}
                 OUTPUT_VARIABLE commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
 set(build "")
 if(commit)
@@ -18,6 +15,9 @@ add_library(wavetank_shared SHARED $<TARGET_OBJECTS:wt_embed>)
 set_target_properties(wavetank_shared PROPERTIES LINKER_LANGUAGE CXX)
 target_link_libraries(wavetank_shared PRIVATE wt_embed)
 wt_install_public(wavetank_shared)
+if(NOT WT_PROGRAM)
+  return()
+endif()
 
 wt_library(tools FOLDERS scenario campaign report explore control cli EXCEPT cli/program DEPS embed
            LINK CLI11::CLI11 protobuf::libprotobuf)
@@ -36,6 +36,9 @@ if(NOT WT_SANITIZE)
   target_link_libraries(wavetank_portable PRIVATE wt_tools)
   find_package(Python3 COMPONENTS Interpreter REQUIRED)
   set_target_properties(wavetank_portable PROPERTIES
-    RULE_LAUNCH_LINK "${Python3_EXECUTABLE} -B ${CMAKE_SOURCE_DIR}/cmake/link_portable.py"
-    LINK_DEPENDS ${CMAKE_SOURCE_DIR}/cmake/link_portable.py)
+    RULE_LAUNCH_LINK "${Python3_EXECUTABLE} -B ${wavetank_SOURCE_DIR}/cmake/link_portable.py"
+    LINK_DEPENDS ${wavetank_SOURCE_DIR}/cmake/link_portable.py)
+endif()
+if(SKBUILD)
+  wt_install_in_wheel(wavetank_portable)
 endif()

@@ -1,0 +1,55 @@
+# Finds the libraries of the product. One error names all that are missing, with the command that installs them.
+include_guard()
+
+if(NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  message(FATAL_ERROR "Wavetank builds only on Linux. On another system, run its container image and set "
+                      "WAVETANK_ATTACH: see docs/container.md.")
+endif()
+
+set(CMAKE_FIND_PACKAGE_PREFER_CONFIG ON)
+set(wt_missing "")
+
+# wt_need(found package): notes the Debian package unless the variable `found` is true.
+macro(wt_need found package)
+  if(NOT ${found})
+    list(APPEND wt_missing ${package})
+  endif()
+endmacro()
+
+find_package(Threads REQUIRED)
+find_package(absl QUIET)
+wt_need(absl_FOUND libabsl-dev)
+find_package(OpenSSL QUIET)
+wt_need(OpenSSL_FOUND libssl-dev)
+find_package(Boost 1.81 QUIET)
+wt_need(Boost_FOUND libboost1.81-dev)
+find_package(ZLIB QUIET)
+wt_need(ZLIB_FOUND zlib1g-dev)
+find_package(Snappy QUIET)
+wt_need(Snappy_FOUND libsnappy-dev)
+find_library(WT_RE2 re2)  # Its pkg-config file asks for -pthread, which the precompiled header lacks.
+wt_need(WT_RE2 libre2-dev)
+find_package(PkgConfig QUIET)
+wt_need(PKG_CONFIG_FOUND pkg-config)
+foreach(library zstd lz4 xxhash)
+  if(PKG_CONFIG_FOUND)
+    pkg_check_modules(${library} QUIET IMPORTED_TARGET lib${library})
+  endif()
+  wt_need(${library}_FOUND lib${library}-dev)
+endforeach()
+
+if(WT_PROGRAM)
+  find_package(CLI11 QUIET)
+  wt_need(CLI11_FOUND libcli11-dev)
+  find_package(Protobuf QUIET)
+  wt_need(Protobuf_FOUND libprotobuf-dev)
+  find_program(Protobuf_PROTOC_EXECUTABLE protoc)
+  wt_need(Protobuf_PROTOC_EXECUTABLE protobuf-compiler)
+endif()
+
+if(wt_missing)
+  list(JOIN wt_missing " " wt_missing)
+  message(FATAL_ERROR "Wavetank needs packages that are not installed. On Debian 12, install them with:\n"
+                      "  sudo apt-get install ${wt_missing}\n"
+                      "On another distribution, install their equivalents.")
+endif()
