@@ -28,6 +28,7 @@ struct ServeFlags {
   std::int32_t partitions = 1;
   bool auto_create = true;
   std::vector<std::string> settings;
+  bool strict = false;
   std::vector<std::string> features;
   std::vector<std::string> topics;
   std::string record;
@@ -184,6 +185,8 @@ void add_cluster(CLI::App& app, ServeFlags& flags) {
             "Set a feature level, such as group.version=0. Repeatable");
   add_value(app, "--set", "KEY=VALUE", flags.settings,
             "Set a broker config, as in server.properties. Repeatable");
+  app.add_flag("--strict", flags.strict,
+               "Treat warnings, such as those about settings without effect, as errors");
   app.add_flag("--advertise-only-implemented", flags.advertise_only_implemented,
                "Advertise only the Kafka APIs that Wavetank implements");
 
@@ -298,6 +301,7 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   cluster.kept_bytes = flags.kept_bytes;
   cluster.advertise_only_implemented = flags.advertise_only_implemented;
   cluster.ursa = flags.ursa;
+  cluster.strict = flags.strict;
   cluster.strict_entry_format = flags.strict_entry_format;
   cluster.apache_schema_rules = flags.pulsar_schema_rules == "apache";
   out.session.registry_port = flags.registry_port;

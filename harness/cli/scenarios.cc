@@ -120,6 +120,11 @@ void report(const RunArguments& arguments, const File& file, const scenario::Sce
             const Played& played, int code) {
   const std::string place = file.path + (played.line > 0 ? ":" + std::to_string(played.line) : "");
   const std::string title = printable(played_one.name.empty() ? file.path : played_one.name);
+  // With sockets, the session has printed each one when it was raised.
+  if (!arguments.sockets) {
+    for (const std::string& warning : played.warnings)
+      std::fprintf(stderr, "%s: warning: %s\n", file.path.c_str(), warning.c_str());
+  }
   if (arguments.json) {
     json::object out;
     out["file"] = file.path;

@@ -16,6 +16,7 @@
 #include "harness/control/http_server.h"
 #include "harness/control/session_backend.h"
 #include "harness/explore/agent.h"
+#include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/token/token.h"
 #include "sim/kafka/handlers/missing.h"
@@ -205,7 +206,9 @@ bool wait_for_end(Session& session, const std::function<bool()>& over) {
   }
   session.stop();  // writes the end of the recording
   lookout.look_last();
-  return lookout.found_nothing();
+  const Warnings& warnings = session.simulated().kernel().warnings();
+  if (warnings.failures() > 0) (void)complain(printable(strict_refusal(warnings.last_failure())));
+  return lookout.found_nothing() && warnings.failures() == 0;
 }
 
 std::string ready_line(Session& session, const std::string& control_url) {
@@ -257,9 +260,6 @@ std::vector<std::string> addresses_as_variables(const Session& session, const st
 
 int serve(const ServeArguments& arguments) {
   const int parent = arguments.exit_with_parent ? ::getppid() : 0;
-  for (const std::string& key : arguments.session.without_effect) {
-    std::fprintf(stderr, "wavetank: the broker config '%s' has no effect here\n", key.c_str());
-  }
   block_signals();
   raise_descriptor_limit();
   SessionOptions options = arguments.session;

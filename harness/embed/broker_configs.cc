@@ -1,6 +1,7 @@
 // apply_broker_config: broker properties that the cluster has an option for, and those that it can keep.
 #include <charconv>
 
+#include "harness/embed/pulsar_settings.h"
 #include "harness/embed/session.h"
 #include "sim/cluster/option_table.h"
 #include "sim/controller/config_defs.h"
@@ -43,7 +44,10 @@ Status apply_broker_config(SessionOptions& options, const std::string& key, cons
     options.cluster.telemetry_receiver = !value.empty();
     return ok_status();
   }
-  const StatusOr<bool> taken = cluster::take_file_config(options.cluster, key, value);
+  // Every name of Kafka's has a dot, except `listeners`, and no name of Pulsar's has one.
+  const bool is_kafka = key.find('.') != std::string::npos || key == "listeners";
+  const StatusOr<bool> taken = is_kafka ? cluster::take_file_config(options.cluster, key, value)
+                                        : apply_pulsar_setting(options, key, value);
   if (!taken.ok()) return taken.status();
   if (*taken) return ok_status();
   const controller::ConfigDef* def = controller::find_config(controller::broker_config_defs(), key);
@@ -53,7 +57,8 @@ Status apply_broker_config(SessionOptions& options, const std::string& key, cons
   }
   if (def->read_only) {
     // A properties file from elsewhere should start a double all the same; what it asks is not promised.
-    options.without_effect.push_back(key);
+    options.cluster.static_configs[key] = def->sensitive ? "" : value;
+    options.cluster.warnings[key] = "The broker config '" + key + "' has no effect.";
     return ok_status();
   }
   options.broker_configs[key] = value;

@@ -6,6 +6,7 @@
 
 #include "harness/gateway/client_processes.h"
 #include "harness/journal/file_sink.h"
+#include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness {
@@ -58,12 +59,8 @@ std::string error_of_status(const Status& status) {
   return cluster::error_answer(finding ? "finding" : "stopped", message_of(status));
 }
 
-// A caller that ignores the response of its command still has to see a warning in it.
-void print_warning(const std::string& response) {
-  if (response.find(R"("warning":")") == std::string::npos) return;
-  const cluster::json::object fields = cluster::parse_answer(response);
-  if (const cluster::json::value* const warning = fields.if_contains("warning"))
-    std::fprintf(stderr, "wavetank: warning: %s\n", warning->as_string().c_str());
+void print_warning(const Warning& warning) {
+  std::fprintf(stderr, "wavetank: warning: %s\n", printable(warning.message).c_str());
 }
 
 }  // namespace
@@ -87,6 +84,7 @@ StatusOr<std::unique_ptr<Session>> Session::start(SessionOptions options) {
 }
 
 Status Session::begin() {
+  simulated_.kernel().warnings().observe(print_warning);
   RecorderOptions recorder;
   recorder.limit_bytes = options_.recording.limit_bytes;
   if (options_.recording.where == RecordingOptions::Where::memory) {
@@ -267,7 +265,6 @@ std::string Session::registry_url() const {
 std::string Session::execute(std::string request, DurationNs wait_ns) {
   StatusOr<std::string> answer = driver_->execute(std::move(request));
   if (!answer.ok()) return error_of_status(answer.status());
-  print_warning(*answer);
   return finish_pending(std::move(*answer), wait_ns);
 }
 
@@ -337,7 +334,6 @@ std::string Session::finish_pending(std::string answer, DurationNs wait_ns) {
 void Session::execute(std::string request, std::function<void(std::string)> told) {
   StatusOr<std::string> answer = driver_->execute(std::move(request));
   if (!answer.ok()) return told(error_of_status(answer.status()));
-  print_warning(*answer);
   const std::string operation = pending_operation(*answer);
   if (operation.empty()) return told(std::move(*answer));
   const auto latest = std::make_shared<std::string>();

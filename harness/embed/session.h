@@ -47,17 +47,14 @@ struct SessionOptions {
   RecordingOptions recording;
   // Dynamic configs of all brokers, set before anybody connects.
   std::map<std::string, std::string> broker_configs;
-  // Configs that Kafka reads at its start and that mean nothing here; worth a warning.
-  std::vector<std::string> without_effect;
+
   // Where clients inside the simulation write down what they do and see. It must outlive the session.
   clients::History* history = nullptr;
 };
 
-// Takes one config as a broker's properties file has it: where the cluster has an option of that meaning,
-// sets it, else keeps it as a dynamic config of all brokers; one that Kafka reads at its start only and that
-// Wavetank has no use for goes to `without_effect`. "ID:broker.rack" is the rack of one broker; set the
-// number of brokers first. InvalidArgument with a sentence when Kafka has no such config or the value is not
-// one.
+// Takes one line of a server.properties or a broker.conf. A setting without effect goes to the cluster's
+// `warnings`. "ID:broker.rack" is the rack of one broker; set the number of brokers first. It returns
+// InvalidArgument with a sentence for an unknown name, or for a value that a real broker rejects.
 Status apply_broker_config(SessionOptions& options, const std::string& key, const std::string& value);
 
 // With what follows from the clock and from real_delays, as start() does it.

@@ -69,6 +69,7 @@ class Player {
       perform(step);
       if (kernel.finding()) end(Played::End::unsafe, kernel.finding()->check, kernel.finding()->message);
       listen();
+      check_warnings();
       if (played_.end != Played::End::good) break;
     }
     if (played_.end == Played::End::good) {
@@ -77,6 +78,9 @@ class Player {
       check_rules();
     }
     if (played_.end == Played::End::good) check_background();
+    check_warnings();
+    for (const Warning& warning : kernel.warnings().all())
+      played_.warnings.push_back(printable(warning.message));
     played_.story = timeline_lines();
     played_.hash = kernel.trace().hash();
     played_.events = kernel.steps();
@@ -126,6 +130,12 @@ class Player {
     end(Played::End::missed, "expectation." + step.word() + (error_code.empty() ? "" : ".") + error_code,
         printable(problem));
     played_.line = step.line;
+  }
+
+  void check_warnings() {
+    const Warnings& warnings = cluster_.kernel().warnings();
+    if (warnings.failures() > 0)
+      end(Played::End::missed, "warning", printable(strict_refusal(warnings.last_failure())));
   }
 
   // Whether it only sets the stage for clients.

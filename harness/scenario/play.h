@@ -26,6 +26,7 @@ struct Played {
   std::uint64_t events = 0;
   DurationNs duration_ns = 0;  // virtual
   std::vector<StoryLine> story;
+  std::vector<std::string> warnings;
   std::map<std::string, std::uint64_t> hits;  // of rules, by the names of their steps
   std::string last_events;                    // of a run that did not end well
 };

@@ -122,6 +122,9 @@ std::string queried_state_text(cluster::Cluster& cluster, const cluster::json::o
 
 std::string state_text(cluster::Cluster& cluster) {
   std::string out;
+  const std::vector<Warning>& warnings = cluster.kernel().warnings().all();
+  if (!warnings.empty()) out += "warnings:\n";
+  for (const Warning& warning : warnings) out += "  " + printable(warning.message) + "\n";
   add_rules(cluster.rules(), out);
   out += "now:\n";
   add_partitions(cluster, out);

@@ -21,7 +21,7 @@ double in_ms(DurationNs duration_ns) {
 std::string_view kind_name(Kind kind) {
   constexpr auto kNames =
       std::to_array<std::string_view>({"request", "call", "rule", "broker", "leader", "topic", "group",
-                                       "transaction", "time", "schema", "replay"});
+                                       "transaction", "time", "schema", "warning", "replay"});
   static_assert(kNames.size() == static_cast<std::size_t>(Kind::replay) + 1);
   return kNames[static_cast<std::size_t>(kind)];
 }

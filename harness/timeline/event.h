@@ -24,6 +24,7 @@ struct TimelineEvent {
     transaction,
     time,
     schema,
+    warning,
     replay,
   };
   std::uint64_t id = 0;       // from 1, in the order of the list

@@ -47,6 +47,9 @@ Timeline::Timeline(cluster::Cluster& cluster, const TimelineOptions& options)
       events_(cluster.kernel(), options.most_events),
       observer_(std::make_unique<Observer>(cluster, events_, options)) {
   cluster_.kernel().trace().observe(observer_.get());
+  warning_observer_ = cluster_.kernel().warnings().observe([this](const Warning& warning) {
+    events_.add(TimelineEvent::Kind::warning, "warning", warning.message);
+  });
   if (options.requests) follow_requests();
 }
 
@@ -59,6 +62,7 @@ Timeline::Timeline(SimulatedCluster& simulated, const TimelineOptions& options)
 
 Timeline::~Timeline() {
   cluster_.kernel().trace().unobserve(observer_.get());
+  cluster_.kernel().warnings().forget(warning_observer_);
   if (cluster_.controls().watcher == &observer_->requests) cluster_.controls().watcher = nullptr;
   if (simulated_ == nullptr) return;
   simulated_->on_execute(nullptr);

@@ -69,6 +69,7 @@ class Timeline {
   SimulatedCluster* simulated_ = nullptr;
   EventList events_;
   std::unique_ptr<Observer> observer_;
+  std::uint64_t warning_observer_ = 0;
   bool follows_requests_ = false;
   // The command that is being executed, and its event, or 0 if it is listed only when it is rejected.
   cluster::json::object command_;

@@ -140,6 +140,9 @@ struct Options {
   std::map<std::string, std::string> broker_configs;  // as in server.properties
 
   bool print_timeouts = true;  // wait_until() reports to standard error when its time is over
+  // A setting without effect is refused, instead of being accepted with a warning (docs/configuration.md).
+  bool strict = false;
+  std::vector<std::string> config_files;  // server.properties or broker.conf; `broker_configs` override them
 };
 
 struct TopicSpec {

@@ -64,6 +64,8 @@ Cluster::Cluster(const ClusterOptions& options)
       streams_(kernel_, links_, StreamOptions{}),
       metadata_(metadata_limits(options)),
       rows_(std::make_unique<stream::CommitRows>(options_.cluster_id, rules_, links_, metadata_, objects_)) {
+  kernel_.warnings().set_strict(options_.strict);
+  for (const auto& [name, message] : options_.warnings) warn(kernel_, name, message);
   outside_ = links_.add_node("outside");
   metadata_node_ = links_.add_node("metadata-store");
   objects_node_ = links_.add_node("object-store");
@@ -147,6 +149,7 @@ void Cluster::start_controller() {
   options.single_replica = options_.single_replica;
   options.activation_brokers = static_cast<std::size_t>(options_.brokers);
   options.scram_users = scram_users_;
+  options.static_configs.insert(options_.static_configs.begin(), options_.static_configs.end());
   options.group_configs.insert(options_.group_configs.begin(), options_.group_configs.end());
   const kafka::ReleaseProfile& profile = *kafka::find_profile(options_.profile);
   options.release = profile.minor;

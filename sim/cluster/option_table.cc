@@ -16,6 +16,7 @@ constexpr OptionRow kRows[] = {
     option<&O::first_broker_id>("first_broker_id").between(0, 1'000'000),
     option<&O::pulsar>("pulsar"),
     option<&O::ursa>("ursa"),
+    option<&O::strict>("strict"),
     option<&O::strict_entry_format>("strict_entry_format"),
     option<&O::apache_schema_rules>("apache_schema_rules"),
     option<&O::schema_auto_update>("schema_auto_update").in_file("isAllowAutoUpdateSchemaEnabled"),

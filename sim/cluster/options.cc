@@ -73,9 +73,23 @@ Status validate_schema_strategy(const std::string& strategy) {
   return bad("There is no schema compatibility strategy '" + strategy + "'; there are:" + known + ".");
 }
 
+Status validate_warnings(const ClusterOptions& options) {
+  if (!options.strict || options.warnings.empty()) return ok_status();
+  std::string all;
+  for (const auto& warning : options.warnings) all += (all.empty() ? "" : "\n") + warning.second;
+  return bad(strict_refusal(all));
+}
+
+json::object texts_to_json(const std::map<std::string, std::string>& texts) {
+  json::object out;
+  for (const auto& [name, text] : texts) out[name] = text;
+  return out;
+}
+
 }  // namespace
 
 Status validate(const ClusterOptions& options) {
+  if (Status valid = validate_warnings(options); !valid.ok()) return valid;
   if (options.brokers < 1 || options.brokers > kMaxBrokers) {
     return bad("A cluster has 1 to " + std::to_string(kMaxBrokers) + " brokers, not " +
                std::to_string(options.brokers) + ".");
@@ -142,6 +156,8 @@ std::string to_json(const ClusterOptions& options) {
   json::object group_configs;
   for (const auto& [name, value] : options.group_configs) group_configs[name] = value;
   out["group_configs"] = std::move(group_configs);
+  out["static_configs"] = texts_to_json(options.static_configs);
+  out["warnings"] = texts_to_json(options.warnings);
   add_to_json(options.security, out);
   const std::string_view order = order_name(options.ready.order);
   out["ready_order"] = json::string_view(order.data(), order.size());
@@ -184,6 +200,15 @@ void take_group_configs(Fields& fields, ClusterOptions& options) {
   }
 }
 
+void take_texts(Fields& fields, const std::string& field, std::map<std::string, std::string>& out) {
+  const json::object* texts = fields.object(field);
+  if (texts == nullptr) return;
+  for (const auto& [name, text] : *texts) {
+    if (!text.is_string()) return fields.fail("The values of '" + field + "' must be texts.");
+    out[std::string(view(name))] = view(text.get_string());
+  }
+}
+
 void take_ready(Fields& fields, ReadyPolicyOptions& ready) {
   const std::string order = fields.text("ready_order", "fifo");
   const auto known = order_from_name(order);
@@ -217,6 +242,8 @@ StatusOr<ClusterOptions> options_from_json(std::string_view text) {
   take_racks(fields, options);
   take_features(fields, options);
   take_group_configs(fields, options);
+  take_texts(fields, "static_configs", options.static_configs);
+  take_texts(fields, "warnings", options.warnings);
   take_ready(fields, options.ready);
   if (!fields.ok()) return bad(fields.error());
   if (Status taken = take_from_json(*object, options.security); !taken.ok()) return taken;

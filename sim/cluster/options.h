@@ -47,6 +47,11 @@ struct ClusterOptions {
   // Static broker configs of coordinators, such as offsets.topic.num.partitions; all of them are in
   // sim/kafka/groups/settings.cc.
   std::map<std::string, std::int64_t> group_configs;
+  // The lines of the brokers' files that no other member holds, without the values of passwords.
+  std::map<std::string, std::string> static_configs;
+  // The warnings with which the cluster starts, by name (sim/kernel/warnings.h).
+  std::map<std::string, std::string> warnings;
+  bool strict = false;  // Warnings are errors.
   bool auto_create_topics = true;
   bool telemetry_receiver = false;        // metric.reporters: clients are asked for their metrics
   bool delete_topics = true;              // delete.topic.enable

@@ -50,6 +50,7 @@ struct ControllerOptions {
                                                   {"streams.version", std::int16_t{1}},
                                                   {"transaction.version", std::int16_t{2}}};
   ConfigMap broker_default_configs = {{"min.insync.replicas", "1"}};
+  ConfigMap static_configs;  // These are the lines of the brokers' files.
   std::vector<UserScramRecord> scram_users;
   std::size_t max_scram_credentials = 100'000;
 };

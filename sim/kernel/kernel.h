@@ -20,6 +20,7 @@
 #include "sim/kernel/random.h"
 #include "sim/kernel/ready_policy.h"
 #include "sim/kernel/trace.h"
+#include "sim/kernel/warnings.h"
 
 namespace wt {
 
@@ -144,6 +145,8 @@ class Kernel {
   const std::optional<Finding>& finding() const noexcept { return finding_; }
   // The first one sticks.
   void report(std::string check, std::string message, ProcessId process);
+  Warnings& warnings() noexcept { return warnings_; }
+  const Warnings& warnings() const noexcept { return warnings_; }
   std::string last_events_text(std::size_t most);
   const std::vector<std::uint32_t>& ready_choices() const noexcept { return policy_.choices(); }
   // Runs `action` (code outside any event, such as a call of the embedding test) and turns a violated
@@ -226,6 +229,7 @@ class Kernel {
   std::uint64_t checkpoint_interval_;
   std::uint64_t next_checkpoint_step_;
   std::optional<Finding> finding_;
+  Warnings warnings_;
 };
 
 inline TimeNs Process::now() const noexcept {

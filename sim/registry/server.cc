@@ -156,6 +156,8 @@ void Server::trace(const Outcome& outcome, const std::string& subject) {
     const TraceValue scope = process_.traced(subject);
     const TraceValue name = process_.traced(field);
     process_.trace("registry.ignored"_label, scope, name);
+    warn(process_.kernel(), "registry." + field,
+         "The schema registry's field '" + field + "' has no effect.");
   }
 }
 

@@ -113,7 +113,7 @@ const timeline = (() => {
     visible(lane, (number, at, right, event) => marks.push([number, at, event]));
     marks.forEach(([number, at, event], i) => {
       const kind = kindOf(event);
-      const colour = kind === 'rule' || kind === 'replay' ? colours.warn : event[FLAGS] & FAILED ? colours.bad :
+      const colour = ['rule', 'replay', 'warning'].includes(kind) ? colours.warn : event[FLAGS] & FAILED ? colours.bad :
           kind === 'call' || kind === 'time' ? colours.water : colours['ink-2'];
       pen.globalAlpha = fits(number) ? 1 : 0.15;
       pen.fillStyle = colour;

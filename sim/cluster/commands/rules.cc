@@ -33,6 +33,7 @@ Result<AddedRule> add_fault_rule(const Context& context, const RuleRequest& requ
     out.warning = "The rule never acts: no process passes the fault point '" + request.point +
                   "', because the metadata store has no sessions. Use 'controller.heartbeat' to end a "
                   "broker's session.";
+    warn(context.cluster.kernel(), request.point, *out.warning);
   }
   return out;
 }

@@ -78,6 +78,45 @@ Result<FindingState> get_finding(const Context& context, const Nothing&) {
   return out;
 }
 
+struct WarningState {
+  std::string name;
+  std::string message;
+  std::int64_t time_ns = 0;
+  std::int64_t count = 0;
+
+  void describe(Table& table) {
+    table.name("WarningState");
+    table.field("name", name, "The setting, route or API that the warning is about.");
+    table.field("message", message, "What was accepted without effect, or is not implemented.");
+    table.field("time_ns", time_ns, "The virtual time of its first occurrence, since 1970.");
+    table.field("count", count, "The number of its occurrences.");
+  }
+};
+
+struct WarningList {
+  std::vector<WarningState> warnings;
+  std::int64_t failures = 0;
+  std::optional<std::string> last_failure;
+
+  void describe(Table& table) {
+    table.name("WarningList");
+    table.field("warnings", warnings, "The warnings in the order of their first occurrence.");
+    table.field("failures", failures,
+                "In strict mode, how often a warning could not be refused. Any such warning fails the run.");
+    table.field("last_failure", last_failure, "The error that the latest of those has become.");
+  }
+};
+
+Result<WarningList> get_warnings(const Context& context, const Nothing&) {
+  const Warnings& warnings = context.cluster.kernel().warnings();
+  WarningList out;
+  for (const Warning& one : warnings.all())
+    out.warnings.push_back({one.name, one.message, one.time_ns, static_cast<std::int64_t>(one.count)});
+  out.failures = static_cast<std::int64_t>(warnings.failures());
+  if (out.failures > 0) out.last_failure = strict_refusal(warnings.last_failure());
+  return out;
+}
+
 struct OperationRequest {
   std::int64_t id = 0;
 
@@ -189,6 +228,8 @@ Subject status_commands() {
               .route("GET", "/v1/status"),
           query<&get_finding>("finding", "Returns the internal invariant that was violated, if there is one.")
               .route("GET", "/v1/finding"),
+          query<&get_warnings>("warnings", "Returns what was accepted without effect, or is not implemented.")
+              .route("GET", "/v1/warnings"),
           query<&get_overview>("overview",
                                "Returns the brokers, topics, groups, transactions and rules at once."),
           query<&get_operation>("operation",

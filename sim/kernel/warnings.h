@@ -1,0 +1,79 @@
+// Warnings tell the user that something was accepted although it has no effect, or is not implemented.
+//
+//   warn(kernel, "log.flush.interval.ms", "The broker config 'log.flush.interval.ms' has no effect.");
+//   if (Status status = warn_or_refuse(kernel, name, sentence); !status.ok()) return error_response(status);
+//
+// A warning reaches standard error, the timeline, the query `warnings` and the output of a failed test. It
+// leaves no mark in the trace, so the harness may raise one as well, on the thread that drives the
+// simulation.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/kernel/status.h"
+#include "sim/kernel/time.h"
+
+namespace wt {
+
+class Kernel;
+
+struct Warning {
+  std::string name;     // Warnings with the same name are counted in one entry.
+  std::string message;  // It is the sentence of the first occurrence.
+  TimeNs time_ns = 0;
+  std::uint64_t count = 0;
+};
+
+class Warnings {
+ public:
+  // This is more than Kafka and Pulsar have settings. Further names are counted under kOverflowName.
+  static constexpr std::size_t kMaxNames = 2000;
+  static constexpr std::size_t kMaxText_bytes = 1000;
+  static constexpr std::string_view kOverflowName = "too.many.warnings";
+
+  // In strict mode, whatever can be refused is refused, and any other warning fails the run.
+  void set_strict(bool strict) noexcept { strict_ = strict; }
+  bool strict() const noexcept { return strict_; }
+
+  // `refused` says that the caller has reported it as an error, so that it need not fail a strict run.
+  void add(std::string_view name, std::string_view message, TimeNs now_ns, bool refused);
+
+  // They are in the order of their first occurrence.
+  const std::vector<Warning>& all() const noexcept { return all_; }
+  // Counts the occurrences that fail a strict run, and returns the message of the latest.
+  std::uint64_t failures() const noexcept { return failures_; }
+  const std::string& last_failure() const noexcept { return last_failure_; }
+
+  // The observer is called for each earlier warning at once, and then for the first occurrence of each new
+  // name, until forget() is called with the returned number. It must not change the simulation.
+  std::uint64_t observe(std::function<void(const Warning&)> observer);
+  void forget(std::uint64_t observer) { observers_.erase(observer); }
+
+ private:
+  std::vector<Warning> all_;
+  std::map<std::string, std::size_t, std::less<>> index_by_name_;
+  std::map<std::uint64_t, std::function<void(const Warning&)>> observers_;
+  std::uint64_t next_observer_ = 1;
+  std::uint64_t failures_ = 0;
+  std::string last_failure_;
+  bool strict_ = false;
+};
+
+// Raises a warning about something that cannot be refused. It fails a strict run. `name` is the setting,
+// route or API, and `message` is a sentence that names it and contains no secret.
+void warn(Kernel& kernel, std::string_view name, std::string_view message);
+
+// Raises a warning about a request. In strict mode it returns InvalidArgument with the message, and the
+// caller must refuse the request.
+[[nodiscard]] Status warn_or_refuse(Kernel& kernel, std::string_view name, std::string_view message);
+
+// Returns the sentence with which strict mode refuses something that would have raised `message`.
+std::string strict_refusal(std::string_view message);
+
+}  // namespace wt
