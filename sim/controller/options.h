@@ -9,6 +9,7 @@
 #include "sim/controller/image.h"
 #include "sim/controller/records.h"
 #include "sim/kernel/time.h"
+#include "sim/kernel/warnings.h"
 #include "sim/network/links.h"
 
 namespace wt::controller {
@@ -50,7 +51,8 @@ struct ControllerOptions {
                                                   {"streams.version", std::int16_t{1}},
                                                   {"transaction.version", std::int16_t{2}}};
   ConfigMap broker_default_configs = {{"min.insync.replicas", "1"}};
-  ConfigMap static_configs;  // These are the lines of the brokers' files.
+  ConfigMap static_configs;      // These are the lines of the brokers' files.
+  Warnings* warnings = nullptr;  // It is told of configs without effect, unless it is null.
   std::vector<UserScramRecord> scram_users;
   std::size_t max_scram_credentials = 100'000;
 };
