@@ -2061,6 +2061,39 @@ struct FindingState {
   }
 };
 
+struct WarningState {
+  // The setting, route or API that the warning is about.
+  std::string name{};
+  // What was accepted without effect, or is not implemented.
+  std::string message{};
+  // The virtual time of its first occurrence, since 1970.
+  std::int64_t time_ns{};
+  // The number of its occurrences.
+  std::int64_t count{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("name", self.name);
+    visit("message", self.message);
+    visit("time_ns", self.time_ns);
+    visit("count", self.count);
+  }
+};
+
+struct WarningList {
+  // The warnings in the order of their first occurrence.
+  std::vector<WarningState> warnings{};
+  // In strict mode, how often a warning could not be refused. Any such warning fails the run.
+  std::int64_t failures{};
+  // The error that the latest of those has become.
+  std::optional<std::string> last_failure{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("warnings", self.warnings);
+    visit("failures", self.failures);
+    visit("last_failure", self.last_failure);
+  }
+};
+
 struct OverviewTopic {
   // The name of the topic.
   std::string name{};
@@ -2464,6 +2497,10 @@ class Client {
   // Returns the internal invariant that was violated, if there is one.
   FindingState get_finding() const {
     return detail::call<FindingState>(*cluster_, "get", "finding", Nothing());
+  }
+  // Returns what was accepted without effect, or is not implemented.
+  WarningList get_warnings() const {
+    return detail::call<WarningList>(*cluster_, "get", "warnings", Nothing());
   }
   // Returns the brokers, topics, groups, transactions and rules at once.
   Overview get_overview() const {

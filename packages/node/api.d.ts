@@ -1388,6 +1388,26 @@ export interface FindingState {
   finding: Finding | null;
 }
 
+export interface WarningState {
+  /** The setting, route or API that the warning is about. */
+  name: string;
+  /** What was accepted without effect, or is not implemented. */
+  message: string;
+  /** The virtual time of its first occurrence, since 1970. */
+  time_ns: number;
+  /** The number of its occurrences. */
+  count: number;
+}
+
+export interface WarningList {
+  /** The warnings in the order of their first occurrence. */
+  warnings: Array<WarningState>;
+  /** In strict mode, how often a warning could not be refused. Any such warning fails the run. */
+  failures: number;
+  /** The error that the latest of those has become. */
+  last_failure?: string;
+}
+
 export interface OverviewTopic {
   /** The name of the topic. */
   name: string;
@@ -1672,6 +1692,8 @@ export class Api {
   getStatus(): Promise<ClusterStatus>;
   /** Returns the internal invariant that was violated, if there is one. */
   getFinding(): Promise<FindingState>;
+  /** Returns what was accepted without effect, or is not implemented. */
+  getWarnings(): Promise<WarningList>;
   /** Returns the brokers, topics, groups, transactions and rules at once. */
   getOverview(): Promise<Overview>;
   /** Returns the response of a command that outlasted the wait of its caller. */

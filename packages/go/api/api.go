@@ -498,6 +498,13 @@ func (client *Client) GetFinding() (FindingState, error) {
 	return response, err
 }
 
+// GetWarnings returns what was accepted without effect, or is not implemented.
+func (client *Client) GetWarnings() (WarningList, error) {
+	var response WarningList
+	err := client.call("get_warnings", nil, &response)
+	return response, err
+}
+
 // GetOverview returns the brokers, topics, groups, transactions and rules at once.
 func (client *Client) GetOverview() (Overview, error) {
 	var response Overview
@@ -2249,6 +2256,31 @@ type Finding struct {
 type FindingState struct {
 	// The violation, or null when there is none.
 	Finding *Finding `json:"finding"`
+}
+
+type WarningState struct {
+	// The setting, route or API that the warning is about.
+	Name string `json:"name"`
+
+	// What was accepted without effect, or is not implemented.
+	Message string `json:"message"`
+
+	// The virtual time of its first occurrence, since 1970.
+	TimeNs int64 `json:"time_ns"`
+
+	// The number of its occurrences.
+	Count int64 `json:"count"`
+}
+
+type WarningList struct {
+	// The warnings in the order of their first occurrence.
+	Warnings []WarningState `json:"warnings"`
+
+	// In strict mode, how often a warning could not be refused. Any such warning fails the run.
+	Failures int64 `json:"failures"`
+
+	// The error that the latest of those has become.
+	LastFailure *string `json:"last_failure,omitempty"`
 }
 
 type OverviewTopic struct {

@@ -763,6 +763,29 @@ class FindingState(TypedDict):
     finding: Finding | None
 
 
+class WarningState(TypedDict):
+    # The setting, route or API that the warning is about.
+    name: str
+    # What was accepted without effect, or is not implemented.
+    message: str
+    # The virtual time of its first occurrence, since 1970.
+    time_ns: int
+    # The number of its occurrences.
+    count: int
+
+
+class _WarningListRequired(TypedDict):
+    # The warnings in the order of their first occurrence.
+    warnings: list[WarningState]
+    # In strict mode, how often a warning could not be refused. Any such warning fails the run.
+    failures: int
+
+
+class WarningList(_WarningListRequired, total=False):
+    # The error that the latest of those has become.
+    last_failure: str
+
+
 class OverviewTopic(TypedDict):
     # The name of the topic.
     name: str
@@ -2383,6 +2406,16 @@ class Api:
         fields: dict[str, Any] = {
         }
         return cast("FindingState", self._run("get_finding", fields))
+
+    def get_warnings(
+        self,
+    ) -> WarningList:
+        """
+        Returns what was accepted without effect, or is not implemented.
+        """
+        fields: dict[str, Any] = {
+        }
+        return cast("WarningList", self._run("get_warnings", fields))
 
     def get_overview(
         self,

@@ -427,6 +427,11 @@ public final class Api {
     return new FindingState(call.apply("get_finding", Map.of()));
   }
 
+  /** Returns what was accepted without effect, or is not implemented. */
+  public WarningList getWarnings() {
+    return new WarningList(call.apply("get_warnings", Map.of()));
+  }
+
   /** Returns the brokers, topics, groups, transactions and rules at once. */
   public Overview getOverview() {
     return new Overview(call.apply("get_overview", Map.of()));
@@ -3554,6 +3559,53 @@ public final class Api {
     /** The violation, or null when there is none. */
     public Finding finding() {
       return get("finding", Finding::new);
+    }
+  }
+
+  public static final class WarningState extends ApiObject {
+    WarningState(Object json) {
+      super(json);
+    }
+
+    /** The setting, route or API that the warning is about. */
+    public String name() {
+      return get("name", ApiObject::asString);
+    }
+
+    /** What was accepted without effect, or is not implemented. */
+    public String message() {
+      return get("message", ApiObject::asString);
+    }
+
+    /** The virtual time of its first occurrence, since 1970. */
+    public long timeNs() {
+      return get("time_ns", ApiObject::asLong);
+    }
+
+    /** The number of its occurrences. */
+    public long count() {
+      return get("count", ApiObject::asLong);
+    }
+  }
+
+  public static final class WarningList extends ApiObject {
+    WarningList(Object json) {
+      super(json);
+    }
+
+    /** The warnings in the order of their first occurrence. */
+    public List<WarningState> warnings() {
+      return get("warnings", listOf(WarningState::new));
+    }
+
+    /** In strict mode, how often a warning could not be refused. Any such warning fails the run. */
+    public long failures() {
+      return get("failures", ApiObject::asLong);
+    }
+
+    /** The error that the latest of those has become. */
+    public String lastFailure() {
+      return get("last_failure", ApiObject::asString);
     }
   }
 
