@@ -69,7 +69,8 @@ enum class Drive {
 };
 
 enum class LogKind {
-  shared,  // one copy of the data; any broker of the replica list may lead
+  shared,      // one copy of the data; any broker of the replica list may lead
+  replicated,  // a copy on each replica's disk, as in stock Kafka; Pulsar's ports stay closed
 };
 
 // How clients connect, one way for all brokers (docs/security.md).

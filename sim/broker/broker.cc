@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sim/broker/replicas.h"
 #include "sim/broker/settings.h"
 #include "sim/broker/shared_log.h"
 #include "sim/controller/names.h"
@@ -149,7 +150,12 @@ void Broker::update_partition(const controller::MetadataImage& image, const cont
     traffic_.forget(topic.topic_id, number);
     mine->second->shut();
     partitions_.erase(mine);
+    if (log_store_ != nullptr) log_store_->remove(topic.topic_id, number);
     return;
+  }
+  if (mine == partitions_.end() && log_store_ != nullptr) {
+    const PartitionSettings settings = settings_of(image, topic);
+    mine = partitions_.emplace(key, log_store_->make(topic, {topic.name, number, id()}, settings)).first;
   }
   if (mine == partitions_.end()) {
     PartitionIdentity identity;
@@ -161,13 +167,15 @@ void Broker::update_partition(const controller::MetadataImage& image, const cont
     partition->set_settings(settings_of(image, topic));
     mine = partitions_.emplace(key, std::move(partition)).first;
   }
-  mine->second->set_in_sync(state.isr.size(), state.replicas.size());
+  Replicas* const replicas = mine->second->replicas();
+  if (replicas == nullptr) mine->second->set_in_sync(state.isr.size(), state.replicas.size());
   if (state.leader == id()) {
     mine->second->become_leader(state.leader_epoch);
   } else {
     traffic_.forget(topic.topic_id, number);
     mine->second->become_follower(state.leader_epoch, state.leader);
   }
+  if (replicas != nullptr) replicas->on_assignment(state);
 }
 
 PartitionSettings Broker::settings_of(const controller::MetadataImage& image,
@@ -196,7 +204,8 @@ void Broker::remove_topic(const Uuid& topic_id) {
     traffic_.forget(topic_id, number);
     mine = partitions_.erase(mine);
     partition->shut();
-    if (!led) continue;
+    if (log_store_ != nullptr) log_store_->remove(topic_id, number);
+    if (!led || log_store_ != nullptr) continue;
     // The last leader clears up; what it cannot finish is left to garbage collection.
     auto request = std::make_shared<stream::OpenRequest>();
     request->key = stream_key(topic_id, number);

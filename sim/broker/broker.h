@@ -22,6 +22,8 @@
 
 namespace wt::broker {
 
+class LogStore;
+
 struct Endpoint {
   std::string host;
   std::int32_t port = 0;
@@ -63,6 +65,11 @@ class Broker final : public ProcessPart, public controller::MetadataListener {
  public:
   Broker(Process& process, Calls& calls, Streams& streams, FaultRules& rules, const BrokerOptions& options);
   ~Broker() override;
+
+  // From now on the broker keeps its logs there, and replicates them. It must be called before start().
+  void set_log_store(LogStore& store) noexcept { log_store_ = &store; }
+  // It is null unless the logs are replicated.
+  const LogStore* log_store() const noexcept { return log_store_; }
 
   // Registers with the controller and follows its log from then on.
   void start();
@@ -121,6 +128,7 @@ class Broker final : public ProcessPart, public controller::MetadataListener {
   std::unique_ptr<controller::MetadataFollower> follower_;
   std::map<Key, std::shared_ptr<Partition>> partitions_;
   ClientTraffic traffic_;
+  LogStore* log_store_ = nullptr;
 };
 
 }  // namespace wt::broker

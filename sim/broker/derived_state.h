@@ -43,6 +43,8 @@ class DerivedState {
   void apply(const formats::Entry& entry);
   // A leader begins to write behind what is known.
   void begin_epoch(std::int32_t leader_epoch) { epochs_.assign(leader_epoch, end_offset()); }
+  // The leader becomes a follower.
+  void end_epoch() { epochs_.drop_unused(end_offset()); }
   // The log starts here now; segments stay until retention lets go of them.
   void trim(std::int64_t log_start);
   void trim_segments(std::int64_t offset) { segments_.trim(offset); }

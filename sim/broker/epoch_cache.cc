@@ -43,6 +43,10 @@ void EpochCache::trim(std::int64_t log_start_offset) {
   if (!entries_.empty()) entries_.front().offset = std::max(entries_.front().offset, log_start_offset);
 }
 
+void EpochCache::drop_unused(std::int64_t log_end_offset) {
+  if (!entries_.empty() && entries_.back().offset >= log_end_offset) entries_.pop_back();
+}
+
 void EpochCache::encode(ByteWriter& out, std::int64_t log_end_offset) const {
   const bool unused = !entries_.empty() && entries_.back().offset >= log_end_offset;
   const std::size_t size = entries_.size() - (unused ? 1 : 0);

@@ -30,6 +30,8 @@ class EpochCache {
   std::int32_t epoch_at(std::int64_t offset) const;
   // Forgets epochs that end at or before the new log start; the one that spans it starts there.
   void trim(std::int64_t log_start_offset);
+  // Forgets the latest epoch if nothing was written in it, because a follower may fetch older ones.
+  void drop_unused(std::int64_t log_end_offset);
   std::int32_t latest() const noexcept { return entries_.empty() ? -1 : entries_.back().epoch; }
 
   // An epoch that starts at the log's end has written nothing and is left out.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/broker/replicas.h"
 #include "sim/faults/points.h"
 #include "sim/kernel/kernel.h"
 
@@ -36,6 +37,10 @@ Partition::Partition(Process& process, FaultRules& rules, PartitionIdentity iden
       dirt_(process) {}
 
 Partition::~Partition() = default;
+
+void Partition::set_replicas(std::unique_ptr<Replicas> replicas) {
+  replicas_ = std::move(replicas);
+}
 
 void Partition::Listeners::erase(PartitionListener& listener) {
   if (telling_ == 0) {
@@ -108,8 +113,8 @@ void Partition::become_follower(std::int32_t epoch, std::int32_t leader) {
   const bool led = role_ == Role::leader || role_ == Role::opening;
   leader_epoch_ = epoch;
   leader_ = leader;
-  // While the log opens, the state belongs to that.
-  if (role_ == Role::leader) state_.clear();
+  // While the log opens, the state belongs to that. A follower of a replicated log keeps it up to date.
+  if (role_ == Role::leader && replicas_ == nullptr) state_.clear();
   role_ = Role::follower;
   if (led) log_->close();
   process_.trace("partition.follower"_label, identity_.index, epoch, hash_text(identity_.topic));
@@ -132,13 +137,13 @@ void Partition::set_settings(const PartitionSettings& settings) {
 
 void Partition::set_in_sync(std::size_t in_sync, std::size_t replicas) {
   in_sync_ = static_cast<std::int64_t>(in_sync);
-  replicas_ = static_cast<std::int64_t>(replicas);
+  replica_count_ = static_cast<std::int64_t>(replicas);
   reconsider_boundaries();
 }
 
 // A topic cannot demand more replicas than it has.
 bool Partition::enough_in_sync() const noexcept {
-  return in_sync_ >= std::min(settings_.min_in_sync, replicas_);
+  return in_sync_ >= std::min(settings_.min_in_sync, replica_count_);
 }
 
 // HW may be free to move on.
@@ -155,12 +160,18 @@ Refusal Partition::check_leader(std::int32_t current_leader_epoch) const {
   return role_ == Role::leader ? Refusal::none : Refusal::not_leader;
 }
 
+Refusal Partition::check_reader(std::int32_t current_leader_epoch) const {
+  const Refusal refusal = check_leader(current_leader_epoch);
+  const bool has_copy = replicas_ != nullptr && role_ == Role::follower;
+  return refusal == Refusal::not_leader && has_copy ? Refusal::none : refusal;
+}
+
 Task<void> Partition::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<Partition> self) {
   // A predecessor of this open, or an append in flight, must be out of the way first.
   Lane::Guard lane = co_await admission_.acquire();
   for (;;) {
     if (role_ != Role::opening || leader_epoch_ != epoch) co_return;
-    state_.clear();
+    if (replicas_ == nullptr) state_.clear();
     guards_.clear();  // markers may have been written while others led
     const std::uint32_t known_stream = log_->ordinals().stream;
     const Status opened = co_await log_->open(epoch, state_);
@@ -193,7 +204,7 @@ Task<void> Partition::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<
   role_ = Role::leader;
   // One copy holds everything that was ever acknowledged, so a new leader shows it all, even with too few
   // replicas in sync. Only what comes now has to wait for them.
-  high_watermark_ = std::max(high_watermark_, state_.end_offset());
+  if (replicas_ == nullptr) high_watermark_ = std::max(high_watermark_, state_.end_offset());
   update_boundaries();
   process_.trace("partition.leader"_label, identity_.index, epoch, log_end_);
   tell_listeners();
@@ -202,7 +213,11 @@ Task<void> Partition::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<
 void Partition::update_boundaries() {
   const std::int64_t old_watermark = high_watermark_;
   log_end_ = log_->end_offset();
-  if (enough_in_sync()) high_watermark_ = std::max(high_watermark_, state_.end_offset());
+  if (replicas_ != nullptr) {
+    high_watermark_ = std::max(high_watermark_, replicas_->committed_below(state_.end_offset()));
+  } else if (enough_in_sync()) {
+    high_watermark_ = std::max(high_watermark_, state_.end_offset());
+  }
   // A leader that has been replaced without knowing may see how far its successor has trimmed: behind all
   // that it has ever had.
   log_start_ = std::min(log_->start_offset(), high_watermark_);
@@ -289,7 +304,9 @@ Task<Refusal> Partition::seal() {
 }
 
 Task<void> Partition::settled() {
-  const Lane::Guard lane = co_await admission_.acquire();
+  Lane::Guard lane = co_await admission_.acquire();
+  lane.release();
+  if (replicas_ != nullptr) co_await replicas_->until_committed();
 }
 
 }  // namespace wt::broker

@@ -23,6 +23,11 @@
 
 namespace wt::broker {
 
+class Replicas;
+namespace replicated {
+class Replica;
+}
+
 // Where the partition stands on this broker.
 enum class Role : std::uint8_t { follower, opening, leader, fenced, closed };
 
@@ -46,6 +51,7 @@ enum class Refusal : std::uint8_t {
   storage_unknown,                   // may have been appended
   storage_refused,                   // was not appended
   sealed,                            // the log has ended for good
+  replication_timed_out,             // is in the leader's log, and the other replicas did not follow in time
 };
 
 // What topic configuration means for one partition.
@@ -65,12 +71,18 @@ struct PartitionSettings {
   std::optional<formats::EntryFormat> entry_format = formats::EntryFormat::kPulsar;
 };
 
+struct ProduceResult;
+
 struct AdmissionOptions {
   formats::AppendOrigin origin = formats::AppendOrigin::kClient;
   std::string_view client_id;  // for fault rules
   bool all_in_sync = false;    // acks=all: refused while too few replicas are in sync
   // What begin_verification() gave for records of a transaction; nothing: they need no proof.
   std::optional<GuardNumber> guard;
+  // These apply to `all_in_sync` on a replicated log. A caller that may give up before the replicas have
+  // followed learns through `appended` where its records are.
+  DurationNs replication_timeout_ns = 30 * kSecond_ns;
+  ProduceResult* appended = nullptr;
 };
 
 struct ProduceResult {
@@ -129,6 +141,10 @@ class Partition : public std::enable_shared_from_this<Partition> {
   const PartitionIdentity& identity() const noexcept { return identity_; }
   void set_settings(const PartitionSettings& settings);
   const PartitionSettings& settings() const noexcept { return settings_; }
+  // Makes this one replica of a replicated log. It must be called before the partition gets a role.
+  void set_replicas(std::unique_ptr<Replicas> replicas);
+  // It is null unless the log is replicated.
+  Replicas* replicas() const noexcept { return replicas_.get(); }
 
   // --- leadership, as this broker's metadata says ---
   // Opens the log under `epoch` in a task of its own; see role(). An epoch that is not newer is ignored.
@@ -144,6 +160,8 @@ class Partition : public std::enable_shared_from_this<Partition> {
   std::int32_t leader_epoch() const noexcept { return leader_epoch_; }
   // The first two checks of every request; `current_leader_epoch` -1 skips the epoch.
   Refusal check_leader(std::int32_t current_leader_epoch) const;
+  // The same checks for a read, which the follower of a replicated log serves too.
+  Refusal check_reader(std::int32_t current_leader_epoch) const;
 
   // --- data ---
   // Admits the records of one produce request: checks, appends, updates derived state. `records` must have
@@ -181,7 +199,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
   // Returns when retention is not at work: what holds the log from before this call on is respected then.
   Task<void> retained();
   // Returns when no append is under way: also one whose outcome was unknown has been proven, or this broker
-  // does not lead any more.
+  // does not lead any more. With a replicated log it also waits until HW has reached LEO.
   Task<void> settled();
   // Keeps what is known of the log, so that the next leader begins there. Never needed, only faster.
   Task<void> save_checkpoint(std::shared_ptr<Partition> self);
@@ -213,6 +231,9 @@ class Partition : public std::enable_shared_from_this<Partition> {
   void unlisten(PartitionListener& listener) { listeners_.erase(listener); }
 
  private:
+  // A follower's log, derived state and offsets change without the admission of records.
+  friend class replicated::Replica;
+
   // Registered listeners in order of registration.
   class Listeners {
    public:
@@ -271,7 +292,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
   ProduceResult result_of(const formats::Entry& entry, const AdmissionOptions& options) const;
   // Whether that offset is in the log, and not yet where the writer wants it.
   bool is_held_back(std::int64_t offset, const AdmissionOptions& options) const noexcept {
-    return options.all_in_sync && offset >= high_watermark_;
+    return options.all_in_sync && offset >= high_watermark_ && replicas_ == nullptr;
   }
   ProduceResult duplicate_of(const ProducerBatch& batch) const;
   ProduceResult refuse(Refusal refusal) const;
@@ -289,7 +310,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
   std::int32_t leader_ = -1;
   std::int32_t leader_epoch_ = -1;
   std::int64_t in_sync_ = 1;
-  std::int64_t replicas_ = 1;
+  std::int64_t replica_count_ = 1;
 
   Lane admission_;             // one append at a time: sequences are judged against what is in the log
   std::vector<Write*> queue_;  // wait for the lane
@@ -305,6 +326,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
   WaitQueue dirt_;                    // there is more of it
   Listeners listeners_;
   PartitionStatus told_;  // to the listeners
+  std::unique_ptr<Replicas> replicas_;
 };
 
 }  // namespace wt::broker

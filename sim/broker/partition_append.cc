@@ -5,6 +5,7 @@
 
 #include "absl/container/inlined_vector.h"
 #include "sim/broker/partition.h"
+#include "sim/broker/replicas.h"
 #include "sim/faults/points.h"
 #include "sim/formats/batch_builder.h"
 #include "sim/kernel/kernel.h"
@@ -165,6 +166,7 @@ Task<ProduceResult> Partition::produce(const Slice& records, const AdmissionOpti
   if (!batch.ok()) co_return refuse_batch(batch);
   Write write(*this, batch, options);
   co_await commit(write);
+  if (replicas_ != nullptr) co_await replicas_->acknowledge(write.result, batch.header.record_count, options);
   co_return std::move(write.result);
 }
 
@@ -184,6 +186,7 @@ Task<ProduceResult> Partition::end_transaction(const TransactionEnd& end, const 
   const formats::BatchVerdict batch = marker_of(end, to_ms(process_.now()));
   Write write(*this, batch, options, &end);
   co_await commit(write);
+  if (replicas_ != nullptr) co_await replicas_->acknowledge(write.result, 1, options);
   co_return std::move(write.result);
 }
 

@@ -21,7 +21,7 @@ CallOptions Peers::call_options(NodeId to, const PeerCall& about) const {
   CallOptions call;
   call.from = options_.node;
   call.to = to;
-  call.timeout_ns = options_.timeout_ns;
+  call.timeout_ns = about.timeout_ns > 0 ? about.timeout_ns : options_.timeout_ns;
   call.point = about.point;
   call.broker = options_.broker;
   call.topic = about.topic;

@@ -36,6 +36,7 @@ struct PeerCall {
   std::string_view topic;
   std::int32_t partition = -1;
   const FaultNames* names = nullptr;
+  DurationNs timeout_ns = 0;  // 0 means the timeout of PeerOptions
 };
 
 class Peers final : public ProcessPart, public CallTarget {

@@ -10,6 +10,7 @@ namespace {
 constexpr std::size_t kReadChunk_bytes = std::size_t{1} << 20;
 constexpr std::size_t kContentLimit_bytes = std::size_t{64} << 20;
 constexpr DurationNs kReadRetry_ns = 50 * kMillisecond_ns;
+constexpr DurationNs kCommitTimeout_ns = 5 * kSecond_ns;  // Kafka's offsets.commit.timeout.ms
 
 }  // namespace
 
@@ -39,7 +40,7 @@ void ReplayedLog::follow() {
       state_ = State::loading;
       applied_ = partition_->log_start_offset();
       follower_.on_opened();
-    } else if (ready() && applied_ < partition_->log_end_offset()) {
+    } else if (ready() && applied_ < readable_end()) {
       follower_.on_appended();
     }
   } else if (!mine || partition_->role() != Role::opening) {
@@ -47,7 +48,21 @@ void ReplayedLog::follow() {
   }
 }
 
+// The next leader of a replicated log may lack what lies above the high watermark, so nobody may act on it.
+std::int64_t ReplayedLog::readable_end() const {
+  return partition_->replicas() == nullptr ? partition_->log_end_offset() : partition_->high_watermark();
+}
+
+Task<ProduceResult> ReplayedLog::append(const Slice& batch, const AdmissionOptions& options) {
+  AdmissionOptions limited = options;
+  limited.replication_timeout_ns = kCommitTimeout_ns;
+  ProduceResult result = co_await partition_->produce(batch, limited);
+  if (result.refusal == Refusal::replication_timed_out) result.refusal = Refusal::storage_unknown;
+  co_return result;
+}
+
 Task<bool> ReplayedLog::load() {
+  if (partition_->replicas() != nullptr) co_await partition_->settled();
   const bool known = co_await catch_up();
   if (known) state_ = State::ready;
   co_return known;
@@ -74,9 +89,9 @@ void ReplayedLog::end_recovery() {
 }
 
 Task<bool> ReplayedLog::catch_up() {
-  while (!stopped() && applied_ < partition_->log_end_offset()) {
+  while (!stopped() && applied_ < readable_end()) {
     LogReadLimits limits;
-    limits.upper_offset = partition_->log_end_offset();
+    limits.upper_offset = readable_end();
     limits.max_bytes = kReadChunk_bytes;
     limits.first_may_overflow = true;
     const StatusOr<LogRead> read = co_await partition_->read(applied_, limits);

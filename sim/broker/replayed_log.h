@@ -66,9 +66,8 @@ class ReplayedLog final : public PartitionListener {
   Task<bool> load();
 
   // Appends one batch of records. They are told to the follower by catch_up().
-  Task<ProduceResult> append(const Slice& batch, const AdmissionOptions& options) {
-    return partition_->produce(batch, options);
-  }
+  // If the replicas do not follow in time, the outcome is unknown.
+  Task<ProduceResult> append(const Slice& batch, const AdmissionOptions& options);
   // Lets a follower apply the `count` records that it has appended at `base_offset` without reading them
   // back. Returns false, and changes nothing, if unread records precede them.
   bool skip_own(std::int64_t base_offset, std::int64_t count);
@@ -86,6 +85,7 @@ class ReplayedLog final : public PartitionListener {
 
  private:
   void follow();
+  std::int64_t readable_end() const;
   void replay(const formats::Entry& entry);
   void replay_records(const formats::BatchHeader& header, std::span<const std::uint8_t> records,
                       std::int64_t base_offset);

@@ -38,6 +38,7 @@ struct History {
     bool left = false;                     // its group, for good
     bool publishes = false;  // it is a Pulsar producer: whether a record is there once is up to the topic
     std::optional<Subscription> subscription = std::nullopt;  // of a Pulsar consumer
+    bool leader_acks = false;  // its producer does not wait for the followers (acks=1)
   };
   struct Write {
     std::uint32_t client = 0;

@@ -36,6 +36,14 @@ struct Anomaly {
   std::string what;  // a sentence
 };
 
+// Offsets that a replicated log has lost in a way that Kafka permits. Those before `committed_end` had been
+// below the high watermark, so only an unclean election or a lost disk can have taken them.
+struct LostRange {
+  std::int64_t begin = 0;
+  std::int64_t committed_end = 0;
+  std::int64_t end = 0;
+};
+
 // What else is known of the run.
 struct Audit {
   // Readers that have read every partition from its first to its last record after all was over: one of all
@@ -52,6 +60,7 @@ struct Audit {
   std::map<std::pair<std::string, History::Place>, std::int64_t> acknowledged;
   // … by name and topic, where there are no offsets: all that had its receipt before this moment.
   std::map<std::pair<std::string, std::string>, History::Moment> emptied;
+  std::map<History::Place, std::vector<LostRange>> losses;  // including those of internal topics
   bool commands_lost = false;  // a rule may have dropped what Pulsar's clients say once only, such as permits
   bool offsets_expire = false;  // the run took longer than groups without members keep what was committed
   bool strangers = false;       // others have written too, and members of groups may be others

@@ -109,13 +109,26 @@ Task<KafkaConsumer::Fetched> KafkaConsumer::fetch(const TopicPartition& partitio
   const std::int32_t leader = co_await client_.leader(partition.first, partition.second);
   // So it never reads further than the leader has whom it knows, and no earlier one can send it back.
   wanted.current_leader_epoch = client_.leader_epoch(partition.first, partition.second);
+  request.rack_id = options_.rack;
+  const auto last = last_epochs_.find(partition);
+  if (last != last_epochs_.end() && last->second.first == wanted.fetch_offset)
+    wanted.last_fetched_epoch = last->second.second;
+  const auto preferred = preferred_replicas_.extract(partition);
+  const std::int32_t source = preferred && leader >= 0 ? preferred.mapped() : leader;
   const StatusOr<kafka::FetchResponse> answer =
-      co_await client_.ask<kafka::FetchResponse>(leader, 1, 12, request);
+      co_await client_.ask<kafka::FetchResponse>(source, 1, 12, request);
   ErrorCode error = ErrorCode::kNetworkException;
   if (answer.ok()) error = answer->error_code;
   const bool told = answer.ok() && !answer->responses.empty();
   if (told) error = answer->responses.front().partitions.at(0).error_code;
+  const bool diverges = told && answer->responses.front().partitions.front().diverging_epoch.epoch >= 0;
+  // A follower may merely be behind, so only the leader's word moves the position.
+  if (source != leader && (diverges || error == ErrorCode::kOffsetOutOfRange)) {
+    fetched.moved = true;
+    co_return fetched;
+  }
   if (error == ErrorCode::kOffsetOutOfRange) {
+    last_epochs_.erase(partition);
     fetched.result = co_await reset_position(partition);
     fetched.moved = true;
     co_return fetched;
@@ -129,15 +142,30 @@ Task<KafkaConsumer::Fetched> KafkaConsumer::fetch(const TopicPartition& partitio
   }
   fetched.result.error = error;
   if (error != ErrorCode::kNone) co_return fetched;
-  const std::int64_t next = take(partition, answer->responses.front().partitions.front(), most, out);
-  fetched.moved = next != wanted.fetch_offset;
+  const kafka::FetchResponse::PartitionData& data = answer->responses.front().partitions.front();
+  if (diverges) {
+    // As Java's consumer does, it goes back to where the logs part, unless it may not reset its position.
+    if (options_.reset == ConsumerOptions::Reset::none) {
+      fetched.result.error = ErrorCode::kOffsetOutOfRange;
+      co_return fetched;
+    }
+    positions_[partition] = std::min(wanted.fetch_offset, data.diverging_epoch.end_offset);
+    last_epochs_[partition] = {positions_[partition], data.diverging_epoch.epoch};
+    fetched.moved = true;
+    co_return fetched;
+  }
+  const std::int64_t next = take(partition, data, most, out);
+  const bool redirected = data.preferred_read_replica >= 0;
+  if (redirected) preferred_replicas_[partition] = data.preferred_read_replica;
+  if (source != leader) preferred_replicas_[partition] = source;
+  fetched.moved = next != wanted.fetch_offset || redirected;
   positions_[partition] = next;
   co_return fetched;
 }
 
 std::int64_t KafkaConsumer::take(const TopicPartition& partition,
                                  const kafka::FetchResponse::PartitionData& data, std::size_t most,
-                                 std::vector<Received>& out) const {
+                                 std::vector<Received>& out) {
   std::int64_t position = positions_.at(partition);
   if (!data.records) return position;
   std::vector<kafka::FetchResponse::AbortedTransaction> aborted;
@@ -163,9 +191,12 @@ std::int64_t KafkaConsumer::take(const TopicPartition& partition,
       const std::int64_t offset = header->base_offset + record.offset_delta;
       if (offset < position) continue;
       out.push_back({partition.first, partition.second, offset, text_of(record.key), text_of(record.value)});
-      if (out.size() == most) return offset + 1;
+      if (out.size() != most) continue;
+      if (options_.detects_truncation) last_epochs_[partition] = {offset + 1, header->partition_leader_epoch};
+      return offset + 1;
     }
     position = std::max(position, header->last_offset() + 1);
+    if (options_.detects_truncation) last_epochs_[partition] = {position, header->partition_leader_epoch};
   }
   return position;
 }

@@ -17,6 +17,10 @@ struct ConsumerOptions {
   // The group, if any, and the topics that it subscribes to; without topics it names its partitions.
   MemberOptions member;
   bool read_committed = false;
+  // Only a replicated log can be truncated or read at a follower, so only there the consumer sends the epoch
+  // of its last record and its rack.
+  bool detects_truncation = false;
+  std::string rack;
   enum class Reset : std::uint8_t { earliest, latest, none };
   Reset reset = Reset::earliest;  // where to begin without a committed offset
   DurationNs request_timeout_ns = kDefaultRequestTimeout_ns;
@@ -76,7 +80,7 @@ class KafkaConsumer {
   Task<Result> reset_position(const TopicPartition& partition);
   // The new position.
   std::int64_t take(const TopicPartition& partition, const kafka::FetchResponse::PartitionData& data,
-                    std::size_t most, std::vector<Received>& out) const;
+                    std::size_t most, std::vector<Received>& out);
 
   Process& process_;
   KafkaClient client_;
@@ -84,6 +88,9 @@ class KafkaConsumer {
   std::unique_ptr<GroupMember> member_;
   std::uint64_t round_ = 0;  // of the member, when its partitions were taken
   std::map<TopicPartition, std::int64_t> positions_;
+  // The position at which the consumer last stopped reading, and the leader epoch of the record before it.
+  std::map<TopicPartition, std::pair<std::int64_t, std::int32_t>> last_epochs_;
+  std::map<TopicPartition, std::int32_t> preferred_replicas_;
   std::vector<std::pair<TopicPartition, std::int64_t>> leaps_;
 };
 

@@ -106,7 +106,7 @@ kafka::ProduceRequest KafkaProducer::request_of(const Outgoing& batch) {
   }
   kafka::ProduceRequest request;
   if (transactional()) request.transactional_id = options_.transactional_id;
-  request.acks = -1;
+  request.acks = options_.acks;
   request.timeout_ms = static_cast<std::int32_t>(to_ms(options_.request_timeout_ns));
   auto& topic = request.topic_data.emplace_back();
   topic.name = batch.topic;

@@ -19,6 +19,7 @@ namespace wt::clients {
 struct ProducerOptions {
   std::string client_id;
   bool idempotent = true;
+  std::int16_t acks = -1;
   std::string transactional_id;  // empty: no transactions
   std::int32_t transaction_timeout_ms = 60'000;
   DurationNs request_timeout_ns = kDefaultRequestTimeout_ns;

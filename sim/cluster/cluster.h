@@ -43,6 +43,8 @@ class Subjects;
 
 namespace wt::cluster {
 
+class Replication;
+
 enum class BrokerStatus : std::uint8_t { running, paused, down };
 
 // What a test asserts on: a partition as its leader has it, or as the controller says when nobody leads.
@@ -101,6 +103,8 @@ class Cluster {
   Calls& calls() noexcept { return calls_; }
   FaultRules& rules() noexcept { return rules_; }
   kafka::Controls& controls() noexcept { return controls_; }
+  // It is null unless the logs are replicated.
+  Replication* replication() const noexcept { return replication_.get(); }
   metadata::MetadataStore& metadata_store() noexcept { return metadata_; }
   objects::ObjectStore& object_store() noexcept { return objects_; }
   const stream::CommitRows& rows() const noexcept { return *rows_; }
@@ -163,6 +167,8 @@ class Cluster {
                     std::function<void(StatusOr<controller::DeleteTopics::Response>)> done);
   void move_leader(const controller::MoveLeader& request,
                    std::function<void(StatusOr<controller::MoveLeader::Response>)> done);
+  void elect_leaders(const controller::ElectLeaders& request,
+                     std::function<void(StatusOr<controller::ElectLeaders::Response>)> done);
   void alter_configs(const controller::IncrementalAlterConfigs& request,
                      std::function<void(StatusOr<controller::IncrementalAlterConfigs::Response>)> done);
 
@@ -234,6 +240,7 @@ class Cluster {
   objects::ObjectStore objects_;
   std::unique_ptr<stream::CommitRows> rows_;
   controller::MetadataLog metadata_log_;
+  std::shared_ptr<Replication> replication_;
   Invariants invariants_{*this, metadata_log_};
 
   NodeId outside_ = 0;

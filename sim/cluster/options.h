@@ -41,6 +41,7 @@ struct ClusterOptions {
   bool schema_validation_enforced = false;
   bool registry = false;  // The cluster has a schema registry.
   bool advertise_only_implemented = false;
+  bool replicated = false;  // Each broker has a disk, and followers fetch from leaders (docs/replication.md).
 
   std::int32_t default_partitions = 1;
   std::int16_t default_replication_factor = -1;  // -1: min(3, brokers)

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sim/controller/elections.h"
 #include "sim/controller/plans.h"
 #include "sim/controller/policies.h"
 #include "sim/faults/points.h"
@@ -111,6 +112,7 @@ Task<void> Controller::process_work(Work& work) {
   } else {
     plan_job(planner, work);
   }
+  if (options_.replicated) drop_outdated_elrs(planner);
   const bool changed = !planner.records().empty();
   if (changed) {
     const bool committed = co_await commit(planner);
@@ -186,6 +188,7 @@ BodyPtr Controller::plan(Planner& planner, MessageBody& request) {
       plan_if<IncrementalAlterConfigs>(request, answer, simply) ||
       plan_if<AlterConfigs>(request, answer, simply) || plan_if<UpdateFeatures>(request, answer, simply) ||
       plan_if<AlterClientQuotas>(request, answer, simply) ||
+      plan_if<AlterPartitions>(request, answer, simply) ||
       plan_if<AlterPartitionReassignments>(request, answer, simply) ||
       plan_if<DescribeQuorum>(request, answer, [this](const DescribeQuorum&) { return describe_quorum(); }) ||
       plan_if<AlterTopicProperties>(request, answer, simply) ||
@@ -213,6 +216,8 @@ void Controller::plan_job(Planner& planner, const Work& work) {
       if (session_ends(work)) fence(planner, work.broker);
       break;
     case Job::rebalance:
+      // As in Kafka, an unclean election that was enabled after the leader had gone waits for this check.
+      if (options_.replicated) elect_missing_leaders(planner);
       rebalance(planner);
       break;
     case Job::activate:

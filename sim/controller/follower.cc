@@ -139,6 +139,7 @@ Task<bool> MetadataFollower::register_once(std::uint64_t generation) {
   request.rack = options_.rack;
   request.features = options_.features;
   request.profile = options_.profile;
+  request.previous_broker_epoch = options_.previous_broker_epoch;
   CallOptions call = call_options(options_.call_timeout_ns);
   call.point = &"controller.registration"_point;
   auto message = std::make_unique<Message<RegisterBroker>>(std::move(request));

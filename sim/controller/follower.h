@@ -34,6 +34,7 @@ struct FollowerOptions {
   std::string rack;
   CowPtr<std::map<std::string, FeatureRange>> features;
   CowPtr<BrokerProfile> profile;
+  std::int64_t previous_broker_epoch = -1;  // of the previous process, if that one has shut down cleanly
 
   DurationNs heartbeat_interval_ns = 2 * kSecond_ns;
   DurationNs fetch_wait_ns = 5 * kSecond_ns;  // how long the controller may hold a poll

@@ -20,7 +20,10 @@ void check_record(bool fits, const char* what) {
 // What holds after every record.
 void check_partition(const PartitionState& partition) {
   const bool has_leader = partition.leader != kNoBroker;
-  check_record(has_leader == !partition.isr.empty(), "a partition has a leader while somebody is in sync");
+  // A replicated log without the ELR keeps its last leader in the ISR.
+  const bool keeps_last = partition.isr.size() == 1 && partition.in_isr(partition.last_leader);
+  check_record(has_leader || partition.isr.empty() || keeps_last,
+               "a partition has a leader while somebody is in sync");
   check_record(!has_leader || partition.in_isr(partition.leader), "the leader is in sync");
   for (const BrokerId broker : partition.isr)
     check_record(partition.has_replica(broker), "only replicas are in sync");
@@ -75,6 +78,7 @@ void MetadataImage::check_changed(const RecordBatch& batch) const {
       partition = this->partition(change->topic_id, change->partition);
     }
     if (partition == nullptr) continue;  // of something else, or deleted by a later record
+    if (partition->leader == kNoBroker) continue;
     for (const BrokerId broker : partition->isr)
       check_record(is_active(broker), "only brokers that may lead are in sync");
   }
@@ -163,6 +167,11 @@ void MetadataImage::on(const PartitionChangeRecord& record) {
   }
   if (record.adding) partition.adding = *record.adding;
   if (record.removing) partition.removing = *record.removing;
+  if (record.elr) partition.elr = *record.elr;
+  if (record.election == Election::last_known_leader || record.election == Election::unclean) {
+    partition.unclean_epoch = record.leader_epoch;
+    partition.unclean_election = record.election;
+  }
   partition.leader_epoch = record.leader_epoch;
   partition.partition_epoch = record.partition_epoch;
   check_partition(partition);
@@ -347,6 +356,7 @@ std::uint64_t MetadataImage::digest() const {
           PartitionRecord{topic.topic_id, i, p.replicas, p.isr, p.leader, p.leader_epoch, p.partition_epoch});
       for (const BrokerId replica : p.adding) hash = fold64(hash, static_cast<std::uint64_t>(replica));
       for (const BrokerId replica : p.removing) hash = fold64(hash, ~static_cast<std::uint64_t>(replica));
+      for (const BrokerId replica : p.elr) hash = fold64(~hash, static_cast<std::uint64_t>(replica));
     }
     for (const auto& [key, value] : topic.properties)
       fold_record(TopicPropertyRecord{topic.topic_id, key, value});

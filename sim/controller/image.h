@@ -30,6 +30,11 @@ struct PartitionState {
   std::vector<BrokerId> adding;
   std::vector<BrokerId> removing;
   BrokerId last_leader = kNoBroker;  // while there is none
+  // Only a replicated log has these. Eligible leader replicas are outside the ISR and have all committed
+  // records. The other two fields describe the latest election that may have lost such records.
+  std::vector<BrokerId> elr;
+  std::int32_t unclean_epoch = -1;
+  Election unclean_election = Election::unclean;
 
   bool is_reassigned() const noexcept { return !adding.empty() || !removing.empty(); }
   BrokerId preferred_leader() const noexcept { return replicas.empty() ? kNoBroker : replicas.front(); }

@@ -27,6 +27,7 @@ struct ControllerOptions {
   std::int16_t default_replication_factor = -1;  // -1: min(3, registered brokers)
   bool single_replica = false;                   // any factor (and min ISR) but 1 is refused
   bool delete_topic_enable = true;
+  bool replicated = false;  // Each broker has its own copy of a log, so only leaders know who is in sync.
   std::size_t max_partitions = 200'000;  // in the cluster
   std::size_t max_queued_requests = 10'000;
   std::int32_t producer_id_block = 1000;

@@ -1,5 +1,6 @@
 // Brokers: registration, heartbeats, fencing, activation.
 #include "sim/controller/activation.h"
+#include "sim/controller/elections.h"
 #include "sim/controller/plans.h"
 
 namespace wt::controller {
@@ -34,7 +35,11 @@ bool leads_anything(const Planner& planner, BrokerId broker) {
 void unfence(Planner& planner, const BrokerState& broker) {
   const BrokerId id = broker.broker;  // what is emitted may change the image that it is part of
   planner.emit(UnfenceBrokerRecord{id, broker.broker_epoch});
-  join_isrs(planner, id);
+  if (planner.options().replicated) {
+    elect_missing_leaders(planner);
+  } else {
+    join_isrs(planner, id);
+  }
 }
 
 void start_shutdown(Planner& planner, const BrokerState& broker) {
@@ -69,7 +74,9 @@ RegisterBroker::Response plan(Planner& planner, const RegisterBroker& request, b
       response.broker_epoch = existing->broker_epoch;
       return response;
     }
+    const bool may_have_lost_data = other_process && request.previous_broker_epoch != existing->broker_epoch;
     fence(planner, request.broker);
+    if (planner.options().replicated && may_have_lost_data) distrust(planner, request.broker);
   }
   RegisterBrokerRecord record;
   record.broker = request.broker;
@@ -121,6 +128,7 @@ UnregisterBroker::Response plan(Planner& planner, const UnregisterBroker& reques
   }
   const std::int64_t broker_epoch = broker->broker_epoch;
   fence(planner, request.broker);
+  if (planner.options().replicated) distrust(planner, request.broker);
   planner.emit(UnregisterBrokerRecord{request.broker, broker_epoch});
   response.end_offset = planner.image().end_offset();
   return response;

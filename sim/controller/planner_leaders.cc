@@ -1,6 +1,7 @@
 // Leaders and in-sync replicas.
 #include <algorithm>
 
+#include "sim/controller/elections.h"
 #include "sim/controller/plans.h"
 
 namespace wt::controller {
@@ -35,6 +36,11 @@ void change_leader(Planner& planner, const Uuid& topic_id, std::int32_t number, 
 void change_partition(Planner& planner, const Uuid& topic_id, std::int32_t number,
                       std::vector<BrokerId> isr) {
   const PartitionState& partition = *planner.image().partition(topic_id, number);
+  if (planner.options().replicated) {
+    PartitionState wanted = partition;
+    wanted.isr = std::move(isr);
+    return change_replicated(planner, topic_id, number, std::move(wanted));
+  }
   const BrokerId leader = leader_with(partition, isr);
   if (isr == partition.isr && leader == partition.leader) return;
   PartitionChangeRecord change;
@@ -87,10 +93,15 @@ Error elect(Planner& planner, const TopicState& topic, std::int32_t number, Elec
   ErrorCode refusal = ErrorCode::kNone;
   if (done) {
     refusal = ErrorCode::kElectionNotNeeded;
+  } else if (type == ElectionType::unclean && planner.options().replicated) {
+    const Uuid topic_id = topic.topic_id;  // What is emitted may replace the topic's state.
+    change_replicated(planner, topic_id, number, partition, Unclean::allowed);
+    if (planner.image().partition(topic_id, number)->leader != kNoBroker) return {};
+    refusal = ErrorCode::kEligibleLeadersNotAvailable;
   } else if (type == ElectionType::unclean) {
     // There is one data copy: every replica that is alive is in the ISR, and then there is a leader.
     refusal = ErrorCode::kEligibleLeadersNotAvailable;
-  } else if (!partition.in_isr(preferred)) {
+  } else if (!partition.in_isr(preferred) || partition.leader == kNoBroker) {
     refusal = ErrorCode::kPreferredLeaderNotAvailable;
   }
   if (refusal != ErrorCode::kNone) return Error(refusal, std::string(general_message(refusal)));
@@ -167,7 +178,8 @@ MoveLeader::Response plan(Planner& planner, const MoveLeader& request) {
                            "Broker " + std::to_string(to) + " is not a replica of the partition.");
     return response;
   }
-  if (!partition->in_isr(to)) return refuse(ErrorCode::kPreferredLeaderNotAvailable);
+  if (!partition->in_isr(to) || partition->leader == kNoBroker)
+    return refuse(ErrorCode::kPreferredLeaderNotAvailable);
   if (to == partition->leader && !request.reopen) return refuse(ErrorCode::kElectionNotNeeded);
   change_leader(planner, request.topic_id, request.partition, to);
   partition = planner.image().partition(request.topic_id, request.partition);

@@ -2,9 +2,10 @@
 //
 // As in Kafka one goes through two changes: the coming replicas join the list, and once every replica of the
 // target is in sync the leaving ones go. With one data copy a live broker is in sync at once, so that only a
-// dead one makes a reassignment wait.
+// dead one makes a reassignment wait. With a replicated log it waits until the leader reports the new ISR.
 #include <algorithm>
 
+#include "sim/controller/elections.h"
 #include "sim/controller/plans.h"
 
 namespace wt::controller {
@@ -43,6 +44,14 @@ Error unknown_partition(std::string what) {
 // One record with the new lists; the leader stays when it still is in sync, else the first replica that is.
 void change_replicas(Planner& planner, const Uuid& topic_id, std::int32_t number, const ReplicaLists& lists) {
   const PartitionState& partition = *planner.image().partition(topic_id, number);
+  if (planner.options().replicated) {
+    PartitionState wanted = partition;
+    wanted.replicas = lists.replicas;
+    wanted.isr = lists.isr;
+    wanted.adding = lists.adding;
+    wanted.removing = lists.removing;
+    return change_replicated(planner, topic_id, number, std::move(wanted));
+  }
   PartitionChangeRecord change;
   change.topic_id = topic_id;
   change.partition = number;
@@ -117,6 +126,7 @@ Error start_reassignment(Planner& planner, const TopicState& topic, std::int32_t
   change_replicas(planner, topic.topic_id, number, lists);
   Brokers isr = planner.image().partition(topic.topic_id, number)->isr;
   for (const BrokerId replica : lists.replicas) {
+    if (planner.options().replicated) break;
     if (!contains(isr, replica) && planner.image().is_active(replica)) isr.push_back(replica);
   }
   change_partition(planner, topic.topic_id, number, std::move(isr));

@@ -72,6 +72,8 @@ void walk(Walker& w, const PartitionChangeRecord& r) {
   w("partition_epoch", r.partition_epoch);
   if (r.adding) w("adding", r.adding);
   if (r.removing) w("removing", r.removing);
+  if (r.elr) w("elr", r.elr);
+  if (r.election != Election::from_isr) w("election", static_cast<std::int32_t>(r.election));
 }
 template <class Walker>
 void walk(Walker& w, const RemoveTopicRecord& r) {

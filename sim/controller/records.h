@@ -84,6 +84,8 @@ struct PartitionRecord {
   std::int32_t leader_epoch = 0;
   std::int32_t partition_epoch = 0;
 };
+// Where a new leader of a replicated log comes from. The last two kinds may lose committed records.
+enum class Election : std::uint8_t { from_isr, from_elr, last_known_leader, unclean };
 // Absent fields stay as they are. The epochs are those after the change.
 struct PartitionChangeRecord {
   Uuid topic_id;
@@ -96,6 +98,8 @@ struct PartitionChangeRecord {
   // A reassignment under way: replicas that are to come and to go.
   std::optional<std::vector<BrokerId>> adding;
   std::optional<std::vector<BrokerId>> removing;
+  std::optional<std::vector<BrokerId>> elr;
+  Election election = Election::from_isr;
 };
 struct RemoveTopicRecord {
   Uuid topic_id;

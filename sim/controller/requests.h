@@ -33,6 +33,7 @@ struct RegisterBroker {
   std::string rack;
   CowPtr<std::map<std::string, FeatureRange>> features;
   CowPtr<BrokerProfile> profile;
+  std::int64_t previous_broker_epoch = -1;  // of the previous process, if that one has shut down cleanly
 };
 
 struct BrokerHeartbeat {
@@ -308,6 +309,27 @@ struct MoveLeader {
 };
 
 // --- replicas ---
+
+// A leader of replicated logs proposes new ISRs. It learns of an accepted one from the metadata log.
+struct AlterPartitions {
+  struct Member {
+    BrokerId broker = kNoBroker;
+    std::int64_t broker_epoch = -1;
+  };
+  struct Proposal {
+    Uuid topic_id;
+    std::int32_t partition = 0;
+    std::int32_t leader_epoch = -1;
+    std::int32_t partition_epoch = -1;
+    std::vector<Member> isr;
+  };
+  struct Response {
+    std::vector<ErrorCode> codes;  // one for each proposal
+  };
+  BrokerId broker = kNoBroker;
+  std::int64_t broker_epoch = -1;
+  std::vector<Proposal> proposals;
+};
 
 struct AlterPartitionReassignments {
   struct Partition {

@@ -54,6 +54,13 @@ inline constexpr auto kFaultPoints = [] {
       {"open.writable", kNothing, "the new leader is about to accept requests"},
       {"broker.derived.before", kNothing,
        "the records are in the log and the LEO has moved, but the HW and LSO have not"},
+      // The replicated log, in the order of the path. The filter `broker` names the one that does the step.
+      {"disk.write", kRefusal, "a replica is about to write records to its disk"},
+      {"replica.fetch", kRefusal, "a follower has fetched records and has not appended them yet"},
+      {"replica.appended", kNothing, "a follower has appended records and has not told its leader yet"},
+      {"replica.truncated", kNothing, "a follower has truncated its log to where it agrees with its leader"},
+      {"replica.hw.before", kNothing, "the in-sync replicas have new records, and the HW has not moved yet"},
+      {"isr.alter.call", kCall, "a leader asks the controller to change an ISR"},
       // Compacting a log, in the order of the path.
       {"clean.started", kNothing, "a log is about to be compacted, and nothing is written yet"},
       {"clean.copied", kNothing, "the compacted copy is written, and the log is unchanged"},

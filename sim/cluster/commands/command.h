@@ -181,6 +181,7 @@ Subject topic_commands();
 Subject record_commands();
 Subject broker_commands();
 Subject leader_commands();
+Subject replication_commands();
 Subject group_commands();
 Subject transaction_commands();
 Subject subscription_commands();

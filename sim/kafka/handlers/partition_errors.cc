@@ -35,6 +35,7 @@ ErrorCode error_of(broker::Refusal refusal) {
     case broker::Refusal::storage_unknown:
       return ErrorCode::kKafkaStorageError;
     case broker::Refusal::storage_refused:
+    case broker::Refusal::replication_timed_out:
       return ErrorCode::kRequestTimedOut;
     case broker::Refusal::sealed:
       return ErrorCode::kPolicyViolation;

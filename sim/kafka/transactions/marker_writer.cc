@@ -23,6 +23,7 @@ ErrorCode error_of_marker(broker::Refusal refusal) {
     case broker::Refusal::storage_unknown:
       return ErrorCode::kKafkaStorageError;
     case broker::Refusal::storage_refused:
+    case broker::Refusal::replication_timed_out:
       return ErrorCode::kRequestTimedOut;
     default:
       return ErrorCode::kNotLeaderOrFollower;

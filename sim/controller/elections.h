@@ -1,0 +1,35 @@
+// Leader elections and ISR changes of the replicated log, where a live replica may lack committed records.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "sim/controller/planner.h"
+#include "sim/controller/requests.h"
+
+namespace wt::controller {
+
+// Returns the value that is set for a topic, or else for the broker, or else as the default of all brokers.
+std::optional<std::string_view> topic_config(const MetadataImage& image, const TopicState& topic,
+                                             BrokerId broker, std::string_view key,
+                                             std::string_view broker_key);
+// Whether the cluster keeps eligible leader replicas (ELR).
+bool has_elr(const MetadataImage& image);
+
+// Whether a replica that may lack committed records can become the leader.
+enum class Unclean : std::uint8_t { as_configured, allowed };
+
+// Emits the change that gives a partition the replicas and the ISR of `wanted`, together with the ELR and the
+// leader that follow from them. It emits nothing if nothing differs.
+void change_replicated(Planner& planner, const Uuid& topic_id, std::int32_t number, PartitionState wanted,
+                       Unclean unclean = Unclean::as_configured);
+// Elects a leader for every partition that has none and can have one.
+void elect_missing_leaders(Planner& planner);
+// Empties the ELRs that the planned changes of configs or features have made unsafe.
+void drop_outdated_elrs(Planner& planner);
+// A broker that may have lost data leaves every ISR and every ELR.
+void distrust(Planner& planner, BrokerId broker);
+
+AlterPartitions::Response plan(Planner& planner, const AlterPartitions& request);
+
+}  // namespace wt::controller
