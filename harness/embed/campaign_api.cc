@@ -2,23 +2,25 @@
 #include <algorithm>
 
 #include "harness/embed/campaign_run.h"
+#include "harness/embed/cluster_impl.h"
+#include "harness/embed/rule_request.h"
 
 namespace wavetank {
 inline namespace v1 {
 namespace sim {
 namespace {
 
-using wt::harness::Fault;
+using Injection = wt::harness::Fault;
 using Program = std::function<void(Run&)>;
 
 struct Trial {
   std::uint64_t seed = 0;
-  std::vector<Fault> faults;
+  std::vector<Injection> faults;
 };
 
 std::string trial_in_words(const Trial& trial) {
   std::string text = "seed " + std::to_string(trial.seed);
-  for (const Fault& fault : trial.faults) {
+  for (const Injection& fault : trial.faults) {
     const std::string pass = fault.point + ", pass " + std::to_string(fault.nth);
     text += (&fault == &trial.faults.front() ? ": " : "; ");
     text += fault.action.empty() ? pass : wt::harness::in_words(fault);
@@ -38,12 +40,41 @@ class Search {
                                                    ": the last one of this program is " +
                                                    std::to_string(count - 1) + ".");
     for (std::uint64_t number = 1; number < count; ++number) {
-      if (!campaign_.only || *campaign_.only == number) play(number);
+      if (!campaign_.only || *campaign_.only == number) play(number, trial(number));
     }
     return std::move(result_);
   }
 
+  std::vector<Fault> single_faults() {
+    if (!explore())
+      throw Error(ErrorCode::invalid_argument, "The program fails without faults: " + result_.report());
+    std::vector<Fault> faults;
+    faults.reserve(singles_.size());
+    for (const Injection& single : singles_) faults.push_back({single.point, single.action, single.nth});
+    return faults;
+  }
+
+  Result run_with(const std::vector<Fault>& faults) {
+    Trial chosen = trial(0);
+    for (const Fault& fault : faults) chosen.faults.push_back({fault.point, fault.action, fault.nth});
+    check_faults(chosen);
+    play(0, chosen);
+    return std::move(result_);
+  }
+
  private:
+  // A run would take a rule that is rejected for a failure of the program.
+  void check_faults(const Trial& chosen) const {
+    Cluster probe(options_of(chosen));
+    for (const Injection& fault : chosen.faults) {
+      if (fault.nth == 0) throw Error(ErrorCode::invalid_argument, "The passes of a point count from 1.");
+      if (fault.action.empty()) continue;
+      const auto request = wt::harness::rule_request(wt::harness::rule_of(fault));
+      if (!request.ok()) detail::ClusterImpl::raise(request.status());
+      detail::unwrap(probe.execute(json::serialize(*request)));
+    }
+  }
+
   // Run 0 is without faults, and played twice. False when that fails: then nothing can be learned from
   // others.
   bool explore() {
@@ -61,7 +92,7 @@ class Search {
     singles_ = wt::harness::single_faults(first.passes(), passes);
     // Nobody lets go what is held, and the program may wait for it: a delay does the same for a while.
     singles_.erase(std::remove_if(singles_.begin(), singles_.end(),
-                                  [](const Fault& fault) { return fault.action == "hold"; }),
+                                  [](const Injection& fault) { return fault.action == "hold"; }),
                    singles_.end());
     for (const auto& [name, last] : first.own_passes()) {
       for (const std::uint64_t nth : wt::harness::spread(last, passes)) singles_.push_back({name, "", nth});
@@ -94,8 +125,7 @@ class Search {
     return options;
   }
 
-  void play(std::uint64_t number) {
-    const Trial one = trial(number);
+  void play(std::uint64_t number, const Trial& one) {
     RunImpl run(options_of(one), one.faults);
     run.play(program_);
     ++result_.runs;
@@ -114,7 +144,7 @@ class Search {
 
   const Campaign& campaign_;
   const Program& program_;
-  std::vector<Fault> singles_;
+  std::vector<Injection> singles_;
   Result result_;
 };
 
@@ -122,6 +152,14 @@ class Search {
 
 Result Campaign::run(const Program& program) const {
   return Search(*this, program).run();
+}
+
+std::vector<Fault> Campaign::faults(const Program& program) const {
+  return Search(*this, program).single_faults();
+}
+
+Result Campaign::run_with(const Program& program, const std::vector<Fault>& chosen) const {
+  return Search(*this, program).run_with(chosen);
 }
 
 std::string Result::report() const {

@@ -105,6 +105,13 @@ class WAVETANK_API Consumer {
   std::string error_;
 };
 
+// One fault: an action at one pass of a fault point.
+struct Fault {
+  std::string point;
+  std::string action;     // It is empty for a fault of the program's own, see Run::fault.
+  std::uint64_t nth = 1;  // The passes count from 1.
+};
+
 struct Failure {
   std::string check;
   std::string what;
@@ -129,6 +136,10 @@ struct WAVETANK_API Campaign {
   std::optional<std::uint64_t> only;  // this one run, to look at it
   // Throws Error when the program has no run of the number `only`.
   Result run(const std::function<void(Run&)>& program) const;
+  // The single faults that run() would try. Throws Error when the program fails without faults.
+  std::vector<Fault> faults(const std::function<void(Run&)>& program) const;
+  // One run with exactly these faults. Throws Error when a point does not have the action.
+  Result run_with(const std::function<void(Run&)>& program, const std::vector<Fault>& chosen) const;
 };
 
 }  // namespace sim

@@ -41,6 +41,7 @@ class Library(unittest.TestCase):
         texts = "".join((folder / name).read_text(encoding="utf-8") for name in included)
         included += re.findall(r'#include ["<]wavetank/(.*)[">]', texts)
         included.append("api.h")  # Its structs are converted inside the header, and never reach the library.
+        included.append("rapidcheck.h")  # It declares no type.
         self.assertEqual({str(header.relative_to(folder)) for header in folder.rglob("*.h")} - set(included), set())
 
 

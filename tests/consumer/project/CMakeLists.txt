@@ -19,6 +19,7 @@ target_link_libraries(consumer_c PRIVATE wavetank::wavetank)
 
 get_target_property(include_dir wavetank::wavetank INTERFACE_INCLUDE_DIRECTORIES)
 file(GLOB headers RELATIVE ${include_dir} ${include_dir}/wavetank/*.h)
+list(REMOVE_ITEM headers wavetank/rapidcheck.h)  # It is for programs that have RapidCheck.
 foreach(header ${headers})
   string(MAKE_C_IDENTIFIER ${header} name)
   file(WRITE ${CMAKE_BINARY_DIR}/alone/${name}.cc "#include <${header}>\n#include <${header}>\n")
