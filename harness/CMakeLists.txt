@@ -1,5 +1,5 @@
 # The only door to the outside world: the public library, and the program around it.
-wt_library(embed FOLDERS journal gateway timeline embed DEPS cluster LINK Threads::Threads OpenSSL::SSL)
+wt_library(embed FOLDERS journal gateway timeline embed explore DEPS cluster LINK Threads::Threads OpenSSL::SSL)
 target_include_directories(wt_embed PUBLIC ${wavetank_SOURCE_DIR}/include)
 # Versions stay the same for months; the commit, as of the last configuration, tells builds apart.
 execute_process(COMMAND git describe --always --dirty --abbrev=12 --exclude "*" WORKING_DIRECTORY ${wavetank_SOURCE_DIR}
@@ -19,7 +19,7 @@ if(NOT WT_PROGRAM)
   return()
 endif()
 
-wt_library(tools FOLDERS scenario campaign report explore control cli EXCEPT cli/program DEPS embed
+wt_library(tools FOLDERS scenario campaign report control cli EXCEPT cli/program DEPS embed
            LINK CLI11::CLI11 protobuf::libprotobuf)
 include(report/pages/embed.cmake)
 include(scenario/schema.cmake)

@@ -256,7 +256,8 @@ void add_simulation(CLI::App& app, ServeFlags& flags) {
 
   app.option_defaults()->group("Recording and output");
   auto* record = add_value(app, "--record", "FILE", flags.record, "Record the run to this file");
-  app.add_flag("--no-record", flags.no_record, "Record nothing, which is the default")->excludes(record);
+  app.add_flag("--no-record", flags.no_record, "Record nothing, not even in memory for a fixture's warnings")
+      ->excludes(record);
   app.add_flag("--follow", flags.follow, "Print the event timeline to standard error as it happens");
   add_value(app, "--ready-file", "FILE", flags.ready_file,
             "Also write the first line of output to this file");
@@ -319,6 +320,9 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
     if (Status taken = take_ports(first, flag, flags.brokers, *ports); !taken.ok()) return taken;
   }
   out.session.recording.where = RecordingOptions::Where::off;
+  // The warnings under a fixture's failed test come from a replay of the beginning of its run.
+  if (flags.exit_with_parent && !flags.no_record)
+    out.session.recording = {RecordingOptions::Where::memory, "", std::uint64_t{8} << 20};
   if (!flags.record.empty()) {
     out.session.recording.where = RecordingOptions::Where::file;
     out.session.recording.path = flags.record;

@@ -2,11 +2,12 @@
 #include "harness/cli/explore.h"
 
 #include <absl/strings/str_join.h>
-#include <stdlib.h>
 
 #include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
+#include <set>
 
 #include "harness/cli/arguments.h"
 #include "harness/cli/explore_runs.h"
@@ -76,7 +77,7 @@ int merge_shards(const ExploreArguments& arguments) {
 
 int print_recording_check(const ExploreArguments& arguments) {
   const StatusOr<explore::RecordingCheck> check =
-      explore::check_recording(arguments.recording, arguments.overrides);
+      explore::check_recording(arguments.recording, arguments.choices.overrides);
   if (!check.ok()) {
     return stop_exploring(kExitDamaged, "Cannot read '" + arguments.recording +
                                             "': " + std::string(message_of(check.status())) + ".");
@@ -87,91 +88,43 @@ int print_recording_check(const ExploreArguments& arguments) {
   return check->has_anomaly ? kExitUnsafe : 0;
 }
 
-Summary introduce(const ExploreArguments& arguments, const ExploreRuns& runs) {
-  Summary summary;
+Summary introduce(const ExploreArguments& arguments, const explore::Exploration& exploration) {
+  Summary summary = exploration.introduction();
   summary.command = absl::StrJoin(arguments.command, " ");
-  summary.language =
-      arguments.language.empty() ? explore::language_of(runs.command_lines()) : arguments.language;
+  std::vector<std::vector<std::string>> command_lines = exploration.command_lines();
+  command_lines.insert(command_lines.begin(), arguments.command);
+  summary.language = arguments.language.empty() ? explore::language_of(command_lines) : arguments.language;
   summary.shard = arguments.shard;
   summary.shards = arguments.shards;
-  const std::vector<explore::Baseline>& baselines = runs.baselines();
-  for (std::size_t i = 0; i < baselines.size(); ++i) {
-    const std::string where = baselines.size() == 1 ? "" : " (cluster " + std::to_string(i + 1) + ")";
-    for (const std::string& role : explore::describe_roles(baselines[i].roles))
-      summary.roles.push_back(role + where);
-    for (const std::string& warning : baselines[i].warnings) summary.warnings.push_back(warning + where);
-    for (const std::string& limit : baselines[i].limits) summary.limits.push_back(limit + where);
-  }
   return summary;
-}
-
-// An option that names nothing would silently have no effect.
-Status check_names(const ExploreArguments& arguments, const std::vector<explore::Baseline>& baselines) {
-  std::set<std::string> patterns;
-  std::set<std::string> outputs;
-  for (const explore::Baseline& baseline : baselines) {
-    patterns.insert(baseline.roles.matched_overrides.begin(), baseline.roles.matched_overrides.end());
-    for (const auto& [topic, expected] : baseline.outputs) outputs.insert(topic);
-  }
-  for (const auto* given : {&arguments.overrides.spare, &arguments.overrides.target}) {
-    for (const std::string& pattern : *given) {
-      if (!patterns.contains(pattern))
-        return make_status(StatusCode::kNotFound, "'" + pattern + "' matches none of the clients above.");
-    }
-  }
-  for (const std::string& topic : arguments.policy.exactly_once) {
-    if (!outputs.contains(topic))
-      return make_status(StatusCode::kNotFound,
-                         "--exactly-once: '" + topic + "' is not an output that can be judged.");
-  }
-  return ok_status();
-}
-
-StatusOr<std::vector<Trial>> choose_trials(const ExploreArguments& arguments, const ExploreRuns& runs) {
-  if (Status named = check_names(arguments, runs.baselines()); !named.ok()) return named;
-  std::vector<Trial> trials;
-  if (arguments.only.empty()) trials = explore::plan_trials(runs.baselines(), arguments.pairs);
-  for (const std::string& name : arguments.only) {
-    StatusOr<Trial> trial = explore::find_trial(runs.baselines(), name);
-    if (!trial.ok()) return trial.status();
-    trials.push_back(*std::move(trial));
-  }
-  return trials;
 }
 
 // Moves the recording of each confirmed finding out of the scratch folder, and makes its page.
 void keep_findings(const ExploreArguments& arguments, Summary& summary) {
-  std::map<VerdictKind, int> numbers;
+  std::vector<std::string> unwritten = explore::keep_recordings(summary, arguments.out);
   for (explore::Finding& finding : summary.findings) {
-    const std::string recording = std::exchange(finding.example.recording, "");
-    if (!finding.confirmed || recording.empty()) continue;
-    std::string stem = arguments.out + "/" + explore::verdict_name(finding.example.verdict.kind);
-    if (arguments.shards > 1) stem += "-shard" + std::to_string(arguments.shard);
-    if (const int number = ++numbers[finding.example.verdict.kind]; number > 1)
-      stem += "-" + std::to_string(number);
-    std::error_code error;
-    fs::create_directories(arguments.out, error);
-    fs::copy_file(recording, stem + ".wtj", fs::copy_options::overwrite_existing, error);
-    const StatusOr<RunReport> page = report_run(stem + ".wtj");
-    if (error || !page.ok() || !explore::write_file(stem + ".html", page->text)) {
-      stop_exploring(0, "Cannot write '" + stem + ".wtj' and its page.");
-      continue;
+    if (finding.example.recording.empty()) continue;
+    const std::string path = fs::path(finding.example.recording).replace_extension(".html").string();
+    const StatusOr<RunReport> page = report_run(finding.example.recording);
+    if (page.ok() && explore::write_file(path, page->text)) {
+      finding.page = path;
+    } else {
+      unwritten.push_back(path);
     }
-    finding.example.recording = stem + ".wtj";
-    finding.page = stem + ".html";
   }
+  for (const std::string& path : unwritten) stop_exploring(0, "Cannot write '" + path + "'.");
 }
 
-int explore_command(const ExploreArguments& arguments, const std::string& scratch) {
-  ExploreRuns runs(arguments, scratch);
+int explore_command(const ExploreArguments& arguments) {
+  ExploreRuns runs(arguments);
   std::fputs("Running the command twice without faults.\n", stderr);
   if (const std::optional<ExploreError> error = runs.learn())
     return stop_exploring(error->exit_code, error->message);
-  Summary summary = introduce(arguments, runs);
+  Summary summary = introduce(arguments, runs.exploration());
   const DurationNs tenths = runs.usual_duration_ns() / (100 * kMillisecond_ns);
   print_text(arguments, "It passes in " + std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) +
                             " s.\n" + explore::introduction_text(summary));
-  StatusOr<std::vector<Trial>> trials = choose_trials(arguments, runs);
+  StatusOr<std::vector<Trial>> trials = runs.exploration().trials();
   if (!trials.ok()) return stop_exploring(kExitUsage, message_of(trials.status()));
   if (trials->empty()) {
     return stop_exploring(kExitNoService,
@@ -188,9 +141,7 @@ int explore_command(const ExploreArguments& arguments, const std::string& scratc
   }
   explore::Sweep sweep(*std::move(trials), arguments.repeats);
   const bool finished = runs.perform(sweep);
-  summary.planned = static_cast<std::int64_t>(sweep.planned());
-  summary.outcomes = sweep.outcomes();
-  summary.findings = sweep.findings();
+  explore::add_results(sweep, summary);
   keep_findings(arguments, summary);
   const int exit_code = print_results(arguments, summary);
   return finished ? exit_code : stop_exploring(kExitInterrupted, "Interrupted.");
@@ -199,21 +150,16 @@ int explore_command(const ExploreArguments& arguments, const std::string& scratc
 }  // namespace
 
 int run_explore(const std::vector<std::string>& command_line) {
-  const ExploreArguments arguments = parse_explore_arguments(command_line);
+  const char* const more_options = std::getenv(kExploreOptionsVariable);
+  const ExploreArguments arguments =
+      parse_explore_arguments(command_line, more_options == nullptr ? "" : more_options);
   if (arguments.exit_code) {
     std::fputs(arguments.message.c_str(), *arguments.exit_code == 0 ? stdout : stderr);
     return *arguments.exit_code;
   }
   if (!arguments.merged.empty()) return merge_shards(arguments);
   if (!arguments.recording.empty()) return print_recording_check(arguments);
-  std::error_code error;
-  std::string scratch =
-      fs::absolute(fs::temp_directory_path(error) / "wavetank-explore-XXXXXX", error).string();
-  if (::mkdtemp(scratch.data()) == nullptr)
-    return stop_exploring(kExitDied, "Cannot create a temporary folder.");
-  const int exit_code = explore_command(arguments, scratch);
-  fs::remove_all(scratch, error);
-  return exit_code;
+  return explore_command(arguments);
 }
 
 }  // namespace wt::harness::cli

@@ -1,8 +1,11 @@
 #include "harness/cli/explore_arguments.h"
 
+#include <absl/strings/ascii.h>
 #include <absl/strings/numbers.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
+#include <utility>
 
 #include "harness/cli/arguments.h"
 
@@ -22,6 +25,7 @@ constexpr const char* kExploreExamples =
     "The command runs twice without faults and then once for each fault, on a new cluster each time. It "
     "finds\n"
     "the cluster in KAFKA_BOOTSTRAP_SERVERS and PULSAR_SERVICE_URL, or starts one with a Wavetank fixture.\n"
+    "WAVETANK_EXPLORE_OPTIONS may hold further options.\n"
     "\n"
     "Exit codes: 0 no finding; 1 the test fails under a fault; 2 wrong usage; 4 the test fails without\n"
     "faults; 5 records are lost, duplicated or reordered, or wrongly read or committed; 6 the service is\n"
@@ -35,17 +39,41 @@ void take_shard(const std::string& text, ExploreArguments& out) {
     throw CLI::ValidationError("--shard", "'" + text + "' is not a shard such as 0/8 or 7/8");
 }
 
-void check_allowed(const std::string& entry) {
-  using explore::VerdictKind;
-  const std::size_t colon = entry.find(':');
-  const VerdictKind kind = explore::verdict_from_name(entry.substr(0, colon)).value_or(VerdictKind::passed);
-  if (!explore::is_failure(kind) || kind == VerdictKind::internal_error) {
-    throw CLI::ValidationError("--allow", "'" + entry +
-                                              "' is none of lost, duplicate, reordered, aborted-read, "
-                                              "foreign-commit, stuck and test-fails");
+// Returns nothing when a quote is not closed.
+std::optional<std::vector<std::string>> split_words(const std::string& text) {
+  std::vector<std::string> words;
+  bool in_word = false;
+  char quote = 0;
+  for (const char c : text) {
+    if (quote == 0 && absl::ascii_isspace(static_cast<unsigned char>(c))) {
+      in_word = false;
+      continue;
+    }
+    if (!std::exchange(in_word, true)) words.emplace_back();
+    if (c == quote) {
+      quote = 0;
+    } else if (quote == 0 && (c == '\'' || c == '"')) {
+      quote = c;
+    } else {
+      words.back() += c;
+    }
   }
-  if (kind >= VerdictKind::stuck && colon != std::string::npos)
-    throw CLI::ValidationError("--allow", "stuck and test-fails take no topic");
+  return quote == 0 ? std::optional(std::move(words)) : std::nullopt;
+}
+
+// Test names contain slashes, spaces and brackets, and may be longer than a file name can be.
+std::string folder_name(const std::string& test_name) {
+  constexpr std::size_t kMost_bytes = 120;
+  std::string name;
+  for (const char c : test_name) {
+    if (absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '_') {
+      name += c;
+    } else if (!name.empty() && name.back() != '-') {
+      name += '-';
+    }
+  }
+  if (name.ends_with('-')) name.pop_back();
+  return name.substr(name.size() - std::min(name.size(), kMost_bytes));
 }
 
 void add_options(CLI::App& app, ExploreArguments& out) {
@@ -66,16 +94,18 @@ void add_options(CLI::App& app, ExploreArguments& out) {
   app.add_option("--repeats", out.repeats, "How often a fault is repeated to confirm a finding")
       ->check(CLI::Range(0, 1000))
       ->capture_default_str();
-  auto* only = repeatable("--only", out.only, "FAULT", "Try only the fault of this name (repeatable)");
-  app.add_flag("--pairs", out.pairs, "Also try pairs of faults, after the single ones")->excludes(only);
+  auto* only =
+      repeatable("--only", out.choices.only, "FAULT", "Try only the fault of this name (repeatable)");
+  app.add_flag("--pairs", out.choices.pairs, "Also try pairs of faults, after the single ones")
+      ->excludes(only);
   auto* list = app.add_flag("--list", out.list, "Print the roles and the faults, and try none");
   repeatable(
-      "--spare", out.overrides.spare, "PATTERN",
+      "--spare", out.choices.overrides.spare, "PATTERN",
       "This belongs to the test: a client id, process name, group, read:TOPIC or write:TOPIC (repeatable)");
-  repeatable("--target", out.overrides.target, "PATTERN", "This belongs to the service (repeatable)");
-  repeatable("--allow", out.policy.allow, "VERDICT[:TOPIC]",
+  repeatable("--target", out.choices.overrides.target, "PATTERN", "This belongs to the service (repeatable)");
+  repeatable("--allow", out.choices.policy.allow, "VERDICT[:TOPIC]",
              "Make a note of this instead of a finding (repeatable)");
-  repeatable("--exactly-once", out.policy.exactly_once, "TOPIC",
+  repeatable("--exactly-once", out.choices.policy.exactly_once, "TOPIC",
              "Duplicates here are a finding even after a redelivery (repeatable)");
   for (const std::string name : {"--topic", "--set", "--brokers"}) {
     const auto pass_on = [&out, name](const std::vector<std::string>& values) {
@@ -90,9 +120,12 @@ void add_options(CLI::App& app, ExploreArguments& out) {
       "Try only one share of the faults, from 0/N to N-1/N");
   app.add_option("--out", out.out, "The folder for the recordings and pages of findings")
       ->capture_default_str();
+  app.add_option(
+      "--test-name", out.test_name,
+      "For framework plug-ins: use a folder of this name below --out, and end with the parent process");
   app.add_option("--language", out.language,
                  "The language of the rules to paste; by default that of the command")
-      ->check(CLI::IsMember({"python", "java", "node", "go", "http"}));
+      ->check(CLI::IsMember({"python", "java", "node", "go", "cpp", "http"}));
   auto* as_json = app.add_flag("--json", out.json, "Print the result as one JSON object")->excludes(list);
   auto* junit =
       app.add_option("--junit", out.junit, "Also write a JUnit report to this file")->excludes(list);
@@ -101,6 +134,9 @@ void add_options(CLI::App& app, ExploreArguments& out) {
       ->excludes(merge)
       ->excludes(as_json)
       ->excludes(junit);
+  for (const char* name :
+       {"--jobs", "--time", "--timeout", "--repeats", "--shard", "--out", "--language", "--junit"})
+    app.get_option(name)->take_last();
 }
 
 ExploreArguments exit_with(int code, std::string message) {
@@ -116,7 +152,8 @@ ExploreArguments wrong_usage(const std::string& sentence) {
 
 }  // namespace
 
-ExploreArguments parse_explore_arguments(std::vector<std::string> arguments) {
+ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
+                                         const std::string& more_options) {
   ExploreArguments out;
   CLI::App app("Find the faults that your service does not survive, with the test that it already has.",
                "wavetank explore");
@@ -125,10 +162,12 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments) {
   const auto dashes = std::find(arguments.begin(), arguments.end(), "--");
   if (dashes != arguments.end()) out.command.assign(dashes + 1, arguments.end());
   arguments.erase(dashes, arguments.end());
+  const std::optional<std::vector<std::string>> more = split_words(more_options);
+  if (!more) return wrong_usage(std::string(kExploreOptionsVariable) + " has a quote that is not closed.");
+  arguments.insert(arguments.end(), more->begin(), more->end());
   std::reverse(arguments.begin(), arguments.end());
   try {
     app.parse(arguments);
-    std::for_each(out.policy.allow.begin(), out.policy.allow.end(), check_allowed);
   } catch (const CLI::CallForHelp&) {
     std::string help = app.help();
     help.insert(help.find("[OPTIONS]") + std::string_view("[OPTIONS]").size(), " -- COMMAND");
@@ -138,6 +177,11 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments) {
   } catch (const CLI::ParseError& error) {
     return wrong_usage(error.what());
   }
+  for (const std::string& entry : out.choices.policy.allow) {
+    if (const Status valid = explore::check_allowed(entry); !valid.ok())
+      return wrong_usage("--allow: " + std::string(message_of(valid)));
+  }
+  if (!out.test_name.empty()) out.out += "/" + folder_name(out.test_name);
   const bool runs_nothing = !out.merged.empty() || !out.recording.empty();
   if (runs_nothing && !out.command.empty()) return wrong_usage("--merge and --recording take no command.");
   if (!runs_nothing && out.command.empty())

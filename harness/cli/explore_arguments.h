@@ -5,17 +5,14 @@
 #include <string>
 #include <vector>
 
-#include "harness/explore/oracle.h"
+#include "harness/explore/exploration.h"
 
 namespace wt::harness::cli {
 
 struct ExploreArguments {
   std::vector<std::string> command;
   std::vector<std::string> serve_options;  // for the cluster of each run
-  explore::RoleOverrides overrides;
-  explore::Policy policy;
-  std::vector<std::string> only;
-  bool pairs = false;
+  explore::Choices choices;
   bool list = false;
   std::size_t jobs = 1;
   std::int64_t repeats = 2;
@@ -24,7 +21,8 @@ struct ExploreArguments {
   std::int64_t shard = 0;
   std::int64_t shards = 1;
   std::string out = "found";
-  std::string language;  // empty: it follows from the command
+  std::string test_name;  // A framework plug-in sets it.
+  std::string language;   // empty: it follows from the command
   bool json = false;
   std::string junit;
   std::vector<std::string> merged;
@@ -41,7 +39,12 @@ inline constexpr int kExitNeverEnds = 9;
 inline constexpr int kExitNoService = 10;
 inline constexpr int kExitInterrupted = 130;
 
-// `arguments` are those after "explore".
-ExploreArguments parse_explore_arguments(std::vector<std::string> arguments);
+// It holds further options, for an exploration that a test framework starts.
+inline constexpr const char* kExploreOptionsVariable = "WAVETANK_EXPLORE_OPTIONS";
+
+// `arguments` are those after "explore". `more_options` is split at spaces outside quotes and has the last
+// word.
+ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
+                                         const std::string& more_options = "");
 
 }  // namespace wt::harness::cli

@@ -5,25 +5,20 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
+#include <map>
 
 #include "harness/cli/arguments.h"
-#include "harness/explore/agent.h"
 
 namespace wt::harness::cli {
 namespace {
 
 namespace json = cluster::json;
-using explore::History;
 using explore::Outcome;
 using explore::RunEnd;
 using explore::VerdictKind;
 
 constexpr std::size_t kLearningRuns = 2;
 constexpr DurationNs kLearningTimeout_ns = 300 * kSecond_ns;
-// A run stops before the test's own deadline when records are lost and nothing has moved for this long.
-constexpr DurationNs kCertainAfter_ns = 4 * kSecond_ns;
-// It also stops when a known stall of a client library has lasted this long.
-constexpr DurationNs kStalledAfter_ns = 10 * kSecond_ns;
 constexpr const char* kHowToConnect =
     "Its clients must use KAFKA_BOOTSTRAP_SERVERS or PULSAR_SERVICE_URL, or a fixture of this Wavetank "
     "release. "
@@ -37,32 +32,14 @@ std::string quoted_output(const std::string& folder) {
   return text.empty() ? "" : " Its last output:" + text;
 }
 
-bool has_clients(const std::string& folder) {
-  for (std::size_t number = 0; std::filesystem::exists(explore::cluster_folder(folder, number)); ++number) {
-    const StatusOr<History> history = explore::history_of_cluster(folder, number);
-    if (history.ok() && !history->requests.empty()) return true;
-  }
-  return false;
-}
-
-std::string test_result(const RunEnd& end) {
-  if (end.how == RunEnd::How::timed_out) return "timed out";
-  if (end.how == RunEnd::How::decided) return "was stopped early";
-  return end.exit_code == 0 ? "passes" : "fails";
-}
-
 }  // namespace
-
-std::string ExploreRuns::folder_of(std::size_t run) const {
-  return scratch_ + "/" + std::to_string(run);
-}
 
 explore::RunSetup ExploreRuns::next_setup() {
   explore::RunSetup setup;
   setup.command = arguments_.command;
   setup.serve_options = arguments_.serve_options;
   setup.number = ++runs_;
-  setup.folder = folder_of(setup.number);
+  setup.folder = scratch_.folder_of(setup.number);
   setup.timeout_ns = runs_ <= kLearningRuns ? kLearningTimeout_ns : 120 * kSecond_ns + 5 * usual_ns_;
   if (arguments_.timeout_s > 0) setup.timeout_ns = arguments_.timeout_s * kSecond_ns;
   std::error_code ignored;  // The run reports a folder that it cannot write to.
@@ -73,6 +50,7 @@ explore::RunSetup ExploreRuns::next_setup() {
 // --- without faults ---
 
 std::optional<ExploreError> ExploreRuns::learn() {
+  if (!scratch_.exists()) return ExploreError{kExitDied, "Cannot create a temporary folder."};
   while (runs_ < kLearningRuns || pool_.running() > 0) {
     if (runs_ < kLearningRuns && pool_.running() < arguments_.jobs) {
       const explore::RunSetup setup = next_setup();
@@ -91,11 +69,15 @@ std::optional<ExploreError> ExploreRuns::learn() {
     if (pool_.interrupted()) return ExploreError{kExitInterrupted, "Interrupted."};
     if (auto error = run ? check_learning_run(*run) : std::nullopt) return error;
   }
-  return read_baselines();
+  StatusOr<explore::Exploration> learned =
+      explore::Exploration::learn_from(scratch_.folder_of(1), scratch_.folder_of(2), arguments_.choices);
+  if (!learned.ok()) return ExploreError{kExitDied, std::string(message_of(learned.status()))};
+  exploration_ = *std::move(learned);
+  return std::nullopt;
 }
 
 std::optional<ExploreError> ExploreRuns::check_learning_run(std::size_t run) {
-  const std::string folder = folder_of(run);
+  const std::string folder = scratch_.folder_of(run);
   const json::value end = explore::parse_or_null(explore::read_file(folder + "/end.json"));
   const auto how = static_cast<RunEnd::How>(explore::number_at(end, "how"));
   const std::int64_t code = explore::number_at(end, "exit_code");
@@ -105,7 +87,7 @@ std::optional<ExploreError> ExploreRuns::check_learning_run(std::size_t run) {
     return ExploreError{kExitDied, "The process of a run was killed."};
   if (how == RunEnd::How::no_cluster) return ExploreError{kExitDied, explore::text_at(end, "message")};
   if (how == RunEnd::How::no_command) return ExploreError{kExitNoCommand, explore::text_at(end, "message")};
-  const bool connected = has_clients(folder);
+  const bool connected = explore::has_clients(folder);
   const std::string details =
       (connected ? "" : std::string(" It never connected to the cluster. ") + kHowToConnect) +
       quoted_output(folder);
@@ -127,87 +109,33 @@ std::optional<ExploreError> ExploreRuns::check_learning_run(std::size_t run) {
   return std::nullopt;
 }
 
-std::optional<ExploreError> ExploreRuns::read_baselines() {
-  command_lines_ = {arguments_.command};
-  for (std::size_t number = 0; std::filesystem::exists(explore::cluster_folder(folder_of(1), number));
-       ++number) {
-    StatusOr<History> first = explore::history_of_cluster(folder_of(1), number);
-    if (first.ok() && first->requests.empty()) continue;
-    StatusOr<History> second = explore::history_of_cluster(folder_of(2), number);
-    for (const StatusOr<History>* history : {&first, &second}) {
-      const std::string problem = history->ok() ? (*history)->violation + (*history)->problem
-                                                : std::string(message_of(history->status()));
-      if (!problem.empty())
-        return ExploreError{kExitDied, "A run without faults cannot be analysed: " + problem + "."};
-    }
-    std::set<int> seen;
-    for (const explore::ClientRequest& request : first->requests) {
-      const auto process = first->processes.find(request.pid);
-      if (process != first->processes.end() && seen.insert(request.pid).second)
-        command_lines_.push_back(process->second.arguments);
-    }
-    baselines_.push_back(explore::learn(*std::move(first), *std::move(second), arguments_.overrides));
-    cluster_numbers_.push_back(number);
-  }
-  return std::nullopt;
-}
-
 // --- with faults ---
 
 // This runs in the process of the run, so runs are also judged in parallel.
 Outcome ExploreRuns::try_faults(explore::RunSetup setup, const explore::Trial& trial,
                                 bool may_stop_early) const {
-  const explore::Baseline& baseline = baselines_[trial.cluster];
-  const std::size_t cluster = cluster_numbers_[trial.cluster];
-  Outcome outcome;
-  outcome.fault = trial.name;
-  bool supervise = true;
-  for (const explore::PlannedFault& fault : trial.faults) {
-    outcome.rules.emplace_back(explore::rule_of(fault));
-    supervise = supervise && fault.restartable;
-  }
-  setup.plan = {{"cluster", cluster}, {"rules", outcome.rules}, {"supervise", supervise}};
-  const auto history_now = [&] {
-    StatusOr<History> history = explore::history_of_cluster(setup.folder, cluster);
-    if (history.ok()) explore::generalize_topics(baseline, *history);
-    return history;
-  };
-  setup.first_look_ns = usual_ns_ + kCertainAfter_ns;
-  if (may_stop_early) {
-    setup.is_decided = [&] {
-      const StatusOr<History> history = history_now();
-      const DurationNs idle_ns = history.ok() ? explore::idle_time(baseline, *history) : 0;
-      if (idle_ns < kCertainAfter_ns) return false;
-      const explore::Verdict verdict =
-          explore::judge(baseline, trial, *history, {true, ""}, arguments_.policy);
-      return verdict.kind == VerdictKind::lost ||
-             (!verdict.known_defect.empty() && idle_ns >= kStalledAfter_ns);
-    };
-  }
+  setup.plan = exploration_.plan_of(trial);
+  setup.first_look_ns = usual_ns_ + explore::kCertainAfter_ns;
+  if (may_stop_early) setup.is_decided = [&] { return exploration_.is_decided(trial, setup.folder); };
   const RunEnd end = explore::perform_run(setup);
-  outcome.test = test_result(end);
-  outcome.verdict = {VerdictKind::not_judged, "", "The run did not take place. " + end.message, ""};
-  if (end.how >= RunEnd::How::interrupted) return outcome;
-  const StatusOr<History> history = history_now();
-  outcome.verdict.sentence = "The run left no recording of the cluster.";
-  if (!history.ok()) return outcome;
-  const explore::TestResult test{outcome.test != "passes", explore::output_of_run(setup.folder)};
-  outcome.verdict = explore::judge(baseline, trial, *history, test, arguments_.policy);
-  if (!explore::is_failure(outcome.verdict.kind)) return outcome;
-  constexpr std::size_t kOutputLines = 8;
-  outcome.output = explore::last_lines(test.output, kOutputLines);
-  outcome.timeline = explore::timeline_around_fault(baseline, *history);
-  outcome.recording = explore::cluster_folder(setup.folder, cluster) + "/run.wtj";
+  const bool failed = end.how != RunEnd::How::exited || end.exit_code != 0;
+  Outcome outcome =
+      exploration_.judge_run(trial, setup.folder, {failed, explore::output_of_run(setup.folder)});
+  if (end.how == RunEnd::How::timed_out) outcome.test = "timed out";
+  if (end.how == RunEnd::How::decided) outcome.test = "was stopped early";
+  if (end.how >= RunEnd::How::interrupted)
+    outcome.verdict = {VerdictKind::not_judged, "", "The run did not take place. " + end.message, ""};
   return outcome;
 }
 
 Outcome ExploreRuns::collect(std::size_t run, const explore::Trial& trial) const {
-  const json::value written = explore::parse_or_null(explore::read_file(folder_of(run) + "/outcome.json"));
+  const json::value written =
+      explore::parse_or_null(explore::read_file(scratch_.folder_of(run) + "/outcome.json"));
   Outcome outcome = explore::outcome_from_json(written);
   if (!written.is_object()) outcome.verdict.sentence = "The process of the run died.";
   outcome.fault = trial.name;
   std::error_code ignored;
-  if (outcome.recording.empty()) std::filesystem::remove_all(folder_of(run), ignored);
+  if (outcome.recording.empty()) std::filesystem::remove_all(scratch_.folder_of(run), ignored);
   return outcome;
 }
 
@@ -249,17 +177,14 @@ void ExploreRuns::show_progress(const explore::Sweep& sweep, std::size_t finishe
   const Clock::time_point now = Clock::now();
   if (now - last_progress_ < seconds(terminal ? 1 : 15)) return;
   last_progress_ = now;
-  std::string line =
-      std::to_string(sweep.outcomes().size()) + " of " + std::to_string(sweep.planned()) + " faults tried";
-  for (const explore::Finding& finding : sweep.findings())
-    line += ", " + explore::verdict_name(finding.example.verdict.kind) + (finding.confirmed ? "" : "?");
+  std::optional<std::int64_t> left_s;
   if (finished > 0) {
     auto left = (now - start) * static_cast<std::int64_t>(sweep.runs_left() + pool_.running()) /
                 static_cast<std::int64_t>(finished);
     if (arguments_.time_s > 0) left = std::min(left, began_ + seconds(arguments_.time_s) - now);
-    line += "; about " + std::to_string(std::max<std::int64_t>(1, left / seconds(1))) + " s left";
+    left_s = left / seconds(1);
   }
-  std::fprintf(stderr, terminal ? "\r\033[K%s" : "%s\n", line.c_str());
+  std::fprintf(stderr, terminal ? "\r\033[K%s" : "%s\n", explore::progress_text(sweep, left_s).c_str());
 }
 
 }  // namespace wt::harness::cli

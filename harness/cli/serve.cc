@@ -126,7 +126,8 @@ class Lookout {
 
   static void take(Session& session, Seen& seen) {
     seen.finding = session.simulated().kernel().finding();
-    seen.recording = session.recording_problem();
+    if (session.recording().where == RecordingOptions::Where::file)
+      seen.recording = session.recording_problem();
     seen.turned_away = session.driver().stats().connections_turned_away;
     cluster::Cluster& simulated = session.simulated().cluster();
     for (const std::int32_t id : simulated.broker_ids()) {
@@ -304,8 +305,7 @@ int serve(const ServeArguments& arguments) {
     if (!begun.ok()) return complain(message_of(begun.status()), kExitNoCommand);
     child = *begun;
   }
-  const auto over = [&child, &follower, &arguments, &agent, &session, parent] {
-    agent.tick(session);
+  const auto over = [&child, &follower, &arguments, parent] {
     if (arguments.follow) follower.look();
     return (parent != 0 && ::getppid() != parent) || (child && child->exit_code());
   };

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <exception>
 
+#include "harness/explore/agent.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wavetank {
@@ -57,10 +58,13 @@ json::object unwrap(const std::string& answer) {
 
 ClusterImpl::ClusterImpl(const Options& options) : options_(options) {
   check_callable(true);
+  wt::harness::SessionOptions session_options = to_session_options(options);
+  agent_ = std::make_unique<wt::harness::explore::Agent>(session_options);
   wt::StatusOr<std::unique_ptr<wt::harness::Session>> session =
-      wt::harness::Session::start(to_session_options(options));
+      wt::harness::Session::start(std::move(session_options));
   if (!session.ok()) raise(session.status());
   session_ = std::move(*session);
+  if (const wt::Status attached = agent_->attach_embedded(*session_); !attached.ok()) raise(attached);
 }
 
 ClusterImpl::~ClusterImpl() {

@@ -11,6 +11,10 @@
 #include "sim/cluster/transactions.h"
 #include "wavetank/cluster.h"
 
+namespace wt::harness::explore {
+class Agent;
+}
+
 namespace wavetank {
 inline namespace v1 {
 namespace detail {
@@ -41,6 +45,7 @@ class ClusterImpl {
 
  private:
   Options options_;
+  std::unique_ptr<wt::harness::explore::Agent> agent_;  // It outlives the session.
   std::unique_ptr<wt::harness::Session> session_;
   std::atomic<bool> finding_read_ = false;
 };

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
+#include <utility>
 
 #include "harness/embed/rule_request.h"
 #include "harness/explore/json_access.h"
@@ -17,6 +18,8 @@ namespace wt::harness::explore {
 namespace {
 
 constexpr std::chrono::seconds kBrokerDowntime(1);
+
+thread_local std::string assigned_run_folder;
 
 // Creating a folder is atomic, so clusters that start at the same time get different numbers.
 std::optional<std::size_t> claim_number(const std::string& run_folder) {
@@ -32,18 +35,27 @@ std::string cluster_folder(const std::string& run_folder, std::size_t number) {
   return run_folder + "/cluster-" + std::to_string(number);
 }
 
+void Agent::assign_next_cluster(std::string run_folder) {
+  assigned_run_folder = std::move(run_folder);
+}
+
 Agent::Agent(SessionOptions& options) {
-  const char* const run_folder = std::getenv(kRunFolderVariable);
-  const std::optional<std::size_t> number = run_folder == nullptr ? std::nullopt : claim_number(run_folder);
+  std::string run_folder = std::exchange(assigned_run_folder, "");
+  if (const char* const named = std::getenv(kRunFolderVariable); run_folder.empty() && named != nullptr)
+    run_folder = named;
+  // Real clients cannot reach a cluster in virtual time, and only a driver's own thread serves the
+  // supervisor.
+  if (run_folder.empty() || options.clock == ClockMode::virtual_time || options.drive != Drive::thread)
+    return;
+  const std::optional<std::size_t> number = claim_number(run_folder);
   if (!number) return;
-  run_folder_ = run_folder;
+  run_folder_ = std::move(run_folder);
   number_ = *number;
   folder_ = cluster_folder(run_folder_, number_);
   if (options.recording.where == RecordingOptions::Where::file) {
     recording_to_copy_ = options.recording.path;
   } else {
-    options.recording.where = RecordingOptions::Where::file;
-    options.recording.path = folder_ + "/run.wtj";
+    options.recording = {RecordingOptions::Where::file, folder_ + "/run.wtj"};
   }
 }
 
@@ -68,6 +80,12 @@ Status Agent::attach(Session& session, bool fixture, const std::vector<std::stri
       log(event, kernel.now() - kernel.epoch());
     };
   }
+  // The rules of the plan are the first of the cluster, so their ids count from 1.
+  for (std::uint32_t id = 0; const json::value& rule : items(member(plan, "rules"))) {
+    ++id;
+    if (is_target && text_at(rule, "action") == "crash") crash_rules_.insert(id);
+  }
+  if (!crash_rules_.empty()) options.on_poll = [this, &session] { restart_crashed_broker(session); };
   Status installed = session.driver().call(
       [&] { ClientProcesses::install(session.driver(), session.simulated().cluster(), std::move(options)); });
   if (!installed.ok() || run_folder_.empty()) return installed;
@@ -78,15 +96,18 @@ Status Agent::attach(Session& session, bool fixture, const std::vector<std::stri
     const json::value response = parse_or_null(session.execute(json::serialize(*request)));
     if (!flag_at(response, "ok"))
       return make_status(StatusCode::kInternal, text_at(member(response, "error"), "message"));
-    if (text_at(rule, "action") == "crash")
-      crash_rules_.insert(static_cast<std::uint32_t>(number_at(response, "rule")));
   }
-  const json::object ready{{"pid", ::getpid()}, {"variables", to_array(variables)}};
+  const json::object ready{{"pid", embedded_ ? 0 : ::getpid()}, {"variables", to_array(variables)}};
   if (write_file(folder_ + "/ready.json", json::serialize(ready))) return ok_status();
   return make_status(StatusCode::kInternal, "Cannot write to '" + folder_ + "'.");
 }
 
-void Agent::tick(Session& session) {
+Status Agent::attach_embedded(Session& session) {
+  embedded_ = true;
+  return run_folder_.empty() ? ok_status() : attach(session, false, {});
+}
+
+void Agent::restart_crashed_broker(Session& session) {
   if (crash_rules_.empty() && !restart_at_) return;
   std::vector<std::int32_t> down;
   (void)session.driver().call([&] {
@@ -104,14 +125,16 @@ void Agent::tick(Session& session) {
   if (!restart_at_ || std::chrono::steady_clock::now() < *restart_at_) return;
   restart_at_.reset();
   for (const std::int32_t broker : down)
-    session.execute(json::serialize(json::object{{"do", "restart_broker"}, {"broker", broker}}));
+    (void)session.driver().execute(
+        json::serialize(json::object{{"do", "restart_broker"}, {"broker", broker}}));
 }
 
 // The user's command, a process that has started this cluster, or the command of `serve -- COMMAND`.
 bool Agent::is_host(int pid) const {
   const std::vector<int> own_ancestors = ancestors_of(::getpid());
   if (std::count(own_ancestors.begin(), own_ancestors.end(), pid) > 0) return true;
-  if (state_of_process(pid).value_or(ProcessState{}).parent == ::getpid()) return true;
+  if (embedded_ ? pid == ::getpid() : state_of_process(pid).value_or(ProcessState{}).parent == ::getpid())
+    return true;
   return !run_folder_.empty() && read_file(run_folder_ + "/command") == std::to_string(pid);
 }
 

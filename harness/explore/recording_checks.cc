@@ -36,15 +36,16 @@ StatusOr<RecordingCheck> check_recording(const std::string& path, const RoleOver
 std::string warnings_paragraph(Session& session) {
   // A failed test should not have to wait long for its report.
   constexpr std::uintmax_t kMostReplayed_bytes = std::uintmax_t{8} << 20;
-  if (!session.flush_recording().ok()) return "";
   const RecordingOptions& recording = session.recording();
+  if (recording.where == RecordingOptions::Where::off) return "";
+  const bool complete = session.flush_recording().ok();
   const bool in_file = recording.where == RecordingOptions::Where::file;
   const Slice in_memory = session.recorded();
   std::error_code error;
   const std::uintmax_t size_bytes =
       in_file ? std::filesystem::file_size(recording.path, error) : in_memory.size();
   if (error) return "";
-  if (size_bytes > kMostReplayed_bytes)
+  if (in_file && size_bytes > kMostReplayed_bytes)
     return "\nThe run is too long to be checked for warnings here; use 'wavetank explore --recording "
            "FILE'.\n";
   const StatusOr<JournalReader> journal =
@@ -54,7 +55,8 @@ std::string warnings_paragraph(Session& session) {
   std::string text;
   for (const std::string& warning : find_warnings(*history, infer_roles(*history)))
     text += "  " + warning + "\n";
-  return text.empty() ? "" : printable_lines("\nWarnings:\n" + text);
+  if (!complete) text += "  Only the beginning of the run was checked, because its recording is partial.\n";
+  return text.empty() ? "" : printable_lines("\nWarnings about the clients:\n" + text);
 }
 
 }  // namespace wt::harness::explore

@@ -12,7 +12,7 @@ namespace {
 
 // Spells a method of the Python package as the language's package does.
 std::string method_name(const std::string& snake, const std::string& language) {
-  if (language == "python") return snake;
+  if (language == "python" || language == "cpp") return snake;
   std::string name;
   bool upper = language == "go";
   for (const char c : snake) {
@@ -25,6 +25,7 @@ std::string method_name(const std::string& snake, const std::string& language) {
 std::string duration_text(std::int64_t ms, const std::string& language) {
   const std::string number = std::to_string(ms);
   if (language == "python") return absl::StrCat(static_cast<double>(ms) / 1000);
+  if (language == "cpp") return "std::chrono::milliseconds(" + number + ")";
   if (language == "java") return "Duration.ofMillis(" + number + ")";
   return language == "go" ? number + " * time.Millisecond" : number;
 }
@@ -49,6 +50,7 @@ std::string language_of(const std::vector<std::vector<std::string>>& command_lin
 std::string rule_text(const json::value& rule, const std::string& language) {
   if (language == "http") return "POST /v1/rules " + json::serialize(rule);
   std::string text = language == "python" ? "wavetank" : language == "node" ? "await tank" : "tank";
+  if (language == "cpp") text = "cluster";
   const auto call = [&](const std::string& method, const std::string& argument) {
     text += "." + method_name(method, language) + "(" + argument + ")";
   };
@@ -65,7 +67,7 @@ std::string rule_text(const json::value& rule, const std::string& language) {
     if (delay_ms > 0) call("after", duration_text(delay_ms, language));
     call(action, action == "answer" ? json::serialize(member(rule, "error")) : "");
   }
-  return language == "java" || language == "node" ? text + ";" : text;
+  return language == "python" || language == "go" ? text : text + ";";
 }
 
 }  // namespace wt::harness::explore

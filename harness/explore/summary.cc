@@ -36,6 +36,12 @@ bool counts(const Finding& finding) {
   return finding.confirmed && finding.example.verdict.known_defect.empty();
 }
 
+void add_results(const Sweep& sweep, Summary& summary) {
+  summary.planned = static_cast<std::int64_t>(sweep.planned());
+  summary.outcomes = sweep.outcomes();
+  summary.findings = sweep.findings();
+}
+
 json::object summary_to_json(const Summary& summary) {
   json::object out;
   out["explore_format"] = kFormat;

@@ -1,6 +1,7 @@
 // The result of an exploration, as text for people, as JSON, and as a JUnit report.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,11 @@ struct Summary {
 // Whether the finding makes the exploration fail: it is confirmed, and no library is known to cause it.
 bool counts(const Finding& finding);
 
+// Takes over what the sweep has found.
+void add_results(const Sweep& sweep, Summary& summary);
+
+// "13 of 44 faults tried, lost; about 72 s left"
+std::string progress_text(const Sweep& sweep, std::optional<std::int64_t> left_s);
 // What is known after the runs without faults.
 std::string introduction_text(const Summary& summary);
 std::string results_text(const Summary& summary);

@@ -22,7 +22,8 @@ std::string labelled(std::string label, const std::string& text) {
   return label + text + "\n";
 }
 
-std::string only_option(const std::string& fault) {
+std::string only_option(const std::string& fault, const std::string& language) {
+  if (language == "cpp") return "options.only = {" + json::serialize(json::value(as_utf8(fault))) + "}";
   return "--only '" + absl::StrReplaceAll(fault, {{"'", "'\\''"}}) + "'";
 }
 
@@ -45,14 +46,15 @@ std::string finding_text(const Finding& finding, const std::string& language) {
       for (const std::string& line : example.output) add("| " + line);
     }
   }
-  add("Repeat:   " + only_option(example.fault));
+  add("Repeat:   " + only_option(example.fault, language));
   if (!finding.confirmed) return text;
   for (const json::value& rule : example.rules) add("Rule:     " + rule_text(rule, language));
-  if (!finding.page.empty()) add("Details:  " + finding.page + ", " + example.recording);
+  if (example.recording.empty()) return text;
+  add("Details:  " + (finding.page.empty() ? "wavetank report " : finding.page + ", ") + example.recording);
   return text;
 }
 
-std::string notes_text(const std::vector<Outcome>& outcomes) {
+std::string notes_text(const std::vector<Outcome>& outcomes, const std::string& language) {
   std::vector<std::pair<const Outcome*, std::size_t>> notes;
   for (const Outcome& outcome : outcomes) {
     const Verdict& verdict = outcome.verdict;
@@ -70,8 +72,8 @@ std::string notes_text(const std::vector<Outcome>& outcomes) {
   std::string text;
   for (const auto& [first, count] : notes) {
     text += labelled("note", verdict_name(first->verdict.kind) + ": " + first->verdict.sentence);
-    text += kIndent + faults_in_words(count) + ", such as " + only_option(first->fault) + ". The test " +
-            first->test + ".\n";
+    text += kIndent + faults_in_words(count) + ", such as " + only_option(first->fault, language) +
+            ". The test " + first->test + ".\n";
   }
   return text;
 }
@@ -83,6 +85,14 @@ std::string xml(const std::string& text) {
 }
 
 }  // namespace
+
+std::string progress_text(const Sweep& sweep, std::optional<std::int64_t> left_s) {
+  std::string line =
+      std::to_string(sweep.outcomes().size()) + " of " + std::to_string(sweep.planned()) + " faults tried";
+  for (const Finding& finding : sweep.findings())
+    line += ", " + verdict_name(finding.example.verdict.kind) + (finding.confirmed ? "" : "?");
+  return left_s ? line + "; about " + std::to_string(std::max<std::int64_t>(1, *left_s)) + " s left" : line;
+}
 
 std::string introduction_text(const Summary& summary) {
   std::string text;
@@ -99,7 +109,7 @@ std::string results_text(const Summary& summary) {
     passed += outcome.verdict.kind == VerdictKind::passed ? 1 : 0;
     failed += is_failure(outcome.verdict.kind) ? 1 : 0;
   }
-  std::string text = notes_text(summary.outcomes);
+  std::string text = notes_text(summary.outcomes, summary.language);
   for (const bool counting : {false, true}) {
     for (const Finding& finding : summary.findings) {
       if (counts(finding) == counting) text += "\n" + finding_text(finding, summary.language);

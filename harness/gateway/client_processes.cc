@@ -71,13 +71,14 @@ ClientProcesses::ClientProcesses(Driver& driver, cluster::Cluster& cluster, Clie
         break;
     }
   });
+  if (options_.on_poll) supervisor_ = std::thread([this] { run(); });
 }
 
 void ClientProcesses::on_accept(ConnectionId connection, int descriptor) {
   const std::lock_guard lock(mutex_);
   if (peers_.size() >= kMostPeers)
     std::erase_if(peers_, [this](const auto& peer) { return !cluster_.streams().exists(peer.first); });
-  peers_[connection].ports = ports_of(descriptor);
+  peers_[connection].ends = ends_of(descriptor);
   if (options_.on_event) find_owners();
 }
 
@@ -100,15 +101,13 @@ void ClientProcesses::emit(Event kind, int pid, ConnectionId connection) const {
 
 // Looks for the process behind each connection that has not been looked up yet.
 void ClientProcesses::find_owners() {
-  std::map<PortPair, std::uint64_t> inodes;
   std::map<std::uint64_t, ConnectionId> wanted;
-  std::set<int> known;
+  std::set<int> known = {options_.root};
   for (auto& [connection, peer] : peers_) {
     if (peer.pid != 0) known.insert(peer.pid);
-    const PortPair ports = std::exchange(peer.ports, {});
-    if (ports.client == 0 || !cluster_.streams().exists(connection)) continue;
-    if (inodes.empty()) inodes = socket_inodes();
-    if (const auto found = inodes.find(ports); found != inodes.end()) wanted[found->second] = connection;
+    const std::optional<TcpEnds> ends = std::exchange(peer.ends, std::nullopt);
+    if (!ends || !cluster_.streams().exists(connection)) continue;
+    if (const std::uint64_t inode = client_socket_inode(*ends); inode != 0) wanted[inode] = connection;
   }
   const auto search = [this, &wanted](const auto& pids) {
     for (const int pid : pids) {
@@ -210,6 +209,7 @@ void ClientProcesses::run() {
       for (Supervised& service : services_) services.push_back(&service);
       takeovers.swap(takeovers_);
     }
+    if (options_.on_poll) options_.on_poll();
     for (const Takeover& takeover : takeovers) take_over(takeover);
     for (Supervised* service : services) check(*service);
   }

@@ -11,6 +11,7 @@
 #include <list>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <thread>
 
@@ -36,6 +37,7 @@ struct ClientProcessOptions {
   bool supervise = false;  // A process that any rule has hit is started again when it fails afterwards.
   // It runs on the driver's thread. With it, the process behind each connection is looked up at once.
   std::function<void(const ProcessEvent&)> on_event;
+  std::function<void()> on_poll;  // It runs on the supervisor's thread several times a second.
 };
 
 class ClientProcesses final : public DriverPlugin {
@@ -51,7 +53,7 @@ class ClientProcesses final : public DriverPlugin {
  private:
   using Clock = std::chrono::steady_clock;
   struct Peer {
-    PortPair ports;
+    std::optional<TcpEnds> ends;  // They are kept until the process has been looked up.
     int pid = 0;
   };
   struct Instance {

@@ -1,6 +1,9 @@
 #include "harness/gateway/process_tree.h"
 
 #include <fcntl.h>
+#include <linux/inet_diag.h>
+#include <linux/netlink.h>
+#include <linux/sock_diag.h>
 #include <netinet/in.h>
 #include <signal.h>
 #include <sys/prctl.h>
@@ -12,6 +15,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <map>
 #include <sstream>
 #include <string_view>
 
@@ -53,6 +57,52 @@ std::uint64_t number_in(const std::string& text, std::size_t from = 0, int base 
 // The table writes an address as "0100007F:2384".
 std::uint16_t port_in(const std::string& address) {
   return static_cast<std::uint16_t>(number_in(address, address.find(':') + 1, 16));
+}
+
+// Asks the kernel for one socket. It also finds the IPv6 socket from which Java connects to an IPv4 address.
+std::uint64_t inode_from_netlink(const TcpEnds& ends) {
+  struct {
+    nlmsghdr header;
+    inet_diag_req_v2 body;
+  } request{};
+  request.header.nlmsg_len = sizeof request;
+  request.header.nlmsg_type = SOCK_DIAG_BY_FAMILY;
+  request.header.nlmsg_flags = NLM_F_REQUEST;
+  request.body.sdiag_family = AF_INET;
+  request.body.sdiag_protocol = IPPROTO_TCP;
+  request.body.id.idiag_src[0] = ends.client_address;
+  request.body.id.idiag_dst[0] = ends.server_address;
+  request.body.id.idiag_sport = ends.client_port;
+  request.body.id.idiag_dport = ends.server_port;
+  request.body.id.idiag_cookie[0] = request.body.id.idiag_cookie[1] = INET_DIAG_NOCOOKIE;
+  struct {
+    nlmsghdr header;
+    inet_diag_msg body;
+  } response{};
+  const int link = ::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
+  if (link < 0) return 0;
+  // The kernel has responded by the time that send() returns.
+  const bool responded = ::send(link, &request, sizeof request, 0) > 0 &&
+                         ::recv(link, &response, sizeof response, MSG_DONTWAIT) == sizeof response;
+  ::close(link);
+  const bool found = responded && response.header.nlmsg_type == SOCK_DIAG_BY_FAMILY &&
+                     response.body.id.idiag_dport == ends.server_port;
+  return found ? response.body.idiag_inode : 0;
+}
+
+// Some sandboxes have no netlink. Reading these tables takes milliseconds, because they list every socket.
+std::uint64_t inode_from_tables(const TcpEnds& ends) {
+  for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
+    for (const std::string& line : read_parts(table, '\n')) {
+      // Only the state 01, ESTABLISHED, matters, and a busy machine has thousands of lines in other states.
+      if (line.find(" 01 ") == std::string::npos) continue;
+      const std::vector<std::string> fields = fields_of(line);
+      if (fields.size() >= 10 && fields[3] == "01" && port_in(fields[1]) == ntohs(ends.client_port) &&
+          port_in(fields[2]) == ntohs(ends.server_port))
+        return number_in(fields[9]);
+    }
+  }
+  return 0;
 }
 
 std::vector<char*> exec_list(const std::vector<std::string>& texts) {
@@ -145,7 +195,7 @@ int start_process(const Launch& launch) {
   ::_exit(127);
 }
 
-PortPair ports_of(int descriptor) {
+std::optional<TcpEnds> ends_of(int descriptor) {
   sockaddr_in client{};
   sockaddr_in server{};
   socklen_t size_bytes = sizeof client;
@@ -154,22 +204,13 @@ PortPair ports_of(int descriptor) {
   // A client on another host could have the same port as an unrelated local process.
   const bool local = client.sin_addr.s_addr == server.sin_addr.s_addr ||
                      ntohl(client.sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
-  return local ? PortPair{ntohs(client.sin_port), ntohs(server.sin_port)} : PortPair{};
+  if (!local) return std::nullopt;
+  return TcpEnds{client.sin_addr.s_addr, server.sin_addr.s_addr, client.sin_port, server.sin_port};
 }
 
-std::map<PortPair, std::uint64_t> socket_inodes() {
-  std::map<PortPair, std::uint64_t> inodes;
-  // Java connects to IPv4 addresses from IPv6 sockets.
-  for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
-    for (const std::string& line : read_parts(table, '\n')) {
-      // Only the state 01, ESTABLISHED, matters, and a busy machine has thousands of lines in other states.
-      if (line.find(" 01 ") == std::string::npos) continue;
-      const std::vector<std::string> fields = fields_of(line);
-      if (fields.size() >= 10 && fields[3] == "01")
-        inodes[{port_in(fields[1]), port_in(fields[2])}] = number_in(fields[9]);
-    }
-  }
-  return inodes;
+std::uint64_t client_socket_inode(const TcpEnds& ends) {
+  const std::uint64_t inode = inode_from_netlink(ends);
+  return inode != 0 ? inode : inode_from_tables(ends);
 }
 
 std::vector<std::uint64_t> sockets_of(int pid) {

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -36,15 +35,17 @@ std::optional<Launch> launch_of(int pid);
 // when the calling thread ends.
 int start_process(const Launch& launch);
 
-// The TCP ports of a connection that this process has accepted.
-struct PortPair {
-  std::uint16_t client = 0;
-  std::uint16_t server = 0;
-  friend auto operator<=>(const PortPair&, const PortPair&) = default;
+// The IPv4 addresses and ports of a connection, in network byte order.
+struct TcpEnds {
+  std::uint32_t client_address = 0;
+  std::uint32_t server_address = 0;
+  std::uint16_t client_port = 0;
+  std::uint16_t server_port = 0;
 };
-PortPair ports_of(int descriptor);
-// The inode of the socket at the client's end, for all open connections on this machine.
-std::map<PortPair, std::uint64_t> socket_inodes();
+// For a connection that this process has accepted. It returns nothing when the client is on another host.
+std::optional<TcpEnds> ends_of(int descriptor);
+// Returns 0 when the socket at the client's end is gone.
+std::uint64_t client_socket_inode(const TcpEnds& ends);
 std::vector<std::uint64_t> sockets_of(int pid);
 
 }  // namespace wt::harness

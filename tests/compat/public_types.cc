@@ -3,4 +3,5 @@
 #include "wavetank/api_values.h"
 #include "wavetank/campaign.h"
 #include "wavetank/cluster.h"
+#include "wavetank/explore.h"
 #include "wavetank/wavetank.h"

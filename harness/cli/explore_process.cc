@@ -1,6 +1,5 @@
-#include "harness/explore/run.h"
+#include "harness/cli/explore_process.h"
 
-#include <absl/strings/str_split.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/prctl.h>
@@ -14,7 +13,6 @@
 
 #include "harness/cli/child.h"
 #include "harness/explore/agent.h"
-#include "harness/explore/history_reader.h"
 #include "harness/gateway/process_tree.h"
 
 namespace wt::harness::explore {
@@ -156,27 +154,7 @@ std::string output_of_run(const std::string& folder) {
   return read_file(folder + "/output");
 }
 
-std::vector<std::string> last_lines(const std::string& text, std::size_t count) {
-  constexpr std::size_t kMostLine_bytes = 200;
-  std::vector<std::string> lines = absl::StrSplit(text, '\n', absl::SkipWhitespace());
-  if (lines.size() > count) lines.erase(lines.begin(), lines.end() - static_cast<std::ptrdiff_t>(count));
-  for (std::string& line : lines) {
-    if (line.size() > kMostLine_bytes) line.replace(kMostLine_bytes, std::string::npos, "...");
-  }
-  return lines;
-}
-
-StatusOr<History> history_of_cluster(const std::string& folder, std::size_t number) {
-  const StatusOr<JournalReader> journal =
-      JournalReader::open_file(cluster_folder(folder, number) + "/run.wtj");
-  if (!journal.ok()) return journal.status();
-  const json::value plan = parse_or_null(read_file(folder + "/plan.json"));
-  StatusOr<History> history = read_history(*journal, items(member(plan, "rules")).size());
-  if (history.ok()) add_processes(read_file(cluster_folder(folder, number) + "/processes"), *history);
-  return history;
-}
-
-RunPool::RunPool() {
+RunPool::RunPool(bool ends_with_parent) : parent_(ends_with_parent ? ::getppid() : 0) {
   const sigset_t signals = awaited_signals();
   ::sigprocmask(SIG_BLOCK, &signals, nullptr);
   ::signal(SIGPIPE, SIG_IGN);
@@ -208,7 +186,7 @@ std::optional<std::size_t> RunPool::wait() {
   for (int pid = 0; (pid = ::waitpid(-1, nullptr, WNOHANG)) > 0;) {
     if (const auto child = children_.extract(pid); !child.empty()) return child.mapped();
   }
-  if (!pause_for(kPoll_ns)) interrupted_ = true;
+  if (!pause_for(kPoll_ns) || (parent_ != 0 && ::getppid() != parent_)) interrupted_ = true;
   return std::nullopt;
 }
 

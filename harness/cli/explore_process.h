@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/explore/history.h"
 #include "harness/explore/json_access.h"
+#include "sim/kernel/time.h"
 
 namespace wt::harness::explore {
 
@@ -38,14 +38,13 @@ RunEnd perform_run(const RunSetup& setup);
 
 // What the command and the clusters have printed.
 std::string output_of_run(const std::string& folder);
-std::vector<std::string> last_lines(const std::string& text, std::size_t count);
-StatusOr<History> history_of_cluster(const std::string& folder, std::size_t number);
 
 // Runs functions in child processes. The calling process must have no other thread.
 class RunPool {
  public:
-  // SIGINT, SIGTERM and SIGHUP are taken by wait() from now on.
-  RunPool();
+  // SIGINT, SIGTERM and SIGHUP are taken by wait() from now on. With `ends_with_parent`, the end of the
+  // parent process counts as an interrupt too.
+  explicit RunPool(bool ends_with_parent);
   RunPool(const RunPool&) = delete;
   RunPool& operator=(const RunPool&) = delete;
   // It interrupts the runs that are left and waits until they have cleaned up.
@@ -59,6 +58,7 @@ class RunPool {
 
  private:
   std::map<int, std::size_t> children_;
+  const int parent_;  // 0: it is not watched
   bool interrupted_ = false;
 };
 

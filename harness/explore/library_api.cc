@@ -1,0 +1,149 @@
+// wavetank::explore, whose runs take place in the calling process.
+#include <unistd.h>
+
+#include <chrono>
+#include <cstdio>
+#include <exception>
+#include <filesystem>
+#include <optional>
+
+#include "harness/explore/agent.h"
+#include "harness/explore/exploration.h"
+#include "harness/timeline/text.h"
+#include "wavetank/explore.h"
+
+namespace wt::harness::explore {
+namespace {
+
+using Test = std::function<bool(wavetank::Cluster&)>;
+
+[[noreturn]] void give_up(const std::string& sentence,
+                          wavetank::ErrorCode code = wavetank::ErrorCode::invalid_argument) {
+  throw wavetank::Error(code, sentence);
+}
+
+void check_options(const wavetank::ExploreOptions& options) {
+  if (options.cluster.clock == wavetank::Clock::virtual_time ||
+      options.cluster.drive != wavetank::Drive::thread)
+    give_up("Exploring needs a cluster with sockets and Drive::thread.");
+  if (options.repeats < 0) give_up("repeats must not be negative.");
+  if (options.pairs && !options.only.empty()) give_up("pairs and only exclude each other.");
+  for (const std::string& entry : options.allow) {
+    if (const Status valid = check_allowed(entry); !valid.ok())
+      give_up("allow: " + std::string(message_of(valid)) + ".");
+  }
+}
+
+class FunctionRuns {
+ public:
+  FunctionRuns(const Test& test, const wavetank::ExploreOptions& options) : test_(test), options_(options) {
+    if (!scratch_.exists()) give_up("Cannot create a temporary folder.", wavetank::ErrorCode::stopped);
+  }
+
+  Exploration learn_test() {
+    while (runs_ < 2) {
+      const TestResult result = run({});
+      if (result.failed) give_up("The test fails without faults. " + result.output);
+      if (!has_clients(folder())) give_up("The test passed, but no client connected to its cluster.");
+    }
+    StatusOr<Exploration> learned = Exploration::learn_from(scratch_.folder_of(1), scratch_.folder_of(2),
+                                                            {{options_.spare, options_.target},
+                                                             {options_.allow, options_.exactly_once},
+                                                             options_.only,
+                                                             options_.pairs});
+    if (!learned.ok()) give_up(std::string(message_of(learned.status())), wavetank::ErrorCode::incomplete);
+    return *std::move(learned);
+  }
+
+  void perform(const Exploration& exploration, Sweep& sweep) {
+    constexpr std::chrono::seconds kProgressEvery(15);
+    auto told = began_;
+    for (;;) {
+      const auto now = std::chrono::steady_clock::now();
+      if (options_.time.count() > 0 && now - began_ >= options_.time) sweep.stop_trying();
+      const std::optional<Job> job = sweep.next();
+      if (!job) return;
+      if (options_.print_progress && now - told >= kProgressEvery) {
+        told = now;
+        const auto each = (now - began_) / static_cast<std::int64_t>(runs_);
+        const auto left = each * static_cast<std::int64_t>(sweep.runs_left() + 1);
+        std::fprintf(stderr, "wavetank: %s\n", progress_text(sweep, left / std::chrono::seconds(1)).c_str());
+      }
+      const TestResult result = run(exploration.plan_of(sweep.trial(*job)));
+      const Outcome outcome = exploration.judge_run(sweep.trial(*job), folder(), result);
+      std::error_code ignored;
+      if (outcome.recording.empty()) std::filesystem::remove_all(folder(), ignored);
+      sweep.finish(*job, outcome);
+    }
+  }
+
+ private:
+  std::string folder() const { return scratch_.folder_of(runs_); }
+
+  TestResult run(json::object plan) {
+    ++runs_;
+    plan["root"] = ::getpid();
+    std::error_code ignored;
+    std::filesystem::create_directory(folder(), ignored);
+    if (!write_file(folder() + "/plan.json", json::serialize(plan)))
+      give_up("Cannot write to '" + folder() + "'.", wavetank::ErrorCode::stopped);
+    Agent::assign_next_cluster(folder());
+    wavetank::Cluster tested(options_.cluster);
+    try {
+      return {!test_(tested), ""};
+    } catch (const std::exception& thrown) {
+      return {true, thrown.what()};
+    } catch (...) {
+      return {true, "It threw something that is not a std::exception."};
+    }
+  }
+
+  const Test& test_;
+  const wavetank::ExploreOptions& options_;
+  const Scratch scratch_;
+  const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
+  std::size_t runs_ = 0;
+};
+
+wavetank::ExploreResult explore_function(const Test& test, const wavetank::ExploreOptions& options) {
+  check_options(options);
+  FunctionRuns runs(test, options);
+  const Exploration exploration = runs.learn_test();
+  Summary summary = exploration.introduction();
+  summary.language = "cpp";
+  const std::string introduction = introduction_text(summary);
+  StatusOr<std::vector<Trial>> trials = exploration.trials();
+  if (!trials.ok())
+    give_up(introduction + std::string(message_of(trials.status())), wavetank::ErrorCode::not_found);
+  if (trials->empty())
+    give_up(introduction + "No request could be attributed to a service. Name its clients in 'target'.");
+  Sweep sweep(*std::move(trials), options.repeats);
+  runs.perform(exploration, sweep);
+  add_results(sweep, summary);
+  const std::vector<std::string> unwritten = keep_recordings(summary, options.out);
+  wavetank::ExploreResult result;
+  result.faults_planned = sweep.planned();
+  result.faults_tried = sweep.outcomes().size();
+  result.report = printable_lines(introduction + results_text(summary));
+  for (const std::string& path : unwritten) result.report += "Cannot write '" + path + "'.\n";
+  for (const Finding& finding : summary.findings) {
+    if (!counts(finding)) continue;
+    const Outcome& example = finding.example;
+    result.findings.push_back({verdict_name(example.verdict.kind), example.verdict.topic,
+                               example.verdict.sentence, example.fault, example.recording});
+  }
+  return result;
+}
+
+}  // namespace
+}  // namespace wt::harness::explore
+
+namespace wavetank {
+inline namespace v1 {
+
+ExploreResult explore(const std::function<bool(Cluster&)>& test, const ExploreOptions& options) {
+  return wt::harness::explore::explore_function(test, options);
+}
+
+}  // namespace v1
+}  // namespace wavetank

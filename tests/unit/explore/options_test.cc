@@ -1,0 +1,29 @@
+// The options that framework plug-ins and WAVETANK_EXPLORE_OPTIONS add to the command line.
+#include <catch2/catch.hpp>
+#include <string>
+#include <vector>
+
+#include "harness/cli/explore_arguments.h"
+
+namespace wt::harness::cli {
+namespace {
+
+TEST_CASE("The options of the environment are split at spaces outside quotes and have the last word") {
+  const ExploreArguments parsed =
+      parse_explore_arguments({"--jobs", "4", "--allow", "lost", "--", "pytest", "-q"},
+                              " --only 'slow SEND \"a\" #1'  --jobs=2 --allow stuck");
+  REQUIRE(parsed.message.empty());
+  CHECK(parsed.jobs == 2);
+  CHECK(parsed.choices.only == std::vector<std::string>{"slow SEND \"a\" #1"});
+  CHECK(parsed.choices.policy.allow == std::vector<std::string>{"lost", "stuck"});
+  CHECK(parsed.command == std::vector<std::string>{"pytest", "-q"});
+  CHECK_THAT(parse_explore_arguments({"--", "true"}, "--only 'open").message, Catch::Contains("not closed"));
+}
+
+TEST_CASE("A test's name becomes one folder below --out") {
+  CHECK(parse_explore_arguments({"--test-name", "../test_a.py::test_b[x y]", "--", "true"}).out ==
+        "found/test_a-py-test_b-x-y");
+}
+
+}  // namespace
+}  // namespace wt::harness::cli
