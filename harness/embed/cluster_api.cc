@@ -136,6 +136,34 @@ void Cluster::delete_topic(const std::string& name) {
   impl->tell(request);
 }
 
+void Cluster::clear(const std::string& topic) {
+  const auto impl = impl_;
+  json::object request = call("clear_topic");
+  request["topic"] = topic;
+  impl->tell(request);
+}
+
+void Cluster::reset() {
+  const auto impl = impl_;
+  impl->tell(call("reset"));
+}
+
+std::vector<std::string> Cluster::warnings() const {
+  const auto impl = impl_;
+  const json::object response = impl->ask("warnings");
+  std::vector<std::string> messages;
+  for (const json::value& warning : response.at("warnings").as_array())
+    messages.emplace_back(wt::cluster::view(warning.at("message").as_string()));
+  return messages;
+}
+
+void Cluster::check_warnings() const {
+  const auto impl = impl_;
+  const json::object response = impl->ask("warnings");
+  if (const json::value* const failure = response.if_contains("last_failure"))
+    throw Error(ErrorCode::invalid_argument, std::string(wt::cluster::view(failure->as_string())));
+}
+
 std::vector<std::string> Cluster::topics() const {
   const auto impl = impl_;
   std::vector<std::string> names;

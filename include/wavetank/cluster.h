@@ -439,6 +439,10 @@ class WAVETANK_API Cluster {
   // --- topics ---
   void create_topic(const std::string& name, const TopicSpec& spec = {});
   void delete_topic(const std::string& name);
+  // Deletes all records of a topic. Offsets go on counting, so running consumers miss nothing.
+  void clear(const std::string& topic);
+  // Removes all rules, restores links, ports and dead processes, and clears all topics.
+  void reset();
   std::vector<std::string> topics() const;
   Partition partition(const std::string& topic, int number) const;
 
@@ -519,6 +523,10 @@ class WAVETANK_API Cluster {
 
   // --- what happened ---
   std::optional<Finding> finding() const;
+  // What was accepted without effect, or is not implemented. Each one was also printed to standard error.
+  std::vector<std::string> warnings() const;
+  // With Options::strict, throws Error{invalid_argument} if there was a warning that could not be refused.
+  void check_warnings() const;
   std::vector<Refusal> refusals() const;
   std::uint64_t trace_hash() const;
   // The file, or empty.

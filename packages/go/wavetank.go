@@ -61,6 +61,12 @@ func Seed(seed uint64) Option { return Option{"--seed", strconv.FormatUint(seed,
 // Setting of the brokers, as in server.properties.
 func Setting(name, value string) Option { return Option{"--set", name + "=" + value} }
 
+// Config reads a server.properties or a broker.conf, which Setting overrides.
+func Config(file string) Option { return Option{"--config", file} }
+
+// Strict makes a warning, such as one about a setting without effect, fail the test.
+func Strict() Option { return Option{"--strict"} }
+
 // Record writes the recording to a file, for `wavetank replay`.
 func Record(file string) Option { return Option{"--record", file} }
 
@@ -120,7 +126,43 @@ func Start(t testing.TB, options ...Option) *Tank {
 	return tank
 }
 
+// Warnings returns what was accepted without effect, or is not implemented.
+func (tank *Tank) Warnings() []string {
+	tank.t.Helper()
+	var found struct{ Warnings []struct{ Message string } }
+	tank.Call("GET", "/v1/warnings", nil, &found)
+	var messages []string
+	for _, warning := range found.Warnings {
+		messages = append(messages, warning.Message)
+	}
+	return messages
+}
+
+// checkWarnings fails a strict test for a warning that could not be refused, and otherwise logs the warnings.
+func (tank *Tank) checkWarnings() {
+	var found struct {
+		Warnings    []struct{ Message string }
+		LastFailure string `json:"last_failure"`
+	}
+	text, err := tank.request("GET", "/v1/warnings", nil)
+	if err != nil || json.Unmarshal(text, &found) != nil {
+		return
+	}
+	if found.LastFailure != "" {
+		tank.t.Errorf("wavetank: %s", found.LastFailure)
+	}
+	if tank.t.Failed() {
+		return // The timeline of a failed test lists them.
+	}
+	for _, warning := range found.Warnings {
+		tank.t.Logf("wavetank: warning: %s", warning.Message)
+	}
+}
+
 func (tank *Tank) end() {
+	if tank.Control != "" {
+		tank.checkWarnings()
+	}
 	if tank.t.Failed() && tank.Control != "" {
 		if story, err := tank.request("GET", "/v1/story", nil); err == nil {
 			tank.t.Logf("what the cluster saw\n%s%s", story, tank.errors.String())
@@ -147,6 +189,18 @@ func (tank *Tank) CreateTopic(name string, partitions int, configs map[string]st
 func (tank *Tank) DeleteTopic(name string) {
 	tank.t.Helper()
 	tank.Call("DELETE", "/v1/topics/"+url.PathEscape(name), nil, nil)
+}
+
+// Clear deletes all records of a topic. Offsets go on counting, so running consumers miss nothing.
+func (tank *Tank) Clear(topic string) {
+	tank.t.Helper()
+	tank.Call("POST", "/v1/commands/clear_topic", fields{"topic": topic}, nil)
+}
+
+// Reset removes all rules, restores links, ports and dead brokers, and clears all topics.
+func (tank *Tank) Reset() {
+	tank.t.Helper()
+	tank.Call("POST", "/v1/reset", nil, nil)
 }
 
 // A Partition as its leader has it.

@@ -14,6 +14,10 @@ export interface Options {
   seed?: number;
   /** Of the brokers, as in server.properties. */
   settings?: Record<string, string | number | boolean>;
+  /** A server.properties or broker.conf, which `settings` override. */
+  config?: string;
+  /** Whether a warning, such as one about a setting without effect, is an error. */
+  strict?: boolean;
   /** A file for the recording, for `wavetank replay`. */
   record?: string;
   /** More arguments of `wavetank serve`. */
@@ -186,6 +190,10 @@ export class Wavetank {
   createTopic(name: string, options?: {partitions?: number; configs?: Record<string, string | number | boolean>}):
       Promise<{name: string; topic_id: string; partitions: number}>;
   deleteTopic(name: string): Promise<void>;
+  /** Deletes all records of a topic. Offsets go on counting, so running consumers miss nothing. */
+  clear(topic: string): Promise<void>;
+  /** Removes all rules, restores links, ports and dead brokers, and clears all topics. */
+  reset(): Promise<void>;
   topics(): Promise<string[]>;
   partition(topic: string, partition?: number): Promise<Partition>;
   /** Writes records without a client, so past all rules of `kafka.*`. A value may be text, bytes, null or JSON. */
@@ -223,6 +231,10 @@ export class Wavetank {
   wait(wanted: Wanted): Promise<Group | Partition | Subscription | Transaction>;
   /** Who asked what, what the rules did, and how things stand. */
   story(): Promise<string>;
+  /** Returns what was accepted without effect, or is not implemented. */
+  warnings(): Promise<string[]>;
+  /** In strict mode, rejects if a warning could not be refused since the last check. `withWavetank` calls it. */
+  checkWarnings(): Promise<void>;
   /** One call of the control API: what `GET /v1` lists. */
   call(method: string, path: string, body?: object): Promise<any>;
   close(): Promise<void>;

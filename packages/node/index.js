@@ -96,17 +96,32 @@ function content(name, value) {
   return value instanceof Uint8Array ? {[`${name}_base64`]: Buffer.from(value).toString('base64')} : {[name]: value};
 }
 
+// JSON would turn a Buffer into an object that lists its bytes, so a record's bytes go into their own field.
+function withBase64(request) {
+  if (!Array.isArray(request?.records)) return request;
+  const encoded = record => Object.assign({}, ...Object.entries(record).map(([name, value]) => content(name, value)));
+  return {...request, records: request.records.map(encoded)};
+}
+
+function rejectBytes(name, value) {
+  if (!ArrayBuffer.isView(this[name]) && !(this[name] instanceof ArrayBuffer)) return value;
+  throw new WavetankError('invalid_argument', `The field '${name}' cannot hold bytes; give it a string.`);
+}
+
 class Wavetank {
   #process;
   #errors = '';
-  api = new Api((name, request) => this.call('POST', `/v1/commands/${name}`, request));
+  #reportedFailures = 0;
+  api = new Api((name, request) => this.call('POST', `/v1/commands/${name}`, withBase64(request)));
 
   static async start({topics = [], brokers = 3, clock = 'flow', rate = 1, seed = 1, settings = {}, record,
-                      arguments: more = []} = {}) {
+                      config, strict = false, arguments: more = []} = {}) {
     const options = ['serve', '--exit-with-parent', '--brokers', brokers, '--clock', clock, '--seed', seed];
     if (clock === 'flow') options.push('--rate', rate);
     for (const topic of [topics].flat()) options.push('--topic', topic);
     for (const [name, value] of Object.entries(settings)) options.push('--set', `${name}=${value}`);
+    if (config) options.push('--config', config);
+    if (strict) options.push('--strict');
     if (record) options.push('--record', record);
     const tank = new Wavetank();
     await tank.#run([...options, ...more].map(String));
@@ -152,6 +167,8 @@ class Wavetank {
     return this.call('POST', '/v1/topics', {name, partitions, configs: texts});
   }
   async deleteTopic(name) { await this.call('DELETE', `/v1/topics/${quoted(name)}`); }
+  async clear(topic) { await this.call('POST', '/v1/commands/clear_topic', {topic}); }
+  async reset() { await this.call('POST', '/v1/reset'); }
   async topics() { return (await this.call('GET', '/v1/topics')).topics.map(topic => topic.name); }
   partition(topic, partition = 0) { return this.call('GET', `/v1/topics/${quoted(topic)}/partitions/${partition}`); }
   async write(topic, values, {key, partition, headers} = {}) {
@@ -207,6 +224,15 @@ class Wavetank {
     return waitFor(this, '/v1/wait', wanted, timeoutMs, 'reached', `waited in vain for ${JSON.stringify(wanted)}`);
   }
 
+  async warnings() { return (await this.call('GET', '/v1/warnings')).warnings.map(warning => warning.message); }
+  async checkWarnings() {
+    // A cluster that has ended has already failed every call of the test.
+    const found = await this.call('GET', '/v1/warnings').catch(() => ({failures: 0}));
+    if (found.failures <= this.#reportedFailures) return;
+    this.#reportedFailures = found.failures;
+    throw new WavetankError('warning', found.last_failure);
+  }
+
   async story() {
     const said = this.#errors.trim();
     return await this.call('GET', '/v1/story') + (said ? `the cluster said:\n${said}\n` : '');
@@ -214,6 +240,7 @@ class Wavetank {
 
   call(method, path, body) {
     return new Promise((resolve, reject) => {
+      const json = body === undefined ? undefined : JSON.stringify(body, rejectBytes);
       const request = http.request(this.control + path, {method, agent: false}, response => {
         let text = '';
         response.setEncoding('utf8').on('data', part => { text += part; }).on('end', () => {
@@ -226,7 +253,7 @@ class Wavetank {
       request.on('error', error => {
         reject(new WavetankError('stopped', `The cluster does not answer: ${error.message}. ${this.#errors.trim()}`));
       });
-      request.end(body === undefined ? undefined : JSON.stringify(body));
+      request.end(json);
     });
   }
 
@@ -236,6 +263,7 @@ class Wavetank {
     const ended = new Promise(resolve => { this.#process.on('exit', resolve); });
     this.#process.kill('SIGTERM');
     await ended;
+    if (this.#errors.trim()) process.stderr.write(this.#errors);
   }
   async [Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose')]() { await this.close(); }
 }
@@ -263,6 +291,7 @@ function withWavetank(options, test) {
     const tank = await start(options);
     try {
       await test(tank);
+      await tank.checkWarnings();
     } catch (error) {
       // Jest has several kinds of Error.
       if (typeof error?.message === 'string') await addStory(error, tank);

@@ -38,6 +38,10 @@ void Links::set_latency(NodeId from, NodeId to, const LinkLatency& latency) {
   target.has_latency = true;
 }
 
+void Links::reset_latencies() {
+  for (auto& known : links_) known.second.has_latency = false;
+}
+
 void Links::block(NodeId from, NodeId to) {
   Link& target = link(from, to);
   target.blocked = true;

@@ -45,6 +45,8 @@ class Links {
   Process* process_at(NodeId node) const;
 
   void set_latency(NodeId from, NodeId to, const LinkLatency& latency);
+  // Gives every link the default latency again.
+  void reset_latencies();
 
   // One direction; call twice for both. A blocked link drops parcels that cannot wait (calls), whether
   // they are sent, arrive or stand there while it is blocked; bytes of streams wait, as they would in a

@@ -51,3 +51,20 @@ func TestARuleNamesTheNextLeader(t *testing.T) {
 		t.Errorf("%d leads instead of %d", leader, target)
 	}
 }
+
+func TestClearResetAndWarnings(t *testing.T) {
+	tank := wavetank.Start(t, wavetank.Topics("orders", "totals"), wavetank.Setting("num.io.threads", "8"))
+	tank.Write("orders", wavetank.Message{Value: []byte("old")})
+	tank.Write("totals", wavetank.Message{Value: []byte("old")})
+	tank.Clear("orders")
+	if len(tank.Records("orders")) != 0 || len(tank.Records("totals")) != 1 {
+		t.Error("Clear did not delete the records of exactly one topic")
+	}
+	tank.Reset()
+	if len(tank.Records("totals")) != 0 {
+		t.Error("Reset left records")
+	}
+	if warnings := tank.Warnings(); len(warnings) != 1 {
+		t.Errorf("the warnings are %q", warnings)
+	}
+}

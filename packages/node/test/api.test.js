@@ -16,3 +16,26 @@ test('commands are typed methods', withWavetank({topics: ['orders']}, async tank
   assert.deepEqual((await tank.api.getTopic({topic: 'orders'})).configs, {'retention.ms': '60000'});
   await assert.rejects(tank.api.block({from: 'broker-1', to: 'moon'}), /There is no node 'moon'/);
 }));
+
+test('a Buffer is stored as its bytes', withWavetank({topics: ['orders']}, async tank => {
+  await tank.api.writeRecords({topic: 'orders', records: [{key: Buffer.from('k'), value: Buffer.from([0, 255])}]});
+  const [record] = await tank.records('orders');
+  assert.deepEqual([record.key, record.value], ['k', Buffer.from([0, 255])]);
+  await assert.rejects(tank.write('orders', {inner: Buffer.from('x')}), /'inner' cannot hold bytes/);
+}));
+
+test('clear() and reset() delete records', withWavetank({topics: ['orders', 'totals']}, async tank => {
+  await tank.write('orders', 'old');
+  await tank.write('totals', 'old');
+  await tank.clear('orders');
+  assert.deepEqual([(await tank.records('orders')).length, (await tank.records('totals')).length], [0, 1]);
+  await tank.reset();
+  assert.deepEqual(await tank.records('totals'), []);
+}));
+
+test('a warning fails a strict test', async () => {
+  await assert.rejects(withWavetank({strict: true}, async tank => {
+    await tank.on('metadata.session').observe();
+    assert.equal((await tank.warnings()).length, 1);
+  }), /Strict mode makes this an error/);
+});

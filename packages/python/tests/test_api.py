@@ -1,13 +1,13 @@
 """The generated interface, and what the fixture builds on it."""
 import pytest
 
-from wavetank import WavetankError
+from wavetank import WavetankError, start
 
 
 @pytest.mark.wavetank(topics="orders:2")
 def test_records_reads_to_the_end(wavetank):
-    for start in range(0, 12_000, 6000):
-        wavetank.write("orders", *map(str, range(start, start + 6000)), partition=0)
+    for first in range(0, 12_000, 6000):
+        wavetank.write("orders", *map(str, range(first, first + 6000)), partition=0)
     wavetank.write("orders", "last", partition=1)
     assert [record.value for record in wavetank.records("orders")] == [*map(str, range(12_000)), "last"]
 
@@ -18,3 +18,27 @@ def test_commands_are_typed_methods(wavetank):
     assert wavetank.api.get_topic(topic="orders")["configs"] == {"retention.ms": "60000"}
     with pytest.raises(WavetankError, match="There is no node 'moon'"):
         wavetank.api.block(from_="broker-1", to="moon")
+
+
+@pytest.mark.wavetank(topics=["orders", "totals"])
+def test_clear_and_reset(wavetank):
+    wavetank.write("orders", "old")
+    wavetank.write("totals", "old")
+    wavetank.clear("orders")
+    assert (len(wavetank.records("orders")), len(wavetank.records("totals"))) == (0, 1)
+    wavetank.crash(1)
+    wavetank.reset()
+    assert wavetank.records("totals") == []
+    assert {broker["status"] for broker in wavetank.api.get_brokers()["brokers"]} == {"running"}
+
+
+def test_warnings_and_strict_mode(tmp_path):
+    config = tmp_path / "server.properties"
+    config.write_bytes(b"# threads\r\nnum.io.threads = 8\r\n")
+    with start(config=config) as tank:
+        assert tank.warnings() == ["The broker config 'num.io.threads' has no effect."]
+        assert "warnings:\n  The broker config 'num.io.threads'" in tank.story()
+    with pytest.raises(WavetankError, match="num.io.threads"):
+        start(config=config, strict=True)
+    with pytest.raises(WavetankError, match="Strict mode"), start(strict=True) as tank:
+        tank.on("metadata.session").observe()

@@ -59,13 +59,15 @@ class Wavetank:
     rate       how much faster than usual it flows
     seed       of everything random
     settings   of the brokers, as in server.properties
+    config     a server.properties or broker.conf, which `settings` override
+    strict     whether a warning, such as one about a setting without effect, is an error
     record     a file for the recording, for `wavetank replay`
     arguments  more arguments of `wavetank serve`
     """
 
     def __init__(self, *, topics: str | Iterable[str] = (), brokers: int = 3, clock: str = "flow", rate: float = 1,
                  seed: int = 1, settings: Mapping[str, Any] | None = None, record: str | None = None,
-                 arguments: Iterable[str] = ()):
+                 arguments: Iterable[str] = (), config: str | os.PathLike[str] | None = None, strict: bool = False):
         command = [program(), "serve", "--exit-with-parent", "--brokers", str(brokers), "--clock", clock,
                    "--seed", str(seed)]
         if clock == "flow":
@@ -74,8 +76,13 @@ class Wavetank:
             command += ["--topic", topic]
         for name, value in (settings or {}).items():
             command += ["--set", f"{name}={str(value).lower() if isinstance(value, bool) else value}"]
+        if config:
+            command += ["--config", os.fspath(config)]
+        if strict:
+            command.append("--strict")
         if record:
             command += ["--record", os.fspath(record)]
+        self._reported_failures = 0
         self._errors = tempfile.TemporaryFile()
         self._process = subprocess.Popen([*command, *arguments], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                          stderr=self._errors)
@@ -144,6 +151,14 @@ class Wavetank:
 
     def delete_topic(self, name: str) -> None:
         self.call("DELETE", f"/v1/topics/{_quoted(name)}")
+
+    def clear(self, topic: str) -> None:
+        """Deletes all records of a topic. Offsets go on counting, so running consumers miss nothing."""
+        self.call("POST", "/v1/commands/clear_topic", {"topic": topic})
+
+    def reset(self) -> None:
+        """Removes all rules, restores links, ports and dead brokers, and clears all topics."""
+        self.call("POST", "/v1/reset")
 
     def topics(self) -> list[str]:
         return [topic.name for topic in self.call("GET", "/v1/topics").topics]
@@ -254,6 +269,20 @@ class Wavetank:
         said = self._said()
         return self.call("GET", "/v1/story") + (f"the cluster said:\n{said}\n" if said else "")
 
+    def warnings(self) -> list[str]:
+        """Returns what was accepted without effect, or is not implemented."""
+        return [warning.message for warning in self.call("GET", "/v1/warnings").warnings]
+
+    def check_warnings(self) -> None:
+        """In strict mode, raises WavetankError if a warning could not be refused since the last check."""
+        try:
+            found = self.call("GET", "/v1/warnings")
+        except WavetankError:
+            return  # A cluster that has ended has already failed every call of the test.
+        if found.failures > self._reported_failures:
+            self._reported_failures = found.failures
+            raise WavetankError("warning", found.last_failure)
+
     # --- below all this ---
 
     def call(self, method: str, path: str, body: Any = None, limit: float = 60) -> Any:
@@ -305,8 +334,12 @@ class Wavetank:
     def __enter__(self) -> Wavetank:
         return self
 
-    def __exit__(self, *_: Any) -> None:
-        self.close()
+    def __exit__(self, kind: Any = None, *_: Any) -> None:
+        try:
+            if kind is None:
+                self.check_warnings()
+        finally:
+            self.close()
 
     def _read_to_end(self, topic: str, partition: int | None, start: int) -> list[Any]:
         page = self.api.read_records(topic=topic, partition=partition, from_=start)

@@ -192,6 +192,8 @@ Subject request_commands();
 Subject client_commands();
 Subject client_operation_commands();
 Subject status_commands();
+// This command is listed with those for the cluster as a whole.
+Command reset_command();
 
 std::span<const Subject> subjects();
 // Returns null for an unknown name.

@@ -1,4 +1,4 @@
-// The queries for the cluster as a whole.
+// The commands for the cluster as a whole.
 #include "sim/cluster/commands/states.h"
 
 namespace wt::cluster::commands {
@@ -230,6 +230,7 @@ Subject status_commands() {
               .route("GET", "/v1/finding"),
           query<&get_warnings>("warnings", "Returns what was accepted without effect, or is not implemented.")
               .route("GET", "/v1/warnings"),
+          reset_command(),
           query<&get_overview>("overview",
                                "Returns the brokers, topics, groups, transactions and rules at once."),
           query<&get_operation>("operation",

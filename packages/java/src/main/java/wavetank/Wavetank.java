@@ -50,6 +50,7 @@ public final class Wavetank
   private Process process;
   private Path errors;
   private Answer addresses;
+  private long reportedFailures;
 
   private Wavetank() {}
 
@@ -81,6 +82,16 @@ public final class Wavetank
   /** Of the brokers, as in server.properties. */
   public Wavetank setting(String name, Object value) {
     return argument("--set", name + "=" + value);
+  }
+
+  /** Reads a server.properties or a broker.conf, which {@link #setting} overrides. */
+  public Wavetank config(Path file) {
+    return argument("--config", file);
+  }
+
+  /** Makes a warning, such as one about a setting without effect, fail the test. */
+  public Wavetank strict() {
+    return arguments("--strict");
   }
 
   /** A file for the recording, for {@code wavetank replay}. */
@@ -132,6 +143,7 @@ public final class Wavetank
     process.destroy();
     try {
       process.waitFor();
+      if (addresses != null) System.err.print(said());
       Files.deleteIfExists(errors);
     } catch (InterruptedException error) {
       Thread.currentThread().interrupt();
@@ -139,6 +151,8 @@ public final class Wavetank
       // A file too many in the folder for such files.
     }
     process = null;
+    addresses = null;
+    reportedFailures = 0;
   }
 
   @Override
@@ -154,7 +168,11 @@ public final class Wavetank
 
   @Override
   public void afterEach(ExtensionContext context) {
-    if (!ofClass) close();
+    try {
+      if (process != null && process.isAlive()) checkWarnings();
+    } finally {
+      if (!ofClass) close();
+    }
   }
 
   @Override
@@ -234,6 +252,16 @@ public final class Wavetank
 
   public void deleteTopic(String name) {
     call("DELETE", "/v1/topics/" + quoted(name), null);
+  }
+
+  /** Deletes all records of a topic. Offsets go on counting, so running consumers miss nothing. */
+  public void clear(String topic) {
+    call("POST", "/v1/commands/clear_topic", Map.of("topic", topic));
+  }
+
+  /** Removes all rules, restores links, ports and dead brokers, and clears all topics. */
+  public void reset() {
+    call("POST", "/v1/reset", null);
   }
 
   /** A partition as its leader has it; -1 while nobody leads. */
@@ -422,6 +450,19 @@ public final class Wavetank
     } catch (WavetankException error) {
       return error.getMessage();
     }
+  }
+
+  /** Returns what was accepted without effect, or is not implemented. */
+  public List<String> warnings() {
+    return call("GET", "/v1/warnings", null).list("warnings").stream().map(one -> one.text("message")).toList();
+  }
+
+  /** In strict mode, throws if a warning could not be refused since the last check. It runs after each test. */
+  public synchronized void checkWarnings() {
+    Answer found = call("GET", "/v1/warnings", null);
+    if (found.number("failures") <= reportedFailures) return;
+    reportedFailures = found.number("failures");
+    throw new WavetankException("warning", found.text("last_failure"));
   }
 
   /** One call of the control API: what {@code GET /v1} lists. The body may be null. */

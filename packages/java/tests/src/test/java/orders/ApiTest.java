@@ -32,6 +32,25 @@ class ApiTest {
   }
 
   @Test
+  void clearAndResetDeleteRecords() {
+    write(0, 2);
+    tank.clear("orders");
+    assertEquals(List.of(), tank.records("orders"));
+    write(2, 3);
+    tank.reset();
+    assertEquals(List.of(), tank.records("orders"));
+  }
+
+  @Test
+  void aWarningFailsAStrictTest() {
+    try (Wavetank strict = Wavetank.brokers(1).strict().start()) {
+      strict.on("metadata.session").observe();
+      assertEquals(1, strict.warnings().size());
+      assertThrows(WavetankException.class, strict::checkWarnings);
+    }
+  }
+
+  @Test
   void commandsAreTypedMethods() {
     tank.call("PATCH", "/v1/topics/orders/configs", Map.of("retention.ms", "60000"));
     assertEquals(Map.of("retention.ms", "60000"), tank.api().getTopic(new Api.GetTopicRequest("orders")).configs());
