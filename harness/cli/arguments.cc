@@ -5,6 +5,7 @@
 
 #include "harness/cli/help_formatter.h"
 #include "harness/cli/scenario_arguments.h"
+#include "harness/embed/config_file.h"
 #include "sim/formats/token/token.h"
 
 namespace wt::harness::cli {
@@ -29,6 +30,7 @@ struct ServeFlags {
   bool auto_create = true;
   std::vector<std::string> settings;
   bool strict = false;
+  std::vector<std::string> config_files;
   std::vector<std::string> features;
   std::vector<std::string> topics;
   std::string record;
@@ -60,6 +62,7 @@ constexpr const char* kServeExamples =
     "  wavetank serve --clock frozen --record run.wtj\n"
     "  wavetank serve --security-protocol SASL_SSL --sasl-user alice:secret\n"
     "  wavetank serve --set num.partitions=6 --set auto.create.topics.enable=false\n"
+    "  wavetank serve --config server.properties\n"
     "  wavetank serve --topic orders -- pytest tests/\n"
     "\n"
     "Once clients can connect, the first line on standard output is a JSON object with all addresses.\n"
@@ -185,6 +188,8 @@ void add_cluster(CLI::App& app, ServeFlags& flags) {
             "Set a feature level, such as group.version=0. Repeatable");
   add_value(app, "--set", "KEY=VALUE", flags.settings,
             "Set a broker config, as in server.properties. Repeatable");
+  add_value(app, "--config", "FILE", flags.config_files,
+            "Read a server.properties or a broker.conf, which --set overrides. Repeatable");
   app.add_flag("--strict", flags.strict,
                "Treat warnings, such as those about settings without effect, as errors");
   app.add_flag("--advertise-only-implemented", flags.advertise_only_implemented,
@@ -329,6 +334,9 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
     out.session.recording.limit_bytes = kDefaultJournalLimit_bytes;
   }
   if (Status taken = take_security(flags, out.session); !taken.ok()) return taken;
+  for (const std::string& file : flags.config_files) {
+    if (Status applied = apply_config_file(out.session, file); !applied.ok()) return applied;
+  }
   for (const std::string& setting : flags.settings) {
     const std::size_t equals = setting.find('=');
     if (equals == std::string::npos || equals == 0) {

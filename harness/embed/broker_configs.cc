@@ -1,10 +1,16 @@
-// apply_broker_config: broker properties that the cluster has an option for, and those that it can keep.
+// apply_broker_config: gives each line of a broker's file its effect, a warning or an error.
+#include <algorithm>
+#include <cctype>
 #include <charconv>
 
+#include "harness/embed/config_file.h"
 #include "harness/embed/pulsar_settings.h"
 #include "harness/embed/session.h"
 #include "sim/cluster/option_table.h"
 #include "sim/controller/config_defs.h"
+#include "sim/controller/config_effects.h"
+#include "sim/kafka/profiles/release_profile.h"
+#include "sim/kafka/sasl/mechanism.h"
 
 namespace wt::harness {
 namespace {
@@ -29,40 +35,204 @@ Status set_rack(cluster::ClusterOptions& options, std::string_view brokers, cons
   return ok_status();
 }
 
+std::string trimmed(std::string_view text) {
+  constexpr std::string_view kBlanks = " \t\r\n\f";
+  const std::size_t first = text.find_first_not_of(kBlanks);
+  if (first == std::string_view::npos) return "";
+  return std::string(text.substr(first, text.find_last_not_of(kBlanks) - first + 1));
+}
+
+std::string lower_case(std::string text) {
+  for (char& letter : text) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  return text;
+}
+
+// Looks in the cluster's release first. A config of another release is still validated and then warned of.
+const controller::ConfigDef* find_in_any_release(std::string_view name, int release) {
+  const controller::ConfigDef* def = controller::find_config(controller::broker_config_defs(release), name);
+  for (int other = controller::kNewestRelease; def == nullptr && other >= controller::kOldestRelease; --other)
+    def = controller::find_config(controller::broker_config_defs(other), name);
+  return def;
+}
+
+// Splits "listener.name.LISTENER[.MECHANISM].NAME".
+struct PrefixedName {
+  std::string listener;
+  std::string mechanism;
+  std::string name;
+};
+
+PrefixedName split_prefix(const std::string& key) {
+  constexpr std::string_view kPrefix = "listener.name.";
+  const std::size_t dot = key.find('.', kPrefix.size());
+  if (!key.starts_with(kPrefix) || dot == std::string::npos) return {"", "", key};
+  PrefixedName out{lower_case(key.substr(kPrefix.size(), dot - kPrefix.size())), "", key.substr(dot + 1)};
+  const std::size_t next = out.name.find('.');
+  if (next == std::string::npos) return out;
+  const std::string rest = out.name.substr(next + 1);
+  if (rest.starts_with("sasl.") || rest == "connections.max.reauth.ms") {
+    out.mechanism = lower_case(out.name.substr(0, next));
+    out.name = rest;
+  }
+  return out;
+}
+
+void warn_at_start(SessionOptions& options, const std::string& key, const std::string& why) {
+  options.cluster.warnings[key] = "The broker config '" + key + "' has no effect" + why + ".";
+}
+
+// Takes the options user_NAME="PASSWORD" of PlainLoginModule, and returns whether there were any.
+bool take_plain_users(std::string_view jaas, cluster::SecurityOptions& security) {
+  constexpr std::string_view kOption = "user_";
+  constexpr std::string_view kSeparators = " \t\r\n;=";
+  std::vector<std::string> words;
+  for (std::size_t at = jaas.find_first_not_of(kSeparators); at < jaas.size();) {
+    const bool quoted = jaas[at] == '"' || jaas[at] == '\'';
+    const std::size_t first = quoted ? at + 1 : at;
+    const std::size_t end =
+        std::min(quoted ? jaas.find(jaas[at], first) : jaas.find_first_of(kSeparators, first), jaas.size());
+    words.emplace_back(jaas.substr(first, end - first));
+    at = jaas.find_first_not_of(kSeparators, end + 1);
+  }
+  bool found = false;
+  // The module and its flag come first, and pairs of a name and a value follow.
+  for (std::size_t at = 2; at + 1 < words.size(); at += 2) {
+    if (!words[at].starts_with(kOption)) continue;
+    security.users[words[at].substr(kOption.size())] = words[at + 1];
+    found = true;
+  }
+  return found;
+}
+
+void take_mechanisms(SessionOptions& options, const std::string& key, const std::string& value) {
+  std::vector<std::string> known;
+  std::string missing;
+  for (const std::string& mechanism : controller::split_list(value)) {
+    if (kafka::sasl::mechanism_from_name(mechanism)) {
+      known.push_back(mechanism);
+    } else {
+      missing += (missing.empty() ? "" : ", ") + mechanism;
+    }
+  }
+  if (!missing.empty())
+    warn_at_start(options, key, " for " + missing + ", which Wavetank does not implement");
+  // Without any known one, validation names what there is, instead of all mechanisms being enabled.
+  options.cluster.security.mechanisms = known.empty() ? controller::split_list(value) : known;
+}
+
+// Returns false for a config of another subject.
+bool take_security(SessionOptions& options, const std::string& key, const PrefixedName& parts,
+                   const std::string& value) {
+  cluster::SecurityOptions& security = options.cluster.security;
+  if (parts.name == "ssl.client.auth") {
+    // Kafka ignores the plain name on a SASL_SSL listener.
+    if (!security.tls()) {
+      warn_at_start(options, key, " without the security protocol SSL or SASL_SSL");
+    } else if (security.sasl() && parts.listener.empty()) {
+      warn_at_start(options, key, " with SASL_SSL, as in Kafka; set listener.name.sasl_ssl.ssl.client.auth");
+    } else if (value == "none") {
+      options.tls.client_auth = ClientAuth::none;
+    } else {
+      options.tls.client_auth = value == "required" ? ClientAuth::required : ClientAuth::requested;
+    }
+    return true;
+  }
+  if (parts.name != "sasl.enabled.mechanisms" && parts.name != "sasl.jaas.config") return false;
+  if (!security.sasl()) {
+    warn_at_start(options, key, " without the security protocol SASL_PLAINTEXT or SASL_SSL");
+  } else if (parts.name == "sasl.enabled.mechanisms") {
+    take_mechanisms(options, key, value);
+  } else if (parts.mechanism != "plain" || !take_plain_users(value, security)) {
+    warn_at_start(options, key, ", because it names no users of the mechanism PLAIN");
+  }
+  return true;
+}
+
+// Returns whether an option of the cluster has taken the config.
+StatusOr<bool> take_option(SessionOptions& options, const std::string& name, const std::string& value) {
+  if (name == "metric.reporters") {
+    // Whatever the classes are called, there is one receiver, and it counts.
+    options.cluster.telemetry_receiver = !value.empty();
+    return true;
+  }
+  if (name == "node.id" || name == "broker.id") {
+    // The value -1 is Kafka's default, and leaves the choice to the other of the two names.
+    if (value != "-1")
+      std::from_chars(value.data(), value.data() + value.size(), options.cluster.first_broker_id);
+    return true;
+  }
+  const bool never_idle = name == "connections.max.idle.ms" && value.starts_with('-');
+  return cluster::take_file_config(
+      options.cluster, name, never_idle ? std::to_string(kLongestJump_ns * 10 / kMillisecond_ns) : value);
+}
+
+StatusOr<bool> apply_kafka_config(SessionOptions& options, const std::string& key, std::string value) {
+  const PrefixedName parts = split_prefix(key);
+  const kafka::ReleaseProfile* const profile = kafka::find_profile(options.cluster.profile);
+  const int release = profile != nullptr ? profile->minor : controller::kNewestRelease;
+  const controller::ConfigDef* const def = find_in_any_release(parts.name, release);
+  if (def != nullptr && def->type == controller::ConfigType::boolean) value = lower_case(value);
+  const bool is_text = def != nullptr && (def->type == controller::ConfigType::string || def->sensitive);
+  if (!is_text && value.starts_with('+')) value.erase(0, 1);
+  const controller::Error error =
+      def != nullptr ? controller::validate_config_value(*def, value) : controller::Error();
+  if (parts.listener.empty()) {
+    // An option explains its own limits, which can be narrower than Kafka's.
+    StatusOr<bool> taken = take_option(options, key, value);
+    if (!taken.ok() || (*taken && error.ok())) return taken;
+  }
+  if (!error.ok()) return bad("'" + key + "': " + error.message);
+  const bool is_listed =
+      controller::find_config_group(controller::ConfigResourceType::broker, parts.name, false) != nullptr;
+  if (def == nullptr && !is_listed) return false;
+  // A recording holds these lines, and people pass recordings on.
+  const bool is_secret = def != nullptr ? def->sensitive : key.find("password") != std::string::npos;
+  options.cluster.static_configs[key] = is_secret ? "" : value;
+  const std::string own_listener =
+      lower_case(std::string(cluster::protocol_name(options.cluster.security.protocol)));
+  if (!parts.listener.empty() && parts.listener != own_listener) {
+    warn_at_start(options, key, ", because the brokers' listener is named " + own_listener);
+  } else if (take_security(options, key, parts, value)) {
+    return true;
+  } else if (!parts.listener.empty()) {
+    warn_at_start(options, key, "");
+  } else if (const std::optional<std::string> warning =
+                 controller::static_config_warning(key, options.cluster.replicated)) {
+    options.cluster.warnings[key] = *warning;
+  }
+  return true;
+}
+
 }  // namespace
 
+StatusOr<bool> apply_known_config(SessionOptions& options, const std::string& key, const std::string& value) {
+  const std::string name = trimmed(key);
+  const std::string text = trimmed(value);
+  if (const std::size_t colon = name.find(':'); colon != std::string::npos || name == "broker.rack") {
+    const std::string of = colon == std::string::npos ? std::string() : name.substr(0, colon);
+    if (colon != std::string::npos && name.substr(colon + 1) != "broker.rack")
+      return bad("Only 'broker.rack' can be set for one broker, not '" + name.substr(colon + 1) + "'.");
+    if (Status set = set_rack(options.cluster, of, text); !set.ok()) return set;
+    return true;
+  }
+  // Kafka's names have a dot, except for these two, and Pulsar's have none.
+  if (name.find('.') != std::string::npos || name == "listeners" || name == "port")
+    return apply_kafka_config(options, name, text);
+  const std::string lower = lower_case(text);
+  return apply_pulsar_setting(options, name, lower == "true" || lower == "false" ? lower : text);
+}
+
 Status apply_broker_config(SessionOptions& options, const std::string& key, const std::string& value) {
-  if (const std::size_t colon = key.find(':'); colon != std::string::npos || key == "broker.rack") {
-    const std::string of = colon == std::string::npos ? std::string() : key.substr(0, colon);
-    if (colon != std::string::npos && key.substr(colon + 1) != "broker.rack") {
-      return bad("Only 'broker.rack' can be set for one broker, not '" + key.substr(colon + 1) + "'.");
-    }
-    return set_rack(options.cluster, of, value);
-  }
-  if (key == "metric.reporters") {
-    // Whatever the classes are called: there is one receiver, and it counts.
-    options.cluster.telemetry_receiver = !value.empty();
-    return ok_status();
-  }
-  // Every name of Kafka's has a dot, except `listeners`, and no name of Pulsar's has one.
-  const bool is_kafka = key.find('.') != std::string::npos || key == "listeners";
-  const StatusOr<bool> taken = is_kafka ? cluster::take_file_config(options.cluster, key, value)
-                                        : apply_pulsar_setting(options, key, value);
-  if (!taken.ok()) return taken.status();
-  if (*taken) return ok_status();
-  const controller::ConfigDef* def = controller::find_config(controller::broker_config_defs(), key);
-  if (def == nullptr) return bad("Kafka has no broker config '" + key + "'.");
-  if (const controller::Error error = controller::validate_config_value(*def, value); !error.ok()) {
-    return bad("'" + key + "': " + error.message);
-  }
-  if (def->read_only) {
-    // A properties file from elsewhere should start a double all the same; what it asks is not promised.
-    options.cluster.static_configs[key] = def->sensitive ? "" : value;
-    options.cluster.warnings[key] = "The broker config '" + key + "' has no effect.";
-    return ok_status();
-  }
-  options.broker_configs[key] = value;
-  return ok_status();
+  const StatusOr<bool> known = apply_known_config(options, key, value);
+  if (!known.ok()) return known.status();
+  if (*known) return ok_status();
+  const controller::ConfigDef* const of_topics =
+      controller::find_config(controller::topic_config_defs(), key);
+  const std::string hint =
+      of_topics == nullptr || of_topics->broker_synonym.empty()
+          ? ""
+          : " It is a topic config, whose default is '" + std::string(of_topics->broker_synonym) + "'.";
+  return bad("Kafka has no broker config '" + key + "', and Pulsar has no such setting." + hint);
 }
 
 }  // namespace wt::harness

@@ -4,7 +4,9 @@
 #include <cstdio>
 #include <exception>
 
+#include "harness/embed/config_file.h"
 #include "harness/explore/agent.h"
+#include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wavetank {
@@ -76,6 +78,10 @@ ClusterImpl::~ClusterImpl() {
   try {
     const std::optional<Finding> left = finding(false);
     if (left && !finding_read_) print_finding(*left);
+    // A destructor cannot fail the test, so this is for those who have not called check_warnings().
+    const json::object warnings = wt::cluster::parse_answer(session_->query(R"({"get":"warnings"})"));
+    if (const json::value* const failure = warnings.if_contains("last_failure"))
+      std::fprintf(stderr, "wavetank: %s\n", wt::harness::printable(failure->as_string().c_str()).c_str());
   } catch (...) {
     std::fputs("wavetank: a finding could not be read\n", stderr);
   }
@@ -312,6 +318,10 @@ wt::harness::SessionOptions to_session_options(const Options& options) {
   out.recording.path = options.recording.path;
   if (options.recording.where == Recording::Where::off) out.recording.where = Where::off;
   if (options.recording.where == Recording::Where::file) out.recording.where = Where::file;
+  for (const std::string& file : options.config_files) {
+    if (wt::Status applied = wt::harness::apply_config_file(out, file); !applied.ok())
+      ClusterImpl::raise(applied);
+  }
   for (const auto& [key, value] : options.broker_configs) {
     if (wt::Status applied = wt::harness::apply_broker_config(out, key, value); !applied.ok()) {
       ClusterImpl::raise(applied);

@@ -113,6 +113,17 @@ Status take_field(std::string_view name, const value& from, SessionOptions& out,
   return ok_status();
 }
 
+// The clock decides these options, whatever the caller has written.
+void warn_of_overridden(const object& given, SessionOptions& out) {
+  const cluster::ClusterOptions actual = prepared(out).cluster;
+  for (const auto& [name, differs] : {std::pair("registry", actual.registry != out.cluster.registry),
+                                      std::pair("pulsar", actual.pulsar != out.cluster.pulsar),
+                                      std::pair("epoch_ns", actual.epoch_ns != out.cluster.epoch_ns)}) {
+    if (differs && given.contains(name))
+      out.cluster.warnings[name] = "The option '" + std::string(name) + "' has no effect with this clock.";
+  }
+}
+
 }  // namespace
 
 StatusOr<SessionOptions> session_options_from_json(std::string_view text) {
@@ -131,6 +142,7 @@ StatusOr<SessionOptions> session_options_from_json(std::string_view text) {
   if (const value* configs = parsed->if_contains("broker_configs")) {
     if (Status taken = take_configs(*configs, out); !taken.ok()) return taken;
   }
+  warn_of_overridden(*parsed, out);
   return out;
 }
 

@@ -5,6 +5,7 @@
 
 #include "sim/cluster/client_faults.h"
 #include "sim/cluster/option_table.h"
+#include "sim/controller/config_effects.h"
 #include "sim/kafka/groups/classic/module.h"
 #include "sim/kafka/groups/consumer/module.h"
 #include "sim/kafka/groups/settings.h"
@@ -153,6 +154,8 @@ void Cluster::start_controller() {
   options.group_configs.insert(options_.group_configs.begin(), options_.group_configs.end());
   const kafka::ReleaseProfile& profile = *kafka::find_profile(options_.profile);
   options.release = profile.minor;
+  options.warnings = &kernel_.warnings();
+  controller::apply_static_configs(options);
   options.features.clear();
   for (const kafka::FeatureRange& feature : profile.finalized_features)
     options.features[std::string(feature.name)] = feature.max;
@@ -222,6 +225,8 @@ void Cluster::start_broker(BrokerSlot& slot) {
   service.advertise_only_implemented = options_.advertise_only_implemented;
   service.telemetry_receiver = options_.telemetry_receiver;
   service.auto_create_topics = options_.auto_create_topics;
+  service.fetch_max_bytes =
+      controller::static_fetch_max_bytes(options_.static_configs, service.fetch_max_bytes);
   service.num_partitions = options_.default_partitions;
   service.default_replication_factor = options_.default_replication_factor;
   service.fetch_sessions.max_sessions = options_.max_fetch_sessions;
@@ -264,6 +269,7 @@ void Cluster::start_groups(BrokerSlot& slot, Process& process) {
     options.static_configs[name] = kafka::group_config_text(name, value);
   }
   for (const auto& [name, value] : file_configs(options_)) options.static_configs[name] = value;
+  options.static_configs.insert(options_.static_configs.begin(), options_.static_configs.end());
   // Each kind of group brings a module.
   options.modules = {&kafka::classic_module(), &kafka::consumer_group_module()};
   slot.groups = &process.emplace<kafka::GroupCoordinator>(process, *slot.broker, options);

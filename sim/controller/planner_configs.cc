@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "sim/controller/config_defs.h"
+#include "sim/controller/config_effects.h"
 #include "sim/controller/names.h"
 #include "sim/controller/plans.h"
 
@@ -195,6 +196,7 @@ Error alter_resource(Planner& planner, const IncrementalAlterConfigs::Resource& 
   }
   if (error.ok() && type == ConfigResourceType::topic) error = check_single_replica(planner, after);
   if (error.ok() && type == ConfigResourceType::broker) error = check_min_isr(planner, resource, after);
+  if (error.ok()) error = warn_of_configs(planner.options(), planner.now(), type, before, after);
   if (!error.ok()) return error;
   for (const auto& [key, value] : after) {
     const auto found = before.find(key);

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sim/controller/config_defs.h"
+#include "sim/controller/config_effects.h"
 #include "sim/controller/names.h"
 #include "sim/controller/plans.h"
 #include "sim/controller/policies.h"
@@ -199,6 +200,9 @@ Error check_topic_configs(const Planner& planner, const CreateTopics::Topic& top
   if (!nulls.empty())
     return Error(ErrorCode::kInvalidConfig, "Null value not supported for topic configs: " + nulls);
   Error error = validate_topic_configs(configs, planner.options().release);
+  // The coordinators create their topics with the configs that Kafka's have.
+  if (error.ok() && !is_internal_topic(topic.name))
+    error = warn_of_configs(planner.options(), planner.now(), ConfigResourceType::topic, {}, configs);
   if (!error.ok()) return error;
   return check_single_replica(planner, configs);
 }

@@ -326,6 +326,9 @@ Task<Reply> KafkaServer::run_handler(RequestContext& context) {
   if (handler == nullptr) {
     // In the profile's list, not built yet: the client is told that it cannot have it.
     refuse(context.connection, "kafka.refused.unimplemented"_label, context.request.api->key);
+    const std::string api_name = context.request.api->name;
+    warn(context.broker.process().kernel(), api_name,
+         "A client uses the Kafka API " + api_name + ", which Wavetank does not implement.");
     co_return error_reply(context, ErrorCode::kUnsupportedVersion);
   }
   Reply reply;

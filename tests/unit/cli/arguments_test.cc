@@ -97,7 +97,7 @@ TEST_CASE("--set takes broker configs as a properties file has them") {
         std::map<std::string, std::int64_t>{{"group.coordinator.rebalance.protocols", 9},
                                             {"group.initial.rebalance.delay.ms", 3'000},
                                             {"group.max.size", 10}});
-  CHECK(session.broker_configs == std::map<std::string, std::string>{{"log.retention.ms", "60000"}});
+  CHECK(session.cluster.static_configs == std::map<std::string, std::string>{{"log.retention.ms", "60000"}});
 }
 
 TEST_CASE("--feature takes levels that the cluster begins with") {

@@ -1,0 +1,126 @@
+// The table of what Kafka's configs do here. After changing it, see tests/unit/embed/broker_configs_test.cc
+// for how to bring docs/configuration.md up to date.
+#include "sim/controller/config_effects.h"
+
+namespace wt::controller {
+namespace {
+
+using enum ConfigEffect;
+constexpr ConfigResourceType kBroker = ConfigResourceType::broker;
+constexpr ConfigResourceType kTopic = ConfigResourceType::topic;
+constexpr ConfigResourceType kGroup = ConfigResourceType::group;
+
+constexpr ConfigGroup kGroups[] = {
+    {kBroker, always, "Topics",
+     "auto.create.topics.enable, default.replication.factor, delete.topic.enable, num.partitions"},
+    {kBroker, always, "Defaults of topics",
+     "compression.type, log.cleanup.policy, log.message.timestamp.after.max.ms, "
+     "log.message.timestamp.before.max.ms, log.message.timestamp.type, message.max.bytes, "
+     "min.insync.replicas"},
+    {kBroker, always, "Retention",
+     "log.initial.task.delay.ms, log.retention.bytes, log.retention.check.interval.ms, log.retention.hours, "
+     "log.retention.minutes, log.retention.ms, log.roll.hours, log.roll.ms, log.segment.bytes"},
+    {kBroker, always, "Compaction",
+     "log.cleaner.backoff.ms, log.cleaner.delete.retention.ms, log.cleaner.enable, "
+     "log.cleaner.max.compaction.lag.ms, log.cleaner.min.cleanable.ratio, log.cleaner.min.compaction.lag.ms"},
+    {kBroker, always, "Brokers and leaders",
+     "auto.leader.rebalance.enable, broker.id, broker.rack, broker.session.timeout.ms, "
+     "leader.imbalance.check.interval.seconds, node.id"},
+    {kBroker, always, "Connections and requests",
+     "connections.max.idle.ms, connections.max.reauth.ms, fetch.max.bytes, "
+     "max.incremental.fetch.session.cache.slots, socket.request.max.bytes"},
+    {kBroker, always, "Groups",
+     "group.consumer.assignment.interval.ms, group.consumer.heartbeat.interval.ms, "
+     "group.consumer.max.assignment.interval.ms, group.consumer.max.heartbeat.interval.ms, "
+     "group.consumer.max.session.timeout.ms, group.consumer.max.size, group.consumer.migration.policy, "
+     "group.consumer.min.assignment.interval.ms, group.consumer.min.heartbeat.interval.ms, "
+     "group.consumer.min.session.timeout.ms, group.consumer.regex.refresh.interval.ms, "
+     "group.consumer.session.timeout.ms, group.coordinator.rebalance.protocols, "
+     "group.initial.rebalance.delay.ms, group.max.session.timeout.ms, group.max.size, "
+     "group.min.session.timeout.ms"},
+    {kBroker, always, "Offsets",
+     "offset.metadata.max.bytes, offsets.retention.check.interval.ms, offsets.retention.minutes, "
+     "offsets.topic.num.partitions, offsets.topic.replication.factor, offsets.topic.segment.bytes"},
+    {kBroker, always, "Producers and transactions",
+     "producer.id.expiration.check.interval.ms, producer.id.expiration.ms, "
+     "transaction.abort.timed.out.transaction.cleanup.interval.ms, transaction.max.timeout.ms, "
+     "transaction.partition.verification.enable, transaction.remove.expired.transaction.cleanup.interval.ms, "
+     "transaction.state.log.min.isr, transaction.state.log.num.partitions, "
+     "transaction.state.log.replication.factor, transaction.state.log.segment.bytes, "
+     "transactional.id.expiration.ms"},
+    {kBroker, at_start, "Connections and security",
+     "max.connections, metric.reporters, sasl.enabled.mechanisms, sasl.jaas.config, ssl.client.auth"},
+    {kBroker, replicated_log, "Replication",
+     "log.flush.interval.messages, log.flush.interval.ms, replica.lag.time.max.ms, replica.selector.class, "
+     "unclean.leader.election.enable"},
+
+    {kBroker, none, "Listeners",
+     "advertised.listeners, early.start.listeners, inter.broker.listener.name, "
+     "listener.security.protocol.map, listeners"},
+    {kBroker, none, "Authorization",
+     "allow.everyone.if.no.acl.found, authorizer.class.name, principal.builder.class, super.users"},
+    {kBroker, none, "Security",
+     "connection.failed.authentication.delay.ms, delegation.token.*, sasl.*, security.*, ssl.*"},
+    {kBroker, none, "Quotas and limits",
+     "alter.log.dirs.replication.quota.*, client.quota.callback.class, max.connection.creation.rate, "
+     "max.connections.per.ip, max.connections.per.ip.overrides, max.decompressed.message.bytes, "
+     "max.request.partition.size.limit, quota.*, telemetry.max.bytes"},
+    {kBroker, none, "Replication",
+     "follower.*, leader.replication.throttled.rate, replica.*, replication.*, "
+     "unclean.leader.election.interval.ms"},
+    {kBroker, none, "The controller and its quorum",
+     "broker.heartbeat.interval.ms, controlled.shutdown.enable, controller.*, "
+     "initial.broker.registration.timeout.ms, metadata.*, process.roles"},
+    {kBroker, none, "Share groups", "errors.deadletterqueue.*, group.share.*, share.*"},
+    {kBroker, none, "Streams groups", "group.streams.*"},
+    {kBroker, none, "Coordinators",
+     "add.partitions.to.txn.*, group.consumer.assignors, group.coordinator.*, offsets.*, "
+     "transaction.state.log.load.buffer.size, transaction.two.phase.commit.enable"},
+    {kBroker, none, "Tiered storage", "log.local.*, log.remote.*, remote.*"},
+    {kBroker, none, "Files and the cleaner", "compression.*, cordoned.log.dirs, log.*"},
+    {kBroker, none, "Threads, buffers and sockets",
+     "background.threads, delete.records.purgatory.purge.interval.requests, "
+     "fetch.purgatory.purge.interval.requests, num.*, producer.purgatory.purge.interval.requests, queued.*, "
+     "request.timeout.ms, server.max.startup.time.ms, socket.*"},
+    {kBroker, none, "Metrics and plug-ins",
+     "alter.config.policy.class.name, config.providers, create.topic.policy.class.name, kafka.metrics.*, "
+     "metrics.*"},
+    {kBroker, none, "Unreleased features", "unstable.api.versions.enable, unstable.feature.versions.enable"},
+    {kBroker, removed, "Older releases",
+     "advertised.host.name, advertised.port, auto.include.jmx.reporter, broker.id.generation.enable, "
+     "control.plane.listener.name, controlled.shutdown.max.retries, controlled.shutdown.retry.backoff.ms, "
+     "delegation.token.master.key, group.coordinator.new.enable, group.share.enable, host.name, "
+     "inter.broker.protocol.version, leader.imbalance.per.broker.percentage, "
+     "log.message.downconversion.enable, log.message.format.version, "
+     "log.message.timestamp.difference.max.ms, offsets.commit.required.acks, password.encoder.*, port, "
+     "quota.consumer.default, quota.producer.default, reserved.broker.max.id, zookeeper.*"},
+
+    {kTopic, always, "Records",
+     "compression.type, max.message.bytes, message.timestamp.after.max.ms, message.timestamp.before.max.ms, "
+     "message.timestamp.type, min.insync.replicas, remote.storage.enable"},
+    {kTopic, always, "Retention and compaction",
+     "cleanup.policy, delete.retention.ms, max.compaction.lag.ms, min.cleanable.dirty.ratio, "
+     "min.compaction.lag.ms, retention.bytes, retention.ms, segment.bytes, segment.ms"},
+    {kTopic, replicated_log, "Replication", "flush.messages, flush.ms, unclean.leader.election.enable"},
+    {kTopic, none, "Files and the cleaner",
+     "compression.*, file.delete.delay.ms, index.interval.bytes, preallocate, segment.index.bytes, "
+     "segment.jitter.ms"},
+    {kTopic, none, "Quotas and limits", "max.decompressed.message.bytes"},
+    {kTopic, none, "Replication",
+     "follower.replication.throttled.replicas, leader.replication.throttled.replicas"},
+    {kTopic, none, "Share groups", "errors.deadletterqueue.group.enable"},
+    {kTopic, none, "Tiered storage", "local.*, remote.*"},
+
+    {kGroup, always, "Consumer groups",
+     "consumer.assignment.interval.ms, consumer.heartbeat.interval.ms, consumer.session.timeout.ms"},
+    {kGroup, none, "Share groups", "errors.deadletterqueue.*, share.*"},
+    {kGroup, none, "Streams groups", "streams.*"},
+};
+
+}  // namespace
+
+std::span<const ConfigGroup> config_groups() {
+  return kGroups;
+}
+
+}  // namespace wt::controller

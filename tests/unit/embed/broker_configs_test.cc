@@ -1,0 +1,221 @@
+// Each of Kafka's configs has an effect or raises a warning. With WT_UPDATE_DOCS=1, the test of the manual
+// rewrites the tables in docs/configuration.md.
+#include <catch2/catch.hpp>
+#include <cstdlib>
+#include <fstream>
+#include <map>
+#include <memory>
+#include <sstream>
+#include <string>
+
+#include "harness/embed/config_file.h"
+#include "harness/embed/session_json.h"
+#include "sim/cluster/json_fields.h"
+#include "sim/controller/config_defs.h"
+#include "sim/controller/config_effects.h"
+
+using namespace wt;
+using namespace wt::harness;
+using Catch::Contains;
+using controller::ConfigEffect;
+using controller::ConfigResourceType;
+using Lines = std::map<std::string, std::string>;
+
+namespace {
+
+SessionOptions configured(const Lines& lines, cluster::SecurityProtocol protocol = {}) {
+  SessionOptions options;
+  options.clock = ClockMode::virtual_time;
+  options.cluster.security.protocol = protocol;
+  for (const auto& [key, value] : lines) {
+    const Status applied = apply_broker_config(options, key, value);
+    if (!applied.ok()) FAIL(message_of(applied));
+  }
+  return options;
+}
+
+std::unique_ptr<Session> started(const SessionOptions& options) {
+  StatusOr<std::unique_ptr<Session>> session = Session::start(options);
+  if (!session.ok()) FAIL(message_of(session.status()));
+  return std::move(*session);
+}
+
+std::string refusal(const std::string& key, const std::string& value) {
+  SessionOptions options;
+  return std::string(message_of(apply_broker_config(options, key, value)));
+}
+
+std::string table_of(ConfigResourceType type, const std::string& title) {
+  const std::map<ConfigEffect, std::string> effects = {
+      {ConfigEffect::always, "Yes"},
+      {ConfigEffect::at_start, "At the start only"},
+      {ConfigEffect::replicated_log, "With a replicated log"},
+      {ConfigEffect::none, "None"},
+      {ConfigEffect::removed, "None"}};
+  std::string out = "\n### " + title + "\n\n| Effect | Subject | Names |\n|---|---|---|\n";
+  for (const controller::ConfigGroup& group : controller::config_groups()) {
+    if (group.type != type) continue;
+    std::string names;
+    for (const std::string& name : controller::split_list(group.names))
+      names += (names.empty() ? "`" : ", `") + name + "`";
+    out += "| " + effects.at(group.effect) + " | " + std::string(group.subject) + " | " + names + " |\n";
+  }
+  return out;
+}
+
+StatusOr<std::map<std::string, Property>> properties_of(const std::string& text) {
+  std::istringstream input(text);
+  return read_properties(input);
+}
+
+}  // namespace
+
+TEST_CASE("every config of every release is in the table of effects") {
+  for (int release = controller::kOldestRelease; release <= controller::kNewestRelease; ++release) {
+    for (const auto type :
+         {ConfigResourceType::broker, ConfigResourceType::topic, ConfigResourceType::group}) {
+      for (const controller::ConfigDef& def : controller::config_defs(type, release)) {
+        INFO(def.name);
+        const controller::ConfigGroup* const group = controller::find_config_group(type, def.name);
+        REQUIRE(group != nullptr);
+        CHECK(group->effect != ConfigEffect::removed);
+        if (def.default_value)
+          CHECK(controller::validate_config_value(def, *def.default_value).message.empty());
+      }
+    }
+  }
+}
+
+TEST_CASE("a broker config raises a warning exactly when the table says that it has no effect") {
+  for (const controller::ConfigDef& def : controller::broker_config_defs()) {
+    const std::string name(def.name);
+    INFO(name);
+    const ConfigEffect effect = controller::find_config_group(ConfigResourceType::broker, name)->effect;
+    const bool is_security = name.starts_with("sasl.") || name.starts_with("ssl.");
+    if (effect == ConfigEffect::at_start && is_security) continue;  // These depend on the protocol.
+    const SessionOptions options = configured({{name, std::string(def.default_value.value_or("1"))}});
+    CHECK(options.cluster.warnings.contains(name) ==
+          (effect == ConfigEffect::none || effect == ConfigEffect::replicated_log));
+  }
+}
+
+TEST_CASE("the manual lists the configs as the table has them") {
+  const std::string path = WT_SOURCE_DIR "/docs/configuration.md";
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
+  const std::string page = text.str();
+  const std::size_t first = page.find('\n', page.find("<!-- The tables are generated")) + 1;
+  const std::size_t end = page.find("<!-- The generated tables end");
+  REQUIRE(end != std::string::npos);
+  const std::string tables = table_of(ConfigResourceType::broker, "Broker configs") +
+                             table_of(ConfigResourceType::topic, "Topic configs") +
+                             table_of(ConfigResourceType::group, "Group configs") + "\n";
+  if (std::getenv("WT_UPDATE_DOCS") != nullptr) {
+    std::ofstream(path) << page.substr(0, first) << tables << page.substr(end);
+  } else {
+    CHECK(page.substr(first, end - first) == tables);
+  }
+}
+
+TEST_CASE("lines that are common in tests' properties start a cluster, each with a warning") {
+  const Lines lines = {{"port", "0"},
+                       {"zookeeper.connect", "localhost:2181"},
+                       {"group.share.enable", "true"},
+                       {"num.io.threads", "8"},
+                       {"ssl.client.auth", "required"},
+                       {"listener.name.internal.ssl.keystore.password", "secret"}};
+  const SessionOptions options = configured(lines);
+  for (const auto& line : lines) CHECK_THAT(options.cluster.warnings.at(line.first), Contains(line.first));
+  CHECK_THAT(options.cluster.warnings.at("port"), Contains("older release"));
+  CHECK_THAT(cluster::to_json(options.cluster), !Contains("secret"));
+  CHECK_THAT(started(options)->query(R"({"get":"warnings"})"), Contains("'num.io.threads' has no effect"));
+  SessionOptions strict = options;
+  strict.cluster.strict = true;
+  CHECK_THAT(std::string(message_of(Session::start(strict).status())), Contains("'num.io.threads'"));
+}
+
+TEST_CASE("values are trimmed and validated as a broker does it") {
+  const SessionOptions options =
+      configured({{"num.partitions ", " 3\r"}, {"auto.create.topics.enable", "False"}});
+  CHECK(options.cluster.default_partitions == 3);
+  CHECK_FALSE(options.cluster.auto_create_topics);
+  CHECK(options.cluster.warnings.empty());
+  CHECK_THAT(refusal("num.io.threads", "0"), Contains("Value must be at least 1"));
+  CHECK_THAT(refusal("ssl.client.auth", "yes"), Contains("required, requested, none"));
+  CHECK_THAT(refusal("node.id", "one"), Contains("Not a number"));
+  CHECK_THAT(refusal("log.retention.msec", "1"), Contains("no broker config"));
+  CHECK_THAT(refusal("retention.ms", "1"), Contains("'log.retention.ms'"));
+}
+
+TEST_CASE("the security configs of a broker's file have their effect") {
+  using cluster::SecurityProtocol;
+  CHECK(configured({{"ssl.client.auth", "required"}}, SecurityProtocol::ssl).tls.client_auth ==
+        ClientAuth::required);
+  CHECK(configured({{"ssl.client.auth", "required"}}, SecurityProtocol::sasl_ssl).tls.client_auth ==
+        ClientAuth::none);
+  const SessionOptions options =
+      configured({{"listener.name.sasl_ssl.ssl.client.auth", "requested"},
+                  {"sasl.enabled.mechanisms", "PLAIN, GSSAPI"},
+                  {"listener.name.sasl_ssl.plain.sasl.jaas.config",
+                   R"(PlainLoginModule required username="user_x" user_ann="a b;=" user_bob = b;)"}},
+                 SecurityProtocol::sasl_ssl);
+  CHECK(options.tls.client_auth == ClientAuth::requested);
+  CHECK(options.cluster.security.mechanisms == std::vector<std::string>{"PLAIN"});
+  CHECK(options.cluster.security.users == Lines{{"ann", "a b;="}, {"bob", "b"}});
+  REQUIRE(options.cluster.warnings.size() == 1);
+  CHECK_THAT(options.cluster.warnings.at("sasl.enabled.mechanisms"), Contains("GSSAPI"));
+}
+
+TEST_CASE("retention in hours and minutes, the node id and the leader rebalance have their effect") {
+  const auto session = started(configured({{"log.retention.hours", "100"},
+                                           {"log.retention.minutes", "30"},
+                                           {"node.id", "5"},
+                                           {"auto.leader.rebalance.enable", "false"}}));
+  session->execute(R"({"do":"create_topic","name":"t"})");
+  session->execute(R"({"do":"write_records","topic":"t","records":[{"value":"a"}]})");
+  const auto field = [&session](const char* name) {
+    return cluster::parse_answer(session->query(R"({"get":"partition","topic":"t"})")).at(name).as_int64();
+  };
+  CHECK(field("leader") >= 5);
+  session->execute(R"({"do":"move_leader","topic":"t"})");
+  const std::int64_t moved_to = field("leader");
+  REQUIRE(session->advance(25 * kMinute_ns).ok());
+  CHECK(field("log_start") == 0);
+  REQUIRE(session->advance(15 * kMinute_ns).ok());
+  CHECK(field("log_start") == 1);
+  CHECK(field("leader") == moved_to);
+}
+
+TEST_CASE("a config without effect raises a warning when it is set later, and strict mode rejects it") {
+  const std::string request =
+      GENERATE(R"({"do":"create_topic","name":"u","configs":{"preallocate":"true"}})",
+               R"({"do":"set_configs","type":"topic","name":"t","configs":{"segment.jitter.ms":"5"}})",
+               R"({"do":"set_configs","type":"broker","configs":{"ssl.client.auth":"required"}})");
+  SessionOptions options = configured({});
+  options.cluster.strict = GENERATE(false, true);
+  const auto session = started(options);
+  session->execute(R"({"do":"create_topic","name":"t","configs":{"retention.ms":"1000"}})");
+  CHECK_THAT(session->query(R"({"get":"warnings"})"), Contains(R"("warnings":[])"));
+  CHECK_THAT(session->execute(request), Contains(options.cluster.strict ? "Strict mode" : R"("ok":true)"));
+  CHECK_THAT(session->query(R"({"get":"warnings"})"),
+             Contains(R"("count":1)") && Contains(R"("failures":0)"));
+}
+
+TEST_CASE("an option that the clock overrides raises a warning") {
+  CHECK(session_options_from_json(R"({"registry":false})")->cluster.warnings.contains("registry"));
+  CHECK(session_options_from_json(R"({"registry":false,"clock":"virtual"})")->cluster.warnings.empty());
+}
+
+TEST_CASE("properties are read as Java reads them") {
+  const auto read = properties_of(
+      "\xEF\xBB\xBF# comment \\\r\n! other\r\n\r\n  a = 1\r\nb:2\rc 3\nd=x,\\\n   "
+      "#y\ne\nf=\\u00e9\\t\\\\\na=last\\");
+  REQUIRE(read.ok());
+  Lines values;
+  for (const auto& [name, property] : *read) values[name] = property.value;
+  CHECK(values == Lines{{"a", "last"}, {"b", "2"}, {"c", "3"}, {"d", "x,#y"}, {"e", ""}, {"f", "é\t\\"}});
+  CHECK(read->at("d").line == 7);
+  CHECK(properties_of(std::string("\xFF\xFEk\0=\0v\0", 8))->at("k").value == "v");
+  CHECK_THAT(std::string(message_of(properties_of("\nk=\\u12").status())), Contains("line 2"));
+  CHECK_THAT(std::string(message_of(properties_of(std::string(2 << 20, '\n')).status())), Contains("1 MiB"));
+}
