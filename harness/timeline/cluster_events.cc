@@ -80,6 +80,11 @@ void ClusterEvents::on_record(const TraceRecord& record) {
       return add_partition(record, "begins at offset " + std::to_string(record.b) + ": retention");
     case ("pulsar.producer.kafka_format"_label).hash():
       return add_partition(record, "has the format kafka: no Pulsar producer should write there");
+    case ("pulsar.entry.unconvertible"_label).hash():
+      return add_partition(record,
+                           "receives a Pulsar message that cannot be decoded: Kafka consumers skip it");
+    case ("pulsar.entry.chunked"_label).hash():
+      return add_partition(record, "receives a chunked Pulsar message: Kafka consumers cannot reassemble it");
     default:
       return;
   }

@@ -7,12 +7,20 @@
 #include "sim/kernel/finding.h"
 
 namespace wt::broker {
+namespace {
+
+// A Pulsar message ages from its append, whatever its event time says.
+std::int64_t aging_time_ms(const formats::EntryHeader& entry) {
+  return entry.kind == formats::PayloadKind::kPulsarEntry ? entry.append_time_ms : entry.max_timestamp;
+}
+
+}  // namespace
 
 bool Segments::is_full(const formats::EntryHeader& entry, std::int64_t size_bytes,
                        const SegmentLimits& limits) const {
   const Segment& last = segments_.back();
   if (last.size_bytes > limits.segment_bytes - size_bytes) return true;
-  const std::int64_t lasted_ms = last.first_timestamp_ms >= 0 ? entry.max_timestamp - last.first_timestamp_ms
+  const std::int64_t lasted_ms = last.first_timestamp_ms >= 0 ? aging_time_ms(entry) - last.first_timestamp_ms
                                                               : entry.append_time_ms - last.created_ms;
   return lasted_ms > limits.segment_ms;
 }
@@ -24,14 +32,14 @@ void Segments::add(const formats::EntryHeader& entry, std::int64_t size_bytes, c
   if (segments_.empty() || is_full(entry, size_bytes, limits)) {
     Segment next;
     next.base_offset = entry.base_offset;
-    next.first_timestamp_ms = entry.max_timestamp;
+    next.first_timestamp_ms = aging_time_ms(entry);
     next.created_ms = entry.append_time_ms;
     segments_.push_back(next);
   }
   Segment& last = segments_.back();
   last.end_offset = entry.next_offset();
   last.size_bytes += size_bytes;
-  last.max_timestamp_ms = std::max(last.max_timestamp_ms, entry.max_timestamp);
+  last.max_timestamp_ms = std::max(last.max_timestamp_ms, aging_time_ms(entry));
   last.written_ms = entry.append_time_ms;
 }
 
@@ -49,7 +57,9 @@ std::int64_t Segments::kept_from(const SegmentLimits& limits, std::int64_t now_m
     }
   }
   if (limits.deletable && limits.retention_ms >= 0) {
-    while (may_go() && now_ms - kept->newest_ms() > limits.retention_ms) ++kept;
+    while (may_go() && now_ms - kept->newest_ms() > limits.retention_ms &&
+           (limits.since_append_ms <= 0 || now_ms - kept->written_ms > limits.since_append_ms))
+      ++kept;
   }
   return kept == segments_.end() ? segments_.back().end_offset : kept->base_offset;
 }
@@ -123,9 +133,9 @@ void Segments::refill(const formats::EntryHeader& entry, std::int64_t size_bytes
   const auto place = std::partition_point(
       segments_.begin(), segments_.end(),
       [&entry](const Segment& segment) { return segment.end_offset <= entry.base_offset; });
-  if (place->size_bytes == 0) place->first_timestamp_ms = entry.max_timestamp;
+  if (place->size_bytes == 0) place->first_timestamp_ms = aging_time_ms(entry);
   place->size_bytes += size_bytes;
-  place->max_timestamp_ms = std::max(place->max_timestamp_ms, entry.max_timestamp);
+  place->max_timestamp_ms = std::max(place->max_timestamp_ms, aging_time_ms(entry));
 }
 
 void Segments::replace_before(std::int64_t end, const Segments& cleaned) {

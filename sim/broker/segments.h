@@ -21,6 +21,7 @@ struct SegmentLimits {
   std::int64_t segment_ms = 604'800'000;       // segment.ms: between the timestamps of its entries
   std::int64_t retention_bytes = -1;           // retention.bytes: of the whole log
   std::int64_t retention_ms = 604'800'000;     // retention.ms: since the largest timestamp in a segment
+  std::int64_t since_append_ms = 0;            // Pulsar's retention: since the last append to a segment
   bool deletable = true;                       // cleanup.policy contains delete
   bool at_once = false;                        // what may go does not wait for the next check
 };

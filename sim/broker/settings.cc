@@ -128,6 +128,7 @@ void read_pulsar_retention(const controller::MetadataImage& image, const control
     limit = value < 0 ? -1 : std::max(limit, value > kMillion * kMillion ? value : value * unit);
   };
   lengthen("retentionTimeInMinutes", 60'000, limits.retention_ms);
+  lengthen("retentionTimeInMinutes", 60'000, limits.since_append_ms);
   lengthen("retentionSizeInMB", std::int64_t{1} << 20, limits.retention_bytes);
 }
 

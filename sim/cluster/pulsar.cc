@@ -14,6 +14,7 @@ pulsar::Topics* Cluster::pulsar_topics(std::int32_t broker) const {
 void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   pulsar::TopicsOptions topics;
   topics.auto_create_topics = options_.auto_create_topics;
+  topics.settings.insert(options_.static_configs.begin(), options_.static_configs.end());
   topics.replication_factor = options_.single_replica ? 1 : std::min(3, options_.brokers);
   topics.metadata.from = slot.node;
   topics.metadata.to = metadata_node_;

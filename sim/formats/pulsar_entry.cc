@@ -82,8 +82,32 @@ std::optional<std::string_view> pulsar_fault(const MessageMetadata& metadata) {
   return std::nullopt;
 }
 
+namespace {
+
+// Returns the latest timestamp that Kafka consumers see, or nothing when the messages cannot be read.
+std::optional<std::uint64_t> latest_record_time(const MessageMetadata& metadata, const Slice& entry) {
+  const auto time_of = [&metadata](std::uint64_t event_time) {
+    return event_time != 0 ? event_time : metadata.publish_time;
+  };
+  const bool is_plain = !metadata.is_batch() && metadata.compression == PulsarCodec::none;
+  if (is_plain || !metadata.encryption_keys.empty()) return time_of(metadata.event_time);
+  const absl::StatusOr<PulsarPayload> stored = read_pulsar_payload(entry);
+  if (!stored.ok()) return std::nullopt;
+  const auto content = decompress_pulsar(metadata.compression, stored->payload, metadata.uncompressed_size);
+  if (!content.ok()) return std::nullopt;
+  if (!metadata.is_batch()) return time_of(metadata.event_time);
+  const auto messages = split_pulsar_batch(*content, metadata.message_count());
+  if (!messages.ok()) return std::nullopt;
+  std::uint64_t latest_ms = 0;
+  for (const BatchedMessage& message : *messages)
+    latest_ms = std::max(latest_ms, time_of(message.metadata.event_time));
+  return latest_ms;
+}
+
+}  // namespace
+
 Entry make_pulsar_entry(const MessageMetadata& metadata, const Slice& payload, std::uint32_t crc,
-                        const EntryStamp& stamp) {
+                        const EntryStamp& stamp, bool* is_readable) {
   Entry entry;
   entry.header.base_offset = stamp.base_offset;
   entry.header.leader_epoch = stamp.leader_epoch;
@@ -91,7 +115,9 @@ Entry make_pulsar_entry(const MessageMetadata& metadata, const Slice& payload, s
   entry.header.kind = PayloadKind::kPulsarEntry;
   entry.header.format = stamp.format;
   entry.header.record_count = metadata.message_count();
-  const std::uint64_t time_ms = metadata.event_time != 0 ? metadata.event_time : metadata.publish_time;
+  const std::optional<std::uint64_t> latest_ms = latest_record_time(metadata, payload);
+  if (is_readable != nullptr) *is_readable = latest_ms.has_value();
+  const std::uint64_t time_ms = latest_ms.value_or(metadata.publish_time);
   constexpr auto kLatest_ms = static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
   entry.header.max_timestamp = static_cast<std::int64_t>(std::min(time_ms, kLatest_ms));
   entry.header.crc = crc;

@@ -92,9 +92,9 @@ absl::StatusOr<PulsarPayload> read_pulsar_payload(const Slice& entry);
 Slice make_pulsar_payload(const MessageMetadata& metadata, const Slice& payload);
 
 // The entry to append. `payload` as above with its CRC32C; the stamp's format does not matter. The counts of
-// the metadata must be sane: see pulsar_fault().
+// the metadata must be sane: see pulsar_fault(). `is_readable` is told whether Kafka consumers can get it.
 Entry make_pulsar_entry(const MessageMetadata& metadata, const Slice& payload, std::uint32_t crc,
-                        const EntryStamp& stamp);
+                        const EntryStamp& stamp, bool* is_readable = nullptr);
 // What is wrong with metadata that a client sent, or nothing.
 std::optional<std::string_view> pulsar_fault(const MessageMetadata& metadata);
 

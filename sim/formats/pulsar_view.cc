@@ -164,9 +164,18 @@ std::vector<PulsarView> project_pulsar(const Entry& entry) {
   view.base_offset = entry.header.base_offset;
   view.message_count = entry.header.record_count;
   view.is_batch = stored->metadata.is_batch();
+  view.is_chunk = stored->metadata.num_chunks_from_msg.value_or(1) > 1;
   view.crc = entry.header.crc;
   view.payload = entry.payload;
   return out;
+}
+
+bool is_too_large_for_pulsar(const Entry& entry) {
+  if (entry.header.kind != PayloadKind::kKafkaBatch || entry.header.format == EntryFormat::kKafka)
+    return false;
+  const absl::StatusOr<BatchHeader> batch = parse_batch_header(entry.payload.bytes());
+  return batch.ok() &&
+         absl::IsResourceExhausted(BatchRecords::open(entry.payload, *batch, kContentLimit_bytes).status());
 }
 
 std::optional<PulsarPlace> last_place(const Entry& entry) {

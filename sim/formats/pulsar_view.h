@@ -21,13 +21,15 @@ struct PulsarView {
   // One bit for each slot that still has a message, in words of 64; none when all have.
   std::vector<std::int64_t> filled;
   bool is_batch = false;
+  bool is_chunk = false;
   std::uint32_t crc = 0;
   Slice payload;  // metadata size, metadata, messages
 };
 
-// In ascending order of their ordinals; empty when there is nothing to show. A batch that cannot be read,
-// which no client can have written, shows nothing either.
+// In ascending order of their ordinals; empty when there is nothing to show.
 std::vector<PulsarView> project_pulsar(const Entry& entry);
+// Returns whether the entry is a Kafka batch that shows nothing because it unpacks to more than 64 MiB.
+bool is_too_large_for_pulsar(const Entry& entry);
 
 // The place of the last message among those, found without converting them.
 struct PulsarPlace {

@@ -70,6 +70,7 @@ void KeyShared::remove(ConsumerKey key) {
   std::erase_if(points_, [key](const auto& point) { return point.second == key; });
   std::erase_if(ranges_, [key](const auto& range) { return range.second.second == key; });
   std::erase_if(held_, [key](const auto& held) { return held.second.key == key; });
+  cleared_.erase(key);
 }
 
 std::optional<ConsumerKey> KeyShared::owner(std::int32_t place) const {
@@ -98,7 +99,39 @@ void KeyShared::sent(std::int32_t place, ConsumerKey key) {
 void KeyShared::settled(std::int32_t place, ConsumerKey key) {
   const auto held = held_.find(place);
   if (held == held_.end() || held->second.key != key) return;
-  if (--held->second.messages == 0) held_.erase(held);
+  if (--held->second.messages > 0) return;
+  held_.erase(held);
+  if (owner(place) != key) ++cleared_[key];
+}
+
+std::vector<KeyShared::Range> KeyShared::ranges_of(ConsumerKey key) const {
+  std::vector<Range> own;
+  for (const auto& [first, rest] : ranges_) {
+    if (rest.second == key) own.emplace_back(first, rest.first);
+  }
+  if (points_.empty()) return own;
+  std::int32_t next = 1;
+  const auto cover = [&](std::int32_t last, ConsumerKey consumer) {
+    if (consumer == key && next <= last) {
+      if (own.empty() || own.back().second + 1 != next) own.emplace_back(next, last);
+      own.back().second = last;
+    }
+    next = last + 1;
+  };
+  for (const auto& [place, consumer] : points_) cover(place, consumer);
+  cover(kKeyPlaces - 1, points_.begin()->second);
+  return own;
+}
+
+KeyShared::Draining KeyShared::draining_at(ConsumerKey key) const {
+  Draining draining;
+  for (const auto& [place, holder] : held_) {
+    if (holder.key != key || owner(place) == key) continue;
+    ++draining.places;
+    draining.messages += holder.messages;
+  }
+  if (const auto found = cleared_.find(key); found != cleared_.end()) draining.cleared = found->second;
+  return draining;
 }
 
 }  // namespace wt::pulsar

@@ -44,6 +44,17 @@ class KeyShared {
   void sent(std::int32_t place, ConsumerKey key);
   void settled(std::int32_t place, ConsumerKey key);
 
+  // --- for statistics ---
+  // Returns the places whose turn it is for that consumer, in ascending order.
+  std::vector<Range> ranges_of(ConsumerKey key) const;
+  // A place is draining while a consumer holds messages of it although it has moved to another one.
+  struct Draining {
+    std::int64_t places = 0;
+    std::int64_t messages = 0;
+    std::int64_t cleared = 0;  // So many places have finished draining.
+  };
+  Draining draining_at(ConsumerKey key) const;
+
  private:
   struct Holder {
     ConsumerKey key = 0;
@@ -55,6 +66,7 @@ class KeyShared {
   std::map<std::int32_t, ConsumerKey> points_;                           // of those that share automatically
   std::map<std::int32_t, std::pair<std::int32_t, ConsumerKey>> ranges_;  // first → last, of the others
   std::map<std::int32_t, Holder> held_;
+  std::map<ConsumerKey, std::int64_t> cleared_;
 };
 
 }  // namespace wt::pulsar

@@ -30,6 +30,8 @@ class AckState {
 
   std::int64_t mark() const noexcept { return mark_; }
   bool is_acked(std::int64_t ordinal) const;
+  // These are the acknowledged ranges above the mark, from the first ordinal to behind the last.
+  const std::map<std::int64_t, std::int64_t>& ranges() const noexcept { return ranges_; }
   // Of an entry that is acknowledged in part: what is left. Null for all others.
   const AckSet* left_of(std::int64_t ordinal) const;
 

@@ -100,7 +100,7 @@ Task<std::int64_t> Connection::start_of(TopicPtr topic, std::shared_ptr<const Co
   if (command->start_message_rollback_duration_sec > 0) {
     const auto now_s = static_cast<std::uint64_t>(to_ms(process_.now()) / 1000);
     const std::uint64_t back_s = std::min(now_s, command->start_message_rollback_duration_sec);
-    start = co_await first_published(process_, topic->shared_partition(), (now_s - back_s) * 1000);
+    start = co_await first_appended(process_, topic->shared_partition(), (now_s - back_s) * 1000);
   } else if (!command->durable && command->start_message_id) {
     // Readers get the message that they name, too: only they know whether they want it.
     start = topic->ordinal_of(*command->start_message_id);
@@ -114,6 +114,7 @@ Task<std::optional<Refusal>> Connection::subscribe(TopicPtr topic,
                                                    std::uint64_t key) {
   co_await topic->check_ownership();
   std::optional<Refusal> early = topic->refuse_consumer(*command);
+  if (!early) early = topic->admit_consumer(*command, weak_from_this());
   const bool is_auto_consume = command->schema && command->schema->type == SchemaType::auto_consume;
   if (!early && command->schema && !is_auto_consume) early = co_await admit_consumer_schema(topic, command);
   if (early) co_return std::move(*early);

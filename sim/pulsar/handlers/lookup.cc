@@ -6,6 +6,26 @@
 #include "sim/pulsar/topics/permissions.h"
 
 namespace wt::pulsar {
+namespace {
+
+Task<void> create_and_respond(Topics& topics, std::shared_ptr<ClientLink> link, std::string name,
+                              std::int32_t partitions, std::uint64_t request_id) {
+  const std::optional<Refusal> refusal =
+      co_await topics.create(controller::kafka_topic_name(name), partitions);
+  CommandPartitionedTopicMetadataResponse response;
+  response.request_id = request_id;
+  if (refusal) {
+    response.response = MetadataOutcome::failed;
+    response.error = refusal->error;
+    response.message = refusal->message;
+  } else {
+    response.response = MetadataOutcome::success;
+    response.partitions = static_cast<std::uint32_t>(find_topic(topics.broker().image(), name).partitions);
+  }
+  send_command(*link, response);
+}
+
+}  // namespace
 
 bool Connection::on_partitioned_metadata(const Frame& frame) {
   const StatusOr<CommandPartitionedTopicMetadata> command =
@@ -19,8 +39,8 @@ bool Connection::on_partitioned_metadata(const Frame& frame) {
     response.message = why;
   };
   const TopicPlace place = find_topic(server_.broker().image(), command->topic);
-  const bool may_create =
-      command->metadata_auto_creation_enabled && server_.topics().options().auto_create_topics;
+  const AutoCreation creation = server_.topics().auto_creation(command->topic);
+  const bool may_create = command->metadata_auto_creation_enabled && creation.allowed;
   if (!may("produce", command->topic) && !may("consume", command->topic)) {
     refuse(ServerError::authorization, "Client is not authorized to Get Partition Metadata");
     answer(response);
@@ -42,6 +62,11 @@ bool Connection::on_partitioned_metadata(const Frame& frame) {
       if (!may_create) {
         refuse(ServerError::topic_not_found, "");
         break;
+      }
+      if (creation.partitions > 0 && place.standing == TopicStanding::absent) {
+        process_.spawn(create_and_respond(server_.topics(), shared_from_this(), command->topic,
+                                          creation.partitions, command->request_id));
+        return true;
       }
       [[fallthrough]];  // it will be made when somebody uses it
     default:
@@ -108,9 +133,14 @@ bool Connection::on_get_topics(const Frame& frame) {
   }
   CommandGetTopicsOfNamespaceResponse response;
   response.request_id = command->request_id;
-  response.filtered = command->topics_pattern && command->topics_pattern->size() <= kMaxPattern_bytes;
+  const BrokerSettings settings = server_.topics().settings();
   std::optional<TopicPattern> pattern;
-  if (response.filtered) pattern.emplace(*command->topics_pattern);
+  if (command->topics_pattern && settings.flag("enableBrokerSideSubscriptionPatternEvaluation") &&
+      std::ssize(*command->topics_pattern) <= settings.number("subscriptionPatternMaxLength")) {
+    pattern.emplace(*command->topics_pattern);
+    if (!pattern->is_valid()) pattern.reset();
+  }
+  response.filtered = pattern.has_value();
   if (command->mode != TopicsMode::non_persistent) {
     const controller::MetadataImage& image = server_.broker().image();
     response.topics = list_topics(image, command->namespace_name, pattern ? &*pattern : nullptr);
@@ -131,13 +161,23 @@ bool Connection::on_get_topics(const Frame& frame) {
 bool Connection::on_watch_topics(const Frame& frame) {
   const StatusOr<CommandWatchTopicList> command = protobuf::decode<CommandWatchTopicList>(frame.command);
   if (!command.ok()) return false;
+  const BrokerSettings settings = server_.topics().settings();
+  const std::int64_t longest_bytes = settings.number("subscriptionPatternMaxLength");
+  const auto refuse = [&](const std::string& why) {
+    answer_error(command->request_id,
+                 {ServerError::not_allowed, "Unable to create topic list watcher: " + why});
+  };
   if (!may_list(server_.broker(), role_, command->namespace_name)) {
     answer_error(command->request_id,
                  {ServerError::authorization, "Client is not authorized to watchTopicList"});
-  } else if (command->topics_pattern.size() > kMaxPattern_bytes) {
-    answer_error(command->request_id, {ServerError::not_allowed,
-                                       "Unable to create topic list watcher: Pattern longer than maximum: " +
-                                           std::to_string(kMaxPattern_bytes)});
+  } else if (!settings.flag("enableBrokerSideSubscriptionPatternEvaluation") ||
+             !settings.flag("enableBrokerTopicListWatcher")) {
+    refuse("Evaluating subscription patterns is disabled.");
+  } else if (std::ssize(command->topics_pattern) > longest_bytes) {
+    refuse("Pattern longer than maximum: " + std::to_string(longest_bytes));
+  } else if (!TopicPattern(command->topics_pattern).is_valid()) {
+    // The client then polls the list and matches the pattern itself.
+    refuse("The pattern is not in RE2's syntax.");
   } else {
     server_.watches().add(shared_from_this(), *command);
   }

@@ -79,6 +79,7 @@ Task<void> Connection::open_producer([[maybe_unused]] std::shared_ptr<Connection
   if (const TopicPtr* topic = std::get_if<TopicPtr>(&opened)) {
     const TopicPtr kept = *topic;
     std::optional<Refusal> refusal = co_await kept->refuse_producer(command);
+    if (!refusal) refusal = kept->refuse_host(weak_from_this());
     if (!refusal) refusal = judge_format(*kept);
     if (!refusal && (command->schema || enforces_schemas(*kept))) {
       const Schema* schema = command->schema ? &*command->schema : nullptr;
@@ -187,6 +188,14 @@ bool Connection::on_send(const Frame& frame) {
     answer_send_error(*command, ServerError::metadata, "Messages must be encrypted");
     return true;
   }
+  const auto published_ms = static_cast<std::int64_t>(std::min(metadata->publish_time, kLatestId));
+  if (limits.delays && limits.longest_delay_ms > 0 && metadata->deliver_at_time > published_ms &&
+      *metadata->deliver_at_time - published_ms > limits.longest_delay_ms) {
+    answer_send_error(
+        *command, ServerError::not_allowed,
+        "Exceeds max allowed delivery delay of " + std::to_string(limits.longest_delay_ms) + " milliseconds");
+    return true;
+  }
   Publish publish;
   publish.producer = publisher.producer;
   publish.sequence_id = command->sequence_id;
@@ -195,8 +204,19 @@ bool Connection::on_send(const Frame& frame) {
   publish.has_more = metadata->has_more_chunks();
   formats::EntryStamp stamp;
   stamp.append_time_ms = to_ms(process_.now());
-  publisher.topic->publish(std::move(publish),
-                           formats::make_pulsar_entry(*metadata, message->entry.compact(), checksum, stamp));
+  bool is_readable = true;
+  formats::Entry entry =
+      formats::make_pulsar_entry(*metadata, message->entry.compact(), checksum, stamp, &is_readable);
+  const bool is_chunk = metadata->num_chunks_from_msg.value_or(1) > 1;
+  if (is_chunk) ++publisher.producer->sent.chunks;
+  if (publisher.topic->is_kept() && (is_chunk ? metadata->chunk_id == 0 : !is_readable)) {
+    const broker::PartitionIdentity& identity = publisher.topic->shared_partition()->identity();
+    process_.trace(is_chunk ? "pulsar.entry.chunked"_label : "pulsar.entry.unconvertible"_label,
+                   identity.index, stream_.id(), hash_text(identity.topic));
+  }
+  publisher.topic->throttles().published(process_.now(), metadata->message_count(),
+                                         static_cast<std::int64_t>(message->entry.size()));
+  publisher.topic->publish(std::move(publish), std::move(entry));
   if (publisher.topic->is_full()) full_topic_ = publisher.topic;
   return true;
 }

@@ -80,7 +80,11 @@ std::optional<PolicyFault> fault_of_auto_creation(const json_text::Object& value
   const std::string about = "Invalid configuration for autoTopicCreationOverride. the detail is ";
   const auto type = value.find("topicType");
   const bool counted = value.contains("defaultNumPartitions");
-  if (type == value.end()) return std::nullopt;
+  const auto allowed = value.find("allowAutoTopicCreation");
+  if (allowed == value.end() || allowed->second != "true") return std::nullopt;
+  const std::string named = type == value.end() ? "null" : type->second;
+  if (named != "partitioned" && named != "non-partitioned")
+    return PolicyFault{412, about + "Unknown topic type [" + named + "]"};
   if (type->second == "partitioned" && !counted)
     return PolicyFault{412, about + "[defaultNumPartitions] cannot be null when the type is partitioned."};
   if (type->second == "partitioned" && number_in(value, "defaultNumPartitions") < 1)
@@ -96,6 +100,7 @@ std::optional<PolicyFault> fault_of_persistence(const json_text::Object& value) 
   const std::int64_t ensemble = number_in(value, "bookkeeperEnsemble");
   const std::int64_t write = number_in(value, "bookkeeperWriteQuorum");
   const std::int64_t ack = number_in(value, "bookkeeperAckQuorum");
+  if (ensemble < 1 || ensemble > 5) return PolicyFault{400, "Bookkeeper-Ensemble must be <= 5 and > 0."};
   if (ensemble >= write && write >= ack) return std::nullopt;
   return PolicyFault{400, "Bookkeeper Ensemble (" + std::to_string(ensemble) + ") >= WriteQuorum (" +
                               std::to_string(write) + ") >= AckQuorum (" + std::to_string(ack) + ")"};
@@ -106,6 +111,13 @@ std::optional<PolicyFault> fault_of_retention(const json_text::Object& value) {
     return PolicyFault{400, "Invalid retention policy: time limit must be >= -1"};
   if (number_in(value, "retentionSizeInMB") < -1)
     return PolicyFault{400, "Invalid retention policy: size limit must be >= -1"};
+  if ((number_in(value, "retentionTimeInMinutes") == 0) != (number_in(value, "retentionSizeInMB") == 0)) {
+    return PolicyFault{
+        400,
+        "Invalid retention policy: Setting a single time or size limit to 0 is invalid when one "
+        "of the limits has a non-zero value. Use the value of -1 instead of 0 to ignore a "
+        "specific limit. To disable retention both limits must be set to 0."};
+  }
   return std::nullopt;
 }
 
@@ -170,6 +182,15 @@ std::optional<PolicyFault> fault_of(const PolicyRow& row, std::string_view name,
   if (row.form == "number" && value.starts_with('-')) {
     if (!row.refusal.empty()) return PolicyFault{412, std::string(row.refusal)};
     return PolicyFault{412, std::string(name) + " must be 0 or more"};
+  }
+  if (row.name_space == "replication" && value == "[]")
+    return PolicyFault{412, "ClusterIds should not be null or empty"};
+  if (row.name_space == "subscriptionTypesEnabled") {
+    const std::vector<std::string> types = json_text::read_list(value).value_or(std::vector<std::string>());
+    for (const std::string& type : types) {
+      if (type != "Exclusive" && type != "Shared" && type != "Failover" && type != "Key_Shared")
+        return PolicyFault{400, "There is no subscription type '" + type + "'"};
+    }
   }
   if (!row.form.starts_with('{')) return std::nullopt;
   const json_text::Object members = json_text::read_object(value).value_or(json_text::Object());

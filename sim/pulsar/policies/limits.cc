@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <limits>
 
+#include "absl/strings/str_split.h"
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
+#include "sim/pulsar/policies/broker_settings.h"
 #include "sim/pulsar/policies/policies.h"
 
 namespace wt::pulsar {
@@ -12,13 +14,14 @@ namespace {
 
 class PolicyReader {
  public:
-  PolicyReader(const controller::MetadataImage& image, const controller::TopicState& topic)
-      : image_(image), topic_(topic) {
+  PolicyReader(const controller::MetadataImage& image, const controller::TopicState& topic,
+               const controller::ConfigMap& file)
+      : image_(image), topic_(topic), file_(file) {
     const auto name = controller::parse_topic_name(topic.name);
     if (name) name_space_ = controller::namespace_resource(name->tenant + "/" + name->name_space);
   }
 
-  std::string text(std::string_view name) const { return policy_of(image_, topic_, name); }
+  std::string text(std::string_view name) const { return policy_of(image_, topic_, name, file_); }
   bool flag(std::string_view name) const { return text(name) == "true"; }
   std::int64_t number(std::string_view name, std::int64_t otherwise = 0) const {
     return number_in(text(name), otherwise);
@@ -31,14 +34,18 @@ class PolicyReader {
     const std::string* value = controller::find_policy(image_, name_space_, name);
     return value == nullptr ? std::string() : *value;
   }
-  std::int64_t number_of_namespace(std::string_view name) const { return number_in(of_namespace(name), 0); }
 
-  BacklogQuota quota(const std::string& type, const std::string& member) const {
+  BacklogQuota quota(const std::string& type, const std::string& member, std::string_view setting) const {
     const std::string key = "backlogQuota/" + type;
     const std::string* own = controller::own_policy(topic_, key);
     const auto given = json_text::read_object(own != nullptr ? *own : of_namespace(key));
     BacklogQuota quota;
-    if (!given) return quota;
+    if (!given) {
+      const BrokerSettings settings(image_, file_);
+      quota.limit = settings.number(setting);
+      quota.action = settings.text("backlogQuotaDefaultRetentionPolicy");
+      return quota;
+    }
     if (const auto limit = given->find(member); limit != given->end())
       quota.limit = json_text::to_number(limit->second).value_or(0);
     if (const auto action = given->find("policy"); action != given->end()) quota.action = action->second;
@@ -54,6 +61,7 @@ class PolicyReader {
 
   const controller::MetadataImage& image_;
   const controller::TopicState& topic_;
+  const controller::ConfigMap& file_;
   std::string name_space_;
 };
 
@@ -62,10 +70,65 @@ bool is_off(const json_text::Object& members, std::string_view name) {
   return found != members.end() && found->second == "false";
 }
 
+std::int64_t member_of(const json_text::Object& members, std::string_view name) {
+  const auto found = members.find(name);
+  return found == members.end() ? 0 : json_text::to_number(found->second).value_or(0);
+}
+
+Rate dispatch_rate(const json_text::Object& members) {
+  return {member_of(members, "dispatchThrottlingRateInMsg"),
+          member_of(members, "dispatchThrottlingRateInByte"), member_of(members, "ratePeriodInSecond")};
+}
+
+TopicRates rates_of(const PolicyReader& policies, const controller::TopicState& topic) {
+  TopicRates rates;
+  const json_text::Object publish = policies.members("publishRate");
+  rates.publish.messages = member_of(publish, "publishThrottlingRateInMsg");
+  rates.publish.bytes = member_of(publish, "publishThrottlingRateInByte");
+  const json_text::Object subscribe = policies.members("subscribeRate");
+  rates.subscribe.messages = member_of(subscribe, "subscribeThrottlingRatePerConsumer");
+  rates.subscribe.period_s = member_of(subscribe, "ratePeriodInSecond");
+  rates.dispatch = dispatch_rate(policies.members("dispatchRate"));
+  rates.of_each_subscription = dispatch_rate(policies.members("subscriptionDispatchRate"));
+  const std::string prefix = std::string(controller::kPolicyProperty) + "dispatchRate/";
+  for (const auto& [key, value] : topic.properties) {
+    if (!key.starts_with(prefix)) continue;
+    rates.by_subscription[key.substr(prefix.size())] =
+        dispatch_rate(json_text::read_object(value).value_or(json_text::Object()));
+  }
+  return rates;
+}
+
+InactiveTopics inactive_topics_of(const PolicyReader& policies) {
+  json_text::Object members = policies.members("inactiveTopicPolicies");
+  InactiveTopics inactive;
+  inactive.deletes = members["deleteWhileInactive"] == "true";
+  inactive.with_subscriptions = members["inactiveTopicDeleteMode"] == "delete_when_subscriptions_caught_up";
+  inactive.after_s = member_of(members, "maxInactiveDurationSeconds");
+  inactive.retention_min = member_of(policies.members("retention"), "retentionTimeInMinutes");
+  return inactive;
+}
+
+void take_settings(const BrokerSettings& settings, TopicLimits& limits) {
+  limits.wants_encryption = limits.wants_encryption || settings.flag("encryptionRequireOnProducer");
+  limits.producers_per_host = settings.number("maxSameAddressProducersPerTopic");
+  limits.consumers_per_host = settings.number("maxSameAddressConsumersPerTopic");
+  limits.consumer_metadata_bytes = settings.number("maxConsumerMetadataSize");
+  limits.counts_redeliveries = settings.flag("subscriptionRedeliveryTrackerEnabled");
+  limits.takes_key_shared = settings.flag("subscriptionKeySharedEnable");
+  limits.checks_subscription_names = settings.flag("strictlyVerifySubscriptionName");
+  limits.checks_quotas = settings.flag("backlogQuotaCheckEnabled");
+  limits.rates.counts_entries = settings.flag("dispatchThrottlingOnBatchMessageEnabled");
+  const std::string* types = settings.given("subscriptionTypesEnabled");
+  if (types != nullptr && limits.subscription_types.empty())
+    limits.subscription_types = absl::StrSplit(*types, absl::ByAnyChar(", "), absl::SkipEmpty());
+}
+
 }  // namespace
 
-TopicLimits limits_of(const controller::MetadataImage& image, const controller::TopicState& topic) {
-  const PolicyReader policies(image, topic);
+TopicLimits limits_of(const controller::MetadataImage& image, const controller::TopicState& topic,
+                      const controller::ConfigMap& file) {
+  const PolicyReader policies(image, topic, file);
   TopicLimits limits;
   limits.deduplicates = policies.flag("deduplicationEnabled");
   limits.delays = !is_off(policies.members("delayedDelivery"), "active");
@@ -83,9 +146,14 @@ TopicLimits limits_of(const controller::MetadataImage& image, const controller::
       policies.number("maxUnackedMessagesOnSubscription", limits.unacked_per_subscription);
   limits.message_bytes = policies.number("maxMessageSize");
   limits.time_to_live_s = policies.number("messageTTL");
-  limits.idle_subscription_min = policies.number_of_namespace("subscriptionExpirationTime");
-  limits.size = policies.quota("destination_storage", "limitSize");
-  limits.age = policies.quota("message_age", "limitTime");
+  limits.idle_subscription_min = policies.number("subscriptionExpirationTime");
+  limits.size = policies.quota("destination_storage", "limitSize", "backlogQuotaDefaultLimitBytes");
+  limits.age = policies.quota("message_age", "limitTime", "backlogQuotaDefaultLimitSecond");
+  limits.age.limit = std::min<std::int64_t>(limits.age.limit, std::numeric_limits<std::int32_t>::max());
+  limits.longest_delay_ms = member_of(policies.members("delayedDelivery"), "maxDeliveryDelayInMillis");
+  limits.inactive = inactive_topics_of(policies);
+  limits.rates = rates_of(policies, topic);
+  take_settings(BrokerSettings(image, file), limits);
   return limits;
 }
 

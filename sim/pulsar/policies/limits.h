@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/controller/image.h"
+#include "sim/pulsar/policies/throttles.h"
 
 namespace wt::pulsar {
 
@@ -15,6 +16,22 @@ struct BacklogQuota {
 
   bool is_set() const { return limit > 0; }
   bool evicts() const { return action == "consumer_backlog_eviction"; }
+};
+
+// When a topic that nobody uses is deleted.
+struct InactiveTopics {
+  bool deletes = false;
+  bool with_subscriptions = false;  // Subscriptions without a backlog do not keep the topic.
+  std::int64_t after_s = 0;
+  std::int64_t retention_min = 0;  // The retention policy delays the deletion; -1 prevents it.
+};
+
+// The periodic checks of a topic that are due.
+struct DueChecks {
+  bool expiry = false;
+  bool quotas = false;
+  bool idle_subscriptions = false;
+  bool inactive_topics = false;
 };
 
 // A count of 0 is no limit.
@@ -31,18 +48,31 @@ struct TopicLimits {
   std::int64_t unacked_per_consumer = 50'000;
   std::int64_t unacked_per_subscription = 200'000;
   std::int64_t message_bytes = 0;
+  std::int64_t producers_per_host = 0;
+  std::int64_t consumers_per_host = 0;
+  std::int64_t consumer_metadata_bytes = 0;
+  std::int64_t longest_delay_ms = 0;
+  bool counts_redeliveries = true;
+  bool takes_key_shared = true;
+  bool checks_subscription_names = false;
+  bool checks_quotas = true;
+  TopicRates rates;
 
   std::int64_t time_to_live_s = 0;
   std::int64_t idle_subscription_min = 0;
   BacklogQuota size;
   BacklogQuota age;
+  InactiveTopics inactive;
 
   // Whether something has to be done when time passes, also without clients.
   bool need_care() const {
-    return time_to_live_s > 0 || idle_subscription_min > 0 || size.is_set() || age.is_set();
+    return time_to_live_s > 0 || idle_subscription_min > 0 || size.is_set() || age.is_set() ||
+           inactive.deletes;
   }
 };
 
-TopicLimits limits_of(const controller::MetadataImage& image, const controller::TopicState& topic);
+// `file` holds the settings with which the brokers were started.
+TopicLimits limits_of(const controller::MetadataImage& image, const controller::TopicState& topic,
+                      const controller::ConfigMap& file = {});
 
 }  // namespace wt::pulsar

@@ -51,7 +51,13 @@ inline constexpr std::string_view kSubscriptionRolePolicy = "subscription role/"
 // What holds for a topic, by the name that topics know it by: the topic's own, else its namespace's, else
 // what brokers do without. Empty when nothing does.
 std::string policy_of(const controller::MetadataImage& image, const controller::TopicState& topic,
-                      std::string_view name);
+                      std::string_view name, const controller::ConfigMap& file = {});
+// Returns a sentence when the policy is stored without effect, or when `json` names a choice that does not
+// exist. `value` is `json` in its fixed form.
+std::optional<std::string> policy_warning(const PolicyRow& row, std::string_view json,
+                                          const std::string& value);
+bool has_effect(const PolicyRow& row);
+std::span<const PolicyRow> policy_rows();
 
 // All members of a namespace's description that are policies.
 void describe_policies(const controller::ConfigMap& policies, JsonWriter& out);

@@ -1,6 +1,9 @@
 // The list of policies.
+#include <algorithm>
+
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
+#include "sim/pulsar/policies/broker_settings.h"
 #include "sim/pulsar/policies/policies.h"
 
 namespace wt::pulsar {
@@ -41,15 +44,15 @@ constexpr PolicyRow kRows[] = {
     {"replicatorDispatchRate", "replicatorDispatchRate", "@replicatorDispatchRate", kDispatchRate, "",
      kNoDispatchRate},
     {"subscribeRate", "subscribeRate", "@clusterSubscribeRate",
-     "{subscribeThrottlingRatePerConsumer:integer,ratePeriodInSecond:integer}", "",
+     "{subscribeThrottlingRatePerConsumer:integer=-1,ratePeriodInSecond:integer=30}", "",
      R"({"subscribeThrottlingRatePerConsumer":0,"ratePeriodInSecond":30})"},
     {"publishRate", "publishRate", "@publishMaxMessageRate",
-     "{publishThrottlingRateInMsg:integer,publishThrottlingRateInByte:integer}", "", "", "", true},
+     "{publishThrottlingRateInMsg:integer=-1,publishThrottlingRateInByte:integer=-1}", "", "", "", true},
     {"", "", "latency_stats_sample_rate", "map", "{}"},
     {"messageTTL", "messageTTL", "?message_ttl_in_seconds", "number", "", "0",
      "Invalid value for message TTL, message TTL must >= 0"},
-    {"subscriptionExpirationTime", "", "?subscription_expiration_time_minutes", "number", "", "",
-     "Invalid value for subscription expiration time"},
+    {"subscriptionExpirationTime", "subscriptionExpirationTime", "?subscription_expiration_time_minutes",
+     "number", "", "0", "Invalid value for subscription expiration time"},
     {"retention", "retention", "?retention_policies",
      "{retentionTimeInMinutes:integer,retentionSizeInMB:integer}", "",
      R"({"retentionTimeInMinutes":0,"retentionSizeInMB":0})"},
@@ -108,27 +111,95 @@ constexpr PolicyRow kRows[] = {
     {"entryFilters", "entryFilters", "", "{entryFilterNames:text}", "", R"({"entryFilterNames":""})"},
 };
 
-// What administrators may say to all brokers, by the names of the topics' policies.
-constexpr std::pair<std::string_view, std::string_view> kBrokerSettings[] = {
-    {"deduplicationEnabled", "brokerDeduplicationEnabled"},
-    {"messageTTL", "ttlDurationDefaultInSeconds"},
-    {"maxProducers", "maxProducersPerTopic"},
-    {"maxConsumers", "maxConsumersPerTopic"},
-    {"maxConsumersPerSubscription", "maxConsumersPerSubscription"},
-    {"maxUnackedMessagesOnConsumer", "maxUnackedMessagesPerConsumer"},
+// The brokers' default of a topic's policy: JSON text in which <name> stands for the value of a setting.
+constexpr std::pair<std::string_view, std::string_view> kBrokerDefaults[] = {
+    {"deduplicationEnabled", "<brokerDeduplicationEnabled>"},
+    {"messageTTL", "<ttlDurationDefaultInSeconds>"},
+    {"subscriptionExpirationTime", "<subscriptionExpirationTimeMinutes>"},
+    {"maxProducers", "<maxProducersPerTopic>"},
+    {"maxConsumers", "<maxConsumersPerTopic>"},
+    {"maxConsumersPerSubscription", "<maxConsumersPerSubscription>"},
+    {"maxSubscriptionsPerTopic", "<maxSubscriptionsPerTopic>"},
+    {"maxUnackedMessagesOnConsumer", "<maxUnackedMessagesPerConsumer>"},
+    {"maxUnackedMessagesOnSubscription", "<maxUnackedMessagesPerSubscription>"},
+    {"autoSubscriptionCreation", R"({"allowAutoSubscriptionCreation":<allowAutoSubscriptionCreation>})"},
+    {"delayedDelivery", R"({"tickTime":1000,"active":<delayedDeliveryEnabled>,)"
+                        R"("maxDeliveryDelayInMillis":<delayedDeliveryMaxDelayInMillis>})"},
+    {"dispatchRate", R"({"dispatchThrottlingRateInMsg":<dispatchThrottlingRatePerTopicInMsg>,)"
+                     R"("dispatchThrottlingRateInByte":<dispatchThrottlingRatePerTopicInByte>,)"
+                     R"("relativeToPublishRate":false,"ratePeriodInSecond":1})"},
+    {"subscriptionDispatchRate",
+     R"({"dispatchThrottlingRateInMsg":<dispatchThrottlingRatePerSubscriptionInMsg>,)"
+     R"("dispatchThrottlingRateInByte":<dispatchThrottlingRatePerSubscriptionInByte>,)"
+     R"("relativeToPublishRate":false,"ratePeriodInSecond":1})"},
+    {"publishRate", R"({"publishThrottlingRateInMsg":<maxPublishRatePerTopicInMessages>,)"
+                    R"("publishThrottlingRateInByte":<maxPublishRatePerTopicInBytes>})"},
+    {"subscribeRate", R"({"subscribeThrottlingRatePerConsumer":<subscribeThrottlingRatePerConsumer>,)"
+                      R"("ratePeriodInSecond":<subscribeRatePeriodPerConsumerInSecond>})"},
+    {"inactiveTopicPolicies",
+     R"({"inactiveTopicDeleteMode":"<brokerDeleteInactiveTopicsMode>",)"
+     R"("maxInactiveDurationSeconds":<brokerDeleteInactiveTopicsMaxInactiveDurationSeconds>,)"
+     R"("deleteWhileInactive":<brokerDeleteInactiveTopicsEnabled>})"},
 };
-const std::string* broker_setting(const controller::MetadataImage& image, std::string_view policy) {
-  for (const auto& [name, setting] : kBrokerSettings) {
-    if (name == policy) return controller::find_policy(image, controller::kBrokersResource, setting);
+
+// Returns nothing unless one of the settings was given.
+std::optional<std::string> broker_default(const BrokerSettings& settings, std::string_view policy) {
+  const auto* row =
+      std::ranges::find(kBrokerDefaults, policy, &std::pair<std::string_view, std::string_view>::first);
+  if (row == std::end(kBrokerDefaults)) return std::nullopt;
+  std::string json;
+  bool is_given = false;
+  std::string_view rest = row->second;
+  for (std::size_t open = rest.find('<'); open != std::string_view::npos; open = rest.find('<')) {
+    const std::size_t close = rest.find('>');
+    const std::string_view name = rest.substr(open + 1, close - open - 1);
+    is_given = is_given || settings.given(name) != nullptr;
+    std::string_view value = settings.text(name);
+    if (find_setting(name)->type == "flag") value = settings.flag(name) ? "true" : "false";
+    // Only the longest inactivity has no default of its own.
+    if (value.empty()) value = settings.text("brokerDeleteInactiveTopicsFrequencySeconds");
+    json.append(rest.substr(0, open)).append(value);
+    rest.remove_prefix(close + 1);
   }
-  return nullptr;
+  if (!is_given) return std::nullopt;
+  return json.append(rest);
 }
+
+// These concern other clusters, bookies, tiered storage and plug-ins.
+constexpr std::string_view kWithoutEffect[] = {"replication",          "replicatorDispatchRate",
+                                               "persistence",          "deduplicationSnapshotInterval",
+                                               "offloadThreshold",     "offloadThresholdInSeconds",
+                                               "offloadDeletionLagMs", "offloadPolicies",
+                                               "antiAffinity",         "resourcegroup",
+                                               "entryFilters"};
 
 std::string_view plain(std::string_view field) {
   return field.starts_with('?') || field.starts_with('@') ? field.substr(1) : field;
 }
 
 }  // namespace
+
+std::span<const PolicyRow> policy_rows() {
+  return kRows;
+}
+
+bool has_effect(const PolicyRow& row) {
+  return std::ranges::find(kWithoutEffect, row.name_space) == std::end(kWithoutEffect);
+}
+
+std::optional<std::string> policy_warning(const PolicyRow& row, std::string_view json,
+                                          const std::string& value) {
+  const std::string about = "The Pulsar policy '" + std::string(row.name_space) + "' ";
+  if (!has_effect(row) && value != row.unset) return about + "has no effect.";
+  if (row.form.find('|') != std::string_view::npos &&
+      json_text::read_value(json) != json_text::read_value(value)) {
+    return about + "has no value " + std::string(json) + ", so it becomes " + value + ". Its values are " +
+           std::string(row.form) + ".";
+  }
+  if (value.find(R"("relativeToPublishRate":true)") != std::string::npos)
+    return about + "is applied as an absolute rate: 'relativeToPublishRate' has no effect.";
+  return std::nullopt;
+}
 
 const PolicyRow* find_namespace_policy(std::string_view name) {
   for (const PolicyRow& row : kRows) {
@@ -145,7 +216,7 @@ const PolicyRow* find_topic_policy(std::string_view name) {
 }
 
 std::string policy_of(const controller::MetadataImage& image, const controller::TopicState& topic,
-                      std::string_view name) {
+                      std::string_view name, const controller::ConfigMap& file) {
   if (const std::string* own = controller::own_policy(topic, name)) return *own;
   const PolicyRow* row = find_topic_policy(name);
   if (row == nullptr) return {};
@@ -155,7 +226,7 @@ std::string policy_of(const controller::MetadataImage& image, const controller::
     if (const std::string* general = controller::find_policy(image, resource, row->name_space))
       return *general;
   }
-  if (const std::string* of_brokers = broker_setting(image, name)) return *of_brokers;
+  if (auto of_brokers = broker_default(BrokerSettings(image, file), name)) return std::move(*of_brokers);
   return std::string(row->applied);
 }
 

@@ -27,6 +27,8 @@ struct LastTimes {
   TimeNs flow_ns = 0;  // more was asked for
   TimeNs sent_ns = 0;
   TimeNs acked_ns = 0;
+  TimeNs advanced_ns = 0;  // The mark of the subscription has moved.
+  TimeNs expired_ns = 0;
 };
 
 struct Consumer {
@@ -51,6 +53,10 @@ struct Consumer {
   TimeNs since_ns = 0;
   std::vector<KeyValue> metadata;
   Traffic received;
+  std::int64_t entries = 0;
+  std::int64_t chunks = 0;
+  std::int64_t acks = 0;
+  std::int64_t redelivered = 0;
   LastTimes last;
 };
 

@@ -51,7 +51,7 @@ std::int32_t place_of_chunk(const formats::PulsarView& view) {
 bool Subscription::has_room(ConsumerKey key) const {
   const Consumer* consumer = find(key);
   if (consumer == nullptr || consumer->permits <= 0) return false;
-  if (is_blocked(*consumer)) return false;
+  if (is_blocked(*consumer) || !throttle_.admits()) return false;
   const std::shared_ptr<ClientLink> link = consumer->link.lock();
   return link != nullptr && !link->congested();
 }
@@ -159,6 +159,9 @@ void Subscription::send(Consumer& consumer, const Delivery& delivery) {
     cursor_->acks().ack_part(view.ordinal, view.message_count, *left);
   const std::int32_t messages = command.ack_set.empty() ? view.message_count : count_unacked(command.ack_set);
   consumer.permits -= messages;
+  throttle_.sent(messages, static_cast<std::int64_t>(view.payload.size()));
+  ++consumer.entries;
+  if (view.is_chunk) ++consumer.chunks;
   consumer.received.count(messages, view.payload.size());
   sent_.count(messages, view.payload.size());
   consumer.last.sent_ns = last_.sent_ns = process_.now();

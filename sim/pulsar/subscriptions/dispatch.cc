@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/formats/pulsar_entry.h"
+#include "sim/kernel/kernel.h"
 #include "sim/pulsar/subscriptions/subscription.h"
 #include "sim/pulsar/subscriptions/views.h"
 
@@ -220,6 +221,11 @@ void Subscription::send_returned() {
 bool Subscription::send_entry(const formats::Entry& entry) {
   const std::shared_ptr<const EntryViews> shown = views_->of(entry);
   reading_ = nullptr;
+  if (shown->views.empty() && formats::is_too_large_for_pulsar(entry)) {
+    warn(process_.kernel(), "pulsar.conversion." + partition_->identity().topic,
+         "Pulsar consumers skip the Kafka batch at offset " + std::to_string(entry.header.base_offset) +
+             " of " + partition_->identity().name() + ", because it unpacks to more than 64 MiB.");
+  }
   auto view = std::partition_point(shown->views.begin(), shown->views.end(),
                                    [this](const auto& one) { return one.ordinal < next_; });
   for (; view != shown->views.end(); ++view) {

@@ -65,6 +65,7 @@ void Subscription::set_limits(const SubscriptionLimits& limits) {
       consumer->is_draining = consumer->held_messages >= limits.held_per_consumer;
   }
   limits_ = limits;
+  throttle_.set(limits.dispatch, name_);
   wake();
 }
 
@@ -233,11 +234,13 @@ void Subscription::ack_one(const MessageId& id) {
   const auto ordinal = static_cast<std::int64_t>(id.entry_id);
   AckState& acks = cursor_->acks();
   if (id.ack_set.size() > kLongestAckSet) return;
+  const std::int64_t mark = acks.mark();
   if (id.ack_set.empty()) {
     acks.ack(ordinal);
   } else {
     acks.ack_part(ordinal, id.batch_size.value_or(std::numeric_limits<std::int32_t>::max()), id.ack_set);
   }
+  if (acks.mark() != mark) last_.advanced_ns = process_.now();
   if (acks.is_acked(ordinal)) {
     let_go(ordinal);
   } else if (Consumer* holder = holder_of(ordinal)) {
@@ -247,12 +250,13 @@ void Subscription::ack_one(const MessageId& id) {
 
 void Subscription::ack_up_to(const MessageId& id) {
   const auto ordinal = static_cast<std::int64_t>(id.entry_id);
-  cursor_->acks().ack_before(ordinal);
+  if (cursor_->acks().ack_before(ordinal)) last_.advanced_ns = process_.now();
   ack_one(id);
 }
 
 void Subscription::ack(Consumer& consumer, const CommandAck& command) {
   consumer.last.acked_ns = last_.acked_ns = process_.now();
+  consumer.acks += static_cast<std::int64_t>(command.message_id.size());
   const std::int64_t end = partition_->ordinals().end;
   for (const MessageId& id : command.message_id) {
     // Of another incarnation of the topic, or of no message yet: nothing that could be acknowledged.
@@ -269,11 +273,20 @@ void Subscription::ack(Consumer& consumer, const CommandAck& command) {
   wake();
 }
 
+bool Subscription::expire(std::int64_t ordinal) {
+  const std::int64_t before = backlog();
+  if (!pass(ordinal)) return false;
+  expired_ += before - backlog();
+  last_.expired_ns = process_.now();
+  return true;
+}
+
 bool Subscription::pass(std::int64_t ordinal) {
   shown_ = -1;
   if (!cursor_->acks().ack_before(ordinal)) return false;
   const std::int64_t mark = cursor_->acks().mark();
   next_ = std::max(next_, mark);
+  last_.advanced_ns = process_.now();
   delayed_.erase_before(mark);
   for (const auto& consumer : consumers_) {
     while (!consumer->held.empty() && consumer->held.begin()->first < mark)
@@ -301,7 +314,8 @@ void Subscription::tell_end() {
 void Subscription::take_back(Consumer& consumer, std::int64_t ordinal, std::uint32_t redeliveries) {
   if (!consumer.held.contains(ordinal)) return;
   Delivery& back = returned_[ordinal] = release(consumer, ordinal);
-  back.redeliveries += redeliveries;
+  if (limits_.counts_redeliveries) back.redeliveries += redeliveries;
+  if (redeliveries > 0) consumer.redelivered += back.view.message_count;
   // A consumer that asks for a redelivery must be able to receive it.
   consumer.is_draining = false;
 }

@@ -17,6 +17,7 @@
 #include "sim/broker/partition.h"
 #include "sim/pulsar/choosers/choice.h"
 #include "sim/pulsar/cursors/cursor.h"
+#include "sim/pulsar/policies/throttles.h"
 #include "sim/pulsar/subscriptions/consumer.h"
 #include "sim/pulsar/subscriptions/delayed_messages.h"
 #include "sim/pulsar/subscriptions/views.h"
@@ -37,6 +38,8 @@ struct SubscriptionLimits {
   std::int64_t held = 200'000;           // by all of them
   bool delays = true;                    // messages that are to come later wait for their time
   std::size_t waiting_messages = 2'000;  // of blocked keys, while others go on
+  bool counts_redeliveries = true;
+  DispatchLimits dispatch;
 };
 
 class Subscription : public std::enable_shared_from_this<Subscription> {
@@ -93,6 +96,10 @@ class Subscription : public std::enable_shared_from_this<Subscription> {
 
   // Everything before the ordinal counts as acknowledged, whoever may hold it. False when it did already.
   bool pass(std::int64_t ordinal);
+  // The same for messages that are too old, which the statistics count.
+  bool expire(std::int64_t ordinal);
+  std::int64_t expired() const noexcept { return expired_; }
+  const Choice& choice() const noexcept { return choice_; }
 
   // Something changed: the log has grown, a client has room.
   void wake();
@@ -191,6 +198,8 @@ class Subscription : public std::enable_shared_from_this<Subscription> {
   bool woken_ = false;
   bool closed_ = false;
   Traffic sent_;
+  std::int64_t expired_ = 0;
+  mutable DispatchThrottle throttle_{process_, [this] { wake(); }};  // Asking it may set its timer.
   LastTimes last_;
 };
 

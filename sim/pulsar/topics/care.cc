@@ -1,4 +1,5 @@
 // What a topic's policies do when time passes: messages grow old, backlogs too large, subscriptions unused.
+#include "sim/pulsar/topics/names.h"
 #include "sim/pulsar/topics/positions.h"
 #include "sim/pulsar/topics/topic.h"
 
@@ -12,7 +13,14 @@ constexpr std::int64_t kKeptPercent = 90;
 constexpr std::int64_t kMostPrecision_s = 3600;
 
 std::uint64_t time_before(TimeNs now_ns, std::int64_t age_s) {
-  return static_cast<std::uint64_t>(std::max<std::int64_t>(to_ms(now_ns) / 1000 - age_s, 0)) * 1000;
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(to_ms(now_ns) - age_s * 1000, 0));
+}
+
+// "/127.0.0.1" of "/127.0.0.1:4711".
+std::string host_of(const std::weak_ptr<ClientLink>& link) {
+  const std::shared_ptr<ClientLink> client = link.lock();
+  const std::string address = client == nullptr ? std::string() : client->address();
+  return address.substr(0, address.rfind(':'));
 }
 
 }  // namespace
@@ -35,7 +43,7 @@ Task<bool> Topic::exceeds_size() {
 Task<bool> Topic::exceeds_age() {
   if (!limits_.age.is_set() || !has_backlog()) co_return false;
   const std::uint64_t limit_ms = time_before(process_.now(), limits_.age.limit);
-  const std::int64_t first_young = co_await first_published(process_, partition_, limit_ms);
+  const std::int64_t first_young = co_await first_appended(process_, partition_, limit_ms);
   co_return first_unacked() < first_young;
 }
 
@@ -73,16 +81,60 @@ Task<std::optional<Refusal>> Topic::refuse_producer(std::shared_ptr<const Comman
   co_return std::nullopt;
 }
 
-Task<void> Topic::care([[maybe_unused]] std::shared_ptr<Topic> self) {
-  const std::int32_t epoch = open_epoch_;
-  if (limits_.time_to_live_s > 0 && has_backlog()) {
-    const std::uint64_t limit_ms = time_before(process_.now(), limits_.time_to_live_s);
-    const std::int64_t first_young = co_await first_published(process_, partition_, limit_ms);
-    if (open_epoch_ != epoch) co_return;
-    for (const auto& [name, subscription] : subscriptions_) subscription->pass(first_young);
+std::optional<Refusal> Topic::admit_consumer(const CommandSubscribe& command,
+                                             const std::weak_ptr<ClientLink>& link) {
+  std::int64_t metadata_bytes = 0;
+  for (const KeyValue& item : command.metadata)
+    metadata_bytes += static_cast<std::int64_t>(item.key.size() + item.value.size());
+  if (limits_.consumer_metadata_bytes > 0 && metadata_bytes > limits_.consumer_metadata_bytes) {
+    return Refusal{ServerError::metadata, "metadata has a max size of " +
+                                              std::to_string(limits_.consumer_metadata_bytes) + " bytes"};
   }
-  co_await keep_quotas();
-  if (open_epoch_ == epoch && limits_.idle_subscription_min > 0) co_await drop_idle_subscriptions();
+  if (command.sub_type == SubscriptionType::key_shared && !limits_.takes_key_shared)
+    return Refusal{ServerError::not_allowed, "Key_Shared subscription is disabled by broker."};
+  if (limits_.checks_subscription_names && find(command.subscription) == nullptr &&
+      !is_valid_name(command.subscription)) {
+    return Refusal{
+        ServerError::not_allowed,
+        "Please let the subscription only contains '/w(a-zA-Z_0-9)' or '_', the current value is " +
+            command.subscription};
+  }
+  const std::string host = host_of(link);
+  const std::string consumer =
+      host + "/" + command.consumer_name.value_or("") + "/" + std::to_string(command.consumer_id);
+  if (!throttles_.admit_subscriber(process_.now(), consumer))
+    return Refusal{ServerError::not_allowed, "Subscribe limited by subscribe rate limit per consumer."};
+  if (limits_.consumers_per_host <= 0) return std::nullopt;
+  std::int64_t same_host = 0;
+  for (const auto& [name, subscription] : subscriptions_) {
+    same_host += std::ranges::count_if(subscription->consumers(),
+                                       [&host](const auto& other) { return host_of(other->link) == host; });
+  }
+  if (same_host < limits_.consumers_per_host) return std::nullopt;
+  return Refusal{ServerError::consumer_busy, "Topic reached max same address consumers limit"};
+}
+
+std::optional<Refusal> Topic::refuse_host(const std::weak_ptr<ClientLink>& link) const {
+  if (limits_.producers_per_host <= 0) return std::nullopt;
+  const std::string host = host_of(link);
+  const std::int64_t same_host = std::ranges::count_if(
+      producers_, [&host](const auto& other) { return host_of(other.second->link) == host; });
+  if (same_host < limits_.producers_per_host) return std::nullopt;
+  return Refusal{ServerError::producer_busy,
+                 "Topic '" + name_ + "' reached max same address producers limit"};
+}
+
+Task<void> Topic::care([[maybe_unused]] std::shared_ptr<Topic> self, const DueChecks& due) {
+  const std::int32_t epoch = open_epoch_;
+  if (due.expiry && limits_.time_to_live_s > 0 && has_backlog()) {
+    const std::uint64_t limit_ms = time_before(process_.now(), limits_.time_to_live_s);
+    const std::int64_t first_young = co_await first_appended(process_, partition_, limit_ms);
+    if (open_epoch_ != epoch) co_return;
+    for (const auto& [name, subscription] : subscriptions_) subscription->expire(first_young);
+  }
+  if (due.quotas && limits_.checks_quotas) co_await keep_quotas();
+  if (due.idle_subscriptions && open_epoch_ == epoch && limits_.idle_subscription_min > 0)
+    co_await drop_idle_subscriptions();
 }
 
 Task<void> Topic::keep_quotas() {
@@ -99,10 +151,12 @@ Task<void> Topic::keep_quotas() {
   }
   std::int64_t first_kept = 0;
   if (too_large)
-    first_kept = co_await first_within(process_, partition_, limits_.size.limit / 100 * kKeptPercent);
+    first_kept = co_await first_within(
+        process_, partition_,
+        limits_.size.limit / 100 * kKeptPercent + limits_.size.limit % 100 * kKeptPercent / 100);
   if (too_old) {
     const std::uint64_t limit_ms = time_before(process_.now(), limits_.age.limit);
-    const std::int64_t first_young = co_await first_published(process_, partition_, limit_ms);
+    const std::int64_t first_young = co_await first_appended(process_, partition_, limit_ms);
     first_kept = std::max(first_kept, first_young);
   }
   if (open_epoch_ != epoch) co_return;

@@ -34,6 +34,11 @@ bool may_subscribe(broker::Broker& broker, std::string_view role, std::string_vi
   if (!broker.access().allows(broker.image(), persistent_name(topic), role, "consume")) return false;
   const auto name = controller::parse_topic_name(persistent_name(topic));
   if (!name || broker.access().administrates(broker.image(), name->tenant, role)) return true;
+  const std::string* mode = controller::find_policy(
+      broker.image(), controller::namespace_resource(name->tenant + "/" + name->name_space),
+      "subscriptionAuthMode");
+  if (mode != nullptr && *mode == R"("Prefix")" && !subscription.empty() && !subscription.starts_with(role))
+    return false;
   const std::vector<std::string> roles =
       granted(broker, name->tenant + "/" + name->name_space, kSubscriptionRolePolicy, subscription);
   return roles.empty() || std::find(roles.begin(), roles.end(), role) != roles.end();

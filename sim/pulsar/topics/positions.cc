@@ -38,6 +38,26 @@ std::uint64_t publish_time_of(const formats::Entry& entry) {
   return static_cast<std::uint64_t>(entry.header.append_time_ms);
 }
 
+std::uint64_t append_time_of(const formats::Entry& entry) {
+  return static_cast<std::uint64_t>(entry.header.append_time_ms);
+}
+
+Task<std::int64_t> first_at(Process& process, std::shared_ptr<broker::Partition> partition,
+                            std::uint64_t time_ms, std::uint64_t (*time_of)(const formats::Entry&)) {
+  std::int64_t first = partition->ordinals().start;
+  std::int64_t end = partition->ordinals().end;
+  while (first < end) {
+    const std::int64_t middle = first + (end - first) / 2;
+    const std::optional<formats::Entry> entry = co_await read_one(process, partition, middle, Among::all);
+    if (!entry || time_of(*entry) >= time_ms) {
+      end = entry ? std::min(middle, entry->header.base_ordinal) : middle;
+    } else {
+      first = entry->header.next_ordinal();
+    }
+  }
+  co_return first;
+}
+
 }  // namespace
 
 // Behind the last message there may be many entries without one, and stretches that compaction has emptied,
@@ -80,18 +100,28 @@ Task<std::optional<formats::PulsarView>> view_at(Process& process,
 
 Task<std::int64_t> first_published(Process& process, std::shared_ptr<broker::Partition> partition,
                                    std::uint64_t publish_time_ms) {
-  std::int64_t first = partition->ordinals().start;
-  std::int64_t end = partition->ordinals().end;
-  while (first < end) {
-    const std::int64_t middle = first + (end - first) / 2;
-    const std::optional<formats::Entry> entry = co_await read_one(process, partition, middle, Among::all);
-    if (!entry || publish_time_of(*entry) >= publish_time_ms) {
-      end = entry ? std::min(middle, entry->header.base_ordinal) : middle;
-    } else {
-      first = entry->header.next_ordinal();
-    }
-  }
-  co_return first;
+  return first_at(process, std::move(partition), publish_time_ms, &publish_time_of);
+}
+
+Task<std::int64_t> first_appended(Process& process, std::shared_ptr<broker::Partition> partition,
+                                  std::uint64_t append_time_ms) {
+  return first_at(process, std::move(partition), append_time_ms, &append_time_of);
+}
+
+Task<std::optional<EntryTimes>> times_at(Process& process, std::shared_ptr<broker::Partition> partition,
+                                         std::int64_t ordinal) {
+  if (ordinal >= partition->ordinals().end) co_return std::nullopt;
+  const std::optional<formats::Entry> entry = co_await read_one(process, partition, ordinal, Among::all);
+  if (!entry) co_return std::nullopt;
+  co_return EntryTimes{static_cast<std::int64_t>(publish_time_of(*entry)), entry->header.append_time_ms};
+}
+
+Task<std::int64_t> offset_at(Process& process, std::shared_ptr<broker::Partition> partition,
+                             std::int64_t ordinal) {
+  if (ordinal >= partition->ordinals().end) co_return partition->high_watermark();
+  const std::optional<formats::Entry> entry = co_await read_one(process, partition, ordinal, Among::all);
+  if (!entry) co_return partition->log_start_offset();
+  co_return entry->header.base_offset;
 }
 
 Task<std::int64_t> bytes_behind(Process& process, std::shared_ptr<broker::Partition> partition,
@@ -99,7 +129,11 @@ Task<std::int64_t> bytes_behind(Process& process, std::shared_ptr<broker::Partit
   if (ordinal >= partition->ordinals().end) co_return 0;
   const std::optional<formats::Entry> entry = co_await read_one(process, partition, ordinal, Among::all);
   if (!entry) co_return 0;
-  co_return partition->readable_bytes(entry->header.base_offset, partition->log_end_offset());
+  const formats::EntryHeader& header = entry->header;
+  const std::int64_t passed = std::max<std::int64_t>(ordinal - header.base_ordinal, 0);
+  const std::int64_t passed_bytes =
+      static_cast<std::int64_t>(entry->payload.size()) * passed / std::max(header.pulsar_ordinal_count, 1);
+  co_return partition->readable_bytes(header.base_offset, partition->log_end_offset()) - passed_bytes;
 }
 
 Task<std::int64_t> first_within(Process& process, std::shared_ptr<broker::Partition> partition,

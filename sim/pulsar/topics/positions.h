@@ -20,7 +20,22 @@ Task<std::optional<formats::PulsarView>> view_at(Process& process,
 // log, and so relies on times that grow.
 Task<std::int64_t> first_published(Process& process, std::shared_ptr<broker::Partition> partition,
                                    std::uint64_t publish_time_ms);
-// What the log holds from the ordinal on.
+// The same by the broker's clock. Ages are measured with it, because a client's clock does not follow an
+// advance.
+Task<std::int64_t> first_appended(Process& process, std::shared_ptr<broker::Partition> partition,
+                                  std::uint64_t append_time_ms);
+// The times of the entry that covers the ordinal; nothing when there is none.
+struct EntryTimes {
+  std::int64_t publish_ms = 0;
+  std::int64_t append_ms = 0;
+};
+Task<std::optional<EntryTimes>> times_at(Process& process, std::shared_ptr<broker::Partition> partition,
+                                         std::int64_t ordinal);
+// The offset at which the entry begins that covers the ordinal. It is the high watermark at the end of the
+// log, and the log start if the entry cannot be read.
+Task<std::int64_t> offset_at(Process& process, std::shared_ptr<broker::Partition> partition,
+                             std::int64_t ordinal);
+// What the log holds from the ordinal on. The records of a Kafka batch count as equal parts of it.
 Task<std::int64_t> bytes_behind(Process& process, std::shared_ptr<broker::Partition> partition,
                                 std::int64_t ordinal);
 // The first ordinal behind which there is no more than that.

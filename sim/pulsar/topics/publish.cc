@@ -140,7 +140,14 @@ bool Topic::has_publisher(const std::string& name) const {
 
 Task<void> Topic::until_room() {
   const std::shared_ptr<Topic> self = shared_from_this();
-  while (is_full()) co_await room_.wait();
+  while (is_full()) {
+    const TimeNs ready_ns = throttles_.publish_ready_ns();
+    if (ready_ns > process_.now()) {
+      co_await room_.wait_until(ready_ns);
+    } else {
+      co_await room_.wait();
+    }
+  }
 }
 
 Task<void> Topic::until_answered(std::shared_ptr<Producer> producer) {

@@ -191,6 +191,8 @@ Task<broker::Refusal> Topic::terminate() {
 
 void Topic::set_limits(const TopicLimits& limits) {
   limits_ = limits;
+  throttles_.set(limits.rates);
+  room_.notify_all();
   for (const auto& [name, subscription] : subscriptions_) subscription->set_limits(limits_of_subscription());
   close_unauthorized();
 }
@@ -217,6 +219,8 @@ SubscriptionLimits Topic::limits_of_subscription() const {
   limits.held_per_consumer = limits_.unacked_per_consumer > 0 ? limits_.unacked_per_consumer : kNone;
   limits.held = limits_.unacked_per_subscription > 0 ? limits_.unacked_per_subscription : kNone;
   limits.delays = limits_.delays;
+  limits.counts_redeliveries = limits_.counts_redeliveries;
+  if (is_kept()) limits.dispatch = throttles_.dispatch_limits();
   return limits;
 }
 

@@ -14,6 +14,7 @@
 
 #include "sim/broker/partition.h"
 #include "sim/faults/rules.h"
+#include "sim/kernel/kernel.h"
 #include "sim/kernel/sync.h"
 #include "sim/pulsar/cursors/cursor.h"
 #include "sim/pulsar/policies/limits.h"
@@ -98,7 +99,13 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   void add_producer(const std::shared_ptr<Producer>& producer, const CommandProducer& command);
   void remove_producer(Producer& producer);
   void publish(Publish message, formats::Entry entry);
-  bool is_full() const noexcept { return queue_.size() >= kMaxWaiting; }
+  bool is_full() const {
+    return queue_.size() >= kMaxWaiting || throttles_.publish_ready_ns() > process_.now();
+  }
+  TopicThrottles& throttles() noexcept { return throttles_; }
+  const TopicThrottles& throttles() const noexcept { return throttles_; }
+  // Returns why the client's host may not have another producer.
+  std::optional<Refusal> refuse_host(const std::weak_ptr<ClientLink>& link) const;
   // With those that wait for the topic to be free.
   const std::map<ProducerKey, std::shared_ptr<Producer>>& producers() const noexcept { return producers_; }
   bool has_publisher(const std::string& name) const override;
@@ -121,6 +128,9 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   // --- subscriptions ---
   // Why there cannot be one more consumer, or a new subscription; nothing when there can.
   std::optional<Refusal> refuse_consumer(const CommandSubscribe& command) const;
+  // Makes the checks that happen once for each SUBSCRIBE, and counts it towards the subscribe rate.
+  std::optional<Refusal> admit_consumer(const CommandSubscribe& command,
+                                        const std::weak_ptr<ClientLink>& link);
   // Returns when what a subscription wants to have kept is durable, and no retention that did not know of it
   // is at work any more. False when this broker must not write it.
   Task<bool> hold(std::shared_ptr<Subscription> subscription);
@@ -145,7 +155,7 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   // --- what time does (care.cc) ---
   // Lets subscriptions go on over what is too old or too much, as the limits say; ends those that nobody
   // uses.
-  Task<void> care(std::shared_ptr<Topic> self);
+  Task<void> care(std::shared_ptr<Topic> self, const DueChecks& due);
 
   void on_partition_changed(const broker::PartitionChange& change) override;
 
@@ -202,6 +212,7 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   WaitQueue changed_;
 
   TopicLimits limits_;
+  TopicThrottles throttles_;
   Producers admission_;
   // The topic's own record, beside those of its subscriptions and without a name: the epoch of its producers.
   // Null while none has had the topic for itself.

@@ -61,6 +61,10 @@ bool TopicPattern::matches(std::string_view full_name) const {
   return regex_->ok() && RE2::FullMatch(re2::StringPiece(name.data(), name.size()), *regex_);
 }
 
+bool TopicPattern::is_valid() const {
+  return regex_->ok();
+}
+
 const std::string& TopicPattern::text() const {
   return regex_->pattern();
 }

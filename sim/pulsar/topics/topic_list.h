@@ -16,14 +16,12 @@ class RE2;
 
 namespace wt::pulsar {
 
-// Longer patterns are left to the client.
-inline constexpr std::size_t kMaxPattern_bytes = 50;
-
-// In RE2's syntax, with or without "persistent://"; it is asked for whole names without their partition. A
-// broken pattern matches nothing.
+// In RE2's syntax, with or without "persistent://"; it is asked for whole names without their partition.
 class TopicPattern {
  public:
   explicit TopicPattern(std::string_view pattern);
+  // A pattern that RE2 cannot compile, such as one with a lookahead, must be left to the client.
+  bool is_valid() const;
   bool matches(std::string_view full_name) const;
   const std::string& text() const;
 

@@ -12,7 +12,6 @@ namespace wt::pulsar {
 namespace {
 
 constexpr DurationNs kOpenTimeout_ns = 30 * kSecond_ns;
-constexpr DurationNs kCare_ns = kMinute_ns;
 
 // What a client is told about a topic that it cannot have; nothing for one that it can.
 std::optional<Refusal> refusal_of(const TopicPlace& place, std::string_view name, bool may_create) {
@@ -53,7 +52,7 @@ TopicPtr Topics::load(const TopicPlace& place, std::shared_ptr<broker::Partition
     topic = std::make_shared<Topic>(
         process_, broker_.rules(), cursors_, std::move(partition), std::move(name), place.partition_index,
         stream::cursor_prefix(broker_.cluster_id(), {place.topic->topic_id, place.partition}));
-    topic->set_limits(limits_of(broker_.image(), *place.topic));
+    topic->set_limits(limits_for(broker_.image(), *place.topic));
   }
   return topic;
 }
@@ -68,14 +67,20 @@ Task<TopicOrRefusal> Topics::open(std::string name, bool may_create) {
                         ") not served by this instance. Please redo the lookup."};
     co_return std::move(nowhere);
   }
-  if (place.standing == TopicStanding::in_memory) {
+  const bool in_memory = place.standing == TopicStanding::in_memory;
+  if (!settings().flag(in_memory ? "enableNonPersistentTopics" : "enablePersistentTopics")) {
+    Refusal disabled{ServerError::not_allowed, "Broker is unable to load topics of this domain: " + name};
+    co_return std::move(disabled);
+  }
+  if (may_create && place.topic != nullptr) inactive_.erase({place.topic->topic_id, place.partition});
+  if (in_memory) {
     TopicOrRefusal there = co_await open_in_memory(std::move(name), place.partition_index);
     co_return there;
   }
-  const bool creates = may_create && options_.auto_create_topics;
+  const bool creates = may_create && place.standing == TopicStanding::absent && auto_creation(name).allowed;
   if (std::optional<Refusal> refusal = refusal_of(place, name, creates)) co_return std::move(*refusal);
   if (place.standing == TopicStanding::absent) {
-    std::optional<Refusal> failed = co_await create(place.kafka_name);
+    std::optional<Refusal> failed = co_await create(place.kafka_name, 0);
     if (failed) co_return std::move(*failed);
     place = find_topic(broker_.image(), name);
     if (place.standing != TopicStanding::present) {
@@ -94,16 +99,24 @@ Task<TopicOrRefusal> Topics::open(std::string name, bool may_create) {
 }
 
 // With this broker as its first leader: the client is here already.
-Task<std::optional<Refusal>> Topics::create(std::string kafka_name) {
+Task<std::optional<Refusal>> Topics::create(std::string kafka_name, std::int32_t partitions) {
+  if (!has_room_for(kafka_name, std::max(partitions, 1))) {
+    Refusal full{ServerError::not_allowed, "Exceed maximum number of topics in namespace."};
+    co_return std::move(full);
+  }
   controller::CreateTopics request;
   controller::CreateTopics::Topic topic;
   topic.name = kafka_name;
-  topic.properties[std::string(controller::kSingleProperty)] = "true";
-  controller::ReplicaAssignment& replicas = topic.assignments.emplace_back();
-  replicas.brokers.push_back(broker_.id());
-  for (const controller::BrokerId other : broker_.image().active_brokers()) {
-    if (static_cast<std::int32_t>(replicas.brokers.size()) >= options_.replication_factor) break;
-    if (other != broker_.id()) replicas.brokers.push_back(other);
+  if (partitions > 0) {
+    topic.partitions = partitions;
+  } else {
+    topic.properties[std::string(controller::kSingleProperty)] = "true";
+    controller::ReplicaAssignment& replicas = topic.assignments.emplace_back();
+    replicas.brokers.push_back(broker_.id());
+    for (const controller::BrokerId other : broker_.image().active_brokers()) {
+      if (static_cast<std::int32_t>(replicas.brokers.size()) >= options_.replication_factor) break;
+      if (other != broker_.id()) replicas.brokers.push_back(other);
+    }
   }
   request.topics.push_back(std::move(topic));
   request.allow_full_names = true;
@@ -129,6 +142,11 @@ Task<std::optional<Refusal>> Topics::create(std::string kafka_name) {
 void Topics::on_metadata(const controller::ImagePtr& before, const controller::ImagePtr& now) {
   using controller::MetadataImage;
   using controller::TopicState;
+  const BrokerSettings given(*now, options_.settings);
+  publish_limiter_->set({given.number("brokerPublisherThrottlingMaxMessageRate"),
+                         given.number("brokerPublisherThrottlingMaxByteRate"), 1});
+  dispatch_limiter_->set(
+      {given.number("dispatchThrottlingRateInMsg"), given.number("dispatchThrottlingRateInByte"), 1});
   MetadataImage::for_each_changed_topic(*before, *now, [&](const TopicState* old, const TopicState* present) {
     if (present == nullptr) {
       forget(*old);
@@ -148,12 +166,12 @@ void Topics::on_metadata(const controller::ImagePtr& before, const controller::I
 }
 
 void Topics::take_policies(const controller::MetadataImage& image, const controller::TopicState& topic) {
-  const TopicLimits limits = limits_of(image, topic);
+  const TopicLimits limits = limits_for(image, topic);
   for (auto mine = loaded_.lower_bound({topic.topic_id, 0});
        mine != loaded_.end() && mine->first.first == topic.topic_id; ++mine) {
     mine->second->set_limits(limits);
   }
-  if (limits.need_care()) {
+  if (limits.need_care() && !controller::is_internal_topic(topic.name)) {
     cared_for_.insert(topic.topic_id);
     start_to_care();
   } else {
@@ -163,8 +181,10 @@ void Topics::take_policies(const controller::MetadataImage& image, const control
 
 void Topics::forget(const controller::TopicState& deleted) {
   cared_for_.erase(deleted.topic_id);
-  for (std::int32_t number = 0; number < deleted.partition_count(); ++number)
+  for (std::int32_t number = 0; number < deleted.partition_count(); ++number) {
     loaded_.erase({deleted.topic_id, number});
+    inactive_.erase({deleted.topic_id, number});
+  }
 }
 
 void Topics::start_to_care() {
@@ -175,16 +195,21 @@ void Topics::start_to_care() {
 
 // Also while no client is connected: what is too old must not hold the log back.
 Task<void> Topics::look_after() {
+  std::int64_t elapsed_s = 0;
   while (!cared_for_.empty() || !in_memory_.empty()) {
-    co_await process_.sleep(kCare_ns);
+    const std::int64_t period_s = check_period_s();
+    const std::int64_t wait_s = period_s - elapsed_s % period_s;
+    co_await process_.sleep(wait_s * kSecond_ns);
+    elapsed_s += wait_s;
     for (const Uuid& topic_id : cared_for_) {
       const controller::TopicState* topic = broker_.image().topic(topic_id);
       for (std::int32_t number = 0; topic != nullptr && number < topic->partition_count(); ++number) {
         if (topic->partition(number)->leader != broker_.id()) continue;
         // Where nobody has a subscription nothing can be too old or too much.
         const TopicPtr known = loaded(topic_id, number);
-        if (known == nullptr || !known->is_open() || !known->subscriptions().empty())
-          process_.spawn(care_for(topic->name, number));
+        if (known == nullptr || !known->is_open() || !known->subscriptions().empty() ||
+            known->limits().inactive.deletes)
+          process_.spawn(care_for(topic->name, number, elapsed_s));
       }
     }
     // Nobody else knows of them: no client, and no task that opens one.
@@ -195,7 +220,7 @@ Task<void> Topics::look_after() {
   caring_ = false;
 }
 
-Task<void> Topics::care_for(std::string kafka_name, std::int32_t partition) {
+Task<void> Topics::care_for(std::string kafka_name, std::int32_t partition, std::int64_t elapsed_s) {
   const broker::Found found = broker_.find(kafka_name, partition);
   TopicPlace place;
   place.topic = broker_.image().topic(kafka_name);
@@ -208,7 +233,10 @@ Task<void> Topics::care_for(std::string kafka_name, std::int32_t partition) {
   }
   const TopicPtr topic = load(place, found.partition, std::move(name));
   const bool ready = co_await topic->ready(saturating_add(process_.now(), kOpenTimeout_ns));
-  if (ready) co_await topic->care(topic);
+  if (!ready) co_return;
+  const DueChecks due = due_checks(elapsed_s);
+  co_await topic->care(topic, due);
+  if (due.inactive_topics) co_await delete_if_inactive(topic, kafka_name);
 }
 
 // --- non-persistent topics ---
@@ -217,7 +245,7 @@ Task<void> Topics::care_for(std::string kafka_name, std::int32_t partition) {
 TopicLimits Topics::limits_in_memory(const std::string& name) const {
   controller::TopicState described;
   described.name = persistent_name(name);
-  TopicLimits limits = limits_of(broker_.image(), described);
+  TopicLimits limits = limits_for(broker_.image(), described);
   limits.deduplicates = false;
   return limits;
 }

@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "sim/broker/broker.h"
+#include "sim/pulsar/policies/broker_settings.h"
 #include "sim/pulsar/topics/topic.h"
 #include "sim/pulsar/topics/topic_name.h"
 
@@ -17,6 +18,7 @@ namespace wt::pulsar {
 
 struct TopicsOptions {
   bool auto_create_topics = true;
+  controller::ConfigMap settings;       // The brokers were started with these.
   std::int32_t replication_factor = 3;  // of topics that are created here, or as many as there are brokers
   CallOptions metadata;                 // how the store of the subscriptions' records is reached
 };
@@ -35,6 +37,14 @@ class Topics final : public ProcessPart, public controller::MetadataListener {
   // the client is told.
   Task<TopicOrRefusal> open(std::string name, bool may_create);
 
+  // The result holds until the next suspension.
+  BrokerSettings settings() const { return {broker_.image(), options_.settings}; }
+  AutoCreation auto_creation(std::string_view name) const;
+  // Returns whether the topic's namespace may have that many more topics or partitions.
+  bool has_room_for(std::string_view name, std::int64_t count) const;
+  // With 0 partitions the topic is non-partitioned.
+  Task<std::optional<Refusal>> create(std::string kafka_name, std::int32_t partitions);
+
   // Null while no Pulsar client has asked for it here.
   TopicPtr loaded(const Uuid& topic_id, std::int32_t partition) const {
     const auto found = loaded_.find({topic_id, partition});
@@ -52,7 +62,7 @@ class Topics final : public ProcessPart, public controller::MetadataListener {
  private:
   using Key = std::pair<Uuid, std::int32_t>;
 
-  Task<std::optional<Refusal>> create(std::string kafka_name);
+  TopicLimits limits_for(const controller::MetadataImage& image, const controller::TopicState& topic) const;
   TopicPtr load(const TopicPlace& place, std::shared_ptr<broker::Partition> partition, std::string name);
   Task<TopicOrRefusal> open_in_memory(std::string name, std::int32_t partition_index);
   void take_policies(const controller::MetadataImage& image, const controller::TopicState& topic);
@@ -62,7 +72,11 @@ class Topics final : public ProcessPart, public controller::MetadataListener {
   // As long as some topic has policies about time or amount, or is in memory only.
   void start_to_care();
   Task<void> look_after();
-  Task<void> care_for(std::string kafka_name, std::int32_t partition);
+  Task<void> care_for(std::string kafka_name, std::int32_t partition, std::int64_t elapsed_s);
+  DueChecks due_checks(std::int64_t elapsed_s) const;
+  std::int64_t check_period_s() const;
+  bool is_in_use(const Topic& topic, const Key& key);
+  Task<void> delete_if_inactive(TopicPtr topic, std::string kafka_name);
 
   Process& process_;
   broker::Broker& broker_;
@@ -72,6 +86,10 @@ class Topics final : public ProcessPart, public controller::MetadataListener {
   std::map<std::string, TopicPtr> in_memory_;
   std::set<Uuid> cared_for_;
   bool caring_ = false;
+  // Since when no check has found a topic in use, and where its log ended then.
+  std::map<Key, std::pair<TimeNs, std::int64_t>> inactive_;
+  std::shared_ptr<RateLimiter> publish_limiter_ = std::make_shared<RateLimiter>();
+  std::shared_ptr<RateLimiter> dispatch_limiter_ = std::make_shared<RateLimiter>();
 };
 
 }  // namespace wt::pulsar

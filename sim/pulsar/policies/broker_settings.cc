@@ -1,0 +1,107 @@
+#include "sim/pulsar/policies/broker_settings.h"
+
+#include <algorithm>
+#include <charconv>
+#include <limits>
+#include <map>
+
+#include "absl/strings/match.h"
+#include "sim/controller/policies.h"
+#include "sim/kernel/finding.h"
+
+namespace wt::pulsar {
+namespace {
+
+constexpr SettingDef kSettings[] = {
+#include "sim/pulsar/policies/setting_table.inc"
+};
+
+std::optional<std::int64_t> whole_number(std::string_view text) {
+  std::int64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+bool is_word(std::string_view text, const char* word) {
+  return absl::EqualsIgnoreCase(absl::string_view(text.data(), text.size()), word);
+}
+
+// Returns what the value should be, or nothing when it is that.
+std::optional<std::string> expected_instead(std::string_view type, std::string_view value) {
+  if (type == "text") return std::nullopt;
+  if (type == "flag") {
+    if (is_word(value, "true") || is_word(value, "false")) return std::nullopt;
+    return "true or false";
+  }
+  if (type == "decimal") {
+    if (value.find_first_not_of("0123456789+-.eE") == std::string_view::npos) return std::nullopt;
+    return "a number";
+  }
+  if (type.find('|') != std::string_view::npos) {
+    const std::string choices = "|" + std::string(type) + "|";
+    const bool is_one = value.find('|') == std::string_view::npos;
+    if (is_one && choices.find("|" + std::string(value) + "|") != std::string::npos) return std::nullopt;
+    return "one of " + std::string(type);
+  }
+  const std::optional<std::int64_t> number = whole_number(value);
+  if (type == "long") return number ? std::nullopt : std::optional<std::string>("a whole number");
+  const std::int64_t low = type == "positive" ? 1 : std::numeric_limits<std::int32_t>::min();
+  constexpr std::int64_t kHigh = std::numeric_limits<std::int32_t>::max();
+  if (number && *number >= low && *number <= kHigh) return std::nullopt;
+  return "a whole number between " + std::to_string(low) + " and " + std::to_string(kHigh);
+}
+
+}  // namespace
+
+std::span<const SettingDef> setting_defs() {
+  return kSettings;
+}
+
+const SettingDef* find_setting(std::string_view name) {
+  static const auto by_name = [] {
+    std::map<std::string_view, const SettingDef*> all;
+    for (const SettingDef& def : kSettings) all[def.name] = &def;
+    return all;
+  }();
+  const auto found = by_name.find(name);
+  return found == by_name.end() ? nullptr : found->second;
+}
+
+std::optional<std::string> setting_error(const SettingDef& def, std::string_view value) {
+  const std::optional<std::string> expected =
+      value.empty() ? std::nullopt : expected_instead(def.type, value);
+  if (!expected) return std::nullopt;
+  return "'" + std::string(def.name) + "' is " + *expected + ", not '" + std::string(value) + "'.";
+}
+
+std::optional<std::string> setting_warning(const SettingDef& def, std::string_view value) {
+  if (def.has_effect() || value.empty() || value == def.fallback) return std::nullopt;
+  return "The Pulsar broker setting '" + std::string(def.name) + "' has no effect.";
+}
+
+const std::string* BrokerSettings::given(std::string_view name) const {
+  const std::string* dynamic = controller::find_policy(image_, controller::kBrokersResource, name);
+  const SettingDef* def = dynamic == nullptr ? nullptr : find_setting(name);
+  // Like a real broker, the admin API stores a value of the wrong type, which then does not count.
+  if (def != nullptr && !setting_error(*def, *dynamic)) return dynamic;
+  const auto found = file_.find(name);
+  return found == file_.end() ? nullptr : &found->second;
+}
+
+std::string_view BrokerSettings::text(std::string_view name) const {
+  if (const std::string* value = given(name)) return *value;
+  const SettingDef* def = find_setting(name);
+  WT_INVARIANT(def != nullptr, "pulsar.setting.known", "there is no setting " + std::string(name));
+  return def->fallback;
+}
+
+bool BrokerSettings::flag(std::string_view name) const {
+  return is_word(text(name), "true");
+}
+
+std::int64_t BrokerSettings::number(std::string_view name) const {
+  return whole_number(text(name)).value_or(0);
+}
+
+}  // namespace wt::pulsar
