@@ -1,5 +1,5 @@
 # The simulation, bottom layer first (docs/architecture.md). Who may include whom is a rule of tests/source.
-wt_library(core FOLDERS kernel faults formats network metadata objects
+wt_library(core FOLDERS kernel faults formats network metadata objects ledgers
            LINK absl::flat_hash_map OpenSSL::Crypto PkgConfig::lz4 PkgConfig::xxhash PkgConfig::zstd
                 Snappy::snappy ZLIB::ZLIB)
 wt_library(broker FOLDERS stream controller broker DEPS core)

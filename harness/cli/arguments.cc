@@ -43,6 +43,7 @@ struct ServeFlags {
   bool strict_entry_format = false;
   bool crash_by_session = false;
   bool real_delays = false;
+  cluster::ClusterOptions storage;  // The flags of the group "Storage" set members of this.
   std::string ready_file;
   bool exit_with_parent = false;
   bool follow = false;
@@ -224,6 +225,25 @@ void add_cluster(CLI::App& app, ServeFlags& flags) {
       "statistics omit Kafka clients");
 }
 
+void add_storage(CLI::App& app, cluster::ClusterOptions& options) {
+  app.option_defaults()->group("Storage");
+  add_value(app, "--storage-profile", "NAME", options.storage_profile,
+            "Storage profile of new topics, such as BOOKKEEPER_WAL_ONLY")
+      ->capture_default_str();
+  app.add_option("--bookies", options.bookies, "Number of simulated bookies, from 0 to 16")
+      ->capture_default_str();
+  app.add_option("--write-quorum", options.write_quorum, "Bookies to which an entry is written")
+      ->capture_default_str();
+  app.add_option("--ack-quorum", options.ack_quorum, "Bookies that must acknowledge an entry")
+      ->capture_default_str();
+  app.add_option("--max-offload-lag-bytes", options.max_offload_lag_bytes,
+                 "Bytes of a partition that may wait to be copied from bookies to objects")
+      ->capture_default_str();
+  app.add_flag("--single-replica", options.single_replica, "Reject every replication factor but 1");
+  app.add_flag("--start-stopped", options.start_stopped,
+               "Start no broker and no controller until the control API starts them");
+}
+
 void add_network(CLI::App& app, ServeFlags& flags) {
   app.option_defaults()->group("Network (a port that is 0 or not given is any free one)");
   const auto add_port = [&app](const char* name, std::uint16_t& port, const char* help) {
@@ -273,6 +293,7 @@ void add_simulation(CLI::App& app, ServeFlags& flags) {
 void add_serve(CLI::App& app, ServeFlags& flags) {
   app.footer(kServeExamples);
   add_cluster(app, flags);
+  add_storage(app, flags.storage);
   add_network(app, flags);
   add_simulation(app, flags);
   add_security(app, flags);
@@ -298,6 +319,11 @@ Status take_feature(const std::string& text, cluster::ClusterOptions& options) {
 StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   ServeArguments out;
   cluster::ClusterOptions& cluster = out.session.cluster;
+  cluster = flags.storage;
+  if (cluster.start_stopped && !flags.topics.empty()) {
+    return make_status(StatusCode::kInvalidArgument,
+                       "--topic needs a running controller, so it cannot be combined with --start-stopped.");
+  }
   cluster.seed = flags.seed;
   cluster.brokers = flags.brokers;
   cluster.first_broker_id = flags.first_broker_id;
@@ -440,6 +466,8 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
   auto* most = inspect_app.add_option("--most", out.inspect.most, "Print at most this many entries");
   inspect_app.add_flag("--story", out.inspect.story, "Print the event timeline instead of the entries")
       ->excludes(most);
+  inspect_app.add_flag("--storage", out.inspect.storage, "Print the storage at the end of the run as JSON")
+      ->excludes(most, "--story");
   CLI::App& report_app = *app.add_subcommand("report", "Write the timeline of a recording as an HTML page");
   report_app.footer(kReportExamples);
   report_app.add_option("file", out.report.file, "The recording")->required();

@@ -39,6 +39,7 @@ struct InspectArguments {
   std::string file;
   std::uint64_t most = 0;  // entries; 0: all
   bool story = false;      // what happened, instead of the entries
+  bool storage = false;    // The storage at the end of the run is printed instead of the entries.
 };
 
 struct ReportArguments {

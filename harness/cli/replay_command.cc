@@ -132,6 +132,29 @@ int tell_story(const std::string& file) {
   return say_problem(*told);
 }
 
+int print_storage(const std::string& file) {
+  StatusOr<JournalReader> journal = JournalReader::open_file(file);
+  if (!journal.ok()) return unreadable(file, journal.status());
+  const StatusOr<cluster::ClusterOptions> options = recorded_options(journal->head());
+  if (!options.ok()) return unreadable(file, options.status());
+  SimulatedCluster simulated(*options);
+  const ReplayResult result = replay_on(simulated, std::move(*journal));
+  print(simulated.query(R"({"get":"storage"})"));
+  simulated.cluster().image()->for_each_topic([&simulated](const controller::TopicState& topic) {
+    for (std::int32_t number = 0; number < topic.partition_count(); ++number) {
+      json::object line{{"topic", topic.name}, {"partition", number}};
+      json::object question = line;
+      question["get"] = "partition_storage";
+      line["storage"] = cluster::parse_answer(simulated.query(json::serialize(question)));
+      print(json::serialize(line));
+    }
+  });
+  if (result.equal && result.complete) return 0;
+  std::fprintf(stderr, "wavetank: the %s, so the storage may differ from that of the recorded run\n",
+               result.equal ? "recording is partial" : "replay differs");
+  return result.equal ? kExitDamaged : kExitDifference;
+}
+
 }  // namespace
 
 int report(const ReportArguments& arguments) {
@@ -163,6 +186,7 @@ int replay(const ReplayArguments& arguments) {
 
 int inspect(const InspectArguments& arguments) {
   if (arguments.story) return tell_story(arguments.file);
+  if (arguments.storage) return print_storage(arguments.file);
   StatusOr<JournalReader> journal = JournalReader::open_file(arguments.file);
   if (!journal.ok()) {
     std::fprintf(stderr, "wavetank: Cannot read '%s': %s.\n", arguments.file.c_str(),

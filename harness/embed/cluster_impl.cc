@@ -301,6 +301,12 @@ wt::harness::SessionOptions to_session_options(const Options& options) {
       static_cast<std::int16_t>(std::clamp(options.default_replication_factor, -32'768, 32'767));
   out.cluster.auto_create_topics = options.auto_create_topics;
   out.cluster.single_replica = options.single_replica;
+  out.cluster.storage_profile = options.storage_profile;
+  out.cluster.bookies = options.bookies;
+  out.cluster.write_quorum = options.write_quorum;
+  out.cluster.ack_quorum = options.ack_quorum;
+  out.cluster.max_offload_lag_bytes = options.max_offload_lag_bytes;
+  out.cluster.start_stopped = options.start_stopped;
   out.cluster.ursa = options.ursa;
   out.cluster.strict_entry_format = options.strict_entry_format;
   out.cluster.kept_bytes = options.kept_bytes;

@@ -7,6 +7,8 @@ namespace wt::harness {
 StatusOr<cluster::ClusterOptions> recorded_options(const JournalHead& head) {
   StatusOr<cluster::ClusterOptions> options = cluster::options_from_json(head.options_json);
   if (!options.ok()) return options;
+  // Earlier releases started a broker without waiting for the stores, and their inputs rely on that timing.
+  options->activation_barrier = head.options_json.find(R"("start_stopped":)") != std::string::npos;
   if (Status valid = cluster::validate(*options); !valid.ok()) return valid;
   return options;
 }

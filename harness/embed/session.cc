@@ -135,6 +135,12 @@ Status Session::begin() {
     address.admin = text(2 * ids.size() + i);
     addresses_.push_back(std::move(address));
   }
+  if (options_.cluster.start_stopped) {
+    if (options_.broker_configs.empty()) return ok_status();
+    return make_status(StatusCode::kInvalidArgument,
+                       "A cluster that starts stopped has no controller to take the dynamic config '" +
+                           options_.broker_configs.begin()->first + "'. Set it after the start.");
+  }
   if (Status settled = settle(); !settled.ok()) return settled;
   return set_broker_configs();
 }

@@ -8,6 +8,7 @@
 #include "harness/embed/waiting_report.h"
 #include "harness/scenario/log_model.h"
 #include "harness/scenario/witness.h"
+#include "sim/cluster/storage_services.h"
 #include "sim/cluster/subscriptions.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/groups/settings.h"
@@ -85,6 +86,10 @@ class Ending {
     stage_.execute(object{{"do", "remove_rules"}});
     stage_.execute(object{{"do", "heal"}});
     if (!cluster_.controls().api_caps.all().empty()) stage_.execute(object{{"do", "reset_api_versions"}});
+    for (std::size_t i = 0; i < cluster_.storage().bookies().size(); ++i) {
+      if (!cluster_.storage().bookies()[i].running)
+        stage_.execute(object{{"do", "restart_bookie"}, {"bookie", static_cast<std::int64_t>(i + 1)}});
+    }
     if (cluster_.controller() == nullptr) stage_.execute(object{{"do", "restart_controller"}});
     if (cluster_.options().registry && cluster_.registry_status() != cluster::BrokerStatus::running) {
       const bool is_paused = cluster_.registry_status() == cluster::BrokerStatus::paused;
@@ -104,7 +109,8 @@ class Ending {
   // Also one that was still shutting down when everything else was healed.
   void start_brokers() {
     for (const std::int32_t broker : cluster_.broker_ids()) {
-      if (cluster_.status(broker) == cluster::BrokerStatus::down)
+      if (cluster_.status(broker) == cluster::BrokerStatus::down ||
+          (cluster_.storage().runs_with_overrides(broker) && !cluster_.broker(broker)->follower().ready()))
         stage_.execute(object{{"do", "restart_broker"}, {"broker", broker}});
     }
   }

@@ -1,7 +1,9 @@
 #include "harness/scenario/log_model.h"
 
+#include "sim/cluster/storage_services.h"
 #include "sim/formats/record.h"
 #include "sim/stream/keys.h"
+#include "sim/stream/profiles.h"
 #include "sim/stream/records.h"
 #include "sim/stream/wal_object.h"
 
@@ -50,7 +52,13 @@ class LogWalk {
       const auto commit = stream::decode_commit(value_of(key).text());
       if (!commit.ok() || commit->end != position_ || commit->start >= position_)
         return "no commit ends at " + std::to_string(position_);
-      if (!take_object(keys.wal_object(commit->attempt), *commit) || position_ != commit->start)
+      const std::string object = keys.wal_object(commit->attempt);
+      objects::ObjectStore* store = &cluster_.object_store();
+      if (stream::uses_ledgers(head->profile) && commit->end > head->offloaded_end)
+        store = bookie_with(object);
+      if (store == nullptr)
+        return "too few bookies have what was committed at " + std::to_string(commit->start);
+      if (!take_object(*store, object, *commit) || position_ != commit->start)
         return "no object has what was committed at " + std::to_string(commit->start);
       key = keys.commit(commit->previous, commit->previous_start);
     }
@@ -63,9 +71,21 @@ class LogWalk {
     return found ? found->value : Slice();
   }
 
-  bool take_object(const std::string& key, const stream::CommitRecord& commit) {
+  // Returns null unless an ack quorum has the entry, not counting the bookies that have lost their data.
+  objects::ObjectStore* bookie_with(const std::string& key) const {
+    objects::ObjectStore* holder = nullptr;
+    std::int32_t copies = 0;
+    for (const cluster::StorageServices::Bookie& bookie : cluster_.storage().bookies()) {
+      const bool holds = bookie.store->contains(key);
+      if (holds) holder = bookie.store.get();
+      if (holds || bookie.lost_data) ++copies;
+    }
+    return copies >= cluster_.options().ack_quorum ? holder : nullptr;
+  }
+
+  bool take_object(objects::ObjectStore& store, const std::string& key, const stream::CommitRecord& commit) {
     Message<objects::GetRequest> request({key});
-    const StatusOr<BodyPtr> object = cluster_.object_store().execute(0, request);
+    const StatusOr<BodyPtr> object = store.execute(0, request);
     if (!object.ok()) return false;
     const SliceList& bytes = message_cast<objects::GetResponse>(object->get())->value.bytes;
     auto entries = stream::decode_wal_slice(bytes, commit.target.slice, commit.attempt);

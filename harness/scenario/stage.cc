@@ -13,6 +13,7 @@ void SimulatedStage::begin() {
     head.output_window_bytes = kDefaultOutputWindow_bytes;
     recorder_->start(cluster_.kernel(), std::move(head));
   }
+  if (cluster_.options().start_stopped) return;
   wait([this] { return cluster_.settled(); }, cluster_.kernel().now() + kMinute_ns);
 }
 

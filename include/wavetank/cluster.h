@@ -144,6 +144,14 @@ struct Options {
   // A setting without effect is refused, instead of being accepted with a warning (docs/configuration.md).
   bool strict = false;
   std::vector<std::string> config_files;  // server.properties or broker.conf; `broker_configs` override them
+
+  // These are the options of shared storage (docs/storage.md).
+  std::string storage_profile = "OBJECT_WAL";  // This is the default for new topics.
+  int bookies = 0;
+  int write_quorum = 2;
+  int ack_quorum = 2;
+  std::int64_t max_offload_lag_bytes = 64 << 20;
+  bool start_stopped = false;  // The controller and the brokers start only on command.
 };
 
 struct TopicSpec {

@@ -7,6 +7,7 @@
 #include "sim/broker/shared_log.h"
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
+#include "sim/controller/storage_profiles.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::broker {
@@ -162,7 +163,8 @@ void Broker::update_partition(const controller::MetadataImage& image, const cont
     identity.topic = topic.name;
     identity.index = number;
     identity.broker = id();
-    auto log = std::make_unique<SharedLog>(*storage_, stream_key(topic.topic_id, number), topic.name);
+    auto log = std::make_unique<SharedLog>(*storage_, stream_key(topic.topic_id, number), topic.name,
+                                           controller::storage_profile_of(image, topic.name));
     auto partition = std::make_shared<Partition>(process_, rules_, std::move(identity), std::move(log));
     partition->set_settings(settings_of(image, topic));
     mine = partitions_.emplace(key, std::move(partition)).first;

@@ -205,6 +205,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
   Task<void> save_checkpoint(std::shared_ptr<Partition> self);
   // Whether that would save the next leader much.
   bool wants_checkpoint() const;
+  const PartitionLog& log() const noexcept { return *log_; }
 
   std::int64_t log_start_offset() const noexcept { return log_start_; }
   std::int64_t log_end_offset() const noexcept { return log_end_; }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/faults/points.h"
+
 namespace wt::broker {
 namespace {
 
@@ -30,12 +32,20 @@ LogRead to_read(stream::ReadResult result) {
 
 }  // namespace
 
-SharedLog::SharedLog(stream::StreamStorage& storage, const stream::PartitionKey& key, std::string topic)
-    : storage_(storage), key_(key), topic_(std::move(topic)) {}
+SharedLog::SharedLog(stream::StreamStorage& storage, const stream::PartitionKey& key, std::string topic,
+                     std::optional<stream::Profile> profile)
+    : storage_(storage), key_(key), topic_(std::move(topic)), profile_(profile) {}
 
 Task<Status> SharedLog::open(std::int32_t leader_epoch, DerivedState& state) {
+  Status opened = co_await try_open(leader_epoch, state);
+  open_error_ = opened;
+  co_return opened;
+}
+
+Task<Status> SharedLog::try_open(std::int32_t leader_epoch, DerivedState& state) {
   uncertain_ = {};
   stream::OpenRequest request;
+  request.profile = profile_;
   request.key = key_;
   request.topic = topic_;
   request.authority = leader_epoch;
@@ -45,6 +55,7 @@ Task<Status> SharedLog::open(std::int32_t leader_epoch, DerivedState& state) {
   Status restored = co_await restore(*stream, state);
   if (!restored.ok()) co_return restored;
   checkpoint_end_ = state.end_offset();
+  co_await storage_.at("open.checkpoint.loaded"_point, request);
   const stream::EntryVisitor visit = [&state](const formats::Entry& entry) {
     state.apply(entry);
     return ok_status();

@@ -9,7 +9,8 @@ namespace wt::broker {
 
 class SharedLog final : public PartitionLog {
  public:
-  SharedLog(stream::StreamStorage& storage, const stream::PartitionKey& key, std::string topic);
+  SharedLog(stream::StreamStorage& storage, const stream::PartitionKey& key, std::string topic,
+            std::optional<stream::Profile> profile = std::nullopt);
 
   Task<Status> open(std::int32_t leader_epoch, DerivedState& state) override;
   Task<Status> save_checkpoint(const DerivedState& state) override;
@@ -34,7 +35,11 @@ class SharedLog final : public PartitionLog {
   std::int64_t end_offset() const override { return stream_ ? stream_->committed_end() : 0; }
   Ordinals ordinals() const override;
 
+  // Returns why the last attempt to open the log failed. It is OK after a success.
+  const Status& open_error() const noexcept { return open_error_; }
+
  private:
+  Task<Status> try_open(std::int32_t leader_epoch, DerivedState& state);
   Task<Status> keep(std::int64_t offset, const DerivedState& state);
   Task<Status> restore(stream::Stream& stream, DerivedState& state);
   AppendResult to_result(const stream::AppendResult& appended);
@@ -42,6 +47,8 @@ class SharedLog final : public PartitionLog {
   stream::StreamStorage& storage_;
   stream::PartitionKey key_;
   std::string topic_;
+  std::optional<stream::Profile> profile_;
+  Status open_error_;
   stream::StreamPtr stream_;         // of the last open
   std::int64_t checkpoint_end_ = 0;  // of the newest checkpoint
   // That is being written. A cleaning of an earlier epoch may still be waiting for the storage with its own.

@@ -5,7 +5,9 @@
 
 #include "sim/cluster/client_faults.h"
 #include "sim/cluster/option_table.h"
+#include "sim/cluster/storage_services.h"
 #include "sim/controller/config_effects.h"
+#include "sim/controller/storage_profiles.h"
 #include "sim/kafka/groups/classic/module.h"
 #include "sim/kafka/groups/consumer/module.h"
 #include "sim/kafka/groups/settings.h"
@@ -96,6 +98,7 @@ Cluster::Cluster(const ClusterOptions& options)
     links_.set_latency(outside_, registry_node_, LinkLatency{});
     links_.set_latency(registry_node_, outside_, LinkLatency{});
   }
+  storage_ = std::make_unique<StorageServices>(*this);
   if (options_.security.sasl()) scram_users_ = scram_users(options_.security, options_.seed);
   rules_.set_executor([this](FaultAction action, const FaultSite& site, const FaultRule& rule) {
     execute_fault(action, site, rule);
@@ -120,8 +123,10 @@ void Cluster::start() {
   Process& admin = kernel_.create_process("operator");
   links_.attach(operator_node_, admin);
   operator_process_ = admin.id();
-  start_controller();
-  for (BrokerSlot& broker : brokers_) start_broker(broker);
+  if (!options_.start_stopped) {
+    start_controller();
+    for (BrokerSlot& broker : brokers_) start_broker(broker);
+  }
   if (options_.registry) start_registry();
 }
 
@@ -133,6 +138,7 @@ stream::StorageOptions Cluster::storage_options(std::int32_t broker, NodeId node
   storage.metadata = metadata_node_;
   storage.objects = objects_node_;
   if (options_.fast_paths) storage.rows = rows_.get();
+  storage_->complete(storage);
   return storage;
 }
 
@@ -148,7 +154,10 @@ void Cluster::start_controller() {
   options.default_replication_factor = options_.default_replication_factor;
   options.delete_topic_enable = options_.delete_topics;
   options.single_replica = options_.single_replica;
-  options.activation_brokers = static_cast<std::size_t>(options_.brokers);
+  options.has_bookies = options_.bookies > 0;
+  if (options_.storage_profile != ClusterOptions().storage_profile)
+    options.broker_default_configs.emplace(controller::kDefaultStorageProfileConfig,
+                                           options_.storage_profile);
   options.scram_users = scram_users_;
   options.static_configs.insert(options_.static_configs.begin(), options_.static_configs.end());
   options.group_configs.insert(options_.group_configs.begin(), options_.group_configs.end());
@@ -169,6 +178,7 @@ void Cluster::start_controller() {
   controller_ = &process.emplace<controller::Controller>(process, calls_, rules_, options);
   controller_process_ = process.id();
   controller_->start();
+  storage_->start_activator(process, *controller_, storage_options(-1, controller_node_));
   const auto is_deleted = [controller = controller_](const Uuid& topic) {
     return controller->active() && controller->image()->topic(topic) == nullptr;
   };
@@ -218,6 +228,7 @@ void Cluster::start_broker(BrokerSlot& slot) {
                                        {"kafka.profile", options_.profile}};
   for (const kafka::FeatureRange& feature : kafka::find_profile(options_.profile)->supported_features)
     options.follower.features.change()[std::string(feature.name)] = {feature.min, feature.max};
+  storage_->prepare_broker(options);
   slot.broker = &process.emplace<broker::Broker>(process, calls_, streams_, rules_, options);
 
   kafka::ServiceOptions service;
@@ -245,7 +256,7 @@ void Cluster::start_broker(BrokerSlot& slot) {
   slot.process = process.id();
   slot.listening = false;
   slot.paused = false;
-  slot.broker->start();
+  storage_->start_barrier(*slot.broker, options);
   process.spawn(listen_when_ready(slot));
 }
 
@@ -463,7 +474,7 @@ void Cluster::alter_configs(
 
 controller::ImagePtr Cluster::image() const {
   controller::Controller* leader = controller();
-  return leader == nullptr ? nullptr : leader->image();
+  return leader == nullptr || !leader->active() ? metadata_log_.image() : leader->image();
 }
 
 std::optional<PartitionView> Cluster::partition(std::string_view topic, std::int32_t partition) const {
@@ -495,7 +506,7 @@ std::optional<PartitionView> Cluster::partition(std::string_view topic, std::int
 
 bool Cluster::settled() const {
   const controller::ImagePtr known = image();
-  if (known == nullptr || !controller()->active()) return false;
+  if (controller() == nullptr || !controller()->active()) return false;
   for (const BrokerSlot& broker : brokers_) {
     if (!alive(broker) || broker.paused) continue;
     if (!broker.broker->follower().ready() || !broker.listening) return false;

@@ -44,6 +44,7 @@ class Subjects;
 namespace wt::cluster {
 
 class Replication;
+class StorageServices;
 
 enum class BrokerStatus : std::uint8_t { running, paused, down };
 
@@ -108,6 +109,7 @@ class Cluster {
   metadata::MetadataStore& metadata_store() noexcept { return metadata_; }
   objects::ObjectStore& object_store() noexcept { return objects_; }
   const stream::CommitRows& rows() const noexcept { return *rows_; }
+  StorageServices& storage() noexcept { return *storage_; }
 
   NodeId outside_node() const noexcept { return outside_; }
   NodeId broker_node(std::int32_t broker) const;
@@ -179,7 +181,7 @@ class Cluster {
   std::optional<GroupView> group(std::string_view id) const;
   // Ids of all groups whose coordinators are there, ascending.
   std::vector<std::string> groups() const;
-  // What the controller knows; null while it is down.
+  // What the controller knows, or what its log holds while no controller is active.
   controller::ImagePtr image() const;
   // Controller active, every running broker ready, every partition with a live replica writable.
   bool settled() const;
@@ -239,6 +241,7 @@ class Cluster {
   metadata::MetadataStore metadata_;
   objects::ObjectStore objects_;
   std::unique_ptr<stream::CommitRows> rows_;
+  std::unique_ptr<StorageServices> storage_;
   controller::MetadataLog metadata_log_;
   std::shared_ptr<Replication> replication_;
   Invariants invariants_{*this, metadata_log_};

@@ -33,6 +33,11 @@ constexpr OptionRow kRows[] = {
     option<&O::delete_topics>("delete_topics").in_file("delete.topic.enable"),
     option<&O::max_fetch_sessions>("max_fetch_sessions").in_file("max.incremental.fetch.session.cache.slots"),
     option<&O::single_replica>("single_replica"),
+    option<&O::bookies>("bookies").between(0, kMaxBookies),
+    option<&O::write_quorum>("write_quorum").between(1, kMaxBookies),
+    option<&O::ack_quorum>("ack_quorum").between(1, kMaxBookies),
+    option<&O::max_offload_lag_bytes>("max_offload_lag_bytes").at_least(1),
+    option<&O::start_stopped>("start_stopped"),
     option<&O::crash_by_session>("crash_by_session"),
     option<&O::link_latency, &LinkLatency::base_ns>("link_base_ns"),
     option<&O::link_latency, &LinkLatency::tail_mean_ns>("link_tail_mean_ns"),
@@ -103,6 +108,10 @@ StatusOr<bool> take_file_config(ClusterOptions& options, const std::string& key,
   for (const OptionRow& row : kRows) {
     if (row.config.empty() || row.config != key) continue;
     if (Status taken = take(row, value, options); !taken.ok()) return taken;
+    return true;
+  }
+  if (key == "nereus.kafka.storage.profile") {
+    options.storage_profile = value;
     return true;
   }
   if (key == "schemaCompatibilityStrategy") {

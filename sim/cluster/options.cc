@@ -5,6 +5,7 @@
 #include "sim/cluster/json_fields.h"
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/security_json.h"
+#include "sim/cluster/storage_services.h"
 #include "sim/kafka/groups/settings.h"
 #include "sim/kafka/profiles/release_profile.h"
 #include "sim/stream/storage.h"
@@ -124,6 +125,7 @@ Status validate(const ClusterOptions& options) {
   }
   if (options.max_request_bytes < 1024) return bad("The largest request must be at least 1024 bytes.");
   // What the storage refuses, before any of its services is asked.
+  if (Status valid = validate_storage(options); !valid.ok()) return valid;
   stream::StorageOptions storage;
   storage.cluster_id = options.cluster_id.empty() ? "drawn" : options.cluster_id;
   storage.node = storage.metadata = storage.objects = 1;
@@ -145,6 +147,7 @@ std::string to_json(const ClusterOptions& options) {
     }
   }
   out["cluster_id"] = options.cluster_id;
+  out["storage_profile"] = options.storage_profile;
   out["profile"] = options.profile;
   out["schema_compatibility_strategy"] = options.schema_compatibility_strategy;
   json::array racks;
@@ -237,6 +240,7 @@ StatusOr<ClusterOptions> options_from_json(std::string_view text) {
                                   : fields.number(row.name, before, row.low, row.high));
   }
   options.cluster_id = fields.text("cluster_id", options.cluster_id);
+  options.storage_profile = fields.text("storage_profile", options.storage_profile);
   options.profile = fields.text("profile", options.profile);
   options.schema_compatibility_strategy = fields.text("schema_compatibility_strategy", "");
   take_racks(fields, options);

@@ -14,6 +14,7 @@
 namespace wt::cluster {
 
 inline constexpr std::int32_t kMaxBrokers = 64;
+inline constexpr std::int32_t kMaxBookies = 16;
 
 // Numbers and truths have their names and limits in option_table.cc.
 struct ClusterOptions {
@@ -58,6 +59,15 @@ struct ClusterOptions {
   bool delete_topics = true;              // delete.topic.enable
   std::size_t max_fetch_sessions = 1000;  // of each broker
   bool single_replica = false;            // any replication factor but 1 is refused
+
+  // These are the options of shared storage (docs/storage.md).
+  std::string storage_profile = "OBJECT_WAL";  // This is the default for new topics.
+  std::int32_t bookies = 0;
+  std::int32_t write_quorum = 2;
+  std::int32_t ack_quorum = 2;
+  std::int64_t max_offload_lag_bytes = 64 << 20;
+  bool start_stopped = false;      // The controller and the brokers start only on command.
+  bool activation_barrier = true;  // Only the replay of an earlier release's recording turns it off.
 
   // A crash is noticed when the broker's session expires, as in reality, instead of at once.
   bool crash_by_session = false;

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/storage_services.h"
 
 namespace wt::cluster {
 namespace {
@@ -29,6 +30,7 @@ Cluster::BrokerSlot* Cluster::slot_of(ProcessId process) {
 void Cluster::end_broker(BrokerSlot& slot, bool noticed) {
   kernel_.kill(slot.process);
   slot.paused = false;
+  storage_->broker_ended();
   if (!noticed) return;
   controller::Controller* leader = controller();
   if (leader != nullptr) {
@@ -106,6 +108,7 @@ void Cluster::crash_controller() {
 void Cluster::restart_controller() {
   crash_controller();
   start_controller();
+  storage_->controller_restarted();
   if (options_.crash_by_session) return;
   // Before a broker that has come back meanwhile can ask for the place of its dead predecessor.
   for (BrokerSlot& broker : brokers_) {

@@ -1,50 +1,80 @@
-// The activation barrier: before the first leader, all live brokers must have shown the same profile.
+// The controller's side of the activation barrier. sim/broker/barrier.h has the brokers' side.
 //
-// Until then every broker stays fenced, so that no partition has a leader and clients get a retriable
-// answer. The decision is one record in the metadata log; a controller that starts later finds it
-// there. A broker that comes later must show the same profile or stays fenced.
+// Before the first partition gets a leader, all live brokers must have registered the same capabilities. The
+// decision is one record in the metadata store, which is written first as PREPARED and then as ACTIVE.
 #pragma once
 
+#include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "sim/controller/image.h"
+#include "sim/kernel/sync.h"
+#include "sim/stream/storage.h"
 
 namespace wt::controller {
 
-// One field in which a broker differs from the others (or from the activated profile).
-struct ProfileMismatch {
+class Controller;
+
+struct Activation {
+  bool active = false;  // The record is PREPARED until this is set.
+  BrokerProfile capabilities;
+  std::map<BrokerId, std::int64_t> broker_epochs;
+  // The proof names the metadata on which the decision was made. Its digest covers the cluster id, the
+  // feature levels and the registrations of the brokers.
+  MetadataOffset proof_offset = 0;
+  std::uint64_t proof_digest = 0;
+};
+
+std::string activation_key(std::string_view cluster_id);
+Slice encode_activation(const Activation& record);
+StatusOr<Activation> decode_activation(std::string_view bytes);
+
+// Returns the digest of capabilities as 16 hexadecimal digits.
+std::string capability_digest(const BrokerProfile& capabilities);
+// Names each field that differs, as in "log.kind is 'local', expected 'shared'". It is empty if none does.
+std::string capability_differences(const BrokerProfile& found, const BrokerProfile& expected);
+
+// A broker's call to the controller, which is answered once the record is ACTIVE.
+struct AwaitActivation {
+  struct Response {};
   BrokerId broker = kNoBroker;
-  std::string field;
-  std::string expected;  // empty: the field is absent
-  std::string found;
-  friend bool operator==(const ProfileMismatch&, const ProfileMismatch&) = default;
 };
 
-enum class ActivationState : std::uint8_t {
-  waiting,   // not enough live brokers yet
-  mismatch,  // live brokers disagree: the barrier is closed
-  agreed,    // the record is yet to be written
-  active,
-};
+class Activator final : public ProcessPart {
+ public:
+  // `expected` returns how many brokers must have registered before the cluster is activated.
+  Activator(Process& process, Calls& calls, FaultRules& rules, const Controller& controller,
+            stream::StorageOptions storage, std::function<std::size_t()> expected);
 
-struct ActivationReport {
-  ActivationState state = ActivationState::waiting;
-  std::uint64_t digest = 0;                 // of the activated (or proposed) profile
-  std::vector<BrokerId> brokers;            // that agree
-  std::vector<ProfileMismatch> mismatches;  // also of late comers once active
-  // "broker 2: storage.profile is 'object', expected 'ledger'; …", or the state.
-  std::string text() const;
-};
+  void start();
+  void members_changed() { changed_.notify_all(); }
+  // Returns false for any request but AwaitActivation.
+  bool take_call(CallId id, const MessageBody& request);
+  // Returns why the live brokers cannot be activated, or an empty string if nothing is in the way.
+  std::string obstacle() const;
 
-// `live`: brokers with a session. `minimum`: how many are needed.
-ActivationReport activation_report(const MetadataImage& image, const std::set<BrokerId>& live,
-                                   std::size_t minimum);
-// The record to write now, if the report says agreed.
-std::optional<ActivationRecord> activation_record(const MetadataImage& image, const ActivationReport& report);
-// Whether the broker may be unfenced.
-bool matches_activation(const MetadataImage& image, const BrokerState& broker);
+ private:
+  Task<void> run();
+  Task<Status> try_to_activate();
+  Task<StatusOr<std::int64_t>> write(const Activation& record, std::int64_t version);
+  Activation snapshot() const;
+  bool proof_holds(const Activation& record) const;
+  CallOptions call_at(const FaultPoint& point) const;
+  void release(CallId id);
+
+  Process& process_;
+  Calls& calls_;
+  FaultRules& rules_;
+  const Controller& controller_;
+  stream::StorageOptions storage_;
+  std::function<std::size_t()> expected_;
+  bool active_ = false;
+  std::map<BrokerId, CallId> waiting_;
+  WaitQueue changed_;
+};
 
 }  // namespace wt::controller

@@ -241,7 +241,7 @@ constexpr std::string_view kTopicConfigOrder[] = {
 Error validate_topic_configs(const ConfigMap& configs, int release) {
   const auto defs = topic_config_defs(release);
   for (const auto& [key, value] : configs) {
-    if (find_config(defs, key) == nullptr)
+    if (find_config(defs, key) == nullptr && key != "nereus.storage.profile")
       return Error(ErrorCode::kInvalidConfig, "Unknown topic config name: " + key);
   }
   for (const std::string_view key : kTopicConfigOrder) {

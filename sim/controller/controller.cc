@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sim/controller/activation.h"
 #include "sim/controller/elections.h"
 #include "sim/controller/plans.h"
 #include "sim/controller/policies.h"
@@ -29,10 +30,6 @@ void Controller::start() {
   if (options_.auto_leader_rebalance) process_.spawn(watch_balance());
 }
 
-ActivationReport Controller::activation() const {
-  return activation_report(*image_, live(), options_.activation_brokers);
-}
-
 void Controller::broker_died(BrokerId broker) {
   auto work = std::make_unique<Work>(Job::broker_died);
   work->broker = broker;
@@ -44,11 +41,12 @@ void Controller::push(std::unique_ptr<Work> work) {
   queue_.push(std::move(work));
 }
 
-void Controller::push_activation() {
-  if (image_->activation() == nullptr) push(std::make_unique<Work>(Job::activate));
+void Controller::members_changed() {
+  if (activator_ != nullptr) activator_->members_changed();
 }
 
 void Controller::on_call(NodeId, CallId id, BodyPtr request) {
+  if (activator_ != nullptr && activator_->take_call(id, *request)) return;
   if (active_) {
     // Polls wait beside the queue, and a heartbeat counts when it comes, not when its turn comes.
     if (const auto* fetch = message_cast<FetchMetadata>(request.get())) {
@@ -103,7 +101,6 @@ Task<void> Controller::process_work(Work& work) {
       co_return;
     }
   }
-  if (work.job == Job::activate) co_await await_steady_brokers();
   Planner planner(options_, image_, process_.random("controller.topic.ids"_label), placement_cursor_,
                   process_.now());
   BodyPtr answer;
@@ -144,6 +141,7 @@ void Controller::note_contact(const MessageBody& request, const MessageBody* ans
     const BrokerId broker = to_register->value.broker;
     if (!declared_dead(broker, response->value.broker_epoch)) dead_.erase(broker);
     touch(broker, response->value.broker_epoch);
+    members_changed();
   } else if (const auto* beat = message_cast<BrokerHeartbeat>(&request)) {
     // It came while the log was being read.
     if (!has_session(beat->value.broker)) touch(beat->value.broker, beat->value.broker_epoch);
@@ -198,17 +196,6 @@ BodyPtr Controller::plan(Planner& planner, MessageBody& request) {
   return known ? std::move(answer) : nullptr;
 }
 
-// The set of live brokers that activation is decided on; taken again when one goes meanwhile.
-Task<void> Controller::await_steady_brokers() {
-  if (image_->activation() != nullptr) co_return;
-  std::set<BrokerId> seen;
-  do {
-    seen = live();
-    FaultSite site("controller.activation.snapshot"_point);
-    co_await rules_.at(process_, site);
-  } while (seen != live());
-}
-
 void Controller::plan_job(Planner& planner, const Work& work) {
   switch (work.job) {
     case Job::broker_died:
@@ -219,9 +206,6 @@ void Controller::plan_job(Planner& planner, const Work& work) {
       // As in Kafka, an unclean election that was enabled after the leader had gone waits for this check.
       if (options_.replicated) elect_missing_leaders(planner);
       rebalance(planner);
-      break;
-    case Job::activate:
-      if (image_->activation() == nullptr) activate(planner, live());
       break;
     case Job::request:
       break;

@@ -20,7 +20,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/controller/activation.h"
 #include "sim/controller/image.h"
 #include "sim/controller/metadata_log.h"
 #include "sim/controller/options.h"
@@ -31,7 +30,8 @@
 
 namespace wt::controller {
 
-class Planner;  // sim/controller/planner.h
+class Activator;  // sim/controller/activation.h
+class Planner;    // sim/controller/planner.h
 
 class Controller final : public ProcessPart, public CallTarget {
  public:
@@ -46,7 +46,10 @@ class Controller final : public ProcessPart, public CallTarget {
   bool active() const noexcept { return active_; }
   std::int64_t epoch() const noexcept { return epoch_; }
   ImagePtr image() const noexcept { return image_; }
-  ActivationReport activation() const;
+  // Returns the brokers that have a session.
+  std::set<BrokerId> live() const;
+  // The activator is a part of the same process. Without one there is no activation barrier.
+  void set_activator(Activator* activator) noexcept { activator_ = activator; }
 
   // --- what the cluster tells ---
   // The broker's process has died and that was noticed at once: it is fenced without waiting for its
@@ -57,7 +60,7 @@ class Controller final : public ProcessPart, public CallTarget {
 
  private:
   // One entry of the queue: a request, or something that the controller itself has to do.
-  enum class Job : std::uint8_t { request, broker_died, session_expired, rebalance, activate };
+  enum class Job : std::uint8_t { request, broker_died, session_expired, rebalance };
   struct Work {
     explicit Work(Job j) : job(j) {}
     Job job;
@@ -100,10 +103,9 @@ class Controller final : public ProcessPart, public CallTarget {
   // Plans a request and returns the answer; null for a request that nobody knows.
   BodyPtr plan(Planner& planner, MessageBody& request);
   void plan_job(Planner& planner, const Work& work);
-  Task<void> await_steady_brokers();
   void note_contact(const MessageBody& request, const MessageBody* answer);
   void push(std::unique_ptr<Work> work);
-  void push_activation();
+  void members_changed();
 
   // controller_sessions.cc
   void open_sessions();
@@ -114,7 +116,6 @@ class Controller final : public ProcessPart, public CallTarget {
   bool declare_dead(BrokerId broker);
   // Whether the broker is still to be fenced.
   bool session_ends(const Work& work);
-  std::set<BrokerId> live() const;
   DescribeQuorum::Response describe_quorum() const;
 
   // controller_fetch.cc
@@ -128,6 +129,7 @@ class Controller final : public ProcessPart, public CallTarget {
   FaultRules& rules_;
   ControllerOptions options_;
 
+  Activator* activator_ = nullptr;
   bool active_ = false;
   std::int64_t epoch_ = 0;
   ImagePtr image_;

@@ -14,7 +14,7 @@ Task<void> Controller::load() {
   placement_cursor_ = process_.random("controller.placement"_label).below(1U << 16);
   active_ = true;
   process_.trace("controller.active"_label, epoch_, image_->end_offset(), image_->digest());
-  push_activation();
+  members_changed();
 }
 
 Task<void> Controller::claim() {

@@ -17,7 +17,7 @@ void Controller::open_sessions() {
 void Controller::touch(BrokerId broker, std::int64_t broker_epoch) {
   const BrokerState* state = image_->broker(broker);
   if (state == nullptr || state->broker_epoch != broker_epoch || declared_dead(broker, broker_epoch)) return;
-  if (!has_session(broker)) push_activation();
+  if (!has_session(broker)) members_changed();
   Session& session = sessions_[broker];
   session.broker_epoch = broker_epoch;
   session.last_contact_ns = process_.now();
@@ -44,7 +44,7 @@ bool Controller::declare_dead(BrokerId broker) {
   if (state == nullptr) return false;
   dead_[broker] = state->broker_epoch;
   sessions_.erase(broker);
-  push_activation();
+  members_changed();
   return true;
 }
 
@@ -56,7 +56,7 @@ bool Controller::session_ends(const Work& work) {
   const TimeNs expiry_ns = found->second.last_contact_ns + options_.broker_session_timeout_ns;
   if (expiry_ns > process_.now()) return false;
   sessions_.erase(found);
-  push_activation();
+  members_changed();
   return true;
 }
 

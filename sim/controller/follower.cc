@@ -50,7 +50,13 @@ void MetadataFollower::start() {
   process_.spawn(fetch(generation_));
 }
 
+void MetadataFollower::want_fence(bool wanted) {
+  want_fence_ = wanted;
+  want_beat();
+}
+
 void MetadataFollower::reconnect() {
+  if (generation_ == 0) return;  // The broker has not got as far as registering.
   start();
   reconnected_.notify_all();
   want_beat();
@@ -98,6 +104,7 @@ Task<void> MetadataFollower::until_offset(MetadataOffset offset) {
 }
 
 Task<void> MetadataFollower::shut_down() {
+  if (want_fence_) co_return;  // A broker that has never led has nothing to hand over.
   want_shut_down_ = true;
   want_beat();
   while (!may_shut_down_) co_await changed_.wait();
@@ -145,6 +152,7 @@ Task<bool> MetadataFollower::register_once(std::uint64_t generation) {
   auto message = std::make_unique<Message<RegisterBroker>>(std::move(request));
   auto answer = co_await typed_call(calls_, process_, call, std::move(message));
   if (generation != generation_ || !answer.ok()) co_return false;
+  registration_error_ = answer->error.message;
   if (!answer->error.ok()) co_return false;
   broker_epoch_ = answer->broker_epoch;
   controller_epoch_ = std::max(controller_epoch_, answer->controller_epoch);
@@ -160,6 +168,7 @@ Task<MetadataFollower::BeatResult> MetadataFollower::beat(std::uint64_t generati
   request.broker_epoch = broker_epoch_;
   request.metadata_offset = image_->end_offset();
   request.want_shut_down = want_shut_down_;
+  request.want_fence = want_fence_;
   const bool asked_to_leave = want_shut_down_;
   CallOptions call = call_options(options_.call_timeout_ns);
   call.point = &"controller.heartbeat"_point;

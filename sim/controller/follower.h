@@ -72,6 +72,11 @@ class MetadataFollower final : public ProcessPart {
   // Registered, unfenced: this broker may lead.
   bool ready() const noexcept { return registered() && !fenced_; }
 
+  // Returns why the controller rejected the last registration, or an empty string.
+  const std::string& registration_error() const noexcept { return registration_error_; }
+  // While this is set, heartbeats ask the controller to keep the broker fenced.
+  void want_fence(bool wanted);
+
   // Waits until ready, or for an image that ends at `offset` or later.
   Task<void> until_ready();
   Task<void> until_offset(MetadataOffset offset);
@@ -129,6 +134,8 @@ class MetadataFollower final : public ProcessPart {
   std::int64_t controller_epoch_ = 0;
   bool fenced_ = true;
   bool want_shut_down_ = false;
+  bool want_fence_ = false;
+  std::string registration_error_;
   bool may_shut_down_ = false;
   bool beat_wanted_ = false;
   std::uint64_t generation_ = 0;  // of the connection: older tasks end when they wake

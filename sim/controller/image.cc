@@ -309,11 +309,6 @@ void MetadataImage::on(const ProducerIdsRecord& record) {
   next_producer_id_ = record.next_producer_id;
 }
 
-void MetadataImage::on(const ActivationRecord& record) {
-  check_record(activation_ == nullptr, "activated twice");
-  activation_ = std::make_shared<ActivationRecord>(record);
-}
-
 const ScramCredential* MetadataImage::scram(std::string_view user, std::int8_t mechanism) const {
   const auto found = scram_->find(ScramUser(user, mechanism));
   return found == scram_->end() ? nullptr : &found->second;
@@ -372,7 +367,6 @@ std::uint64_t MetadataImage::digest() const {
   for (const auto& [key, credential] : *scram_)
     fold_record(UserScramRecord{key.first, key.second, credential});
   hash = fold64(hash, static_cast<std::uint64_t>(next_producer_id_));
-  if (activation_ != nullptr) fold_record(*activation_);
   return hash;
 }
 

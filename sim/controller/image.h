@@ -166,7 +166,6 @@ class MetadataImage {
   const std::map<std::string, std::int16_t>& features() const noexcept { return *features_; }
   std::int64_t next_producer_id() const noexcept { return next_producer_id_; }
   // Null before the brokers have agreed.
-  const ActivationRecord* activation() const noexcept { return activation_.get(); }
 
   // Of everything above; equal images have equal digests.
   std::uint64_t digest() const;
@@ -185,7 +184,6 @@ class MetadataImage {
   void on(const FeatureLevelRecord& record);
   void on(const TopicPropertyRecord& record);
   void on(const ProducerIdsRecord& record);
-  void on(const ActivationRecord& record);
   void on(const UserScramRecord& record);
   void on(const ClientQuotaRecord& record);
 
@@ -206,7 +204,6 @@ class MetadataImage {
   CowPtr<ScramMap> scram_;
   CowPtr<std::map<QuotaEntity, Quotas>> quotas_;
   std::int64_t next_producer_id_ = 0;
-  std::shared_ptr<const ActivationRecord> activation_;
 };
 
 using ImagePtr = std::shared_ptr<const MetadataImage>;

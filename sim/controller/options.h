@@ -42,7 +42,7 @@ struct ControllerOptions {
   // A broker is rebalanced when it misses more than this share of the partitions that prefer it.
   std::uint32_t leader_imbalance_ppm = 100'000;
 
-  std::size_t activation_brokers = 1;  // live brokers needed before the barrier can open
+  bool has_bookies = false;  // Topics may have the storage profiles that need them.
   // Written with the first record of an empty log.
   std::map<std::string, std::int16_t> features = {{"eligible.leader.replicas.version", std::int16_t{1}},
                                                   {"group.version", std::int16_t{1}},

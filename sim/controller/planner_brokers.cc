@@ -1,5 +1,4 @@
-// Brokers: registration, heartbeats, fencing, activation.
-#include "sim/controller/activation.h"
+// Brokers: registration, heartbeats, fencing.
 #include "sim/controller/elections.h"
 #include "sim/controller/plans.h"
 
@@ -104,7 +103,7 @@ BrokerHeartbeat::Response plan(Planner& planner, const BrokerHeartbeat& request,
     response.should_shut_down = !leads_anything(planner, request.broker);
   } else if (request.want_fence) {
     fence(planner, request.broker);
-  } else if (broker.fenced && response.is_caught_up && matches_activation(planner.image(), broker)) {
+  } else if (broker.fenced && response.is_caught_up) {
     unfence(planner, broker);
   }
   response.is_fenced = planner.image().broker(request.broker)->fenced;
@@ -145,13 +144,6 @@ AllocateProducerIds::Response plan(Planner& planner, const AllocateProducerIds& 
   const std::int64_t next = response.first_producer_id + planner.options().producer_id_block;
   planner.emit(ProducerIdsRecord{request.broker, request.broker_epoch, next});
   return response;
-}
-
-void activate(Planner& planner, const std::set<BrokerId>& live) {
-  const ActivationReport report =
-      activation_report(planner.image(), live, planner.options().activation_brokers);
-  auto record = activation_record(planner.image(), report);
-  if (record) planner.emit(std::move(*record));
 }
 
 void bootstrap(Planner& planner) {

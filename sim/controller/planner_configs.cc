@@ -6,6 +6,7 @@
 #include "sim/controller/config_effects.h"
 #include "sim/controller/names.h"
 #include "sim/controller/plans.h"
+#include "sim/controller/storage_profiles.h"
 
 namespace wt::controller {
 namespace {
@@ -195,6 +196,8 @@ Error alter_resource(Planner& planner, const IncrementalAlterConfigs::Resource& 
     error = Error(ErrorCode::kUnknownTopicOrPartition, "The topic '" + resource.name + "' does not exist.");
   }
   if (error.ok() && type == ConfigResourceType::topic) error = check_single_replica(planner, after);
+  if (error.ok())
+    error = check_storage_profile_change(type, resource.name, planner.options().has_bookies, before, after);
   if (error.ok() && type == ConfigResourceType::broker) error = check_min_isr(planner, resource, after);
   if (error.ok()) error = warn_of_configs(planner.options(), planner.now(), type, before, after);
   if (!error.ok()) return error;
@@ -227,7 +230,7 @@ AlterConfigs::Response plan(Planner& planner, const AlterConfigs& request) {
     }
     for (const auto& [key, value] :
          planner.image().configs(static_cast<ConfigResourceType>(resource.type), resource.name)) {
-      if (named.contains(key)) continue;
+      if (named.contains(key) || key == kStorageProfileConfig) continue;
       target.ops.push_back({key, static_cast<std::int8_t>(AlterOp::remove), std::nullopt});
     }
   }

@@ -6,6 +6,7 @@
 #include "sim/controller/names.h"
 #include "sim/controller/plans.h"
 #include "sim/controller/policies.h"
+#include "sim/controller/storage_profiles.h"
 
 namespace wt::controller {
 namespace {
@@ -223,6 +224,7 @@ Error create_topic(Planner& planner, const CreateTopics::Topic& topic, const std
                    CreateTopics::Result& result) {
   ConfigMap configs;
   Error error = check_topic_configs(planner, topic, configs);
+  if (error.ok()) error = choose_storage_profile(planner.image(), planner.options().has_bookies, configs);
   std::vector<Assignment> assignments;
   const std::uint64_t cursor = planner.placement_cursor();
   if (error.ok()) error = place_new_topic(planner, topic, assignments);

@@ -18,7 +18,6 @@ UnregisterBroker::Response plan(Planner& planner, const UnregisterBroker& reques
 AllocateProducerIds::Response plan(Planner& planner, const AllocateProducerIds& request);
 // No effect on a broker that is fenced or unknown.
 void fence(Planner& planner, BrokerId broker);
-void activate(Planner& planner, const std::set<BrokerId>& live);
 // The first records of an empty log.
 void bootstrap(Planner& planner);
 

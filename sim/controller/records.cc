@@ -104,13 +104,6 @@ void walk(Walker& w, const ProducerIdsRecord& r) {
   w("next_producer_id", r.next_producer_id);
 }
 template <class Walker>
-void walk(Walker& w, const ActivationRecord& r) {
-  w("profile", r.profile);
-  w("brokers", r.brokers);
-  w("snapshot_offset", r.snapshot_offset);
-  w("snapshot_digest", r.snapshot_digest);
-}
-template <class Walker>
 void walk(Walker& w, const ClientQuotaRecord& r) {
   w("entity", r.entity);
   w("key", r.key);
@@ -249,9 +242,9 @@ class DigestWalker : public Walker<DigestWalker> {
 };
 
 constexpr std::array<std::string_view, std::variant_size_v<Record>> kKinds = {
-    "RegisterBroker", "UnregisterBroker", "FenceBroker", "UnfenceBroker", "ShutdownBroker", "Topic",
-    "Partition",      "PartitionChange",  "RemoveTopic", "Config",        "FeatureLevel",   "TopicProperty",
-    "ProducerIds",    "Activation",       "UserScram",   "ClientQuota"};
+    "RegisterBroker", "UnregisterBroker", "FenceBroker",     "UnfenceBroker", "ShutdownBroker",
+    "Topic",          "Partition",        "PartitionChange", "RemoveTopic",   "Config",
+    "FeatureLevel",   "TopicProperty",    "ProducerIds",     "UserScram",     "ClientQuota"};
 
 }  // namespace
 

@@ -144,13 +144,6 @@ struct UserScramRecord {
   std::int8_t mechanism = 0;
   std::optional<ScramCredential> credential;
 };
-// The brokers have shown one common profile: from here on they may lead. Written once.
-struct ActivationRecord {
-  BrokerProfile profile;
-  std::vector<BrokerId> brokers;
-  MetadataOffset snapshot_offset = 0;  // the metadata that the decision was made on …
-  std::uint64_t snapshot_digest = 0;   // … and its digest
-};
 
 // Whom a quota is for: "user", "client-id" or "ip" and its name; no name means the default.
 using QuotaEntity = std::map<std::string, std::optional<std::string>>;
@@ -162,11 +155,10 @@ struct ClientQuotaRecord {
   std::optional<std::uint64_t> value_bits;
 };
 
-using Record =
-    std::variant<RegisterBrokerRecord, UnregisterBrokerRecord, FenceBrokerRecord, UnfenceBrokerRecord,
-                 ShutdownBrokerRecord, TopicRecord, PartitionRecord, PartitionChangeRecord, RemoveTopicRecord,
-                 ConfigRecord, FeatureLevelRecord, TopicPropertyRecord, ProducerIdsRecord, ActivationRecord,
-                 UserScramRecord, ClientQuotaRecord>;
+using Record = std::variant<RegisterBrokerRecord, UnregisterBrokerRecord, FenceBrokerRecord,
+                            UnfenceBrokerRecord, ShutdownBrokerRecord, TopicRecord, PartitionRecord,
+                            PartitionChangeRecord, RemoveTopicRecord, ConfigRecord, FeatureLevelRecord,
+                            TopicPropertyRecord, ProducerIdsRecord, UserScramRecord, ClientQuotaRecord>;
 
 struct RecordBatch {
   MetadataOffset base_offset = 0;

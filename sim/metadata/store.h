@@ -45,6 +45,8 @@ class MetadataStore final : public DurableService {
   // What a user of the store sees, for inspection and models; nothing when absent.
   std::optional<KeyValue> find(std::string_view key) const;
   std::size_t size() const;
+  // This leaves out what a family keeps, and so takes nothing over from it.
+  std::size_t own_size() const { return items_.size(); }
   // All keys with this prefix, ascending; for inspection.
   std::vector<KeyValue> items(std::string_view prefix) const;
   // Changes a key behind everybody's back, for tests of lost and damaged metadata.

@@ -35,6 +35,10 @@ void Calls::serve(NodeId node, DurableService& service) {
   served_[node] = Served{0, nullptr, &service};
 }
 
+void Calls::stop_serving(NodeId node) {
+  served_.erase(node);
+}
+
 // Waits for the answer to one call, or for its time-out.
 class Calls::AnswerAwaiter {
  public:

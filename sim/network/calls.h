@@ -100,6 +100,8 @@ class Calls {
   void serve(NodeId node, Process& process, CallTarget& target);
   // The service outlives every call.
   void serve(NodeId node, DurableService& service);
+  // From now on the node refuses calls, including those that are on their way.
+  void stop_serving(NodeId node);
 
   // The options must stay valid until the call ends (name them before `co_await`).
   Task<StatusOr<BodyPtr>> call(Process& caller, const CallOptions& options, BodyPtr request);

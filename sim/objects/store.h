@@ -48,6 +48,9 @@ class ObjectStore final : public DurableService {
   // For inspection and models.
   std::size_t size() const;
   std::uint64_t total_bytes() const;
+  // These leave out what a family keeps, and so take nothing over from it.
+  std::size_t own_size() const noexcept { return objects_.size(); }
+  std::uint64_t own_bytes() const noexcept { return total_bytes_; }
   bool contains(std::string_view key) const;
   std::vector<ObjectInfo> items(std::string_view prefix) const;
   // Flips a bit or loses an object behind everybody's back, for tests of damage.

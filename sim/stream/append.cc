@@ -33,6 +33,10 @@ Status Stream::check_admission(std::span<const formats::Entry> entries) const {
     return make_status(StatusCode::kInvalidArgument, "too many bytes in one append");
   if (waiting_appends_ >= limits.max_waiting_appends)
     return make_status(StatusCode::kResourceExhausted, "too many appends are waiting");
+  if (head_.profile == Profile::kBookkeeperWalAsyncObject &&
+      head_.cumulative_size_bytes - head_.offloaded_size_bytes >= limits.max_offload_lag_bytes)
+    return make_status(StatusCode::kResourceExhausted,
+                       "too much is waiting to be copied to the object store");
   return ok_status();
 }
 
@@ -204,6 +208,12 @@ Task<Status> Stream::write_durable(Attempt& attempt) {
 // A put that lost its answer is made again with the same key and the same bytes.
 Task<Status> Stream::write_wal(Attempt& attempt) {
   const std::string key = object_of(attempt.commit);
+  if (context_.ledgers != nullptr) {
+    attempt.has_object = true;
+    SliceList entry = attempt.wal.bytes;
+    Status added = co_await context_.ledgers->put(key, std::move(entry), attempt.commit.target.checksum);
+    co_return added;
+  }
   for (std::int32_t tries = 1;; ++tries) {
     SliceList bytes = attempt.wal.bytes;
     StatusOr<objects::PutResponse> put =
@@ -285,6 +295,9 @@ Task<AppendResult> Stream::publish(Attempt& attempt, Runner& runner) {
   committed(attempt.commit, attempt.entries);
   co_await at("append.head.committed"_point);
   Status indexed = co_await write_index(attempt.commit, attempt.commit_bytes, index_mark(attempt.mark));
+  if (indexed.ok() && head_.profile == Profile::kBookkeeperWalSyncObject)
+    indexed = co_await offload(&attempt);
+  if (head_.profile == Profile::kBookkeeperWalAsyncObject) offload_soon();
   AppendResult result = result_of(attempt.commit, AppendOutcome::kKnownCommitted, std::move(indexed));
   if (!result.status.ok()) {
     if (head_.profile == Profile::kObjectWalAsyncObject) result.status = ok_status();

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "sim/stream/attempt.h"
+#include "sim/stream/profiles.h"
 
 namespace wt::stream {
 namespace {
@@ -23,16 +24,26 @@ constexpr std::size_t kMaxLateRetirements = 1024;
 // Takes back what an attempt has left that is proven uncommitted.
 Task<void> Stream::retire(AppendAttemptId attempt, std::int64_t start) {
   process().trace("append.retired"_label, attempt.stream, start, attempt.sequence);
-  Status freed = co_await free_attempt(attempt, start);
-  if (freed.ok() || late_retirements_.size() >= kMaxLateRetirements) co_return;
+  // Deleting from bookies waits for the slowest of them, so the collector does it.
+  if (context_.ledgers == nullptr) {
+    const Status freed = co_await free_attempt(attempt, start);
+    if (freed.ok()) co_return;
+  }
+  if (late_retirements_.size() >= kMaxLateRetirements) co_return;
   late_retirements_.push_back({attempt, start});
   collect_soon();
 }
 
 // The evidence goes last: while it is there, a later session knows what is left to do.
 Task<Status> Stream::free_attempt(AppendAttemptId attempt, std::int64_t start) {
-  StatusOr<objects::DeleteResponse> deleted = co_await objects_.erase(keys_.wal_object(attempt));
-  if (!deleted.ok()) co_return deleted.status();
+  const std::string key = keys_.wal_object(attempt);
+  if (context_.ledgers != nullptr) {
+    Status deleted = co_await erase_all(process(), *context_.ledgers, key, end_of(key));
+    if (!deleted.ok()) co_return deleted;
+  } else {
+    StatusOr<objects::DeleteResponse> deleted = co_await objects_.erase(key);
+    if (!deleted.ok()) co_return deleted.status();
+  }
   metadata::Operations operations;
   operations.push_back(metadata::Operation::erase(keys_.commit(attempt, start), metadata::kAny));
   operations.push_back(metadata::Operation::erase(keys_.protection(attempt, start), metadata::kAny));
@@ -65,6 +76,10 @@ Task<void> Stream::collect(std::shared_ptr<Stream> stream) {
 }
 
 Task<Status> Stream::free_some() {
+  if (context_.ledgers != nullptr) {
+    Status freed = co_await free_with_ledgers();
+    co_return freed;
+  }
   if (!late_retirements_.empty()) {
     const StreamKeys::AttemptAt late = late_retirements_.back();
     late_retirements_.pop_back();
@@ -72,6 +87,12 @@ Task<Status> Stream::free_some() {
     if (!freed.ok()) late_retirements_.push_back(late);
     co_return freed;
   }
+  Status freed = co_await free_released();
+  co_return freed;
+}
+
+// Frees what was trimmed or compacted.
+Task<Status> Stream::free_released() {
   const std::int64_t trim_offset = head_.trim_offset;
   const CompactedRef compacted = head_.compacted;
   Status freed = co_await free_dense(head_.dense_start());
@@ -102,7 +123,8 @@ Task<Status> Stream::free_dense(std::int64_t kept_from) {
   if (!erased.ok()) co_return erased;
   erased = co_await erase_all(process(), metadata_, keys_.protection_prefix(), keys_.protections_from(start));
   if (!erased.ok()) co_return erased;
-  erased = co_await erase_all(process(), objects_, keys_.wal_prefix(), keys_.wal_object(first));
+  if (context_.ledgers == nullptr || offloads(head_.profile))
+    erased = co_await erase_all(process(), objects_, keys_.wal_prefix(), keys_.wal_object(first));
   if (erased.ok()) process().trace("stream.freed"_label, keys_.stream(), kept_from);
   co_return erased;
 }

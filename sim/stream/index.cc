@@ -73,7 +73,12 @@ Task<StatusOr<std::vector<CommitRecord>>> Stream::repair_gap(std::int64_t from, 
 // The entries of a committed append, verified, with their coordinates.
 Task<StatusOr<std::vector<formats::Entry>>> Stream::load_entries(const CommitRecord& commit) {
   const PhysicalTarget& target = commit.target;
-  StatusOr<objects::GetResponse> object = co_await objects_.get(object_of(commit));
+  StatusOr<objects::GetResponse> object;
+  if (context_.ledgers != nullptr && commit.end > head_.offloaded_end) {
+    object = co_await read_ledger(commit);
+  } else {
+    object = co_await objects_.get(object_of(commit));
+  }
   if (!object.ok()) {
     if (object.status().code() != StatusCode::kNotFound) co_return object.status();
     co_return make_status(StatusCode::kDataLoss, "the object of a committed range is missing");

@@ -3,6 +3,7 @@
 // All begin with the cluster id. Integers are hexadecimal text of fixed width, so that the order of
 // keys is the order of numbers:
 //
+//   <cluster>/a                                      the activation record, written by the controller
 //   <cluster>/b/<topic id><partition>                binding
 //   <cluster>/o/<topic id><partition>                proof that a binding was made: the stream's id
 //   <cluster>/n                                      the next stream id

@@ -108,6 +108,11 @@ Task<Status> Stream::settle_pending() {
   // An attempt that got no further than its object has no protection.
   AppendAttemptId next = head_.last_commit;
   ++next.sequence;
+  if (context_.ledgers != nullptr) {
+    // The collector deletes these, because one dead bookie must not keep the partition closed.
+    if (session_.epoch > 1) unsettled_from_ = keys_.wal_object(next);
+    co_return ok_status();
+  }
   const AppendAttemptId mine(keys_.stream(), session_.epoch, 0);
   Status freed = co_await erase_all(process(), objects_, keys_.wal_object(next), keys_.wal_object(mine));
   co_return freed;

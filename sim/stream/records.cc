@@ -3,6 +3,7 @@
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
 #include "sim/formats/crc32c.h"
+#include "sim/stream/profiles.h"
 
 namespace wt::stream {
 namespace {
@@ -93,6 +94,10 @@ Slice encode_head(const StreamHead& head) {
   out.unsigned_varint(head.compacted.session_epoch);
   out.unsigned_varint(head.compacted.number);
   out.u32(head.compacted.checksum);
+  if (offloads(head.profile)) {
+    out.varlong(head.offloaded_end);
+    out.varlong(head.offloaded_size_bytes);
+  }
   return seal(out);
 }
 
@@ -127,11 +132,16 @@ StatusOr<StreamHead> decode_head(std::string_view bytes) {
   head.compacted.session_epoch = in.unsigned_varint();
   head.compacted.number = in.unsigned_varint();
   head.compacted.checksum = in.u32();
+  if (offloads(head.profile)) {
+    head.offloaded_end = in.varlong();
+    head.offloaded_size_bytes = in.varlong();
+  }
   const bool good = in.ok() && in.remaining() == 0 && known_profile(profile) && known_lifecycle(lifecycle) &&
                     head.trim_offset >= 0 && head.trim_offset <= head.committed_end &&
                     head.trim_ordinal >= 0 && head.trim_ordinal <= head.ordinal_end &&
                     head.compacted.end >= 0 && head.compacted.end <= head.committed_end &&
-                    head.compacted.ordinal_end >= 0 && head.compacted.ordinal_end <= head.ordinal_end;
+                    head.compacted.ordinal_end >= 0 && head.compacted.ordinal_end <= head.ordinal_end &&
+                    head.offloaded_end >= 0 && head.offloaded_end <= head.committed_end;
   if (!good) return damaged("stream head");
   return head;
 }

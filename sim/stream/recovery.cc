@@ -113,9 +113,10 @@ Task<void> Stream::recover(std::shared_ptr<Stream> stream, std::shared_ptr<Attem
     co_return;
   }
   co_await self.retire(attempt->commit.attempt, attempt->commit.start);
-  self.finish(
-      *attempt, AppendOutcome::kKnownNotCommitted,
-      make_status(StatusCode::kFailedPrecondition, "proven absent: the head was moved by another session"));
+  // A late change of this very session may have moved the head, which is no reason to give up the partition.
+  const StatusCode code = self.writable() ? StatusCode::kUnavailable : StatusCode::kFailedPrecondition;
+  self.finish(*attempt, AppendOutcome::kKnownNotCommitted,
+              make_status(code, "proven absent: the head was moved without it"));
   self.unsuspend();
 }
 
@@ -130,6 +131,9 @@ Task<void> Stream::complete(std::shared_ptr<Stream> stream, std::shared_ptr<Atte
   for (std::int32_t tries = 0;; ++tries) {
     Status indexed =
         co_await self.write_index(attempt->commit, attempt->commit_bytes, index_mark(attempt->mark));
+    if (indexed.ok() && self.head_.profile == Profile::kBookkeeperWalSyncObject)
+      indexed = co_await self.offload(nullptr);
+    if (self.head_.profile == Profile::kBookkeeperWalAsyncObject) self.offload_soon();
     if (indexed.ok()) break;
     if (attempt->phase == AttemptPhase::done) co_return;
     co_await self.process().sleep(self.context_.limits.recovery_backoff_ns

@@ -6,6 +6,8 @@
 #include "sim/objects/client.h"
 #include "sim/stream/collect.h"
 #include "sim/stream/keys.h"
+#include "sim/stream/profiles.h"
+#include "sim/stream/records.h"
 #include "sim/stream/storage.h"
 
 namespace wt::stream {
@@ -23,7 +25,18 @@ Task<Status> StreamStorage::remove(const OpenRequest& request) {
   const StreamId id = parse_stream_id(proof->value.text());
   const StreamKeys keys(cluster, id);
   // Without a head nothing can be committed, and nobody writes records that would stay.
-  StatusOr<metadata::WriteResponse> fenced = co_await metadata.erase(keys.head(), metadata::kAny);
+  metadata::Operations fence;
+  fence.push_back(metadata::Operation::erase(keys.head(), metadata::kAny));
+  StatusOr<Found> found = co_await find_binding(request);
+  const StatusCode code = found.status().code();
+  if (code == StatusCode::kUnavailable || code == StatusCode::kDeadlineExceeded) co_return found.status();
+  const bool is_bound = found.ok() && found->binding.stream == id;
+  if (is_bound) {
+    found->binding.lifecycle = Lifecycle::kDeleting;
+    fence.push_back(metadata::Operation::put(binding_key(cluster, request.key),
+                                             encode_binding(found->binding), metadata::kPresent));
+  }
+  StatusOr<metadata::WriteResponse> fenced = co_await metadata.multi(std::move(fence));
   if (!fenced.ok()) co_return fenced.status();
   process_.trace("stream.deleting"_label, id);
   const std::vector<std::string> records = {keys.commit_prefix(), keys.index_prefix(),
@@ -36,6 +49,11 @@ Task<Status> StreamStorage::remove(const OpenRequest& request) {
                                              keys.compacted_prefix()};
   for (const std::string& prefix : payloads) {
     Status erased = co_await erase_all(process_, objects, prefix, end_of(prefix));
+    if (!erased.ok()) co_return erased;
+  }
+  if (options_.ledgers.bookies > 0 && (!is_bound || uses_ledgers(found->binding.profile))) {
+    const std::shared_ptr<ledgers::LedgerClient> bookies = ledgers_for(request, id);
+    Status erased = co_await erase_all(process_, *bookies, keys.wal_prefix(), end_of(keys.wal_prefix()));
     if (!erased.ok()) co_return erased;
   }
   metadata::Operations last;

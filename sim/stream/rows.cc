@@ -108,6 +108,26 @@ std::int64_t CommitRows::start_of_ordinal(StreamId stream, std::int64_t ordinal)
   return here ? row->entry.header.base_offset : -1;
 }
 
+CommitRows::Usage CommitRows::usage() const {
+  Usage total;
+  ByteWriter scratch;
+  std::vector<formats::Entry> entries;
+  for (const auto& [id, kept] : streams_) {
+    if (kept.has_head) ++total.keys;
+    for (const CommitRow& row : kept.rows) {
+      if ((row.parts & kCommit) != 0) ++total.keys;
+      if ((row.parts & kIndex) != 0) ++total.keys;
+      if ((row.parts & kObject) == 0) continue;
+      ++total.objects;
+      entries.assign(1, row.entry);
+      entries.insert(entries.end(), row.others().begin(), row.others().end());
+      total.object_bytes +=
+          static_cast<std::int64_t>(encode_wal({{row.attempt, &entries}}, scratch).size_bytes);
+    }
+  }
+  return total;
+}
+
 // --- what the stores ask ---
 
 std::string CommitRows::key_of(Part part, const Kept& kept, const CommitRow& row) {

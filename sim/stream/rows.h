@@ -93,6 +93,14 @@ class CommitRows final : public metadata::KeyFamily, public objects::ObjectFamil
   // Where the append begins that has the entry of this ordinal; -1 when it is not kept here.
   std::int64_t start_of_ordinal(StreamId stream, std::int64_t ordinal) const;
 
+  // What the rows stand for in the two stores.
+  struct Usage {
+    std::int64_t keys = 0;
+    std::int64_t objects = 0;
+    std::int64_t object_bytes = 0;
+  };
+  Usage usage() const;
+
   // Appends that took the fast way.
   std::uint64_t added() const noexcept { return added_; }
 

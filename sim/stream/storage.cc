@@ -4,6 +4,7 @@
 
 #include "sim/faults/points.h"
 #include "sim/stream/collect.h"
+#include "sim/stream/profiles.h"
 #include "sim/stream/records.h"
 #include "sim/stream/stream.h"
 
@@ -23,15 +24,17 @@ CallOptions base_options(const StorageOptions& options, NodeId to) {
 
 // Stream id, binding, proof and head come into being in one write, so that of several brokers exactly one
 // creates and the others find.
-metadata::Operations creation(const StorageOptions& options, const PartitionKey& key, StreamId id,
+metadata::Operations creation(const StorageOptions& options, const OpenRequest& request, StreamId id,
                               metadata::Version counter_version) {
+  const PartitionKey& key = request.key;
   Binding binding;
   binding.stream = id;
-  binding.profile = options.default_profile;
+  binding.profile = request.profile.value_or(options.default_profile);
+  binding.activation = options.activation;
   StreamHead head;
   head.stream = id;
   head.key = key;
-  head.profile = options.default_profile;
+  head.profile = binding.profile;
   head.lifecycle = Lifecycle::kActive;
   const std::string& cluster = options.cluster_id;
   metadata::Operations operations;
@@ -57,7 +60,7 @@ Status StreamStorage::validate(const StorageOptions& options) {
   if (options.node == 0) return wrong("the broker has no node");
   if (options.metadata == 0) return wrong("there is no metadata store");
   if (options.objects == 0) return wrong("there is no object store, which every object profile needs");
-  if (options.default_profile > Profile::kObjectWalAsyncObject)
+  if (uses_ledgers(options.default_profile) && options.ledgers.bookies == 0)
     return wrong("a ledger profile needs a ledger service, and there is none");
   if (options.call_timeout_ns <= 0) return wrong("the time-out of calls must be positive");
   if (options.limits.session_ttl_ns <= 0) return wrong("the time to live of a session must be positive");
@@ -83,6 +86,14 @@ objects::ObjectClient StreamStorage::objects_for(const OpenRequest& request) con
   return client;
 }
 
+std::shared_ptr<ledgers::LedgerClient> StreamStorage::ledgers_for(const OpenRequest& request,
+                                                                  StreamId stream) const {
+  CallOptions base = base_options(options_, 0);
+  base.topic = request.topic;
+  base.partition = request.key.partition;
+  return std::make_shared<ledgers::LedgerClient>(process_, calls_, base, options_.ledgers, stream);
+}
+
 FaultRules::PointAwaiter StreamStorage::at(const FaultPoint& point, const OpenRequest& request) const {
   FaultSite here(point);
   here.broker = options_.broker_id;
@@ -100,7 +111,11 @@ StreamPtr StreamStorage::make_stream(const OpenRequest& request, const Found& fo
   context.topic = request.topic;
   context.key = request.key;
   context.limits = options_.limits;
-  context.rows = options_.rows;
+  if (uses_ledgers(found.binding.profile)) {
+    context.ledgers = ledgers_for(request, found.binding.stream);
+  } else {
+    context.rows = options_.rows;
+  }
   context.node = options_.node;
   context.metadata = options_.metadata;
   context.objects = options_.objects;
@@ -152,7 +167,7 @@ Task<StatusOr<StreamStorage::Found>> StreamStorage::find_or_create(const OpenReq
       WT_INVARIANT(id != 0, "stream.id.counter", "the counter of stream ids is damaged");
     }
     StatusOr<metadata::WriteResponse> created =
-        co_await metadata.multi(creation(options_, request.key, id, counter_version));
+        co_await metadata.multi(creation(options_, request, id, counter_version));
     last = created.status();
     if (created.ok()) process_.trace("stream.created"_label, id, request.key.topic.low());
     const bool again =
@@ -167,8 +182,10 @@ Task<StatusOr<StreamStorage::Found>> StreamStorage::find_or_create(const OpenReq
 Task<StatusOr<StreamPtr>> StreamStorage::open(const OpenRequest& request) {
   StatusOr<Found> found = co_await find_or_create(request);
   if (!found.ok()) co_return found.status();
-  if (found->binding.profile > Profile::kObjectWalAsyncObject)
+  if (uses_ledgers(found->binding.profile) && options_.ledgers.bookies == 0)
     co_return make_status(StatusCode::kUnimplemented, "a ledger profile needs a ledger service");
+  if (request.profile && *request.profile != found->binding.profile)
+    co_return make_status(StatusCode::kDataLoss, "the binding has another storage profile than the topic");
   const StreamId id = found->binding.stream;
   process_.trace("open.binding.resolved"_label, id);
   co_await at("open.binding.resolved"_point, request);
@@ -179,10 +196,16 @@ Task<StatusOr<StreamPtr>> StreamStorage::open(const OpenRequest& request) {
   co_await at("open.session.acquired"_point, request);
   // Taking the session has read the head and fixed it; only this session moves it from now on.
   process_.trace("open.head.read"_label, id, stream->committed_end(), stream->trim_offset());
-  co_await at("open.head.read"_point, request);
   stream->cache_.clear(stream->committed_end());
   step = co_await stream->settle_pending();
   if (!step.ok()) co_return step;
+  co_await at("open.head.read"_point, request);
+  if (found->binding.profile == Profile::kBookkeeperWalSyncObject) {
+    // The retry of an append that was left unfinished is acknowledged as a duplicate, so its copy must exist.
+    step = co_await stream->offload(nullptr);
+    if (!step.ok()) co_return step;
+  }
+  if (found->binding.profile == Profile::kBookkeeperWalAsyncObject) stream->offload_soon();
   // What an earlier session has trimmed may still be there.
   stream->collect_soon();
   co_return stream;

@@ -6,8 +6,10 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
+#include "sim/ledgers/client.h"
 #include "sim/network/calls.h"
 #include "sim/stream/types.h"
 
@@ -31,6 +33,8 @@ struct StorageOptions {
   NodeId metadata = 0;                                      // of the metadata store
   NodeId objects = 0;                                       // of the object store
   Profile default_profile = Profile::kObjectWalSyncObject;  // of new streams
+  ledgers::LedgerOptions ledgers;
+  std::string activation;  // This is the digest of the broker's capabilities, which new bindings record.
   DurationNs call_timeout_ns = 5 * kSecond_ns;
   StreamLimits limits;
   // Of both stores; null: every append takes all steps one by one. Changes how fast things are, nothing else.
@@ -39,8 +43,9 @@ struct StorageOptions {
 
 struct OpenRequest {
   PartitionKey key;
-  std::string topic;           // its name, for fault rules
-  std::int64_t authority = 0;  // KRaft leader epoch
+  std::string topic;               // its name, for fault rules
+  std::int64_t authority = 0;      // KRaft leader epoch
+  std::optional<Profile> profile;  // The stream must have it. Without one, a new stream gets the default.
 };
 
 class StreamStorage : public ProcessPart {
@@ -64,6 +69,9 @@ class StreamStorage : public ProcessPart {
   // called again after an error; OK when there is nothing.
   Task<Status> remove(const OpenRequest& request);
 
+  // Passes a fault point on behalf of the request's partition.
+  FaultRules::PointAwaiter at(const FaultPoint& point, const OpenRequest& request) const;
+
  private:
   struct Found {
     Binding binding;
@@ -71,7 +79,7 @@ class StreamStorage : public ProcessPart {
   };
   metadata::MetadataClient metadata_for(const OpenRequest& request) const;
   objects::ObjectClient objects_for(const OpenRequest& request) const;
-  FaultRules::PointAwaiter at(const FaultPoint& point, const OpenRequest& request) const;
+  std::shared_ptr<ledgers::LedgerClient> ledgers_for(const OpenRequest& request, StreamId stream) const;
   StreamPtr make_stream(const OpenRequest& request, const Found& found) const;
   Task<StatusOr<Found>> find_binding(const OpenRequest& request);
   Task<StatusOr<Found>> find_or_create(const OpenRequest& request);

@@ -46,6 +46,7 @@ struct StreamContext {
   NodeId node = 0;      // of the broker
   NodeId metadata = 0;  // of the stores
   NodeId objects = 0;
+  std::shared_ptr<ledgers::LedgerClient> ledgers;  // It is null under a profile without bookies.
 };
 
 using EntryVisitor = std::function<Status(const formats::Entry&)>;
@@ -211,15 +212,27 @@ class Stream : public std::enable_shared_from_this<Stream> {
   void collect_soon();
   static Task<void> collect(std::shared_ptr<Stream> stream);
   Task<Status> free_some();
+  Task<Status> free_released();
   Task<Status> free_attempt(AppendAttemptId attempt, std::int64_t start);
   Task<Status> free_dense(std::int64_t kept_from);
   Task<Status> free_compacted(const CompactedRef& copy, std::int64_t trim_offset);
+  // offload.cc
+  Task<StatusOr<objects::GetResponse>> read_ledger(const CommitRecord& commit);
+  Task<Status> offload(const Attempt* latest);
+  Task<Status> copy_entry(const CommitRecord& commit, const SliceList& bytes);
+  void offload_soon();
+  static Task<void> keep_offloading(std::shared_ptr<Stream> stream);
+  Task<Status> free_with_ledgers();
+  Task<Status> free_ledgers(std::int64_t kept_from);
 
   Process& process() const noexcept { return *context_.process; }
   // Whether rows may be written and read in place of the stores.
   bool has_rows() const;
   bool has_garbage() const noexcept {
-    return !late_retirements_.empty() || freed_below_ < head_.trim_offset || freed_for_ != head_.compacted;
+    return !late_retirements_.empty() || freed_below_ < head_.trim_offset || freed_for_ != head_.compacted ||
+           (context_.ledgers != nullptr &&
+            (!unsettled_from_.empty() ||
+             ledgers_freed_below_ < std::max(head_.offloaded_end, head_.dense_start())));
   }
 
   StreamContext context_;
@@ -260,6 +273,11 @@ class Stream : public std::enable_shared_from_this<Stream> {
   CompactedRef freed_for_;                               // what it took the place of, by this object
   std::vector<StreamKeys::AttemptAt> late_retirements_;  // aborted, and still there
   std::size_t saves_under_way_ = 0;                      // checkpoints without a binding
+
+  // These belong to the ledger profiles (offload.cc).
+  bool offloading_ = false;
+  std::int64_t ledgers_freed_below_ = 0;
+  std::string unsettled_from_;  // Earlier sessions may have left uncommitted entries from this key on.
 };
 
 }  // namespace wt::stream

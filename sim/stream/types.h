@@ -54,6 +54,8 @@ struct StreamLimits {
   std::int32_t repair_commits = 4096;       // at most, by one read; more is Unavailable
   DurationNs recovery_backoff_ns = 100 * kMillisecond_ns;
   std::int32_t index_page = 64;
+  // An asynchronous ledger profile rejects appends while this much is not in the object store yet.
+  std::int64_t max_offload_lag_bytes = 64 << 20;
 };
 
 // Names one attempt to append, of one session of one stream. The handle for recovery; no key for
@@ -187,6 +189,9 @@ struct StreamHead {
   std::int64_t trim_offset = 0;
   std::int64_t trim_ordinal = 0;
   CompactedRef compacted;
+  // Under a profile that offloads, the entries below this offset are read from the object store.
+  std::int64_t offloaded_end = 0;
+  std::int64_t offloaded_size_bytes = 0;  // This is the cumulative size at that offset.
   // From here on what was appended is there, without gaps.
   std::int64_t dense_start() const noexcept { return std::max(trim_offset, compacted.end); }
   friend bool operator==(const StreamHead&, const StreamHead&) = default;

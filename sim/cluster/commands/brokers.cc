@@ -1,5 +1,6 @@
 // The commands for the processes of brokers and the controller.
 #include "sim/cluster/commands/states.h"
+#include "sim/cluster/storage_services.h"
 
 namespace wt::cluster::commands {
 namespace {
@@ -23,6 +24,42 @@ Result<Nothing> on_broker(const Context& context, const BrokerRequest& request) 
 template <void (Cluster::*kAction)(std::int32_t)>
 Command broker_command(std::string_view name, std::string_view path, std::string_view summary) {
   return command<&on_broker<kAction>>(name, summary).route("POST", path).example(R"({"broker":1})");
+}
+
+constexpr std::size_t kMaxCapabilities = 64;
+constexpr std::size_t kMaxCapability_bytes = 1024;
+
+struct StartRequest : BrokerRequest {
+  std::string cluster_id;
+  Map<std::string> capabilities;
+  bool local_log = false;
+
+  void describe(Table& table) {
+    BrokerRequest::describe(table);
+    table.name("BrokerStart");
+    table.field("cluster_id", cluster_id,
+                "A cluster id for this process, which the controller rejects unless it is its own.");
+    table.field("capabilities", capabilities, "Capabilities that replace or add to those of this process.");
+    table.field("local_log", local_log,
+                "Whether this process finds a local log, which keeps it from starting.");
+  }
+};
+
+Result<Nothing> restart_broker(const Context& context, const StartRequest& request) {
+  if (!context.cluster.has_broker(request.broker)) return no_broker(request.broker);
+  if (request.cluster_id.find('/') != std::string::npos) return invalid("A cluster id has no slash.");
+  BrokerOverrides overrides;
+  overrides.cluster_id = request.cluster_id;
+  overrides.local_log = request.local_log;
+  for (const auto& [field, value] : request.capabilities.entries) {
+    if (overrides.capabilities.size() == kMaxCapabilities ||
+        field.size() + value.size() > kMaxCapability_bytes)
+      return invalid("A broker takes at most 64 capabilities of 1024 bytes each.");
+    overrides.capabilities[field] = value;
+  }
+  context.cluster.storage().override_next_start(request.broker, std::move(overrides));
+  context.cluster.restart(request.broker);
+  return run_ready(context);
 }
 
 template <void (Cluster::*kAction)()>
@@ -90,8 +127,9 @@ Subject broker_commands() {
           broker_command<&Cluster::stop>(
               "stop_broker", "/v1/brokers/{id:broker}/stop",
               "Shuts a broker down as SIGTERM does, after other brokers have taken over its partitions."),
-          broker_command<&Cluster::restart>("restart_broker", "/v1/brokers/{id:broker}/restart",
-                                            "Starts a broker again on the same ports."),
+          command<&restart_broker>("restart_broker", "Starts a broker, or starts it again on the same ports.")
+              .route("POST", "/v1/brokers/{id:broker}/restart")
+              .example(R"({"broker":1})"),
           broker_command<&Cluster::pause>("pause_broker", "/v1/brokers/{id:broker}/pause",
                                           "Pauses a broker as SIGSTOP does."),
           broker_command<&Cluster::resume>("resume_broker", "/v1/brokers/{id:broker}/resume",

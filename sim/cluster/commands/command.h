@@ -180,6 +180,7 @@ struct Subject {
 Subject topic_commands();
 Subject record_commands();
 Subject broker_commands();
+Subject storage_commands();
 Subject leader_commands();
 Subject replication_commands();
 Subject group_commands();

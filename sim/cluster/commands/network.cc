@@ -1,6 +1,7 @@
 // The commands for the links between simulated nodes and for the connections of clients.
 #include "sim/cluster/commands/command.h"
 #include "sim/cluster/commands/shorthands.h"
+#include "sim/cluster/storage_services.h"
 
 namespace wt::cluster::commands {
 namespace {
@@ -14,10 +15,10 @@ struct LinkRequest {
   void describe(Table& table) {
     table.name("Link");
     table
-        .field(
-            "from", from,
-            "The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`, "
-            "`metadata-log`, `registry`, `operator` or `outside`.")
+        .field("from", from,
+               "The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, "
+               "`object-store`, "
+               "`metadata-log`, `registry`, `operator` or `outside`.")
         .required();
     table.field("to", to, "The receiving node.").required();
   }
@@ -50,6 +51,7 @@ Result<Nothing> on_link(const Context& context, const LinkRequest& request) {
 
 Result<Nothing> heal_links(const Context& context, const Nothing&) {
   context.cluster.links().heal();
+  context.cluster.storage().heal();
   return run_ready(context);
 }
 
@@ -183,7 +185,7 @@ Subject network_commands() {
               .example(kLinkExample),
           command<&on_link<&Links::unclog>>("unclog", "Delivers the messages that a clogged link holds.")
               .example(kLinkExample),
-          command<&heal_links>("heal", "Unblocks and unclogs all links."),
+          command<&heal_links>("heal", "Unblocks and unclogs all links, and undoes every `damage`."),
           command<&set_link_latency>("set_latency", "Sets the latency from one node to another.")
               .example(R"({"from":"broker-1","to":"object-store","base_ms":5})"),
           command<&set_round_trip>("set_round_trip",

@@ -306,7 +306,7 @@ struct TopicList {
 
   void describe(Table& table) {
     table.name("TopicList");
-    table.field("topics", topics, "All topics. The list is empty while the controller is down.");
+    table.field("topics", topics, "All topics.");
   }
 };
 

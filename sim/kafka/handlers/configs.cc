@@ -7,6 +7,7 @@
 #include "sim/broker/broker.h"
 #include "sim/controller/config_defs.h"
 #include "sim/controller/names.h"
+#include "sim/controller/storage_profiles.h"
 #include "sim/kafka/handlers/answer_room.h"
 #include "sim/kafka/handlers/controller_errors.h"
 #include "sim/kafka/handlers/group_call.h"
@@ -57,6 +58,8 @@ constexpr auto kUnknownType = static_cast<controller::ConfigType>(0);
 ConfigDef def_beside_file(std::string_view name) {
   ConfigDef def;
   def.name = name;
+  if (name == controller::kStorageProfileConfig || name == controller::kDefaultStorageProfileConfig)
+    return def;
   const bool is_rate = std::find(std::begin(kRates), std::end(kRates), name) != std::end(kRates);
   def.type = is_rate ? controller::ConfigType::long_integer : kUnknownType;
   def.sensitive = def.read_only = !is_rate;
@@ -255,6 +258,8 @@ void Describer::describe_topic(const std::string& name, DescribeResult& result) 
   const controller::ConfigMap& set = image_.configs(ConfigResourceType::topic, topic->name);
   for (const ConfigDef& def : controller::topic_config_defs(release_))
     add_config(def, ConfigSource::topic, set, result);
+  if (set.contains(controller::kStorageProfileConfig))
+    add_config(def_beside_file(controller::kStorageProfileConfig), ConfigSource::topic, set, result);
 }
 
 bool Describer::is_this_broker(const std::string& name, std::string_view or_what, std::string_view received,

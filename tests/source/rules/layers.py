@@ -10,7 +10,8 @@ RANKS = {
     "cluster": 9,
 }
 # Within a rank: nobody includes a neighbour, except these.
-NEIGHBOURS = {"clients": {"kafka", "pulsar", "registry"}, "kafka": {"registry"}, "pulsar": {"registry"}}
+NEIGHBOURS = {"clients": {"kafka", "pulsar", "registry"}, "kafka": {"registry"}, "pulsar": {"registry"},
+              "ledgers": {"objects"}}
 
 STD_CPP = set("""algorithm any array atomic barrier bit bitset cassert cctype cerrno cfenv cfloat charconv chrono
 cinttypes climits clocale cmath codecvt compare complex concepts condition_variable coroutine csetjmp csignal

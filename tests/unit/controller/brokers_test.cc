@@ -18,10 +18,9 @@ RegisterBroker registration(BrokerId broker, std::uint64_t incarnation) {
 
 }  // namespace
 
-TEST_CASE("brokers register, agree and are unfenced without any time passing", "[controller]") {
+TEST_CASE("brokers register and are unfenced without any time passing", "[controller]") {
   TestCluster cluster(3);
   CHECK(cluster.image().active_brokers() == std::vector<BrokerId>{1, 2, 3});
-  CHECK(cluster.controller().activation().state == ActivationState::active);
   CHECK(cluster.kernel().now() == cluster.kernel().epoch());
   for (BrokerId id = 1; id <= 3; ++id) {
     CHECK(cluster.broker(id).ready());
@@ -227,118 +226,6 @@ TEST_CASE("producer ids come in blocks that are never given twice", "[controller
   CHECK(third->count == 1000);
   request.broker_epoch += 5;
   CHECK(cluster.ask(request)->error.code == ErrorCode::kStaleBrokerEpoch);
-}
-
-TEST_CASE("the barrier stays closed while brokers disagree", "[controller][activation]") {
-  TestCluster::Options options;
-  options.controller.activation_brokers = 2;
-  options.profiles[2] = {{"log.kind", "shared"}, {"storage.profile", "ledger"}};
-  TestCluster cluster(2, options);
-  CHECK(cluster.image().active_brokers().empty());
-  const ActivationReport report = cluster.controller().activation();
-  CHECK(report.state == ActivationState::mismatch);
-  REQUIRE(report.mismatches.size() == 1);
-  CHECK(report.mismatches[0] == ProfileMismatch{2, "storage.profile", "object", "ledger"});
-  CHECK(report.text() == "brokers disagree; broker 2: storage.profile is 'ledger', expected 'object'");
-  CHECK(cluster.create("t").error.code == ErrorCode::kInvalidReplicationFactor);
-
-  SECTION("it opens when the odd one comes back with the common profile") {
-    cluster.crash_broker(2);
-    cluster.set_profile(2, {{"log.kind", "shared"}, {"storage.profile", "object"}});
-    cluster.start_broker(2);
-    cluster.settle();
-    CHECK(cluster.image().active_brokers() == std::vector<BrokerId>{1, 2});
-    REQUIRE(cluster.image().activation() != nullptr);
-    CHECK(cluster.image().activation()->brokers == std::vector<BrokerId>{1, 2});
-  }
-}
-
-TEST_CASE("a late comer with another profile stays fenced and is named", "[controller][activation]") {
-  TestCluster::Options options;
-  options.profiles[3] = {{"log.kind", "shared"}};
-  TestCluster cluster(2, options);
-  cluster.start_broker(3);
-  cluster.settle();
-  CHECK(cluster.image().active_brokers() == std::vector<BrokerId>{1, 2});
-  CHECK(cluster.broker(3).registered());
-  CHECK_FALSE(cluster.broker(3).ready());
-  const ActivationReport report = cluster.controller().activation();
-  CHECK(report.state == ActivationState::active);
-  REQUIRE(report.mismatches.size() == 1);
-  CHECK(report.mismatches[0].broker == 3);
-  CHECK(report.mismatches[0].field == "storage.profile");
-}
-
-TEST_CASE("while activation is held no broker is ready, and a broker that goes meanwhile is not counted",
-          "[controller][activation]") {
-  TestCluster::Options options;
-  options.controller.activation_brokers = 2;
-  TestCluster cluster(0, options);
-  FaultRule rule;
-  rule.action = FaultAction::hold;
-  rule.count = 1;
-  SECTION("at the snapshot") {
-    rule.point = "controller.activation.snapshot";
-    options.controller.activation_brokers = 3;
-    TestCluster closed(0, options);
-    const RuleId held = *closed.rules().add(rule);
-    for (BrokerId broker = 1; broker <= 3; ++broker) closed.start_broker(broker);
-    closed.settle();
-    CHECK(closed.rules().state(held)->holding == 1);
-    for (BrokerId broker = 1; broker <= 3; ++broker) CHECK_FALSE(closed.broker(broker).ready());
-    closed.crash_broker(2);
-    closed.rules().remove(held);
-    closed.settle();
-    CHECK(closed.image().activation() == nullptr);
-    closed.start_broker(2);
-    closed.settle();
-    CHECK(closed.image().active_brokers() == std::vector<BrokerId>{1, 2, 3});
-  }
-  SECTION("at its writing") {
-    rule.point = "controller.record.append";
-    rule.skip = 2;  // after two registrations
-    const RuleId id = *cluster.rules().add(rule);
-    cluster.start_broker(1);
-    cluster.start_broker(2);
-    cluster.settle();
-    CHECK(cluster.rules().state(id)->holding == 1);
-    cluster.advance(3 * kSecond_ns);
-    CHECK_FALSE(cluster.broker(1).ready());
-    CHECK_FALSE(cluster.broker(2).ready());
-    cluster.rules().remove(id);
-    cluster.advance(3 * kSecond_ns);
-    CHECK(cluster.broker(1).ready());
-    CHECK(cluster.broker(2).ready());
-  }
-}
-
-TEST_CASE("the activation record is written once whatever happens to its writing",
-          "[controller][activation]") {
-  const FaultAction action = GENERATE(FaultAction::crash, FaultAction::lose_answer, FaultAction::refuse);
-  const std::string point =
-      GENERATE(as<std::string>(), "controller.record.append", "controller.record.applied");
-  const std::uint64_t skip = GENERATE(0U, 1U, 2U);
-  if (point == "controller.record.applied" && action != FaultAction::crash) return;
-  TestCluster cluster(0);
-  FaultRule rule;
-  rule.point = point;
-  rule.action = action;
-  rule.skip = skip;
-  rule.count = 1;
-  const RuleId id = *cluster.rules().add(rule);
-  cluster.start_broker(1);
-  cluster.settle();
-  CHECK(cluster.controller_alive() == (action != FaultAction::crash));
-  if (!cluster.controller_alive()) cluster.start_controller();
-  cluster.advance(20 * kSecond_ns);
-  CHECK(cluster.rules().state(id)->hits == 1);
-  int activations = 0;
-  for (const BatchPtr& batch : cluster.log().batches()) {
-    for (const Record& record : batch->records)
-      activations += std::holds_alternative<ActivationRecord>(record);
-  }
-  CHECK(activations == 1);
-  CHECK(cluster.image().active_brokers() == std::vector<BrokerId>{1});
 }
 
 TEST_CASE("a heartbeat that changes nothing is answered at once, but not before what came earlier",

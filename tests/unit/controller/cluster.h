@@ -18,7 +18,6 @@ class TestCluster {
   struct Options {
     std::uint64_t seed = 1;
     ControllerOptions controller;
-    std::map<BrokerId, BrokerProfile> profiles;  // of brokers that differ
     ReadyPolicyOptions ready;
   };
 
@@ -93,7 +92,6 @@ class TestCluster {
     follower.controller_node = controller_node_;
     follower.endpoints.change() = {Endpoint{"PLAINTEXT", "127.0.0.1", 9091 + id, "PLAINTEXT"}};
     follower.profile.change() = {{"log.kind", "shared"}, {"storage.profile", "object"}};
-    if (options_.profiles.contains(id)) follower.profile.change() = options_.profiles.at(id);
     followers_[id] = &process.emplace<MetadataFollower>(process, calls_, rules_, follower);
     followers_[id]->start();
   }
@@ -104,7 +102,6 @@ class TestCluster {
     followers_.erase(id);
     if (!by_session && controller_alive()) controller_->broker_died(id);
   }
-  void set_profile(BrokerId id, BrokerProfile profile) { options_.profiles[id] = std::move(profile); }
 
   // Runs what happens without time passing.
   void settle() {

@@ -53,7 +53,6 @@ TEST_CASE("a controller that starts again knows what the old one knew", "[contro
   cluster.restart_controller();
   CHECK(cluster.image().digest() == digest);
   CHECK(cluster.controller().epoch() == epoch + 1);
-  CHECK(cluster.image().activation() != nullptr);
   CHECK(cluster.kernel().now() == cluster.kernel().epoch());
 
   // Sessions start anew: nobody is fenced too early, the silent broker is fenced in the end.
