@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/campaign/campaign.h"
+#include "harness/campaign/storage_plan.h"
 #include "sim/faults/points.h"
 #include "sim/faults/rules.h"
 #include "sim/kernel/random.h"
@@ -82,6 +83,8 @@ class Plan {
   Scenario make() {
     acts_ = random_.between(1, kMostActs);
     choose_cluster();
+    storage_.choose_options(plan_.cluster);
+    add_all(storage_.start());
     choose_topics();
     plan_.options = *scenario::options_of(plan_.cluster);
     // Few kinds of troubles in one plan, so that one of them meets another of its kind.
@@ -121,6 +124,12 @@ class Plan {
     return step;
   }
   void try_to(object call) { add(std::move(call)).may_fail = true; }
+  void add_all(StoragePlan::Calls calls) {
+    for (object& call : calls) {
+      const bool is_rule = call.at("do") == "add_rule";  // It may stay without a hit.
+      add(std::move(call)).may_fail = is_rule;
+    }
+  }
   void in_background(object call) {
     Step& step = add(std::move(call));
     step.background = step.may_fail = true;
@@ -137,6 +146,7 @@ class Plan {
   void make_trouble() {
     for (std::int64_t i = random_.between(1, one_in(4) ? 8 : 3); i > 0; --i) {
       pass(random_.between(1, 300));
+      add_all(storage_.fault());
       if (with_pulsar_ && one_in(2)) {
         trouble_pulsar();
       } else {
@@ -552,6 +562,7 @@ class Plan {
 
   RandomStream random_;
   std::uint64_t seed_;
+  StoragePlan storage_{seed_, kBrokers};
   bool with_pulsar_;  // most clients are Pulsar's, on the first topic, and most troubles aim at them
   Scenario plan_;
   std::vector<std::pair<std::string, std::int64_t>> places_;  // topics and partitions

@@ -21,6 +21,7 @@ constexpr const char* kWorkload = R"(
 cluster {
   seed: 1
   real_delays: true
+  bookies: 3
   group_configs { key: "offsets.topic.num.partitions" value: 2 }
   group_configs { key: "transaction.state.log.num.partitions" value: 2 }
   group_configs { key: "group.initial.rebalance.delay.ms" value: 0 }
@@ -30,7 +31,7 @@ cluster {
 }
 step { set_configs { type: "broker" configs { key: "log.cleaner.backoff.ms" value: "200" } } }
 step { create_topic { name: "orders" partitions: 2 } }
-step { create_topic { name: "bills" partitions: 1 deduplication: true } }
+step { create_topic { name: "bills" partitions: 1 deduplication: true configs { key: "nereus.storage.profile" value: "BOOKKEEPER_WAL_ASYNC_OBJECT" } } }
 step {
   create_topic {
     name: "prices" partitions: 1
