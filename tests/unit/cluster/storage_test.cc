@@ -1,50 +1,50 @@
-// What a cluster leaves in its stores, and what it refuses to store.
+// The options of shared storage and the activation record. The files scenarios/storage_* show the rest.
 #include <catch2/catch.hpp>
+#include <string>
 
-#include "sim/cluster/commands.h"
+#include "sim/cluster/options.h"
+#include "sim/controller/activation.h"
 
 namespace wt::cluster {
 namespace {
 
-TEST_CASE("options that the storage cannot carry out are refused with a sentence") {
-  ClusterOptions options;
-  options.cluster_id = "a/b";
-  const Status refused = validate(options);
-  CHECK(refused.code() == StatusCode::kInvalidArgument);
-  CHECK(message_of(refused).find("a cluster id has no slash") != std::string_view::npos);
-  options.cluster_id = "a-b";
-  CHECK(validate(options).ok());
-}
-
-TEST_CASE("deleted topics leave nothing in the stores, also when their leader was down") {
-  Cluster cluster{ClusterOptions()};
-  Commands commands(cluster);
-  cluster.start();
-  cluster.kernel().run_ready();
-  const auto topic = [&](const char* what, int number) {
-    const std::string name = R"(","name":"topic-)" + std::to_string(number) + "\"";
-    const std::string shape = what == std::string_view("create_topic") ? R"(,"partitions":2})" : "}";
-    const std::string answer = commands.execute(std::string(R"({"do":")") + what + name + shape);
-    INFO(answer);
-    REQUIRE(answer.find("\"ok\":true") != std::string::npos);
-  };
-  topic("create_topic", 0);
-  const std::size_t keys = cluster.metadata_store().size();
-  for (int round = 1; round <= 20; ++round) {
-    for (int i = 1; i <= 10; ++i) topic("create_topic", i);
-    CHECK(cluster.metadata_store().size() > keys);
-    for (int i = 1; i <= 10; ++i) topic("delete_topic", i);
-    cluster.kernel().run_ready();
-    CHECK(cluster.metadata_store().size() == keys);
-  }
-  for (int i = 1; i <= 10; ++i) topic("create_topic", i);
-  for (const std::int32_t broker : cluster.broker_ids()) cluster.crash(broker);
-  for (int i = 1; i <= 10; ++i) topic("delete_topic", i);
-  CHECK(cluster.metadata_store().size() > keys);
-  cluster.kernel().run_until(cluster.kernel().now() + kHour_ns + kMinute_ns);
-  CHECK(cluster.metadata_store().size() == keys);
-  CHECK(!cluster.kernel().finding());
+std::string problem_of(const std::string& json) {
+  const StatusOr<ClusterOptions> options = options_from_json(json);
+  const Status valid = options.ok() ? validate(*options) : options.status();
+  return std::string(message_of(valid));
 }
 
 }  // namespace
+
+TEST_CASE("contradictory storage options are rejected with the reason", "[storage]") {
+  using Catch::Contains;
+  CHECK(problem_of(R"({"bookies":3,"write_quorum":3,"storage_profile":"BOOKKEEPER_WAL_ONLY"})").empty());
+  CHECK(problem_of(R"({"storage_profile":"OBJECT_WAL_SYNC_OBJECT"})").empty());
+  CHECK_THAT(problem_of(R"({"storage_profile":"TAPE"})"), Contains("There is no storage profile 'TAPE'"));
+  CHECK_THAT(problem_of(R"({"storage_profile":"BOOKKEEPER_WAL_ONLY"})"), Contains("needs bookies"));
+  CHECK_THAT(problem_of(R"({"ack_quorum":1})"), Contains("need bookies"));
+  CHECK_THAT(problem_of(R"({"bookies":1})"),
+             Contains("the write quorum is 2 and the number of bookies is 1"));
+  CHECK_THAT(problem_of(R"({"bookies":3,"ack_quorum":3})"), Contains("the ack quorum is 3"));
+}
+
+TEST_CASE("an activation record survives its encoding, and a part of one is rejected", "[storage]") {
+  controller::Activation record;
+  record.active = true;
+  record.capabilities = {{"log.kind", "shared"}, {"empty", ""}};
+  record.broker_epochs = {{1, 7}, {4, 9}};
+  record.proof_offset = 10;
+  record.proof_digest = 11;
+  const Slice bytes = controller::encode_activation(record);
+  const StatusOr<controller::Activation> again = controller::decode_activation(bytes.text());
+  REQUIRE(again.ok());
+  CHECK(again->active);
+  CHECK(again->capabilities == record.capabilities);
+  CHECK(again->broker_epochs == record.broker_epochs);
+  CHECK(again->proof_offset == 10);
+  CHECK(again->proof_digest == 11);
+  for (std::size_t size = 0; size < bytes.size(); ++size)
+    CHECK_FALSE(controller::decode_activation(bytes.text().substr(0, size)).ok());
+}
+
 }  // namespace wt::cluster

@@ -3,6 +3,7 @@
 // was only held up: what it does afterwards must not publish.
 #include <catch2/catch.hpp>
 
+#include "sim/stream/profiles.h"
 #include "tests/unit/stream/world.h"
 
 namespace wt::stream {
@@ -31,8 +32,9 @@ std::size_t keys_under(World& world, const std::string& prefix) {
   return world.metadata.items(prefix).size();
 }
 
-std::uint64_t run_crash_cut(const Cut& cut) {
+std::uint64_t run_crash_cut(const Cut& cut, Profile profile) {
   World world;
+  world.use(profile);
   StreamPtr old = world.lead(0, 1);
   REQUIRE(world.append(0, old, "first")->ok());
   const RuleId rule = world.rule(cut.point, FaultAction::crash);
@@ -47,6 +49,7 @@ std::uint64_t run_crash_cut(const Cut& cut) {
   if (cut.committed) expected.push_back("cut");
   CHECK(world.contents(1, next) == expected);
   CHECK(next->committed_end() == static_cast<std::int64_t>(expected.size()));
+  if (uses_ledgers(profile)) world.settle();  // The collector deletes from bookies.
   // Nothing is pending any more, every commit has its index, and no intent is left behind.
   CHECK(keys_under(world, "c1/p/") == 0);
   CHECK(keys_under(world, "c1/i/") == expected.size());
@@ -65,14 +68,18 @@ std::uint64_t run_crash_cut(const Cut& cut) {
 TEST_CASE("a crash at any point of an append leaves it committed or absent, and the log dense") {
   for (const Cut& cut : kCuts) {
     DYNAMIC_SECTION(cut.point) {
-      const std::uint64_t once = run_crash_cut(cut);
-      CHECK(run_crash_cut(cut) == once);
+      for (const Profile profile : kProfiles) {
+        INFO(profile_name(profile));
+        const std::uint64_t once = run_crash_cut(cut, profile);
+        CHECK(run_crash_cut(cut, profile) == once);
+      }
     }
   }
 }
 
-std::uint64_t run_zombie(const Cut& cut) {
+std::uint64_t run_zombie(const Cut& cut, Profile profile) {
   World world;
+  world.use(profile);
   StreamPtr old = world.lead(0, 1);
   REQUIRE(world.append(0, old, "first")->ok());
   const RuleId rule = world.rule(cut.point, FaultAction::hold);
@@ -116,8 +123,11 @@ std::uint64_t run_zombie(const Cut& cut) {
 TEST_CASE("an append that was held up while the stream changed hands cannot publish") {
   for (const Cut& cut : kCuts) {
     DYNAMIC_SECTION(cut.point) {
-      const std::uint64_t once = run_zombie(cut);
-      CHECK(run_zombie(cut) == once);
+      for (const Profile profile : kProfiles) {
+        INFO(profile_name(profile));
+        const std::uint64_t once = run_zombie(cut, profile);
+        CHECK(run_zombie(cut, profile) == once);
+      }
     }
   }
 }

@@ -2,6 +2,7 @@
 // committed once, or provably not at all, and what waits behind it goes on.
 #include <catch2/catch.hpp>
 
+#include "sim/stream/profiles.h"
 #include "tests/unit/stream/world.h"
 
 namespace wt::stream {
@@ -94,6 +95,44 @@ TEST_CASE("every call of an append can fail in every way") {
       }
     }
   }
+}
+
+TEST_CASE("under every profile, a failure of any call leaves each append committed once or absent") {
+  const Profile profile = GENERATE(from_range(std::begin(kProfiles), std::end(kProfiles)));
+  const std::string point = GENERATE(as<std::string>(), "metadata.cas", "objects.put", "ledgers.add",
+                                     "ledgers.read", "ledgers.delete");
+  const FaultAction action =
+      GENERATE(FaultAction::refuse, FaultAction::lose_answer, FaultAction::lose_request);
+  const std::uint64_t skip = GENERATE(0U, 1U, 2U, 3U);
+  INFO(profile_name(profile) << " " << point << " " << fault_action_name(action) << " " << skip);
+  World world;
+  world.use(profile);
+  const StreamPtr stream = world.lead(0, 1);
+  world.rule(point, action, 2, skip);
+  Texts expected;
+  for (const char* text : {"a", "b", "c", "d", "e"}) {
+    AppendOutcome first{};
+    const AppendResult result = append_and_resolve(world, stream, text, &first);
+    CHECK(result.outcome != AppendOutcome::kMayHaveCommitted);
+    if (result.outcome == AppendOutcome::kKnownCommitted) expected.emplace_back(text);
+  }
+  CHECK(expected.size() >= 3);
+  world.rules.remove_all();
+  world.settle();
+  const StreamPtr next = world.lead(1, 2);
+  REQUIRE(next);
+  CHECK(world.contents(1, next) == expected);
+  world.settle();
+  std::size_t on_bookies = 0;
+  for (const objects::ObjectStore& bookie : world.bookies) on_bookies += bookie.size();
+  if (profile == Profile::kBookkeeperWalOnly) {
+    CHECK(on_bookies >= 2 * expected.size());
+    CHECK(world.objects.size() == 0);
+  } else {
+    CHECK(on_bookies == 0);
+    CHECK(world.objects.size() == expected.size());
+  }
+  CHECK(!world.kernel.finding());
 }
 
 TEST_CASE("appends wait while one is uncertain, then follow it") {

@@ -56,6 +56,10 @@ inline OpenRequest open_request(std::int64_t authority, std::uint64_t topic = 1)
   return request;
 }
 
+inline constexpr Profile kProfiles[] = {Profile::kObjectWalSyncObject, Profile::kObjectWalAsyncObject,
+                                        Profile::kBookkeeperWalOnly, Profile::kBookkeeperWalAsyncObject,
+                                        Profile::kBookkeeperWalSyncObject};
+
 struct World {
   explicit World(std::uint64_t seed = 1, const LinkLatency& latency = {}, std::string cluster_id = "c1")
       : World(options(seed), latency, std::move(cluster_id)) {}
@@ -82,6 +86,16 @@ struct World {
     return options;
   }
 
+  // New streams get this profile, over three bookies. It is called once, before a broker starts.
+  void use(Profile chosen) {
+    profile = chosen;
+    for (objects::ObjectStore& bookie : bookies) {
+      const NodeId node = links.add_node("bookie-" + std::to_string(++ledgers.bookies));
+      if (ledgers.first_bookie == 0) ledgers.first_bookie = node;
+      calls.serve(node, bookie);
+    }
+  }
+
   StorageOptions storage_options(std::int32_t broker) {
     StorageOptions options;
     options.cluster_id = cluster;
@@ -90,6 +104,8 @@ struct World {
     options.metadata = metadata_node;
     options.objects = objects_node;
     options.limits = limits;
+    options.default_profile = profile;
+    options.ledgers = ledgers;
     if (fast_paths) options.rows = &rows;
     return options;
   }
@@ -172,6 +188,9 @@ struct World {
   Calls calls;
   metadata::MetadataStore metadata;
   objects::ObjectStore objects;
+  objects::ObjectStore bookies[3];
+  wt::ledgers::LedgerOptions ledgers;
+  Profile profile = Profile::kObjectWalSyncObject;
   std::string cluster;
   CommitRows rows;
   bool fast_paths = true;  // of what is started from now on
