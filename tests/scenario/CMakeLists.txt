@@ -12,7 +12,13 @@ add_test(NAME scenario.seeds COMMAND ${search} --seeds 200 --first 1100)
 set_tests_properties(scenario.all scenario.sweep scenario.seeds PROPERTIES LABELS scenario TIMEOUT 300)
 # Exit code 77: there is no kcat here.
 find_package(Python3 COMPONENTS Interpreter)
+add_test(NAME scenario.activation_sweep
+         COMMAND ${search} --sweep --passes 1 --workload ${CMAKE_SOURCE_DIR}/scenarios/storage_activation_sweep.textproto)
+set_tests_properties(scenario.activation_sweep PROPERTIES LABELS scenario TIMEOUT 300)
 if(Python3_FOUND)
+  add_test(NAME scenario.profiles COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/all_profiles.py
+                                          $<TARGET_FILE:wavetank> ${CMAKE_SOURCE_DIR}/scenarios)
+  set_tests_properties(scenario.profiles PROPERTIES LABELS scenario TIMEOUT 300)
   add_test(NAME scenario.with_clients
            COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/with_clients/test_with_clients.py
                    $<TARGET_FILE:wavetank>)
