@@ -7,6 +7,13 @@
 #include "sim/stream/profiles.h"
 
 namespace wt::cluster {
+namespace {
+
+bool has_barrier(const ClusterOptions& options) {
+  return options.activation_barrier && !options.replicated;
+}
+
+}  // namespace
 
 Status validate_storage(const ClusterOptions& options) {
   const auto invalid = [](const std::string& message) {
@@ -18,6 +25,8 @@ Status validate_storage(const ClusterOptions& options) {
   const std::string problem =
       controller::storage_profile_problem(options.storage_profile, options.bookies > 0);
   if (!problem.empty()) return invalid(problem);
+  if (options.replicated && (options.bookies > 0 || options.storage_profile != defaults.storage_profile))
+    return invalid("A replicated log has no bookies and no storage profile.");
   if (options.max_offload_lag_bytes < 1) return invalid("The maximum offload lag must be positive.");
   if (options.bookies == 0) {
     if (options.write_quorum == defaults.write_quorum && options.ack_quorum == defaults.ack_quorum &&
@@ -65,7 +74,7 @@ std::size_t StorageServices::expected_brokers() const {
 
 void StorageServices::start_activator(Process& process, controller::Controller& controller,
                                       const stream::StorageOptions& options) {
-  if (!cluster_.options().activation_barrier) return;
+  if (!has_barrier(cluster_.options())) return;
   activator_ =
       &process.emplace<controller::Activator>(process, cluster_.calls(), cluster_.rules(), controller,
                                               options, [this] { return expected_brokers(); });
@@ -93,7 +102,7 @@ void StorageServices::prepare_broker(broker::BrokerOptions& options) {
 }
 
 void StorageServices::start_barrier(broker::Broker& broker, const broker::BrokerOptions& options) {
-  if (!cluster_.options().activation_barrier) return broker.start();
+  if (!has_barrier(cluster_.options())) return broker.start();
   BrokerProcess& process = brokers_[options.id];
   process.barrier = &broker.process().emplace<broker::Barrier>(broker, cluster_.calls(), options,
                                                                process.overrides.local_log);

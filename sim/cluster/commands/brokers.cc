@@ -48,6 +48,10 @@ struct StartRequest : BrokerRequest {
 Result<Nothing> restart_broker(const Context& context, const StartRequest& request) {
   if (!context.cluster.has_broker(request.broker)) return no_broker(request.broker);
   if (request.cluster_id.find('/') != std::string::npos) return invalid("A cluster id has no slash.");
+  const bool differs =
+      !request.cluster_id.empty() || !request.capabilities.entries.empty() || request.local_log;
+  if (differs && context.cluster.options().replicated)
+    return invalid("Only shared storage has an activation barrier that a broker could fail.");
   BrokerOverrides overrides;
   overrides.cluster_id = request.cluster_id;
   overrides.local_log = request.local_log;

@@ -80,6 +80,7 @@ Task<void> save_checkpoint(Cluster& cluster, std::shared_ptr<broker::Partition> 
 Result<Nothing> checkpoint(const Context& context, const StoredPartition& request) {
   const std::optional<stream::PartitionKey> key = request.key(context.cluster);
   if (!key) return request.unknown();
+  if (context.cluster.options().replicated) return invalid("A replicated log is not in shared storage.");
   const std::shared_ptr<broker::Partition> leader = request.leader(context.cluster);
   if (leader == nullptr || leader->role() != broker::Role::leader)
     return Failure{"unavailable", "The partition has no leader with an open log."};

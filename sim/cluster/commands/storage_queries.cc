@@ -108,6 +108,10 @@ ActivationState activation_state(Cluster& cluster) {
 Result<StorageState> get_storage(const Context& context, const Nothing&) {
   Cluster& cluster = context.cluster;
   StorageState out;
+  if (cluster.options().replicated) {
+    out.log_kind = "replicated";
+    return out;
+  }
   out.activation = activation_state(cluster);
   const stream::CommitRows::Usage rows = cluster.rows().usage();
   const auto add = [&out](const std::string& name, const objects::ObjectStore& store, std::int64_t more,
@@ -268,6 +272,7 @@ Result<PartitionStorage> get_partition_storage(const Context& context, const Sto
   Cluster& cluster = context.cluster;
   const std::optional<stream::PartitionKey> key = request.key(cluster);
   if (!key) return request.unknown();
+  if (cluster.options().replicated) return invalid("A replicated log is not in shared storage.");
   const stream::StoredStream stored =
       stream::inspect_stream(cluster.metadata_store(), cluster.cluster_id(), *key);
   PartitionStorage out;

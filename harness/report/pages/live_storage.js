@@ -1,0 +1,49 @@
+// The storage panel shows the activation barrier, the stores and the stream of one partition. Sizing the stores takes
+// time, so the panel is loaded on request instead of with every overview.
+
+function storageLine(name, description, ...more) {
+  return make('li', {}, make('b', {}, name), make('span.second', {}, description), ...more);
+}
+
+function storeLine(store) {
+  const size = counted(store.keys, 'key') + (store.bytes === undefined ? '' : `, ${counted(store.bytes, 'byte')}`);
+  if (!store.name.startsWith('bookie-')) return storageLine(store.name, size);
+  const number = store.name.slice('bookie-'.length);
+  const [verb, label] = store.status === 'down' ? ['restart', 'Restart'] : ['crash', 'Crash'];
+  const change = async () => {
+    await act(`wavetank.api.${verb}_bookie(bookie=${number})`, 'POST', `/v1/bookies/${number}/${verb}`);
+    await showStorage();
+  };
+  return storageLine(store.name, `${store.status}, ${size}`, button(label, '', change));
+}
+
+async function streamLines(topic, partition) {
+  const stream = await call('GET', `${topicPath(topic)}/partitions/${partition}/storage?limit=20`);
+  const head = `stream ${stream.stream}, ${stream.profile}, offsets ${stream.trim_offset} to ${stream.committed_end}, ` +
+               `session of broker ${stream.session_broker} in leader epoch ${stream.session_leader_epoch}`;
+  const lines = [storageLine(`${topic}-${partition}`, stream.problem || head)];
+  for (const commit of stream.commits) {
+    lines.push(storageLine(`${commit.start_offset} to ${commit.end_offset}`, commit.stores.join(', ') || 'lost'));
+  }
+  if (stream.next_from !== undefined) lines.push(storageLine('…', `more commits from offset ${stream.next_from}`));
+  return lines;
+}
+
+async function showStorage() {
+  try {
+    const storage = await call('GET', '/v1/storage');
+    const topic = $('storage-topic').value;
+    $('storage').replaceChildren(
+        storageLine('activation', `${storage.activation} ${storage.obstacle}`),
+        ...storage.not_ready.map(broker => storageLine(`broker ${broker.broker}`, `${broker.step} ${broker.reason}`)),
+        ...storage.stores.map(storeLine),
+        ...(topic ? await streamLines(topic, Number($('storage-partition').value)) : []));
+  } catch (error) {
+    complain(error.message);
+  }
+}
+
+$('storage-form').addEventListener('submit', event => {
+  event.preventDefault();
+  showStorage();
+});
