@@ -552,6 +552,7 @@ class Plan {
       call["times"] = random_.between(1, 5);
     }
     if (action.starts_with("answer")) call["error"] = any(kPassingErrors);
+    if (action.starts_with("answer") && point.name.starts_with("pulsar.")) call["error"] = "ServiceNotReady";
     if (action == "delay")
       call["delay_ms"] = one_in(3) ? random_.between(1, 100) : random_.between(100, 5'000);
     if (action == "crash_broker") call["to"] = broker();

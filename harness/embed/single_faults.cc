@@ -44,8 +44,10 @@ cluster::json::object rule_of(const Fault& fault) {
   rule["action"] = fault.action;
   if (fault.nth > 0) rule["nth"] = static_cast<std::int64_t>(fault.nth);
   // An error that every client takes for passing.
-  if (fault.action.starts_with("answer"))
+  if (fault.action.starts_with("answer")) {
     rule["error"] = fault.point.starts_with("registry.") ? "503" : "COORDINATOR_NOT_AVAILABLE";
+    if (fault.point.starts_with("pulsar.")) rule["error"] = "ServiceNotReady";
+  }
   if (fault.action == "delay") rule["delay_ms"] = kDelay_ms;
   return rule;
 }

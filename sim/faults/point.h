@@ -41,6 +41,9 @@ constexpr bool is_client_action(FaultAction action) noexcept {
   return action >= FaultAction::expire_member;
 }
 
+// Rules number Pulsar's errors from here, so that no error of one protocol passes for an error of the other.
+inline constexpr std::int32_t kFirstPulsarError = 60'000;
+
 // A set of actions.
 class FaultActions {
  public:
@@ -93,8 +96,25 @@ struct FaultPoint {
   FaultActions also;  // what the point carries out besides kAtEveryPoint
   FaultPath path;
 
+  // Whether the action has an effect here.
   constexpr bool carries_out(FaultAction action) const noexcept {
-    return kAtEveryPoint.has(action) || also.has(action);
+    return (kAtEveryPoint.has(action) || also.has(action)) && !lacks_target(action);
+  }
+  // Whether a rule may name the action. Released points also take those that lack a target, with a warning,
+  // because programs and recordings of earlier releases contain such rules.
+  constexpr bool accepts(FaultAction action) const noexcept {
+    return carries_out(action) || (kAtEveryPoint.has(action) && !name.starts_with("registry."));
+  }
+
+ private:
+  // Where a point has a broker but no partition, crash_leader crashes that broker.
+  constexpr bool lacks_target(FaultAction action) const noexcept {
+    if (action != FaultAction::crash_leader && action != FaultAction::move_leader) return false;
+    const bool is_call_of_broker = name == "controller.heartbeat" || name == "controller.registration";
+    if (name.starts_with("registry.") || (name.starts_with("controller.") && !is_call_of_broker)) return true;
+    return action == FaultAction::move_leader &&
+           (is_call_of_broker || name.starts_with("kafka.sasl.") || name.starts_with("txn.verif") ||
+            name.starts_with("broker.metadata."));
   }
 };
 

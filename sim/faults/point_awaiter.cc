@@ -26,18 +26,28 @@ bool is_held(FaultAction action) {
 }  // namespace
 
 FaultRules::PointAwaiter FaultRules::at(Process& process, const FaultSite& site) {
-  return PointAwaiter(*this, process, site);
+  return PointAwaiter(*this, process, site, nullptr);
 }
 
-FaultRules::PointAwaiter::PointAwaiter(FaultRules& rules, Process& process, const FaultSite& site)
+FaultRules::PointAwaiter FaultRules::at(Process& process, const FaultSite& site,
+                                        const FaultDecision& decided) {
+  return PointAwaiter(*this, process, site, &decided);
+}
+
+FaultRules::PointAwaiter::PointAwaiter(FaultRules& rules, Process& process, const FaultSite& site,
+                                       const FaultDecision* decided)
     : rules_(rules), process_(process) {
-  if (!rules_.armed(site.point->path) || !process_.alive()) return;  // the dead reach no point
-  decision_ = rules_.decide(site);
+  const bool can_act =
+      decided != nullptr ? rules_.rules_.contains(decided->rule) : rules_.armed(site.point->path);
+  if (!can_act || !process_.alive()) return;  // the dead reach no point
+  decision_ = decided != nullptr ? *decided : rules_.decide(site);
   if (!decision_) return;
   notice_.rule = decision_.rule;
   notice_.connection = site.connection;
   notice_.restart = rules_.rules_.at(decision_.rule).rule.restart;
   notify(FaultNotice::Kind::hit);
+  // A Pulsar consumer has no coordinator, so its connection evicts it.
+  if (decision_.action == FaultAction::expire_member && site.point->path == FaultPath::pulsar) return;
   if (is_executed(decision_.action)) {
     done_ = true;
     rules_.carry_out(decision_, site);

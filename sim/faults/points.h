@@ -92,9 +92,11 @@ inline constexpr auto kFaultPoints = [] {
       {"kafka.produce.received", kRequest,
        "the records of one partition of a Produce are about to be appended"},
       {"kafka.produce.appended", kRequest, "the records of one partition of a Produce are appended"},
-      // Commands of Pulsar clients; filter by connection.
-      {"pulsar.command.received", FaultActions(FaultAction::drop_request, FaultAction::close) | kOnProcess,
+      // Commands of Pulsar clients; filter by command.
+      {"pulsar.command.received", kRequest | kOnProcess | FaultActions(FaultAction::expire_member),
        "a Pulsar command has arrived and is not handled yet"},
+      {"pulsar.command.answered", kRequest | kOnProcess,
+       "a Pulsar command is handled, and its response is not sent yet"},
       {"pulsar.publish.appended", FaultActions(FaultAction::drop_answer),
        "a Pulsar message is in the log, and its receipt is not sent yet"},
       {"pulsar.ack.written", FaultActions(FaultAction::drop_answer),

@@ -48,11 +48,24 @@ Status bad(std::string_view message) {
   return make_status(StatusCode::kInvalidArgument, message);
 }
 
-// Whether the point can do all that the rule wants done there.
-bool carries_out(const FaultPoint& point, const FaultRule& rule) {
-  if (rule.steps.empty()) return point.carries_out(rule.action);
-  return std::all_of(rule.steps.begin(), rule.steps.end(),
-                     [&point](const FaultStep& step) { return point.carries_out(step.action); });
+bool accepts(const FaultPoint& point, FaultAction action, std::int32_t error_code) {
+  const bool responds = action == FaultAction::answer || action == FaultAction::answer_after;
+  return point.accepts(action) &&
+         (!responds || (error_code >= kFirstPulsarError) == (point.path == FaultPath::pulsar));
+}
+
+// Whether the point accepts all that the rule wants done there.
+bool accepts(const FaultPoint& point, const FaultRule& rule) {
+  if (rule.steps.empty()) return accepts(point, rule.action, rule.error_code);
+  return std::all_of(rule.steps.begin(), rule.steps.end(), [&point](const FaultStep& step) {
+    return accepts(point, step.action, step.error_code);
+  });
+}
+
+bool is_possible(const FaultSite& site, const FaultRule& rule) {
+  if (rule.steps.empty()) return !site.impossible.has(rule.action);
+  return std::none_of(rule.steps.begin(), rule.steps.end(),
+                      [&site](const FaultStep& step) { return site.impossible.has(step.action); });
 }
 
 std::string actions_text(const FaultPoint& point) {
@@ -136,7 +149,7 @@ Status check_point(const FaultRule& rule) {
   for (const FaultPoint& point : kFaultPoints) {
     if (!point_matches(rule.point, point.name)) continue;
     known = &point;
-    if (!carries_out(point, rule)) continue;
+    if (!accepts(point, rule)) continue;
     able = &point;
     if (unknown_filter(point, rule).empty()) return ok_status();
   }
@@ -179,7 +192,8 @@ bool partition_matches(const FaultRule& rule, const FaultSite& site) {
 }
 
 bool matches(const FaultRule& rule, const FaultSite& site) {
-  if (!point_matches(rule.point, site.point->name) || !carries_out(*site.point, rule)) return false;
+  if (!point_matches(rule.point, site.point->name) || !accepts(*site.point, rule)) return false;
+  if (!is_possible(site, rule)) return false;
   if (rule.broker && *rule.broker != site.broker) return false;
   if (rule.api_key && *rule.api_key != site.api_key) return false;
   if (rule.connection && *rule.connection != site.connection) return false;
@@ -251,9 +265,18 @@ std::vector<std::string_view> fault_actions_at(const FaultPoint& point) {
 std::vector<std::string_view> all_fault_actions_at(const FaultPoint& point) {
   std::vector<std::string_view> names;
   for (const auto& [action, name] : kActionNames) {
-    if (point.carries_out(action)) names.push_back(name);
+    if (point.accepts(action)) names.push_back(name);
   }
   return names;
+}
+
+bool has_effect(const FaultRule& rule) {
+  return std::any_of(kFaultPoints.begin(), kFaultPoints.end(), [&rule](const FaultPoint& point) {
+    if (!point_matches(rule.point, point.name)) return false;
+    if (rule.steps.empty()) return point.carries_out(rule.action);
+    return std::all_of(rule.steps.begin(), rule.steps.end(),
+                       [&point](const FaultStep& step) { return point.carries_out(step.action); });
+  });
 }
 
 absl::StatusOr<RuleId> FaultRules::add(FaultRule rule) {

@@ -27,7 +27,7 @@ std::string_view fault_action_name(FaultAction action);
 std::optional<FaultAction> fault_action_from_name(std::string_view name);
 // The names of the actions that a rule may take at the point.
 std::vector<std::string_view> all_fault_actions_at(const FaultPoint& point);
-// The same without the actions on clients. Campaigns draw from this list, so a seed keeps its meaning.
+// The same without the actions on clients and those that have no effect there. Campaigns draw from this list.
 std::vector<std::string_view> fault_actions_at(const FaultPoint& point);
 
 // Whether a rule's topic filter selects the topic. An empty filter selects all topics. One '*', which no
@@ -59,6 +59,7 @@ struct FaultSite {
   std::int32_t api_version = -1;
   std::uint64_t connection = 0;
   const FaultNames* names = nullptr;  // besides topic, partition and group above
+  FaultActions impossible{};          // A rule with one of these actions does not match this pass.
 };
 
 // One of several things that a rule does, one after the other.
@@ -102,6 +103,9 @@ struct FaultRule {
     return topic_matches(topic, named.topic) && (!partition || *partition == named.partition);
   }
 };
+
+// False if the rule's action has no effect at any of the points that it names.
+bool has_effect(const FaultRule& rule);
 
 using RuleId = std::uint32_t;
 
@@ -175,6 +179,9 @@ class FaultRules {
   // `co_await rules.at(process, site)`: crashes, pauses, moves, delays and holds happen here, and the
   // caller sees no decision; every other action is returned, after its delay, for the caller to carry out.
   PointAwaiter at(Process& process, const FaultSite& site);
+  // The same for what decide() has returned in code that cannot suspend. Nothing happens if the rule has been
+  // removed since.
+  PointAwaiter at(Process& process, const FaultSite& site, const FaultDecision& decided);
 
  private:
   friend class PointAwaiter;
@@ -200,7 +207,7 @@ class FaultRules {
 
 class FaultRules::PointAwaiter {
  public:
-  PointAwaiter(FaultRules& rules, Process& process, const FaultSite& site);
+  PointAwaiter(FaultRules& rules, Process& process, const FaultSite& site, const FaultDecision* decided);
   PointAwaiter(const PointAwaiter&) = delete;
   PointAwaiter& operator=(const PointAwaiter&) = delete;
   ~PointAwaiter();

@@ -1,10 +1,13 @@
 #include "sim/cluster/commands/rule_request.h"
 
+#include <algorithm>
+
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "sim/cluster/commands/shorthands.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/wire/error_code.h"
+#include "sim/pulsar/handlers/command_fields.h"
 #include "sim/pulsar/wire/command_types.h"
 
 namespace wt::cluster::commands {
@@ -12,6 +15,8 @@ namespace {
 
 constexpr std::int64_t kMaxKafkaError = 32'767;
 constexpr std::int64_t kMaxRegistryError = 59'999;
+constexpr std::int64_t kMaxError =
+    kFirstPulsarError + static_cast<std::int64_t>(pulsar::kErrorNames.size()) - 1;
 constexpr std::int64_t kTransportError =
     -195;  // librdkafka's mock cluster closes the connection for this code.
 
@@ -32,8 +37,14 @@ Status expand_error(const json::value& value, json::object& fields) {
     fields["error_code"] = number;
     return ok_status();
   }
+  if (const std::optional<pulsar::ServerError> error = pulsar::error_from_name(name)) {
+    fields["error_code"] = kFirstPulsarError + static_cast<std::int32_t>(*error);
+    return ok_status();
+  }
   const auto code = kafka::error_from_name(absl::AsciiStrToUpper(name));
-  if (!code) return wrong_rule("There is no Kafka error '" + name + "'.");
+  if (!code)
+    return wrong_rule("There is no Kafka error '" + name +
+                      "'. Pulsar's errors have names such as ServiceNotReady.");
   fields["error_code"] = static_cast<std::int16_t>(*code);
   return ok_status();
 }
@@ -135,9 +146,15 @@ StatusOr<FaultStep> to_fault_step(const std::string& point, const RuleStep& step
   if (!action)
     return wrong_rule("There is no action '" + step.action +
                       "'. GET /v1/points lists the actions of each point.");
-  if (step.error_code > kMaxKafkaError && !point.starts_with("registry."))
-    return wrong_rule("The code of a Kafka error is at most " + std::to_string(kMaxKafkaError) + ".");
   const bool responds = *action == FaultAction::answer || *action == FaultAction::answer_after;
+  const bool is_pulsar = point.starts_with("pulsar.");
+  if (is_pulsar && responds && step.error_code != 0 && step.error_code < kFirstPulsarError)
+    return wrong_rule(
+        "At Pulsar's fault points the error must be the name of a Pulsar error, such as ServiceNotReady.");
+  if (!is_pulsar && step.error_code >= kFirstPulsarError)
+    return wrong_rule("A Pulsar error needs one of the fault points 'pulsar.command.*'.");
+  if (step.error_code > kMaxKafkaError && !is_pulsar && !point.starts_with("registry."))
+    return wrong_rule("The code of a Kafka error is at most " + std::to_string(kMaxKafkaError) + ".");
   const auto is_between = [&step](int low, int high) {
     return step.error_code >= low && step.error_code <= high;
   };
@@ -161,6 +178,26 @@ void set_filters(const RuleFilters& filters, FaultRule& rule) {
   if (filters.connection) rule.connection = static_cast<std::uint64_t>(*filters.connection);
 }
 
+// Rejects a rule that no command of its type could match.
+Status check_pulsar_command(const FaultRule& rule) {
+  if (!rule.point.starts_with("pulsar.command.") || !rule.api_key) return ok_status();
+  const pulsar::CommandInfo* const command = pulsar::find_command(*rule.api_key);
+  if (command == nullptr) return ok_status();
+  const std::string name = std::string("The Pulsar command ") + command->name;
+  const pulsar::CommandTraits traits = pulsar::traits_of(*command);
+  if (!traits.is_request)
+    return wrong_rule(name + " is sent by brokers. A rule names the client's request, such as SEND.");
+  if (rule.names_partitions() && !traits.names_topic) return wrong_rule(name + " names no topic.");
+  if (!rule.group.empty() && !traits.names_subscription) return wrong_rule(name + " names no subscription.");
+  if (!rule.client_id.empty() && !traits.names_client)
+    return wrong_rule(name + " names no producer or consumer.");
+  const auto is_impossible = [&traits](const FaultStep& step) { return traits.impossible.has(step.action); };
+  if (rule.steps.empty() ? traits.impossible.has(rule.action)
+                         : std::ranges::any_of(rule.steps, is_impossible))
+    return wrong_rule(name + " has no response that this action could change.");
+  return ok_status();
+}
+
 Status resolve_alias(FaultRule& rule) {
   const auto* const alias = std::ranges::find(kPointAliases, std::string_view(rule.point), &PointAlias::name);
   if (alias == std::end(kPointAliases)) return ok_status();
@@ -181,7 +218,7 @@ void RuleFilters::describe(Table& table) {
       .not_empty();
   table.field("partition", partition, "Only for this partition.");
   table.field("client_id", client_id, "Only for this client id.").not_empty();
-  table.field("group", group, "Only for this group.").not_empty();
+  table.field("group", group, "Only for this group or Pulsar subscription.").not_empty();
   table.field("transactional_id", transactional_id, "Only for this transactional id.").not_empty();
   table.field("broker", broker, "Only on this broker.");
   table.field("api_key", api_key, "Only for the Kafka API or the Pulsar command with this number.");
@@ -191,7 +228,7 @@ void RuleFilters::describe(Table& table) {
 void RuleStep::describe(Table& table) {
   table.name("RuleStep");
   table.field("action", action, "The action.").required();
-  table.field("error_code", error_code, "The error code of the action.").between(-1, kMaxRegistryError);
+  table.field("error_code", error_code, "The error code of the action.").between(-1, kMaxError);
   table.field("delay_us", delay_us, "The delay before the action.").between(0, kMaxDelay_us);
 }
 
@@ -204,9 +241,10 @@ void RuleRequest::describe(Table& table) {
   table.shorthand<std::string>("command", "api_key", &expand_pulsar_command,
                                "The name of a Pulsar command, such as SEND.");
   table.field("error_code", error_code, "The error code of `answer` and `answer_after`.")
-      .between(-1, kMaxRegistryError);
-  table.shorthand<Loose>("error", "error_code", &expand_error,
-                         "The name of a Kafka error, such as NOT_COORDINATOR, or a code.");
+      .between(-1, kMaxError);
+  table.shorthand<Loose>(
+      "error", "error_code", &expand_error,
+      "The name of a Kafka or Pulsar error, such as NOT_COORDINATOR or ServiceNotReady, or a code.");
   table.field("count", count, "How often the rule acts; -1 means always.").at_least(-1);
   table.shorthand<bool>("once", "count", &expand_once, "Whether the rule acts only once.");
   table.shorthand<std::int64_t>("times", "count", &expand_times, "How often the rule acts.").at_least(1);
@@ -278,6 +316,7 @@ StatusOr<FaultRule> to_fault_rule(const RuleRequest& request) {
     rule.steps.push_back(*step);
   }
   if (Status status = resolve_alias(rule); !status.ok()) return status;
+  if (Status status = check_pulsar_command(rule); !status.ok()) return status;
   return rule;
 }
 

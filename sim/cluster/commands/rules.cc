@@ -26,6 +26,7 @@ Result<AddedRule> add_fault_rule(const Context& context, const RuleRequest& requ
   if (!rule.ok()) return invalid(message_of(rule.status()));
   if (request.target_broker >= 0 && !context.cluster.has_broker(request.target_broker))
     return no_broker(request.target_broker);
+  const bool is_effective = has_effect(*rule);
   const StatusOr<RuleId> id = context.cluster.rules().add(std::move(*rule));
   if (!id.ok()) return invalid(message_of(id.status()));
   AddedRule out{*id};
@@ -33,6 +34,10 @@ Result<AddedRule> add_fault_rule(const Context& context, const RuleRequest& requ
     out.warning = "The rule never acts: no process passes the fault point '" + request.point +
                   "', because the metadata store has no sessions. Use 'controller.heartbeat' to end a "
                   "broker's session.";
+    warn(context.cluster.kernel(), request.point, *out.warning);
+  } else if (!is_effective) {
+    out.warning = "The rule only counts its hits: the fault point '" + request.point +
+                  "' has no partition whose leader could crash or move. Use 'crash' or 'crash_broker'.";
     warn(context.cluster.kernel(), request.point, *out.warning);
   }
   return out;

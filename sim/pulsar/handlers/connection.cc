@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/faults/points.h"
 #include "sim/formats/protobuf.h"
 #include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/topics/permissions.h"
@@ -88,58 +87,8 @@ Task<bool> Connection::next_frame(FrameBuffer& frames) {
   co_return refuse_frame("pulsar.refused.length"_label, frames.claimed_bytes());
 }
 
-// A producer or consumer that is not there yet says it all in its command.
-Connection::Subject Connection::subject_of_newcomer(const Frame& frame) const {
-  Subject subject;
-  if (static_cast<CommandType>(frame.type) == CommandType::producer) {
-    const StatusOr<CommandProducer> command = protobuf::decode<CommandProducer>(frame.command);
-    if (command.ok()) subject = {.topic = command->topic, .name = command->producer_name.value_or("")};
-  } else if (const auto command = protobuf::decode<CommandSubscribe>(frame.command); command.ok()) {
-    subject = {.topic = command->topic,
-               .subscription = command->subscription,
-               .name = command->consumer_name.value_or("")};
-  }
-  const TopicPlace place = find_topic(server_.broker().image(), subject.topic);
-  subject.topic = place.kafka_name;
-  subject.partition = place.partition;
-  return subject;
-}
-
-Connection::Subject Connection::subject_of(const Frame& frame) const {
-  const auto type = static_cast<CommandType>(frame.type);
-  if (type == CommandType::producer || type == CommandType::subscribe) return subject_of_newcomer(frame);
-  Subject subject;
-  TopicPtr topic;
-  const StatusOr<AnyCommand> command = protobuf::decode<AnyCommand>(frame.command);
-  if (!command.ok()) return subject;
-  switch (type) {
-    case CommandType::send:
-    case CommandType::close_producer:
-      if (const auto found = publishers_.find(command->number); found != publishers_.end()) {
-        topic = found->second.topic;
-        if (found->second.producer != nullptr) subject.name = found->second.producer->name;
-      }
-      break;
-    case CommandType::ack:
-    case CommandType::flow:
-    case CommandType::redeliver_unacknowledged_messages:
-    case CommandType::seek:
-    case CommandType::unsubscribe:
-    case CommandType::get_last_message_id:
-    case CommandType::close_consumer:
-      if (const auto found = receivers_.find(command->number); found != receivers_.end()) {
-        topic = found->second.topic;
-        if (found->second.subscription != nullptr) subject.subscription = found->second.subscription->name();
-        if (found->second.consumer != nullptr) subject.name = found->second.consumer->candidate.name;
-      }
-      break;
-    default:
-      break;
-  }
-  if (topic == nullptr) return subject;
-  subject.topic = topic->shared_partition()->identity().topic;
-  subject.partition = topic->shared_partition()->identity().index;
-  return subject;
+bool Connection::handle(const Frame& frame) {
+  return (this->*find_handler(frame.type))(frame) || refuse_frame("pulsar.refused.command"_label, frame.type);
 }
 
 // False when the connection is to end.
@@ -152,25 +101,21 @@ Task<bool> Connection::take(Slice bytes) {
   const bool comes_first =
       type == CommandType::connect || type == CommandType::ping || type == CommandType::pong;
   if (!connected_ && !comes_first) co_return refuse_frame("pulsar.refused.unconnected"_label, frame->type);
-  FaultSite received("pulsar.command.received"_point);
-  received.broker = server_.broker().id();
-  received.api_key = frame->type;
-  received.connection = stream_.id();
-  Subject subject;  // outlives the pause that a rule may make
-  if (server_.broker().rules().armed(FaultPath::pulsar)) subject = subject_of(*frame);
-  received.client_id = subject.name;
-  received.group = subject.subscription;
-  received.topic = subject.topic;
-  received.partition = subject.partition;
-  const FaultDecision fault = co_await server_.broker().rules().at(process_, received);
-  if (fault.is(FaultAction::close)) co_return false;
-  if (fault.is(FaultAction::drop_request)) co_return true;
-  const bool understood = (this->*find_handler(frame->type))(*frame);
-  if (!understood) co_return refuse_frame("pulsar.refused.command"_label, frame->type);
+  if (server_.broker().rules().armed(FaultPath::pulsar)) {
+    const bool go_on = co_await take_with_rules(*frame);
+    if (!go_on) co_return false;
+  } else if (!handle(*frame)) {
+    co_return false;
+  }
   // A topic that cannot keep up, or a client that does not read: nothing more is taken from this one.
   if (full_topic_ != nullptr) {
     const TopicPtr topic = std::exchange(full_topic_, nullptr);
     co_await topic->until_room();
+  }
+  // As on a slow broker, a response that a rule delays also delays the commands behind it.
+  if (response_faults_ != nullptr) {
+    const bool is_open = co_await response_faults_->until_sent();
+    if (!is_open) co_return false;
   }
   while (congested()) co_await drained_.wait();
   co_return true;
@@ -183,6 +128,7 @@ bool Connection::refuse_frame(Label why, std::int64_t detail) {
 
 void Connection::end() {
   ended_ = true;
+  if (response_faults_ != nullptr) response_faults_->end();
   process_.cancel(keep_alive_);
   for (const auto& [id, publisher] : std::exchange(publishers_, {})) {
     if (publisher.topic != nullptr && !publisher.producer->closed)
@@ -199,7 +145,9 @@ void Connection::end() {
 // --- bytes out ---
 
 void Connection::send(SliceList frames) {
-  if (!ended_) stream_.write(std::move(frames));
+  if (ended_) return;
+  if (response_faults_ != nullptr) return response_faults_->send(std::move(frames));
+  stream_.write(std::move(frames));
 }
 
 bool Connection::congested() {

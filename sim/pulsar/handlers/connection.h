@@ -9,6 +9,7 @@
 #include <memory>
 
 #include "sim/network/frame_buffer.h"
+#include "sim/pulsar/handlers/response_faults.h"
 #include "sim/pulsar/handlers/server.h"
 #include "sim/pulsar/wire/commands_connect.h"
 #include "sim/pulsar/wire/commands_lookup.h"
@@ -54,17 +55,16 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
     std::shared_ptr<Consumer> consumer;
   };
 
-  // Whom a command is about, for fault rules: the topic, its subscription, the producer or the consumer.
-  struct Subject {
-    std::string topic;  // empty for a command that names none of them
-    std::int32_t partition = -1;
-    std::string subscription;
-    std::string name;
-  };
+  // connection_faults.cc
+  CommandSubject subject_of(const CommandFields& command) const;
+  // Handles a command between its two fault points. False when the connection is to end.
+  Task<bool> take_with_rules(const Frame& frame);
+  // Responds with an error instead of handling the command. False when the connection is to end.
+  bool reject(const CommandFields& command, std::int32_t error_code);
+  void evict_consumers(const CommandFields& command);
 
   // connection.cc
-  Subject subject_of(const Frame& frame) const;
-  Subject subject_of_newcomer(const Frame& frame) const;
+  bool handle(const Frame& frame);
   Task<bool> next_frame(FrameBuffer& frames);
   Task<bool> take(Slice bytes);
   Task<void> drain(std::shared_ptr<Connection> self);
@@ -168,6 +168,7 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
   std::size_t schema_requests_ = 0;  // So many have no response yet.
   TopicPtr full_topic_;              // that the last message found without room
 
+  std::shared_ptr<ResponseFaults> response_faults_;  // It is null until a command meets an armed rule.
   bool draining_ = false;
   WaitQueue drained_;
   bool pinged_ = false;  // and nothing was heard since

@@ -1,0 +1,79 @@
+// Applies fault rules to the responses of one Pulsar connection.
+//
+// Topics and subscriptions send responses from many places, often long after the command. So the connection
+// announces each command here, and its response is recognised on the way out by the ids that it repeats.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "sim/faults/rules.h"
+#include "sim/kernel/sync.h"
+#include "sim/network/byte_stream.h"
+#include "sim/pulsar/handlers/command_fields.h"
+
+namespace wt::pulsar {
+
+// What the filters of rules compare.
+struct CommandSubject {
+  CommandFields command;
+  std::int32_t broker = -1;
+  std::uint64_t connection = 0;
+  std::string topic;  // It is empty if the command names none.
+  std::int32_t partition = -1;
+  std::string subscription;
+  std::string name;  // of the producer or consumer
+
+  // The site refers to this subject's strings.
+  FaultSite site(const FaultPoint& point) const;
+};
+
+class ResponseFaults : public std::enable_shared_from_this<ResponseFaults> {
+ public:
+  // The stream is used until end() is called.
+  ResponseFaults(Process& process, FaultRules& rules, ByteStream& stream)
+      : process_(process), rules_(rules), stream_(&stream), sent_(process) {}
+
+  // The command is about to be handled. `before` is the decision at its arrival.
+  void expect(const CommandSubject& subject, const FaultDecision& before);
+  // Writes one frame, or queues it behind a response on which a rule acts.
+  void send(SliceList frame);
+  // Returns when nothing is queued. False if a rule has closed the connection.
+  Task<bool> until_sent();
+  void end();
+
+ private:
+  enum class Kind : std::uint8_t { request, send, ping };
+  using Key = std::pair<Kind, std::uint64_t>;
+  struct Expected {
+    std::uint64_t number = 0;  // in the order of arrival
+    CommandSubject subject;
+    FaultDecision before;
+    FaultDecision after;
+  };
+  struct Queued {
+    SliceList frame;
+    std::optional<Expected> request;  // It is present if a rule acts on the frame.
+  };
+
+  static Key key_of(const CommandFields& command);
+  std::optional<Expected> take_request_of(const SliceList& frame);
+  Task<void> send_queue(std::shared_ptr<ResponseFaults> self);
+  void finish(const Expected& request, SliceList frame);
+
+  Process& process_;
+  FaultRules& rules_;
+  ByteStream* stream_;  // It is null once the connection has ended.
+  std::multimap<Key, Expected> expected_;
+  std::uint64_t last_number_ = 0;
+  std::deque<Queued> queue_;
+  bool is_sending_ = false;
+  WaitQueue sent_;
+};
+
+}  // namespace wt::pulsar
