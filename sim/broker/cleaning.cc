@@ -87,6 +87,7 @@ Cleaning::Cleaning(const DerivedState& state, const Range& range)
 }
 
 void Cleaning::index(const formats::Entry& entry) {
+  if (entry.header.kind == formats::PayloadKind::kPulsarEntry) return;
   if (entry.header.control) {
     indexed_.ends_nothing(entry, nullptr);
     return;
@@ -116,6 +117,16 @@ bool Cleaning::stays(const formats::RecordView& record, std::int64_t offset, boo
 }
 
 std::optional<formats::Entry> Cleaning::clean(const formats::Entry& entry) {
+  std::optional<formats::Entry> left = entry;
+  if (entry.header.kind == formats::PayloadKind::kKafkaBatch) left = clean_kafka_batch(entry);
+  if (!left) return left;
+  const auto size_bytes = static_cast<std::int64_t>(left->payload.size());
+  result_.entries.add(left->header, static_cast<std::int64_t>(formats::kafka_size_bytes(*left)));
+  result_.segments.refill(left->header, size_bytes);
+  return left;
+}
+
+std::optional<formats::Entry> Cleaning::clean_kafka_batch(const formats::Entry& entry) {
   const formats::EntryHeader& header = entry.header;
   const std::optional<std::int64_t> horizon_ms = formats::delete_horizon_of(entry);
   const bool is_past_horizon = horizon_ms && *horizon_ms <= range_.now_ms;
@@ -130,12 +141,7 @@ std::optional<formats::Entry> Cleaning::clean(const formats::Entry& entry) {
   rules.keeps_empty = is_last_of_producer(header) || header.next_offset() == range_.end;
   rules.sets_horizon = is_over && header.control;
   rules.horizon_ms = range_.now_ms + range_.delete_retention_ms;
-  std::optional<formats::Entry> left = formats::clean_batch(entry, rules);
-  if (!left) return left;
-  const auto size_bytes = static_cast<std::int64_t>(left->payload.size());
-  result_.entries.add(left->header, static_cast<std::int64_t>(formats::kafka_size_bytes(*left)));
-  result_.segments.refill(left->header, size_bytes);
-  return left;
+  return formats::clean_batch(entry, rules);
 }
 
 CompactedState Cleaning::finish() {

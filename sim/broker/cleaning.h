@@ -8,7 +8,7 @@
 //   - the last batch of every producer stays for its sequence and epoch, if need be without records, and so
 //   does
 //     the one that ends the range.
-// Offsets never change.
+// Offsets never change. Pulsar entries, markers included, all stay.
 #pragma once
 
 #include <cstdint>
@@ -65,6 +65,7 @@ class Cleaning {
     std::int16_t epoch = -1;
   };
 
+  std::optional<formats::Entry> clean_kafka_batch(const formats::Entry& entry);
   bool is_last_of_producer(const formats::EntryHeader& batch) const;
   bool stays(const formats::RecordView& record, std::int64_t offset, bool tombstones_stay) const;
 

@@ -14,7 +14,7 @@ constexpr std::uint8_t kFormat = 3;
 }  // namespace
 
 std::optional<formats::ControlMarker> marker_in(const formats::Entry& entry) {
-  if (!entry.header.control) return std::nullopt;
+  if (!entry.header.control || entry.header.kind != formats::PayloadKind::kKafkaBatch) return std::nullopt;
   const auto header = formats::parse_batch_header(entry.payload.bytes());
   if (!header.ok()) return std::nullopt;
   formats::RecordReader reader(*header, entry.payload.bytes().subspan(formats::kBatchHeader_bytes));
@@ -33,8 +33,12 @@ void DerivedState::apply(const formats::Entry& entry) {
   epochs_.assign(header.leader_epoch, header.base_offset);
   const std::optional<formats::ControlMarker> marker = marker_in(entry);
   producers_.apply(header, marker ? marker->coordinator_epoch : -1);
-  if (header.kind == formats::PayloadKind::kPulsarEntry) publishers_.apply(entry);
-  apply_to_transactions(header, marker);
+  if (header.kind == formats::PayloadKind::kPulsarEntry) {
+    publishers_.apply(entry);
+    transactions_.apply_pulsar(entry);
+  } else {
+    apply_to_transactions(header, marker);
+  }
   entries_.add(header, static_cast<std::int64_t>(formats::kafka_size_bytes(entry)));
   segments_.add(header, static_cast<std::int64_t>(entry.payload.size()), limits_);
 }

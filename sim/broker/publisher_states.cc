@@ -19,6 +19,7 @@ std::optional<std::int64_t> sequence_of(const formats::MessageMetadata& metadata
 }  // namespace
 
 void PublisherStates::apply(const formats::Entry& entry) {
+  if (entry.header.control) return;  // A transaction marker has no publisher.
   if (entry.header.base_sequence < 0) {
     publishers_.clear();
     return;

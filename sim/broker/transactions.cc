@@ -3,9 +3,81 @@
 #include <algorithm>
 #include <string>
 
+#include "sim/formats/crc32c.h"
+#include "sim/formats/pulsar_entry.h"
 #include "sim/kernel/finding.h"
 
 namespace wt::broker {
+namespace {
+
+// The header keeps Pulsar's sequence number n as the producer id -2 - n. Kafka's producer ids are never
+// negative, so no code that tracks Kafka producers can mistake a Pulsar transaction for one.
+constexpr std::int64_t kFirstPulsarId = -2;
+constexpr std::uint64_t kHighestSequence = std::uint64_t{1} << 62;
+// The values of `marker_type` in a marker's metadata.
+constexpr std::int32_t kCommitMarker = 21;
+constexpr std::int32_t kAbortMarker = 22;
+
+}  // namespace
+
+TransactionOwner owner_of(const formats::EntryHeader& header) {
+  if (header.kind == formats::PayloadKind::kKafkaBatch)
+    return {TransactionKind::kafka, static_cast<std::uint64_t>(header.producer_id), 0};
+  return {TransactionKind::pulsar, static_cast<std::uint64_t>(kFirstPulsarId - header.producer_id),
+          static_cast<std::uint64_t>(header.producer_epoch)};
+}
+
+bool fits_header(const TransactionOwner& owner) {
+  return owner.id <= kHighestSequence &&
+         owner.id_high <= std::uint64_t{std::numeric_limits<std::int16_t>::max()};
+}
+
+void set_pulsar_owner(const TransactionOwner& owner, formats::EntryHeader& header) {
+  header.transactional = true;
+  header.producer_id = kFirstPulsarId - static_cast<std::int64_t>(owner.id);
+  header.producer_epoch = static_cast<std::int16_t>(owner.id_high);
+}
+
+formats::Entry make_pulsar_marker(const TransactionOwner& owner, bool commit, std::int64_t now_ms) {
+  formats::MessageMetadata metadata;
+  metadata.producer_name = "pulsar.txn.marker";
+  metadata.publish_time = static_cast<std::uint64_t>(now_ms);
+  metadata.marker_type = commit ? kCommitMarker : kAbortMarker;
+  metadata.txnid_most_bits = owner.id_high;
+  metadata.txnid_least_bits = owner.id;
+  const Slice payload = formats::make_pulsar_payload(metadata, Slice());
+  formats::EntryStamp stamp;
+  stamp.append_time_ms = now_ms;
+  formats::Entry marker =
+      formats::make_pulsar_entry(metadata, payload, formats::crc32c(payload.bytes()), stamp);
+  set_pulsar_owner(owner, marker.header);
+  marker.header.control = true;
+  return marker;
+}
+
+void TransactionIndex::apply_pulsar(const formats::Entry& entry) {
+  const formats::EntryHeader& header = entry.header;
+  if (!header.transactional) return;
+  if (!header.control) return add(owner_of(header), header.base_offset);
+  const auto stored = formats::read_pulsar_payload(entry.payload);
+  end(owner_of(header), header.base_offset, stored.ok() && stored->metadata.marker_type == kCommitMarker);
+}
+
+bool TransactionIndex::is_aborted(const formats::EntryHeader& header) const {
+  if (!header.transactional || header.control) return false;
+  const TransactionOwner owner = owner_of(header);
+  const std::vector<AbortedTransaction> around = aborted(header.base_offset, header.base_offset + 1);
+  return std::any_of(around.begin(), around.end(),
+                     [&owner](const AbortedTransaction& one) { return one.owner == owner; });
+}
+
+void TransactionIndex::project_committed(const formats::Entry& entry, SliceList& out) const {
+  if (entry.header.kind == formats::PayloadKind::kPulsarEntry && is_aborted(entry.header)) {
+    formats::project_kafka(formats::Entry{entry.header, Slice()}, out);
+  } else {
+    formats::project_kafka(entry, out);
+  }
+}
 
 void TransactionIndex::add(const TransactionOwner& owner, std::int64_t offset) {
   if (!open_.emplace(owner, offset).second) return;
@@ -47,7 +119,7 @@ void TransactionIndex::trim(std::int64_t log_start) {
 
 void TransactionIndex::keep_aborted(std::int64_t end, std::span<const std::int64_t> markers) {
   std::erase_if(aborted_, [end, markers](const AbortedTransaction& known) {
-    return known.marker_offset < end &&
+    return known.owner.kind == TransactionKind::kafka && known.marker_offset < end &&
            !std::binary_search(markers.begin(), markers.end(), known.marker_offset);
   });
 }

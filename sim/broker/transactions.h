@@ -16,6 +16,7 @@
 
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
+#include "sim/formats/entry.h"
 
 namespace wt::broker {
 
@@ -27,6 +28,16 @@ struct TransactionOwner {
   std::uint64_t id_high = 0;  // for ids of 128 bits
   auto operator<=>(const TransactionOwner&) const = default;
 };
+
+// Returns the transaction of an entry whose header says `transactional`. For Pulsar, `id` is the sequence
+// number and `id_high` the coordinator.
+TransactionOwner owner_of(const formats::EntryHeader& header);
+// Whether an entry header has room for the id of this Pulsar transaction. No coordinator issues other ids.
+bool fits_header(const TransactionOwner& owner);
+// Makes a Pulsar entry part of a transaction whose id fits the header.
+void set_pulsar_owner(const TransactionOwner& owner, formats::EntryHeader& header);
+// Builds the entry that ends a Pulsar transaction in one partition.
+formats::Entry make_pulsar_marker(const TransactionOwner& owner, bool commit, std::int64_t now_ms);
 
 struct AbortedTransaction {
   TransactionOwner owner;
@@ -44,6 +55,8 @@ class TransactionIndex {
   void add(const TransactionOwner& owner, std::int64_t offset);
   // Its marker is in the log. One without records leaves nothing behind.
   void end(const TransactionOwner& owner, std::int64_t marker_offset, bool committed);
+  // Calls add() or end() for a Pulsar entry, if it belongs to a transaction.
+  void apply_pulsar(const formats::Entry& entry);
   // What is below the offset can be read: transactions whose markers are there hold nobody back. Until it is
   // told, that is everything, as for a new leader. Not kept with the rest: it does not follow from the log.
   void show_below(std::int64_t high_watermark);
@@ -51,13 +64,20 @@ class TransactionIndex {
   void trim(std::int64_t log_start);
 
   // Of the aborted ones that ended below `end` only those with these markers, ascending, still have records
-  // or a marker that is needed.
+  // or a marker that is needed. Pulsar's all stay, because the log cleaner keeps their entries.
   void keep_aborted(std::int64_t end, std::span<const std::int64_t> markers);
 
   // Where the oldest transaction begins that readers of committed records have to wait for.
   std::optional<std::int64_t> first_unstable_offset() const;
   // Where the open transaction of this owner begins.
   std::optional<std::int64_t> open_since(const TransactionOwner& owner) const;
+  // The first offset of each open transaction.
+  const std::map<TransactionOwner, std::int64_t>& open() const noexcept { return open_; }
+  // Whether the entry holds data of an aborted transaction of either kind.
+  bool is_aborted(const formats::EntryHeader& header) const;
+  // Appends what a read_committed Kafka consumer gets. It drops the aborted batches of Kafka producers
+  // itself, but cannot recognise Pulsar's, so those come without their records.
+  void project_committed(const formats::Entry& entry, SliceList& out) const;
   std::size_t aborted_count() const noexcept { return aborted_.size(); }
   // The aborted ones with records or a marker in [from, to), in the order of their markers.
   std::vector<AbortedTransaction> aborted(std::int64_t from, std::int64_t to) const;

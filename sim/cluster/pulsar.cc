@@ -3,6 +3,7 @@
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/handlers/server.h"
 #include "sim/pulsar/schemas/store.h"
+#include "sim/pulsar/transactions/transactions.h"
 
 namespace wt::cluster {
 
@@ -30,6 +31,7 @@ void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   if (!options_.ursa) slot.broker->traffic().turn_on();
   auto& loaded = process.emplace<pulsar::Topics>(process, calls_, *slot.broker, topics);
   slot.topics = &loaded;
+  process.emplace<pulsar::Transactions>(process, loaded, *slot.peers, options_.brokers);
   pulsar::SchemaPolicy policy;
   policy.strategy = pulsar::strategy_from_name(options_.schema_compatibility_strategy);
   policy.auto_update = options_.schema_auto_update;

@@ -5,6 +5,7 @@
 
 #include "sim/kafka/handlers/service.h"
 #include "sim/kafka/transactions/coordinator.h"
+#include "sim/pulsar/transactions/transactions.h"
 
 namespace wt::cluster {
 namespace {
@@ -25,13 +26,54 @@ Coordinated find_shard(Cluster& cluster, std::string_view id) {
   return {};
 }
 
+struct PulsarCoordinated {
+  std::int32_t broker = -1;
+  std::shared_ptr<pulsar::Coordinator> coordinator;  // It is null while no broker has loaded it.
+};
+
+// A broker that has been replaced may not know it yet, so the later leader epoch wins.
+PulsarCoordinated find_pulsar_coordinator(Cluster& cluster, std::uint64_t number) {
+  PulsarCoordinated found;
+  for (const std::int32_t broker : cluster.broker_ids()) {
+    const pulsar::Topics* topics = cluster.pulsar_topics(broker);
+    const auto here = topics == nullptr ? nullptr : topics->transactions().coordinator(number);
+    if (here != nullptr &&
+        (found.coordinator == nullptr || here->leader_epoch() > found.coordinator->leader_epoch()))
+      found = {broker, here};
+  }
+  return found;
+}
+
+std::optional<TransactionView> find_pulsar_transaction(Cluster& cluster, std::string_view text) {
+  const std::optional<pulsar::TxnId> id = pulsar::TxnId::parse(text);
+  if (!id) return std::nullopt;
+  const PulsarCoordinated found = find_pulsar_coordinator(cluster, id->coordinator);
+  const auto entry = found.coordinator == nullptr ? nullptr : found.coordinator->find(id->sequence);
+  if (entry == nullptr) return std::nullopt;
+  TransactionView view;
+  view.transactional_id = text;
+  view.state = pulsar::name_of(entry->now.status);
+  view.coordinator = found.broker;
+  view.timeout_ms = entry->now.timeout_ms;
+  const bool is_open = entry->now.status == pulsar::TxnStatus::open;
+  if (is_open)
+    view.left_ms = std::max<std::int64_t>(0, entry->now.deadline_ms() - to_ms(cluster.kernel().now()));
+  for (const pulsar::Participant& one : entry->now.participants) {
+    const pulsar::TopicPlace place = pulsar::find_topic(cluster.broker(found.broker)->image(), one.topic);
+    if (!one.subscription)
+      view.partitions.push_back(
+          {place.kafka_name, place.partition, !is_open && !entry->unconfirmed.contains(one)});
+  }
+  return view;
+}
+
 }  // namespace
 
 std::optional<TransactionView> find_transaction(Cluster& cluster, std::string_view transactional_id) {
   const Coordinated found = find_shard(cluster, transactional_id);
   const kafka::TransactionEntry* entry =
       found.shard == nullptr ? nullptr : found.shard->find(transactional_id);
-  if (entry == nullptr) return std::nullopt;
+  if (entry == nullptr) return find_pulsar_transaction(cluster, transactional_id);
   const kafka::Transaction& now = entry->now;
   TransactionView view;
   view.transactional_id = transactional_id;
@@ -63,12 +105,21 @@ std::vector<std::string> transactional_ids(Cluster& cluster) {
       shard->for_each([&ids](const std::string& id, const kafka::TransactionEntry&) { ids.insert(id); });
     }
   }
+  for (std::uint64_t number = 0; number < static_cast<std::uint64_t>(cluster.options().brokers); ++number) {
+    const PulsarCoordinated found = find_pulsar_coordinator(cluster, number);
+    if (found.coordinator == nullptr) continue;
+    for (const auto& [sequence, entry] : found.coordinator->ongoing()) ids.insert(entry->id.text());
+  }
   return {ids.begin(), ids.end()};
 }
 
 bool abort_transaction(Cluster& cluster, std::string_view transactional_id) {
   const Coordinated found = find_shard(cluster, transactional_id);
-  return found.shard != nullptr && found.shard->abort(transactional_id);
+  if (found.shard != nullptr && found.shard->find(transactional_id) != nullptr)
+    return found.shard->abort(transactional_id);
+  const std::optional<pulsar::TxnId> id = pulsar::TxnId::parse(transactional_id);
+  const auto coordinator = id ? find_pulsar_coordinator(cluster, id->coordinator).coordinator : nullptr;
+  return coordinator != nullptr && coordinator->abort(id->sequence);
 }
 
 }  // namespace wt::cluster

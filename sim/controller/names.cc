@@ -105,7 +105,8 @@ std::string partition_name(std::string_view topic, std::int32_t partition) {
 }
 
 bool is_internal_topic(std::string_view name) {
-  return name == "__consumer_offsets" || name == "__transaction_state" || name == "__share_group_state";
+  return name == "__consumer_offsets" || name == "__transaction_state" || name == "__share_group_state" ||
+         name == kPulsarCoordinatorTopic;
 }
 
 }  // namespace wt::controller

@@ -53,5 +53,9 @@ std::string partition_name(std::string_view topic, std::int32_t partition);
 
 // Topics that a broker keeps for itself.
 bool is_internal_topic(std::string_view name);
+// Pulsar's transaction coordinators keep their state in this internal topic, and clients look its partitions
+// up to find them.
+inline constexpr std::string_view kPulsarCoordinatorTopic =
+    "persistent://pulsar/system/transaction_coordinator_assign";
 
 }  // namespace wt::controller

@@ -128,19 +128,9 @@ StoredRecord stored_record(std::int32_t partition, std::int64_t offset, const fo
   return out;
 }
 
-bool is_in_aborted_transaction(const broker::Partition& partition, const formats::EntryHeader& header) {
-  if (!header.transactional) return false;
-  const std::vector<broker::AbortedTransaction> all =
-      partition.transactions().aborted(header.base_offset, header.next_offset());
-  return std::ranges::any_of(all, [&header](const broker::AbortedTransaction& aborted) {
-    return static_cast<std::int64_t>(aborted.owner.id) == header.producer_id &&
-           aborted.first_offset <= header.base_offset && header.base_offset < aborted.marker_offset;
-  });
-}
-
 void take_records(const formats::Entry& entry, std::int64_t from, ReadPart& part) {
   if (entry.header.control) return;
-  if (!part.request->uncommitted && is_in_aborted_transaction(*part.partition, entry.header)) return;
+  if (!part.request->uncommitted && part.partition->transactions().is_aborted(entry.header)) return;
   const Slice batch = flatten(formats::project_kafka(entry));
   const auto header = formats::parse_batch_header(batch.bytes());
   if (!header.ok()) return;

@@ -1,4 +1,4 @@
-// The commands for Kafka's transactions.
+// The commands for the transactions of both protocols.
 #include "sim/cluster/commands/client_jobs.h"
 #include "sim/cluster/commands/states.h"
 
@@ -14,7 +14,10 @@ struct TransactionRequest {
 
   void describe(Table& table) {
     table.name("TransactionName");
-    table.field("transaction", transaction, "The transactional id.").required();
+    table
+        .field("transaction", transaction,
+               "The transactional id, or the id of a Pulsar transaction, such as `(0,5)`.")
+        .required();
   }
 };
 
@@ -85,10 +88,11 @@ void TransactionState::Partition::describe(Table& table) {
 void TransactionState::describe(Table& table) {
   table.name("TransactionState");
   table.field("transactional_id", transactional_id, "The transactional id.");
-  table.field("state", state, "The state as Kafka's tools name it, such as `Ongoing`.");
+  table.field("state", state,
+              "The state as Kafka's tools name it, such as `Ongoing`, or as Pulsar's do, such as `OPEN`.");
   table.field("coordinator", coordinator, "The id of the coordinator.");
-  table.field("producer_id", producer_id, "The producer id.");
-  table.field("epoch", epoch, "The producer epoch.");
+  table.field("producer_id", producer_id, "The producer id, or -1 for Pulsar.");
+  table.field("epoch", epoch, "The producer epoch, or -1 for Pulsar.");
   table.field("timeout_ms", timeout_ms, "The transaction timeout.");
   table.field("left_ms", left_ms, "The time until an open transaction times out.");
   table.field("partitions", partitions, "The partitions in the transaction.");

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/kafka/coordinators/internal_topic.h"
+#include "sim/broker/internal_topic.h"
 #include "sim/kafka/groups/shard.h"
 
 namespace wt::kafka {
@@ -46,7 +46,7 @@ class GroupCoordinator final : public ProcessPart, public controller::MetadataLi
   Process& process_;
   broker::Broker& broker_;
   GroupCoordinatorOptions options_;
-  InternalTopic topic_;
+  broker::InternalTopic topic_;
   RecordCodec codec_;
   std::map<std::int32_t, std::shared_ptr<GroupShard>> shards_;
   std::size_t most_shards_ = 0;  // that there were at a time

@@ -272,6 +272,7 @@ Task<void> FetchRun::read_one(Wanted& wanted, std::size_t budget_bytes, bool fir
     const std::int64_t end = read.entries.back().header.next_offset();
     for (const broker::AbortedTransaction& aborted :
          partition.transactions().aborted(item.fetch_offset, end)) {
+      if (aborted.owner.kind != broker::TransactionKind::kafka) continue;
       if (lacks_marker(read.entries, aborted)) continue;
       auto& told = wanted.answer.aborted_transactions->emplace_back();
       told.producer_id = static_cast<std::int64_t>(aborted.owner.id);
@@ -280,7 +281,11 @@ Task<void> FetchRun::read_one(Wanted& wanted, std::size_t budget_bytes, bool fir
   }
   SliceList& records = *wanted.answer.records;
   for (const formats::Entry& entry : read.entries) {
-    formats::project_kafka(entry, records);
+    if (committed_only) {
+      partition.transactions().project_committed(entry, records);
+    } else {
+      formats::project_kafka(entry, records);
+    }
     wanted.messages += entry.header.record_count;
   }
   wanted.size_bytes = total_size(records);

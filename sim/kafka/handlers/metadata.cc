@@ -183,8 +183,10 @@ MetadataResponse MetadataRun::run() {
   add_brokers(response);
   const bool everything = !request_.topics || (context_.version() == 0 && request_.topics->empty());
   if (everything) {
-    image_.for_each_topic(
-        [&](const controller::TopicState& topic) { response.topics.push_back(describe(topic, topic.name)); });
+    image_.for_each_topic([&](const controller::TopicState& topic) {
+      if (topic.name != controller::kPulsarCoordinatorTopic)
+        response.topics.push_back(describe(topic, topic.name));
+    });
     return response;
   }
   for (const TopicQuestion& question : *request_.topics) answer_one(question, response);

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string_view>
 
-#include "sim/kafka/coordinators/internal_topic.h"
+#include "sim/broker/internal_topic.h"
 #include "sim/kafka/transactions/marker_writer.h"
 #include "sim/kafka/transactions/peer_requests.h"
 #include "sim/kafka/transactions/shard.h"
@@ -60,7 +60,7 @@ class TransactionCoordinator final : public ProcessPart,
   broker::Broker& broker_;
   broker::Peers& peers_;
   const TransactionSettings settings_;
-  InternalTopic topic_;
+  broker::InternalTopic topic_;
   RecordCodec codec_;
   ProducerIds producer_ids_;
   MarkerWriter marker_writer_;

@@ -60,6 +60,8 @@ class Cursor : public std::enable_shared_from_this<Cursor> {
 
   const AckState& acks() const noexcept { return record_.acks; }
   AckState& acks() noexcept { return record_.acks; }
+  const PendingAcks& pending() const noexcept { return record_.pending; }
+  PendingAcks& pending() noexcept { return record_.pending; }
   const std::map<std::string, std::string>& properties() const noexcept { return record_.properties; }
   void set_properties(std::map<std::string, std::string> properties) {
     record_.properties = std::move(properties);

@@ -6,6 +6,9 @@
 namespace wt::pulsar {
 namespace {
 
+// It precedes pending acknowledgements, and differs from the first byte of an encoded AckState.
+constexpr std::uint8_t kPendingTag = 0xff;
+
 void put_text(ByteWriter& out, std::string_view text) {
   out.u32(static_cast<std::uint32_t>(text.size()));
   out.text(text);
@@ -28,6 +31,10 @@ Slice CursorRecord::encode() const {
     put_text(out, key);
     put_text(out, value);
   }
+  if (!pending.empty()) {
+    out.u8(kPendingTag);
+    pending.encode(out);
+  }
   out.bytes(acks.encode().bytes());
   return out.to_slice();
 }
@@ -42,6 +49,10 @@ absl::StatusOr<CursorRecord> CursorRecord::decode(const Slice& bytes) {
   for (std::uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
     std::string key = take_text(in);
     record.properties[std::move(key)] = take_text(in);
+  }
+  if (in.ok() && in.remaining() > 0 && bytes.bytes()[in.position()] == kPendingTag) {
+    in.u8();
+    record.pending.decode(in);
   }
   if (!in.ok()) return absl::InvalidArgumentError("no record of a subscription");
   absl::StatusOr<AckState> acks = AckState::decode(bytes.from(in.position()));

@@ -11,6 +11,7 @@
 
 #include "absl/status/statusor.h"
 #include "sim/pulsar/cursors/ack_state.h"
+#include "sim/pulsar/cursors/pending_acks.h"
 
 namespace wt::pulsar {
 
@@ -21,6 +22,7 @@ struct CursorRecord {
   std::int64_t last_active_ms = 0;  // when somebody last did something with it
   std::map<std::string, std::string> properties;
   AckState acks;
+  PendingAcks pending;  // They share the record, so that a commit is one fenced write.
 
   Slice encode() const;
   static absl::StatusOr<CursorRecord> decode(const Slice& bytes);

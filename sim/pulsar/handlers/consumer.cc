@@ -5,6 +5,7 @@
 #include "sim/formats/protobuf.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/topics/positions.h"
+#include "sim/pulsar/transactions/transactions.h"
 
 namespace wt::pulsar {
 namespace {
@@ -15,6 +16,15 @@ MessageId id_at(const MessageOrigin& origin, std::int64_t ordinal) {
   id.entry_id = static_cast<std::uint64_t>(ordinal);
   id.partition = origin.partition;
   return id;
+}
+
+CommandAckResponse refusal_of_ack(const CommandAck& command, const Refusal& refusal) {
+  CommandAckResponse response;
+  response.consumer_id = command.consumer_id;
+  response.error = refusal.error;
+  response.message = refusal.message;
+  response.request_id = command.request_id;
+  return response;
 }
 
 Refusal not_authorized() {
@@ -167,6 +177,7 @@ Task<std::optional<Refusal>> Connection::subscribe(TopicPtr topic,
   if (command->sub_type == SubscriptionType::failover)
     process_.spawn(tell_active_soon(shared_from_this(), subscription));
   subscription->tell_end();
+  if (!subscription->cursor().pending().empty()) server_.topics().transactions().watch_for_strays();
   co_return std::nullopt;
 }
 
@@ -197,25 +208,19 @@ bool Connection::on_ack(const Frame& frame) {
   Receiver* found = receiver(command->consumer_id);
   if (found == nullptr) return true;
   if (command->txnid_most_bits && command->txnid_least_bits) {
-    if (command->request_id) refuse_ack(*command);
-    return true;
+    if (const auto refusal = found->subscription->ack_in_transaction(*found->consumer, *command)) {
+      if (command->request_id) answer(refusal_of_ack(*command, *refusal));
+      return true;
+    }
+    server_.topics().transactions().watch_for_strays();
+  } else {
+    found->subscription->ack(*found->consumer, *command);
   }
-  found->subscription->ack(*found->consumer, *command);
   if (command->request_id) {
     process_.spawn(
         answer_ack(shared_from_this(), std::make_shared<const Receiver>(*found), *command->request_id));
   }
   return true;
-}
-
-// In a transaction, of which there are none.
-void Connection::refuse_ack(const CommandAck& command) {
-  CommandAckResponse response;
-  response.consumer_id = command.consumer_id;
-  response.error = ServerError::not_allowed;
-  response.message = "Server don't support transaction ack!";
-  response.request_id = command.request_id;
-  answer(response);
 }
 
 // Only what is durable is acknowledged: a later leader will not deliver it again.

@@ -132,10 +132,14 @@ bool Subscription::is_deleted(const formats::PulsarView& view) const {
   return view.base_offset + view.message_count <= partition_->log_start_offset();
 }
 
-// Acknowledged, or nobody can do that any more.
+// Acknowledged, also in an open transaction, or nobody can do that any more.
 bool Subscription::is_done(const formats::PulsarView& view) {
   if (cursor_->acks().is_acked(view.ordinal)) return true;
-  if (!is_deleted(view) && left_of(view, false)) return false;
+  if (std::optional<AckSet> left = left_of(view, false); left && !is_deleted(view)) {
+    if (leave_out_pending(view, *left)) return false;
+    withhold(view);
+    return true;
+  }
   passed_ = cursor_->acks().ack(view.ordinal) || passed_;
   return true;
 }
@@ -154,6 +158,7 @@ void Subscription::send(Consumer& consumer, const Delivery& delivery) {
   command.consumer_epoch = consumer.epoch;
   const bool with_gaps = link != nullptr && !link->counts_left_out();
   command.ack_set = left_of(view, with_gaps).value_or(AckSet());
+  leave_out_pending(view, command.ack_set);
   // Some clients never acknowledge what was deleted from the front of a batch.
   if (const std::optional<AckSet> left = left_of(view, true); left && !left->empty())
     cursor_->acks().ack_part(view.ordinal, view.message_count, *left);

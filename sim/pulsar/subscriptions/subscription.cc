@@ -226,6 +226,7 @@ void Subscription::flow(Consumer& consumer, std::uint32_t permits) {
 // Whoever holds the message: any consumer may acknowledge it.
 void Subscription::let_go(std::int64_t ordinal) {
   returned_.erase(ordinal);
+  withheld_.erase(ordinal);
   delayed_.erase(ordinal);
   if (Consumer* holder = holder_of(ordinal)) release(*holder, ordinal);
 }
@@ -288,6 +289,7 @@ bool Subscription::pass(std::int64_t ordinal) {
   next_ = std::max(next_, mark);
   last_.advanced_ns = process_.now();
   delayed_.erase_before(mark);
+  withheld_.erase(withheld_.begin(), withheld_.lower_bound(mark));
   for (const auto& consumer : consumers_) {
     while (!consumer->held.empty() && consumer->held.begin()->first < mark)
       let_go(consumer->held.begin()->first);
@@ -350,6 +352,7 @@ void Subscription::rewind(std::int64_t ordinal) {
   shown_ = -1;
   reading_ = nullptr;
   returned_.clear();
+  withheld_.clear();
   delayed_.clear();
   next_ = ordinal;
   ++rewinds_;

@@ -89,6 +89,10 @@ class Subscription : public std::enable_shared_from_this<Subscription> {
 
   void flow(Consumer& consumer, std::uint32_t permits);
   void ack(Consumer& consumer, const CommandAck& command);
+  // Keeps the acknowledgements pending until their transaction ends. After a refusal nothing has changed.
+  std::optional<Refusal> ack_in_transaction(Consumer& consumer, const CommandAck& command);
+  // Applies or drops the pending acknowledgements, and saves the cursor even if there were none.
+  void end_transaction(const TxnId& id, bool commit);
   void redeliver(Consumer& consumer, const CommandRedeliverUnacknowledgedMessages& command);
   // Everything from the ordinal on is unacknowledged, everything before it acknowledged. Of a batch that lies
   // there only `left` is to come, unless that is empty.
@@ -138,6 +142,12 @@ class Subscription : public std::enable_shared_from_this<Subscription> {
   // Counts the messages of a held entry again, after a part of it was acknowledged.
   void recount(Consumer& consumer, Delivery& held);
   void set_unacked(Consumer& consumer, Delivery& held, std::int32_t unacked);
+
+  // transactional_acks.cc
+  // Removes the messages with a pending acknowledgement from `left`. Returns false if none remains.
+  bool leave_out_pending(const formats::PulsarView& view, AckSet& left) const;
+  void withhold(const formats::PulsarView& view);
+  void give_back(std::int64_t ordinal);
 
   // dispatch.cc
   Task<void> run(std::shared_ptr<Subscription> self);
@@ -191,6 +201,8 @@ class Subscription : public std::enable_shared_from_this<Subscription> {
   std::map<std::int64_t, Delivery> returned_;    // to be sent again, or held up by their key
   std::set<std::int32_t> stuck_places_;          // of those that are held up
   std::map<std::int32_t, ConsumerKey> chunked_;  // who gets the rest of a message in chunks, by its place
+  // Entries of a shared subscription that were read, and go out again only if a transaction aborts.
+  std::map<std::int64_t, Delivery> withheld_;
   DelayedMessages delayed_;
   EventId due_;  // of the first of them
   std::int64_t held_messages_ = 0;

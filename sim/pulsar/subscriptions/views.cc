@@ -5,12 +5,7 @@
 namespace wt::pulsar {
 
 bool is_aborted(const broker::Partition& partition, const formats::EntryHeader& header) {
-  if (!header.transactional) return false;
-  broker::TransactionOwner owner;
-  owner.id = static_cast<std::uint64_t>(header.producer_id);
-  const auto aborted = partition.transactions().aborted(header.base_offset, header.next_offset());
-  return std::any_of(aborted.begin(), aborted.end(),
-                     [&owner](const broker::AbortedTransaction& one) { return one.owner == owner; });
+  return partition.transactions().is_aborted(header);
 }
 
 // The last stable offset is never before the start of the log, which may lie inside a batch that is not

@@ -155,7 +155,13 @@ Task<void> Topic::until_answered(std::shared_ptr<Producer> producer) {
 }
 
 void Topic::count_answered(const std::vector<Publish>& messages) {
-  for (const Publish& message : messages) --message.producer->unanswered;
+  for (const Publish& message : messages) {
+    if (message.marker == nullptr) {
+      --message.producer->unanswered;
+    } else if (*message.marker == MarkerState::queued) {
+      *message.marker = MarkerState::failed;
+    }
+  }
   room_.notify_all();
 }
 
@@ -172,6 +178,10 @@ void Topic::publish(Publish message, formats::Entry entry) {
     broker::count_for_deduplication(entry.header);
   }
   ++message.producer->unanswered;
+  enqueue(std::move(message), std::move(entry));
+}
+
+void Topic::enqueue(Publish message, formats::Entry entry) {
   queue_.push_back(std::move(message));
   entries_.push_back(std::move(entry));
   if (writing_) return;
@@ -200,6 +210,7 @@ Topic::Known Topic::known(const Publish& message) const {
 void Topic::written(const std::vector<Publish>& messages) {
   if (pushed_.empty()) return;
   for (const Publish& message : messages) {
+    if (message.marker != nullptr) continue;
     const auto pushed = pushed_.find(message.producer->name);
     if (pushed != pushed_.end() && pushed->second <= message.last_sequence()) pushed_.erase(pushed);
   }
@@ -245,6 +256,11 @@ std::size_t Topic::count_of_next() const {
 
 Task<void> Topic::acknowledge_all(const std::vector<Publish>& written, std::int64_t base_ordinal) {
   for (const Publish& message : written) {
+    if (message.marker != nullptr) {
+      *message.marker = MarkerState::written;
+      ++base_ordinal;
+      continue;
+    }
     FaultSite appended("pulsar.publish.appended"_point);
     appended.broker = partition_->identity().broker;
     appended.topic = partition_->identity().topic;
@@ -271,6 +287,7 @@ Task<void> Topic::write_queue([[maybe_unused]] std::shared_ptr<Topic> self) {
       written(messages);
       last_publish_ns_ = process_.now();
       for (std::size_t i = 0; i < messages.size(); ++i) {
+        if (messages[i].marker != nullptr) continue;
         messages[i].producer->sent.count(entries[i].header.record_count, entries[i].payload.size());
         received_.count(entries[i].header.record_count, entries[i].payload.size());
       }
@@ -281,7 +298,7 @@ Task<void> Topic::write_queue([[maybe_unused]] std::shared_ptr<Topic> self) {
     process_.trace("pulsar.publish.failed"_label, hash_text(name_), appended.refusal);
     if (appended.refusal == broker::Refusal::sealed) {
       for (const Publish& message : messages) {
-        if (!message.producer->closed)
+        if (message.marker == nullptr && !message.producer->closed)
           refuse_message(message, ServerError::topic_terminated, "Topic was already terminated");
       }
       continue;

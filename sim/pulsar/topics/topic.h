@@ -48,9 +48,13 @@ struct Producer {
   Traffic sent;
 };
 
+// What became of a transaction marker.
+enum class MarkerState : std::uint8_t { queued, written, failed };
+
 // A message on its way into the log; its entry goes beside it.
 struct Publish {
-  std::shared_ptr<Producer> producer;
+  std::shared_ptr<Producer> producer;  // It is null for a marker.
+  std::shared_ptr<MarkerState> marker;
   std::uint64_t sequence_id = 0;
   std::uint64_t highest_sequence_id = 0;
   bool has_more = false;  // chunks of the same message
@@ -152,6 +156,20 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   // left: such an id is before everything, or behind it.
   std::int64_t ordinal_of(const MessageId& id) const;
 
+  // --- transactions (transactions/topic_transactions.cc) ---
+  // Makes the entry part of the transaction, or returns why it cannot be.
+  std::optional<Refusal> join_transaction(const TxnId& id, formats::EntryHeader& header) const;
+  // Writes a marker behind the messages that have arrived. Returns false if it may not be in the log.
+  Task<bool> write_marker(const TxnId& id, bool commit);
+  // Ends the transaction in one subscription. Returns false if that may not be durable.
+  Task<bool> end_acks(const TxnId& id, bool commit, const std::string& subscription);
+  // All transactions of this coordinator that precede `id` are complete, so later messages of them are
+  // refused.
+  void note_complete_before(const TxnId& id);
+  // How many markers of each kind this broker has written since it loaded the topic.
+  std::int64_t committed_transactions() const noexcept { return committed_transactions_; }
+  std::int64_t aborted_transactions() const noexcept { return aborted_transactions_; }
+
   // --- what time does (care.cc) ---
   // Lets subscriptions go on over what is too old or too much, as the limits say; ends those that nobody
   // uses.
@@ -186,6 +204,7 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   void written(const std::vector<Publish>& messages);
   void refuse_message(const Publish& message, ServerError error, const std::string& why) const;
   std::size_t count_of_next() const;
+  void enqueue(Publish message, formats::Entry entry);
   Task<void> write_queue(std::shared_ptr<Topic> self);
   Task<void> acknowledge_all(const std::vector<Publish>& written, std::int64_t base_ordinal);
   Task<void> start_again();
@@ -223,6 +242,9 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   std::vector<formats::Entry> entries_;
   // The highest sequence id on its way into the log, by producer.
   std::map<std::string, std::int64_t> pushed_;
+  std::map<std::uint64_t, std::uint64_t> complete_before_;  // The low-water mark of each coordinator.
+  std::int64_t committed_transactions_ = 0;
+  std::int64_t aborted_transactions_ = 0;
   bool writing_ = false;
   WaitQueue room_;
   Traffic received_;

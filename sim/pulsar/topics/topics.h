@@ -16,6 +16,8 @@
 
 namespace wt::pulsar {
 
+class Transactions;
+
 struct TopicsOptions {
   bool auto_create_topics = true;
   controller::ConfigMap settings;       // The brokers were started with these.
@@ -32,6 +34,9 @@ class Topics final : public ProcessPart, public controller::MetadataListener {
 
   const TopicsOptions& options() const noexcept { return options_; }
   broker::Broker& broker() noexcept { return broker_; }
+  // The transaction service of this broker, which registers itself before the first client can connect.
+  Transactions& transactions() const noexcept { return *transactions_; }
+  void set_transactions(Transactions& service) noexcept { transactions_ = &service; }
 
   // The topic that a producer or consumer names, ready to serve it; created when it may be. Otherwise what
   // the client is told.
@@ -82,6 +87,7 @@ class Topics final : public ProcessPart, public controller::MetadataListener {
   broker::Broker& broker_;
   TopicsOptions options_;
   CursorStore cursors_;
+  Transactions* transactions_ = nullptr;
   std::map<Key, TopicPtr> loaded_;
   std::map<std::string, TopicPtr> in_memory_;
   std::set<Uuid> cared_for_;

@@ -5,6 +5,7 @@
 #include "sim/pulsar/wire/commands_lookup.h"
 #include "sim/pulsar/wire/commands_publish.h"
 #include "sim/pulsar/wire/commands_schema.h"
+#include "sim/pulsar/wire/commands_transaction.h"
 
 namespace wt::pulsar {
 namespace {
@@ -52,6 +53,19 @@ constexpr CommandInfo kCommands[] = {
     {CommandType::get_or_create_schema, "GET_OR_CREATE_SCHEMA", &CommandGetOrCreateSchema::kTable},
     {CommandType::get_or_create_schema_response, "GET_OR_CREATE_SCHEMA_RESPONSE",
      &CommandGetOrCreateSchemaResponse::kTable},
+    {CommandType::new_txn, "NEW_TXN", &CommandNewTxn::kTable},
+    {CommandType::new_txn_response, "NEW_TXN_RESPONSE", &CommandNewTxnResponse::kTable},
+    {CommandType::add_partition_to_txn, "ADD_PARTITION_TO_TXN", &CommandAddPartitionToTxn::kTable},
+    {CommandType::add_partition_to_txn_response, "ADD_PARTITION_TO_TXN_RESPONSE",
+     &CommandAddPartitionToTxnResponse::kTable},
+    {CommandType::add_subscription_to_txn, "ADD_SUBSCRIPTION_TO_TXN", &CommandAddSubscriptionToTxn::kTable},
+    {CommandType::add_subscription_to_txn_response, "ADD_SUBSCRIPTION_TO_TXN_RESPONSE",
+     &CommandAddSubscriptionToTxnResponse::kTable},
+    {CommandType::end_txn, "END_TXN", &CommandEndTxn::kTable},
+    {CommandType::end_txn_response, "END_TXN_RESPONSE", &CommandEndTxnResponse::kTable},
+    {CommandType::tc_client_connect_request, "TC_CLIENT_CONNECT_REQUEST", &CommandTcClientConnect::kTable},
+    {CommandType::tc_client_connect_response, "TC_CLIENT_CONNECT_RESPONSE",
+     &CommandTcClientConnectResponse::kTable},
     {CommandType::watch_topic_list, "WATCH_TOPIC_LIST", &CommandWatchTopicList::kTable},
     {CommandType::watch_topic_list_success, "WATCH_TOPIC_LIST_SUCCESS",
      &CommandWatchTopicListSuccess::kTable},

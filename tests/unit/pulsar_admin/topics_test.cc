@@ -184,7 +184,7 @@ TEST_CASE("a non-persistent topic can have partitions") {
 TEST_CASE("what is not there is told as a real broker tells it") {
   AdminSim sim;
   CHECK(sim.ask("PUT persistent/public/nope/t/subscription/s").status == 404);
-  CHECK(sim.ask("GET /admin/v3/transactions/coordinatorStats").status == 503);
+  CHECK(sim.ask("GET /admin/v3/transactions/coordinatorStats").status == 200);
   REQUIRE(sim.ask("PUT persistent/public/default/t").status == 204);
   CHECK(sim.ask("GET schemas/public/default/t/schema").body == R"({"reason":"Schema not found"})");
   CHECK(sim.ask("GET persistent/public/default/t/compaction").body ==

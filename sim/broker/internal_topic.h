@@ -9,12 +9,12 @@
 
 #include "sim/broker/broker.h"
 
-namespace wt::kafka {
+namespace wt::broker {
 
 class InternalTopic {
  public:
   // `wanted`: as it is created.
-  InternalTopic(Process& process, broker::Broker& broker, controller::CreateTopics::Topic wanted)
+  InternalTopic(Process& process, Broker& broker, controller::CreateTopics::Topic wanted)
       : process_(process), broker_(broker), wanted_(std::move(wanted)) {}
 
   // Null while it is not there.
@@ -33,8 +33,8 @@ class InternalTopic {
     if (topic == nullptr) return;
     for (std::int32_t number = 0; number < topic->partition_count(); ++number) {
       if (topic->partition(number)->leader != broker_.id() || shards.count(number) != 0) continue;
-      const broker::Found found = broker_.find(topic->topic_id, number);
-      if (found.lookup != broker::Lookup::found) continue;
+      const Found found = broker_.find(topic->topic_id, number);
+      if (found.lookup != Lookup::found) continue;
       const std::shared_ptr<Shard> shard = make(found.partition);
       shards.emplace(number, shard);
       shard->start();
@@ -45,9 +45,9 @@ class InternalTopic {
   Task<void> ask();
 
   Process& process_;
-  broker::Broker& broker_;
+  Broker& broker_;
   const controller::CreateTopics::Topic wanted_;
   bool creating_ = false;
 };
 
-}  // namespace wt::kafka
+}  // namespace wt::broker

@@ -1,8 +1,8 @@
-#include "sim/kafka/coordinators/internal_topic.h"
+#include "sim/broker/internal_topic.h"
 
 #include "sim/kernel/kernel.h"
 
-namespace wt::kafka {
+namespace wt::broker {
 namespace {
 
 constexpr DurationNs kCreateTimeout_ns = 30 * kSecond_ns;
@@ -23,9 +23,10 @@ void InternalTopic::create() {
 Task<void> InternalTopic::ask() {
   controller::CreateTopics request;
   request.topics.push_back(wanted_);
+  request.allow_full_names = true;
   auto answer = co_await broker_.follower().ask(request, kCreateTimeout_ns);
   (void)answer;  // whoever still wants a coordinator asks again
   creating_ = false;
 }
 
-}  // namespace wt::kafka
+}  // namespace wt::broker
