@@ -27,6 +27,7 @@ const std::vector<FaultPoint>& plan_points() {
   static const std::vector<FaultPoint> points = [] {
     std::vector<FaultPoint> reachable;
     for (const FaultPoint& point : kFaultPoints) {
+      if (point.name.starts_with("pulsar.txn.")) continue;  // Nor do they use Pulsar's transactions.
       if (!point.name.starts_with("registry.") && !point.name.starts_with("pulsar.schema."))
         reachable.push_back(point);
     }

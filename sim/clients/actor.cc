@@ -33,6 +33,8 @@ bool can_do(const ActorOptions& client, const Operation& operation) {
     case Operation::Kind::begin_transaction:
     case Operation::Kind::commit_transaction:
     case Operation::Kind::abort_transaction:
+      if (client.pulsar_producer) return client.pulsar_producer->transaction_timeout_ns.has_value();
+      [[fallthrough]];
     case Operation::Kind::send_offset:
       return client.producer && !client.producer->transactional_id.empty();
     case Operation::Kind::commit:
@@ -156,6 +158,7 @@ Task<bool> Actor::run_round(const Job& job, Outcome& outcome) {
 }
 
 Task<Result> Actor::recover() {
+  if (pulsar_producer_ != nullptr && pulsar_producer_->transaction().id()) co_await end_transaction(false);
   if (pulsar_ != nullptr) co_return pulsar_->obstacle();
   Result why;
   if (producer_ == nullptr || !producer_->transactional()) co_return why;
@@ -189,10 +192,7 @@ Task<Outcome> Actor::perform(const Operation& operation) {
       break;
     case Operation::Kind::begin_transaction:
       outcome.result = producer_->begin_transaction();
-      if (outcome.result.ok() && history_ != nullptr) {
-        history_->transactions.emplace_back();
-        transaction_ = static_cast<std::uint32_t>(history_->transactions.size());
-      }
+      if (outcome.result.ok()) note_transaction();
       break;
     case Operation::Kind::commit_transaction:
       outcome = co_await end_transaction(true);
@@ -232,6 +232,13 @@ Task<Outcome> Actor::perform_with_pulsar(const Operation& operation) {
     outcome.result = co_await pulsar_->initialise();
   } else if (operation.kind == Operation::Kind::send) {
     outcome = co_await send(operation.batch);
+  } else if (operation.kind == Operation::Kind::begin_transaction) {
+    outcome.result =
+        co_await pulsar_producer_->transaction().begin(*options_.pulsar_producer->transaction_timeout_ns);
+    if (outcome.result.ok()) note_transaction();
+  } else if (operation.kind == Operation::Kind::commit_transaction ||
+             operation.kind == Operation::Kind::abort_transaction) {
+    outcome = co_await end_transaction(operation.kind == Operation::Kind::commit_transaction);
   } else if (operation.kind == Operation::Kind::poll) {
     Polled polled = co_await pulsar_consumer_->poll(operation.count, operation.wait_ns);
     outcome.result = polled.result;
@@ -296,6 +303,12 @@ Task<Outcome> Actor::send(const Outgoing& batch) {
   co_return outcome;
 }
 
+void Actor::note_transaction() {
+  if (history_ == nullptr) return;
+  history_->transactions.emplace_back();
+  transaction_ = static_cast<std::uint32_t>(history_->transactions.size());
+}
+
 Task<Outcome> Actor::end_transaction(bool commit) {
   const std::uint32_t transaction = history_ == nullptr ? 0 : transaction_;
   // Once it is not known what became of a commit, no later answer tells.
@@ -303,8 +316,12 @@ Task<Outcome> Actor::end_transaction(bool commit) {
   if (transaction != 0 && commit && !doubtful)
     history_->transactions[transaction - 1] = {Fate::unknown, ++history_->last};
   Outcome outcome;
-  outcome.result = co_await producer_->end_transaction(commit);
-  if (outcome.result.ok() || producer_->useless()) transaction_ = 0;
+  if (producer_ != nullptr) {
+    outcome.result = co_await producer_->end_transaction(commit);
+  } else {
+    outcome.result = co_await pulsar_producer_->transaction().end(commit);
+  }
+  if (outcome.result.ok() || producer_ == nullptr || producer_->useless()) transaction_ = 0;
   if (transaction == 0 || !commit) co_return outcome;
   Fate& fate = history_->transactions[transaction - 1].fate;
   if (outcome.result.ok()) {

@@ -105,6 +105,7 @@ class Actor : public ProcessPart {
   Task<Outcome> perform_with_pulsar(const Operation& operation);
   Task<Outcome> administer(const Operation& operation);
   Task<Outcome> send(const Outgoing& batch);
+  void note_transaction();
   Task<Outcome> end_transaction(bool commit);
   Task<Outcome> poll(const Operation& operation);
   Task<Outcome> commit();

@@ -47,6 +47,10 @@ SliceList PulsarProducer::frames_of(const Outgoing& batch, std::uint64_t sequenc
   metadata.sequence_id = command.sequence_id = sequence;
   metadata.publish_time = static_cast<std::uint64_t>(to_ms(process_.now()));
   metadata.partition_key = batch.key;
+  if (const std::optional<pulsar::TxnId>& id = transaction_.id()) {
+    pulsar::set_txn_id(command, *id);
+    pulsar::set_txn_id(metadata, *id);
+  }
   metadata.schema_version = parts_[static_cast<std::size_t>(batch.partition)].schema_version;
   if (batch.values.size() > 1) {
     metadata.num_messages_in_batch = command.num_messages = static_cast<std::int32_t>(batch.values.size());
@@ -75,6 +79,20 @@ SliceList PulsarProducer::frames_of(const Outgoing& batch, std::uint64_t sequenc
 }
 
 Task<Sent> PulsarProducer::send(const Outgoing& batch) {
+  Sent sent;
+  if (transaction_.id()) {
+    if (links_.empty()) sent.result = co_await initialise();
+    const auto partition = static_cast<std::size_t>(batch.partition);
+    if (sent.result.ok() && partition < links_.size())
+      sent.result = co_await transaction_.add_partition(links_[partition]->topic);
+    sent.result.unknown = false;
+  }
+  if (sent.result.ok()) sent = co_await publish(batch);
+  if (!sent.result.ok()) transaction_.spoil(sent.result);
+  co_return sent;
+}
+
+Task<Sent> PulsarProducer::publish(const Outgoing& batch) {
   const TimeNs deadline_ns = options_.send_timeout_ns == 0 ? kNever_ns : after(options_.send_timeout_ns);
   const auto partition = static_cast<std::size_t>(batch.partition);
   Sent sent;

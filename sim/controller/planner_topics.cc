@@ -327,6 +327,8 @@ DeleteTopics::Response plan(Planner& planner, const DeleteTopics& request) {
       result.error = Error(ErrorCode::kInvalidRequest, "Duplicate topic id.");
     } else if (state == nullptr) {
       result.error = general_error(by_id ? ErrorCode::kUnknownTopicId : ErrorCode::kUnknownTopicOrPartition);
+    } else if (state->name == kPulsarCoordinatorTopic) {
+      result.error = Error(ErrorCode::kInvalidTopicException, "Pulsar's transaction log cannot be deleted.");
     } else if (by_name && ids.contains(state->topic_id)) {
       result.topic_id = state->topic_id;
       result.error = Error(ErrorCode::kInvalidRequest,

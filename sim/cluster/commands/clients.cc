@@ -130,6 +130,7 @@ struct PulsarSettings {
 struct PulsarProducerSettings : PulsarSettings {
   std::string access_mode = "Shared";
   std::int64_t send_timeout_ms = 30'000;
+  std::optional<std::int64_t> transaction_timeout_ms;
 
   void describe(Table& table) {
     table.name("PulsarProducer");
@@ -139,6 +140,10 @@ struct PulsarProducerSettings : PulsarSettings {
     table.field("send_timeout_ms", send_timeout_ms, "The send timeout; 0 means none.")
         .between(0, kMaxClientTimeout_ms);
     describe_rest(table);
+    table
+        .field("transaction_timeout_ms", transaction_timeout_ms,
+               "The transaction timeout. With it, the producer can begin, commit and abort transactions.")
+        .between(1, kMaxClientTimeout_ms);
   }
 
   clients::PulsarProducerOptions to_options(const std::string& name) const {
@@ -146,6 +151,7 @@ struct PulsarProducerSettings : PulsarSettings {
     out.common = common_options(name);
     choose(out.access_mode, kAccessModes, access_mode);
     out.send_timeout_ns = from_ms(send_timeout_ms);
+    if (transaction_timeout_ms) out.transaction_timeout_ns = from_ms(*transaction_timeout_ms);
     return out;
   }
 };

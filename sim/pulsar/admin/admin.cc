@@ -6,6 +6,7 @@
 #include "sim/formats/json/json_reader.h"
 #include "sim/kernel/finished_by.h"
 #include "sim/pulsar/topics/addresses.h"
+#include "sim/pulsar/transactions/transactions.h"
 
 namespace wt::pulsar {
 namespace {
@@ -100,6 +101,11 @@ Task<http::Response> Admin::run(const http::Request& request, bool from_broker) 
   if (match.route == nullptr) co_return no_page(match.other_method);
   const Route& route = *match.route;
   const Call call{request, match.names, from_broker};
+  if (is_coordinator_topic(call.topic())) {
+    if (route.method != "GET")
+      co_return refuse(400, "Cannot change the transaction system topic " + call.topic());
+    co_await topics_.transactions().until_created();
+  }
   const TopicPlace place = find_topic(image(), call.topic());
   if (route.partitions != Partitions::itself && place.standing == TopicStanding::partitioned) {
     if (route.partitions == Partitions::not_found)

@@ -4,9 +4,6 @@
 namespace wt::pulsar {
 namespace {
 
-Task<http::Response> no_transactions(Admin&, const Call&) {
-  co_return refuse(503, "This Broker is not configured with transactionCoordinatorEnabled=true.");
-}
 Task<http::Response> no_schema_ledgers(Admin&, const Call&) {
   co_return refuse(405, "Wavetank keeps schemas in the metadata store, so they have no ledgers");
 }
@@ -22,14 +19,7 @@ Task<http::Response> not_built(Admin&, const Call&) {
 }
 
 constexpr Route kSwitchedOffRoutes[] = {
-    {"GET", "admin/v3/transactions/coordinators", &no_transactions},
-    {"GET", "admin/v3/transactions/coordinatorStats", &no_transactions},
-    {"GET", "admin/v3/transactions/slowTransactions/*ms", &no_transactions},
-    {"GET", "admin/v3/transactions/transactionMetadata/*m/*l", &no_transactions},
-    {"GET", "admin/v3/transactions/transactionBufferStats/*t/*n/*x", &no_transactions},
-    {"GET", "admin/v3/transactions/transactionInBufferStats/*t/*n/*x/*m/*l", &no_transactions},
-    {"GET", "admin/v3/transactions/transactionInPendingAckStats/*t/*n/*x/*s/*m/*l", &no_transactions},
-    {"POST", "admin/v3/transactions/abortTransaction/*m/*l", &no_transactions},
+
     {"GET", "admin/v2/schemas/*t/*n/*x/metadata", &no_schema_ledgers},
     {"GET", "admin/v2/persistent/*t/*n/*x/compaction", &never_compacted, Partitions::not_found},
     {"PUT", "admin/v2/persistent/*t/*n/*x/compaction", &not_built},

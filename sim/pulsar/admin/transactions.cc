@@ -48,8 +48,7 @@ Task<http::Response> ask_all_coordinators(Admin& admin, const Call& call, bool k
   out.begin_object();
   for (std::int32_t number = 0; number < service.coordinator_count(); ++number) {
     http::Request request = call.request;
-    request.query.clear();
-    request.query.insert(request.query.end(), {"coordinatorId", std::to_string(number)});
+    request.query["coordinatorId"] = std::to_string(number);
     const std::int32_t owner = service.broker_of(static_cast<std::uint64_t>(number));
     const http::Response one = co_await admin.ask_broker(owner, request);
     if (one.status != 200) co_return one;

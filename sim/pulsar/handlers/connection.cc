@@ -6,14 +6,12 @@
 #include "sim/formats/protobuf.h"
 #include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/topics/permissions.h"
+#include "sim/pulsar/transactions/transactions.h"
 
 namespace wt::pulsar {
 namespace {
 
 constexpr std::int32_t kNewestProtocol = 21;
-// Numbers of the commands for transactions.
-constexpr std::int32_t kFirstOfTransactions = 50;
-constexpr std::int32_t kLastOfTransactions = 63;
 
 // How every command begins, also one that is not supported: with the number of a request, or with that of a
 // producer or consumer.
@@ -245,12 +243,12 @@ bool Connection::on_pong(const Frame&) {
 }
 
 bool Connection::on_unsupported(const Frame& frame) {
+  if (Transactions::handles(frame.type))
+    return server_.topics().transactions().handle(frame, shared_from_this(), role_);
   process_.trace("pulsar.refused.unsupported"_label, stream_.id(), frame.type);
   const StatusOr<AnyCommand> request = protobuf::decode<AnyCommand>(frame.command);
   if (!request.ok()) return false;
-  const bool is_transaction = frame.type >= kFirstOfTransactions && frame.type <= kLastOfTransactions;
-  answer_error(request->number, {ServerError::not_allowed, is_transaction ? "Transactions are not enabled."
-                                                                          : "This command is not supported"});
+  answer_error(request->number, {ServerError::not_allowed, "This command is not supported"});
   return true;
 }
 

@@ -138,7 +138,7 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
   bool is_wanted(std::uint64_t consumer_id, std::uint64_t key) const;
   bool on_flow(const Frame& frame);
   bool on_ack(const Frame& frame);
-  void refuse_ack(const CommandAck& command);
+
   Task<void> answer_ack(std::shared_ptr<Connection> self, std::shared_ptr<const Receiver> receiver,
                         std::uint64_t request_id);
   bool on_redeliver(const Frame& frame);

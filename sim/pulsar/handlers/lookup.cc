@@ -4,6 +4,7 @@
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/topics/permissions.h"
+#include "sim/pulsar/transactions/transactions.h"
 
 namespace wt::pulsar {
 namespace {
@@ -31,6 +32,8 @@ bool Connection::on_partitioned_metadata(const Frame& frame) {
   const StatusOr<CommandPartitionedTopicMetadata> command =
       protobuf::decode<CommandPartitionedTopicMetadata>(frame.command);
   if (!command.ok()) return false;
+  const auto again = [self = shared_from_this(), frame] { self->on_partitioned_metadata(frame); };
+  if (server_.topics().transactions().defer_until_created(command->topic, again)) return true;
   CommandPartitionedTopicMetadataResponse response;
   response.request_id = command->request_id;
   const auto refuse = [&](ServerError error, const std::string& why) {
@@ -41,7 +44,8 @@ bool Connection::on_partitioned_metadata(const Frame& frame) {
   const TopicPlace place = find_topic(server_.broker().image(), command->topic);
   const AutoCreation creation = server_.topics().auto_creation(command->topic);
   const bool may_create = command->metadata_auto_creation_enabled && creation.allowed;
-  if (!may("produce", command->topic) && !may("consume", command->topic)) {
+  const bool is_public = is_coordinator_topic(command->topic);
+  if (!is_public && !may("produce", command->topic) && !may("consume", command->topic)) {
     refuse(ServerError::authorization, "Client is not authorized to Get Partition Metadata");
     answer(response);
     return true;
@@ -80,6 +84,8 @@ bool Connection::on_partitioned_metadata(const Frame& frame) {
 bool Connection::on_lookup(const Frame& frame) {
   const StatusOr<CommandLookupTopic> command = protobuf::decode<CommandLookupTopic>(frame.command);
   if (!command.ok()) return false;
+  const auto again = [self = shared_from_this(), frame] { self->on_lookup(frame); };
+  if (server_.topics().transactions().defer_until_created(command->topic, again)) return true;
   CommandLookupTopicResponse response;
   response.request_id = command->request_id;
   const TopicPlace place = find_topic(server_.broker().image(), command->topic);
@@ -92,7 +98,8 @@ bool Connection::on_lookup(const Frame& frame) {
   if (place.standing == TopicStanding::in_memory)
     owner = owner_in_memory(server_.broker().image(), command->topic);
   const std::optional<std::string> url = pulsar_url(server_.broker().image(), owner, server_.options().tls);
-  if (is_name && !may("produce", command->topic) && !may("consume", command->topic)) {
+  const bool is_public = is_coordinator_topic(command->topic);
+  if (is_name && !is_public && !may("produce", command->topic) && !may("consume", command->topic)) {
     response.response = LookupOutcome::failed;
     response.error = ServerError::authorization;
     response.message = "Client is not authorized to Lookup";

@@ -5,6 +5,7 @@
 #include "sim/formats/protobuf.h"
 #include "sim/kernel/kernel.h"
 #include "sim/pulsar/handlers/connection.h"
+#include "sim/pulsar/transactions/transactions.h"
 
 namespace wt::pulsar {
 
@@ -175,10 +176,8 @@ bool Connection::on_send(const Frame& frame) {
     answer_send_error(*command, ServerError::metadata, *fault);
     return true;
   }
-  if (command->txnid_most_bits && command->txnid_least_bits) {
-    answer_send_error(*command, ServerError::not_allowed, "Transaction buffer disable!");
-    return true;
-  }
+  const bool in_transaction = command->txnid_most_bits && command->txnid_least_bits;
+  if (in_transaction && !publisher.topic->is_kept()) return false;
   const TopicLimits& limits = publisher.topic->limits();
   if (limits.message_bytes > 0 && static_cast<std::int64_t>(message->entry.size()) > limits.message_bytes) {
     answer_send_error(*command, ServerError::not_allowed, "Exceed maximum message size");
@@ -207,6 +206,13 @@ bool Connection::on_send(const Frame& frame) {
   bool is_readable = true;
   formats::Entry entry =
       formats::make_pulsar_entry(*metadata, message->entry.compact(), checksum, stamp, &is_readable);
+  if (in_transaction) {
+    if (const auto refusal = publisher.topic->join_transaction(txn_id_of(*command), entry.header)) {
+      answer_send_error(*command, refusal->error, refusal->message);
+      return true;
+    }
+    server_.topics().transactions().watch_for_strays();
+  }
   const bool is_chunk = metadata->num_chunks_from_msg.value_or(1) > 1;
   if (is_chunk) ++publisher.producer->sent.chunks;
   if (publisher.topic->is_kept() && (is_chunk ? metadata->chunk_id == 0 : !is_readable)) {

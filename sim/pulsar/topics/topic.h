@@ -166,9 +166,6 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   // All transactions of this coordinator that precede `id` are complete, so later messages of them are
   // refused.
   void note_complete_before(const TxnId& id);
-  // How many markers of each kind this broker has written since it loaded the topic.
-  std::int64_t committed_transactions() const noexcept { return committed_transactions_; }
-  std::int64_t aborted_transactions() const noexcept { return aborted_transactions_; }
 
   // --- what time does (care.cc) ---
   // Lets subscriptions go on over what is too old or too much, as the limits say; ends those that nobody
@@ -243,8 +240,6 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   // The highest sequence id on its way into the log, by producer.
   std::map<std::string, std::int64_t> pushed_;
   std::map<std::uint64_t, std::uint64_t> complete_before_;  // The low-water mark of each coordinator.
-  std::int64_t committed_transactions_ = 0;
-  std::int64_t aborted_transactions_ = 0;
   bool writing_ = false;
   WaitQueue room_;
   Traffic received_;

@@ -60,6 +60,10 @@ TopicPtr Topics::load(const TopicPlace& place, std::shared_ptr<broker::Partition
 Task<TopicOrRefusal> Topics::open(std::string name, bool may_create) {
   const TimeNs deadline_ns = saturating_add(process_.now(), kOpenTimeout_ns);
   TopicPlace place = find_topic(broker_.image(), name);
+  if (place.kafka_name == controller::kPulsarCoordinatorTopic) {
+    Refusal closed{ServerError::not_allowed, "Can not create transaction system topic " + name};
+    co_return std::move(closed);
+  }
   if (place.standing != TopicStanding::bad_name && place.topic == nullptr &&
       !has_namespace(broker_.image(), name)) {
     Refusal nowhere{ServerError::service_not_ready,

@@ -34,9 +34,7 @@ Task<bool> Topic::write_marker(const TxnId& id, bool commit) {
   marker.marker = state;
   enqueue(std::move(marker), broker::make_pulsar_marker(log_owner(id), commit, to_ms(process_.now())));
   while (*state == MarkerState::queued) co_await room_.wait();
-  if (*state == MarkerState::failed) co_return false;
-  ++(commit ? committed_transactions_ : aborted_transactions_);
-  co_return true;
+  co_return *state == MarkerState::written;
 }
 
 // A former owner may not know the pending acknowledgements, or the subscription. So even where there is

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "sim/network/http_server.h"
 #include "tests/conformance/pulsar/clients.h"
 #include "tests/conformance/runner/step_fields.h"
@@ -111,6 +112,7 @@ class CommandsRun {
     const std::size_t count = expected == nullptr ? 0 : expected->as_array().size();
     json::value answers = take_answers(connection, count, silence_ms(expected));
     name_ledgers(answers);
+    for (json::value& answer : answers.get_array()) name_transactions(answer);
     if (options_.record) source["expect"] = variables_.generalise(opened(answers));
     if (field(source, "expect") == nullptr) source["expect"] = json::array();
     const absl::StatusOr<json::value> filled = variables_.fill_in(source["expect"]);
@@ -133,6 +135,31 @@ class CommandsRun {
       }
       name_ledgers(inner);
     }
+  }
+
+  // The first transaction that the row opens is ${txn1}. Responses say "txn1" instead of its number, and the
+  // wording of a conflict, which names positions, is left out.
+  void name_transactions(json::value& answer) {
+    if (!answer.is_object() || answer.get_object().empty()) return;
+    const std::string command(answer.get_object().begin()->key());
+    json::object* fields = answer.get_object().begin()->value().if_object();
+    if (fields == nullptr) return;
+    if (text(*fields, "error", "") == "TransactionConflict") fields->erase("message");
+    if (command.ends_with("TxnResponse")) {
+      const std::int64_t sequence = number(*fields, "txnid_least_bits", 0);
+      if (command == "newTxnResponse" && !fields->contains("error")) {
+        const std::string name = "txn" + std::to_string(transactions_.size() + 1);
+        transactions_[sequence] = name;
+        variables_.set(name, json::value(sequence), "txnid_least_bits");
+      }
+      const auto known = transactions_.find(sequence);
+      if (known != transactions_.end()) (*fields)["txnid_least_bits"] = known->second;
+    }
+    if (!fields->contains("message") || !fields->at("message").is_string()) return;
+    std::string message(text(*fields, "message"));
+    for (const auto& [sequence, name] : transactions_)
+      absl::StrReplaceAll({{absl::StrCat("(0,", sequence, ")"), name}}, &message);
+    (*fields)["message"] = message;
   }
 
   // As an expectation that holds in the next run, and of another broker.
@@ -163,6 +190,7 @@ class CommandsRun {
   Variables variables_;
   std::string text_of_row_;
   std::set<std::int64_t> ledgers_;
+  std::map<std::int64_t, std::string> transactions_;
   RowResult result_;
   std::size_t step_ = 0;
 };

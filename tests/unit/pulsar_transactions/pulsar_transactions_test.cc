@@ -1,0 +1,176 @@
+// Pulsar's transactions through crashes, beside Kafka's, and with bad input.
+#include <catch2/catch.hpp>
+
+#include "sim/formats/record_batch.h"
+#include "tests/unit/pulsar_transactions/transaction_sim.h"
+
+using namespace wt;
+using namespace wt::pulsar;
+using wt::test::TransactionSim;
+using Texts = TransactionSim::Texts;
+
+namespace {
+
+// What a read_committed Kafka consumer gets, and the producers whose batches it is told to drop.
+struct Fetched {
+  Texts values;
+  std::vector<std::int64_t> aborted;
+};
+
+Fetched fetch_committed(TransactionSim& sim, const std::string& topic) {
+  auto connection = sim.connect(sim.leader(topic));
+  kafka::FetchRequest request = TransactionSim::fetch_request(topic, 0, 0);
+  request.isolation_level = 1;
+  const auto response = sim.call<kafka::FetchResponse>(connection, 1, 12, request);
+  REQUIRE(response);
+  const auto& partition = response->responses.at(0).partitions.at(0);
+  Fetched fetched;
+  for (const auto& one : *partition.aborted_transactions) fetched.aborted.push_back(one.producer_id);
+  for (Slice rest = flatten(*partition.records); !rest.empty();) {
+    const auto header = formats::parse_batch_header(rest.bytes());
+    REQUIRE(header.ok());
+    const std::size_t size_bytes =
+        static_cast<std::size_t>(header->batch_length) + formats::kBatchPrefix_bytes;
+    formats::RecordReader reader(*header,
+                                 rest.bytes().first(size_bytes).subspan(formats::kBatchHeader_bytes));
+    for (formats::RecordView record; !header->control() && reader.next(record);)
+      fetched.values.emplace_back(record.value->begin(), record.value->end());
+    rest = rest.from(size_bytes);
+  }
+  return fetched;
+}
+
+void write_and_end(TransactionSim& sim, const std::string& topic, const std::string& value,
+                   TxnAction action) {
+  const TxnId id = sim.begin().value();
+  REQUIRE(!sim.add_partition(id, topic));
+  REQUIRE(sim.write(topic, value, id));
+  REQUIRE(!sim.end(id, action));
+}
+
+}  // namespace
+
+TEST_CASE("a Pulsar transaction is atomic whichever of its fault points crashes") {
+  const std::string point = GENERATE("prepared", "appended", "markers.call", "marker.received",
+                                     "marker.appended", "acks.written", "completing");
+  const TxnAction action = GENERATE(TxnAction::commit, TxnAction::abort);
+  CAPTURE(point, action);
+  TransactionSim sim;
+  sim.create_topic("in");
+  sim.create_topic("out");
+  REQUIRE(sim.write("in", "a"));
+  const TxnId id = sim.begin().value();
+  REQUIRE(!sim.add_partition(id, "out"));
+  REQUIRE(!sim.add_subscription(id, "in", "s"));
+  REQUIRE(sim.write("out", "A", id));
+  REQUIRE(sim.consume("in", "s", "a", id) == Texts{"a"});
+  CHECK(sim.consume("in", "s").empty());
+  CHECK(sim.consume("out", "s").empty());
+
+  sim.do_command(R"({"do":"add_rule","action":"crash","times":1,"point":"pulsar.txn.)" + point + "\"}");
+  sim.end(id, action);
+  REQUIRE(sim.cluster.rules().all().at(0).hits == 1);
+  sim.restart_crashed();
+  // Only a decision that was never written needs the client again.
+  if (point == "prepared") CHECK(!sim.end(id, action));
+  const bool commits = action == TxnAction::commit;
+  CHECK(sim.state_of(id) == (commits ? "COMMITTED" : "ABORTED"));
+  CHECK(sim.consume("out", "s") == (commits ? Texts{"A"} : Texts{}));
+  CHECK(sim.consume("in", "s") == (commits ? Texts{} : Texts{"a"}));
+  CHECK(sim.begin().value().sequence == id.sequence + 1);
+  CHECK(sim.finding().empty());
+}
+
+TEST_CASE("both kinds of transactions share a partition through a cleaning and a new leader") {
+  TransactionSim sim;
+  sim.do_command(
+      R"({"do":"create_topic","name":"t","partitions":1,"configs":{"cleanup.policy":"compact","segment.ms":"1","min.cleanable.dirty.ratio":"0"}})");
+  write_and_end(sim, "t", "dropped", TxnAction::abort);
+  write_and_end(sim, "t", "kept", TxnAction::commit);
+  // Kafka's producer 0 has the number of the aborted Pulsar transaction.
+  formats::BatchOptions options;
+  options.producer_id = 0;
+  options.producer_epoch = 0;
+  options.base_sequence = 0;
+  formats::BatchBuilder builder(options);
+  formats::NewRecord record;
+  record.key = "k";
+  record.value = "kafka";
+  record.timestamp_ms = to_ms(sim.cluster.kernel().now());
+  builder.add(record);
+  auto producer = sim.connect(sim.leader("t"));
+  REQUIRE(sim.call<kafka::ProduceResponse>(producer, 0, 9, sim.produce_request("t", builder.build())));
+  sim.run(kSecond_ns);
+  const TxnId open = sim.begin().value();
+  REQUIRE(sim.write("t", "open", open));
+  REQUIRE(sim.write("t", "behind"));
+
+  const auto check_readers = [&sim] {
+    const Fetched fetched = fetch_committed(sim, "t");
+    CHECK(fetched.values == Texts{"kept", "kafka"});
+    CHECK(fetched.aborted.empty());
+    const Texts consumed = sim.consume("t", "s" + std::to_string(++sim.request_));
+    REQUIRE(consumed.size() == 2);
+    CHECK(consumed.front() == "kept");
+  };
+  check_readers();
+  sim.run(kMinute_ns);
+  REQUIRE(sim.cluster.broker(sim.leader("t"))->find("t", 0).partition->clean_end_offset() >= 2);
+  check_readers();
+  sim.cluster.crash(sim.leader("t"));
+  sim.restart_crashed();
+  check_readers();
+}
+
+TEST_CASE("a Pulsar transaction times out, also after its coordinator has moved") {
+  TransactionSim sim;
+  sim.create_topic("t");
+  const TxnId id = sim.begin(20'000).value();
+  REQUIRE(!sim.add_partition(id, "t"));
+  REQUIRE(sim.write("t", "late", id));
+  REQUIRE(sim.write("t", "plain"));
+  sim.cluster.crash(sim.coordinator());
+  sim.restart_crashed();
+  CHECK(sim.state_of(id) == "OPEN");
+  sim.run(15 * kSecond_ns);
+  CHECK(sim.state_of(id) == "ABORTED");
+  CHECK(sim.end(id, TxnAction::commit) == ServerError::transaction_not_found);
+  CHECK(sim.consume("t", "s") == Texts{"plain"});
+}
+
+TEST_CASE("what no coordinator will end holds readers back for a minute at most") {
+  TransactionSim sim;
+  sim.create_topic("t");
+  const TxnId ended = sim.begin().value();
+  REQUIRE(!sim.end(ended, TxnAction::commit));
+  const TxnId id = GENERATE_COPY(ended, TxnId{0, 77}, TxnId{900, 1});
+  REQUIRE(sim.write("t", "first"));
+  REQUIRE(sim.write("t", "stray", id));
+  REQUIRE(sim.write("t", "plain"));
+  REQUIRE(sim.consume("t", "s", "first", id) == Texts{"first"});
+  REQUIRE(sim.consume("t", "s").empty());
+  if (GENERATE(false, true)) {
+    sim.cluster.crash(sim.leader("t"));
+    sim.restart_crashed();
+    REQUIRE(sim.consume("t", "s").empty());
+  }
+  sim.run(61 * kSecond_ns);
+  CHECK(sim.consume("t", "s") == Texts{"first", "plain"});
+  CHECK(!sim.write("t", "impossible", TxnId{~std::uint64_t{0}, ~std::uint64_t{0}}));
+  CHECK(sim.finding().empty());
+}
+
+TEST_CASE("a slow Pulsar transaction is no stray, and the control API can abort it") {
+  TransactionSim sim;
+  sim.create_topic("t");
+  const TxnId id = sim.begin().value();
+  REQUIRE(!sim.add_partition(id, "t"));
+  REQUIRE(sim.write("t", "slow", id));
+  sim.run(2 * kMinute_ns);
+  CHECK(sim.cluster.partition("t", 0)->lso == 0);
+  CHECK(cluster::transactional_ids(sim.cluster) == Texts{"(0,0)"});
+  sim.do_command(R"json({"do":"abort_transaction","transaction":"(0,0)"})json");
+  sim.run(kSecond_ns);
+  CHECK(sim.state_of(id) == "ABORTED");
+  CHECK(sim.cluster.partition("t", 0)->lso == 2);
+}
