@@ -42,6 +42,7 @@ struct ServeFlags {
   bool ursa = false;
   bool strict_entry_format = false;
   bool crash_by_session = false;
+  std::string log_kind = "shared";
   bool real_delays = false;
   cluster::ClusterOptions storage;  // The flags of the group "Storage" set members of this.
   std::string ready_file;
@@ -185,6 +186,11 @@ void add_cluster(CLI::App& app, ServeFlags& flags) {
   add_value(app, "--cluster-id", "ID", flags.cluster_id,
             "Cluster id. Without it, one is derived from the seed");
   add_value(app, "--profile", "NAME", flags.profile, "Kafka release to behave like, such as kafka-4.4");
+  add_value(app, "--log-kind", "KIND", flags.log_kind,
+            "shared keeps one copy of the data. replicated keeps one on each replica, as Kafka does, so that "
+            "records can be lost; it closes Pulsar's ports")
+      ->check(CLI::IsMember({"shared", "replicated"}))
+      ->capture_default_str();
   add_value(app, "--feature", "NAME=LEVEL", flags.features,
             "Set a feature level, such as group.version=0. Repeatable");
   add_value(app, "--set", "KEY=VALUE", flags.settings,
@@ -338,6 +344,9 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   cluster.apache_schema_rules = flags.pulsar_schema_rules == "apache";
   out.session.registry_port = flags.registry_port;
   cluster.crash_by_session = flags.crash_by_session;
+  cluster.replicated = flags.log_kind == "replicated";
+  // The validation explains why this log kind cannot have these ports.
+  if (cluster.replicated) cluster.pulsar = flags.pulsar_port != 0 || flags.admin_port != 0;
   if (!flags.profile.empty()) cluster.profile = flags.profile;
   out.session.real_delays = flags.real_delays;
   out.session.clock = flags.clock == "frozen" ? ClockMode::frozen : ClockMode::flow;

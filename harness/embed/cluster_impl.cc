@@ -307,6 +307,7 @@ wt::harness::SessionOptions to_session_options(const Options& options) {
   out.cluster.ack_quorum = options.ack_quorum;
   out.cluster.max_offload_lag_bytes = options.max_offload_lag_bytes;
   out.cluster.start_stopped = options.start_stopped;
+  out.cluster.replicated = options.log_kind == LogKind::replicated;
   out.cluster.ursa = options.ursa;
   out.cluster.strict_entry_format = options.strict_entry_format;
   out.cluster.kept_bytes = options.kept_bytes;

@@ -29,7 +29,7 @@ LinkLatency real_link_latency() {
 }  // namespace
 
 SessionOptions prepared(SessionOptions options) {
-  options.cluster.pulsar = options.clock != ClockMode::virtual_time;
+  options.cluster.pulsar = options.clock != ClockMode::virtual_time && !options.cluster.replicated;
   if (options.clock != ClockMode::virtual_time) {
     options.cluster.registry = true;
     options.cluster.epoch_ns = starting_epoch_ns(options.clock, system_wall_clock());
@@ -106,7 +106,8 @@ Status Session::begin() {
   driver.ports.insert(driver.ports.end(), options_.pulsar_ports.begin(), options_.pulsar_ports.end());
   driver.ports.resize(2 * static_cast<std::size_t>(options_.cluster.brokers));
   driver.ports.insert(driver.ports.end(), options_.admin_ports.begin(), options_.admin_ports.end());
-  driver.ports.resize(3 * static_cast<std::size_t>(options_.cluster.brokers));
+  const std::size_t ports_per_broker = options_.cluster.replicated ? 1 : 3;
+  driver.ports.resize(ports_per_broker * static_cast<std::size_t>(options_.cluster.brokers));
   driver.ports.push_back(options_.registry_port);
   driver.spare_descriptors = options_.spare_descriptors;
   driver.max_connections = options_.cluster.max_connections;
@@ -126,13 +127,15 @@ Status Session::begin() {
     if (listener >= listening.size()) return std::string();
     return listening[listener].host + ":" + std::to_string(listening[listener].port);
   };
-  registry_address_ = text(3 * ids.size());
+  registry_address_ = text(ports_per_broker * ids.size());
   for (std::size_t i = 0; i < ids.size(); ++i) {
     BrokerAddress address;
     address.broker = ids[i];
     address.address = text(i);
-    address.pulsar = text(ids.size() + i);
-    address.admin = text(2 * ids.size() + i);
+    if (options_.cluster.pulsar) {
+      address.pulsar = text(ids.size() + i);
+      address.admin = text(2 * ids.size() + i);
+    }
     addresses_.push_back(std::move(address));
   }
   if (options_.cluster.start_stopped) {

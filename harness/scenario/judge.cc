@@ -7,6 +7,7 @@
 
 #include "harness/embed/waiting_report.h"
 #include "harness/scenario/log_model.h"
+#include "harness/scenario/replica_checks.h"
 #include "harness/scenario/witness.h"
 #include "sim/cluster/storage_services.h"
 #include "sim/cluster/subscriptions.h"
@@ -42,7 +43,8 @@ class Ending {
     if (!wait([this] { return idle(); })) return stuck("client", "not every client is done");
     if (!wait([this] { return stable(); })) return stuck("partition", "not every partition is well again");
     note_ends();
-    if (!drain_groups()) return stuck("group", "a group does not get on");
+    // After a loss of committed records, a hanging transaction may stop a group for good.
+    if (!note_losses(cluster_, audit_) && !drain_groups()) return stuck("group", "a group does not get on");
     if (!drain_subscriptions()) return stuck("subscription", "a subscription keeps its backlog");
     note_deduplication();
     audit_.compacted.merge(compacted_topics(cluster_));
@@ -50,8 +52,10 @@ class Ending {
     read_all(kCommittedReader, "read_committed", audit_.committed);
     if (!problem_.empty()) return stuck("reader", problem_);
     audit_.offsets_expire = offsets_expire();
+    note_losses(cluster_, audit_);
     judgement_.anomalies = clients::check_history(history_, audit_);
-    judgement_.of_storage = check_storage(cluster_, history_, audit_, ends_);
+    judgement_.of_storage = cluster_.options().replicated ? compare_replicas(cluster_)
+                                                          : check_storage(cluster_, history_, audit_, ends_);
     return std::move(judgement_);
   }
 
@@ -85,6 +89,7 @@ class Ending {
   void heal() {
     stage_.execute(object{{"do", "remove_rules"}});
     stage_.execute(object{{"do", "heal"}});
+    heal_disks(stage_);
     if (!cluster_.controls().api_caps.all().empty()) stage_.execute(object{{"do", "reset_api_versions"}});
     for (std::size_t i = 0; i < cluster_.storage().bookies().size(); ++i) {
       if (!cluster_.storage().bookies()[i].running)
@@ -146,11 +151,12 @@ class Ending {
   }
   // Every log has its leader and no open transaction.
   bool stable() {
-    if (!cluster_.settled()) return false;
+    if (!cluster_.settled() || !replicas_have_caught_up(cluster_)) return false;
+    const bool may_hang = note_losses(cluster_, audit_);
     bool all = true;
     each_partition([&](const std::string& topic, std::int32_t number) {
       const auto view = cluster_.partition(topic, number);
-      all = all && view && view->writable && view->hw == view->leo && view->lso == view->hw;
+      all = all && view && view->writable && view->hw == view->leo && (view->lso == view->hw || may_hang);
     });
     return all;
   }

@@ -10,6 +10,7 @@
 #include "harness/journal/file_sink.h"
 #include "harness/scenario/expect.h"
 #include "harness/scenario/judge.h"
+#include "harness/scenario/replica_checks.h"
 #include "harness/scenario/witness.h"
 #include "harness/timeline/text.h"
 #include "harness/timeline/timeline.h"
@@ -174,9 +175,11 @@ class Player {
     for (const Background& one : background_) {
       if (!one.answer) note_written(*one.step, one.begun, nullptr);
     }
-    const Judgement judgement = judge(stage_, history_, witness_.known(),
-                                      step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns);
+    Judgement judgement = judge(stage_, history_, witness_.known(),
+                                step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns);
     if (!judgement.stuck.empty()) end(Played::End::stuck, judgement.check, judgement.stuck);
+    if (cluster::Fields(step.call).flag("no_loss", false))
+      forbid_losses(stage_.cluster(), judgement.anomalies);
     const std::optional<clients::Anomaly>& stored = judgement.of_storage;
     if (step.expect) {
       const std::string wanted = text_at(*step.expect, "error");

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/timeline/text.h"
+#include "sim/cluster/replication.h"
 #include "sim/faults/points.h"
 
 namespace wt::harness {
@@ -44,6 +45,17 @@ struct Changes {
   }
 };
 
+std::string loss_text(const broker::replicated::Loss& loss) {
+  using broker::replicated::LossCause;
+  const char* cause = "the new leader had not fetched them";
+  if (loss.cause == LossCause::unclean_election) cause = "an unclean election";
+  if (loss.cause == LossCause::last_known_leader) cause = "the last known leader came back without them";
+  if (loss.cause == LossCause::lost_disk) cause = "the last in-sync replica came back without them";
+  return loss.topic + "-" + std::to_string(loss.partition) + " lost offsets " + std::to_string(loss.begin) +
+         " to " + std::to_string(loss.end - 1) + " (" + cause + "); " + std::to_string(loss.acknowledged) +
+         " had been acknowledged";
+}
+
 // The first few, and how many more.
 std::string joined(const std::vector<std::string>& sentences) {
   constexpr std::size_t kMost = 3;
@@ -76,6 +88,16 @@ void ClusterEvents::on_record(const TraceRecord& record) {
       return add_hit(record);
     case ("controller.batch.applied"_label).hash():
       return compare_metadata();
+    case ("replica.loss"_label).hash():
+      events_
+          .add(Kind::broker, server_name(cluster_.kernel(), record.actor),
+               loss_text(cluster_.replication()->oracle().losses().back()))
+          .failed = true;
+      return;
+    case ("replica.truncated"_label).hash():
+      return add_partition(record, "is truncated to offset " + std::to_string(record.b));
+    case ("disk.failed"_label).hash():
+      return add_process(record.actor, "cannot write to its disk and halts");
     case ("partition.retention"_label).hash():
       return add_partition(record, "begins at offset " + std::to_string(record.b) + ": retention");
     case ("pulsar.producer.kafka_format"_label).hash():

@@ -77,6 +77,7 @@ Actor::Actor(Process& process, const Surroundings& surroundings, const ActorOpti
     if (shares) self.group = options_.consumer->member.group;
     if (shares) self.topics = options_.consumer->member.topics;
     self.publishes = options_.pulsar_producer.has_value();
+    self.leader_acks = options_.producer && options_.producer->acks == 1;
     if (options_.pulsar_consumer) self.subscription = subscription_of(*options_.pulsar_consumer);
   }
   if (options_.producer) make_producer();

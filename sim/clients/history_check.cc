@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/clients/delivery_check.h"
+#include "sim/clients/history_losses.h"
 
 namespace wt::clients {
 namespace {
@@ -361,6 +362,13 @@ void settle_by_reads(History& history, const Audit& audit) {
 }  // namespace
 
 std::vector<Anomaly> check_history(const History& history, const Audit& audit) {
+  if (!audit.losses.empty()) {
+    History rest = history;
+    Audit without_losses = audit;
+    excuse_losses(rest, without_losses);
+    without_losses.losses.clear();
+    return check_history(rest, without_losses);
+  }
   const auto is_open = [](const auto& one) { return one.fate == Fate::unknown; };
   const bool doubts =
       std::ranges::any_of(history.writes, is_open) || std::ranges::any_of(history.transactions, is_open);

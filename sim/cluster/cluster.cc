@@ -5,6 +5,7 @@
 
 #include "sim/cluster/client_faults.h"
 #include "sim/cluster/option_table.h"
+#include "sim/cluster/replication.h"
 #include "sim/cluster/storage_services.h"
 #include "sim/controller/config_effects.h"
 #include "sim/controller/storage_profiles.h"
@@ -69,6 +70,7 @@ Cluster::Cluster(const ClusterOptions& options)
       rows_(std::make_unique<stream::CommitRows>(options_.cluster_id, rules_, links_, metadata_, objects_)) {
   kernel_.warnings().set_strict(options_.strict);
   for (const auto& [name, message] : options_.warnings) warn(kernel_, name, message);
+  if (options_.replicated) replication_ = std::make_shared<Replication>(*this);
   outside_ = links_.add_node("outside");
   metadata_node_ = links_.add_node("metadata-store");
   objects_node_ = links_.add_node("object-store");
@@ -158,6 +160,7 @@ void Cluster::start_controller() {
   if (options_.storage_profile != ClusterOptions().storage_profile)
     options.broker_default_configs.emplace(controller::kDefaultStorageProfileConfig,
                                            options_.storage_profile);
+  options.replicated = options_.replicated;
   options.scram_users = scram_users_;
   options.static_configs.insert(options_.static_configs.begin(), options_.static_configs.end());
   options.group_configs.insert(options_.group_configs.begin(), options_.group_configs.end());
@@ -204,6 +207,8 @@ void Cluster::start_broker(BrokerSlot& slot) {
   options.access = access(options_.security);
   options.follower.cluster_id = options_.cluster_id;
   options.follower.broker = slot.id;
+  if (replication_ != nullptr)
+    options.follower.previous_broker_epoch = replication_->take_clean_epoch(slot.id);
   options.follower.node = slot.node;
   options.follower.controller_node = controller_node_;
   const auto index = static_cast<std::size_t>(slot.id - options_.first_broker_id);
@@ -246,6 +251,7 @@ void Cluster::start_broker(BrokerSlot& slot) {
   slot.service = &process.emplace<kafka::KafkaService>(process, service);
   start_groups(slot, process);
   start_transactions(slot, process);
+  if (replication_ != nullptr) replication_->attach(*slot.broker, *slot.peers, controller_node_);
 
   kafka::ServerOptions server;
   server.max_idle_ns = options_.max_idle_ns;
@@ -461,6 +467,11 @@ void Cluster::delete_topic(const controller::DeleteTopics& request,
 
 void Cluster::move_leader(const controller::MoveLeader& request,
                           std::function<void(StatusOr<controller::MoveLeader::Response>)> done) {
+  ask_controller(request, std::move(done));
+}
+
+void Cluster::elect_leaders(const controller::ElectLeaders& request,
+                            std::function<void(StatusOr<controller::ElectLeaders::Response>)> done) {
   ask_controller(request, std::move(done));
 }
 

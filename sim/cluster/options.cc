@@ -108,6 +108,11 @@ Status validate(const ClusterOptions& options) {
   if (Status valid = validate_schema_strategy(options.schema_compatibility_strategy); !valid.ok())
     return valid;
   if (options.default_partitions < 1) return bad("The default number of partitions must be positive.");
+  if (options.replicated && options.pulsar) {
+    return bad(
+        "Pulsar's ports stay closed with the log kind 'replicated', because a truncation would give two "
+        "messages the same message id.");
+  }
   for (const auto& [name, value] : options.group_configs) {
     const kafka::GroupConfig* config = kafka::find_group_config(name);
     if (config == nullptr) return bad("Coordinators have no config '" + name + "'.");
@@ -149,6 +154,7 @@ std::string to_json(const ClusterOptions& options) {
   out["cluster_id"] = options.cluster_id;
   out["storage_profile"] = options.storage_profile;
   out["profile"] = options.profile;
+  out["log_kind"] = options.replicated ? "replicated" : "shared";
   out["schema_compatibility_strategy"] = options.schema_compatibility_strategy;
   json::array racks;
   for (const std::string& rack : options.racks) racks.emplace_back(rack);
@@ -242,6 +248,10 @@ StatusOr<ClusterOptions> options_from_json(std::string_view text) {
   options.cluster_id = fields.text("cluster_id", options.cluster_id);
   options.storage_profile = fields.text("storage_profile", options.storage_profile);
   options.profile = fields.text("profile", options.profile);
+  const std::string log_kind = fields.text("log_kind", "shared");
+  options.replicated = log_kind == "replicated";
+  if (!options.replicated && log_kind != "shared")
+    fields.fail("'log_kind' must be \"shared\" or \"replicated\".");
   options.schema_compatibility_strategy = fields.text("schema_compatibility_strategy", "");
   take_racks(fields, options);
   take_features(fields, options);

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/replication.h"
 #include "sim/cluster/storage_services.h"
 
 namespace wt::cluster {
@@ -56,7 +57,10 @@ void Cluster::stop(std::int32_t broker) {
 
 void Cluster::left_event(void* cluster, std::uint64_t process) {
   auto& self = *static_cast<Cluster*>(cluster);
-  if (BrokerSlot* leaving = self.slot_of(process)) self.end_broker(*leaving, true);
+  BrokerSlot* const leaving = self.slot_of(process);
+  if (leaving == nullptr) return;
+  if (self.replication_ != nullptr) self.replication_->disk(leaving->id).stop_cleanly();
+  self.end_broker(*leaving, true);
 }
 
 void Cluster::late_event(void* cluster, std::uint64_t process) {

@@ -20,6 +20,7 @@ void choose(Enum& out, std::span<const std::string_view> names, std::string_view
 }
 
 struct KafkaProducerSettings {
+  std::string acks = "all";
   bool idempotent = true;
   std::optional<std::string> transactional_id;
   std::int64_t transaction_timeout_ms = 60'000;
@@ -29,6 +30,7 @@ struct KafkaProducerSettings {
   void describe(Table& table) {
     table.name("KafkaProducer");
     table.field("idempotent", idempotent, "As `enable.idempotence`.");
+    table.field("acks", acks, "As `acks`. The value `leader` stands for 1.").one_of({"all", "leader"});
     table.field("transactional_id", transactional_id, "As `transactional.id`.");
     table.field("transaction_timeout_ms", transaction_timeout_ms, "As `transaction.timeout.ms`.")
         .between(1, 900'000);
@@ -43,6 +45,7 @@ struct KafkaProducerSettings {
     out.client_id = name;
     out.transactional_id = transactional_id.value_or("");
     out.idempotent = idempotent;
+    if (acks == "leader") out.acks = 1;
     out.transaction_timeout_ms = static_cast<std::int32_t>(transaction_timeout_ms);
     out.request_timeout_ns = from_ms(request_timeout_ms);
     out.delivery_timeout_ns = from_ms(delivery_timeout_ms);
@@ -51,6 +54,7 @@ struct KafkaProducerSettings {
 };
 
 struct KafkaConsumerSettings {
+  std::optional<std::string> rack;
   std::optional<std::string> group;
   std::vector<std::string> topics;
   std::optional<std::string> instance_id;
@@ -66,6 +70,7 @@ struct KafkaConsumerSettings {
     table.field("topics", topics,
                 "The topics to subscribe to. Without them, each `poll` names its partition.");
     table.field("instance_id", instance_id, "As `group.instance.id`.");
+    table.field("rack", rack, "As `client.rack`.");
     table.field("protocol", protocol, "As `group.protocol`.").one_of({"classic", "consumer"});
     table.field("isolation", isolation, "As `isolation.level`.")
         .one_of({"read_uncommitted", "read_committed"});
@@ -85,6 +90,7 @@ struct KafkaConsumerSettings {
     out.member.consumer_protocol = protocol == "consumer";
     out.member.session_timeout_ms = static_cast<std::int32_t>(session_timeout_ms);
     out.read_committed = isolation == "read_committed";
+    out.rack = rack.value_or("");
     if (auto_offset_reset == "latest") out.reset = clients::ConsumerOptions::Reset::latest;
     if (auto_offset_reset == "none") out.reset = clients::ConsumerOptions::Reset::none;
     out.request_timeout_ns = from_ms(request_timeout_ms);
@@ -228,6 +234,8 @@ std::string_view contradiction(const clients::ActorOptions& options, const Clust
   }
   if (options.producer && !options.producer->transactional_id.empty() && !options.producer->idempotent)
     return "A transactional producer is idempotent.";
+  if (options.producer && options.producer->idempotent && options.producer->acks == 1)
+    return "An idempotent producer needs 'acks' to be \"all\".";
   if (options.consumer && !options.consumer->member.topics.empty() && options.consumer->member.group.empty())
     return "A consumer that subscribes to topics needs a 'group'.";
   const std::string* const topic = options.topic();
@@ -239,7 +247,8 @@ std::string_view contradiction(const clients::ActorOptions& options, const Clust
 }
 
 Result<Nothing> add_client(const Context& context, const NewClientRequest& request) {
-  const clients::ActorOptions options = request.to_options();
+  clients::ActorOptions options = request.to_options();
+  if (options.consumer) options.consumer->detects_truncation = context.cluster.options().replicated;
   if (const std::string_view problem = contradiction(options, context.cluster.options()); !problem.empty())
     return invalid(problem);
   if (context.clients.find(request.name) != nullptr)

@@ -56,11 +56,12 @@ Command detail::define(Command::Kind kind, std::string_view name, std::string_vi
 std::span<const Subject> subjects() {
   // The list is never destroyed, because a cluster may outlive the static objects of its host.
   static const auto* const kSubjects = new std::vector<Subject>{
-      topic_commands(),       record_commands(),           broker_commands(),
-      storage_commands(),     leader_commands(),           group_commands(),
-      transaction_commands(), subscription_commands(),     registry_commands(),
-      rule_commands(),        network_commands(),          request_commands(),
-      client_commands(),      client_operation_commands(), status_commands(),
+      topic_commands(),    record_commands(),      broker_commands(),
+      storage_commands(),  leader_commands(),      replication_commands(),
+      group_commands(),    transaction_commands(), subscription_commands(),
+      registry_commands(), rule_commands(),        network_commands(),
+      request_commands(),  client_commands(),      client_operation_commands(),
+      status_commands(),
   };
   return *kSubjects;
 }

@@ -2,6 +2,7 @@
 #include "sim/cluster/commands/client_jobs.h"
 #include "sim/cluster/commands/controller_errors.h"
 #include "sim/cluster/commands/partition_tasks.h"
+#include "sim/cluster/replication.h"
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
 #include "sim/kafka/handlers/partition_errors.h"
@@ -16,6 +17,7 @@ struct CreateTopicRequest {
   std::string name;
   std::int32_t partitions = -1;
   std::int32_t replication_factor = -1;
+  std::vector<std::int32_t> replicas;
   Map<Loose> configs;
   Map<Loose> properties;
   bool deduplication = false;
@@ -30,6 +32,9 @@ struct CreateTopicRequest {
         .field("replication_factor", replication_factor,
                "The number of replicas; -1 means the cluster's default.")
         .between(-1, kMaxReplicationFactor);
+    table.field(
+        "replicas", replicas,
+        "The brokers of every partition, the preferred leader first, instead of `replication_factor`.");
     table.field("configs", configs, "Kafka's topic configs.");
     table.field("properties", properties, "Pulsar's topic properties.");
     table.field("deduplication", deduplication, "Whether Pulsar's deduplication is on for this topic.");
@@ -57,7 +62,7 @@ struct CreatedTopic {
 
 Status create_topic_operation(const CreateTopicRequest& request, const std::string*,
                               clients::Operation& out) {
-  if (request.replication_factor != -1 || !request.configs.entries.empty() ||
+  if (request.replication_factor != -1 || !request.replicas.empty() || !request.configs.entries.empty() ||
       !request.properties.entries.empty() || request.deduplication) {
     return make_status(StatusCode::kInvalidArgument,
                        "A client creates a topic with 'name' and 'partitions' only.");
@@ -84,6 +89,14 @@ Result<CreatedTopic> create_topic(const Context& context, const CreateTopicReque
   topic.name = controller::kafka_topic_name(request.name);
   topic.partitions = request.partitions;
   topic.replication_factor = static_cast<std::int16_t>(request.replication_factor);
+  if (!request.replicas.empty()) {
+    const std::int32_t count =
+        request.partitions == -1 ? context.cluster.options().default_partitions : request.partitions;
+    if (count == 0) return invalid("The number of partitions must be positive.");
+    for (std::int32_t index = 0; index < count; ++index)
+      topic.assignments.push_back({index, request.replicas});
+    topic.partitions = -1;
+  }
   for (const auto& [key, value] : request.configs.entries) topic.configs.push_back({key, value.text()});
   for (const auto& [key, value] : request.properties.entries) topic.properties[key] = value.text();
   if (request.deduplication)
@@ -218,7 +231,27 @@ struct PartitionRequest {
   }
 };
 
+struct ReplicaState {
+  std::int32_t broker = -1;
+  std::int64_t log_start = 0;
+  std::int64_t leo = 0;
+  std::int64_t hw = 0;
+  std::int64_t flushed = 0;
+
+  void describe(Table& table) {
+    table.name("ReplicaState");
+    table.field("broker", broker, "The id of the broker.");
+    table.field("log_start", log_start, "The log start offset of its copy.");
+    table.field("leo", leo, "The log end offset of its copy.");
+    table.field("hw", hw, "The high watermark that it knows.");
+    table.field("flushed", flushed, "The offset below which its copy survives a power failure.");
+  }
+};
+
 struct PartitionState : PartitionView {
+  std::vector<std::int32_t> elr;
+  std::vector<ReplicaState> replica_logs;
+
   void describe(Table& table) {
     table.name("PartitionState");
     table.field("topic", topic, "The name of the topic.");
@@ -233,8 +266,26 @@ struct PartitionState : PartitionView {
     table.field("replicas", replicas, "The brokers that may lead the partition.");
     table.field("isr", isr, "The in-sync replicas.");
     table.field("writable", writable, "Whether the leader has opened the log.");
+    table.field("elr", elr, "The eligible leader replicas of a replicated log.");
+    table.field("replica_logs", replica_logs, "The copies of a replicated log, in the order of `replicas`.");
   }
 };
+
+PartitionState partition_state(Cluster& cluster, const PartitionView& view) {
+  PartitionState state{view};
+  if (cluster.replication() == nullptr) return state;
+  const controller::ImagePtr image = cluster.image();
+  const controller::TopicState& topic = *image->topic(view.topic);
+  state.elr = topic.partition(view.partition)->elr;
+  for (const std::int32_t replica : view.replicas) {
+    const auto* const log = cluster.replication()->log(replica, topic.topic_id, view.partition);
+    state.replica_logs.push_back(log == nullptr
+                                     ? ReplicaState{replica}
+                                     : ReplicaState{replica, log->start(), log->end(), log->high_watermark(),
+                                                    log->flushed_end(cluster.kernel().now())});
+  }
+  return state;
+}
 
 Result<PartitionState> get_partition(const Context& context, const PartitionRequest& request) {
   const std::string topic = controller::kafka_topic_name(request.topic);
@@ -242,7 +293,7 @@ Result<PartitionState> get_partition(const Context& context, const PartitionRequ
   if (!found)
     return not_found("There is no partition " + std::to_string(request.partition) + " of a topic '" + topic +
                      "'.");
-  return PartitionState{*found};
+  return partition_state(context.cluster, *found);
 }
 
 struct TopicRequest {
@@ -280,7 +331,8 @@ Result<TopicDetails> get_topic(const Context& context, const TopicRequest& reque
   out.name = topic->name;
   out.topic_id = topic->topic_id.text();
   for (std::int32_t index = 0; index < topic->partition_count(); ++index) {
-    if (const auto found = context.cluster.partition(topic->name, index)) out.partitions.push_back({*found});
+    if (const auto found = context.cluster.partition(topic->name, index))
+      out.partitions.push_back(partition_state(context.cluster, *found));
   }
   for (const auto& [key, value] : image->configs(controller::ConfigResourceType::topic, topic->name))
     out.configs.entries.emplace_back(key, value);

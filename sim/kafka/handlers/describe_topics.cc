@@ -17,7 +17,7 @@ using TopicAnswer = DescribeTopicPartitionsResponse::DescribeTopicPartitionsResp
 using PartitionAnswer = DescribeTopicPartitionsResponse::DescribeTopicPartitionsResponsePartition;
 
 PartitionAnswer describe(const controller::MetadataImage& image, const controller::PartitionState& state,
-                         std::int32_t number, std::int64_t min_in_sync) {
+                         std::int32_t number, std::int64_t min_in_sync, bool replicated) {
   PartitionAnswer answer;
   answer.partition_index = number;
   answer.leader_epoch = state.leader_epoch;
@@ -31,7 +31,9 @@ PartitionAnswer describe(const controller::MetadataImage& image, const controlle
   }
   // With one data copy every replica is as good as any other. As in Kafka they are only named while fewer
   // than the least number are in sync.
-  if (static_cast<std::int64_t>(state.isr.size()) < min_in_sync) {
+  if (replicated) {
+    answer.eligible_leader_replicas = state.elr;
+  } else if (static_cast<std::int64_t>(state.isr.size()) < min_in_sync) {
     for (const std::int32_t replica : state.replicas) {
       if (!state.in_isr(replica)) answer.eligible_leader_replicas->push_back(replica);
     }
@@ -91,7 +93,7 @@ std::vector<std::string> wanted_names(const DescribeTopicPartitionsRequest& requ
 }
 
 void describe_all(const DescribeTopicPartitionsRequest& request, const controller::MetadataImage& image,
-                  DescribeTopicPartitionsResponse& response) {
+                  bool replicated, DescribeTopicPartitionsResponse& response) {
   std::int32_t left = std::clamp(request.response_partition_limit, 1, kMaxPartitions);
   for (const std::string& name : wanted_names(request, image)) {
     const bool resumed = request.cursor && request.cursor->topic_name == name;
@@ -114,7 +116,8 @@ void describe_all(const DescribeTopicPartitionsRequest& request, const controlle
     answer.topic_authorized_operations = kTopicOperations;
     const std::int64_t min_in_sync = controller::topic_config_int(image, topic->name, "min.insync.replicas");
     for (; number < topic->partition_count() && left > 0; ++number, --left) {
-      answer.partitions.push_back(describe(image, *topic->partition(number), number, min_in_sync));
+      answer.partitions.push_back(
+          describe(image, *topic->partition(number), number, min_in_sync, replicated));
     }
     if (number < topic->partition_count()) {
       response.next_cursor.emplace();
@@ -132,7 +135,7 @@ Task<Reply> handle_describe_topic_partitions(RequestContext& context) {
   const ErrorCode error = request_error(request);
   if (error != ErrorCode::kNone) co_return answer_with(refuse_all(request, error));
   DescribeTopicPartitionsResponse response;
-  describe_all(request, context.broker.image(), response);
+  describe_all(request, context.broker.image(), context.broker.log_store() != nullptr, response);
   co_return answer_with(std::move(response));
 }
 

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "sim/broker/broker.h"
+#include "sim/broker/replicas.h"
 #include "sim/kafka/handlers/authorization.h"
 #include "sim/kafka/handlers/fetch_session.h"
 #include "sim/kafka/handlers/fetch_wait.h"
@@ -15,6 +16,7 @@ namespace wt::kafka {
 namespace {
 
 constexpr Version kFirstVersionWithSessions = 7;
+constexpr Version kFirstVersionWithRack = 11;
 constexpr Version kFirstVersionById = 13;
 constexpr Version kFirstVersionWithHints = 16;
 // When an answer has so many, the other partitions wait for the next fetch: a batch costs the same whatever
@@ -221,7 +223,9 @@ bool lacks_marker(const std::vector<formats::Entry>& entries, const broker::Abor
 Task<void> FetchRun::read_one(Wanted& wanted, std::size_t budget_bytes, bool first_may_overflow) {
   broker::Partition& partition = *wanted.found.partition;
   const FetchItem& item = wanted.item;
-  const broker::Refusal refusal = partition.check_leader(item.current_leader_epoch);
+  const bool may_read_follower = context_.version() >= kFirstVersionWithRack && replica_id() < 0;
+  const broker::Refusal refusal = may_read_follower ? partition.check_reader(item.current_leader_epoch)
+                                                    : partition.check_leader(item.current_leader_epoch);
   if (refusal != broker::Refusal::none) {
     fail(wanted, error_of(refusal));
     co_return;
@@ -241,6 +245,12 @@ Task<void> FetchRun::read_one(Wanted& wanted, std::size_t budget_bytes, bool fir
   wanted.size_bytes = 0;
   wanted.batches = 0;
   wanted.messages = 0;
+  if (may_read_follower && partition.replicas() != nullptr) {
+    wanted.answer.preferred_read_replica =
+        partition.replicas()->preferred_reader(request_.rack_id, item.fetch_offset);
+    wanted.is_final = wanted.answer.preferred_read_replica >= 0;
+    if (wanted.is_final) co_return;
+  }
   if (!check_epochs(wanted)) co_return;
   if (item.fetch_offset < partition.log_start_offset() || item.fetch_offset > partition.log_end_offset()) {
     fail(wanted, ErrorCode::kOffsetOutOfRange);
@@ -338,7 +348,8 @@ Task<void> FetchRun::wait_for_data() {
 bool FetchRun::tells_something(const Wanted& wanted) const {
   const PartitionAnswer& answer = wanted.answer;
   return wanted.size_bytes > 0 || answer.error_code != ErrorCode::kNone ||
-         answer.diverging_epoch.epoch >= 0 || answer.high_watermark != wanted.item.told_high_watermark ||
+         answer.diverging_epoch.epoch >= 0 || answer.preferred_read_replica >= 0 ||
+         answer.high_watermark != wanted.item.told_high_watermark ||
          answer.log_start_offset != wanted.item.told_log_start;
 }
 

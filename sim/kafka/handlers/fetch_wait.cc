@@ -35,14 +35,18 @@ FetchWait::Watched::Watched(FetchWait& wait, std::shared_ptr<broker::Partition> 
     : wait_(wait),
       partition_(std::move(partition)),
       offset_(item.fetch_offset),
-      max_bytes_(std::max(item.max_bytes, 0)) {
+      max_bytes_(std::max(item.max_bytes, 0)),
+      first_(partition_->status()) {
   partition_->listen(*this);
   look(partition_->status());
 }
 
 void FetchWait::Watched::look(const broker::PartitionStatus& now) {
   const std::int64_t upper_offset = wait_.committed_only_ ? now.last_stable : now.high_watermark;
-  if (now.role != broker::Role::leader || now.log_start > offset_) {
+  // A follower of a replicated log serves the fetch until the leader changes or its own log is truncated.
+  const bool follows = partition_->replicas() != nullptr && now.role == broker::Role::follower &&
+                       now.leader_epoch == first_.leader_epoch && now.log_end >= first_.log_end;
+  if ((now.role != broker::Role::leader && !follows) || now.log_start > offset_) {
     wait_.lost_ = true;
   } else if (offset_ < upper_offset) {
     const std::int64_t before_bytes = readable_bytes_;

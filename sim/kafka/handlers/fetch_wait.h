@@ -42,6 +42,7 @@ class FetchWait {
     const std::shared_ptr<broker::Partition> partition_;
     const std::int64_t offset_;
     const std::int64_t max_bytes_;
+    const broker::PartitionStatus first_;  // when the wait began
     std::int64_t readable_bytes_ = 0;
   };
 

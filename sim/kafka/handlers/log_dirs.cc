@@ -1,12 +1,15 @@
 // AlterReplicaLogDirs (34) and DescribeLogDirs (35).
 //
 // A broker has one log directory, which only is a name. The data of a partition is there once, in the shared
-// storage; its bytes are counted at the leader, and the other replicas say that they hold none.
+// storage; its bytes are counted at the leader, and the other replicas say that they hold none. With
+// replicated logs, each replica counts its own copy.
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
 
 #include "sim/broker/broker.h"
+#include "sim/broker/replicas.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/handlers/log_dir.h"
@@ -42,6 +45,11 @@ class Wanted {
   std::optional<std::map<std::string, std::set<std::int32_t>>> partitions_;  // nothing: all
 };
 
+std::int64_t held_bytes(const broker::Partition& partition) {
+  const bool has_copy = partition.role() == broker::Role::leader || partition.replicas() != nullptr;
+  return has_copy ? partition.size_bytes() : 0;
+}
+
 // The partitions of a topic come one after the other.
 void add(const broker::Partition& partition, Result& result) {
   const broker::PartitionIdentity& identity = partition.identity();
@@ -49,7 +57,7 @@ void add(const broker::Partition& partition, Result& result) {
     result.topics.emplace_back().name = identity.topic;
   auto& answer = result.topics.back().partitions.emplace_back();
   answer.partition_index = identity.index;
-  if (partition.role() == broker::Role::leader) answer.partition_size = partition.size_bytes();
+  answer.partition_size = held_bytes(partition);
 }
 
 // The order of the checks is Kafka's: the name, the directory, the replica.
@@ -86,11 +94,12 @@ Task<Reply> handle_describe_log_dirs(RequestContext& context) {
   DescribeLogDirsResponse response;
   Result& result = response.results.emplace_back();
   result.log_dir = log_dir_of(context.broker);
-  result.total_bytes = kDisk_bytes;
-  result.usable_bytes = kDisk_bytes;
+  const broker::LogStore* const disk = context.broker.log_store();
+  result.total_bytes = disk == nullptr ? kDisk_bytes : disk->capacity_bytes();
+  result.usable_bytes = result.total_bytes;
   const Wanted wanted(request);
   for (const auto& [key, partition] : context.broker.partitions()) {
-    if (partition->role() == broker::Role::leader) result.usable_bytes -= partition->size_bytes();
+    result.usable_bytes -= std::min(result.usable_bytes, held_bytes(*partition));
     if (wanted.has(partition->identity())) add(*partition, result);
   }
   co_return answer_with(std::move(response));

@@ -1,7 +1,9 @@
 // ListOffsets (2), OffsetForLeaderEpoch (23), DeleteRecords (21).
+#include <algorithm>
 #include <set>
 
 #include "sim/broker/broker.h"
+#include "sim/broker/replicas.h"
 #include "sim/formats/record_batch.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/handlers/partition_errors.h"
@@ -134,20 +136,25 @@ Task<OffsetAnswer> list_partition(RequestContext& context, const broker::Found& 
   }
   if (found.lookup != broker::Lookup::found) co_return offset_error(index, error_of(found.lookup, false));
   broker::Partition& partition = *found.partition;
-  const broker::Refusal refusal = partition.check_leader(question.current_leader_epoch);
-  if (refusal == broker::Refusal::opening) {
-    const bool old = context.version() < 5;
-    co_return offset_error(index, old ? ErrorCode::kLeaderNotAvailable : ErrorCode::kOffsetNotAvailable);
-  }
+  const broker::Refusal refusal = request.replica_id == kDebuggingReplica
+                                      ? partition.check_reader(question.current_leader_epoch)
+                                      : partition.check_leader(question.current_leader_epoch);
+  const ErrorCode not_yet =
+      context.version() < 5 ? ErrorCode::kLeaderNotAvailable : ErrorCode::kOffsetNotAvailable;
+  if (refusal == broker::Refusal::opening) co_return offset_error(index, not_yet);
   if (refusal != broker::Refusal::none) co_return offset_error(index, error_of(refusal));
 
   std::int64_t bound =
       request.isolation_level == 1 ? partition.last_stable_offset() : partition.high_watermark();
   if (request.replica_id == kDebuggingReplica) bound = partition.log_end_offset();
+  // The previous leader may have shown a higher end, and clients must not see it go back.
+  const bool may_go_back = request.replica_id != kDebuggingReplica && partition.replicas() != nullptr &&
+                           !partition.replicas()->knows_high_watermark();
   OffsetAnswer answer;
   answer.partition_index = index;
   switch (question.timestamp) {
     case kLatest:
+      if (may_go_back) co_return offset_error(index, not_yet);
       answer.offset = bound;
       answer.leader_epoch = partition.leader_epoch();
       break;
@@ -161,6 +168,7 @@ Task<OffsetAnswer> list_partition(RequestContext& context, const broker::Found& 
       break;  // nothing is tiered
     default: {
       OffsetAnswer timed = co_await list_by_time(partition, index, question.timestamp, bound);
+      if (may_go_back && timed.offset < 0) co_return offset_error(index, not_yet);
       co_return timed;
     }
   }
@@ -203,14 +211,17 @@ DeleteAnswer delete_error(std::int32_t index, ErrorCode code) {
   return answer;
 }
 
-Task<DeleteAnswer> delete_partition(const broker::Found& found, std::int32_t index, std::int64_t offset) {
+Task<DeleteAnswer> delete_partition(const broker::Found& found, std::int32_t index, std::int64_t offset,
+                                    TimeNs deadline_ns) {
   if (found.lookup != broker::Lookup::found) co_return delete_error(index, error_of(found.lookup, false));
   if (found.is_internal) co_return delete_error(index, ErrorCode::kInvalidTopicException);
   broker::Partition& partition = *found.partition;
   const broker::Refusal first = partition.check_leader(-1);
   if (first != broker::Refusal::none) co_return delete_error(index, error_of(first));
   if (!partition.settings().segments.deletable) co_return delete_error(index, ErrorCode::kPolicyViolation);
-  const broker::Refusal refusal = co_await partition.delete_before(offset);
+  broker::Refusal refusal = co_await partition.delete_before(offset);
+  if (refusal == broker::Refusal::none && partition.replicas() != nullptr)
+    refusal = co_await partition.replicas()->until_deleted(partition.log_start_offset(), deadline_ns);
   if (refusal != broker::Refusal::none) co_return delete_error(index, error_of(refusal));
   DeleteAnswer answer;
   answer.partition_index = index;
@@ -258,13 +269,15 @@ Task<Reply> handle_offset_for_leader_epoch(RequestContext& context) {
 
 Task<Reply> handle_delete_records(RequestContext& context) {
   const auto& request = context.body<DeleteRecordsRequest>();
+  const TimeNs deadline_ns = saturating_add(context.process.now(), from_ms(std::max(request.timeout_ms, 0)));
   DeleteRecordsResponse response;
   for (const auto& topic : request.topics) {
     auto& answers = response.topics.emplace_back();
     answers.name = topic.name;
     for (const auto& question : topic.partitions) {
       const broker::Found found = context.broker.find(topic.name, question.partition_index);
-      DeleteAnswer answer = co_await delete_partition(found, question.partition_index, question.offset);
+      DeleteAnswer answer =
+          co_await delete_partition(found, question.partition_index, question.offset, deadline_ns);
       answers.partitions.push_back(std::move(answer));
     }
   }

@@ -147,8 +147,9 @@ struct Part {
   broker::Found found;
   Slice records;
   std::int32_t record_count = 0;
-  PartitionAnswer answer;  // until its append has ended: that it was too late
-  bool refused = false;    // before its log was asked
+  PartitionAnswer answer;          // until its append has ended: that it was too late
+  bool refused = false;            // before its log was asked
+  broker::ProduceResult appended;  // while a replicated log waits for its followers
   std::optional<broker::GuardNumber> guard;
   // What a fault rule at this partition makes of the answer to the whole request.
   Reply::Kind reply = Reply::Kind::answer;
@@ -194,6 +195,7 @@ class Parts {
         version_(context.version()),
         connection_(context.connection.id),
         all_in_sync_(context.body<ProduceRequest>().acks == -1),
+        timeout_ns_(from_ms(std::max(context.body<ProduceRequest>().timeout_ms, 0))),
         ended_(context.process) {}
 
   void add(broker::Found found, const PartitionWork& work, std::optional<PartitionAnswer> refusal) {
@@ -223,6 +225,7 @@ class Parts {
   const Version version_;
   const ConnectionId connection_;
   const bool all_in_sync_;
+  const DurationNs timeout_ns_;
   std::vector<Part> all_;
   std::size_t running_ = 0;
   WaitQueue ended_;
@@ -261,12 +264,15 @@ Task<void> Parts::append_to_log(Part& part) {
     admission.client_id = client_id_;
     admission.all_in_sync = all_in_sync_;
     admission.guard = part.guard;
+    admission.replication_timeout_ns = timeout_ns_;
+    admission.appended = &part.appended;
     const broker::ProduceResult result = co_await part.found.partition->produce(part.records, admission);
     if (result.refusal == broker::Refusal::none) {
       const FaultSite appended = site_of("kafka.produce.appended"_point, part);
       after = co_await broker_.rules().at(process_, appended);
       count_traffic(broker_, part.found, connection_, part.record_count, part.records);
     }
+    part.appended = {};
     part.answer = answer_of(result, part.answer.index);
   }
   carry_out(before, part);
@@ -390,6 +396,10 @@ Task<Reply> handle_produce(RequestContext& context) {
     answers.name = topic.name;
     answers.topic_id = topic.topic_id;
     for (std::size_t i = 0; i < topic.partitions.size(); ++i, ++part) {
+      if (part->answer.error_code == ErrorCode::kRequestTimedOut && part->appended.base_offset >= 0) {
+        part->answer = answer_of(part->appended, part->answer.index);
+        part->answer.error_code = ErrorCode::kRequestTimedOut;
+      }
       add_leader_hint(context.broker, context.version(), part->found, part->answer, response);
       failed = failed || part->answer.error_code != ErrorCode::kNone;
       reply = std::max(reply, part->reply);

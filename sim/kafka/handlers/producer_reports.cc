@@ -35,7 +35,7 @@ AskProducers::Response known_producers(const broker::Broker& broker, const std::
   if (found.lookup == broker::Lookup::unknown_topic)
     answer.error_message = std::string(general_message(ErrorCode::kUnknownTopicOrPartition));
   if (found.partition == nullptr) return answer;
-  answer.error_code = error_of(found.partition->check_leader(-1));
+  answer.error_code = error_of(found.partition->check_reader(-1));
   if (answer.error_code == ErrorCode::kNone) describe(*found.partition, answer);
   return answer;
 }

@@ -1,0 +1,97 @@
+#include "harness/scenario/replica_checks.h"
+
+#include <algorithm>
+#include <limits>
+#include <string>
+
+#include "sim/clients/history_losses.h"
+#include "sim/cluster/replication.h"
+
+namespace wt::harness::scenario {
+namespace {
+
+using broker::replicated::StoredLog;
+
+// Calls `visit(name, is_in_isr, leader's log, replica's log)`. A log that is missing is null.
+template <class Visit>
+void for_each_replica(const cluster::Cluster& cluster, const Visit& visit) {
+  const cluster::Replication* const replication = cluster.replication();
+  const controller::ImagePtr image = cluster.image();
+  if (replication == nullptr || image == nullptr) return;
+  image->for_each_topic([&](const controller::TopicState& topic) {
+    for (std::int32_t number = 0; number < topic.partition_count(); ++number) {
+      const controller::PartitionState& state = *topic.partition(number);
+      for (const std::int32_t replica : state.replicas) {
+        visit(topic.name + "-" + std::to_string(number), state.in_isr(replica),
+              replication->log(state.leader, topic.topic_id, number),
+              replication->log(replica, topic.topic_id, number));
+      }
+    }
+  });
+}
+
+bool have_same_entries(const StoredLog& one, const StoredLog& other) {
+  broker::LogReadLimits limits;
+  limits.upper_offset = std::min(one.high_watermark(), other.high_watermark());
+  limits.max_bytes = std::numeric_limits<std::size_t>::max();
+  for (std::int64_t offset = std::max(one.prefix_end(), other.prefix_end()); offset < limits.upper_offset;) {
+    const std::vector<formats::Entry> entries = one.read(offset, limits).entries;
+    if (!std::ranges::equal(entries, other.read(offset, limits).entries, {}, &formats::Entry::header,
+                            &formats::Entry::header))
+      return false;
+    offset = entries.back().header.next_offset();
+  }
+  return true;
+}
+
+}  // namespace
+
+void heal_disks(Stage& stage) {
+  cluster::Replication* const replication = stage.cluster().replication();
+  if (replication == nullptr) return;
+  for (const std::int32_t id : stage.cluster().broker_ids()) {
+    if (replication->disk(id).capacity_bytes < broker::replicated::kDefaultDisk_bytes)
+      stage.execute(cluster::json::object{{"do", "set_disk_bytes"}, {"broker", id}});
+  }
+}
+
+bool replicas_have_caught_up(const cluster::Cluster& cluster) {
+  bool all = true;
+  for_each_replica(cluster,
+                   [&all](const std::string&, bool in_isr, const StoredLog* led, const StoredLog* log) {
+                     all = all && in_isr && led != nullptr && log != nullptr && log->end() == led->end() &&
+                           log->high_watermark() == led->end();
+                   });
+  return all;
+}
+
+bool note_losses(const cluster::Cluster& cluster, clients::Audit& audit) {
+  if (cluster.replication() == nullptr) return false;
+  audit.losses.clear();
+  for (const broker::replicated::Loss& loss : cluster.replication()->oracle().losses())
+    audit.losses[{loss.topic, loss.partition}].push_back({loss.begin, loss.committed_end, loss.end});
+  return clients::has_committed_loss(audit);
+}
+
+std::optional<clients::Anomaly> compare_replicas(const cluster::Cluster& cluster) {
+  std::optional<clients::Anomaly> found;
+  for_each_replica(cluster, [&found](const std::string& name, bool, const StoredLog* led,
+                                     const StoredLog* log) {
+    if (!found && led != nullptr && log != nullptr && !have_same_entries(*led, *log))
+      found = clients::Anomaly{"diverged", "two replicas of " + name + " have different committed records"};
+  });
+  return found;
+}
+
+void forbid_losses(const cluster::Cluster& cluster, std::vector<clients::Anomaly>& anomalies) {
+  if (cluster.replication() == nullptr) return;
+  for (const broker::replicated::Loss& loss : cluster.replication()->oracle().losses()) {
+    if (loss.acknowledged == 0) continue;
+    anomalies.push_back({"lost", loss.topic + "-" + std::to_string(loss.partition) + " lost offsets " +
+                                     std::to_string(loss.begin) + " to " + std::to_string(loss.end - 1) +
+                                     "; " + std::to_string(loss.acknowledged) + " had been acknowledged."});
+    return;
+  }
+}
+
+}  // namespace wt::harness::scenario

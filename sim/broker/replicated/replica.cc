@@ -1,0 +1,205 @@
+// What a replica does in either role: its log on the disk, and the changes of its role.
+#include "sim/broker/replicated/replica.h"
+
+#include <algorithm>
+#include <charconv>
+#include <limits>
+#include <utility>
+
+#include "sim/broker/replicated/manager.h"
+#include "sim/controller/elections.h"
+#include "sim/faults/points.h"
+
+namespace wt::broker::replicated {
+namespace {
+
+// Linux writes a dirty page back after this long by default.
+constexpr std::int64_t kWriteBack_ms = 30'000;
+
+}  // namespace
+
+// The stored log as its leader's Partition sees it.
+class Replica::Log final : public PartitionLog {
+ public:
+  void attach(Replica& replica) { replica_ = &replica; }
+
+  // A follower keeps its state up to date, so only the end of an interrupted append can be missing.
+  Task<Status> open(std::int32_t /*leader_epoch*/, DerivedState& state) override {
+    state.end_epoch();
+    stored().replay(state);
+    co_return ok_status();
+  }
+  Task<Status> save_checkpoint(const DerivedState& /*state*/) override {
+    stored().flush();
+    co_return ok_status();
+  }
+  Task<AppendResult> append(const std::vector<formats::Entry>& entries) override {
+    Partition& partition = replica_->partition_;
+    const std::int32_t epoch = partition.leader_epoch();
+    const FaultSite site = partition.site("disk.write"_point, {});
+    const FaultDecision fault = co_await partition.rules_.at(partition.process_, site);
+    AppendResult result;
+    result.base_offset = result.base_ordinal = stored().end();
+    if (!partition.leads(epoch)) {
+      result.outcome = AppendOutcome::fenced;
+    } else {
+      // A client gets KAFKA_STORAGE_ERROR for an unknown outcome, as it does for a failed disk in Kafka.
+      const bool written = replica_->write(entries, fault.is(FaultAction::refuse));
+      result.outcome = written ? AppendOutcome::committed : AppendOutcome::unknown;
+    }
+    co_return result;
+  }
+  Task<AppendResult> settle() override { co_return AppendResult(); }
+  Task<StatusOr<LogRead>> read(std::int64_t offset, const LogReadLimits& limits) override {
+    LogRead out;
+    if (!read_cached(offset, limits, out)) co_return make_status(StatusCode::kOutOfRange, "outside the log");
+    co_return out;
+  }
+  bool read_cached(std::int64_t offset, const LogReadLimits& limits, LogRead& out) const override {
+    if (offset < start_offset() || offset > end_offset()) return false;
+    out = stored().read(offset, limits);
+    return true;
+  }
+  Task<Status> trim(std::int64_t new_start_offset, const DerivedState& /*state*/) override {
+    const PartitionSettings& settings = replica_->partition_.settings();
+    stored().trim(new_start_offset, settings.segments);
+    stored().expire_producers(to_ms(replica_->process().now()), settings.producer_id_expiration_ms);
+    co_return ok_status();
+  }
+  Task<Status> begin_copy() override {
+    copied_.clear();
+    co_return ok_status();
+  }
+  Task<Status> write_copy(const std::vector<formats::Entry>& entries) override {
+    copied_.insert(copied_.end(), entries.begin(), entries.end());
+    co_return ok_status();
+  }
+  Task<Status> activate_copy(const CompactedState& compacted, const DerivedState& /*state*/) override {
+    auto copy = std::make_shared<CompactedCopy>();
+    copy->entries = std::exchange(copied_, {});
+    copy->state = compacted;
+    const PartitionSettings& settings = replica_->partition_.settings();
+    stored().compact(std::move(copy), settings.segments);
+    stored().expire_producers(to_ms(replica_->process().now()), settings.producer_id_expiration_ms);
+    replica_->manager_.sessions().on_changed(replica_->key_);
+    co_return ok_status();
+  }
+  void close() override { copied_.clear(); }
+  std::int64_t start_offset() const override { return stored().start(); }
+  std::int64_t end_offset() const override { return stored().end(); }
+
+ private:
+  StoredLog& stored() const { return *replica_->log_; }
+
+  Replica* replica_ = nullptr;
+  std::vector<formats::Entry> copied_;
+};
+
+std::shared_ptr<Partition> Replica::make_partition(ReplicaManager& manager, const PartitionKey& key,
+                                                   PartitionIdentity identity,
+                                                   const PartitionSettings& settings) {
+  std::shared_ptr<StoredLog>& stored = manager.disk().logs[key];
+  if (stored == nullptr) stored = std::make_shared<StoredLog>();
+  auto owned_log = std::make_unique<Log>();
+  Log& log = *owned_log;
+  auto partition = std::make_shared<Partition>(manager.broker().process(), manager.broker().rules(),
+                                               std::move(identity), std::move(owned_log));
+  auto owned_replica = std::make_unique<Replica>(manager, key, *partition, stored);
+  Replica& replica = *owned_replica;
+  log.attach(replica);
+  partition->set_replicas(std::move(owned_replica));
+  partition->set_settings(settings);
+  replica.reload();
+  partition->listen(replica);
+  return partition;
+}
+
+Replica::Replica(ReplicaManager& manager, PartitionKey key, Partition& partition,
+                 std::shared_ptr<StoredLog> log)
+    : manager_(manager),
+      key_(std::move(key)),
+      partition_(partition),
+      log_(std::move(log)),
+      changed_(partition.process_) {}
+
+void Replica::configure(const controller::TopicState& topic) {
+  const auto number = [&](std::string_view key, std::string_view broker_key) {
+    const auto text =
+        controller::topic_config(manager_.image(), topic, partition_.identity().broker, key, broker_key);
+    std::int64_t value = std::numeric_limits<std::int64_t>::max();
+    if (text) std::from_chars(text->data(), text->data() + text->size(), value);
+    return value;
+  };
+  flush_messages_ = number("flush.messages", "log.flush.interval.messages");
+  flush_after_ns_ = from_ms(std::min(number("flush.ms", "log.flush.interval.ms"), kWriteBack_ms));
+  advance_soon();  // min.insync.replicas may be lower now.
+}
+
+bool Replica::write(std::span<const formats::Entry> entries, bool refused) {
+  std::int64_t size_bytes = 0;
+  for (const formats::Entry& entry : entries) size_bytes += static_cast<std::int64_t>(entry.payload.size());
+  if (refused || !manager_.disk().has_room_for(size_bytes)) manager_.fail_disk();
+  if (manager_.has_failed_disk()) return false;
+  const TimeNs now_ns = process().now();
+  for (const formats::Entry& entry : entries) log_->append(entry, now_ns, flush_after_ns_);
+  if (log_->end() - log_->flushed_end(now_ns) >= flush_messages_) log_->flush();
+  return true;
+}
+
+void Replica::reload() {
+  DerivedState& state = partition_.state_;
+  state = log_->prefix().state;
+  state.set_segment_limits(partition_.settings().segments);
+  state.show_below(log_->high_watermark());
+  log_->replay(state);
+  state.trim(log_->start());
+  publish(log_->high_watermark());
+}
+
+void Replica::publish(std::int64_t high_watermark) {
+  partition_.high_watermark_ = high_watermark;
+  partition_.update_boundaries();
+  partition_.tell_listeners();
+}
+
+void Replica::on_assignment(const controller::PartitionState& state) {
+  if (state.partition_epoch != assignment_.partition_epoch) proposal_.reset();
+  assignment_ = state;
+  partition_.set_in_sync(state.isr.size(), state.replicas.size());
+  const bool follows = partition_.role() == Role::follower;
+  manager_.follow(key_, follows ? state.leader : controller::kNoBroker);
+  if (follows) {
+    partition_.state_.end_epoch();
+    log_->replay(partition_.state_);
+    publish(partition_.high_watermark());
+  } else if (leads()) {
+    manager_.oracle().check_isr(key_, partition_, manager_.image());
+    add_followers();
+    expand_isr();
+    advance_soon();
+    changed_.notify_all();
+  }
+}
+
+void Replica::on_partition_changed(const PartitionChange& change) {
+  log_->save_high_watermark(change.to.high_watermark);
+  changed_.notify_all();
+  if (!leads()) {
+    followers_.clear();
+    if (change.to.role != Role::opening) ++resignations_;
+    return;
+  }
+  manager_.oracle().on_leader(process(), key_, partition_, manager_.image());
+  if (change.from.role != Role::leader) {
+    begin_leading();
+  } else if (change.to.log_end > change.from.log_end) {
+    for (auto& [broker, follower] : followers_) {
+      if (follower.end >= change.from.log_end) follower.caught_up_ns = process().now();
+    }
+  }
+  if (followers_.empty()) return;
+  manager_.watch_lag(key_);
+  manager_.sessions().on_changed(key_);
+}
+
+}  // namespace wt::broker::replicated

@@ -1,0 +1,57 @@
+#include "sim/cluster/replication.h"
+
+#include <charconv>
+#include <string>
+#include <utility>
+
+#include "sim/broker/replicated/manager.h"
+
+namespace wt::cluster {
+
+std::int64_t Replication::take_clean_epoch(std::int32_t broker) {
+  broker::replicated::Disk& own = disk(broker);
+  return std::exchange(own.stopped_cleanly, false) ? own.broker_epoch : -1;
+}
+
+void Replication::attach(broker::Broker& broker, broker::Peers& peers, NodeId controller_node) {
+  broker::replicated::ReplicationOptions options;
+  options.node = cluster_.broker_node(broker.id());
+  options.controller_node = controller_node;
+  const std::map<std::string, std::string>& configs = cluster_.options().static_configs;
+  if (const auto lag = configs.find("replica.lag.time.max.ms"); lag != configs.end()) {
+    std::int64_t lag_ms = to_ms(options.max_lag_ns);
+    std::from_chars(lag->second.data(), lag->second.data() + lag->second.size(), lag_ms);
+    options.max_lag_ns = from_ms(lag_ms);
+  }
+  if (const auto selector = configs.find("replica.selector.class"); selector != configs.end()) {
+    options.reads_by_rack = selector->second.ends_with("RackAwareReplicaSelector");
+    if (!options.reads_by_rack && !selector->second.empty()) {
+      warn(cluster_.kernel(), "replica.selector.class",
+           "The broker config 'replica.selector.class' has no effect unless it names the "
+           "RackAwareReplicaSelector.");
+    }
+  }
+  // A frame that runs cannot end its own process, so an event does.
+  options.halt = [this, process = broker.process().id()] {
+    cluster_.kernel().schedule_now(0, &Replication::halt_event, this, process);
+  };
+  broker.process().emplace<broker::replicated::ReplicaManager>(
+      broker, peers, cluster_.calls(), disk(broker.id()), oracle_, std::move(options));
+}
+
+void Replication::halt_event(void* replication, std::uint64_t process) {
+  Cluster& cluster = static_cast<Replication*>(replication)->cluster_;
+  for (const std::int32_t id : cluster.broker_ids()) {
+    if (cluster.broker(id) != nullptr && cluster.broker(id)->process().id() == process) cluster.crash(id);
+  }
+}
+
+const broker::replicated::StoredLog* Replication::log(std::int32_t broker, const Uuid& topic_id,
+                                                      std::int32_t partition) const {
+  const auto own = disks_.find(broker);
+  if (own == disks_.end()) return nullptr;
+  const auto found = own->second.logs.find({topic_id, partition});
+  return found == own->second.logs.end() ? nullptr : found->second.get();
+}
+
+}  // namespace wt::cluster
