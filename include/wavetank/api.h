@@ -2502,6 +2502,11 @@ class Client {
   WarningList get_warnings() const {
     return detail::call<WarningList>(*cluster_, "get", "warnings", Nothing());
   }
+  // Removes all rules, restores links, ports and API versions, restarts dead processes and deletes the
+  // records of all topics. Topics, configs, groups and schemas stay.
+  void reset() const {
+    return detail::call<void>(*cluster_, "do", "reset", Nothing());
+  }
   // Returns the brokers, topics, groups, transactions and rules at once.
   Overview get_overview() const {
     return detail::call<Overview>(*cluster_, "get", "overview", Nothing());

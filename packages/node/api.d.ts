@@ -1694,6 +1694,11 @@ export class Api {
   getFinding(): Promise<FindingState>;
   /** Returns what was accepted without effect, or is not implemented. */
   getWarnings(): Promise<WarningList>;
+  /**
+   * Removes all rules, restores links, ports and API versions, restarts dead processes and deletes the
+   * records of all topics. Topics, configs, groups and schemas stay.
+   */
+  reset(): Promise<void>;
   /** Returns the brokers, topics, groups, transactions and rules at once. */
   getOverview(): Promise<Overview>;
   /** Returns the response of a command that outlasted the wait of its caller. */

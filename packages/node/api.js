@@ -90,6 +90,7 @@ class Api {
   async getStatus() { return this.#call('get_status', {}); }
   async getFinding() { return this.#call('get_finding', {}); }
   async getWarnings() { return this.#call('get_warnings', {}); }
+  async reset() { await this.#call('reset', {}); }
   async getOverview() { return this.#call('get_overview', {}); }
   async getOperation(request = {}) { return this.#call('get_operation', request); }
   async advance(request = {}) { return this.#call('advance', request); }

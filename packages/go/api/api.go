@@ -505,6 +505,12 @@ func (client *Client) GetWarnings() (WarningList, error) {
 	return response, err
 }
 
+// Reset removes all rules, restores links, ports and API versions, restarts dead processes and deletes the
+// records of all topics. Topics, configs, groups and schemas stay.
+func (client *Client) Reset() error {
+	return client.call("reset", nil, nil)
+}
+
 // GetOverview returns the brokers, topics, groups, transactions and rules at once.
 func (client *Client) GetOverview() (Overview, error) {
 	var response Overview

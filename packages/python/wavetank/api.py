@@ -2417,6 +2417,17 @@ class Api:
         }
         return cast("WarningList", self._run("get_warnings", fields))
 
+    def reset(
+        self,
+    ) -> None:
+        """
+        Removes all rules, restores links, ports and API versions, restarts dead processes and deletes the
+        records of all topics. Topics, configs, groups and schemas stay.
+        """
+        fields: dict[str, Any] = {
+        }
+        self._run("reset", fields)
+
     def get_overview(
         self,
     ) -> Overview:

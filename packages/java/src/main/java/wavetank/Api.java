@@ -432,6 +432,14 @@ public final class Api {
     return new WarningList(call.apply("get_warnings", Map.of()));
   }
 
+  /**
+   * Removes all rules, restores links, ports and API versions, restarts dead processes and deletes the
+   * records of all topics. Topics, configs, groups and schemas stay.
+   */
+  public void reset() {
+    call.apply("reset", Map.of());
+  }
+
   /** Returns the brokers, topics, groups, transactions and rules at once. */
   public Overview getOverview() {
     return new Overview(call.apply("get_overview", Map.of()));
