@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cstdio>
 
+#include "harness/embed/listener_ports.h"
 #include "harness/gateway/client_processes.h"
 #include "harness/journal/file_sink.h"
 #include "harness/timeline/text.h"
@@ -109,6 +110,7 @@ Status Session::begin() {
   const std::size_t ports_per_broker = options_.cluster.replicated ? 1 : 3;
   driver.ports.resize(ports_per_broker * static_cast<std::size_t>(options_.cluster.brokers));
   driver.ports.push_back(options_.registry_port);
+  if (Status listeners = take_listeners(options_, simulated_, driver); !listeners.ok()) return listeners;
   driver.spare_descriptors = options_.spare_descriptors;
   driver.max_connections = options_.cluster.max_connections;
   driver.options_json = cluster::to_json(simulated_.cluster().options());
@@ -175,8 +177,13 @@ Status Session::take_addresses(DriverOptions& driver) const {
 }
 
 Status Session::begin_tls(DriverOptions& driver) {
-  if (!options_.cluster.security.tls() || !driver.listen) return ok_status();
   TlsOptions tls = options_.tls;
+  bool needed = driver.tls_by_default = options_.cluster.security.tls();
+  for (const auto& [index, listener] : driver.listeners) {
+    needed = needed || listener.tls;
+    if (listener.tls) tls.names.push_back(listener.advertised_host);
+  }
+  if (!needed || !driver.listen) return ok_status();
   if (!driver.advertised_host.empty()) tls.names.push_back(driver.advertised_host);
   StatusOr<std::shared_ptr<TlsContext>> context = TlsContext::create(tls);
   if (!context.ok()) return context.status();

@@ -1,15 +1,17 @@
 #include "harness/embed/simulated_cluster.h"
 
+#include "sim/cluster/security_listeners.h"
+#include "sim/kafka/handlers/listeners.h"
 #include "sim/network/http_server.h"
 
 namespace wt::harness {
 
 std::vector<ListenerSpec> SimulatedCluster::listeners() {
   std::vector<ListenerSpec> listeners;
-  const auto add = [&](std::string_view name, Service service) {
+  const auto add = [&](std::string_view name, Service service, const std::string& suffix = "") {
     for (const std::int32_t broker : cluster_.broker_ids()) {
       ListenerSpec& listener = listeners.emplace_back();
-      listener.name = std::string(name) + ":" + std::to_string(broker);
+      listener.name = std::string(name) + ":" + std::to_string(broker) + suffix;
       listener.node = cluster_.broker_node(broker);
       listener.service = service;
     }
@@ -25,6 +27,10 @@ std::vector<ListenerSpec> SimulatedCluster::listeners() {
     listener.node = cluster_.registry_node();
     listener.service = kHttpService;
   }
+  const std::vector<cluster::ListenerConfig> configured =
+      cluster::listeners_of(cluster_.options().security).value();
+  for (std::size_t i = 1; i < configured.size(); ++i)
+    add("kafka", kafka::service_of_listener(i), ":" + configured[i].name);
   return listeners;
 }
 
@@ -34,7 +40,7 @@ bool SimulatedCluster::listening(std::size_t listener) {
 }
 
 void SimulatedCluster::set_address(std::size_t listener, std::string_view host, std::uint16_t port) {
-  const std::size_t all = broker_ids_.size() * services_ + (cluster_.options().registry ? 1 : 0);
+  const std::size_t all = listeners().size();
   if (started_ || listener >= all) return;
   const Service service = listeners()[listener].service;
   // Nobody in the cluster needs to know the address of the registry.

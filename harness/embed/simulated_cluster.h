@@ -30,11 +30,19 @@ class SimulatedCluster final : public Simulated {
   Streams& streams() override { return cluster_.streams(); }
   NodeId outside_node() override { return cluster_.outside_node(); }
   // "kafka:<id>" in the order of the brokers' ids, then "pulsar:<id>" and "admin:<id>" where there are such
-  // ports, and last "registry" if the cluster has a schema registry.
+  // ports, "registry" if the cluster has a schema registry, and last "kafka:<id>:<NAME>" for the other Kafka
+  // listeners.
   std::vector<ListenerSpec> listeners() override;
-  bool is_registry(std::size_t listener) const { return listener >= broker_ids_.size() * services_; }
+  bool is_registry(std::size_t listener) const {
+    return listener >= broker_ids_.size() * services_ && listener < first_extra();
+  }
+  // Returns the index of a Kafka listener, by its place in listeners_of() and the broker's among the brokers.
+  std::size_t kafka_listener(std::size_t number, std::size_t broker) const {
+    return number == 0 ? broker : first_extra() + (number - 1) * broker_ids_.size() + broker;
+  }
   // Returns -1 for the listener of the schema registry.
   std::int32_t broker_of(std::size_t listener) const {
+    if (listener >= first_extra()) return broker_ids_[(listener - first_extra()) % broker_ids_.size()];
     return is_registry(listener) ? -1 : broker_ids_[listener % broker_ids_.size()];
   }
   bool listening(std::size_t listener) override;
@@ -58,6 +66,9 @@ class SimulatedCluster final : public Simulated {
 
  private:
   void start_once();
+  std::size_t first_extra() const {
+    return broker_ids_.size() * services_ + (cluster_.options().registry ? 1 : 0);
+  }
 
   cluster::Cluster cluster_;
   cluster::Commands commands_;

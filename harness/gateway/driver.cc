@@ -93,15 +93,20 @@ Status Driver::start() {
 }
 
 Status Driver::open_listener(std::size_t index) {
-  const std::uint16_t port = index < options_.ports.size() ? options_.ports[index] : std::uint16_t{0};
-  StatusOr<std::unique_ptr<Listener>> listener = Listener::bind(index, options_.host, port);
+  ListenerOptions socket;
+  socket.host = options_.host;
+  socket.advertised_host = options_.advertised_host;
+  if (index < options_.ports.size()) socket.port = options_.ports[index];
+  if (options_.advertised_port != 0)
+    socket.advertised_port = static_cast<std::uint16_t>(options_.advertised_port + index);
+  if (const auto own = options_.listeners.find(index); own != options_.listeners.end()) socket = own->second;
+  StatusOr<std::unique_ptr<Listener>> listener = Listener::bind(index, socket.host, socket.port);
   if (!listener.ok()) return listener.status();
   // A port that cannot be listened on is an error now, not when the broker comes up.
   if (Status listens = (*listener)->listen(poller_); !listens.ok()) return listens;
-  ListenerAddress address{boundary_.listeners()[index].name, options_.host, (*listener)->port()};
-  if (!options_.advertised_host.empty()) address.host = options_.advertised_host;
-  if (options_.advertised_port != 0)
-    address.port = static_cast<std::uint16_t>(options_.advertised_port + index);
+  ListenerAddress address{boundary_.listeners()[index].name, socket.host, (*listener)->port()};
+  if (!socket.advertised_host.empty()) address.host = socket.advertised_host;
+  if (socket.advertised_port != 0) address.port = socket.advertised_port;
   const std::lock_guard lock(addresses_mutex_);
   addresses_.push_back(std::move(address));
   listeners_.push_back(std::move(*listener));

@@ -46,6 +46,15 @@ enum class Drive : std::uint8_t {
   caller,  // whoever calls pump()
 };
 
+// The settings of one listener, which replace those that DriverOptions has for all.
+struct ListenerOptions {
+  std::string host;
+  std::uint16_t port = 0;  // 0: any free port
+  std::string advertised_host;
+  std::uint16_t advertised_port = 0;  // 0: the port that it listens on
+  bool tls = false;
+};
+
 struct DriverOptions {
   ClockMode clock = ClockMode::flow;
   double rate = 1.0;  // of virtual time in flow
@@ -55,7 +64,8 @@ struct DriverOptions {
   std::vector<std::uint16_t> ports;  // by listener; 0 or missing: any free port
   // What clients are told, where they come another way; empty and 0: host and port of the listener.
   std::string advertised_host;
-  std::uint16_t advertised_port = 0;  // of the first listener; the others on the next ones
+  std::uint16_t advertised_port = 0;                 // of the first listener; the others on the next ones
+  std::map<std::size_t, ListenerOptions> listeners;  // by index
   std::size_t max_connections = 10'000;
   int spare_descriptors = 0;                    // of the process, that connections leave to others
   std::size_t read_limit_bytes = 256 * 1024;    // of one connection and turn, at most
@@ -66,7 +76,8 @@ struct DriverOptions {
   // Queued for all clients together: then who is behind at all is not read from.
   std::size_t total_window_bytes = 64 * 1024 * 1024;
   DurationNs park_release_wall_ns = 100 * kMillisecond_ns;  // frozen clock: longest real wait of a request
-  std::shared_ptr<const TlsContext> tls;                    // of all listeners; null: plain text
+  std::shared_ptr<const TlsContext> tls;                    // null: plain text
+  bool tls_by_default = true;       // Whether listeners without settings of their own use it.
   std::string options_json = "{}";  // of the whole simulation, for the head of the recording
 };
 

@@ -73,7 +73,9 @@ void Driver::accept_from(Listener& listener) {
       continue;
     }
     ++stats_.connections_accepted;
-    connections_[*id] = std::make_unique<Connection>(*id, descriptor, options_.tls.get());
+    const auto own = options_.listeners.find(listener.index());
+    const bool tls = own == options_.listeners.end() ? options_.tls_by_default : own->second.tls;
+    connections_[*id] = std::make_unique<Connection>(*id, descriptor, tls ? options_.tls.get() : nullptr);
     connections_[*id]->listener = listener.index();
     if (plugin_ != nullptr) plugin_->on_accept(*id, descriptor);
     boundary_.settle();  // can end the connection again

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include "sim/kafka/handlers/listeners.h"
 
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/batch_header.h"
@@ -93,7 +94,8 @@ Slice length_prefix_of(const Slice& frame) {
 }  // namespace
 
 void KafkaTranslator::on_accept(ConnectionId connection, Service service) {
-  if (service == Service::kafka) connections_.try_emplace(connection);
+  if (service == Service::kafka || service >= kafka::service_of_listener(1))
+    connections_.try_emplace(connection);
 }
 
 // --- responses ---

@@ -12,6 +12,7 @@
 #include "sim/kafka/groups/classic/module.h"
 #include "sim/kafka/groups/consumer/module.h"
 #include "sim/kafka/groups/settings.h"
+#include "sim/kafka/handlers/listeners.h"
 #include "sim/kafka/handlers/producer_reports.h"
 #include "sim/kafka/transactions/coordinator.h"
 #include "sim/network/http_server.h"
@@ -115,6 +116,12 @@ Cluster::~Cluster() = default;
 void Cluster::set_broker_address(std::int32_t broker, std::string host, std::int32_t port, Service service) {
   BrokerSlot* target = slot(broker);
   if (target == nullptr) return;
+  if (service >= kafka::service_of_listener(1)) {
+    target->extra_listeners[service].host = std::move(host);
+    target->extra_listeners[service].port = port;
+    return;
+  }
+  if (service == Service::kafka) target->kafka_host = host;
   target->host = std::move(host);
   if (service == Service::kafka) target->port = port;
   if (service == Service::pulsar) target->pulsar_port = port;
@@ -218,8 +225,15 @@ void Cluster::start_broker(BrokerSlot& slot) {
   endpoint.listener = options.listener;
   endpoint.host = slot.host;
   endpoint.port = slot.port;
-  endpoint.protocol = protocol_name(options_.security.protocol);
+  kafka::ServiceOptions service;
+  apply_security(options_.security, service);
+  endpoint.protocol = service.listeners.front().protocol;
   endpoints.push_back(endpoint);
+  if (!slot.kafka_host.empty()) endpoints.back().host = slot.kafka_host;
+  for (std::size_t i = 1; i < service.listeners.size(); ++i) {
+    const controller::Endpoint& address = slot.extra_listeners[kafka::service_of_listener(i)];
+    endpoints.push_back({kafka::endpoint_name(i), address.host, address.port, service.listeners[i].protocol});
+  }
   if (options_.pulsar) {
     endpoint.listener = endpoint.protocol = pulsar::kPulsarListener;
     endpoint.port = slot.pulsar_port;
@@ -236,7 +250,6 @@ void Cluster::start_broker(BrokerSlot& slot) {
   storage_->prepare_broker(options);
   slot.broker = &process.emplace<broker::Broker>(process, calls_, streams_, rules_, options);
 
-  kafka::ServiceOptions service;
   service.profile = kafka::find_profile(options_.profile);
   service.advertise_only_implemented = options_.advertise_only_implemented;
   service.telemetry_receiver = options_.telemetry_receiver;
@@ -247,7 +260,6 @@ void Cluster::start_broker(BrokerSlot& slot) {
   service.default_replication_factor = options_.default_replication_factor;
   service.fetch_sessions.max_sessions = options_.max_fetch_sessions;
   service.controls = &controls_;
-  if (options_.security.sasl()) service.sasl = sasl_settings(options_.security);
   slot.service = &process.emplace<kafka::KafkaService>(process, service);
   start_groups(slot, process);
   start_transactions(slot, process);
@@ -270,7 +282,7 @@ void Cluster::start_broker(BrokerSlot& slot) {
 // that does not know the topics yet.
 Task<void> Cluster::listen_when_ready(BrokerSlot& slot) {
   co_await slot.broker->follower().until_ready();
-  streams_.listen(slot.node, slot.broker->process(), *slot.server);
+  slot.server->listen(slot.node);
   slot.listening = true;
 }
 

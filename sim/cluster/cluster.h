@@ -193,7 +193,9 @@ class Cluster {
     std::string host;
     std::int32_t port = 0;
     std::int32_t pulsar_port = 0;
-    std::int32_t http_port = 0;  // of Pulsar's admin interface
+    std::int32_t http_port = 0;                               // of Pulsar's admin interface
+    std::map<Service, controller::Endpoint> extra_listeners;  // of Kafka, besides the main one
+    std::string kafka_host;                                   // empty: `host`
     ProcessId process = 0;
     broker::Broker* broker = nullptr;
     kafka::KafkaService* service = nullptr;

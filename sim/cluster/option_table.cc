@@ -119,7 +119,7 @@ StatusOr<bool> take_file_config(ClusterOptions& options, const std::string& key,
     return true;
   }
   const kafka::GroupConfig* config = kafka::find_group_config(key);
-  if (config == nullptr) return false;
+  if (config == nullptr) return take_security_config(options.security, key, value);
   const std::optional<std::int64_t> number = kafka::read_group_config(*config, value);
   if (!number) {
     const std::string what =
@@ -132,7 +132,7 @@ StatusOr<bool> take_file_config(ClusterOptions& options, const std::string& key,
 
 std::map<std::string, std::string> file_configs(const ClusterOptions& options) {
   const ClusterOptions defaults;
-  std::map<std::string, std::string> configs;
+  std::map<std::string, std::string> configs = options.security.configs;
   for (const OptionRow& row : kRows) {
     const std::int64_t value = row.get(options);
     if (row.config.empty() || value == row.get(defaults)) continue;

@@ -1,5 +1,6 @@
 #include "sim/cluster/security.h"
 
+#include "sim/cluster/security_listeners.h"
 #include "sim/formats/token/token.h"
 #include "sim/kafka/sasl/scram.h"
 #include "sim/kernel/hash.h"
@@ -84,6 +85,7 @@ Status add_user(SecurityOptions& options, std::string_view name_and_password) {
 }
 
 Status validate(const SecurityOptions& options) {
+  if (const auto listeners = listeners_of(options); !listeners.ok()) return listeners.status();
   for (const std::string& name : options.mechanisms) {
     if (kafka::sasl::mechanism_from_name(name)) continue;
     return bad("There is no SASL mechanism '" + name + "'; there are: PLAIN SCRAM-SHA-256 SCRAM-SHA-512.");

@@ -1,4 +1,4 @@
-// Who may connect, and how clients say who they are. One protocol for the sockets of all brokers.
+// Who may connect, and how clients say who they are. All brokers have the same settings.
 //
 // Of TLS the simulation knows the name only: it sees the plain text (harness/gateway).
 #pragma once
@@ -14,6 +14,10 @@
 #include "sim/kernel/status.h"
 #include "sim/kernel/time.h"
 
+namespace wt::kafka {
+struct ServiceOptions;
+}
+
 namespace wt::cluster {
 
 enum class SecurityProtocol : std::uint8_t { plaintext, sasl_plaintext, ssl, sasl_ssl };
@@ -23,19 +27,34 @@ std::string_view protocol_name(SecurityProtocol protocol) noexcept;
 // InvalidArgument with a sentence for another name.
 StatusOr<SecurityProtocol> protocol_from_name(std::string_view name);
 
-struct SecurityOptions {
-  SecurityProtocol protocol = SecurityProtocol::plaintext;
-  std::vector<std::string> mechanisms;       // sasl.enabled.mechanisms; empty: all there are
-  std::map<std::string, std::string> users;  // passwords, for every mechanism
-  DurationNs max_reauth_ns = 0;              // connections.max.reauth.ms; 0: sessions have no end
+constexpr bool uses_sasl(SecurityProtocol protocol) noexcept {
+  return protocol == SecurityProtocol::sasl_plaintext || protocol == SecurityProtocol::sasl_ssl;
+}
+constexpr bool uses_tls(SecurityProtocol protocol) noexcept {
+  return protocol == SecurityProtocol::ssl || protocol == SecurityProtocol::sasl_ssl;
+}
 
-  bool sasl() const noexcept {
-    return protocol == SecurityProtocol::sasl_plaintext || protocol == SecurityProtocol::sasl_ssl;
-  }
-  bool tls() const noexcept {
-    return protocol == SecurityProtocol::ssl || protocol == SecurityProtocol::sasl_ssl;
-  }
+struct SecurityOptions {
+  // It applies to the ports of Pulsar and the schema registry, and to Kafka's unless `listeners` is set.
+  SecurityProtocol protocol = SecurityProtocol::plaintext;
+  std::vector<std::string> mechanisms;         // sasl.enabled.mechanisms; empty: all there are
+  std::map<std::string, std::string> users;    // passwords, for every mechanism
+  DurationNs max_reauth_ns = 0;                // connections.max.reauth.ms; 0: sessions have no end
+  std::map<std::string, std::string> configs;  // what take_security_config() has accepted
+
+  std::string config(const std::string& key, std::string_view fallback) const;
+  // Whether any listener uses SASL.
+  bool sasl() const;
+  bool tls() const noexcept { return uses_tls(protocol); }
 };
+
+// Takes a broker config of listeners, the authorizer, OAUTHBEARER or quotas, and returns false for any other.
+StatusOr<bool> take_security_config(SecurityOptions& options, const std::string& key,
+                                    const std::string& value);
+// Returns the items of a list, trimmed and without empty ones.
+std::vector<std::string> split_config(std::string_view value, char separator);
+// Gives a broker its listeners and its settings for SASL, ACLs and quotas. The options must be valid.
+void apply_security(const SecurityOptions& options, kafka::ServiceOptions& service);
 
 // "name:password", as on a command line; the password may contain colons.
 Status add_user(SecurityOptions& options, std::string_view name_and_password);

@@ -27,6 +27,19 @@ Status take_users(const json::value& from, SecurityOptions& options) {
   return ok_status();
 }
 
+Status take_configs(const json::value& from, SecurityOptions& options) {
+  if (!from.is_object()) return bad("'security_configs' must be an object of strings.");
+  for (const auto& config : from.get_object()) {
+    if (!config.value().is_string()) return bad("'security_configs' must be an object of strings.");
+    const std::string key(config.key().data(), config.key().size());
+    const StatusOr<bool> taken =
+        take_security_config(options, key, std::string(view(config.value().get_string())));
+    if (!taken.ok()) return taken.status();
+    if (!*taken) return bad("'security_configs' cannot contain '" + key + "'.");
+  }
+  return ok_status();
+}
+
 }  // namespace
 
 void add_to_json(const SecurityOptions& options, json::object& out) {
@@ -38,6 +51,9 @@ void add_to_json(const SecurityOptions& options, json::object& out) {
   json::object users;
   for (const auto& [name, password] : options.users) users[name] = password;
   out["sasl_users"] = std::move(users);
+  json::object configs;
+  for (const auto& [key, value] : options.configs) configs[key] = value;
+  out["security_configs"] = std::move(configs);
 }
 
 Status take_from_json(const json::object& from, SecurityOptions& options) {
@@ -47,6 +63,9 @@ Status take_from_json(const json::object& from, SecurityOptions& options) {
   const StatusOr<SecurityProtocol> protocol = protocol_from_name(name);
   if (!protocol.ok()) return protocol.status();
   options.protocol = *protocol;
+  if (const json::value* configs = from.if_contains("security_configs"); configs != nullptr) {
+    if (Status taken = take_configs(*configs, options); !taken.ok()) return taken;
+  }
   if (const json::value* mechanisms = from.if_contains("sasl_mechanisms"); mechanisms != nullptr) {
     if (Status taken = take_mechanisms(*mechanisms, options); !taken.ok()) return taken;
   }

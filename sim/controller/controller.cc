@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sim/controller/acl_requests.h"
 #include "sim/controller/activation.h"
 #include "sim/controller/elections.h"
 #include "sim/controller/plans.h"
@@ -185,8 +186,8 @@ BodyPtr Controller::plan(Planner& planner, MessageBody& request) {
       plan_if<CreatePartitions>(request, answer, simply) ||
       plan_if<IncrementalAlterConfigs>(request, answer, simply) ||
       plan_if<AlterConfigs>(request, answer, simply) || plan_if<UpdateFeatures>(request, answer, simply) ||
-      plan_if<AlterClientQuotas>(request, answer, simply) ||
-      plan_if<AlterPartitions>(request, answer, simply) ||
+      plan_if<AlterClientQuotas>(request, answer, simply) || plan_if<CreateAcls>(request, answer, simply) ||
+      plan_if<DeleteAcls>(request, answer, simply) || plan_if<AlterPartitions>(request, answer, simply) ||
       plan_if<AlterPartitionReassignments>(request, answer, simply) ||
       plan_if<DescribeQuorum>(request, answer, [this](const DescribeQuorum&) { return describe_quorum(); }) ||
       plan_if<AlterTopicProperties>(request, answer, simply) ||

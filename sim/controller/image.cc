@@ -323,6 +323,11 @@ void MetadataImage::on(const UserScramRecord& record) {
   check_record(scram_.change().erase(key) == 1, "a password that is removed was set");
 }
 
+void MetadataImage::on(const AclRecord& record) {
+  const bool changed = record.removed ? acls_.erase(record.acl) : acls_.insert(record.acl);
+  WT_INVARIANT(changed, "metadata.acl", "an ACL is created twice, or deleted although it does not exist");
+}
+
 void MetadataImage::on(const ClientQuotaRecord& record) {
   auto& all = quotas_.change();
   if (record.value_bits) {
@@ -364,6 +369,7 @@ std::uint64_t MetadataImage::digest() const {
     for (const auto& [key, bits] : quotas) fold_record(ClientQuotaRecord{entity, key, bits});
   }
   for (const auto& [name, level] : *features_) fold_record(FeatureLevelRecord{name, level});
+  for (const Acl& acl : acls_.matching(AclFilter())) fold_record(AclRecord{acl, false});
   for (const auto& [key, credential] : *scram_)
     fold_record(UserScramRecord{key.first, key.second, credential});
   hash = fold64(hash, static_cast<std::uint64_t>(next_producer_id_));

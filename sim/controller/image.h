@@ -156,6 +156,7 @@ class MetadataImage {
   // Null when the user has no such password.
   const ScramCredential* scram(std::string_view user, std::int8_t mechanism) const;
   const ScramMap& scram_credentials() const noexcept { return *scram_; }
+  const AclSet& acls() const noexcept { return acls_; }
 
   // --- client quotas ---
   // By key, the bits of the protocol's double.
@@ -186,6 +187,7 @@ class MetadataImage {
   void on(const ProducerIdsRecord& record);
   void on(const UserScramRecord& record);
   void on(const ClientQuotaRecord& record);
+  void on(const AclRecord& record);
 
   // What holds between two batches, for the partitions that the batch has changed.
   void check_changed(const RecordBatch& batch) const;
@@ -202,6 +204,7 @@ class MetadataImage {
   CowMap<ConfigResource, CowPtr<ConfigMap>> configs_;
   CowPtr<std::map<std::string, std::int16_t>> features_;
   CowPtr<ScramMap> scram_;
+  AclSet acls_;
   CowPtr<std::map<QuotaEntity, Quotas>> quotas_;
   std::int64_t next_producer_id_ = 0;
 };

@@ -117,6 +117,18 @@ void walk(Walker& w, const UserScramRecord& r) {
   w("credential", r.credential);
 }
 
+template <class Walker>
+void walk(Walker& w, const AclRecord& r) {
+  w("type", static_cast<std::int32_t>(r.acl.resource.type));
+  w("pattern", static_cast<std::int32_t>(r.acl.resource.pattern));
+  w("name", r.acl.resource.name);
+  w("principal", r.acl.entry.principal);
+  w("host", r.acl.entry.host);
+  w("operation", static_cast<std::int32_t>(r.acl.entry.operation));
+  w("permission", static_cast<std::int32_t>(r.acl.entry.permission));
+  w("removed", r.removed);
+}
+
 // Forwards every kind of field to `integer` and `text`.
 template <class Derived>
 class Walker {
@@ -244,7 +256,8 @@ class DigestWalker : public Walker<DigestWalker> {
 constexpr std::array<std::string_view, std::variant_size_v<Record>> kKinds = {
     "RegisterBroker", "UnregisterBroker", "FenceBroker",     "UnfenceBroker", "ShutdownBroker",
     "Topic",          "Partition",        "PartitionChange", "RemoveTopic",   "Config",
-    "FeatureLevel",   "TopicProperty",    "ProducerIds",     "UserScram",     "ClientQuota"};
+    "FeatureLevel",   "TopicProperty",    "ProducerIds",     "UserScram",     "ClientQuota",
+    "Acl"};
 
 }  // namespace
 

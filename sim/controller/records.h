@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include "sim/controller/acls.h"
 #include "sim/controller/cow_map.h"
 #include "sim/controller/scram.h"
 #include "sim/formats/uuid.h"
@@ -155,10 +156,16 @@ struct ClientQuotaRecord {
   std::optional<std::uint64_t> value_bits;
 };
 
+struct AclRecord {
+  Acl acl;
+  bool removed = false;
+};
+
 using Record = std::variant<RegisterBrokerRecord, UnregisterBrokerRecord, FenceBrokerRecord,
                             UnfenceBrokerRecord, ShutdownBrokerRecord, TopicRecord, PartitionRecord,
                             PartitionChangeRecord, RemoveTopicRecord, ConfigRecord, FeatureLevelRecord,
-                            TopicPropertyRecord, ProducerIdsRecord, UserScramRecord, ClientQuotaRecord>;
+                            TopicPropertyRecord, ProducerIdsRecord, UserScramRecord, ClientQuotaRecord,
+                            AclRecord>;
 
 struct RecordBatch {
   MetadataOffset base_offset = 0;

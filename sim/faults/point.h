@@ -28,6 +28,8 @@ enum class FaultAction : std::uint8_t {
   refuse,        // a service call fails before it has any effect
   lose_answer,   // a service call takes effect, its answer is lost
   lose_request,  // a service call has no effect, and its caller is not told
+  throttle,      // tell the client a throttle time of `delay_ns`, and read nothing from it for that long
+  corrupt,       // damage a record batch in a response, so that its checksum is wrong
 
   expire_member,      // end the session of the group member that sent the request, then handle the request
   abort_transaction,  // time out the transaction that the request names, then handle the request

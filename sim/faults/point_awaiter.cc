@@ -58,7 +58,7 @@ FaultRules::PointAwaiter::PointAwaiter(FaultRules& rules, Process& process, cons
   }
   if (decision_.action == FaultAction::pause_client) notify(FaultNotice::Kind::pause);
   done_ = decision_.action == FaultAction::delay || is_held(decision_.action);
-  suspends_ = done_ || decision_.delay_ns > 0;
+  suspends_ = done_ || (decision_.delay_ns > 0 && decision_.action != FaultAction::throttle);
 }
 
 FaultRules::PointAwaiter::~PointAwaiter() {

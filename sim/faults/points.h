@@ -84,7 +84,8 @@ inline constexpr auto kFaultPoints = [] {
       {"clean.copied", kNothing, "the compacted copy is written, and the log is unchanged"},
       {"clean.activated", kNothing, "the compacted copy has replaced the old data, which is not freed yet"},
       // Requests of Kafka clients; filter by api.
-      {"kafka.request.received", kRequest | kOnSender, "a Kafka request has arrived and is not handled yet"},
+      {"kafka.request.received", kRequest | kOnSender | FaultActions(FaultAction::throttle),
+       "a Kafka request has arrived and is not handled yet"},
       {"kafka.request.answered", kRequest | kOnSender,
        "a Kafka request is handled, and its response is not sent yet"},
       {"kafka.sasl.authenticated", FaultActions(FaultAction::answer, FaultAction::close),
@@ -92,6 +93,8 @@ inline constexpr auto kFaultPoints = [] {
       {"kafka.produce.received", kRequest,
        "the records of one partition of a Produce are about to be appended"},
       {"kafka.produce.appended", kRequest, "the records of one partition of a Produce are appended"},
+      {"kafka.fetch.read", FaultActions(FaultAction::corrupt),
+       "a Fetch response has records of one partition and is not sent yet"},
       // Commands of Pulsar clients; filter by command.
       {"pulsar.command.received", kRequest | kOnProcess | FaultActions(FaultAction::expire_member),
        "a Pulsar command has arrived and is not handled yet"},

@@ -28,6 +28,8 @@ constexpr std::pair<FaultAction, std::string_view> kActionNames[] = {
     {FaultAction::refuse, "refuse"},
     {FaultAction::lose_answer, "lose_answer"},
     {FaultAction::lose_request, "lose_request"},
+    {FaultAction::throttle, "throttle"},
+    {FaultAction::corrupt, "corrupt"},
     {FaultAction::expire_member, "expire_member"},
     {FaultAction::abort_transaction, "abort_transaction"},
     {FaultAction::kill_client, "kill_client"},
@@ -88,6 +90,7 @@ constexpr Knowledge kKnowledge[] = {
     {"kafka.request.", "broker, topic, partition, client_id, group, transactional_id, api, connection"},
     {"kafka.produce.", "broker, topic, partition, client_id, api, connection"},
     {"kafka.sasl.", "broker, connection"},
+    {"kafka.fetch.", "broker, topic, partition, client_id, connection"},
     {"pulsar.command.", "broker, topic, partition, client_id, group, api, connection"},
     {"pulsar.publish.", "broker, topic, partition, client_id"},
     {"pulsar.ack.", "broker, topic, partition, client_id, group"},
@@ -257,6 +260,8 @@ bool topic_matches(std::string_view filter, std::string_view topic) {
 std::vector<std::string_view> fault_actions_at(const FaultPoint& point) {
   std::vector<std::string_view> names;
   for (const auto& [action, name] : kActionNames) {
+    // Simulated clients neither wait for a throttle time nor recover from a damaged batch.
+    if (action == FaultAction::throttle || action == FaultAction::corrupt) continue;
     if (point.carries_out(action) && !is_client_action(action)) names.push_back(name);
   }
   return names;

@@ -287,6 +287,8 @@ Status check_new_rule(const json::object& fields) {
     return wrong_rule("The action needs an 'error' to respond with.");
   if (*action == "delay" && !fields.contains("delay_us"))
     return wrong_rule("The action 'delay' needs a 'delay_ms'.");
+  if (*action == "throttle" && !fields.contains("delay_us"))
+    return wrong_rule("The action 'throttle' needs the throttle time as 'delay_ms'.");
   return ok_status();
 }
 

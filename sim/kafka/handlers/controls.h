@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <map>
+#include <memory>
 #include <string>
 
 #include "sim/kafka/wire/messages/api_versions.h"
@@ -26,6 +27,7 @@ struct SeenRequest {
   std::int32_t partition = -1;
   std::string group;
   std::string transactional_id;
+  std::string denials;  // With a response, it says what the authorizer has denied the request.
 };
 
 // Off until somebody asks for it; then the last `limit` requests.
@@ -82,7 +84,11 @@ class ApiCaps {
   std::map<std::int16_t, schema::VersionRange> caps_;
 };
 
+class MutationQuotas;
+
 struct Controls {
+  std::shared_ptr<MutationQuotas>
+      mutation_quotas;  // They apply across brokers, and are created on first use.
   RequestLog requests;
   RequestWatcher* watcher = nullptr;  // outlives its place here
   ApiCaps api_caps;

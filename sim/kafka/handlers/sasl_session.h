@@ -16,7 +16,15 @@
 
 namespace wt::kafka {
 
+// These are the broker configs that begin with `sasl.oauthbearer.`.
+struct OAuthSettings {
+  std::string subject_claim = "sub";
+  std::vector<std::string> audiences;  // empty: any
+  std::string issuer;                  // empty: any
+};
+
 struct SaslSettings {
+  OAuthSettings oauth;
   std::vector<sasl::Mechanism> mechanisms = sasl::all_mechanisms();  // sasl.enabled.mechanisms
   std::map<std::string, std::string, std::less<>> plain_users;       // passwords by name
   DurationNs max_reauth_ns = 0;              // connections.max.reauth.ms; 0: a session has no end

@@ -5,6 +5,7 @@
 #include "sim/broker/broker.h"
 #include "sim/faults/points.h"
 #include "sim/kafka/handlers/authorization.h"
+#include "sim/kafka/handlers/listeners.h"
 #include "sim/kafka/handlers/member_voices.h"
 #include "sim/kafka/handlers/own_names.h"
 #include "sim/kafka/handlers/partial_answer.h"
@@ -62,7 +63,26 @@ std::size_t KafkaServer::read_ahead_bytes(ConnectionId connection) const {
   return found == served_.end() ? 0 : found->second.frames.buffered_bytes();
 }
 
-void KafkaServer::on_accept(ByteStream stream) {
+class KafkaServer::ExtraListener final : public ProcessPart, public Acceptor {
+ public:
+  ExtraListener(KafkaServer& server, std::size_t listener) : server_(server), listener_(listener) {}
+  void on_accept(ByteStream stream) override { server_.accept(std::move(stream), listener_); }
+  void on_left(ConnectionId connection) override { server_.on_left(connection); }
+
+ private:
+  KafkaServer& server_;
+  std::size_t listener_;
+};
+
+void KafkaServer::listen(NodeId node) {
+  broker_.streams().listen(node, process_, *this);
+  for (std::size_t i = 1; i < service_.options().listeners.size(); ++i) {
+    auto& acceptor = process_.emplace<ExtraListener>(*this, i);
+    broker_.streams().listen(node, process_, acceptor, service_of_listener(i));
+  }
+}
+
+void KafkaServer::accept(ByteStream stream, std::size_t listener) {
   if (clients_ >= options_.max_connections) {
     process_.trace("kafka.connection.limit"_label, stream.id(), clients_);
     return;  // closed by its destructor
@@ -70,6 +90,7 @@ void KafkaServer::on_accept(ByteStream stream) {
   const ConnectionId id = stream.id();
   Served& served = served_.emplace(id, Served{{}, FrameBuffer(options_.max_request_bytes)}).first->second;
   served.state.id = id;
+  served.state.listener = listener;
   broker_.traffic().came(id);
   ++clients_;
   process_.spawn(serve(std::move(stream), Place(*this, id)));
@@ -95,7 +116,8 @@ Task<void> KafkaServer::serve(ByteStream stream, [[maybe_unused]] Place place) {
   Served& served = served_.at(stream.id());
   ConnectionState& connection = served.state;
   FrameBuffer& frames = served.frames;
-  if (service_.options().sasl) connection.sasl = std::make_unique<SaslSession>(*service_.options().sasl);
+  if (service_.options().listeners[connection.listener].sasl)
+    connection.sasl = std::make_unique<SaslSession>(*service_.options().sasl);
   IdleWatch idle(process_, broker_.streams(), connection.id, options_.max_idle_ns,
                  "kafka.connection.idle"_label);
   MemberVoices voices(service_.controls(), connection.id);
@@ -301,6 +323,7 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
     }
   }
   if (reply.kind == Reply::Kind::close) co_return false;
+  if (context.connection.listener != 0 && reply.body) use_own_listener(context, reply.body);
   if (own_names != nullptr) own_names->make_short(reply.body, context.version());
   const bool sent = reply.kind == Reply::Kind::none || send(stream, context, reply);
   co_return sent && !reply.last;

@@ -17,6 +17,7 @@
 
 namespace wt::kafka {
 
+class ByteQuotas;
 class OwnNames;
 
 struct ServerOptions {
@@ -30,7 +31,9 @@ class KafkaServer final : public ProcessPart, public Acceptor {
  public:
   KafkaServer(Process& process, broker::Broker& broker, KafkaService& service, const ServerOptions& options);
 
-  void on_accept(ByteStream stream) override;
+  // Opens all listeners of the broker.
+  void listen(NodeId node);
+  void on_accept(ByteStream stream) override { accept(std::move(stream), 0); }
   void on_left(ConnectionId connection) override;
   // What was read from this connection and belongs to no request that was begun.
   std::size_t read_ahead_bytes(ConnectionId connection) const;
@@ -55,6 +58,8 @@ class KafkaServer final : public ProcessPart, public Acceptor {
     KafkaServer* server_;
     ConnectionId connection_;
   };
+  class ExtraListener;
+  void accept(ByteStream stream, std::size_t listener);
   void forget(ConnectionId connection);
   Task<void> serve(ByteStream stream, Place place);
   SaslSession::Admission admission(const ConnectionState& connection, const RequestPrefix& prefix);
@@ -68,6 +73,7 @@ class KafkaServer final : public ProcessPart, public Acceptor {
   void note(const RequestContext& context);
   Task<Reply> refuse_part(RequestContext& context, const FaultDecision& fault, const FaultNames& names);
   Task<Reply> run_handler(RequestContext& context);
+  void throttle(RequestContext& context, Reply& reply, DurationNs by_rule_ns);
   bool send_unsupported_version(ByteStream& stream, const RequestPrefix& prefix);
   bool send(ByteStream& stream, const RequestContext& context, const Reply& reply);
   void refuse(const ConnectionState& connection, Label why, std::int64_t detail);
@@ -79,6 +85,7 @@ class KafkaServer final : public ProcessPart, public Acceptor {
   std::map<ConnectionId, Served> served_;
   std::size_t clients_ = 0;  // of those served that have not left
   ByteWriter scratch_;
+  std::shared_ptr<ByteQuotas> byte_quotas_;  // They are created on first use.
 };
 
 }  // namespace wt::kafka

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/kafka/handlers/controls.h"
 #include "sim/kafka/handlers/fetch_session.h"
@@ -17,6 +18,23 @@
 #include "sim/network/byte_stream.h"
 
 namespace wt::kafka {
+
+struct ListenerSettings {
+  std::string name = "PLAINTEXT";
+  std::string protocol = "PLAINTEXT";
+  bool sasl = false;
+};
+
+struct AuthorizerSettings {
+  std::set<std::string, std::less<>> super_users;
+  bool allow_without_acls = false;  // allow.everyone.if.no.acl.found
+};
+
+// A rate is measured over this many samples of this length.
+struct QuotaWindows {
+  std::int64_t count = 11;
+  std::int64_t length_ms = 1000;
+};
 
 struct ServiceOptions {
   const ReleaseProfile* profile = &default_profile();
@@ -30,7 +48,11 @@ struct ServiceOptions {
   std::int32_t num_partitions = 1;               // of topics created without a count
   std::int16_t default_replication_factor = -1;  // -1: min(3, brokers)
   Controls* controls = nullptr;                  // of the cluster; outlives the broker
-  std::optional<SaslSettings> sasl;              // nothing: the listener is without SASL
+  std::optional<SaslSettings> sasl;              // nothing: no listener uses SASL
+  std::vector<ListenerSettings> listeners = {ListenerSettings()};
+  std::optional<AuthorizerSettings> authorizer;  // nothing: there are no ACLs
+  QuotaWindows byte_quota_windows;
+  QuotaWindows mutation_quota_windows;
 };
 
 // A request that was refused by closing its connection.

@@ -13,6 +13,8 @@ std::string_view mechanism_name(Mechanism mechanism) noexcept {
       return "SCRAM-SHA-256";
     case Mechanism::scram_sha_512:
       return "SCRAM-SHA-512";
+    case Mechanism::oauthbearer:
+      return "OAUTHBEARER";
   }
   return "?";
 }

@@ -15,16 +15,22 @@ namespace wt::kafka::sasl {
 
 using controller::ScramCredential;
 
-enum class Mechanism : std::uint8_t { plain, scram_sha_256, scram_sha_512 };
+enum class Mechanism : std::uint8_t { plain, scram_sha_256, scram_sha_512, oauthbearer };
 
 // "SCRAM-SHA-256"
 std::string_view mechanism_name(Mechanism mechanism) noexcept;
 std::optional<Mechanism> mechanism_from_name(std::string_view name) noexcept;
-// In the order in which a broker lists them.
+// Returns those that are enabled by default, in the order in which a broker lists them.
 std::vector<Mechanism> all_mechanisms();
 // The number of a SCRAM mechanism in requests and records; 0 for others.
 std::int8_t scram_type(Mechanism mechanism) noexcept;
 std::optional<Mechanism> scram_from_type(std::int8_t type) noexcept;
+
+// What a valid OAUTHBEARER token says.
+struct Bearer {
+  std::string principal;
+  std::optional<std::int64_t> expires_ms;
+};
 
 class Users {
  public:
@@ -32,6 +38,7 @@ class Users {
   virtual std::optional<std::string> plain_password(std::string_view user) const = 0;
   // Of a password that is a token and holds: whom it stands for.
   virtual std::optional<std::string> role_of(std::string_view) const { return std::nullopt; }
+  virtual std::optional<Bearer> bearer(std::string_view /*token*/) const { return std::nullopt; }
   virtual std::optional<ScramCredential> scram(std::string_view user, Mechanism mechanism) const = 0;
 };
 
@@ -56,8 +63,11 @@ class Exchange {
   const std::string& user() const noexcept { return user_; }
   // Who it is: another one than the user when it has shown a token.
   const std::string& role() const noexcept { return role_ ? *role_ : user_; }
+  // The session must end then, because the credential expires.
+  std::optional<std::int64_t> expires_ms() const noexcept { return expires_ms_; }
 
  protected:
+  std::optional<std::int64_t> expires_ms_;
   std::string user_;
   std::optional<std::string> role_;
 };

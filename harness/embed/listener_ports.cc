@@ -1,0 +1,77 @@
+#include "harness/embed/listener_ports.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/cluster/security_listeners.h"
+
+namespace wt::harness {
+namespace {
+
+Status bad(const std::string& message) {
+  return make_status(StatusCode::kInvalidArgument, message);
+}
+
+std::uint16_t port_of_broker(std::uint16_t first, std::size_t broker) {
+  return static_cast<std::uint16_t>(first == 0 ? 0 : first + broker);
+}
+
+Status take_hosts(const cluster::ListenerConfig& listener, const DriverOptions& driver,
+                  ListenerOptions& socket) {
+  socket.host = listener.host.empty() ? driver.host : listener.host;
+  if (socket.host == "localhost") socket.host = "127.0.0.1";
+  if (socket.host.find_first_not_of("0123456789.") != std::string::npos) {
+    return bad(
+        "The listener " + listener.name + " cannot listen on '" + socket.host +
+        "'. Give it an IPv4 address, localhost or no host, and put the name into 'advertised.listeners'.");
+  }
+  socket.advertised_host =
+      listener.advertised_host.empty() ? driver.advertised_host : listener.advertised_host;
+  if (socket.advertised_host.empty())
+    socket.advertised_host = listener.host.empty() ? socket.host : listener.host;
+  if (socket.advertised_host != "0.0.0.0") return ok_status();
+  return bad("The listener " + listener.name +
+             " listens on all addresses, so 'advertised.listeners' must name a host for it.");
+}
+
+}  // namespace
+
+Status take_listeners(const SessionOptions& options, const SimulatedCluster& simulated,
+                      DriverOptions& driver) {
+  const cluster::SecurityOptions& security = options.cluster.security;
+  if (security.configs.empty()) return ok_status();
+  const std::vector<cluster::ListenerConfig> listeners = cluster::listeners_of(security).value();
+  const auto brokers = static_cast<std::size_t>(options.cluster.brokers);
+  std::map<std::pair<std::string, std::uint16_t>, std::string> users;  // of each fixed address
+  for (std::size_t number = 0; number < listeners.size(); ++number) {
+    const cluster::ListenerConfig& listener = listeners[number];
+    if (std::max(listener.port, listener.advertised_port) + brokers - 1 > UINT16_MAX)
+      return bad("There are not enough ports above that of the listener " + listener.name +
+                 " for all brokers.");
+    for (std::size_t broker = 0; broker < brokers; ++broker) {
+      const std::size_t index = simulated.kafka_listener(number, broker);
+      ListenerOptions& socket = driver.listeners[index];
+      if (Status taken = take_hosts(listener, driver, socket); !taken.ok()) return taken;
+      socket.port = port_of_broker(listener.port, broker);
+      socket.advertised_port = port_of_broker(listener.advertised_port, broker);
+      socket.tls = cluster::uses_tls(listener.protocol);
+      // The session's own options apply to the main listener where its configs leave a port open.
+      if (number == 0 && socket.port == 0) socket.port = driver.ports[index];
+      if (number == 0 && socket.advertised_port == 0)
+        socket.advertised_port = port_of_broker(driver.advertised_port, broker);
+      if (socket.port == 0) continue;
+      const auto [user, is_first] = users.try_emplace({socket.host, socket.port}, listener.name);
+      if (is_first) continue;
+      return bad(
+          "The listeners " + user->second + " and " + listener.name + " both need the port " +
+          std::to_string(socket.port) +
+          ", because each broker takes the next port. Leave more room between them, or start one broker.");
+    }
+  }
+  return ok_status();
+}
+
+}  // namespace wt::harness

@@ -1,0 +1,12 @@
+// Turns the configs `listeners` and `advertised.listeners` into the sockets of a session.
+#pragma once
+
+#include "harness/embed/session.h"
+
+namespace wt::harness {
+
+// Call it once `driver` has the ports of the session's other options. InvalidArgument has a sentence.
+Status take_listeners(const SessionOptions& options, const SimulatedCluster& simulated,
+                      DriverOptions& driver);
+
+}  // namespace wt::harness

@@ -1,0 +1,115 @@
+#include "sim/cluster/security_listeners.h"
+
+#include <algorithm>
+#include <charconv>
+#include <string_view>
+
+#include "absl/strings/ascii.h"
+
+namespace wt::cluster {
+namespace {
+
+constexpr std::size_t kMaxListeners = 16;
+constexpr std::string_view kAllAddresses = "0.0.0.0";
+
+Status bad(const std::string& message) {
+  return make_status(StatusCode::kInvalidArgument, message);
+}
+
+std::string upper(std::string_view text) {
+  return absl::AsciiStrToUpper(std::string(text));
+}
+
+StatusOr<ListenerConfig> parse_address(const std::string& key, const std::string& text) {
+  Status malformed =
+      bad("'" + key + "': '" + text + "' is not NAME://HOST:PORT with a name or an IPv4 address.");
+  const std::size_t slashes = text.find("://");
+  const std::size_t colon = text.rfind(':');
+  if (slashes == 0 || slashes == std::string::npos || colon == slashes) return malformed;
+  ListenerConfig listener;
+  listener.name = upper(text.substr(0, slashes));
+  listener.host = text.substr(slashes + 3, colon - slashes - 3);
+  const auto [end, error] =
+      std::from_chars(text.data() + colon + 1, text.data() + text.size(), listener.port);
+  const auto is_plain = [](char c) { return absl::ascii_isalnum(c) || c == '.' || c == '-' || c == '_'; };
+  if (error != std::errc() || end != text.data() + text.size() ||
+      !std::ranges::all_of(listener.name + listener.host, is_plain))
+    return malformed;
+  return listener;
+}
+
+// It leaves out the listeners of the controller, which no client connects to.
+StatusOr<std::vector<ListenerConfig>> parse_addresses(const SecurityOptions& options,
+                                                      const std::string& key) {
+  const std::vector<std::string> controllers =
+      split_config(upper(options.config("controller.listener.names", "CONTROLLER")), ',');
+  std::vector<ListenerConfig> listeners;
+  for (const std::string& text : split_config(options.config(key, ""), ',')) {
+    StatusOr<ListenerConfig> listener = parse_address(key, text);
+    if (!listener.ok()) return listener.status();
+    if (std::ranges::find(controllers, listener->name) != controllers.end()) continue;
+    if (std::ranges::find(listeners, listener->name, &ListenerConfig::name) != listeners.end())
+      return bad("'" + key + "' has two listeners with the name " + listener->name + ".");
+    if (listeners.size() == kMaxListeners) return bad("'" + key + "' may have at most 16 listeners.");
+    listeners.push_back(std::move(*listener));
+  }
+  return listeners;
+}
+
+StatusOr<SecurityProtocol> protocol_of(const SecurityOptions& options, const std::string& name) {
+  for (const std::string& pair :
+       split_config(upper(options.config("listener.security.protocol.map", "")), ',')) {
+    const std::vector<std::string> sides = split_config(pair, ':');
+    if (sides.size() != 2)
+      return bad("'listener.security.protocol.map': '" + pair + "' is not NAME:PROTOCOL.");
+    if (sides.front() == name) return protocol_from_name(sides.back());
+  }
+  StatusOr<SecurityProtocol> own = protocol_from_name(name);
+  if (own.ok()) return own;
+  return bad("The listener " + name +
+             " has no security protocol. Add it to 'listener.security.protocol.map', as in " + name +
+             ":PLAINTEXT.");
+}
+
+Status take_advertised(const SecurityOptions& options, std::vector<ListenerConfig>& listeners) {
+  const StatusOr<std::vector<ListenerConfig>> advertised = parse_addresses(options, "advertised.listeners");
+  if (!advertised.ok()) return advertised.status();
+  for (const ListenerConfig& address : *advertised) {
+    const auto listener = std::ranges::find(listeners, address.name, &ListenerConfig::name);
+    if (listener == listeners.end())
+      return bad("'advertised.listeners' names the listener " + address.name +
+                 ", which 'listeners' does not have.");
+    if (address.host == kAllAddresses)
+      return bad("'advertised.listeners' cannot use 0.0.0.0, because no client can connect to it.");
+    listener->advertised_host = address.host;
+    listener->advertised_port = address.port;
+  }
+  return ok_status();
+}
+
+}  // namespace
+
+StatusOr<std::vector<ListenerConfig>> listeners_of(const SecurityOptions& options) {
+  StatusOr<std::vector<ListenerConfig>> parsed = parse_addresses(options, "listeners");
+  if (!parsed.ok()) return parsed;
+  std::vector<ListenerConfig>& listeners = *parsed;
+  const std::string protocol_text(protocol_name(options.protocol));
+  if (listeners.empty()) {
+    if (options.configs.contains("listeners")) return bad("'listeners' has no listener for clients.");
+    listeners.emplace_back().name = protocol_text;
+  }
+  for (ListenerConfig& listener : listeners) {
+    const StatusOr<SecurityProtocol> protocol = protocol_of(options, listener.name);
+    if (!protocol.ok()) return protocol.status();
+    listener.protocol = *protocol;
+  }
+  if (Status taken = take_advertised(options, listeners); !taken.ok()) return taken;
+  if (options.protocol == SecurityProtocol::plaintext) return parsed;
+  const auto main = std::ranges::find(listeners, options.protocol, &ListenerConfig::protocol);
+  if (main == listeners.end())
+    return bad("The security protocol is " + protocol_text + ", but 'listeners' has no listener with it.");
+  std::rotate(listeners.begin(), main, main + 1);
+  return parsed;
+}
+
+}  // namespace wt::cluster
