@@ -15,6 +15,7 @@
 #include "harness/cli/follow.h"
 #include "harness/control/http_server.h"
 #include "harness/control/session_backend.h"
+#include "harness/embed/listener_ports.h"
 #include "harness/explore/agent.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
@@ -232,10 +233,7 @@ std::string ready_line(Session& session, const std::string& control_url) {
   } else {
     out["recording"] = nullptr;
   }
-  if (session.options().cluster.security.protocol != cluster::SecurityProtocol::plaintext) {
-    const std::string_view name = cluster::protocol_name(session.options().cluster.security.protocol);
-    out["security_protocol"] = json::string_view(name.data(), name.size());
-  }
+  describe_listeners(session, out);
   // For whoever needs one at once: a token of the first user, who may do everything.
   const auto& users = session.options().cluster.security.users;
   const auto key = users.find(std::string(kTokenPrefix));

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/cluster/security_listeners.h"
+#include "sim/cluster/security_tokens.h"
 
 namespace wt::harness {
 namespace {
@@ -72,6 +73,27 @@ Status take_listeners(const SessionOptions& options, const SimulatedCluster& sim
     }
   }
   return ok_status();
+}
+
+void describe_listeners(Session& session, cluster::json::object& out) {
+  const cluster::SecurityOptions& security = session.options().cluster.security;
+  const std::vector<cluster::ListenerConfig> listeners = cluster::listeners_of(security).value();
+  if (listeners.front().protocol != cluster::SecurityProtocol::plaintext)
+    out["security_protocol"] = std::string(cluster::protocol_name(listeners.front().protocol));
+  if (cluster::has_token_endpoint(security))
+    out["oauth_token_url"] = session.registry_url() + std::string(cluster::kTokenPath);
+  const std::vector<ListenerAddress> addresses = session.driver().addresses();
+  if (!security.configs.contains("listeners") || addresses.empty()) return;
+  cluster::json::object by_name;
+  for (std::size_t number = 0; number < listeners.size(); ++number) {
+    std::string servers;
+    for (std::size_t broker = 0; broker < session.addresses().size(); ++broker) {
+      const ListenerAddress& address = addresses.at(session.simulated().kafka_listener(number, broker));
+      servers += (broker == 0 ? "" : ",") + address.host + ":" + std::to_string(address.port);
+    }
+    by_name[listeners[number].name] = servers;
+  }
+  out["listeners"] = std::move(by_name);
 }
 
 }  // namespace wt::harness

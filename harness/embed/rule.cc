@@ -236,6 +236,13 @@ Rule RuleBuilder::drop_answer() {
 Rule RuleBuilder::close() {
   return arm("close");
 }
+Rule RuleBuilder::throttle(Duration by) {
+  state_->body["delay_us"] = microseconds(by);
+  return arm("throttle");
+}
+Rule RuleBuilder::corrupt() {
+  return arm("corrupt");
+}
 Rule RuleBuilder::close_after() {
   return arm("close_after");
 }

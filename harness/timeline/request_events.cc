@@ -44,6 +44,10 @@ void RequestEvents::on_answer(const kafka::SeenRequest& seen, const schema::AnyM
   event.result = printable(response.text);
   event.failed = response.failed;
   event.routine = response.routine;
+  if (!seen.denials.empty()) {
+    event.result += " (" + printable(seen.denials) + ")";
+    event.failed = true;
+  }
   if (in_full_) event.response = details_of(body, seen.api_version);
   complete(std::move(event));
 }

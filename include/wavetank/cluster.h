@@ -383,9 +383,11 @@ class WAVETANK_API RuleBuilder {
   Rule drop_answer();
   Rule close();
   Rule close_after();
-  Rule refuse();        // a service call fails without effect
-  Rule lose_answer();   // a service call has its effect, the caller is not told
-  Rule lose_request();  // a service call has no effect, the caller is not told
+  Rule throttle(Duration by);  // Tells the client a throttle time, and mutes its connection for that long.
+  Rule corrupt();              // Gives a batch in a Fetch response a wrong checksum.
+  Rule refuse();               // a service call fails without effect
+  Rule lose_answer();          // a service call has its effect, the caller is not told
+  Rule lose_request();         // a service call has no effect, the caller is not told
   // These act on the client that sent the request. Only a descendant of this process receives a signal.
   Rule expire_member();      // Ends the client's group session, and then handles the request.
   Rule abort_transaction();  // Times the client's transaction out, and then handles the request.

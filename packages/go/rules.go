@@ -123,6 +123,14 @@ func (builder *RuleBuilder) PauseClient() *Rule { return builder.act("pause_clie
 // Delay lets things go on so much later.
 func (builder *RuleBuilder) Delay(by time.Duration) *Rule { return builder.After(by).act("delay") }
 
+// Throttle tells the client a throttle time, and mutes its connection for that long.
+func (builder *RuleBuilder) Throttle(by time.Duration) *Rule {
+	return builder.After(by).act("throttle")
+}
+
+// Corrupt gives a batch in a Fetch response a wrong checksum.
+func (builder *RuleBuilder) Corrupt() *Rule { return builder.act("corrupt") }
+
 // Hold lasts until Release.
 func (builder *RuleBuilder) Hold() *Rule { return builder.act("hold") }
 

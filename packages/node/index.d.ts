@@ -134,6 +134,10 @@ export interface RuleBuilder {
   pause(): Promise<Rule>;
   moveLeader(to?: number): Promise<Rule>;
   delay(ms: number): Promise<Rule>;
+  /** Tells the client a throttle time, and mutes its connection for that long. */
+  throttle(ms: number): Promise<Rule>;
+  /** Gives a batch in a Fetch response a wrong checksum. */
+  corrupt(): Promise<Rule>;
   /** Until `release()`. */
   hold(): Promise<Rule>;
   /** An error such as `'NOT_LEADER_OR_FOLLOWER'` instead of the work. */

@@ -75,7 +75,7 @@ for (const [method, action, field] of [
   ['dropAnswer', 'drop_answer'], ['close', 'close'], ['closeAfter', 'close_after'], ['refuse', 'refuse'],
   ['loseRequest', 'lose_request'], ['loseAnswer', 'lose_answer'], ['expireMember', 'expire_member'],
   ['abortTransaction', 'abort_transaction'], ['killClient', 'kill_client'], ['killClientAfter', 'kill_client_after'],
-  ['pauseClient', 'pause_client'],
+  ['pauseClient', 'pause_client'], ['throttle', 'throttle', 'delay_ms'], ['corrupt', 'corrupt'],
 ]) {
   RuleBuilder.prototype[method] = function (value) {
     return this.arm(field === undefined || value === undefined ? {action} : {action, [field]: value});

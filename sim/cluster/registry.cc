@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/security_tokens.h"
 #include "sim/network/http_client.h"
 #include "sim/registry/errors.h"
 #include "sim/registry/server.h"
@@ -90,7 +91,8 @@ void Cluster::start_registry() {
   store.timeout_ns = kMetadataTimeout_ns;
   auto& server = process.emplace<registry::Server>(process, calls_, rules_, store, options_.cluster_id);
   auto& guarded = process.emplace<registry::Authenticator>(process, access(options_.security), server);
-  auto& for_clients = process.emplace<HttpServer>(process, streams_, guarded, HttpServerOptions());
+  auto& tokens = process.emplace<TokenEndpoint>(process, options_.security, guarded);
+  auto& for_clients = process.emplace<HttpServer>(process, streams_, tokens, HttpServerOptions());
   streams_.listen(registry_node_, process, for_clients, kHttpService);
   auto& for_operator = process.emplace<HttpServer>(process, streams_, server, HttpServerOptions());
   streams_.listen(registry_node_, process, for_operator, kOperatorService);

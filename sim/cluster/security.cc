@@ -1,6 +1,7 @@
 #include "sim/cluster/security.h"
 
 #include "sim/cluster/security_listeners.h"
+#include "sim/cluster/security_tokens.h"
 #include "sim/formats/token/token.h"
 #include "sim/kafka/sasl/scram.h"
 #include "sim/kernel/hash.h"
@@ -33,10 +34,11 @@ Status check_user(const std::string& name, const std::string& password) {
   return ok_status();
 }
 
-// All when none is named, in the order in which a broker lists them.
+// The default ones when none is named, in the order in which a broker lists them.
 std::vector<Mechanism> enabled(const SecurityOptions& options) {
   std::vector<Mechanism> mechanisms = kafka::sasl::all_mechanisms();
   if (options.mechanisms.empty()) return mechanisms;
+  mechanisms.push_back(Mechanism::oauthbearer);
   std::erase_if(mechanisms, [&options](Mechanism mechanism) {
     const std::string_view name = kafka::sasl::mechanism_name(mechanism);
     return std::find(options.mechanisms.begin(), options.mechanisms.end(), name) == options.mechanisms.end();
@@ -88,7 +90,8 @@ Status validate(const SecurityOptions& options) {
   if (const auto listeners = listeners_of(options); !listeners.ok()) return listeners.status();
   for (const std::string& name : options.mechanisms) {
     if (kafka::sasl::mechanism_from_name(name)) continue;
-    return bad("There is no SASL mechanism '" + name + "'; there are: PLAIN SCRAM-SHA-256 SCRAM-SHA-512.");
+    return bad("There is no SASL mechanism '" + name +
+               "'; there are: PLAIN SCRAM-SHA-256 SCRAM-SHA-512 OAUTHBEARER.");
   }
   if (options.users.size() > kMaxUsers)
     return bad("There can be at most " + std::to_string(kMaxUsers) + " SASL users.");
@@ -100,7 +103,7 @@ Status validate(const SecurityOptions& options) {
   if (given && !options.sasl()) {
     return bad("SASL users and mechanisms need the security protocol SASL_PLAINTEXT or SASL_SSL.");
   }
-  if (options.sasl() && options.users.empty())
+  if (options.sasl() && options.users.empty() && !has_token_endpoint(options))
     return bad("With SASL somebody must be able to connect: name at least one SASL user.");
   return ok_status();
 }
@@ -124,6 +127,9 @@ kafka::SaslSettings sasl_settings(const SecurityOptions& options) {
   settings.mechanisms = enabled(options);
   settings.plain_users.insert(options.users.begin(), options.users.end());
   settings.max_reauth_ns = options.max_reauth_ns;
+  settings.oauth.subject_claim = options.config("sasl.oauthbearer.sub.claim.name", "sub");
+  settings.oauth.audiences = split_config(options.config("sasl.oauthbearer.expected.audience", ""), ',');
+  settings.oauth.issuer = options.config("sasl.oauthbearer.expected.issuer", "");
   return settings;
 }
 
@@ -132,7 +138,7 @@ std::vector<controller::UserScramRecord> scram_users(const SecurityOptions& opti
   RandomStream random(fold64(seed, hash_text("cluster.scram.salt")));
   for (const auto& [name, password] : options.users) {
     for (const Mechanism mechanism : enabled(options)) {
-      if (mechanism == Mechanism::plain || name == kTokenPrefix || name == kAnonymousUser) continue;
+      if (kafka::sasl::scram_type(mechanism) == 0 || name == kTokenPrefix || name == kAnonymousUser) continue;
       std::string salt = draw_salt(random);
       controller::UserScramRecord record;
       record.user = name;

@@ -95,6 +95,8 @@ class RuleBuilder:
     def pause(self) -> Rule: return self._arm("pause")
     def delay(self, by: Any) -> Rule: return self._arm("delay", delay_ms=self._tank.milliseconds(by))
     def drop_request(self) -> Rule: return self._arm("drop_request")
+    def throttle(self, by: Any) -> Rule: return self._arm("throttle", delay_ms=self._tank.milliseconds(by))
+    def corrupt(self) -> Rule: return self._arm("corrupt")
     def drop_answer(self) -> Rule: return self._arm("drop_answer")
     def close(self) -> Rule: return self._arm("close")
     def refuse(self) -> Rule: return self._arm("refuse")

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
+#include "sim/formats/json/json_reader.h"
 
 namespace wt {
 
@@ -19,6 +20,11 @@ inline constexpr std::string_view kAnonymousUser = "anonymous:";
 
 // The role that the token names; a sentence for one that does not hold at that time, or has another key.
 absl::StatusOr<std::string> role_of_token(std::string_view token, std::string_view key, std::int64_t now_s);
+
+// Checks only the signature. With an empty key the token must be unsigned.
+absl::StatusOr<json_text::Object> claims_of_token(std::string_view token, std::string_view key);
+// Signs a JSON object of claims with HS256.
+std::string sign_token(std::string_view claims, std::string_view secret);
 
 // A token that holds for ever, signed with a secret.
 std::string make_token(std::string_view role, std::string_view secret);

@@ -1,38 +1,158 @@
-// DescribeAcls (29), CreateAcls (30), DeleteAcls (31): a cluster without an authorizer has no ACLs.
+// DescribeAcls (29), CreateAcls (30), DeleteAcls (31). A cluster without an authorizer has no ACLs.
 #include "sim/kafka/wire/messages/acls.h"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/broker/broker.h"
+#include "sim/controller/acl_requests.h"
+#include "sim/kafka/handlers/controller_errors.h"
 #include "sim/kafka/handlers/handlers.h"
+#include "sim/kafka/handlers/service.h"
+#include "sim/kernel/kernel.h"
 
 namespace wt::kafka {
 namespace {
 
+using controller::Acl;
+using controller::AclFilter;
+using controller::AclOperation;
+using controller::AclPattern;
+using controller::AclPermission;
+using controller::AclResourceType;
+
 constexpr const char* kNoAuthorizer = "No Authorizer is configured.";
 constexpr const char* kNoAuthorizerOnBroker = "No Authorizer is configured on the broker";
+constexpr DurationNs kControllerTimeout_ns = 30 * kSecond_ns;
+
+template <class Wire>
+AclFilter filter_of(const Wire& wire) {
+  return {static_cast<AclResourceType>(wire.resource_type_filter),
+          wire.resource_name_filter,
+          static_cast<AclPattern>(wire.pattern_type_filter),
+          wire.principal_filter,
+          wire.host_filter,
+          static_cast<AclOperation>(wire.operation),
+          static_cast<AclPermission>(wire.permission_type)};
+}
+
+Acl acl_of(const CreateAclsRequest::AclCreation& wire) {
+  return {{static_cast<AclResourceType>(wire.resource_type),
+           static_cast<AclPattern>(wire.resource_pattern_type), wire.resource_name},
+          {wire.principal, wire.host, static_cast<AclOperation>(wire.operation),
+           static_cast<AclPermission>(wire.permission_type)}};
+}
+
+template <class Enum>
+bool is_between(Enum value, Enum first, Enum last) {
+  return value >= first && value <= last;
+}
+
+bool is_valid(const AclFilter& filter) {
+  return is_between(filter.type, AclResourceType::any, AclResourceType::user) &&
+         is_between(filter.pattern, AclPattern::any, AclPattern::prefixed) &&
+         is_between(filter.operation, AclOperation::any, AclOperation::two_phase_commit) &&
+         is_between(filter.permission, AclPermission::any, AclPermission::allow);
+}
+
+bool is_valid(const Acl& acl) {
+  return is_between(acl.resource.type, AclResourceType::topic, AclResourceType::user) &&
+         is_between(acl.resource.pattern, AclPattern::literal, AclPattern::prefixed) &&
+         is_between(acl.entry.operation, AclOperation::all, AclOperation::two_phase_commit) &&
+         is_between(acl.entry.permission, AclPermission::deny, AclPermission::allow);
+}
+
+template <class Wire>
+void set_resource(const controller::AclResource& resource, Wire& wire) {
+  wire.resource_type = static_cast<std::int8_t>(resource.type);
+  wire.resource_name = resource.name;
+  wire.pattern_type = static_cast<std::int8_t>(resource.pattern);
+}
+
+template <class Wire>
+void set_entry(const controller::AclEntry& entry, Wire& wire) {
+  wire.principal = entry.principal;
+  wire.host = entry.host;
+  wire.operation = static_cast<std::int8_t>(entry.operation);
+  wire.permission_type = static_cast<std::int8_t>(entry.permission);
+}
+
+Reply refuse_creations(const RequestContext& context, ErrorCode code,
+                       const std::optional<std::string>& message) {
+  CreateAclsResponse response;
+  response.results.assign(context.body<CreateAclsRequest>().creations.size(), {code, message});
+  return answer_with(std::move(response));
+}
+
+Reply refuse_deletions(const RequestContext& context, ErrorCode code,
+                       const std::optional<std::string>& message) {
+  DeleteAclsResponse response;
+  response.filter_results.assign(context.body<DeleteAclsRequest>().filters.size(), {code, message, {}});
+  return answer_with(std::move(response));
+}
 
 }  // namespace
 
-Task<Reply> handle_describe_acls(RequestContext&) {
+Task<Reply> handle_describe_acls(RequestContext& context) {
   DescribeAclsResponse response;
-  response.error_code = ErrorCode::kSecurityDisabled;
-  response.error_message = kNoAuthorizerOnBroker;
-  co_return answer_with(std::move(response));
-}
-
-Task<Reply> handle_create_acls(RequestContext& context) {
-  CreateAclsResponse response;
-  for (std::size_t i = 0; i < context.body<CreateAclsRequest>().creations.size(); ++i) {
-    auto& result = response.results.emplace_back();
-    result.error_code = ErrorCode::kSecurityDisabled;
-    result.error_message = kNoAuthorizer;
+  if (!context.service.options().authorizer) {
+    response.error_code = ErrorCode::kSecurityDisabled;
+    response.error_message = kNoAuthorizerOnBroker;
+    co_return answer_with(std::move(response));
+  }
+  const AclFilter filter = filter_of(context.body<DescribeAclsRequest>());
+  if (!is_valid(filter)) co_return error_reply(context, ErrorCode::kInvalidRequest);
+  const std::vector<Acl> acls = context.broker.image().acls().matching(filter);
+  for (std::size_t i = 0; i < acls.size(); ++i) {
+    if (i == 0 || acls[i].resource != acls[i - 1].resource)
+      set_resource(acls[i].resource, response.resources.emplace_back());
+    set_entry(acls[i].entry, response.resources.back().acls.emplace_back());
   }
   co_return answer_with(std::move(response));
 }
 
+Task<Reply> handle_create_acls(RequestContext& context) {
+  if (!context.service.options().authorizer)
+    co_return refuse_creations(context, ErrorCode::kSecurityDisabled, kNoAuthorizer);
+  controller::CreateAcls wanted;
+  for (const auto& creation : context.body<CreateAclsRequest>().creations) {
+    if (!is_valid(wanted.acls.emplace_back(acl_of(creation))))
+      co_return refuse_creations(context, ErrorCode::kInvalidRequest,
+                                 "An ACL has an unknown value, or one that only filters may have.");
+  }
+  controller::MetadataFollower& follower = context.broker.follower();
+  auto result = co_await follower.ask(wanted, kControllerTimeout_ns);
+  if (!result.ok()) co_return refuse_creations(context, ErrorCode::kRequestTimedOut, std::nullopt);
+  co_await follower.until_offset(result->end_offset);
+  CreateAclsResponse response;
+  for (const controller::Error& error : result->errors)
+    response.results.push_back({error.code, message_of_error(error)});
+  co_return answer_with(std::move(response));
+}
+
 Task<Reply> handle_delete_acls(RequestContext& context) {
+  if (!context.service.options().authorizer)
+    co_return refuse_deletions(context, ErrorCode::kSecurityDisabled, kNoAuthorizer);
+  controller::DeleteAcls wanted;
+  for (const auto& filter : context.body<DeleteAclsRequest>().filters) {
+    if (!is_valid(wanted.filters.emplace_back(filter_of(filter))))
+      co_return refuse_deletions(context, ErrorCode::kInvalidRequest, "A filter has an unknown value.");
+  }
+  controller::MetadataFollower& follower = context.broker.follower();
+  auto result = co_await follower.ask(wanted, kControllerTimeout_ns);
+  if (!result.ok()) co_return refuse_deletions(context, ErrorCode::kRequestTimedOut, std::nullopt);
+  co_await follower.until_offset(result->end_offset);
   DeleteAclsResponse response;
-  for (std::size_t i = 0; i < context.body<DeleteAclsRequest>().filters.size(); ++i) {
-    auto& result = response.filter_results.emplace_back();
-    result.error_code = ErrorCode::kSecurityDisabled;
-    result.error_message = kNoAuthorizer;
+  for (const std::vector<Acl>& deleted : result->deleted) {
+    auto& filter_result = response.filter_results.emplace_back();
+    filter_result.error_message.reset();
+    for (const Acl& acl : deleted) {
+      auto& match = filter_result.matching_acls.emplace_back();
+      match.error_message.reset();
+      set_resource(acl.resource, match);
+      set_entry(acl.entry, match);
+    }
   }
   co_return answer_with(std::move(response));
 }

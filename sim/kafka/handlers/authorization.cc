@@ -4,9 +4,12 @@
 
 #include "sim/broker/broker.h"
 #include "sim/controller/names.h"
+#include "sim/kafka/handlers/authorizer.h"
 #include "sim/kafka/handlers/partial_answer.h"
 #include "sim/kafka/handlers/request_names.h"
+#include "sim/kafka/handlers/service.h"
 #include "sim/kafka/sasl/mechanism.h"
+#include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/transactions.h"
 
@@ -14,7 +17,6 @@ namespace wt::kafka {
 namespace {
 
 enum class Right : std::uint8_t { nothing, produce, consume, know, administrate, command };
-using Topics = std::set<std::string, std::less<>>;
 
 // What an API does with the topics that it names, or with the whole cluster. The others ask nothing of a
 // role.
@@ -74,8 +76,8 @@ bool may(const RequestContext& context, std::string_view topic, Right right) {
   return name && access.administrates(image, name->tenant, role);
 }
 
-Topics refused_topics(const RequestContext& context, const FaultNames& names, Right right) {
-  Topics refused;
+TopicSet refused_topics(const RequestContext& context, const FaultNames& names, Right right) {
+  TopicSet refused;
   std::string_view last;  // most requests name the partitions of a topic one after the other
   for (const FaultNames::Partition& named : names.partitions) {
     if (named.topic == last) continue;
@@ -83,17 +85,6 @@ Topics refused_topics(const RequestContext& context, const FaultNames& names, Ri
     if (!may(context, last, right)) refused.insert(named.topic);
   }
   return refused;
-}
-
-RequestContext with_request(const RequestContext& context, const Request& request) {
-  return {context.process, context.broker, context.service, context.connection, request, context.client_id};
-}
-
-bool asks_for_all_topics(const RequestContext& context) {
-  if (const auto* request = context.request.body.get<MetadataRequest>())
-    return !request->topics || (context.version() == 0 && request->topics->empty());
-  const auto* request = context.request.body.get<DescribeTopicPartitionsRequest>();
-  return request != nullptr && request->topics.empty();
 }
 
 // An answer may tell of topics that the request does not name: of all, or by their ids.
@@ -117,12 +108,53 @@ bool is_user(const RequestContext& context, const std::string& role) {
 
 }  // namespace
 
+RequestContext with_request(const RequestContext& context, const Request& request) {
+  return {context.process, context.broker, context.service, context.connection, request, context.client_id};
+}
+
+bool asks_for_all_topics(const RequestContext& context) {
+  if (const auto* request = context.request.body.get<MetadataRequest>())
+    return !request->topics || (context.version() == 0 && request->topics->empty());
+  const auto* request = context.request.body.get<DescribeTopicPartitionsRequest>();
+  return request != nullptr && request->topics.empty();
+}
+
+Task<Reply> run_without_topics(Handler handler, RequestContext& context, const FaultNames& names,
+                               const TopicSet& refused, ErrorCode code) {
+  const Meant is_refused = [&refused](std::string_view topic, std::int32_t) {
+    return refused.contains(topic);
+  };
+  Reply reply;
+  std::optional<Request> rest;
+  if (!refused.empty()) rest = without(context, is_refused);
+  if (refused.empty() || rest) {
+    RequestContext permitted = with_request(context, rest ? *rest : context.request);
+    // A transaction gets all of them or none.
+    if (rest && context.request.body.get<AddPartitionsToTxnRequest>() != nullptr) {
+      reply = error_reply(permitted, ErrorCode::kOperationNotAttempted);
+    } else {
+      reply = co_await handler(permitted);
+    }
+  }
+  if (refused.empty() || reply.kind == Reply::Kind::close) co_return reply;
+  co_return with_refused(context, is_refused, code, names, std::move(reply));
+}
+
 bool is_limited(const RequestContext& context) {
   const SaslSession* session = context.connection.sasl.get();
   return session != nullptr && session->complete() && !is_user(context, session->role());
 }
 
 bool may_consume(const RequestContext& context, std::string_view topic) {
+  if (context.service.options().authorizer) {
+    const auto* fetch = context.request.body.get<FetchRequest>();
+    const bool as_replica =
+        fetch != nullptr && (fetch->replica_id >= 0 || fetch->replica_state.replica_id >= 0);
+    const Authorizer authorizer(context);
+    return as_replica ? authorizer.check(AclOperation::cluster_action, AclResourceType::cluster,
+                                         controller::kClusterResourceName)
+                      : authorizer.check(AclOperation::read, AclResourceType::topic, topic);
+  }
   return !is_limited(context) || may(context, topic, Right::consume);
 }
 
@@ -137,24 +169,10 @@ Task<Reply> run_limited(Handler handler, RequestContext& context) {
     co_return reply;
   }
   const FaultNames names = names_in(context);
-  const Topics refused = refused_topics(context, names, right);
-  const Meant is_refused = [&refused](std::string_view topic, std::int32_t) {
-    return refused.contains(topic);
-  };
-  std::optional<Request> rest;
-  if (!refused.empty()) rest = without(context, is_refused);
-  if (refused.empty() || rest) {
-    RequestContext permitted = with_request(context, rest ? *rest : context.request);
-    // A transaction gets all of them or none.
-    if (rest && context.request.body.get<AddPartitionsToTxnRequest>() != nullptr) {
-      reply = error_reply(permitted, ErrorCode::kOperationNotAttempted);
-    } else {
-      reply = co_await handler(permitted);
-    }
-  }
+  const TopicSet refused = refused_topics(context, names, right);
+  reply = co_await run_without_topics(handler, context, names, refused, ErrorCode::kTopicAuthorizationFailed);
   hide_foreign<MetadataResponse>(context, reply);
-  if (refused.empty() || reply.kind == Reply::Kind::close) co_return reply;
-  co_return with_refused(context, is_refused, ErrorCode::kTopicAuthorizationFailed, names, std::move(reply));
+  co_return reply;
 }
 
 }  // namespace wt::kafka

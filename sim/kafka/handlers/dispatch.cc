@@ -3,6 +3,7 @@
 
 #include "sim/kafka/handlers/echo_errors.h"
 #include "sim/kafka/handlers/handlers.h"
+#include "sim/kafka/wire/messages/acls.h"
 #include "sim/kafka/wire/messages/cluster.h"
 #include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kafka/wire/messages/metadata.h"
@@ -89,6 +90,17 @@ Reply error_reply(const RequestContext& context, ErrorCode code) {
   }
   if (const auto* request = body.get<MetadataRequest>())
     return answer_with(refuse_metadata(*request, context.version(), code));
+  // The items of these requests have no name that the results could repeat.
+  if (const auto* request = body.get<CreateAclsRequest>()) {
+    CreateAclsResponse refused;
+    refused.results.assign(request->creations.size(), {code, std::nullopt});
+    return answer_with(std::move(refused));
+  }
+  if (const auto* request = body.get<DeleteAclsRequest>()) {
+    DeleteAclsResponse refused;
+    refused.filter_results.assign(request->filters.size(), {code, std::nullopt, {}});
+    return answer_with(std::move(refused));
+  }
   const ApiSpec& api = *context.request.api;
   // These two say an error of the whole request in each partition too.
   const bool in_both =

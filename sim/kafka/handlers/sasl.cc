@@ -6,6 +6,7 @@
 #include "sim/formats/token/token.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/handlers/service.h"
+#include "sim/kafka/sasl/oauth.h"
 #include "sim/kafka/wire/messages/sasl.h"
 #include "sim/kernel/kernel.h"
 
@@ -30,6 +31,9 @@ class BrokerUsers final : public sasl::Users {
     if (access_.is_open()) return std::nullopt;
     StatusOr<std::string> role = access_.role_of(token, now_ns_);
     return role.ok() ? std::optional<std::string>(std::move(*role)) : std::nullopt;
+  }
+  std::optional<sasl::Bearer> bearer(std::string_view token) const override {
+    return sasl::validate_bearer(token, access_.key, settings_.oauth, to_ms(now_ns_));
   }
   std::optional<sasl::ScramCredential> scram(std::string_view user,
                                              sasl::Mechanism mechanism) const override {

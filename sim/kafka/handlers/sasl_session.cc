@@ -82,11 +82,14 @@ sasl::Step SaslSession::evaluate(std::string_view message, const sasl::Users& us
 std::int64_t SaslSession::finish(TimeNs now_ns) {
   user_ = exchange_->user();
   role_ = exchange_->role();
+  const std::optional<std::int64_t> credential_end_ms = exchange_->expires_ms();
   exchange_.reset();
   state_ = State::complete;
-  if (settings_.max_reauth_ns <= 0) return 0;
-  expires_ns_ = saturating_add(now_ns, settings_.max_reauth_ns);
-  return settings_.max_reauth_ns / kMillisecond_ns;
+  expires_ns_ = settings_.max_reauth_ns > 0 ? saturating_add(now_ns, settings_.max_reauth_ns) : kNever_ns;
+  if (credential_end_ms) expires_ns_ = std::min(expires_ns_, from_ms(*credential_end_ms));
+  if (settings_.max_reauth_ns <= 0 && !credential_end_ms) return 0;
+  // A lifetime of 0 would mean that the session never ends.
+  return std::max<std::int64_t>(1, (expires_ns_ - now_ns) / kMillisecond_ns);
 }
 
 std::string SaslSession::failure_text() const {

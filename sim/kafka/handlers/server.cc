@@ -1,10 +1,13 @@
 #include "sim/kafka/handlers/server.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/broker/broker.h"
 #include "sim/faults/points.h"
 #include "sim/kafka/handlers/authorization.h"
+#include "sim/kafka/handlers/authorizer.h"
+#include "sim/kafka/handlers/corruption.h"
 #include "sim/kafka/handlers/listeners.h"
 #include "sim/kafka/handlers/member_voices.h"
 #include "sim/kafka/handlers/own_names.h"
@@ -13,6 +16,7 @@
 #include "sim/kafka/handlers/request_names.h"
 #include "sim/kafka/handlers/sasl.h"
 #include "sim/kafka/handlers/service.h"
+#include "sim/kafka/handlers/throttle.h"
 #include "sim/kafka/profiles/release_profile.h"
 #include "sim/kernel/kernel.h"
 #include "sim/network/idle_watch.h"
@@ -44,6 +48,7 @@ SeenRequest seen_at(TimeNs now, const RequestContext& context) {
   seen.api_version = context.version();
   seen.correlation_id = context.request.header.correlation_id;
   seen.client_id = context.client_id;
+  seen.denials = context.connection.denials;
   return seen;
 }
 
@@ -152,6 +157,10 @@ Task<void> KafkaServer::serve(ByteStream stream, [[maybe_unused]] Place place) {
         voices.client_left(service_.groups());
         co_return;
       }
+      if (connection.muted_until_ns > process_.now()) {
+        const TimeNs until_ns = std::exchange(connection.muted_until_ns, 0);
+        co_await process_.sleep_until(until_ns, TimerKind::park, connection.id);
+      }
       idle.touch();
     }
     if (stream.congested()) co_await stream.drained(process_);
@@ -207,6 +216,7 @@ bool KafkaServer::answer_now(ByteStream& stream, const ConnectionState& connecti
   if (connection.sasl || controls == nullptr || controls->is_watched() ||
       broker_.rules().armed(FaultPath::kafka))
     return false;
+  if (service_.options().authorizer || !broker_.image().quotas().empty()) return false;
   const std::optional<SingleProduce> request = read_single_produce(frame);
   if (!request || !takes(kProduceKey, request->version) || !stream.open()) return false;
   const ProduceNow produce(broker_, *request);
@@ -257,6 +267,7 @@ Task<bool> KafkaServer::handle_frame(ByteStream& stream, ConnectionState& connec
   RequestContext context{process_, broker_, service_, connection, *request, client_id};
   process_.trace("kafka.request"_label, connection.id, call_of(prefix->api_key, prefix->api_version),
                  static_cast<std::uint32_t>(prefix->correlation_id));
+  connection.denials.clear();
   note(context);
   if (admitted == Admission::wrong_state) {
     const Reply wrong = error_reply(context, ErrorCode::kIllegalSaslState);
@@ -306,8 +317,11 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
   const Controls* const controls = service_.controls();
   if (controls != nullptr && controls->watcher != nullptr && reply.kind == Reply::Kind::answer)
     controls->watcher->on_result(seen_at(process_.now(), context), reply.body);
+  if (!broker_.image().quotas().empty() || before.is(FaultAction::throttle))
+    throttle(context, reply, before.is(FaultAction::throttle) ? before.delay_ns : 0);
   FaultDecision after;
   if (rules.armed(FaultPath::kafka)) {
+    co_await pass_fetched_records(context, reply);
     if (!watched) names = names_in(context);
     const FaultSite answered = site_of(context, "kafka.request.answered"_point, names);
     after = co_await broker_.rules().at(process_, answered);
@@ -355,12 +369,21 @@ Task<Reply> KafkaServer::run_handler(RequestContext& context) {
     co_return error_reply(context, ErrorCode::kUnsupportedVersion);
   }
   Reply reply;
-  if (is_limited(context)) {
-    reply = co_await run_limited(handler, context);
+  const Handler inner = broker_.image().quotas().empty() ? handler : &run_within_quotas;
+  if (service_.options().authorizer) {
+    reply = co_await run_with_acls(inner, context);
+  } else if (is_limited(context)) {
+    reply = co_await run_limited(inner, context);
   } else {
-    reply = co_await handler(context);
+    reply = co_await inner(context);
   }
   co_return reply;
+}
+
+void KafkaServer::throttle(RequestContext& context, Reply& reply, DurationNs by_rule_ns) {
+  if (byte_quotas_ == nullptr) byte_quotas_ = std::make_shared<ByteQuotas>();
+  const std::int64_t time_ms = std::max(byte_quotas_->charge(context, reply), to_ms(by_rule_ns));
+  if (time_ms > 0) throttle_client(context, reply, time_ms);
 }
 
 bool KafkaServer::send_unsupported_version(ByteStream& stream, const RequestPrefix& prefix) {

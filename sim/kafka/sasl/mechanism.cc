@@ -1,5 +1,6 @@
 #include "sim/kafka/sasl/mechanism.h"
 
+#include "sim/kafka/sasl/oauth.h"
 #include "sim/kafka/sasl/plain.h"
 #include "sim/kafka/sasl/scram.h"
 
@@ -20,7 +21,8 @@ std::string_view mechanism_name(Mechanism mechanism) noexcept {
 }
 
 std::optional<Mechanism> mechanism_from_name(std::string_view name) noexcept {
-  for (const Mechanism mechanism : {Mechanism::plain, Mechanism::scram_sha_256, Mechanism::scram_sha_512}) {
+  for (const Mechanism mechanism :
+       {Mechanism::plain, Mechanism::scram_sha_256, Mechanism::scram_sha_512, Mechanism::oauthbearer}) {
     if (mechanism_name(mechanism) == name) return mechanism;
   }
   return std::nullopt;
@@ -43,6 +45,7 @@ std::optional<Mechanism> scram_from_type(std::int8_t type) noexcept {
 
 std::unique_ptr<Exchange> begin_exchange(Mechanism mechanism, std::string nonce) {
   if (mechanism == Mechanism::plain) return std::make_unique<PlainExchange>();
+  if (mechanism == Mechanism::oauthbearer) return std::make_unique<OAuthExchange>();
   return std::make_unique<ScramExchange>(mechanism, std::move(nonce));
 }
 

@@ -10,6 +10,8 @@ import ssl
 import subprocess
 import sys
 import tempfile
+import urllib.error
+import urllib.request
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from double import Double, check_replays, patient, skip, wait_for  # noqa: E402
@@ -165,11 +167,50 @@ def check_plain(folder):
     print("TLS on a plaintext listener: ok", flush=True)
 
 
+def check_listeners_and_oauth(folder):
+    """A client with a token from the endpoint and one on a TLS listener are each told their own addresses."""
+    double = Double(folder, "--brokers", "2", "--sasl-mechanisms", "OAUTHBEARER", "--sasl-user", "alice:wonder",
+                    "--set", "listeners=SASL_PLAINTEXT://:0,OUTER://:0,CONTROLLER://:9093",
+                    "--set", "advertised.listeners=OUTER://localhost:0",
+                    "--set", "listener.security.protocol.map=OUTER:SSL")
+    try:
+        listeners = double.about["listeners"]
+        assert sorted(listeners) == ["OUTER", "SASL_PLAINTEXT"], listeners
+        oauth = {"security.protocol": "SASL_PLAINTEXT", "sasl.mechanisms": "OAUTHBEARER",
+                 "sasl.oauthbearer.method": "oidc", "sasl.oauthbearer.client.id": "alice",
+                 "sasl.oauthbearer.client.secret": "wonder",
+                 "sasl.oauthbearer.token.endpoint.url": double.about["oauth_token_url"]}
+        tls = {"security.protocol": "SSL", "ssl.ca.location": double.about["tls_ca"]}
+        admin = module("confluent_kafka.admin")
+        for name, settings in [("SASL_PLAINTEXT", oauth), ("OUTER", tls)]:
+            double.bootstrap = listeners[name]
+            if name == "OUTER":
+                told = kcat(double, *[f"-X{key}={value}" for key, value in settings.items()], "-L")
+            elif hasattr(admin, "AdminClient"):
+                client = admin.AdminClient({"bootstrap.servers": double.bootstrap, **settings})
+                told = " ".join(f"{b.host}:{b.port}" for b in client.list_topics(timeout=30).brokers.values())
+                del client
+            else:
+                continue
+            assert all(address in told for address in listeners[name].split(",")), told
+        for secret, status in [("wonder", 200), ("wander", 401)]:
+            form = f"grant_type=client_credentials&client_id=alice&client_secret={secret}".encode()
+            try:
+                got = urllib.request.urlopen(double.about["oauth_token_url"], form, timeout=patient(30)).status
+            except urllib.error.HTTPError as error:
+                got = error.code
+            assert got == status, got
+        double.check_no_finding()
+    finally:
+        double.stop()
+    print("listeners and OAUTHBEARER replayed:", check_replays(double.recording)["hash"], flush=True)
+
+
 def main():
     for program in ["kcat", "openssl"]:
         if shutil.which(program) is None:
             skip(program + " is not installed")
-    checks = [check_plain, check_tls, lambda folder: check_login(folder, "SASL_PLAINTEXT"),
+    checks = [check_plain, check_tls, check_listeners_and_oauth, lambda folder: check_login(folder, "SASL_PLAINTEXT"),
               lambda folder: check_login(folder, "SASL_SSL")]
     for check in checks:
         with tempfile.TemporaryDirectory(prefix="wavetank-interop-") as folder:

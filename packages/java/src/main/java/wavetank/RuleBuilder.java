@@ -65,6 +65,10 @@ public final class RuleBuilder {
   /** Makes that broker the leader. */
   public Rule moveLeader(int to) { return with("to", to).act("move_leader"); }
   public Rule delay(Duration by) { return after(by).act("delay"); }
+  /** Tells the client a throttle time, and mutes its connection for that long. */
+  public Rule throttle(Duration by) { return after(by).act("throttle"); }
+  /** Gives a batch in a Fetch response a wrong checksum. */
+  public Rule corrupt() { return act("corrupt"); }
   /** Until {@link Rule#release()}. */
   public Rule hold() { return act("hold"); }
   /** An error such as "NOT_LEADER_OR_FOLLOWER" instead of the work. */
