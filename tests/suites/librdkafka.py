@@ -1,4 +1,5 @@
 """librdkafka's own suite: one test a process, each against a fresh double."""
+import glob
 import json
 import os
 import subprocess
@@ -32,9 +33,20 @@ def parse_report(path):
     return {name: words.get(test["state"], "failed") for name, test in report.get("tests", {}).items()}
 
 
+def has_slow_subtests(folder, number):
+    """Whether quick mode would leave out subtests. Even if that leaves none, the runner reports the test as passed."""
+    for path in glob.glob(os.path.join(glob.escape(folder), number + "-*.c*")):
+        with open(path, encoding="utf-8", errors="replace") as file:
+            if "SUB_TEST(" in file.read():
+                return True
+    return False
+
+
 def run_one(folder, number, server, variant, kafka_version, timeout_s):
     """Results of the tests whose name begins with `number`; one `failed` for it when the runner dies."""
     name, extra, flags = variant
+    if not has_slow_subtests(folder, number):
+        flags = ["-Q", *flags]
     scratch = tempfile.mkdtemp(prefix="wavetank-librdkafka-")
     conf, report = os.path.join(scratch, "test.conf"), os.path.join(scratch, "report.json")
     with open(conf, "w", encoding="utf-8") as file:
@@ -47,7 +59,7 @@ def run_one(folder, number, server, variant, kafka_version, timeout_s):
     log = os.path.join(scratch, "log")
     with open(log, "wb") as out:
         try:
-            code = subprocess.run([os.path.join(folder, "test-runner"), "-L", "-Q", "-E", "-p1", *flags], cwd=folder,
+            code = subprocess.run([os.path.join(folder, "test-runner"), "-L", "-E", "-p1", *flags], cwd=folder,
                                   env=environment, stdout=out, stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL,
                                   timeout=timeout_s, check=False).returncode
         except subprocess.TimeoutExpired:

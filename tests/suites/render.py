@@ -24,6 +24,10 @@ results in `tests/suites/results`; `tests/suites/README.md` says how to run the 
 
 A test counts when the real broker passes it. Those that do not pass on Wavetank or on kfake are listed, with the reason
 why Wavetank does not pass them; – says that a server was not asked.
+
+The results of librdkafka's suite are from its quick mode, which leaves out slow subtests and reports a test as passed even
+if none is left. Such tests, among them all those of the share consumer, count as skipped here. Other tests may have run
+only in part.
 """
 
 
