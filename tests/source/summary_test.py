@@ -36,10 +36,10 @@ class SummaryTest(unittest.TestCase):
         self.assertEqual((code, lines[-1]), (1, "1 passed, 1 failed"))
         self.assertIn("go is not installed", lines[0])
 
-    def test_an_allowed_skip_needs_both_the_name_and_the_reason(self):
-        self.assertEqual(summarise({"interop.kafkajs": NO_DOWNLOAD}, ci="true"),
-                         (0, ["skipped: interop.kafkajs", "0 passed, 0 failed, 1 skipped"]))
-        self.assertEqual(summarise({"browser.page": NO_DOWNLOAD}, ci="true")[0], 1)
+    def test_a_failed_download_fails_in_ci(self):
+        code, lines = summarise({"interop.kafkajs": NO_DOWNLOAD}, ci="true")
+        self.assertEqual((code, lines[-1]), (1, "0 passed, 1 failed"))
+        self.assertIn("npm install: timeout", lines[0])
 
     def test_retries_are_listed(self):
         tests = {"good": "true", "flaky": "test -e tried || { touch tried; false; }", "bad": "false"}
