@@ -156,6 +156,14 @@ MoveLeader::Response plan(Planner& planner, const MoveLeader& request) {
     return response;
   };
   if (planner.image().topic(request.topic_id) == nullptr) return refuse(ErrorCode::kUnknownTopicId);
+  if (request.partition == MoveLeader::kWholeTopic) {
+    const std::int32_t partitions = planner.image().topic(request.topic_id)->partition_count();
+    MoveLeader one = request;
+    for (one.partition = 0; one.partition < partitions; ++one.partition)
+      response.moved += plan(planner, one).moved;
+    response.end_offset = planner.image().end_offset();
+    return response;
+  }
   const PartitionState* partition = planner.image().partition(request.topic_id, request.partition);
   if (partition == nullptr) return refuse(ErrorCode::kUnknownTopicOrPartition);
   response.leader = partition->leader;
@@ -182,6 +190,7 @@ MoveLeader::Response plan(Planner& planner, const MoveLeader& request) {
     return refuse(ErrorCode::kPreferredLeaderNotAvailable);
   if (to == partition->leader && !request.reopen) return refuse(ErrorCode::kElectionNotNeeded);
   change_leader(planner, request.topic_id, request.partition, to);
+  response.moved = 1;
   partition = planner.image().partition(request.topic_id, request.partition);
   response.leader = partition->leader;
   response.leader_epoch = partition->leader_epoch;

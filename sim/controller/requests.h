@@ -299,7 +299,9 @@ struct MoveLeader {
     BrokerId leader = kNoBroker;
     std::int32_t leader_epoch = -1;
     MetadataOffset end_offset = 0;
+    std::int32_t moved = 0;  // It counts the partitions that have a new leader epoch.
   };
+  static constexpr std::int32_t kWholeTopic = -2;  // Each partition moves that can, in one batch of records.
   Uuid topic_id;
   std::int32_t partition = 0;
   BrokerId to = kNoBroker;  // kNoBroker: any other one

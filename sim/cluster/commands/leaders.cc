@@ -9,6 +9,8 @@ namespace wt::cluster::commands {
 namespace {
 
 constexpr std::size_t kMaxMoves = 100'000;
+// Single moves let clients see each state in between, but each one copies the metadata of its whole topic.
+constexpr std::int32_t kMaxSingleMoves = 64;
 constexpr std::string_view kReopenHelp =
     "Whether the leader opens its log again when no other broker can lead.";
 
@@ -92,7 +94,7 @@ Result<MovedLeaders> move_all(const Context& context, const std::vector<controll
   if (moves.empty()) pending.finish(progress->response);
   for (const controller::MoveLeader& move : moves) {
     context.cluster.move_leader(move, [progress, pending](const auto& response) {
-      if (response.ok() && response->error.ok()) ++progress->response.moved;
+      if (response.ok()) progress->response.moved += response->moved;
       if (--progress->open == 0) pending.finish(progress->response);
     });
   }
@@ -107,10 +109,11 @@ Result<MovedLeaders> move_leaders(const Context& context, const MoveLeadersReque
   if (image != nullptr) {
     image->for_each_topic([&](const controller::TopicState& topic) {
       if (!only.empty() && topic.name != only) return;
-      for (std::int32_t index = 0; index < topic.partition_count(); ++index) {
+      const bool at_once = topic.partition_count() > kMaxSingleMoves;
+      for (std::int32_t index = 0; index < (at_once ? 1 : topic.partition_count()); ++index) {
         controller::MoveLeader& move = moves.emplace_back();
         move.topic_id = topic.topic_id;
-        move.partition = index;
+        move.partition = at_once ? controller::MoveLeader::kWholeTopic : index;
         move.reopen = request.reopen;
       }
     });

@@ -1,0 +1,93 @@
+#!/usr/bin/env python3
+"""Checks that move_leaders, report and judge need at most 15 times the CPU time and memory for ten times the input."""
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import socket
+import struct
+import subprocess
+import sys
+import tempfile
+import urllib.request
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+LIMIT = 15
+Cost = tuple[float, float]  # CPU seconds and MiB
+
+
+@contextmanager
+def serving(program: str, *flags: str) -> Iterator[tuple[int, dict[str, str]]]:
+    with subprocess.Popen([program, "serve", "--exit-with-parent", *flags], stdout=subprocess.PIPE) as process:
+        try:
+            assert process.stdout is not None
+            yield process.pid, json.loads(process.stdout.readline())
+        finally:
+            process.terminate()
+
+
+def cost_of(*command: str) -> Cost:
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
+        _, status, usage = os.wait4(process.pid, 0)
+    if status != 0:
+        sys.exit(f"{' '.join(command)} failed with the status {status}")
+    return usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
+
+
+def cpu_seconds(pid: int) -> float:
+    return sum(int(path.read_text().split()[0]) for path in Path(f"/proc/{pid}/task").glob("*/schedstat")) / 1e9
+
+
+def move_leaders(program: str, _: Path, size: int) -> Cost:
+    with serving(program, "--clock", "frozen", "--topic", f"orders:{size}") as (pid, addresses):
+        before = cpu_seconds(pid)
+        with urllib.request.urlopen(addresses["control"] + "/v1/leaders/move", data=b"{}") as response:
+            assert json.load(response)["moved"] == size
+        peak = next(line for line in Path(f"/proc/{pid}/status").read_text().splitlines() if "VmHWM" in line)
+        return cpu_seconds(pid) - before, int(peak.split()[1]) / 1024
+
+
+def report(program: str, folder: Path, size: int) -> Cost:
+    recording = str(folder / f"{size}.wtj")
+    with serving(program, "--topic", f"orders:{size}", "--record", recording) as (_, addresses):
+        host, port = addresses["kafka"].split(",")[0].split(":")
+        with socket.create_connection((host, int(port))) as peer, peer.makefile("rb") as responses:
+            for number in range(size // 2):
+                peer.sendall(struct.pack(">ihhih", 10, 18, 0, number, -1))  # ApiVersions
+                responses.read(struct.unpack(">i", responses.read(4))[0])
+    return cost_of(program, "report", recording)
+
+
+def judge(program: str, folder: Path, size: int) -> Cost:
+    events: list[dict[str, object]] = [{"event": "client", "client": "shop", "idempotent": True},
+                                       {"event": "client", "client": "audit", "reads_all": True}]
+    events += [{"event": "send", "client": "shop", "topic": "orders", "value": str(i)} for i in range(5 * size)]
+    events += [{"event": "read", "client": "audit", "topic": "orders", "partition": i, "offset": 0, "value": str(i)}
+               for i in range(50)]
+    history = folder / f"{size}.jsonl"
+    history.write_text("".join(json.dumps(event) + "\n" for event in events))
+    return cost_of(program, "judge", str(history))
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--bin", required=True, help="the folder of the wavetank program")
+    parser.add_argument("--size", type=int, default=1000, help="the usual number of partitions")
+    options = parser.parse_args()
+    program = os.path.join(options.bin, "wavetank")
+    worst = 0.0
+    with tempfile.TemporaryDirectory() as folder:
+        for measure in (move_leaders, report, judge):
+            usual, large = (measure(program, Path(folder), size) for size in (options.size, 10 * options.size))
+            cpu, memory = large[0] / usual[0], large[1] / usual[1]
+            print(f"{measure.__name__:13} {usual[0]:7.3f} s to {large[0]:7.3f} s ({cpu:4.1f} times), "
+                  f"{usual[1]:4.0f} MiB to {large[1]:4.0f} MiB ({memory:4.1f} times)", flush=True)
+            worst = max(worst, cpu, memory)
+    return int(worst > LIMIT)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
