@@ -48,15 +48,21 @@ def main():
     except ImportError:
         sys.exit("there is no Ray here: pip install ray")
     os.makedirs(arguments.out, exist_ok=True)
-    ray.init(address=arguments.address, log_to_driver=False, logging_level="ERROR")
+    # Without an address, Ray would join RAY_ADDRESS or the cluster that was started last.
+    ray.init(address=arguments.address or "local", log_to_driver=False, logging_level="ERROR")
     task = ray.remote(max_retries=-1)(play)
     end = arguments.first + arguments.seeds
     waiting = {task.remote(first, min(arguments.chunk, end - first)): first
                for first in range(arguments.first, end, arguments.chunk)}
-    answers, done = [], 0
+    answers, done, failed = [], 0, False
     while waiting:
         (ready,), _ = ray.wait(list(waiting), num_returns=1)
-        text, files = ray.get(ready)
+        try:
+            text, files = ray.get(ready)
+        except ray.exceptions.RayError as error:
+            print(f"The chunk from seed {waiting.pop(ready)} failed: {error}", file=sys.stderr, flush=True)
+            failed = True
+            continue
         path = os.path.join(arguments.out, f"{waiting.pop(ready)}.jsonl")
         answers.append(path)
         for name, content in files.items():
@@ -66,7 +72,8 @@ def main():
             file.write(text)
         done += json.loads(text.splitlines()[-1])["runs"]
         print(f"{done} of {arguments.seeds} seeds", file=sys.stderr, flush=True)
-    return subprocess.run([program(), "fuzz", "--merge", *answers], check=False).returncode
+    code = subprocess.run([program(), "fuzz", "--merge", *answers], check=False).returncode if answers else 0
+    return code or (4 if failed else 0)
 
 
 if __name__ == "__main__":
