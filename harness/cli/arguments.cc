@@ -215,7 +215,11 @@ void add_cluster(CLI::App& app, ServeFlags& flags) {
       ->excludes(create);
   app.add_option("--keep-bytes", flags.kept_bytes,
                  "Keep at most this many bytes in each partition. 0 keeps all")
-      ->check(CLI::NonNegativeNumber)
+      ->check([](const std::string& text) {
+        return text.find_first_not_of("0123456789") == std::string::npos
+                   ? std::string()
+                   : "'" + text + "' is not a whole number of bytes, such as 10000000.";
+      })
       ->capture_default_str();
 
   app.option_defaults()->group("Pulsar");
@@ -398,6 +402,19 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   return out;
 }
 
+// The parser would take a number with a leading zero for an octal one.
+void read_numbers_as_decimal(CLI::App& app) {
+  for (CLI::Option* const option : app.get_options()) {
+    const std::string type = option->get_type_name();
+    if (!type.starts_with("INT") && !type.starts_with("UINT")) continue;
+    option->transform([](std::string text) {
+      while (text.size() > 1 && text[0] == '0' && text[1] >= '0' && text[1] <= '9') text.erase(0, 1);
+      return text;
+    });
+  }
+  for (CLI::App* const command : app.get_subcommands({})) read_numbers_as_decimal(*command);
+}
+
 // "serve, replay, demo"
 std::string commands_of(const CLI::App& app) {
   std::string names;
@@ -504,6 +521,7 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
     out.run.command = command;
   }
   std::reverse(arguments.begin(), arguments.end());
+  read_numbers_as_decimal(app);
   try {
     app.parse(std::move(arguments));
   } catch (const CLI::CallForHelp&) {

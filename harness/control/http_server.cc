@@ -171,7 +171,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
     if (from_elsewhere ||
         !comes_from_here(view(message[http::field::host]), view(message[http::field::origin]),
                          shared_.options.advertised_host)) {
-      return write(error_response(403, "forbidden", "Pages of other hosts cannot call the control API."),
+      return write(error_response(403, "forbidden",
+                                  "Pages of other hosts cannot call the control API. To reach it under a "
+                                  "name with a dot, such as "
+                                  "host.docker.internal, start wavetank with --advertise NAME."),
                    false);
     }
     stream_.expires_never();

@@ -7,6 +7,7 @@
 #include "absl/strings/match.h"
 #include "harness/control/routes.h"
 #include "harness/control/session_commands.h"
+#include "sim/controller/config_defs.h"
 
 namespace wt::harness {
 namespace {
@@ -67,14 +68,36 @@ bool fulfils_condition(std::string_view name, const json::value& found, const js
   constexpr std::array<std::string_view, 4> kLowerBounds = {"log_start", "leo", "hw", "lso"};
   constexpr std::array<std::string_view, 2> kUpperBounds = {"lag", "backlog"};
   if (found.is_array()) return wanted == found.get_array().size();
-  // Java's admin client writes the state `Stable` as STABLE.
-  if (found.is_string() && wanted.is_string())
-    return absl::EqualsIgnoreCase(found.get_string().c_str(), wanted.get_string().c_str());
+  // Java's admin client writes the state `PreparingRebalance` as PREPARING_REBALANCE.
+  if (found.is_string() && wanted.is_string()) {
+    const auto letters = [](const json::value& text) {
+      std::string out = text.get_string().c_str();
+      std::erase(out, '_');
+      return out;
+    };
+    return absl::EqualsIgnoreCase(letters(found), letters(wanted));
+  }
   if (found.is_int64() && wanted.is_int64()) {
     if (is_among(kUpperBounds, name)) return found.get_int64() <= wanted.get_int64();
     if (is_among(kLowerBounds, name)) return found.get_int64() >= wanted.get_int64();
   }
   return found == wanted;
+}
+
+// A wait for a misspelt state could only run out its time. Returns an empty text for a state that exists.
+std::string unknown_state(const WaitTarget& target, const json::object& expected) {
+  const json::value* const state = expected.if_contains("state");
+  if (state == nullptr || !state->is_string()) return "";
+  const std::string states =
+      target.name == "group"
+          ? "Empty, PreparingRebalance, CompletingRebalance, Assigning, Reconciling, Stable, Dead"
+          : "Empty, Ongoing, PrepareCommit, PrepareAbort, CompleteCommit, CompleteAbort, PrepareEpochFence, "
+            "Dead";
+  for (const std::string& known : controller::split_list(states)) {
+    if (fulfils_condition("state", known.c_str(), *state)) return "";
+  }
+  return "A " + std::string(target.name) + " has no state '" + state->get_string().c_str() +
+         "'. Its states are " + states + ".";
 }
 
 }  // namespace
@@ -146,6 +169,8 @@ ControlCall plan_state_wait(const json::object& request) {
     return unprocessable("A " + std::string(target->query) + " has no condition '" +
                          std::string(cluster::key_of(field)) + "'. Its conditions are " + known + ".");
   }
+  if (const std::string problem = unknown_state(*target, expected); !problem.empty())
+    return unprocessable(problem);
   ControlCall call;
   call.kind = ControlCall::Kind::wait_state;
   call.state.query = json::serialize(query);

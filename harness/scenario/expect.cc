@@ -1,5 +1,7 @@
 #include "harness/scenario/expect.h"
 
+#include "absl/strings/escaping.h"
+
 namespace wt::harness::scenario {
 namespace {
 
@@ -40,6 +42,14 @@ std::string compare_objects(const std::string& path, const object& found, const 
   for (const auto& field : wanted) {
     const std::string name(field.key().data(), field.key().size());
     const value* const there = found.if_contains(field.key());
+    // A response has bytes that are not UTF-8 in a field of their own, and a scenario file has them in place.
+    if (const value* const encoded = found.if_contains(name + "_base64");
+        there == nullptr && encoded != nullptr && field.value().is_string()) {
+      const std::string bytes =
+          absl::Base64Escape({field.value().get_string().data(), field.value().get_string().size()});
+      if (*encoded != bytes.c_str()) return differing(path + name + "_base64", *encoded, bytes.c_str());
+      continue;
+    }
     if (there == nullptr) return "the answer has no '" + path + name + "'";
     std::string problem = compare(path + name, *there, field.value());
     if (!problem.empty()) return problem;

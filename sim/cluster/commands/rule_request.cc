@@ -5,6 +5,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "sim/cluster/commands/shorthands.h"
+#include "sim/cluster/commands/unmatchable_rules.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/wire/error_code.h"
 #include "sim/pulsar/handlers/command_fields.h"
@@ -281,6 +282,7 @@ void RuleRequest::describe(Table& table) {
 }
 
 Status check_new_rule(const json::object& fields) {
+  if (Status matchable = check_matchable(fields); !matchable.ok()) return matchable;
   const json::value* const action = fields.if_contains("action");
   if (action == nullptr) return ok_status();
   if ((*action == "answer" || *action == "answer_after") && !fields.contains("error_code"))

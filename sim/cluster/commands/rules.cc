@@ -1,5 +1,6 @@
 // The commands for fault rules.
 #include "sim/cluster/commands/rule_request.h"
+#include "sim/cluster/commands/unmatchable_rules.h"
 #include "sim/faults/points.h"
 #include "sim/faults/retired.h"
 
@@ -27,6 +28,8 @@ Result<AddedRule> add_fault_rule(const Context& context, const RuleRequest& requ
   if (request.target_broker >= 0 && !context.cluster.has_broker(request.target_broker))
     return no_broker(request.target_broker);
   const bool is_effective = has_effect(*rule);
+  if (const Status known = check_broker_filter(context.cluster, *rule); !known.ok())
+    return invalid(message_of(known));
   const StatusOr<RuleId> id = context.cluster.rules().add(std::move(*rule));
   if (!id.ok()) return invalid(message_of(id.status()));
   AddedRule out{*id};

@@ -209,11 +209,11 @@ TEST_CASE("a wait for a state names a group or a topic, and what it has to be li
 
 TEST_CASE("a name in a parameter stays as it is, whatever it looks like") {
   ScriptedBackend backend;
-  serve({"GET", "/v1/wait?group=007&state=true&members=1", ""}, backend);
+  serve({"GET", "/v1/wait?group=007&kind=true&members=1", ""}, backend);
   serve({"GET", "/v1/requests?client_id=0x10&group=-0&limit=5&api=1", ""}, backend);
   CHECK(backend.requests ==
         std::vector<std::string>{
-            R"({"get":"group","group":"007"} {"members":1,"state":"true"} 5000000000)",
+            R"({"get":"group","group":"007"} {"members":1,"kind":"true"} 5000000000)",
             R"({"client_id":"0x10","group":"-0","limit":5,"api_key":1,"get":"requests"})"});
 }
 

@@ -1,0 +1,68 @@
+#include "sim/cluster/commands/unmatchable_rules.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "sim/kafka/wire/api.h"
+
+namespace wt::cluster::commands {
+namespace {
+
+using schema::Entity;
+
+Status never(const std::string& why) {
+  return make_status(StatusCode::kInvalidArgument, "The rule can never match, because " + why + ".");
+}
+
+bool can_name(const schema::Table& table, Entity entity) {
+  return std::ranges::any_of(table.all(), [entity](const schema::Field& field) {
+    const std::string_view name = field.name;
+    // A type field decides what a resource of the config APIs or the key of a coordinator is.
+    if (name == "resource_name" && (entity == Entity::topic || entity == Entity::group)) return true;
+    if (name == "coordinator_keys" && (entity == Entity::group || entity == Entity::transaction)) return true;
+    return field.entity == entity || (field.element != nullptr && can_name(*field.element, entity));
+  });
+}
+
+Status check_api_filters(const json::object& fields, std::int64_t key) {
+  const kafka::ApiSpec* const api =
+      std::in_range<std::int16_t>(key) ? kafka::find_api(static_cast<std::int16_t>(key)) : nullptr;
+  if (api == nullptr) return never("no Kafka API has the key " + std::to_string(key));
+  for (const auto& [filter, entity] : {std::pair("topic", Entity::topic), std::pair("group", Entity::group),
+                                       std::pair("transactional_id", Entity::transaction)}) {
+    if (fields.contains(filter) && !can_name(*api->request, entity))
+      return never(std::string("a request of the API ") + api->name + " names no " + filter);
+  }
+  return ok_status();
+}
+
+}  // namespace
+
+Status check_matchable(const json::object& fields) {
+  const auto number = [&fields](const char* name) {
+    const json::value* const value = fields.if_contains(name);
+    return value == nullptr ? nullptr : value->if_int64();
+  };
+  if (const std::int64_t* const chance = number("probability_ppm"); chance != nullptr && *chance == 0)
+    return never("its probability is 0");
+  if (const std::int64_t* const partition = number("partition"); partition != nullptr && *partition < -1)
+    return never("no partition has a negative index");
+  const json::value* const point = fields.if_contains("point");
+  const std::int64_t* const key = number("api_key");
+  const bool at_request =
+      point != nullptr && point->is_string() && point->get_string().starts_with("kafka.request.");
+  return at_request && key != nullptr ? check_api_filters(fields, *key) : ok_status();
+}
+
+Status check_broker_filter(Cluster& cluster, const FaultRule& rule) {
+  // Negative ids stand for the controller and the schema registry.
+  if (!rule.broker || *rule.broker < 0 || cluster.has_broker(*rule.broker)) return ok_status();
+  const std::string broker = "broker " + std::to_string(*rule.broker);
+  return warn_or_refuse(cluster.kernel(), "rule for " + broker,
+                        "A rule can never match, because there is no " + broker + ".");
+}
+
+}  // namespace wt::cluster::commands

@@ -1,0 +1,92 @@
+// Requests that could only pass without doing anything are rejected, or raise a warning.
+#include <catch2/catch.hpp>
+#include <memory>
+#include <string>
+
+#include "harness/cli/arguments.h"
+#include "harness/control/session_backend.h"
+#include "harness/scenario/play.h"
+
+using namespace wt;
+using namespace wt::harness;
+using Catch::Contains;
+
+namespace {
+
+class Controlled {
+ public:
+  Controlled() : session_(start()), backend_(*session_) {}
+  std::string send(const std::string& method, const std::string& path, const std::string& body = "") {
+    return serve(HttpRequest{method, path, body}, backend_).body;
+  }
+  std::string add_rule(const std::string& fields) {
+    return send("POST", "/v1/rules", R"({"point":"kafka.request.received","action":"hold",)" + fields + "}");
+  }
+
+ private:
+  static std::unique_ptr<Session> start() {
+    SessionOptions options;
+    options.clock = ClockMode::virtual_time;
+    return std::move(*Session::start(options));
+  }
+
+  std::unique_ptr<Session> session_;
+  SessionBackend backend_;
+};
+
+}  // namespace
+
+TEST_CASE("a rule that can never match is rejected") {
+  Controlled tank;
+  for (const char* const fields : {R"("api":"ApiVersions","topic":"t")", R"("api":"Produce","group":"g")",
+                                   R"("api":"Fetch","transactional_id":"x")", R"("api_key":4000)",
+                                   R"("probability":0)", R"("partition":-2)"})
+    CHECK_THAT(tank.add_rule(fields), Contains("can never match"));
+  for (const char* const fields :
+       {R"("api":"Metadata","topic":"t")", R"("api":"Produce","transactional_id":"x","topic":"t")",
+        R"("api":"FindCoordinator","group":"g")", R"("api":"DescribeConfigs","topic":"t")",
+        R"("api":"Fetch","topic":"t")", R"("api":"OffsetCommit","topic":"t","group":"g")", R"("broker":9)"})
+    CHECK_THAT(tank.add_rule(fields), Contains(R"("rule":)"));
+  CHECK_THAT(tank.send("GET", "/v1/warnings"), Contains("there is no broker 9"));
+}
+
+TEST_CASE("a wait for a state that does not exist is rejected") {
+  Controlled tank;
+  CHECK_THAT(tank.send("GET", "/v1/wait?group=g&state=Stabel"), Contains("has no state 'Stabel'"));
+  CHECK_THAT(tank.send("GET", "/v1/wait?transaction=t&state=COMPLETE_COMMIT&timeout_ms=0"),
+             Contains(R"("reached":false)"));
+}
+
+TEST_CASE("the leaders of a large topic all move") {
+  Controlled tank;
+  tank.send("POST", "/v1/topics", R"({"name":"large","partitions":100})");
+  tank.send("POST", "/v1/topics", R"({"name":"small","partitions":2})");
+  tank.send("POST", "/v1/topics", R"({"name":"alone","partitions":70,"replication_factor":1})");
+  CHECK_THAT(tank.send("POST", "/v1/leaders/move"), Contains(R"("moved":102)"));
+  CHECK_THAT(tank.send("GET", "/v1/topics/large"), !Contains(R"("leader_epoch":0)"));
+}
+
+TEST_CASE("a scenario compares bytes, and applies its broker configs or warns of them") {
+  const auto play = [](const std::string& cluster, const std::string& expected) {
+    const StatusOr<scenario::Scenario> parsed = scenario::parse_scenario("cluster {" + cluster + R"(}
+        step { create_topic { name: "t" } }
+        step { write_records { topic: "t" record { value: "\x00\xff" } } }
+        step { advance { ms: 7200000 } }
+        step { read_records { topic: "t" } expect { )" + expected + " } }");
+    REQUIRE(parsed.ok());
+    return scenario::play(*parsed);
+  };
+  CHECK(play("", R"(record { value: "\x00\xff" })").problem.empty());
+  CHECK_THAT(play("", R"(record { value: "\x00\xfe" })").problem, Contains("instead of"));
+  const scenario::Played played = play(R"(broker_configs { key: "log.retention.ms" value: "1000" }
+                                          broker_configs { key: "num.io.threads" value: "1" })",
+                                       "record: []");
+  CHECK(played.problem.empty());
+  CHECK(played.warnings.size() == 1);
+}
+
+TEST_CASE("a number with a leading zero is decimal") {
+  CHECK(cli::parse_arguments({"serve", "--partitions", "010"}).serve.session.cluster.default_partitions ==
+        10);
+  CHECK_THAT(cli::parse_arguments({"serve", "--keep-bytes", "10M"}).error, Contains("whole number of bytes"));
+}
