@@ -5,6 +5,7 @@
 #include "sim/controller/names.h"
 #include "sim/formats/json/json_reader.h"
 #include "sim/kernel/finished_by.h"
+#include "sim/pulsar/admin/unimplemented.h"
 #include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/transactions/transactions.h"
 
@@ -98,6 +99,13 @@ Task<ForwardedRequest::Response> Admin::answer(const ForwardedRequest& forwarded
 
 Task<http::Response> Admin::run(const http::Request& request, bool from_broker) {
   const Match match = find_route(request);
+  if (const std::string_view subject = unimplemented_subject(request, match.route != nullptr);
+      !subject.empty()) {
+    const std::string reason = "Wavetank does not implement " + std::string(subject) + " (" + request.method +
+                               " " + request.target.substr(0, request.target.find('?')) + ").";
+    warn(process_.kernel(), "Pulsar admin API: " + std::string(subject), reason);
+    co_return refuse(501, reason);
+  }
   if (match.route == nullptr) co_return no_page(match.other_method);
   const Route& route = *match.route;
   const Call call{request, match.names, from_broker};
@@ -223,11 +231,12 @@ const broker::ClientTraffic::OfPartition* Admin::kafka_traffic(const Topic& topi
 }
 
 TopicStats Admin::stats_of(const Topic& topic) {
-  TopicStats stats = collect_stats(topic, process_.now());
-  stats.owner = http_address(image(), broker().id()).value_or("");
   const controller::TopicState* state = image().topic(topic.shared_partition()->identity().topic);
   const std::string* created = state == nullptr ? nullptr : state->property(controller::kCreatedProperty);
-  if (created != nullptr) stats.created_ms = json_text::to_number(*created).value_or(0);
+  const std::int64_t created_ms = created == nullptr ? 0 : json_text::to_number(*created).value_or(0);
+  TopicStats stats = collect_stats(topic, from_ms(created_ms), process_.now());
+  stats.owner = http_address(image(), broker().id()).value_or("");
+  stats.created_ms = created_ms;
   if (const auto* traffic = kafka_traffic(topic)) {
     const std::string producer = broker().cluster_id() + "-" + std::to_string(broker().id()) + "-" +
                                  std::to_string(topic.origin().ledger);
@@ -245,7 +254,9 @@ Task<AskStats::Response> Admin::answer(const AskStats& question) {
   const TopicOrRefusal opened = co_await topics_.open(question.topic, false);
   AskStats::Response response;
   if (const TopicPtr* topic = std::get_if<TopicPtr>(&opened)) {
-    response.stats = stats_of(**topic);
+    TopicStats stats = stats_of(**topic);
+    co_await add_backlog_times(process_, *topic, stats);
+    response.stats = std::move(stats);
   }
   co_return response;
 }

@@ -1,8 +1,8 @@
 // Brokers: which there are, whether they live, where they serve a topic, what they count.
+#include "absl/strings/str_replace.h"
 #include "sim/controller/names.h"
 #include "sim/formats/json/json_writer.h"
 #include "sim/pulsar/admin/admin.h"
-#include "sim/pulsar/admin/dynamic_settings.h"
 #include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/topics/names.h"
 
@@ -43,29 +43,31 @@ Task<http::Response> get_health(Admin&, const Call&) {
   co_return json_reply("ok");
 }
 
-Task<http::Response> get_nothing(Admin&, const Call&) {
-  co_return json_reply("{}");
-}
-
-// --- settings that can be changed while a broker runs: kept, and given back ---
-
-template <class Visit>
-void for_each_setting(Visit&& visit) {
-  for (const std::string_view name : kDynamicSettings) visit(name);
-  for (const std::string_view name : kMoreDynamicSettings) visit(name);
-}
-
-bool is_dynamic(std::string_view setting) {
-  bool found = false;
-  for_each_setting([&](std::string_view name) { found = found || name == setting; });
-  return found;
-}
+// --- settings ---
 
 Task<http::Response> list_settings(Admin&, const Call&) {
   JsonWriter out;
   out.begin_list();
-  for_each_setting([&out](std::string_view name) { out.value(name); });
+  for (const SettingDef& def : setting_defs()) {
+    if (def.is_dynamic()) out.value(def.name);
+  }
   out.end_list();
+  co_return json_reply(out.take());
+}
+
+// Only the settings with an effect have a value that holds.
+Task<http::Response> get_runtime_settings(Admin& admin, const Call&) {
+  const BrokerSettings settings = admin.topics().settings();
+  JsonWriter out;
+  out.begin_object().member("clusterName", kClusterName);
+  for (const SettingDef& def : setting_defs()) {
+    if (def.name == "allowAutoTopicCreation" && settings.given(def.name) == nullptr) {
+      out.member(def.name, admin.topics().options().auto_create_topics ? "true" : "false");
+    } else if (def.has_effect() || settings.given(def.name) != nullptr) {
+      out.member(def.name, settings.text(def.name));
+    }
+  }
+  out.end_object();
   co_return json_reply(out.take());
 }
 
@@ -80,9 +82,17 @@ Task<http::Response> get_settings(Admin& admin, const Call&) {
 }
 
 Task<http::Response> write_setting(Admin& admin, const Call& call, std::optional<std::string> value) {
-  if (!is_dynamic(call["k"])) {
+  const SettingDef* def = find_setting(call["k"]);
+  if (def == nullptr || !def->is_dynamic()) {
     co_return refuse(412,
                      std::string("Can't ") + (value ? "update" : "delete") + " non-dynamic configuration");
+  }
+  std::optional<std::string> warning = value ? setting_warning(*def, *value) : std::nullopt;
+  // A real broker stores a value of the wrong type as well.
+  if (value && !warning) warning = setting_error(*def, *value);
+  if (warning) {
+    const Status status = warn_or_refuse(admin.process().kernel(), def->name, *warning);
+    if (!status.ok()) co_return refuse(412, message_of(status));
   }
   AlterPolicies request;
   request.resource = controller::kBrokersResource;
@@ -128,6 +138,45 @@ Task<http::Response> look_up(Admin& admin, const Call& call) {
 
 // --- what is counted, for Prometheus ---
 
+// Adds the series of the topics that Pulsar clients or administrators have used on this broker.
+void add_topic_metrics(Admin& admin, std::string& body) {
+  std::map<std::string, std::string> series;
+  for (const auto& [key, partition] : admin.broker().partitions()) {
+    const controller::TopicState* state = admin.image().topic(partition->identity().topic);
+    const TopicPtr topic =
+        state == nullptr ? nullptr : admin.topics().loaded(state->topic_id, partition->identity().index);
+    const auto name = controller::parse_topic_name(partition->identity().topic);
+    if (topic == nullptr || !topic->is_open() || !name) continue;
+    const std::string labels = "cluster=\"" + std::string(kClusterName) + "\",namespace=\"" + name->tenant +
+                               "/" + name->name_space + "\",topic=\"" + topic->name() + "\"";
+    const auto add = [&](const std::string& metric, const std::string& more, std::int64_t value) {
+      series[metric] += metric + "{" + labels + more + "} " + std::to_string(value) + "\n";
+    };
+    const TopicStats stats = admin.stats_of(*topic);
+    std::int64_t backlog = 0;
+    std::int64_t consumers = 0;
+    for (const auto& [subscription, its] : stats.subscriptions) {
+      const std::string label =
+          ",subscription=\"" +
+          absl::StrReplaceAll(subscription, {{"\\", "\\\\"}, {"\"", "\\\""}, {"\n", "\\n"}}) + "\"";
+      add("pulsar_subscription_back_log", label, its.backlog);
+      add("pulsar_subscription_delayed", label, its.delayed);
+      add("pulsar_subscription_unacked_messages", label, its.unacked);
+      add("pulsar_out_messages_total", label, its.sent.total.messages);
+      backlog += its.backlog;
+      consumers += std::ssize(its.consumers);
+    }
+    add("pulsar_msg_backlog", "", backlog);
+    add("pulsar_consumers_count", "", consumers);
+    add("pulsar_producers_count", "", std::ssize(stats.producers));
+    add("pulsar_subscriptions_count", "", std::ssize(stats.subscriptions));
+    add("pulsar_storage_size", "", stats.storage_bytes);
+    add("pulsar_in_messages_total", "", stats.in.total.messages);
+  }
+  for (const auto& [metric, lines] : series)
+    body += "# TYPE " + metric + (metric.ends_with("_total") ? " counter\n" : " gauge\n") + lines;
+}
+
 Task<http::Response> get_metrics(Admin& admin, const Call&) {
   std::map<std::string, std::int64_t> led;
   for (const auto& [key, partition] : admin.broker().partitions()) {
@@ -141,6 +190,7 @@ Task<http::Response> get_metrics(Admin& admin, const Call&) {
     response.body += "pulsar_topics_count{cluster=\"" + std::string(kClusterName) + "\",namespace=\"" +
                      name_space + "\"} " + std::to_string(count) + "\n";
   }
+  add_topic_metrics(admin, response.body);
   co_return response;
 }
 
@@ -150,15 +200,12 @@ constexpr Route kBrokerRoutes[] = {
     {"GET", "admin/v2/brokers/version", &get_version, Partitions::itself, {}, Audience::everybody},
     {"GET", "admin/v2/brokers/health", &get_health},
     {"GET", "admin/v2/brokers/ready", &get_health, Partitions::itself, {}, Audience::everybody},
-    {"GET", "admin/v2/brokers/internal-configuration", &get_nothing},
     {"GET", "admin/v2/brokers/configuration", &list_settings},
-    {"GET", "admin/v2/brokers/configuration/runtime", &get_settings},
+    {"GET", "admin/v2/brokers/configuration/runtime", &get_runtime_settings},
     {"GET", "admin/v2/brokers/configuration/values", &get_settings},
     {"POST", "admin/v2/brokers/configuration/*k/*v", &set_setting},
     {"DELETE", "admin/v2/brokers/configuration/*k", &remove_setting},
     {"GET", "admin/v2/brokers/*c", &list_brokers},
-    {"GET", "admin/v2/brokers/*c/*b/ownedNamespaces", &get_nothing},
-    {"GET", "admin/v2/broker-stats/topics", &get_nothing},
     {"GET", "lookup/v2/topic/persistent/*t/*n/*x", &look_up, Partitions::itself, {}, Audience::clients},
     {"GET", "lookup/v2/destination/persistent/*t/*n/*x", &look_up, Partitions::itself, {}, Audience::clients},
     {"GET", "metrics", &get_metrics, Partitions::itself, {}, Audience::everybody},

@@ -82,6 +82,13 @@ Task<http::Response> create_namespace(Admin& admin, const Call& call) {
   AlterPolicies request;
   request.action = Action::create;
   request.resource = namespace_resource(call.name_space());
+  const std::int64_t most = admin.topics().settings().number("maxNamespacesPerTenant");
+  const std::string of_tenant = namespace_resource(std::string(call["t"]) + "/");
+  if (most > 0 && std::ssize(controller::policy_resources(admin.image(), of_tenant)) >= most)
+    co_return refuse(412, "Exceed the maximum number of namespace in tenant :" + std::string(call["t"]));
+  const std::int64_t usual = admin.topics().settings().number("defaultNumberOfNamespaceBundles");
+  if (usual != kDefaultBundles)
+    request.changes[std::string(kBundles)] = std::to_string(std::clamp<std::int64_t>(usual, 1, kMostBundles));
   if (!call.request.body.empty() && call.request.body != "null") {
     const std::optional<json_text::Object> given = json_text::read_object(call.request.body);
     if (!given) co_return unreadable();
@@ -95,6 +102,14 @@ Task<http::Response> create_namespace(Admin& admin, const Call& call) {
       request.changes[std::string(kBundles)] = std::to_string(*number);
     }
     take_policies(*given, request.changes);
+    for (const auto& [name, value] : request.changes) {
+      const PolicyRow* row = find_namespace_policy(name);
+      if (row == nullptr || !value) continue;
+      if (const std::optional<std::string> warning = policy_warning(*row, *value, *value)) {
+        const Status status = warn_or_refuse(admin.process().kernel(), name, *warning);
+        if (!status.ok()) co_return refuse(412, message_of(status));
+      }
+    }
   }
   const std::optional<AlterPolicies::Response> answer = co_await admin.change(request);
   if (!answer) co_return no_controller();
@@ -106,7 +121,19 @@ Task<http::Response> create_namespace(Admin& admin, const Call& call) {
 }
 
 Task<http::Response> delete_namespace(Admin& admin, const Call& call) {
-  if (call.flag("force")) co_return refuse(405, "Broker doesn't allow forced deletion of namespaces");
+  if (call.flag("force")) {
+    if (!admin.topics().settings().flag("forceDeleteNamespaceAllowed"))
+      co_return refuse(405, "Broker doesn't allow forced deletion of namespaces");
+    controller::DeleteTopics topics;
+    admin.image().for_each_topic([&](const controller::TopicState& topic) {
+      const auto name = controller::parse_topic_name(topic.name);
+      if (name && name->tenant + "/" + name->name_space == call.name_space() &&
+          !controller::is_internal_topic(topic.name))
+        topics.topics.emplace_back().topic_id = topic.topic_id;
+    });
+    const auto deleted = co_await admin.change(topics);
+    if (!deleted) co_return no_controller();
+  }
   AlterPolicies request;
   request.action = Action::remove;
   request.resource = namespace_resource(call.name_space());
@@ -251,10 +278,6 @@ Task<http::Response> unload_all(Admin& admin, const Call& call) {
   co_return done();
 }
 
-Task<http::Response> do_nothing(Admin&, const Call&) {
-  co_return done();
-}
-
 constexpr Route kNamespaceRoutes[] = {
     {"GET", "admin/v2/namespaces/*t", &list_namespaces},
     {"GET", "admin/v2/namespaces/*t/*n", &get_namespace},
@@ -270,7 +293,6 @@ constexpr Route kNamespaceRoutes[] = {
     {"DELETE", "admin/v2/namespaces/*t/*n/permissions/*s/*r", &revoke_subscription},
     {"PUT", "admin/v2/namespaces/*t/*n/unload", &unload_all},
     {"PUT", "admin/v2/namespaces/*t/*n/*b/unload", &unload_all},
-    {"PUT", "admin/v2/namespaces/*t/*n/*b/split", &do_nothing},
     {"GET", "admin/v2/persistent/*t/*n", &get_topics, Partitions::itself, "", Audience::clients},
     {"GET", "admin/v2/persistent/*t/*n/partitioned", &list_partitioned_topics, Partitions::itself, "",
      Audience::clients},

@@ -21,6 +21,17 @@ http::Response no_such_policy() {
   return response;
 }
 
+http::Response no_such_path() {
+  return refuse(404, "There is no such policy or operation");
+}
+
+// Returns a response only in strict mode.
+std::optional<http::Response> warn_about(Admin& admin, std::string_view name, std::string_view message) {
+  const Status status = warn_or_refuse(admin.process().kernel(), name, message);
+  if (status.ok()) return std::nullopt;
+  return refuse(412, message_of(status));
+}
+
 http::Response answer_value(const std::string* value, std::string_view unset, bool unset_is_204) {
   if (value != nullptr) return json_reply(*value);
   if (!unset.empty()) return json_reply(std::string(unset));
@@ -57,19 +68,35 @@ std::optional<std::string> quota_of(const std::string& body) {
   return in_form(out.take(), kQuotaForm);
 }
 
+std::optional<http::Response> refuse_quota(const Call& call, const std::string& quota) {
+  const std::string key = quota_key(call);
+  if (!key.ends_with("/destination_storage") && !key.ends_with("/message_age")) return no_such_path();
+  const std::string action = json_text::read_object(quota).value_or(json_text::Object())["policy"];
+  if (action == "producer_request_hold" || action == "producer_exception" ||
+      action == "consumer_backlog_eviction")
+    return std::nullopt;
+  return refuse(
+      400,
+      "Set namespace[" + call.name_space() +
+          "] backlog quota failed because the data validation failed. the attribute policy cannot be null");
+}
+
 // A value from outside on its way to be kept, or why it is refused.
 struct Taken {
   std::optional<std::string> value;  // nothing: remove
   std::optional<http::Response> refusal;
 };
-Taken take(const PolicyRow& row, std::string_view name, const std::string& body) {
+Taken take(Admin& admin, const PolicyRow& row, std::string_view name, const std::string& body) {
   Taken taken;
   std::optional<std::string> value = in_form(body, row.form);
   if (!value) {
     taken.refusal = unreadable();
   } else if (!value->empty()) {
-    if (const std::optional<PolicyFault> fault = fault_of(row, name, *value))
+    if (const std::optional<PolicyFault> fault = fault_of(row, name, *value)) {
       taken.refusal = refuse(fault->status, fault->reason);
+    } else if (const std::optional<std::string> warning = policy_warning(row, body, *value)) {
+      taken.refusal = warn_about(admin, name, *warning);
+    }
     taken.value = std::move(value);
   }
   return taken;
@@ -138,12 +165,13 @@ Task<http::Response> set_of_namespace(Admin& admin, const Call& call) {
   if (call["p"] == "backlogQuota") {
     std::optional<std::string> quota = quota_of(call.request.body);
     if (!quota) co_return unreadable();
+    if (std::optional<http::Response> refusal = refuse_quota(call, *quota)) co_return std::move(*refusal);
     http::Response response = co_await write_of_namespace(admin, call, quota_key(call), std::move(quota));
     co_return response;
   }
   const PolicyRow* row = find_namespace_policy(call["p"]);
   if (row == nullptr) co_return no_such_policy();
-  Taken taken = take(*row, call["p"], call.request.body);
+  Taken taken = take(admin, *row, call["p"], call.request.body);
   if (taken.refusal) co_return std::move(*taken.refusal);
   if (row->form == "map" && taken.value) {
     const std::string resource = namespace_resource(call.name_space());
@@ -155,8 +183,13 @@ Task<http::Response> set_of_namespace(Admin& admin, const Call& call) {
 }
 
 Task<http::Response> remove_of_namespace(Admin& admin, const Call& call) {
-  if (call["p"] == "backlogQuota") return write_of_namespace(admin, call, quota_key(call), std::nullopt);
-  return write_of_namespace(admin, call, std::string(call["p"]), std::nullopt);
+  const bool is_quota = call["p"] == "backlogQuota";
+  // A real broker takes any other word for a bundle.
+  if (!is_quota && find_namespace_policy(call["p"]) == nullptr)
+    co_return refuse(412, "Invalid bundle range: " + std::string(call["p"]));
+  const std::string key = is_quota ? quota_key(call) : std::string(call["p"]);
+  http::Response response = co_await write_of_namespace(admin, call, key, std::nullopt);
+  co_return response;
 }
 
 // The real interface removes this one under a name of its own.
@@ -191,6 +224,8 @@ Task<http::Response> write_bookies(Admin& admin, const Call& call, std::string v
 Task<http::Response> set_bookies(Admin& admin, const Call& call) {
   std::optional<std::string> value = in_form(call.request.body, kBookieForm);
   if (!value) co_return unreadable();
+  if (auto refusal = warn_about(admin, "bookieAffinity", "The Pulsar policy 'bookieAffinity' has no effect."))
+    co_return std::move(*refusal);
   http::Response response = co_await write_bookies(admin, call, std::move(*value));
   co_return response;
 }
@@ -249,6 +284,10 @@ Task<http::Response> write_of_topic(Admin& admin, const Call& call, std::string_
                                     std::optional<std::string> value) {
   const controller::TopicState* topic = topic_at(admin, call);
   if (topic == nullptr) co_return refuse(404, "Topic " + call.topic() + " not found");
+  if (!key.starts_with(controller::kRolePolicy) &&
+      !admin.topics().settings().flag("topicLevelPoliciesEnabled")) {
+    co_return refuse(405, "Topic level policies is disabled, to enable the topic level policy and retry.");
+  }
   controller::AlterTopicProperties request;
   request.topic_id = topic->topic_id;
   request.changes[std::string(controller::kPolicyProperty) + std::string(key)] = std::move(value);
@@ -266,10 +305,11 @@ Task<http::Response> get_of_topic(Admin& admin, const Call& call) {
         topic->properties, std::string(controller::kPolicyProperty) + std::string(kQuotaPolicy)));
   }
   const PolicyRow* row = find_topic_policy(call["p"]);
-  if (row == nullptr) co_return no_such_policy();
+  if (row == nullptr) co_return no_such_path();
   if (call.flag("applied")) {
-    const std::string value = applied_to_schemas(admin.schemas().policy(topic->name), call["p"])
-                                  .value_or(policy_of(admin.image(), *topic, call["p"]));
+    const std::string value =
+        applied_to_schemas(admin.schemas().policy(topic->name), call["p"])
+            .value_or(policy_of(admin.image(), *topic, call["p"], admin.topics().options().settings));
     co_return answer_value(value.empty() ? nullptr : &value, "", row->unset_is_204);
   }
   // The only one that a topic has always.
@@ -281,23 +321,73 @@ Task<http::Response> set_of_topic(Admin& admin, const Call& call) {
   if (call["p"] == "backlogQuota") {
     std::optional<std::string> quota = quota_of(call.request.body);
     if (!quota) co_return unreadable();
+    if (std::optional<http::Response> refusal = refuse_quota(call, *quota)) co_return std::move(*refusal);
     const std::string key = quota_key(call);
     http::Response response = co_await write_of_topic(admin, call, key, std::move(quota));
     co_return response;
   }
   const PolicyRow* row = find_topic_policy(call["p"]);
-  if (row == nullptr) co_return no_such_policy();
+  if (row == nullptr) co_return no_such_path();
   // Some values come as a parameter of the policy's name.
   const std::string_view parameter = call.request.parameter(call["p"]);
-  Taken taken = take(*row, call["p"], parameter.empty() ? call.request.body : std::string(parameter));
+  Taken taken = take(admin, *row, call["p"], parameter.empty() ? call.request.body : std::string(parameter));
+  if (call["p"] == "maxMessageSize" && taken.value) {
+    const std::int64_t size_bytes = json_text::to_number(*taken.value).value_or(0);
+    if (size_bytes < 0 || size_bytes > admin.topics().settings().number("maxMessageSize")) {
+      co_return refuse(412,
+                       "topic-level maxMessageSize must be greater than or equal to 0 and must be smaller "
+                       "than that in the broker-level");
+    }
+  }
   if (taken.refusal) co_return std::move(*taken.refusal);
   http::Response response = co_await write_of_topic(admin, call, call["p"], std::move(taken.value));
   co_return response;
 }
 
 Task<http::Response> remove_of_topic(Admin& admin, const Call& call) {
+  if (call["p"] != "backlogQuota" && find_topic_policy(call["p"]) == nullptr) co_return no_such_path();
   const std::string key = call["p"] == "backlogQuota" ? quota_key(call) : std::string(call["p"]);
   http::Response response = co_await write_of_topic(admin, call, key, std::nullopt);
+  co_return response;
+}
+
+// Permissions stay.
+Task<http::Response> remove_all_of_topic(Admin& admin, const Call& call) {
+  const controller::TopicState* topic = topic_at(admin, call);
+  if (topic == nullptr) co_return refuse(404, "Topic " + call.topic() + " not found");
+  controller::AlterTopicProperties request;
+  request.topic_id = topic->topic_id;
+  const std::string roles = std::string(controller::kPolicyProperty) + std::string(controller::kRolePolicy);
+  for (const auto& [key, value] : topic->properties) {
+    if (key.starts_with(controller::kPolicyProperty) && !key.starts_with(roles))
+      request.changes[key] = std::nullopt;
+  }
+  const auto answer = co_await admin.change(request);
+  co_return answer ? done() : no_controller();
+}
+
+// --- the dispatch rate of one subscription ---
+
+std::string rate_key(const Call& call) {
+  return "dispatchRate/" + std::string(call["s"]);
+}
+
+Task<http::Response> get_subscription_rate(Admin& admin, const Call& call) {
+  const controller::TopicState* topic = topic_at(admin, call);
+  if (topic == nullptr) co_return refuse(404, "Topic " + call.topic() + " not found");
+  const std::string* own = controller::own_policy(*topic, rate_key(call));
+  if (own != nullptr || !call.flag("applied")) co_return answer_value(own, "", false);
+  co_return json_reply(
+      policy_of(admin.image(), *topic, "subscriptionDispatchRate", admin.topics().options().settings));
+}
+
+Task<http::Response> write_subscription_rate(Admin& admin, const Call& call) {
+  Taken taken;
+  if (call.request.method == "POST")
+    taken = take(admin, *find_topic_policy("subscriptionDispatchRate"), "dispatchRate", call.request.body);
+  if (taken.refusal) co_return std::move(*taken.refusal);
+  const std::string key = rate_key(call);
+  http::Response response = co_await write_of_topic(admin, call, key, std::move(taken.value));
   co_return response;
 }
 
@@ -328,6 +418,10 @@ constexpr Route kPolicyRoutes[] = {
     {"GET", "admin/v2/persistent/*t/*n/*x/permissions", &get_topic_roles},
     {"POST", "admin/v2/persistent/*t/*n/*x/permissions/*r", &grant_topic},
     {"DELETE", "admin/v2/persistent/*t/*n/*x/permissions/*r", &revoke_topic},
+    {"DELETE", "admin/v2/persistent/*t/*n/*x/policies", &remove_all_of_topic},
+    {"GET", "admin/v2/persistent/*t/*n/*x/*s/dispatchRate", &get_subscription_rate},
+    {"POST", "admin/v2/persistent/*t/*n/*x/*s/dispatchRate", &write_subscription_rate},
+    {"DELETE", "admin/v2/persistent/*t/*n/*x/*s/dispatchRate", &write_subscription_rate},
     {"GET", "admin/v2/namespaces/*t/*n/property/*k", &get_property},
     {"DELETE", "admin/v2/namespaces/*t/*n/property/*k", &remove_property},
     {"PUT", "admin/v2/namespaces/*t/*n/property/*k/*v", &set_property},

@@ -4,6 +4,7 @@
 
 #include "sim/pulsar/admin/iso_time.h"
 #include "sim/pulsar/topics/addresses.h"
+#include "sim/pulsar/topics/positions.h"
 #include "sim/pulsar/topics/topic_name.h"
 
 namespace wt::pulsar {
@@ -11,15 +12,32 @@ namespace {
 
 // --- collecting ---
 
-Flow flow_of(const Traffic& traffic, TimeNs since_ns, TimeNs now_ns) {
+// In thousandths a second.
+std::int64_t rate_of(std::int64_t count, TimeNs since_ns, TimeNs now_ns) {
   const std::int64_t elapsed_ms = std::max<std::int64_t>(to_ms(now_ns - since_ns), 1);
+  return count * 1'000 / elapsed_ms * 1'000 + count * 1'000 % elapsed_ms * 1'000 / elapsed_ms;
+}
+
+Flow flow_of(const Traffic& traffic, TimeNs since_ns, TimeNs now_ns) {
   Flow flow;
   flow.total = traffic;
-  flow.message_rate = traffic.messages * 1'000 / elapsed_ms * 1'000 +
-                      traffic.messages * 1'000 % elapsed_ms * 1'000 / elapsed_ms;
-  flow.byte_rate =
-      traffic.bytes * 1'000 / elapsed_ms * 1'000 + traffic.bytes * 1'000 % elapsed_ms * 1'000 / elapsed_ms;
+  flow.message_rate = rate_of(traffic.messages, since_ns, now_ns);
+  flow.byte_rate = rate_of(traffic.bytes, since_ns, now_ns);
+  flow.chunk_rate = rate_of(traffic.chunks, since_ns, now_ns);
   return flow;
+}
+
+void add_rates(Flow& sum, const Flow& more) {
+  sum.message_rate += more.message_rate;
+  sum.byte_rate += more.byte_rate;
+  sum.chunk_rate += more.chunk_rate;
+  sum.ack_rate += more.ack_rate;
+  sum.redelivery_rate += more.redelivery_rate;
+}
+
+// 0 stands for no time.
+std::int64_t earlier(std::int64_t one_ms, std::int64_t other_ms) {
+  return one_ms == 0 || other_ms == 0 ? std::max(one_ms, other_ms) : std::min(one_ms, other_ms);
 }
 
 ClientStats client_of(const std::weak_ptr<ClientLink>& link, TimeNs since_ns,
@@ -37,21 +55,8 @@ ClientStats client_of(const std::weak_ptr<ClientLink>& link, TimeNs since_ns,
 // With each entry a magic number and a checksum are stored.
 constexpr std::int64_t kStoredBeside_bytes = 6;
 
-// What the log holds from the ordinal on. Reckoned as by a real broker: each entry before it takes the
-// average.
-std::int64_t backlog_bytes(const broker::Partition& partition, std::int64_t ordinal) {
-  const broker::Ordinals log = partition.ordinals();
-  const std::int64_t passed = std::max(ordinal, log.start) - log.start;
-  const std::int64_t entries = log.end - log.start;
-  if (passed >= entries) return 0;
-  const std::int64_t all_bytes =
-      partition.readable_bytes(partition.log_start_offset(), partition.log_end_offset()) +
-      entries * kStoredBeside_bytes;
-  return all_bytes - passed * (all_bytes / entries);
-}
-
 SubscriptionStats collect_subscription(Subscription& subscription, const broker::Partition& partition,
-                                       TimeNs now_ns) {
+                                       TimeNs since_ns, TimeNs now_ns) {
   SubscriptionStats stats;
   stats.type = subscription.consumers().empty() ? "None" : std::string(name_of(subscription.type()));
   stats.is_durable = subscription.cursor().is_durable();
@@ -63,6 +68,12 @@ SubscriptionStats collect_subscription(Subscription& subscription, const broker:
   stats.is_blocked = subscription.is_blocked();
   stats.sent.total = subscription.sent();
   stats.last = subscription.last();
+  stats.expired = subscription.expired();
+  stats.expiry_rate = rate_of(stats.expired, since_ns, now_ns);
+  const AckState& acks = subscription.cursor().acks();
+  stats.ack_ranges = std::ssize(acks.ranges());
+  if (stats.ack_ranges > 0) stats.ack_state_bytes = static_cast<std::int64_t>(acks.encode().size());
+  const auto* keys = std::get_if<KeyShared>(&subscription.choice());
   const std::optional<ConsumerKey> active = subscription.active();
   for (const std::shared_ptr<Consumer>& consumer : subscription.consumers()) {
     ConsumerStats& one = stats.consumers.emplace_back();
@@ -74,8 +85,16 @@ SubscriptionStats collect_subscription(Subscription& subscription, const broker:
     one.last = consumer->last;
     one.client = client_of(consumer->link, consumer->since_ns, consumer->metadata);
     stats.unacked += one.unacked;
-    stats.sent.message_rate += one.received.message_rate;
-    stats.sent.byte_rate += one.received.byte_rate;
+    one.entries = consumer->entries;
+    one.received.chunk_rate = rate_of(consumer->chunks, consumer->since_ns, now_ns);
+    one.received.ack_rate = rate_of(consumer->acks, consumer->since_ns, now_ns);
+    one.received.redelivery_rate = rate_of(consumer->redelivered, consumer->since_ns, now_ns);
+    if (keys != nullptr) {
+      one.draining = keys->draining_at(consumer->candidate.key);
+      one.key_ranges = keys->ranges_of(consumer->candidate.key);
+      stats.key_shared = consumer->key_shared.value_or(KeySharedMeta());
+    }
+    add_rates(stats.sent, one.received);
     if (active == consumer->candidate.key) stats.active_consumer = one.name;
   }
   return stats;
@@ -98,15 +117,13 @@ void merge(std::vector<Stats>& into, const std::vector<Stats>& from, Add&& add) 
 
 // --- writing ---
 
-// What other parts of a broker count, and there is nothing of here.
-constexpr std::string_view kQuietConsumer =
-    R"("chunkedMessageRate":0.0,"drainingHashesCount":0,"drainingHashesClearedTotal":0,"drainingHashesUnackedMessages":0)";
+// There is no replication between clusters, entry filter or tiered storage, so these values are true.
 constexpr std::string_view kQuietSubscription =
-    R"("msgRateRedeliver":0.0,"messageAckRate":0.0,"chunkedMessageRate":0.0,"earliestMsgPublishTimeInBacklog":0,"msgRateExpired":0.0,"msgExpired":0,"totalMsgExpired":0,"lastExpireTimestamp":0,"lastMarkDeleteAdvancedTimestamp":0)";
-constexpr std::string_view kQuietEnd =
-    R"("isReplicated":false,"allowOutOfOrderDelivery":false,"consumersAfterMarkDeletePosition":{},"nonContiguousDeletedMessagesRanges":0,"nonContiguousDeletedMessagesRangesSerializedSize":0,"delayedMessageIndexSizeInBytes":0,"filterProcessedMsgCount":0,"filterAcceptedMsgCount":0,"filterRejectedMsgCount":0,"filterRescheduledMsgCount":0,"replicated":false)";
+    R"("isReplicated":false,"consumersAfterMarkDeletePosition":{},"filterProcessedMsgCount":0,"filterAcceptedMsgCount":0,"filterRejectedMsgCount":0,"filterRescheduledMsgCount":0,"replicated":false)";
+// The index of delayed messages holds a time and an ordinal for each, twice.
+constexpr std::int64_t kDelayed_bytes = 32;
 constexpr std::string_view kQuietTopic =
-    R"("systemTopicBytesInCounter":0,"bytesOutInternalCounter":0,"msgChunkPublished":false,"backlogQuotaLimitSize":10737418240,"backlogQuotaLimitTime":-1,"oldestBacklogMessageAgeSeconds":-1,"publishRateLimitedTimes":0,"earliestMsgPublishTimeInBacklogs":0,"offloadedStorageSize":0,"lastOffloadLedgerId":0,"lastOffloadSuccessTimeStamp":0,"lastOffloadFailureTimeStamp":0,"ongoingTxnCount":0,"abortedTxnCount":0,"committedTxnCount":0,"replication":{},"nonContiguousDeletedMessagesRanges":0,"nonContiguousDeletedMessagesRangesSerializedSize":0,"delayedMessageIndexSizeInBytes":0,"compaction":{"lastCompactionRemovedEventCount":0,"lastCompactionSucceedTimestamp":0,"lastCompactionFailedTimestamp":0,"lastCompactionDurationTimeInMills":0})";
+    R"("systemTopicBytesInCounter":0,"bytesOutInternalCounter":0,"offloadedStorageSize":0,"lastOffloadLedgerId":0,"lastOffloadSuccessTimeStamp":0,"lastOffloadFailureTimeStamp":0,"ongoingTxnCount":0,"abortedTxnCount":0,"committedTxnCount":0,"replication":{},"compaction":{"lastCompactionRemovedEventCount":0,"lastCompactionSucceedTimestamp":0,"lastCompactionFailedTimestamp":0,"lastCompactionDurationTimeInMills":0})";
 
 void write_client(const ClientStats& client, JsonWriter& out) {
   if (!client.address.empty()) {
@@ -129,6 +146,30 @@ void write_out(const Flow& flow, JsonWriter& out) {
   out.member("bytesOutCounter", flow.total.bytes).member("msgOutCounter", flow.total.messages);
 }
 
+void write_consumer_rates(const Flow& flow, JsonWriter& out) {
+  out.member("msgRateRedeliver", Thousandths{flow.redelivery_rate});
+  out.member("messageAckRate", Thousandths{flow.ack_rate})
+      .member("chunkedMessageRate", Thousandths{flow.chunk_rate});
+}
+
+void write_draining(const KeyShared::Draining& draining, JsonWriter& out) {
+  out.member("drainingHashesCount", draining.places).member("drainingHashesClearedTotal", draining.cleared);
+  out.member("drainingHashesUnackedMessages", draining.messages);
+}
+
+void write_cursor_sizes(const SubscriptionStats& stats, JsonWriter& out) {
+  out.member("nonContiguousDeletedMessagesRanges", stats.ack_ranges);
+  out.member("nonContiguousDeletedMessagesRangesSerializedSize", stats.ack_state_bytes);
+  out.member("delayedMessageIndexSizeInBytes", stats.delayed * kDelayed_bytes);
+}
+
+void add_cursor(SubscriptionStats& sum, const SubscriptionStats& more) {
+  sum.delayed += more.delayed;
+  sum.ack_ranges += more.ack_ranges;
+  sum.ack_state_bytes += more.ack_state_bytes;
+  sum.earliest_publish_ms = earlier(sum.earliest_publish_ms, more.earliest_publish_ms);
+}
+
 void write_times(const LastTimes& last, JsonWriter& out) {
   out.member("lastConsumedFlowTimestamp", to_ms(last.flow_ns));
   out.member("lastConsumedTimestamp", to_ms(last.sent_ns)).member("lastAckedTimestamp", to_ms(last.acked_ns));
@@ -142,7 +183,7 @@ void write_producer(const ProducerStats& producer, JsonWriter& out) {
   out.member("msgRateIn", Thousandths{producer.sent.message_rate});
   out.member("msgThroughputIn", Thousandths{producer.sent.byte_rate});
   write_average(producer.sent, out);
-  out.raw(R"("chunkedMessageRate":0.0)").member("producerId", producer.id);
+  out.member("chunkedMessageRate", Thousandths{producer.sent.chunk_rate}).member("producerId", producer.id);
   out.member("supportsPartialProducer", false).member("producerName", producer.name);
   write_client(producer.client, out);
   out.end_object();
@@ -151,22 +192,48 @@ void write_producer(const ProducerStats& producer, JsonWriter& out) {
 void write_consumer(const ConsumerStats& consumer, JsonWriter& out) {
   out.begin_object();
   write_out(consumer.received, out);
-  out.raw(R"("msgRateRedeliver":0.0,"messageAckRate":0.0)").raw(kQuietConsumer);
+  write_consumer_rates(consumer.received, out);
+  write_draining(consumer.draining, out);
+  if (consumer.key_ranges) {
+    out.name("keyHashRangeArrays").begin_list();
+    for (const auto& [first, last] : *consumer.key_ranges)
+      out.begin_list().value(first).value(last).end_list();
+    out.end_list();
+  }
   out.member("blockedConsumerOnUnackedMsgs", consumer.is_blocked);
   out.member("consumerName", consumer.name).member("availablePermits", consumer.permits);
-  out.member("unackedMessages", consumer.unacked).member("avgMessagesPerEntry", 0);
+  out.member("unackedMessages", consumer.unacked);
+  out.member("avgMessagesPerEntry",
+             consumer.received.total.messages / std::max<std::int64_t>(consumer.entries, 1));
   write_times(consumer.last, out);
   write_client(consumer.client, out);
   out.end_object();
 }
 
-void write_subscription(const SubscriptionStats& stats, bool with_consumers, JsonWriter& out) {
+void write_subscription(const SubscriptionStats& stats, const StatsOptions& options, JsonWriter& out) {
   out.begin_object();
   write_out(stats.sent, out);
   write_times(stats.last, out);
-  out.raw(kQuietSubscription)
-      .member("msgBacklog", stats.backlog)
-      .member("msgBacklogNoDelayed", stats.backlog - stats.delayed);
+  write_consumer_rates(stats.sent, out);
+  write_cursor_sizes(stats, out);
+  KeyShared::Draining draining;
+  for (const ConsumerStats& consumer : stats.consumers) {
+    draining.places += consumer.draining.places;
+    draining.messages += consumer.draining.messages;
+    draining.cleared += consumer.draining.cleared;
+  }
+  write_draining(draining, out);
+  out.member("earliestMsgPublishTimeInBacklog", options.earliest_times ? stats.earliest_publish_ms : 0);
+  out.member("msgRateExpired", Thousandths{stats.expiry_rate});
+  out.member("msgExpired", stats.expired).member("totalMsgExpired", stats.expired);
+  out.member("lastExpireTimestamp", to_ms(stats.last.expired_ns));
+  out.member("lastMarkDeleteAdvancedTimestamp", to_ms(stats.last.advanced_ns));
+  out.member("allowOutOfOrderDelivery", stats.key_shared && stats.key_shared->allow_out_of_order_delivery);
+  if (stats.key_shared) {
+    const bool is_sticky = stats.key_shared->key_shared_mode == KeySharedMode::sticky;
+    out.member("keySharedMode", is_sticky ? "STICKY" : "AUTO_SPLIT");
+  }
+  out.member("msgBacklog", stats.backlog).member("msgBacklogNoDelayed", stats.backlog - stats.delayed);
   out.member("blockedSubscriptionOnUnackedMsgs", stats.is_blocked).member("msgDelayed", stats.delayed);
   out.member("backlogSize", stats.backlog_bytes)
       .member("msgInReplay", stats.in_replay)
@@ -174,10 +241,13 @@ void write_subscription(const SubscriptionStats& stats, bool with_consumers, Jso
   out.member("type", stats.type);
   if (!stats.active_consumer.empty()) out.member("activeConsumerName", stats.active_consumer);
   out.name("consumers").begin_list();
-  if (with_consumers) {
+  if (options.consumers) {
     for (const ConsumerStats& consumer : stats.consumers) write_consumer(consumer, out);
   }
-  out.end_list().member("isDurable", stats.is_durable).member("durable", stats.is_durable).raw(kQuietEnd);
+  out.end_list()
+      .member("isDurable", stats.is_durable)
+      .member("durable", stats.is_durable)
+      .raw(kQuietSubscription);
   out.name("subscriptionProperties").begin_object();
   for (const auto& [key, value] : stats.properties) out.member(key, value);
   out.end_object().end_object();
@@ -188,8 +258,8 @@ void write_subscription(const SubscriptionStats& stats, bool with_consumers, Jso
 void Flow::add(const Flow& other) {
   total.messages += other.total.messages;
   total.bytes += other.total.bytes;
-  message_rate += other.message_rate;
-  byte_rate += other.byte_rate;
+  total.chunks += other.total.chunks;
+  add_rates(*this, other);
 }
 
 void TopicStats::add(const TopicStats& other) {
@@ -199,6 +269,10 @@ void TopicStats::add(const TopicStats& other) {
   created_ms = created_ms == 0 ? other.created_ms : std::min(created_ms, other.created_ms);
   last_publish_ms = std::max(last_publish_ms, other.last_publish_ms);
   deduplicates = deduplicates || other.deduplicates;
+  quota_bytes = other.quota_bytes;
+  quota_s = other.quota_s;
+  oldest_age_s = std::max(oldest_age_s, other.oldest_age_s);
+  times_limited += other.times_limited;
   in.add(other.in);
   merge(producers, other.producers,
         [](ProducerStats& one, const ProducerStats& more) { one.sent.add(more.sent); });
@@ -213,12 +287,15 @@ void TopicStats::add(const TopicStats& other) {
     one.backlog_bytes += more.backlog_bytes;
     one.unacked += more.unacked;
     one.in_replay += more.in_replay;
-    one.delayed += more.delayed;
+    add_cursor(one, more);
+    one.expired += more.expired;
+    one.expiry_rate += more.expiry_rate;
     one.is_blocked = one.is_blocked || more.is_blocked;
     one.sent.add(more.sent);
     merge(one.consumers, more.consumers, [](ConsumerStats& consumer, const ConsumerStats& its) {
       consumer.permits += its.permits;
       consumer.unacked += its.unacked;
+      consumer.entries += its.entries;
       consumer.is_blocked = consumer.is_blocked || its.is_blocked;
       consumer.received.add(its.received);
     });
@@ -230,18 +307,45 @@ void TopicStats::leave_out_backlog_bytes() {
   for (auto& [name, subscription] : subscriptions) subscription.backlog_bytes = -1;
 }
 
+std::int64_t backlog_bytes(const broker::Partition& partition, std::int64_t ordinal) {
+  const broker::Ordinals log = partition.ordinals();
+  const std::int64_t passed = std::max(ordinal, log.start) - log.start;
+  const std::int64_t entries = log.end - log.start;
+  if (passed >= entries) return 0;
+  const std::int64_t all_bytes =
+      partition.readable_bytes(partition.log_start_offset(), partition.log_end_offset()) +
+      entries * kStoredBeside_bytes;
+  return all_bytes - passed * (all_bytes / entries);
+}
+
+Task<void> add_backlog_times(Process& process, std::shared_ptr<Topic> topic, TopicStats& stats) {
+  for (auto& [name, its] : stats.subscriptions) {
+    const std::shared_ptr<Subscription> subscription = topic->find(name);
+    if (subscription == nullptr || its.backlog == 0) continue;
+    const std::int64_t mark = subscription->cursor().acks().mark();
+    const std::optional<EntryTimes> times = co_await times_at(process, topic->shared_partition(), mark);
+    if (!times) continue;
+    its.earliest_publish_ms = times->publish_ms;
+    if (its.is_durable)
+      stats.oldest_age_s = std::max(stats.oldest_age_s, (to_ms(process.now()) - times->append_ms) / 1000);
+  }
+}
+
 std::int64_t stored_bytes(const broker::Partition& partition) {
   const broker::Ordinals log = partition.ordinals();
   return partition.size_bytes() + (log.end - log.start) * kStoredBeside_bytes;
 }
 
-TopicStats collect_stats(const Topic& topic, TimeNs now_ns) {
+TopicStats collect_stats(const Topic& topic, TimeNs since_ns, TimeNs now_ns) {
   const broker::Partition& partition = *topic.shared_partition();
   TopicStats stats;
   stats.storage_bytes = stored_bytes(partition);
   stats.in.total = topic.received();
   stats.last_publish_ms = to_ms(topic.last_publish_ns());
   stats.deduplicates = topic.limits().deduplicates;
+  if (topic.limits().size.is_set()) stats.quota_bytes = topic.limits().size.limit;
+  if (topic.limits().age.is_set()) stats.quota_s = topic.limits().age.limit;
+  stats.times_limited = topic.throttles().times_limited();
   for (const auto& [key, producer] : topic.producers()) {
     if (!topic.is_publishing(key)) {
       ++stats.waiting_producers;
@@ -253,12 +357,12 @@ TopicStats collect_stats(const Topic& topic, TimeNs now_ns) {
     one.mode = producer->mode;
     one.sent = flow_of(producer->sent, producer->since_ns, now_ns);
     one.client = client_of(producer->link, producer->since_ns, producer->metadata);
-    stats.in.message_rate += one.sent.message_rate;
-    stats.in.byte_rate += one.sent.byte_rate;
+    add_rates(stats.in, one.sent);
+    stats.in.total.chunks += one.sent.total.chunks;
   }
   for (const auto& [name, subscription] : topic.subscriptions()) {
     const SubscriptionStats& one = stats.subscriptions[name] =
-        collect_subscription(*subscription, partition, now_ns);
+        collect_subscription(*subscription, partition, since_ns, now_ns);
     if (one.is_durable) stats.backlog_bytes = std::max(stats.backlog_bytes, one.backlog_bytes);
   }
   return stats;
@@ -298,7 +402,17 @@ void add_kafka_clients(const broker::ClientTraffic::OfPartition& traffic, const 
 
 void write_stats(const TopicStats& stats, const StatsOptions& options, JsonWriter& out) {
   Flow sent;
-  for (const auto& [name, subscription] : stats.subscriptions) sent.add(subscription.sent);
+  SubscriptionStats all;
+  for (const auto& [name, subscription] : stats.subscriptions) {
+    sent.add(subscription.sent);
+    add_cursor(all, subscription);
+  }
+  write_cursor_sizes(all, out);
+  out.member("earliestMsgPublishTimeInBacklogs", options.earliest_times ? all.earliest_publish_ms : 0);
+  out.member("backlogQuotaLimitSize", stats.quota_bytes).member("backlogQuotaLimitTime", stats.quota_s);
+  out.member("oldestBacklogMessageAgeSeconds", stats.oldest_age_s);
+  out.member("publishRateLimitedTimes", stats.times_limited)
+      .member("msgChunkPublished", stats.in.total.chunks > 0);
   out.member("msgRateIn", Thousandths{stats.in.message_rate});
   out.member("msgThroughputIn", Thousandths{stats.in.byte_rate});
   write_out(sent, out);
@@ -315,7 +429,7 @@ void write_stats(const TopicStats& stats, const StatsOptions& options, JsonWrite
   out.name("subscriptions").begin_object();
   for (const auto& [name, subscription] : stats.subscriptions) {
     out.name(name);
-    write_subscription(subscription, options.consumers, out);
+    write_subscription(subscription, options, out);
   }
   out.end_object().raw(kQuietTopic);
   out.member("deduplicationStatus", stats.deduplicates ? "Enabled" : "Disabled");

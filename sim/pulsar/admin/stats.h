@@ -18,6 +18,9 @@ struct Flow {
   Traffic total;
   std::int64_t message_rate = 0;  // thousandths a second
   std::int64_t byte_rate = 0;
+  std::int64_t chunk_rate = 0;
+  std::int64_t ack_rate = 0;
+  std::int64_t redelivery_rate = 0;
 
   void add(const Flow& other);
 };
@@ -47,6 +50,9 @@ struct ConsumerStats {
   std::int64_t permits = 0;
   std::int64_t unacked = 0;
   bool is_blocked = false;  // It has reached its own limit of unacknowledged messages.
+  std::int64_t entries = 0;
+  KeyShared::Draining draining;
+  std::optional<std::vector<KeyShared::Range>> key_ranges;  // Only Key_Shared consumers have them.
   Flow received;
   LastTimes last;
   ClientStats client;
@@ -64,6 +70,12 @@ struct SubscriptionStats {
   std::int64_t unacked = 0;
   std::int64_t in_replay = 0;
   std::int64_t delayed = 0;
+  std::int64_t expired = 0;
+  std::int64_t expiry_rate = 0;
+  std::int64_t ack_ranges = 0;  // These lie above the first unacknowledged entry.
+  std::int64_t ack_state_bytes = 0;
+  std::int64_t earliest_publish_ms = 0;  // It is 0 without a backlog.
+  std::optional<KeySharedMeta> key_shared;
   bool is_blocked = false;  // its consumers hold as much as they may together
   Flow sent;
   LastTimes last;
@@ -77,6 +89,10 @@ struct TopicStats {
   std::int64_t waiting_producers = 0;
   std::int64_t created_ms = 0;
   std::int64_t last_publish_ms = 0;  // 0: nothing since the topic was loaded
+  std::int64_t quota_bytes = -1;
+  std::int64_t quota_s = -1;
+  std::int64_t oldest_age_s = -1;
+  std::int64_t times_limited = 0;
   Flow in;
   std::vector<ProducerStats> producers;
   std::map<std::string, SubscriptionStats> subscriptions;
@@ -91,7 +107,12 @@ struct TopicStats {
 
 // What a real broker would have stored of the partition's log.
 std::int64_t stored_bytes(const broker::Partition& partition);
-TopicStats collect_stats(const Topic& topic, TimeNs now_ns);
+// Estimates what the log holds from the ordinal on as a real broker does: each entry takes the average.
+std::int64_t backlog_bytes(const broker::Partition& partition, std::int64_t ordinal);
+// The rate of expiry is an average from `since_ns` on.
+TopicStats collect_stats(const Topic& topic, TimeNs since_ns, TimeNs now_ns);
+// Adds the times of the oldest unacknowledged messages, for which the log must be read.
+Task<void> add_backlog_times(Process& process, std::shared_ptr<Topic> topic, TopicStats& stats);
 // Kafka's clients of the topic: one producer of that name, and a subscription of their own. Both are there as
 // long as somebody is connected; they acknowledge nothing and hold nothing back.
 void add_kafka_clients(const broker::ClientTraffic::OfPartition& traffic, const std::string& producer,
@@ -100,6 +121,7 @@ void add_kafka_clients(const broker::ClientTraffic::OfPartition& traffic, const 
 struct StatsOptions {
   bool producers = true;
   bool consumers = true;
+  bool earliest_times = false;
 };
 // The members of the object, which stays open for more.
 void write_stats(const TopicStats& stats, const StatsOptions& options, JsonWriter& out);

@@ -11,6 +11,7 @@ StatsOptions options_of(const Call& call) {
   StatsOptions options;
   options.producers = !call.flag("excludePublishers");
   options.consumers = !call.flag("excludeConsumers");
+  options.earliest_times = call.flag("getEarliestTimeInBacklog");
   return options;
 }
 
@@ -22,6 +23,7 @@ Task<http::Response> get_stats(Admin& admin, const Call& call) {
   const auto opened = co_await admin.topic_of(call, false);
   if (const http::Response* refusal = std::get_if<http::Response>(&opened)) co_return *refusal;
   TopicStats stats = admin.stats_of(*std::get<TopicPtr>(opened));
+  co_await add_backlog_times(admin.process(), std::get<TopicPtr>(opened), stats);
   if (leaves_out_backlog_bytes(call)) stats.leave_out_backlog_bytes();
   JsonWriter out;
   out.begin_object();
@@ -72,6 +74,15 @@ std::string position(const MessageOrigin& origin, std::int64_t entry) {
   return std::to_string(origin.ledger) + ":" + std::to_string(entry);
 }
 
+// Pulsar's notation leaves the first position of a range out and includes the last: "[(5:1..5:2]]".
+std::string describe_ranges(const MessageOrigin& origin, const AckState& acks) {
+  std::string text;
+  for (const auto& [first, end] : acks.ranges())
+    text +=
+        (text.empty() ? "(" : ",(") + position(origin, first - 1) + ".." + position(origin, end - 1) + "]";
+  return "[" + text + "]";
+}
+
 Task<http::Response> get_internal_stats(Admin& admin, const Call& call) {
   const auto opened = co_await admin.topic_of(call, false);
   if (const http::Response* refusal = std::get_if<http::Response>(&opened)) co_return *refusal;
@@ -82,9 +93,19 @@ Task<http::Response> get_internal_stats(Admin& admin, const Call& call) {
   JsonWriter out;
   out.begin_object().member("entriesAddedCounter", end).member("numberOfEntries", end - start);
   out.member("totalSize", size_bytes).member("currentLedgerEntries", end - start);
-  out.member("currentLedgerSize", size_bytes).member("waitingCursorsCount", 0);
-  out.member("pendingAddEntriesCount", 0).member("lastConfirmedEntry", position(topic.origin(), end - 1));
-  out.member("state", "LedgerOpened").name("ledgers").begin_list().begin_object();
+  const auto is_waiting = [end](const auto& item) {
+    return !item.second->consumers().empty() && item.second->next() >= end;
+  };
+  out.member("currentLedgerSize", size_bytes);
+  out.member("waitingCursorsCount", std::ranges::count_if(topic.subscriptions(), is_waiting));
+  std::size_t pending = 0;
+  for (const auto& [key, producer] : topic.producers()) pending += producer->unanswered;
+  out.member("pendingAddEntriesCount", pending)
+      .member("lastConfirmedEntry", position(topic.origin(), end - 1));
+  out.member("state", topic.shared_partition()->is_sealed() ? "Terminated" : "LedgerOpened")
+      .name("ledgers")
+      .begin_list()
+      .begin_object();
   out.member("ledgerId", topic.origin().ledger).member("entries", end - start).member("size", size_bytes);
   out.member("offloaded", false).member("underReplicated", false).end_object().end_list();
   out.name("cursors").begin_object();
@@ -92,12 +113,17 @@ Task<http::Response> get_internal_stats(Admin& admin, const Call& call) {
     const AckState& acks = subscription->cursor().acks();
     out.name(name).begin_object().member("markDeletePosition", position(topic.origin(), acks.mark() - 1));
     out.member("readPosition", position(topic.origin(), subscription->next()));
-    out.member("waitingReadOp", subscription->next() >= end).member("pendingReadOps", 0);
+    out.member("waitingReadOp", !subscription->consumers().empty() && subscription->next() >= end)
+        .member("pendingReadOps", 0);
     out.member("messagesConsumedCounter", end - acks.unacked_before(end)).member("cursorLedger", -1);
-    out.member("cursorLedgerLastEntry", -1).member("individuallyDeletedMessages", "[]");
+    out.member("cursorLedgerLastEntry", -1)
+        .member("individuallyDeletedMessages", describe_ranges(topic.origin(), acks));
     out.member("state", "Open").member("active", !subscription->consumers().empty());
     out.member("numberOfEntriesSinceFirstNotAckedMessage", end - acks.mark() + 1);
-    out.member("totalNonContiguousDeletedMessagesRange", 0).name("properties").raw("{}").end_object();
+    out.member("totalNonContiguousDeletedMessagesRange", acks.ranges().size())
+        .name("properties")
+        .raw("{}")
+        .end_object();
   }
   out.end_object().name("properties").raw("{}").name("schemaLedgers").raw("[]");
   out.name("compactedLedger");

@@ -2,6 +2,7 @@
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
 #include "sim/pulsar/admin/admin.h"
+#include "sim/pulsar/admin/backlogs.h"
 #include "sim/pulsar/topics/positions.h"
 
 namespace wt::pulsar {
@@ -80,6 +81,9 @@ Task<http::Response> create_subscription(Admin& admin, const Call& call) {
   const std::string_view problem = subscription_name_problem(name);
   if (!problem.empty()) co_return refuse(412, std::string(problem));
   if (topic->find(name) != nullptr) co_return refuse(409, "Subscription already exists for topic");
+  const std::int64_t most = topic->limits().subscriptions;
+  if (most > 0 && std::ssize(topic->subscriptions()) >= most)
+    co_return refuse(405, "Exceed the maximum number of subscriptions of the topic: " + topic->name());
   std::int64_t mark = topic->start_ordinal(InitialPosition::latest);
   std::vector<KeyValue> properties;
   if (given) {
@@ -152,14 +156,14 @@ Task<http::Response> skip_some(Admin& admin, const Call& call) {
   co_return response;
 }
 
-// What was published before the time counts as acknowledged. False when there is no such message.
+// What was appended before the time counts as acknowledged. False when there is no such message.
 Task<bool> expire(Admin& admin, TopicPtr topic, SubscriptionPtr subscription, std::int64_t age_s) {
   const std::int64_t now_ms = to_ms(admin.process().now());
   const std::int64_t before_ms = now_ms - std::clamp(age_s, -now_ms, now_ms) * 1000;
   const std::int64_t kept =
-      co_await first_published(admin.process(), topic->shared_partition(),
-                               static_cast<std::uint64_t>(std::max<std::int64_t>(before_ms, 0)));
-  co_return subscription->pass(kept);
+      co_await first_appended(admin.process(), topic->shared_partition(),
+                              static_cast<std::uint64_t>(std::max<std::int64_t>(before_ms, 0)));
+  co_return subscription->expire(kept);
 }
 
 http::Response nothing_expired(const Call& call, const std::string& subscription) {
@@ -302,7 +306,12 @@ constexpr Route kSubscriptionRoutes[] = {
 }  // namespace
 
 std::span<const Route> subscription_routes() {
-  return kSubscriptionRoutes;
+  static const std::vector<Route> all = [] {
+    std::vector<Route> routes(std::begin(kSubscriptionRoutes), std::end(kSubscriptionRoutes));
+    routes.insert(routes.end(), backlog_routes().begin(), backlog_routes().end());
+    return routes;
+  }();
+  return all;
 }
 
 }  // namespace wt::pulsar

@@ -58,6 +58,11 @@ Task<http::Response> write_tenant(Admin& admin, const Call& call, Action action)
     if (key == "allowedClusters") clusters = *list;
     request.changes[std::string(key)] = json_list(*list);
   }
+  const std::int64_t most = admin.topics().settings().number("maxTenants");
+  if (action == Action::create && most > 0 &&
+      std::ssize(controller::policy_resources(admin.image(), tenant_resource(""))) >= most) {
+    co_return refuse(412, "Exceed the maximum number of tenants");
+  }
   if (const auto fault = fault_of(admin, clusters)) co_return refuse(412, *fault);
   const std::optional<AlterPolicies::Response> answer = co_await admin.change(request);
   if (!answer) co_return no_controller();
@@ -76,6 +81,7 @@ Task<http::Response> update_tenant(Admin& admin, const Call& call) {
 }
 
 Task<http::Response> delete_tenant(Admin& admin, const Call& call) {
+  if (call.flag("force")) co_return refuse(405, "Broker doesn't allow forced deletion of tenants");
   AlterPolicies request;
   request.action = Action::remove;
   request.resource = tenant_resource(call["t"]);

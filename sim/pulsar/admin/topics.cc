@@ -54,6 +54,16 @@ Task<http::Response> keep_partitions(Admin& admin, const Call& call, std::int64_
   co_return refuse(412, "The namespace takes no more topics");
 }
 
+std::int64_t most_partitions(Admin& admin) {
+  const std::int64_t most = admin.topics().settings().number("maxNumPartitionsPerPartitionedTopic");
+  return most > 0 ? std::min(most, kMostPartitions) : kMostPartitions;
+}
+
+http::Response too_many_partitions(Admin& admin) {
+  return refuse(
+      406, "Number of partitions should be less than or equal to " + std::to_string(most_partitions(admin)));
+}
+
 // --- create ---
 
 // Why a topic of that name cannot be made, or nothing.
@@ -91,6 +101,10 @@ Task<http::Response> create(Admin& admin, const Call& call, std::int64_t partiti
   const bool in_memory = find_topic(admin.image(), call.topic()).standing == TopicStanding::in_memory;
   if (in_memory && partitions == 0) co_return done();
   if (in_memory) co_return co_await keep_partitions(admin, call, partitions);
+  if (!admin.topics().has_room_for(call.topic(), std::max<std::int64_t>(partitions, 1))) {
+    const int status = partitions == 0 ? 409 : 412;
+    co_return refuse(status, "Exceed maximum number of topics in namespace.");
+  }
   controller::CreateTopics request;
   request.allow_full_names = true;
   controller::CreateTopics::Topic& topic = request.topics.emplace_back();
@@ -140,10 +154,7 @@ Task<http::Response> create_partitioned(Admin& admin, const Call& call) {
   const std::optional<std::int64_t> partitions = count ? json_text::to_number(*count) : std::nullopt;
   if (!partitions || properties == nullptr) co_return unreadable();
   if (*partitions <= 0) co_return refuse(406, "Number of partitions should be more than 0");
-  if (*partitions > kMostPartitions) {
-    co_return refuse(
-        406, "Number of partitions should be less than or equal to " + std::to_string(kMostPartitions));
-  }
+  if (*partitions > most_partitions(admin)) co_return too_many_partitions(admin);
   http::Response response = co_await create(admin, call, *partitions, properties);
   co_return response;
 }
@@ -152,9 +163,15 @@ Task<http::Response> create_partitioned(Admin& admin, const Call& call) {
 
 Task<http::Response> get_partitions(Admin& admin, const Call& call) {
   if (!knows_namespace(admin, call)) co_return refuse(404, "Namespace not found");
+  const AutoCreation creation = admin.topics().auto_creation(call.topic());
+  const bool may_come = find_topic(admin.image(), call.topic()).standing == TopicStanding::absent &&
+                        call.flag("checkAllowAutoCreation") && creation.allowed;
+  if (may_come && creation.partitions > 0) {
+    const std::optional<Refusal> refusal =
+        co_await admin.topics().create(controller::kafka_topic_name(call.topic()), creation.partitions);
+    if (refusal) co_return refuse(*refusal);
+  }
   const TopicPlace place = find_topic(admin.image(), call.topic());
-  const bool may_come = place.standing == TopicStanding::absent && call.flag("checkAllowAutoCreation") &&
-                        admin.topics().options().auto_create_topics;
   const bool is_there = place.standing == TopicStanding::present ||
                         place.standing == TopicStanding::partitioned ||
                         place.standing == TopicStanding::in_memory;
@@ -183,7 +200,7 @@ Task<http::Response> add_partitions(Admin& admin, const Call& call) {
     co_return refuse(422, "Desired partitions " + std::to_string(*count) +
                               " can't be less than the current partitions " + std::to_string(now) + ".");
   }
-  if (*count > kMostPartitions) co_return refuse(406, "Number of partitions is too large");
+  if (*count > most_partitions(admin)) co_return too_many_partitions(admin);
   if (place.standing == TopicStanding::in_memory) co_return co_await keep_partitions(admin, call, *count);
   // An earlier try may have ended half-way.
   if (*count == now) co_return co_await admin.spread_subscriptions(call, 1);
@@ -196,6 +213,12 @@ Task<http::Response> add_partitions(Admin& admin, const Call& call) {
   const controller::Error& error = answer->results.front().error;
   if (!error.ok()) co_return refuse(409, error.message);
   co_return co_await admin.spread_subscriptions(call, now);
+}
+
+// Partitions exist from the start here, so none can be missing.
+Task<http::Response> create_missed_partitions(Admin& admin, const Call& call) {
+  if (find_topic(admin.image(), call.topic()).partitions > 0) co_return done();
+  co_return refuse(404, "Topic " + call.topic() + " does not exist");
 }
 
 // --- delete ---
@@ -381,6 +404,7 @@ constexpr Route kTopicRoutes[] = {
      {},
      Audience::clients},
     {"DELETE", "admin/v2/persistent/*t/*n/*x/partitions", &delete_partitioned},
+    {"POST", "admin/v2/persistent/*t/*n/*x/createMissedPartitions", &create_missed_partitions},
     {"DELETE", "admin/v2/persistent/*t/*n/*x/idle", &check_idle},
     {"GET", "admin/v2/persistent/*t/*n/*x/properties", &get_properties},
     {"PUT", "admin/v2/persistent/*t/*n/*x/properties", &set_properties},

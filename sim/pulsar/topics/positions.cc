@@ -116,14 +116,6 @@ Task<std::optional<EntryTimes>> times_at(Process& process, std::shared_ptr<broke
   co_return EntryTimes{static_cast<std::int64_t>(publish_time_of(*entry)), entry->header.append_time_ms};
 }
 
-Task<std::int64_t> offset_at(Process& process, std::shared_ptr<broker::Partition> partition,
-                             std::int64_t ordinal) {
-  if (ordinal >= partition->ordinals().end) co_return partition->high_watermark();
-  const std::optional<formats::Entry> entry = co_await read_one(process, partition, ordinal, Among::all);
-  if (!entry) co_return partition->log_start_offset();
-  co_return entry->header.base_offset;
-}
-
 Task<std::int64_t> bytes_behind(Process& process, std::shared_ptr<broker::Partition> partition,
                                 std::int64_t ordinal) {
   if (ordinal >= partition->ordinals().end) co_return 0;

@@ -31,10 +31,6 @@ struct EntryTimes {
 };
 Task<std::optional<EntryTimes>> times_at(Process& process, std::shared_ptr<broker::Partition> partition,
                                          std::int64_t ordinal);
-// The offset at which the entry begins that covers the ordinal. It is the high watermark at the end of the
-// log, and the log start if the entry cannot be read.
-Task<std::int64_t> offset_at(Process& process, std::shared_ptr<broker::Partition> partition,
-                             std::int64_t ordinal);
 // What the log holds from the ordinal on. The records of a Kafka batch count as equal parts of it.
 Task<std::int64_t> bytes_behind(Process& process, std::shared_ptr<broker::Partition> partition,
                                 std::int64_t ordinal);

@@ -1,0 +1,14 @@
+// The routes of Pulsar's admin API that Wavetank does not implement.
+#pragma once
+
+#include <string_view>
+
+#include "sim/formats/http.h"
+
+namespace wt::pulsar {
+
+// Returns the subject of such a route, or an empty text for any other request. `is_routed` says that a route
+// matches, which may be one that takes any word for a policy or a cluster.
+std::string_view unimplemented_subject(const http::Request& request, bool is_routed);
+
+}  // namespace wt::pulsar
