@@ -1,5 +1,6 @@
 #include "tests/conformance/pulsar/run_commands.h"
 
+#include <algorithm>
 #include <set>
 
 #include "absl/strings/str_cat.h"
@@ -17,6 +18,9 @@ constexpr std::int64_t kAnswerWait_ms = 10'000;
 // expected is seen by the next step on the connection.
 constexpr std::int64_t kSilence_ms = 20;
 constexpr std::int64_t kLongSilence_ms = 1'500;
+constexpr std::int64_t kSimulatedSilence_ms = 200;
+constexpr std::int64_t kRetry_ms = 100;
+constexpr int kRetries = 10;
 constexpr std::int64_t kLongestSilence_ms = 3'000;  // where nobody knows yet whether anything comes
 
 // What differs from broker to broker, and from day to day.
@@ -26,6 +30,37 @@ bool is_volatile(std::string_view field) {
     if (field == name) return true;
   }
   return false;
+}
+
+// Keeps the members with these names, at any depth, and the objects that lead to them.
+json::value only(const json::value& value, const json::array& names) {
+  json::object out;
+  if (!value.is_object()) return out;
+  for (const auto& [key, inner] : value.get_object()) {
+    if (std::find(names.begin(), names.end(), json::value(key)) != names.end()) {
+      out[key] = inner;
+    } else if (json::value kept = only(inner, names); !kept.get_object().empty()) {
+      out[key] = std::move(kept);
+    }
+  }
+  return out;
+}
+
+// Returns the status of an HTTP response, and the body of a successful one. Lists are sorted.
+json::value status_and_body(const std::string& response, const json::value* names) {
+  constexpr std::size_t kStatusAt = 9;
+  const std::size_t end = response.find("\r\n\r\n");
+  if (end == std::string::npos || end < kStatusAt) return "closed";
+  json::object out{{"status", response.substr(kStatusAt, 3)}};
+  absl::StatusOr<json::value> body = parse_json(response.substr(end + 4));
+  if (response[kStatusAt] != '2' || !body.ok()) return out;
+  if (json::array* list = body->if_array()) {
+    std::stable_sort(list->begin(), list->end(), [](const json::value& a, const json::value& b) {
+      return json::serialize(a) < json::serialize(b);
+    });
+  }
+  out["body"] = names == nullptr ? *body : only(*body, names->as_array());
+  return out;
 }
 
 class CommandsRun {
@@ -41,6 +76,8 @@ class CommandsRun {
   RowResult run() {
     for (step_ = 0; step_ < row_.steps().size(); ++step_) {
       const absl::Status status = run_step(row_.steps()[step_].as_object());
+      // In a random row, whatever follows a difference is its consequence.
+      if (is_random_ && !result_.differences.empty()) return std::move(result_);
       if (status.ok()) continue;
       differ({"", "(the step can be carried out)", std::string(status.message())});
       return std::move(result_);
@@ -63,6 +100,7 @@ class CommandsRun {
     if (!filled.ok()) return filled.status();
     const json::object& step = filled->get_object();
     if (field(step, "admin") != nullptr) return administrate(step);
+    if (field(step, "ask") != nullptr) return ask(step, source);
     if (field(step, "sleep_ms") != nullptr) {
       target_.sleep_ms(number(step, "sleep_ms", 0));
       return absl::OkStatus();
@@ -76,6 +114,31 @@ class CommandsRun {
   // {"admin": "PUT persistent/public/default/t-${run}", "body": …}: what Pulsar's administrators do.
   absl::Status administrate(const json::object& step) {
     const std::string_view request = text(step, "admin");
+    const absl::StatusOr<std::string> answer = exchange(request, step);
+    if (!answer.ok()) return answer.status();
+    if (answer->starts_with("HTTP/1.1 20")) return absl::OkStatus();
+    return absl::InternalError(absl::StrCat(absl_view(request), ": ", *answer));
+  }
+
+  // The same request with a response that is compared. A GET is repeated for a moment while it differs,
+  // because a real broker applies policies and acknowledgements in the background.
+  absl::Status ask(const json::object& step, json::object& source) {
+    const std::string_view request = text(step, "ask");
+    for (int tries = request.starts_with("GET") ? kRetries : 1;; target_.sleep_ms(kRetry_ms)) {
+      const absl::StatusOr<std::string> response = exchange(request, step);
+      if (!response.ok()) return response.status();
+      const json::value got = json::array{status_and_body(*response, field(step, "only"))};
+      if (options_.record) source["expect"] = variables_.generalise(got);
+      const absl::StatusOr<json::value> expected = variables_.fill_in(source["expect"]);
+      if (!expected.ok()) return expected.status();
+      std::vector<Difference> found = compare(*expected, got, 1);
+      if (!found.empty() && --tries > 0) continue;
+      for (Difference& difference : found) differ(std::move(difference));
+      return absl::OkStatus();
+    }
+  }
+
+  absl::StatusOr<std::string> exchange(std::string_view request, const json::object& step) {
     const std::size_t space = request.find(' ');
     const json::value* body = field(step, "body");
     const std::string content = body == nullptr ? "" : json::serialize(*body);
@@ -87,9 +150,7 @@ class CommandsRun {
     const ConnectionId id{"admin", 1, kHttpService};
     const absl::Status sent = target_.send(id, {Slice::copy_of(bytes)});
     if (!sent.ok()) return sent;
-    const std::string answer(target_.receive(id, kAnswerWait_ms).frame.text());
-    if (answer.starts_with("HTTP/1.1 20")) return absl::OkStatus();
-    return absl::InternalError(absl::StrCat(absl_view(request), ": ", answer));
+    return std::string(target_.receive(id, kAnswerWait_ms).frame.text());
   }
 
   // At least `count` answers, and whatever comes until nothing does for a while.
@@ -104,6 +165,7 @@ class CommandsRun {
 
   std::int64_t silence_ms(const json::value* expected) const {
     if (!options_.record) return kSilence_ms;
+    if (is_random_) return kSimulatedSilence_ms;
     return expected == nullptr ? kLongestSilence_ms : kLongSilence_ms;
   }
 
@@ -193,6 +255,7 @@ class CommandsRun {
   std::map<std::int64_t, std::string> transactions_;
   RowResult result_;
   std::size_t step_ = 0;
+  const bool is_random_ = row_.name.starts_with("random-");
 };
 
 }  // namespace

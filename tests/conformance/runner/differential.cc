@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "tests/conformance/pulsar/run_commands.h"
 #include "tests/conformance/runner/step_fields.h"
 
 namespace wt::conformance {
@@ -17,10 +18,39 @@ std::string_view action_of(const json::value& step) {
   return text(step.get_object(), "do");
 }
 
+// Returns the command of a Pulsar step, or the method and the last word of its admin request.
+std::string subject_of(const json::object& step) {
+  if (const json::value* command = field(step, "send"))
+    return std::string(command->as_object().begin()->key());
+  const std::string request(text(step, "ask"));
+  if (request.empty()) return {};
+  const std::size_t last = request.find_last_of('/', request.find_last_not_of("/0123456789"));
+  return request.substr(0, request.find(' ')) + " " + request.substr(last + 1, request.find('?') - last - 1);
+}
+
+// Nobody can tell when a real Pulsar has sent all that it will send, so the simulation responds first and the
+// reference must repeat it. A difference counts if two runs have it at the same step.
+std::vector<StepDifference> compare_commands(Row& row, Target& simulation, Target& reference,
+                                             const std::function<std::string()>& next_run) {
+  for (json::value& step : row.steps()) step.as_object().erase("expect");
+  const RowResult recorded = run_commands(row, simulation, {.run = next_run(), .record = true});
+  if (!recorded.differences.empty())
+    row.steps().resize(std::min(recorded.differences.back().step, row.steps().size()));
+  std::vector<StepDifference> found = run_commands(row, reference, {.run = next_run()}).differences;
+  if (found.empty()) return found;
+  const std::vector<StepDifference> again = run_commands(row, reference, {.run = next_run()}).differences;
+  if (again.empty() || again.front().path() != found.front().path()) return {};
+  // What is left over at the end belongs to the last step.
+  for (StepDifference& one : found)
+    one.step = std::min(one.step, std::max<std::size_t>(row.steps().size(), 1) - 1);
+  return row.steps().empty() ? std::vector<StepDifference>() : found;
+}
+
 }  // namespace
 
 std::string kind_of(const Row& row, const StepDifference& found) {
   std::string kind(text(row.steps()[found.step].get_object(), "api"));
+  if (row.cluster.pulsar) kind = subject_of(row.steps()[found.step].get_object());
   kind += " ";
   for (const char c : found.difference.path) {
     if (c < '0' || c > '9') kind += c;
@@ -46,6 +76,18 @@ RowResult Differential::ask_reference(Row& row, bool record) {
 }
 
 std::vector<StepDifference> Differential::compare(Row& row) {
+  if (row.cluster.pulsar) {
+    const absl::StatusOr<std::unique_ptr<Target>> simulated = simulation_(row.cluster);
+    if (!simulated.ok()) {
+      ++broken_rows_[std::string(simulated.status().message())];
+      return {};
+    }
+    const std::size_t steps = row.steps().size();
+    std::vector<StepDifference> differences = compare_commands(row, **simulated, reference_, next_run_);
+    if (row.steps().size() < steps) ++broken_rows_["the simulation cannot carry out a step"];
+    compared_steps_ += row.steps().size();
+    return differences;
+  }
   const RowResult recorded = ask_reference(row, true);
   if (recorded.outcome == Outcome::kNotComparable) {
     ++broken_rows_[recorded.reason];

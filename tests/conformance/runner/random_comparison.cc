@@ -65,7 +65,8 @@ void RandomComparison::keep(Row row, const std::vector<StepDifference>& left) {
   std::string about;
   for (const StepDifference& one : left) {
     kinds_.try_emplace(kind_of(row, one), 0);
-    absl::StrAppend(&about, about.empty() ? "" : "; ", one.path(), ": Wavetank says ", one.difference.got);
+    absl::StrAppend(&about, about.empty() ? "" : "; ", one.path(),
+                    row.cluster.pulsar ? ": the reference says " : ": Wavetank says ", one.difference.got);
   }
   row.source["about"] = about;
   std::printf("%s\n\n", pretty(row.source).c_str());

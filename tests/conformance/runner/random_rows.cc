@@ -81,6 +81,7 @@ absl::StatusOr<RandomRows> RandomRows::read_file(const std::string& file, const 
   absl::StatusOr<ClusterSpec> spec = read_cluster(rows.source_);
   if (!spec.ok()) return spec.status();
   rows.cluster_ = *std::move(spec);
+  rows.cluster_.pulsar = flag(fields, "pulsar");
 
   const auto lists = [&](std::string_view name, std::vector<json::array>& out) -> absl::Status {
     const json::value* all = field(fields, name);

@@ -293,6 +293,16 @@ class Program {
     if (!settings_.bootstrap.empty()) {
       const absl::StatusOr<std::vector<Address>> addresses = parse_addresses(settings_.bootstrap);
       if (!addresses.ok()) return addresses.status();
+      if (spec.pulsar) {
+        if (addresses->size() != 2)
+          return absl::InvalidArgumentError("two ports, for clients and for administration");
+        return use([&] {
+          auto target = std::make_unique<SocketTarget>(*addresses, nullptr);
+          target->add(Service::pulsar, {addresses->front()});
+          target->add(kHttpService, {addresses->back()});
+          return target;
+        });
+      }
       // Rows that need other brokers than those are left out.
       if (ClusterSpec{static_cast<int>(addresses->size()), settings_.with} != spec) return absl::OkStatus();
       return use([&] {
