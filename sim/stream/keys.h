@@ -63,6 +63,8 @@ class StreamKeys {
   // Part `part` of a compacted copy; the manifest is the last one.
   std::string compacted_object(const CompactedRef& copy, std::uint32_t part) const;
   std::string compacted_prefix() const { return prefix('g'); }
+  // The copies that Pulsar's compaction writes beside the log.
+  std::string pulsar_compacted_prefix() const { return prefix('q'); }
 
   // Reads a commit or protection key back.
   struct AttemptAt {

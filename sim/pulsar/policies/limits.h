@@ -40,6 +40,7 @@ struct TopicLimits {
   bool delays = true;  // messages that are to come later wait for their time
   bool creates_subscriptions = true;
   bool wants_encryption = false;
+  std::int64_t compaction_threshold_bytes = 0;
   std::vector<std::string> subscription_types;  // that are allowed; empty: all
   std::int64_t producers = 0;
   std::int64_t consumers = 0;

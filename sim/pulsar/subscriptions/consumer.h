@@ -14,6 +14,8 @@
 
 namespace wt::pulsar {
 
+class Compaction;
+
 // An entry on its way to a consumer, or back from one.
 struct Delivery {
   formats::PulsarView view;
@@ -36,6 +38,7 @@ struct Consumer {
   std::uint64_t id = 0;  // the client's, unique in its connection
   std::weak_ptr<ClientLink> link;
   std::optional<KeySharedMeta> key_shared;
+  std::shared_ptr<Compaction> compaction;  // It is set only for a consumer with readCompacted.
   std::optional<std::uint64_t> epoch;  // grows with each request for redelivery; what was sent before is void
 
   // Messages that it may still be sent. A batch goes out as a whole, so this can fall below 0.

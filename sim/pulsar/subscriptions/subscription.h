@@ -152,6 +152,8 @@ class Subscription : public std::enable_shared_from_this<Subscription> {
   // dispatch.cc
   Task<void> run(std::shared_ptr<Subscription> self);
   Task<bool> read_and_send();
+  std::shared_ptr<Compaction> compaction_of_reader() const;
+  Task<bool> send_compacted(std::shared_ptr<Compaction> compaction);
   bool may_step_over() const;
   Task<void> step_over();
   void keep_passed();

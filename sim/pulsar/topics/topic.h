@@ -95,6 +95,9 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   bool is_kept() const noexcept { return !prefix_.empty(); }
   // Ends the topic: its producers are told to go, its consumers when they have everything.
   Task<broker::Refusal> terminate();
+  // It is null for a non-persistent topic.
+  const std::shared_ptr<Compaction>& compaction() const noexcept { return compaction_; }
+  void set_compaction(std::shared_ptr<Compaction> compaction) { compaction_ = std::move(compaction); }
 
   // --- producers ---
   // Why a producer cannot come now, whoever else is there; nothing when it can.
@@ -218,6 +221,7 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   CursorStore& cursors_;
   std::shared_ptr<broker::Partition> partition_;
   std::shared_ptr<Views> views_;
+  std::shared_ptr<Compaction> compaction_;
   std::string name_;
   std::int32_t partition_index_;
   std::string prefix_;

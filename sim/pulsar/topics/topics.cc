@@ -41,7 +41,11 @@ std::optional<Refusal> refusal_of(const TopicPlace& place, std::string_view name
 }  // namespace
 
 Topics::Topics(Process& process, Calls& calls, broker::Broker& broker, const TopicsOptions& options)
-    : process_(process), broker_(broker), options_(options), cursors_(process, calls, options.metadata) {
+    : process_(process),
+      broker_(broker),
+      options_(options),
+      cursors_(process, calls, options.metadata),
+      objects_(process, calls, options.objects) {
   broker_.follower().add_listener(*this);
 }
 

@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "sim/broker/broker.h"
+#include "sim/objects/client.h"
 #include "sim/pulsar/policies/broker_settings.h"
 #include "sim/pulsar/topics/topic.h"
 #include "sim/pulsar/topics/topic_name.h"
@@ -23,6 +24,7 @@ struct TopicsOptions {
   controller::ConfigMap settings;       // The brokers were started with these.
   std::int32_t replication_factor = 3;  // of topics that are created here, or as many as there are brokers
   CallOptions metadata;                 // how the store of the subscriptions' records is reached
+  CallOptions objects;                  // how the store of the compacted copies is reached
 };
 
 using TopicPtr = std::shared_ptr<Topic>;
@@ -87,6 +89,7 @@ class Topics final : public ProcessPart, public controller::MetadataListener {
   broker::Broker& broker_;
   TopicsOptions options_;
   CursorStore cursors_;
+  objects::ObjectClient objects_;
   Transactions* transactions_ = nullptr;
   std::map<Key, TopicPtr> loaded_;
   std::map<std::string, TopicPtr> in_memory_;

@@ -1,0 +1,126 @@
+#include "sim/pulsar/compaction/survivors.h"
+
+#include <utility>
+
+#include "sim/formats/crc32c.h"
+#include "sim/formats/protobuf.h"
+#include "sim/formats/pulsar_entry.h"
+
+namespace wt::pulsar {
+namespace {
+
+// The metadata field that lists the slots that are left.
+constexpr std::uint32_t kCompactedBatchIndexes = 31;
+
+std::optional<std::vector<formats::BatchedMessage>> messages_of(const formats::PulsarPayload& batch) {
+  const formats::MessageMetadata& metadata = batch.metadata;
+  if (!metadata.encryption_keys.empty()) return std::nullopt;
+  absl::StatusOr<Slice> content = batch.payload;
+  if (metadata.compression != formats::PulsarCodec::none)
+    content = formats::decompress_pulsar(metadata.compression, batch.payload, metadata.uncompressed_size);
+  if (!content.ok()) return std::nullopt;
+  auto messages = formats::split_pulsar_batch(*content, metadata.message_count());
+  if (!messages.ok()) return std::nullopt;
+  return std::move(*messages);
+}
+
+// Compression and encryption make even an empty value take some bytes.
+bool is_tombstone(const formats::PulsarPayload& message) {
+  const formats::MessageMetadata& metadata = message.metadata;
+  const bool is_encoded =
+      metadata.compression != formats::PulsarCodec::none || !metadata.encryption_keys.empty();
+  return metadata.null_value || (is_encoded ? metadata.uncompressed_size == 0 : message.payload.empty());
+}
+
+// The batch must be readable.
+formats::PulsarView with_only(formats::PulsarView view, const std::set<std::int32_t>& slots) {
+  constexpr std::size_t kWordBits = 64;
+  formats::PulsarPayload batch = *formats::read_pulsar_payload(view.payload);
+  const std::vector<formats::BatchedMessage> messages = *messages_of(batch);
+  schema::UnknownTags& other_fields = batch.metadata.unknown_tags;
+  std::erase_if(other_fields,
+                [](const schema::UnknownTag& field) { return field.tag / 8 == kCompactedBatchIndexes; });
+  view.filled.assign((messages.size() + kWordBits - 1) / kWordBits, 0);
+  formats::SingleMessageMetadata removed;
+  removed.compacted_out = true;
+  ByteWriter content;
+  for (std::size_t slot = 0; slot < messages.size(); ++slot) {
+    if (!slots.contains(static_cast<std::int32_t>(slot))) {
+      formats::append_batched_message(content, removed, {});
+      continue;
+    }
+    formats::append_batched_message(content, messages[slot].metadata, messages[slot].payload.bytes());
+    view.filled[slot / kWordBits] |= static_cast<std::int64_t>(std::uint64_t{1} << (slot % kWordBits));
+    ByteWriter index;
+    protobuf::put_varint(index, slot);
+    other_fields.push_back({kCompactedBatchIndexes * 8, index.to_slice()});
+  }
+  batch.metadata.compression = formats::PulsarCodec::none;
+  batch.metadata.uncompressed_size = static_cast<std::uint32_t>(content.size());
+  view.payload = formats::make_pulsar_payload(batch.metadata, content.to_slice());
+  view.crc = formats::crc32c(view.payload.bytes());
+  return view;
+}
+
+}  // namespace
+
+void Survivors::remove_key(const std::string& key) {
+  const auto found = latest_.find(key);
+  if (found == latest_.end()) return;
+  for (const formats::PulsarPlace& place : found->second.places) {
+    std::set<std::int32_t>& slots = kept_.at(place.ordinal).slots;
+    slots.erase(place.slot);
+    if (slots.empty()) kept_.erase(place.ordinal);
+  }
+  latest_.erase(found);
+}
+
+void Survivors::keep(const std::string& key, const formats::PulsarView& view, std::int32_t slot) {
+  const auto [kept, is_new] = kept_.try_emplace(view.ordinal);
+  if (is_new) kept->second.view = view;
+  kept->second.slots.insert(slot);
+  latest_[key].places.push_back({view.ordinal, slot});
+}
+
+void Survivors::add(const formats::PulsarView& view) {
+  const absl::StatusOr<formats::PulsarPayload> stored = formats::read_pulsar_payload(view.payload);
+  if (stored.ok() && !stored->metadata.is_batch()) {
+    const formats::MessageMetadata& metadata = stored->metadata;
+    if (!metadata.partition_key) return;
+    const std::string& key = *metadata.partition_key;
+    const auto before = latest_.find(key);
+    const bool continues = metadata.uuid && metadata.chunk_id.value_or(0) > 0 && before != latest_.end() &&
+                           before->second.chunks_of == metadata.uuid;
+    if (!continues) remove_key(key);
+    if (is_tombstone(*stored)) return;
+    keep(key, view, 0);
+    latest_[key].chunks_of = metadata.uuid;
+    return;
+  }
+  std::optional<std::vector<formats::BatchedMessage>> messages;
+  if (stored.ok()) messages = messages_of(*stored);
+  if (!messages) {
+    kept_[view.ordinal].view = view;
+    return;
+  }
+  for (std::size_t slot = 0; slot < messages->size(); ++slot) {
+    const formats::BatchedMessage& message = (*messages)[slot];
+    if (message.metadata.compacted_out || !message.metadata.partition_key) continue;
+    remove_key(*message.metadata.partition_key);
+    if (!message.metadata.null_value && !message.payload.empty())
+      keep(*message.metadata.partition_key, view, static_cast<std::int32_t>(slot));
+  }
+}
+
+std::vector<formats::PulsarView> Survivors::finish() const {
+  std::vector<formats::PulsarView> views;
+  views.reserve(kept_.size());
+  for (const auto& [ordinal, kept] : kept_) {
+    const bool is_whole =
+        !kept.view.is_batch || kept.slots.empty() || std::ssize(kept.slots) == kept.view.message_count;
+    views.push_back(is_whole ? kept.view : with_only(kept.view, kept.slots));
+  }
+  return views;
+}
+
+}  // namespace wt::pulsar
