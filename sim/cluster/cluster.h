@@ -34,8 +34,9 @@ struct Request;
 struct Response;
 }  // namespace wt::http
 namespace wt::pulsar {
+class CommandWatcher;
 class Topics;
-}
+}  // namespace wt::pulsar
 namespace wt::registry {
 class StoreView;
 class Subjects;
@@ -104,6 +105,8 @@ class Cluster {
   Calls& calls() noexcept { return calls_; }
   FaultRules& rules() noexcept { return rules_; }
   kafka::Controls& controls() noexcept { return controls_; }
+  // It is null unless somebody watches Pulsar's connections. A watcher must outlive its place here.
+  pulsar::CommandWatcher*& pulsar_watcher() noexcept { return pulsar_watcher_; }
   // It is null unless the logs are replicated.
   Replication* replication() const noexcept { return replication_.get(); }
   metadata::MetadataStore& metadata_store() noexcept { return metadata_; }
@@ -235,6 +238,7 @@ class Cluster {
 
   ClusterOptions options_;
   kafka::Controls controls_;
+  pulsar::CommandWatcher* pulsar_watcher_ = nullptr;
   mutable Kernel kernel_;
   FaultRules rules_;
   Links links_;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/formats/protobuf.h"
+#include "sim/pulsar/handlers/command_watcher.h"
 #include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/topics/permissions.h"
 #include "sim/pulsar/transactions/transactions.h"
@@ -99,6 +100,8 @@ Task<bool> Connection::take(Slice bytes) {
   const bool comes_first =
       type == CommandType::connect || type == CommandType::ping || type == CommandType::pong;
   if (!connected_ && !comes_first) co_return refuse_frame("pulsar.refused.unconnected"_label, frame->type);
+  if (CommandWatcher* const watcher = server_.watcher())
+    watcher->on_command(subject_of(fields_of(*frame)), *frame);
   if (server_.broker().rules().armed(FaultPath::pulsar)) {
     const bool go_on = co_await take_with_rules(*frame);
     if (!go_on) co_return false;
@@ -145,7 +148,13 @@ void Connection::end() {
 void Connection::send(SliceList frames) {
   if (ended_) return;
   if (response_faults_ != nullptr) return response_faults_->send(std::move(frames));
-  stream_.write(std::move(frames));
+  write(std::move(frames));
+}
+
+void Connection::write(SliceList frame) {
+  if (CommandWatcher* const watcher = server_.watcher(); watcher != nullptr && process_.alive())
+    watcher->on_sent(server_.broker().id(), stream_.id(), frame);
+  stream_.write(std::move(frame));
 }
 
 bool Connection::congested() {

@@ -65,6 +65,7 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
 
   // connection.cc
   bool handle(const Frame& frame);
+  void write(SliceList frame);
   Task<bool> next_frame(FrameBuffer& frames);
   Task<bool> take(Slice bytes);
   Task<void> drain(std::shared_ptr<Connection> self);

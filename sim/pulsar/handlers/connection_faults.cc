@@ -1,4 +1,5 @@
 // Connection: how fault rules act on a command when it arrives.
+#include <functional>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -51,7 +52,8 @@ Task<bool> Connection::take_with_rules(const Frame& frame) {
   if (before.is(FaultAction::expire_member)) evict_consumers(subject.command);
   if (subject.command.has_response()) {
     if (response_faults_ == nullptr)
-      response_faults_ = std::make_shared<ResponseFaults>(process_, rules, stream_);
+      response_faults_ = std::make_shared<ResponseFaults>(process_, rules, stream_,
+                                                          std::bind_front(&Connection::write, this));
     response_faults_->expect(subject, before);
     co_return handle(frame);
   }

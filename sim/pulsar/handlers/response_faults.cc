@@ -67,7 +67,7 @@ void ResponseFaults::send(SliceList frame) {
   if (request && rules_.armed(FaultPath::pulsar) && process_.alive())
     request->after = rules_.decide(request->subject.site("pulsar.command.answered"_point));
   if (request && !request->before && !request->after) request.reset();
-  if (!request && !is_sending_) return stream_->write(std::move(frame));
+  if (!request && !is_sending_) return write_(std::move(frame));
   if (queue_.size() >= kMaxQueued) {
     process_.trace("pulsar.connection.backlog"_label, stream_->id());
     stream_->reset();
@@ -82,7 +82,7 @@ Task<void> ResponseFaults::send_queue([[maybe_unused]] std::shared_ptr<ResponseF
     Queued next = std::move(queue_.front());
     queue_.pop_front();
     if (!next.request) {
-      stream_->write(std::move(next.frame));
+      write_(std::move(next.frame));
       continue;
     }
     const FaultSite answered = next.request->subject.site("pulsar.command.answered"_point);
@@ -106,7 +106,7 @@ void ResponseFaults::finish(const Expected& request, SliceList frame) {
       frame = error_response(request.subject.command,
                              static_cast<ServerError>(fault->error_code - kFirstPulsarError));
   }
-  stream_->write(std::move(frame));
+  write_(std::move(frame));
 }
 
 Task<bool> ResponseFaults::until_sent() {

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -35,9 +36,10 @@ struct CommandSubject {
 
 class ResponseFaults : public std::enable_shared_from_this<ResponseFaults> {
  public:
-  // The stream is used until end() is called.
-  ResponseFaults(Process& process, FaultRules& rules, ByteStream& stream)
-      : process_(process), rules_(rules), stream_(&stream), sent_(process) {}
+  using Writer = std::function<void(SliceList frame)>;
+  // Frames leave through `write`. It and the stream are used until end() is called.
+  ResponseFaults(Process& process, FaultRules& rules, ByteStream& stream, Writer write)
+      : process_(process), rules_(rules), stream_(&stream), write_(std::move(write)), sent_(process) {}
 
   // The command is about to be handled. `before` is the decision at its arrival.
   void expect(const CommandSubject& subject, const FaultDecision& before);
@@ -69,6 +71,7 @@ class ResponseFaults : public std::enable_shared_from_this<ResponseFaults> {
   Process& process_;
   FaultRules& rules_;
   ByteStream* stream_;  // It is null once the connection has ended.
+  Writer write_;
   std::multimap<Key, Expected> expected_;
   std::uint64_t last_number_ = 0;
   std::deque<Queued> queue_;
