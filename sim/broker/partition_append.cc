@@ -363,6 +363,11 @@ Task<void> Partition::take_in(const Group& group, std::int32_t epoch) {
 
 // To readers, and to those who wrote.
 void Partition::show(const Group& group) {
+  // Pulsar knows no ISR, and its receipt promises that consumers get the message. Shared storage has it.
+  const auto is_from_pulsar = [](const Write* write) { return write->ready != nullptr; };
+  if (!enough_in_sync() && replicas_ == nullptr &&
+      std::any_of(group.writes.begin(), group.writes.end(), is_from_pulsar))
+    high_watermark_ = std::max(high_watermark_, state_.end_offset());
   update_boundaries();
   tell_listeners();
   if (settings_.segments.at_once && log_end_ >= held_until_ && has_expired(to_ms(process_.now())))

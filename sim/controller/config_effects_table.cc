@@ -13,6 +13,7 @@ constexpr ConfigResourceType kGroup = ConfigResourceType::group;
 constexpr ConfigGroup kGroups[] = {
     {kBroker, always, "Topics",
      "auto.create.topics.enable, default.replication.factor, delete.topic.enable, num.partitions"},
+    {kBroker, always, "Shared storage", "nereus.kafka.storage.profile"},
     {kBroker, always, "Defaults of topics",
      "compression.type, log.cleanup.policy, log.message.timestamp.after.max.ms, "
      "log.message.timestamp.before.max.ms, log.message.timestamp.type, message.max.bytes, "
@@ -98,6 +99,7 @@ constexpr ConfigGroup kGroups[] = {
     {kTopic, always, "Records",
      "compression.type, max.message.bytes, message.timestamp.after.max.ms, message.timestamp.before.max.ms, "
      "message.timestamp.type, min.insync.replicas, remote.storage.enable"},
+    {kTopic, always, "Shared storage", "nereus.storage.profile"},
     {kTopic, always, "Retention and compaction",
      "cleanup.policy, delete.retention.ms, max.compaction.lag.ms, min.cleanable.dirty.ratio, "
      "min.compaction.lag.ms, retention.bytes, retention.ms, segment.bytes, segment.ms"},

@@ -225,6 +225,8 @@ Error create_topic(Planner& planner, const CreateTopics::Topic& topic, const std
   ConfigMap configs;
   Error error = check_topic_configs(planner, topic, configs);
   if (error.ok()) error = choose_storage_profile(planner.image(), planner.options().has_bookies, configs);
+  if (error.ok() && planner.options().replicated && configs.contains(kStorageProfileConfig))
+    error = Error(ErrorCode::kInvalidConfig, "A replicated log has no storage profile.");
   std::vector<Assignment> assignments;
   const std::uint64_t cursor = planner.placement_cursor();
   if (error.ok()) error = place_new_topic(planner, topic, assignments);
