@@ -21,8 +21,11 @@ void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   topics.metadata.to = metadata_node_;
   topics.metadata.timeout_ns = kSecond_ns;
   topics.metadata.broker = slot.id;
+  topics.objects = topics.metadata;
+  topics.objects.to = objects_node_;
   pulsar::ServerOptions server;
   server.max_connections = options_.max_connections;
+  server.watcher = &pulsar_watcher_;
   server.max_message_bytes = options_.max_pulsar_message_bytes;
   server.keep_alive_ns = options_.pulsar_keep_alive_ns;
   server.tls = options_.security.tls();

@@ -46,7 +46,7 @@ Task<Status> StreamStorage::remove(const OpenRequest& request) {
     if (!erased.ok()) co_return erased;
   }
   const std::vector<std::string> payloads = {keys.wal_prefix(), keys.checkpoint_prefix(),
-                                             keys.compacted_prefix()};
+                                             keys.compacted_prefix(), keys.pulsar_compacted_prefix()};
   for (const std::string& prefix : payloads) {
     Status erased = co_await erase_all(process_, objects, prefix, end_of(prefix));
     if (!erased.ok()) co_return erased;

@@ -52,9 +52,9 @@ std::string Call::topic() const {
 }
 
 std::vector<std::span<const Route>> all_routes() {
-  return {broker_routes(),       tenant_routes(),       namespace_routes(), topic_routes(),
-          subscription_routes(), message_routes(),      stats_routes(),     schema_routes(),
-          transaction_routes(),  switched_off_routes(), policy_routes()};
+  return {broker_routes(),       tenant_routes(),     namespace_routes(),    topic_routes(),
+          subscription_routes(), message_routes(),    stats_routes(),        schema_routes(),
+          transaction_routes(),  compaction_routes(), switched_off_routes(), policy_routes()};
 }
 
 namespace {

@@ -67,6 +67,7 @@ std::span<const Route> subscription_routes();
 std::span<const Route> message_routes();
 std::span<const Route> stats_routes();
 std::span<const Route> schema_routes();
+std::span<const Route> compaction_routes();
 std::span<const Route> transaction_routes();
 std::span<const Route> switched_off_routes();
 // All of these, in the order in which they are tried.

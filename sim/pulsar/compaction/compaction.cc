@@ -130,7 +130,7 @@ Task<bool> Compaction::compact(TopicPtr topic) {
     co_await topic->check_ownership();
     co_return false;
   }
-  process_.trace("pulsar.compacted"_label, hash_text(topic->name()), end, parts.size());
+  process_.trace("pulsar.compacted"_label, process_.traced(topic->name()), end, parts.size());
   const FaultSite activated = site("pulsar.compaction.activated"_point, *topic);
   co_await rules_.at(process_, activated);
   co_await erase_before(topic, name);
@@ -232,7 +232,7 @@ Task<Compaction::CopyPtr> Compaction::copy() {
     } else if (active() == name) {
       // Either a later owner has erased the copy, or it is damaged. The log is no substitute, because keys
       // that it no longer has would be missing without a word.
-      process_.trace("pulsar.compacted.unreadable"_label, hash_text(topic->name()), name.horizon);
+      process_.trace("pulsar.compacted.unreadable"_label, process_.traced(topic->name()), name.horizon);
       co_await topic->check_ownership();
       co_await process_.sleep(kSecond_ns);
     }

@@ -3,6 +3,7 @@
 
 #include "sim/faults/points.h"
 #include "sim/formats/protobuf.h"
+#include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/topics/positions.h"
 #include "sim/pulsar/transactions/transactions.h"
@@ -107,13 +108,18 @@ Task<void> Connection::open_consumer([[maybe_unused]] std::shared_ptr<Connection
 // Where a new subscription begins.
 Task<std::int64_t> Connection::start_of(TopicPtr topic, std::shared_ptr<const CommandSubscribe> command) {
   std::int64_t start = topic->start_ordinal(command->initial_position);
+  if (command->read_compacted && command->initial_position == InitialPosition::earliest)
+    start = topic->compaction()->position_of(nullptr, start);
   if (command->start_message_rollback_duration_sec > 0) {
     const auto now_s = static_cast<std::uint64_t>(to_ms(process_.now()) / 1000);
     const std::uint64_t back_s = std::min(now_s, command->start_message_rollback_duration_sec);
     start = co_await first_appended(process_, topic->shared_partition(), (now_s - back_s) * 1000);
+    if (command->read_compacted)
+      start = co_await topic->compaction()->position_at((now_s - back_s) * 1000, start);
   } else if (!command->durable && command->start_message_id) {
     // Readers get the message that they name, too: only they know whether they want it.
     start = topic->ordinal_of(*command->start_message_id);
+    if (command->read_compacted) start = topic->compaction()->position_of(&*command->start_message_id, start);
   }
   co_return start;
 }
@@ -159,6 +165,7 @@ Task<std::optional<Refusal>> Connection::subscribe(TopicPtr topic,
   consumer->since_ns = process_.now();
   consumer->metadata = command->metadata;
   consumer->key_shared = command->key_shared_meta;
+  if (command->read_compacted) consumer->compaction = topic->compaction();
   consumer->epoch = command->consumer_epoch;
   consumer->is_auto_consume = is_auto_consume;
   // Others may have come, and a grant may have gone, while the record was written.
@@ -328,11 +335,15 @@ Task<void> Connection::seek([[maybe_unused]] std::shared_ptr<Connection> self,
     answer_success(command->request_id);
     co_return;
   }
+  const std::shared_ptr<Compaction> compaction = found->consumer->compaction;
   std::int64_t ordinal = 0;
   if (command->message_id) {
     ordinal = topic->ordinal_of(*command->message_id);
+    if (compaction != nullptr) ordinal = compaction->position_of(&*command->message_id, ordinal);
   } else if (command->message_publish_time) {
     ordinal = co_await first_published(process_, topic->shared_partition(), *command->message_publish_time);
+    if (compaction != nullptr)
+      ordinal = co_await compaction->position_at(*command->message_publish_time, ordinal);
   } else {
     answer_error(command->request_id,
                  {ServerError::metadata, "Message id and message publish time were not present"});
@@ -387,7 +398,9 @@ Task<void> Connection::answer_last_id([[maybe_unused]] std::shared_ptr<Connectio
   }
   const TopicPtr topic = found->topic;
   const std::shared_ptr<Subscription> subscription = found->subscription;
-  const auto last = co_await last_message(process_, topic->shared_partition());
+  const std::shared_ptr<Compaction> compaction = found->consumer->compaction;
+  std::optional<formats::PulsarPlace> last = co_await last_message(process_, topic->shared_partition());
+  if (compaction != nullptr) last = co_await compaction->last_message(last);
   if (subscription->is_closed()) {
     answer_written(command->request_id, false);
     co_return;

@@ -146,6 +146,7 @@ TopicLimits limits_of(const controller::MetadataImage& image, const controller::
       policies.number("maxUnackedMessagesOnSubscription", limits.unacked_per_subscription);
   limits.message_bytes = policies.number("maxMessageSize");
   limits.time_to_live_s = policies.number("messageTTL");
+  limits.compaction_threshold_bytes = policies.number("compactionThreshold");
   limits.idle_subscription_min = policies.number("subscriptionExpirationTime");
   limits.size = policies.quota("destination_storage", "limitSize", "backlogQuotaDefaultLimitBytes");
   limits.age = policies.quota("message_age", "limitTime", "backlogQuotaDefaultLimitSecond");

@@ -4,6 +4,7 @@
 
 #include "sim/formats/pulsar_entry.h"
 #include "sim/kernel/kernel.h"
+#include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/subscriptions/subscription.h"
 #include "sim/pulsar/subscriptions/views.h"
 
@@ -166,6 +167,11 @@ Task<bool> Subscription::read_and_send() {
     if (!origin_.is_kept) drop_all();
     co_return false;
   }
+  const std::shared_ptr<Compaction> compaction = compaction_of_reader();
+  if (compaction != nullptr && next_ < compaction->horizon()) {
+    const bool more = co_await send_compacted(compaction);
+    co_return more;
+  }
   const broker::LogReadLimits limits = limits_of(wanted_bytes());
   broker::LogRead read;
   if (!partition_->read_cached(next_, limits, read)) {
@@ -179,8 +185,12 @@ Task<bool> Subscription::read_and_send() {
       // Retention has taken what was next.
       const std::int64_t start = partition_->ordinals().start;
       if (start <= next_) co_return false;
-      next_ = start;
-      cursor_->acks().ack_before(start);
+      if (compaction == nullptr) {
+        next_ = start;
+        cursor_->acks().ack_before(start);
+      } else if (next_ >= compaction->horizon()) {
+        step_over_to(start);  // What it got of the compacted copy stays unacknowledged.
+      }
       co_return true;
     }
     if (is_unavailable(result)) {
@@ -193,6 +203,31 @@ Task<bool> Subscription::read_and_send() {
   bool all_sent = !read.entries.empty();
   for (auto entry = read.entries.begin(); all_sent && entry != read.entries.end(); ++entry)
     all_sent = send_entry(*entry);
+  keep_passed();
+  co_return all_sent;
+}
+
+// Null unless the active consumer reads compacted.
+std::shared_ptr<Compaction> Subscription::compaction_of_reader() const {
+  const std::optional<ConsumerKey> key = active();
+  const Consumer* const reader = key ? find(*key) : nullptr;
+  return reader == nullptr ? nullptr : reader->compaction;
+}
+
+// Sends what lies next in the compacted copy. False when nothing more can be sent now.
+Task<bool> Subscription::send_compacted(std::shared_ptr<Compaction> compaction) {
+  const std::uint64_t rewinds = rewinds_;
+  const Compaction::CopyPtr copy = co_await compaction->copy();
+  if (closed_ || copy == nullptr) co_return false;
+  if (rewinds != rewinds_ || next_ >= copy->name.horizon) co_return true;
+  bool all_sent = true;
+  for (const formats::PulsarView& view : copy->from(next_)) {
+    step_over_to(view.ordinal);
+    all_sent = is_done(view) || pass_on(view);
+    if (!all_sent) break;
+    next_ = view.ordinal + 1;
+  }
+  if (all_sent) step_over_to(copy->name.horizon);
   keep_passed();
   co_return all_sent;
 }

@@ -1,4 +1,5 @@
 // What a topic's policies do when time passes: messages grow old, backlogs too large, subscriptions unused.
+#include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/topics/names.h"
 #include "sim/pulsar/topics/positions.h"
 #include "sim/pulsar/topics/topic.h"
@@ -130,7 +131,9 @@ Task<void> Topic::care([[maybe_unused]] std::shared_ptr<Topic> self, const DueCh
     const std::uint64_t limit_ms = time_before(process_.now(), limits_.time_to_live_s);
     const std::int64_t first_young = co_await first_appended(process_, partition_, limit_ms);
     if (open_epoch_ != epoch) co_return;
-    for (const auto& [name, subscription] : subscriptions_) subscription->expire(first_young);
+    for (const auto& [name, subscription] : subscriptions_) {
+      if (name != kCompactionSubscription) subscription->expire(first_young);
+    }
   }
   if (due.quotas && limits_.checks_quotas) co_await keep_quotas();
   if (due.idle_subscriptions && open_epoch_ == epoch && limits_.idle_subscription_min > 0)
@@ -173,6 +176,7 @@ Task<void> Topic::drop_idle_subscriptions() {
     // Removing one takes time, in which the topic may have been loaded anew.
     const auto found = subscriptions_.find(name);
     if (found == subscriptions_.end() || found->second != subscription) continue;
+    if (name == kCompactionSubscription) continue;
     if (!subscription->consumers().empty())
       subscription->keep_in_use(std::min(limits_.idle_subscription_min * 6, kMostPrecision_s) * kSecond_ns);
     if (subscription->cursor().last_active_ms() > limit_ms) continue;

@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/wire/commands_connect.h"
 
 namespace wt::pulsar {
@@ -42,7 +43,8 @@ void Topic::on_partition_changed(const broker::PartitionChange& change) {
   if (!is_trimmed && change.to.last_stable == change.from.last_stable) return;
   for (const auto& [name, subscription] : subscriptions_) {
     // Nobody can acknowledge any more what an administrator has deleted.
-    if (is_trimmed) subscription->pass(partition_->ordinals().start);
+    if (is_trimmed && (compaction_ == nullptr || !compaction_->protects(*subscription)))
+      subscription->pass(partition_->ordinals().start);
     subscription->wake();
   }
 }
@@ -115,14 +117,16 @@ Task<void> Topic::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<Topi
   admission_ = Producers(kept_epoch());
   subscriptions_.clear();
   for (const auto& [name, cursor] : found) {
-    if (cursor->acks().ack_before(partition_->ordinals().start)) cursor->save();
     subscriptions_[name] =
         std::make_shared<Subscription>(process_, partition_, views_, origin(), name, cursor);
   }
   open_epoch_ = epoch;
   for (const auto& [name, subscription] : subscriptions_) {
+    if (compaction_ == nullptr || !compaction_->protects(*subscription))
+      subscription->pass(partition_->ordinals().start);
     subscription->set_limits(limits_of_subscription());
   }
+  if (compaction_ != nullptr) compaction_->apply_threshold();
   process_.trace("pulsar.topic.open"_label, hash_text(name_), epoch, subscriptions_.size());
   changed_.notify_all();
 }
@@ -192,6 +196,7 @@ Task<broker::Refusal> Topic::terminate() {
 void Topic::set_limits(const TopicLimits& limits) {
   limits_ = limits;
   throttles_.set(limits.rates);
+  if (compaction_ != nullptr) compaction_->apply_threshold();
   room_.notify_all();
   for (const auto& [name, subscription] : subscriptions_) subscription->set_limits(limits_of_subscription());
   close_unauthorized();
@@ -231,6 +236,8 @@ std::optional<Refusal> Topic::refuse_consumer(const CommandSubscribe& command) c
   const std::vector<std::string>& types = limits_.subscription_types;
   const bool reads_alone =
       command.sub_type == SubscriptionType::exclusive || command.sub_type == SubscriptionType::failover;
+  if (command.subscription == kCompactionSubscription)
+    return Refusal{ServerError::not_allowed, "This subscription is reserved for the compactor"};
   if (command.read_compacted && !is_kept())
     return Refusal{ServerError::not_allowed, "readCompacted only valid on persistent topics"};
   if (command.read_compacted && !reads_alone) {

@@ -6,6 +6,7 @@
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
 #include "sim/kernel/kernel.h"
+#include "sim/pulsar/compaction/compaction.h"
 #include "sim/stream/keys.h"
 
 namespace wt::pulsar {
@@ -56,6 +57,8 @@ TopicPtr Topics::load(const TopicPlace& place, std::shared_ptr<broker::Partition
     topic = std::make_shared<Topic>(
         process_, broker_.rules(), cursors_, std::move(partition), std::move(name), place.partition_index,
         stream::cursor_prefix(broker_.cluster_id(), {place.topic->topic_id, place.partition}));
+    topic->set_compaction(
+        std::make_shared<Compaction>(process_, broker_.rules(), objects_, broker_.cluster_id(), topic));
     topic->set_limits(limits_for(broker_.image(), *place.topic));
   }
   return topic;
@@ -179,7 +182,8 @@ void Topics::take_policies(const controller::MetadataImage& image, const control
        mine != loaded_.end() && mine->first.first == topic.topic_id; ++mine) {
     mine->second->set_limits(limits);
   }
-  if (limits.need_care() && !controller::is_internal_topic(topic.name)) {
+  if ((limits.need_care() || limits.compaction_threshold_bytes > 0) &&
+      !controller::is_internal_topic(topic.name)) {
     cared_for_.insert(topic.topic_id);
     start_to_care();
   } else {
@@ -244,6 +248,7 @@ Task<void> Topics::care_for(std::string kafka_name, std::int32_t partition, std:
   if (!ready) co_return;
   const DueChecks due = due_checks(elapsed_s);
   co_await topic->care(topic, due);
+  co_await topic->compaction()->check_threshold();
   if (due.inactive_topics) co_await delete_if_inactive(topic, kafka_name);
 }
 
