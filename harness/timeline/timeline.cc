@@ -6,6 +6,7 @@
 #include "harness/timeline/cluster_state.h"
 #include "harness/timeline/command_phrases.h"
 #include "harness/timeline/coordinator_events.h"
+#include "harness/timeline/pulsar_events.h"
 #include "harness/timeline/request_events.h"
 #include "harness/timeline/schema_events.h"
 #include "harness/timeline/text.h"
@@ -18,6 +19,7 @@ class Timeline::Observer final : public TraceObserver {
   Observer(cluster::Cluster& cluster, EventList& events, const TimelineOptions& options)
       : servers(cluster, events, options.faults_only),
         requests(cluster.streams(), events, options.in_full),
+        pulsar(cluster, events, options.in_full),
         coordinators_(cluster, events),
         kernel_(cluster.kernel()),
         events_(events),
@@ -27,12 +29,14 @@ class Timeline::Observer final : public TraceObserver {
   void on_record(const TraceRecord& record) override {
     servers.on_record(record);
     if (!faults_only_) coordinators_.on_record(record, texts_);
+    if (!faults_only_) add_pulsar_event(kernel_, record, texts_, events_);
     add_schema_event(kernel_, record, texts_, events_);
     texts_.clear();
   }
 
   ClusterEvents servers;
   RequestEvents requests;
+  PulsarEvents pulsar;
 
  private:
   CoordinatorEvents coordinators_;
@@ -64,6 +68,7 @@ Timeline::~Timeline() {
   cluster_.kernel().trace().unobserve(observer_.get());
   cluster_.kernel().warnings().forget(warning_observer_);
   if (cluster_.controls().watcher == &observer_->requests) cluster_.controls().watcher = nullptr;
+  if (cluster_.pulsar_watcher() == &observer_->pulsar) cluster_.pulsar_watcher() = nullptr;
   if (simulated_ == nullptr) return;
   simulated_->on_execute(nullptr);
   simulated_->on_executed(nullptr);
@@ -72,10 +77,12 @@ Timeline::~Timeline() {
 void Timeline::follow_requests() {
   follows_requests_ = true;
   cluster_.controls().watcher = &observer_->requests;
+  cluster_.pulsar_watcher() = &observer_->pulsar;
 }
 
 void Timeline::give_up_lost() {
   observer_->requests.give_up_lost();
+  observer_->pulsar.give_up_lost();
 }
 
 void Timeline::name_rule(RuleId rule, std::string_view name) {
