@@ -154,9 +154,9 @@ void learn_limits(Baseline& baseline) {
                                                  : activity.process);
   }
   for (const std::string& process : unkillable) {
-    baseline.limits.push_back(
-        "Kills and pauses are left out for " + process +
-        ": they need a service that has a process of its own and is driven by its input.");
+    baseline.limits.push_back("Kills and pauses are left out for " + process +
+                              ": they need a service that has a process of its own, is driven by its input "
+                              "and uses no Pulsar transactions.");
   }
   if (reads && baseline.outputs.empty())
     baseline.limits.emplace_back(

@@ -32,8 +32,8 @@ class Taps final : public TraceObserver {
       return;
     ClientRequest& request = answered ? history_.requests[kafka.last_handled()] : history_.requests.back();
     request.hit = record.a <= planned_rules_;
-    const bool drops =
-        action == FaultAction::kill_client || action == FaultAction::close || action == FaultAction::crash;
+    const bool drops = action == FaultAction::kill_client || action == FaultAction::answer ||
+                       action == FaultAction::close || action == FaultAction::crash;
     if (drops && !answered) request.handled = false;
   }
 

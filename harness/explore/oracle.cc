@@ -226,6 +226,11 @@ class Judge {
     // duplicates.
     if (!expected.idempotent && !expected.inputs.empty())
       return add(kind, topic, twice + ", because a producer without idempotence sent it again.");
+    // In Pulsar, deduplication is a policy of the broker and is off by default, so the service is not to
+    // blame.
+    if (hits_.front()->pulsar && !has_fault(FaultKind::slow))
+      return add(kind, topic,
+                 twice + ", because its producer sent it again and the topic has no deduplication.");
     add(Kind::duplicate, topic,
         twice + (expected.idempotent ? ": the service sent it again by itself."
                                      : ": its producer is not idempotent."));
@@ -261,12 +266,13 @@ class Judge {
            std::none_of(history_.requests.begin(), history_.requests.end(), is_test_there);
   }
 
-  // Each client library has its own words for UNKNOWN_SERVER_ERROR.
+  // Each client library has its own words for UNKNOWN_SERVER_ERROR and NotAllowedError.
   bool test_names_error() const {
     const std::string output = absl::AsciiStrToLower(test_.output);
     constexpr std::array kWords = {"unknown_server_error",
                                    "unknownserver",
                                    "unknownerror",
+                                   "notallowed",
                                    "unknown broker error",
                                    "experienced an unexpected error",
                                    "unexpected (unknown?) server error"};

@@ -35,8 +35,10 @@ const ApiFaults* faults_of(const std::string& api) {
        {kill_before, kill_after, evict, zombie, retriable, lost_response, crash}},
       {"TxnOffsetCommit", "NOT_COORDINATOR", {kill_after, evict, zombie, retriable, lost_response}},
       {"EndTxn", "NOT_COORDINATOR", {kill_before, kill_after, fence, retriable, lost_response, crash}},
-      {"SEND", "", {kill_before, kill_after, slow, lost_request, crash}},
-      {"ACK", "", {kill_before, kill_after, lost_request, crash}},
+      {"SEND",
+       "PersistenceError",
+       {kill_before, kill_after, refused, slow, retriable, lost_response, lost_request, crash}},
+      {"ACK", "", {kill_before, kill_after, evict, zombie, lost_request, crash}},
       {"Fetch", "NOT_LEADER_OR_FOLLOWER", kBasic},
       {"ListOffsets", "NOT_LEADER_OR_FOLLOWER", kBasic},
       {"Metadata", "", {lost_response}},
@@ -49,8 +51,8 @@ const ApiFaults* faults_of(const std::string& api) {
       {"OffsetFetch", "NOT_COORDINATOR", kBasic},
       {"AddPartitionsToTxn", "NOT_COORDINATOR", kBasic},
       {"AddOffsetsToTxn", "NOT_COORDINATOR", kBasic},
-      {"PRODUCER", "", {lost_request}},
-      {"SUBSCRIBE", "", {lost_request}},
+      {"PRODUCER", "ServiceNotReady", {retriable, lost_response, lost_request}},
+      {"SUBSCRIBE", "ServiceNotReady", {retriable, lost_response, lost_request}},
   };
   const auto found =
       std::find_if(kTable.begin(), kTable.end(), [&](const ApiFaults& row) { return row.api == api; });
@@ -227,7 +229,7 @@ json::object rule_of(const PlannedFault& fault) {
   if (fault.kind == slow) rule["delay_ms"] = kSlowResponse_ms;
   if (fault.kind == retriable && fault.delays) rule["delay_ms"] = kRetriableDelay_ms;
   if (fault.kind == retriable) rule["error"] = faults_of(site.api)->retriable_error;
-  if (fault.kind == refused) rule["error"] = "UNKNOWN_SERVER_ERROR";
+  if (fault.kind == refused) rule["error"] = site.pulsar ? "NotAllowedError" : "UNKNOWN_SERVER_ERROR";
   return rule;
 }
 

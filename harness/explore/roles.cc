@@ -42,6 +42,7 @@ struct Flow {
   TimeNs first_delivery_ns = kNever;
   TimeNs first_request_ns = kNever;
   TimeNs last_request_ns = 0;
+  bool has_pulsar_transactions = false;
 
   // Whether the writes to the topic can be a reaction to something that the process has read.
   bool derives(const std::string& topic) const { return first_write.at(topic) >= first_delivery_ns; }
@@ -76,7 +77,9 @@ class Inference {
       const bool mixed = any([id = pid](const Activity& one) { return one.pid == id && !one.service; });
       // What a process writes unprompted, it would write again, and the test may be calling it over HTTP.
       const bool driven_by_input = !flow.first_read.empty() && (!feeds(pid) || transforms(pid));
-      if (!mixed && driven_by_input && !must_survive(pid)) roles_.restartable.insert(pid);
+      // The open Pulsar transaction of a killed process would block its topics for longer than a test waits.
+      if (!mixed && driven_by_input && !must_survive(pid) && !flow.has_pulsar_transactions)
+        roles_.restartable.insert(pid);
     }
     return std::move(roles_);
   }
@@ -96,6 +99,7 @@ class Inference {
     Flow& flow = flows_[request.pid];
     flow.first_request_ns = std::min(flow.first_request_ns, request.time_ns);
     flow.last_request_ns = request.time_ns;
+    if (request.api == "NEW_TXN") flow.has_pulsar_transactions = true;
     // These two tell which group reads a topic even when the group never commits.
     const bool joins = request.api == "SyncGroup" || request.api == "OffsetFetch";
     if (!request.writes() && !request.reads() && !joins) return;

@@ -1,5 +1,6 @@
 #include "harness/gateway/client_processes.h"
 
+#include <netinet/in.h>
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -9,6 +10,7 @@
 
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/json_fields.h"
+#include "sim/cluster/subscriptions.h"
 
 namespace wt::harness {
 namespace {
@@ -45,6 +47,18 @@ std::int64_t sum_of_offsets(const cluster::Cluster& cluster, const std::set<std:
   return sum;
 }
 
+std::int64_t sum_of_acknowledged(cluster::Cluster& cluster) {
+  std::int64_t sum = 0;
+  const controller::ImagePtr image = cluster.image();
+  if (image == nullptr) return sum;
+  image->for_each_topic([&](const controller::TopicState& topic) {
+    const auto subscriptions = cluster::subscriptions_of(cluster, topic.name);
+    if (!subscriptions) return;
+    for (const cluster::SubscriptionView& view : *subscriptions) sum += view.next_unacked;
+  });
+  return sum;
+}
+
 }  // namespace
 
 void ClientProcesses::install(Driver& driver, cluster::Cluster& cluster, ClientProcessOptions options) {
@@ -78,7 +92,9 @@ void ClientProcesses::on_accept(ConnectionId connection, int descriptor) {
   const std::lock_guard lock(mutex_);
   if (peers_.size() >= kMostPeers)
     std::erase_if(peers_, [this](const auto& peer) { return !cluster_.streams().exists(peer.first); });
-  peers_[connection].ends = ends_of(descriptor);
+  Peer& accepted = peers_[connection];
+  accepted.ends = ends_of(descriptor);
+  if (accepted.ends) accepted.server_port = ntohs(accepted.ends->server_port);
   if (options_.on_event) find_owners();
 }
 
@@ -246,9 +262,11 @@ void ClientProcesses::check(Supervised& service) {
 
 void ClientProcesses::take_over(const Takeover& takeover) {
   const std::set<std::string> groups = end_sessions(takeover.pid);
-  const auto progress = [&] {
-    return driver_.call([&] { return sum_of_offsets(cluster_, groups); }).value_or(0);
+  const bool uses_pulsar = close_pulsar_connections(takeover.pid);
+  const auto sum = [&] {
+    return sum_of_offsets(cluster_, groups) + (uses_pulsar ? sum_of_acknowledged(cluster_) : 0);
   };
+  const auto progress = [&] { return driver_.call(sum).value_or(0); };
   const std::int64_t before = progress();
   start_instance(*takeover.service);
   const Clock::time_point deadline = Clock::now() + kLongestTakeover;
@@ -282,6 +300,26 @@ std::set<std::string> ClientProcesses::end_sessions(int pid) {
   // A member that has left, or a transaction that is not open, gives an error that does not matter.
   for (const json::object& command : commands) (void)driver_.execute(json::serialize(command));
   return groups;
+}
+
+// A Pulsar broker would close them only when its keep-alive has run out. Returns whether there were any.
+bool ClientProcesses::close_pulsar_connections(int pid) {
+  const std::vector<ListenerAddress> listeners = driver_.addresses();
+  std::vector<ConnectionId> connections;
+  (void)driver_.call([&] {
+    const std::lock_guard lock(mutex_);
+    // Each broker has a Kafka listener, and the Pulsar listeners follow those.
+    const std::size_t brokers = cluster_.broker_ids().size();
+    for (std::size_t i = brokers; i < std::min(2 * brokers, listeners.size()); ++i) {
+      for (const auto& [connection, peer] : peers_) {
+        if (peer.pid == pid && peer.server_port == listeners[i].port) connections.push_back(connection);
+      }
+    }
+  });
+  for (const ConnectionId connection : connections)
+    (void)driver_.execute(
+        json::serialize(json::object{{"do", "reset_connection"}, {"connection", connection}}));
+  return !connections.empty();
 }
 
 void ClientProcesses::start_instance(Supervised& service) {

@@ -55,6 +55,7 @@ class ClientProcesses final : public DriverPlugin {
   struct Peer {
     std::optional<TcpEnds> ends;  // They are kept until the process has been looked up.
     int pid = 0;
+    std::uint16_t server_port = 0;
   };
   struct Instance {
     int pid = 0;
@@ -89,6 +90,7 @@ class ClientProcesses final : public DriverPlugin {
   void check(Supervised& service);
   void take_over(const Takeover& takeover);
   std::set<std::string> end_sessions(int pid);
+  bool close_pulsar_connections(int pid);
   void start_instance(Supervised& service);
   void post(ProcessEvent::Kind kind, int pid);
 

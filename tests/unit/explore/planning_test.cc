@@ -45,6 +45,31 @@ TEST_CASE("a service inside the test's process gets faults on its own topics onl
   CHECK_THAT(baseline.limits.at(0), Catch::Contains("Kills and pauses are left out"));
 }
 
+History with_pulsar(History history) {
+  for (ClientRequest& request : history.requests) {
+    request.pulsar = true;
+    request.api = request.writes() ? "SEND" : request.commits() ? "ACK" : "SUBSCRIBE";
+  }
+  return history;
+}
+
+TEST_CASE("Pulsar commands get Pulsar's errors, lost responses and a zombie") {
+  History history = with_pulsar(billing());
+  const auto rule_named = [&history](const std::string& name) {
+    const StatusOr<Trial> trial = find_trial({learn(history, history)}, name);
+    return trial.ok() ? json::value(rule_of(trial->faults.at(0))) : json::value();
+  };
+  CHECK(text_at(rule_named("refuse SEND invoices by rdkafka"), "error") == "NotAllowedError");
+  CHECK(text_at(rule_named("retriable error to SEND invoices by rdkafka"), "error") == "PersistenceError");
+  CHECK(text_at(rule_named("retriable error to SUBSCRIBE orders by rdkafka"), "error") == "ServiceNotReady");
+  CHECK(text_at(rule_named("lose response to SEND invoices by rdkafka"), "action") == "close_after");
+  CHECK(text_at(rule_named("zombie at ACK orders by rdkafka"), "action") == "pause_client");
+  ClientRequest& begin = history.requests.emplace_back();
+  begin.pid = kService;
+  begin.api = "NEW_TXN";
+  CHECK(rule_named("zombie at ACK orders by rdkafka").is_null());
+}
+
 TEST_CASE("the tools of a shell script are not taken for the service") {
   Script script;
   script.history.processes[30].arguments = {"./reader"};
