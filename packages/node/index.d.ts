@@ -255,3 +255,14 @@ export function start(options?: Options): Promise<Wavetank>;
  *  `test('orders', withWavetank({topics: ['orders']}, async tank => { … }))`. */
 export function withWavetank(options: Options, test: (tank: Wavetank) => unknown): () => Promise<void>;
 export function withWavetank(test: (tank: Wavetank) => unknown): () => Promise<void>;
+
+export interface ExploreOptions extends Options {
+  /** Options of `wavetank explore`, such as `['--jobs', '4']`. */
+  explore?: string[];
+  /** A command that runs only this test. By default it is derived from node:test, Jest, Vitest or Mocha. */
+  command?: string[];
+}
+
+/** Like withWavetank, but the test runs once for each fault that its service can meet, and fails with the findings. */
+export function explore(options: ExploreOptions, test: (tank: Wavetank) => unknown): () => Promise<void>;
+export function explore(test: (tank: Wavetank) => unknown): () => Promise<void>;

@@ -5,6 +5,7 @@ const {spawn} = require('node:child_process');
 const http = require('node:http');
 const {join} = require('node:path');
 const {Api} = require('./api.js');
+const {explored} = require('./explore.js');
 
 const PROGRAM = join(__dirname, 'bin', 'wavetank');
 
@@ -302,4 +303,13 @@ function withWavetank(options, test) {
   };
 }
 
-module.exports = {Wavetank, WavetankError, start, withWavetank};
+// The same test, run once for each fault.
+function explore(options, test) {
+  if (typeof options === 'function') return explore({}, options);
+  const cluster = {...options};
+  delete cluster.explore;
+  delete cluster.command;
+  return explored(process.env.WAVETANK_PROGRAM || PROGRAM, options, withWavetank(cluster, test));
+}
+
+module.exports = {Wavetank, WavetankError, explore, start, withWavetank};

@@ -2,6 +2,9 @@
 
   python -m wavetank.on_ray --seeds 1000000
   python -m wavetank.on_ray --seeds 1000000 --chunk 5000 --address ray://head:10001 --out found
+  python -m wavetank.on_ray --explore 8 --address auto -- --jobs 2 -- pytest test_orders.py
+
+With --explore it runs the shards of `wavetank explore`. Every machine needs the test in a folder of the same path.
 
 What a chunk of seeds finds depends on nothing but the program and the numbers. So Ray plays the chunk of a worker that is lost again on
 another one, and no seed is missing at the end."""
@@ -11,6 +14,7 @@ import os
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 from .tank import program
 
@@ -34,15 +38,44 @@ def play(first, count):
     return run.stdout, files
 
 
+def explore_shard(shard: int, shards: int, words: list[str], folder: str, out: str) -> tuple[str, dict[str, bytes]]:
+    """Returns the JSON result of one shard, and the recordings and pages that it names, which are to go to `out`."""
+    with tempfile.TemporaryDirectory() as found:
+        run = subprocess.run([program(), "explore", "--shard", f"{shard}/{shards}", "--json", "--out", found, *words],
+                             cwd=folder, capture_output=True, text=True, check=False)
+        if not run.stdout:
+            raise RuntimeError(f"shard {shard} ended with exit code {run.returncode}: {run.stderr[-4000:]}")
+        result = json.loads(run.stdout)
+        for finding in result["findings"]:
+            for name in ("recording", "page"):
+                finding[name] = finding[name].replace(found, out, 1)
+        return json.dumps(result), {file.name: file.read_bytes() for file in Path(found).iterdir()}
+
+
+def merge_shards(results: list[tuple[str, dict[str, bytes]]], out: str) -> int:
+    """Stores what the shards have returned, prints the report and returns its exit code."""
+    paths = [Path(out, f"shard{shard}.json") for shard in range(len(results))]
+    for path, (text, files) in zip(paths, results):
+        path.write_text(text, encoding="utf-8")
+        for name, content in files.items():
+            Path(out, name).write_bytes(content)
+    return subprocess.run([program(), "explore", "--merge", *map(str, paths)], check=False).returncode
+
+
 def main():
     parser = argparse.ArgumentParser(prog="python -m wavetank.on_ray", description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--seeds", type=int, required=True)
+    work = parser.add_mutually_exclusive_group(required=True)
+    work.add_argument("--seeds", type=int)
+    work.add_argument("--explore", type=int, metavar="SHARDS", help="explore a test in so many shards")
     parser.add_argument("--first", type=int, default=1)
     parser.add_argument("--chunk", type=int, default=20_000, help="seeds for one worker at a time")
     parser.add_argument("--address", help="of the Ray cluster; without one it is started here")
     parser.add_argument("--out", default="found", help="folder for answers and scenarios")
-    arguments = parser.parse_args()
+    dashes = sys.argv.index("--") if "--" in sys.argv else len(sys.argv)
+    arguments, words = parser.parse_args(sys.argv[1:dashes]), sys.argv[dashes + 1:]
+    if (arguments.explore is None) != (not words) or (words and arguments.explore < 1):
+        parser.error("--explore needs at least one shard, and only it takes '-- [OPTIONS --] COMMAND'")
     try:
         import ray
     except ImportError:
@@ -50,6 +83,18 @@ def main():
     os.makedirs(arguments.out, exist_ok=True)
     # Without an address, Ray would join RAY_ADDRESS or the cluster that was started last.
     ray.init(address=arguments.address or "local", log_to_driver=False, logging_level="ERROR")
+    if words:
+        words = words if words[0].startswith("-") else ["--", *words]
+        shard = ray.remote(max_retries=-1)(explore_shard)
+        shards = [shard.remote(number, arguments.explore, words, os.getcwd(), arguments.out)
+                  for number in range(arguments.explore)]
+        for done in range(1, len(shards) + 1):
+            ray.wait(shards, num_returns=done)
+            print(f"{done} of {len(shards)} shards", file=sys.stderr, flush=True)
+        try:
+            return merge_shards(ray.get(shards), arguments.out)
+        except RuntimeError as error:
+            sys.exit(str(getattr(error, "cause", error)))
     task = ray.remote(max_retries=-1)(play)
     end = arguments.first + arguments.seeds
     waiting = {task.remote(first, min(arguments.chunk, end - first)): first

@@ -10,6 +10,8 @@ import pytest
 
 from .tank import Wavetank, WavetankError, running, start
 
+pytest_plugins = ["wavetank.pytest_explore"]
+
 
 @pytest.fixture
 def wavetank(request):

@@ -1,0 +1,74 @@
+package wavetank
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// The first word of an Option that is meant for `wavetank explore` and not for the cluster.
+const exploreMark = "explore"
+
+// ExploreOptions are options of `wavetank explore`, such as "--jobs", "4". Only Explore takes them.
+func ExploreOptions(arguments ...string) Option { return append(Option{exploreMark}, arguments...) }
+
+// Explore runs a happy-path test once for each fault that its service can meet, and fails t with the findings.
+//
+//	func TestBilling(t *testing.T) {
+//		wavetank.Explore(t, func(t *testing.T, tank *wavetank.Tank) {
+//			// Start the service with tank.Brokers(), feed it and check its output.
+//		}, wavetank.Topics("orders", "invoices"))
+//	}
+//
+// Each run is a new process of the test binary that runs only t, on a new cluster with the given options. The code
+// around the call therefore runs in this process and again in every run.
+func Explore(t *testing.T, test func(t *testing.T, tank *Tank), options ...Option) {
+	t.Helper()
+	arguments := []string{"explore", "--test-name", t.Name(), "--language", "go"}
+	var clusterOptions []Option
+	for _, option := range options {
+		if len(option) > 0 && option[0] == exploreMark {
+			arguments = append(arguments, option[1:]...)
+		} else {
+			clusterOptions = append(clusterOptions, option)
+		}
+	}
+	if os.Getenv("WAVETANK_EXPLORE") != "" {
+		test(t, Start(t, clusterOptions...))
+		return
+	}
+	// The cache of `go test` notices a change only in a variable that the test has read.
+	os.Getenv("WAVETANK_EXPLORE_OPTIONS")
+	program, err := Program()
+	if err != nil {
+		t.Fatalf("wavetank: %v", err)
+	}
+	binary, err := os.Executable()
+	if err != nil {
+		t.Fatalf("wavetank: %v", err)
+	}
+	arguments = append(append(arguments, "--", binary), argumentsFor(t)...)
+	report, err := exec.Command(program, arguments...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("wavetank explore: %v\n%s", err, report)
+	}
+	t.Logf("wavetank explore\n%s", report)
+}
+
+// argumentsFor makes the test binary run only t, with the flags that the user's own code has defined.
+func argumentsFor(t *testing.T) []string {
+	levels := strings.Split(t.Name(), "/")
+	for i, level := range levels {
+		levels[i] = "^" + regexp.QuoteMeta(level) + "$"
+	}
+	arguments := []string{"-test.run=" + strings.Join(levels, "/")}
+	flag.Visit(func(given *flag.Flag) {
+		if !strings.HasPrefix(given.Name, "test.") || given.Name == "test.short" {
+			arguments = append(arguments, "-"+given.Name+"="+given.Value.String())
+		}
+	})
+	return append(arguments, flag.Args()...)
+}
