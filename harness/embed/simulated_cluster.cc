@@ -1,5 +1,6 @@
 #include "harness/embed/simulated_cluster.h"
 
+#include "sim/cluster/json_fields.h"
 #include "sim/cluster/security_listeners.h"
 #include "sim/kafka/handlers/listeners.h"
 #include "sim/network/http_server.h"
@@ -47,6 +48,26 @@ void SimulatedCluster::set_address(std::size_t listener, std::string_view host, 
   if (!is_registry(listener))
     cluster_.set_broker_address(broker_of(listener), std::string(host), port, service);
   if (++addresses_known_ == all) start_once();
+}
+
+std::string SimulatedCluster::introduction(ConnectionId connection, const std::string& subject) {
+  cluster::json::object call;
+  call["certificate_subject"] = subject;
+  call["connection"] = connection;
+  return cluster::json::serialize(call);
+}
+
+// It is no control command, because only the gateway makes this call.
+bool SimulatedCluster::take_introduction(std::string_view request) {
+  if (!request.starts_with(R"({"certificate_subject":)")) return false;
+  const StatusOr<cluster::json::object> call = cluster::parse_object(request);
+  if (!call.ok()) return false;
+  cluster::Fields fields(*call);
+  const auto connection = static_cast<ConnectionId>(fields.number("connection", 0, 0, INT64_MAX));
+  auto& subjects = cluster_.controls().certificate_subjects;
+  std::erase_if(subjects, [this](const auto& entry) { return !streams().exists(entry.first); });
+  subjects[connection] = fields.text("certificate_subject", "");
+  return true;
 }
 
 void SimulatedCluster::start_without_listeners() {

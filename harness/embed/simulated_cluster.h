@@ -48,6 +48,7 @@ class SimulatedCluster final : public Simulated {
   bool listening(std::size_t listener) override;
   void set_address(std::size_t listener, std::string_view host, std::uint16_t port) override;
   std::string execute(std::string_view request) override {
+    if (take_introduction(request)) return R"({"ok":true})";
     if (told_) told_(request);
     std::string response = commands_.execute(request);
     if (executed_) executed_(response);
@@ -59,6 +60,7 @@ class SimulatedCluster final : public Simulated {
   void on_executed(std::function<void(std::string_view response)> observer) {
     executed_ = std::move(observer);
   }
+  std::string introduction(ConnectionId connection, const std::string& subject) override;
   // Brokers read ahead.
   bool queued_behind(ConnectionId connection) override {
     return Simulated::queued_behind(connection) || cluster_.read_ahead_bytes(connection) > 0;
@@ -66,6 +68,7 @@ class SimulatedCluster final : public Simulated {
 
  private:
   void start_once();
+  bool take_introduction(std::string_view request);
   std::size_t first_extra() const {
     return broker_ids_.size() * services_ + (cluster_.options().registry ? 1 : 0);
   }

@@ -46,6 +46,7 @@ class Connection final : public PollSource {
   bool wants_to_send() const noexcept { return !wire_.empty(); }
   // Why the peer's bytes made no sense, after a reset for that reason; else empty.
   std::string refusal() const { return tls_ == nullptr ? std::string() : tls_->failure(); }
+  std::string peer_subject() const { return tls_ == nullptr ? std::string() : tls_->peer_subject(); }
   bool reading() const noexcept { return !read_paused_ && !held_back_ && !read_ended_ && !broken_; }
   // The simulation is behind.
   void pause_reading(bool paused) noexcept { read_paused_ = paused; }
@@ -77,6 +78,7 @@ class Connection final : public PollSource {
 
   // Marks of the driver.
   bool output_blocked = false;
+  bool introduced = false;  // The simulation has been told who the client is.
   bool caught_up = false;   // on its list of those that are to be unblocked
   bool dirty = false;       // on the driver's list for sending
   bool hungry = false;      // on its list of those that send more than their portion

@@ -223,6 +223,8 @@ class Driver final : private OutputReceiver {
                    std::exception_ptr* thrown);
   void run_for_watchers();
   void add_listeners();
+  std::string record_and_execute(const std::string& request);
+  void introduce(Connection& connection);
   void release_parks(bool only_queued);
 
   // driver_sockets.cc: what comes through sockets

@@ -50,11 +50,7 @@ StatusOr<std::string> Driver::execute(std::string request) {
   }
 }
 
-void Driver::do_execute(const std::string& request, std::promise<StatusOr<std::string>>& result) {
-  if (over_) {
-    result.set_value(make_status(StatusCode::kFailedPrecondition, "a finding has ended the run"));
-    return;
-  }
+std::string Driver::record_and_execute(const std::string& request) {
   begin_batch();
   if (recorder_ != nullptr) {
     recorder_->input(EntryKind::execute, 0,
@@ -65,6 +61,24 @@ void Driver::do_execute(const std::string& request, std::promise<StatusOr<std::s
   if (recorder_ != nullptr) recorder_->executed(answer);
   add_listeners();
   boundary_.settle();
+  return answer;
+}
+
+// The handshake is complete when the first plain text comes, and the broker must know the client before that.
+void Driver::introduce(Connection& connection) {
+  if (std::exchange(connection.introduced, true)) return;
+  const std::string subject = connection.peer_subject();
+  if (subject.empty()) return;
+  const std::string call = boundary_.simulated().introduction(connection.id(), subject);
+  if (!call.empty()) record_and_execute(call);
+}
+
+void Driver::do_execute(const std::string& request, std::promise<StatusOr<std::string>>& result) {
+  if (over_) {
+    result.set_value(make_status(StatusCode::kFailedPrecondition, "a finding has ended the run"));
+    return;
+  }
+  std::string answer = record_and_execute(request);
   auto promise = std::make_shared<std::promise<StatusOr<std::string>>>(std::move(result));
   after_turn_.push_back([promise, answer = std::move(answer)] { promise->set_value(answer); });
 }

@@ -67,6 +67,8 @@ class TlsEngine {
   // What has to be sent, as far as it is made; empty when nothing is.
   Slice output();
   bool established() const;
+  // Returns the subject of the client's certificate as RFC 2253 writes it, or nothing without one.
+  std::string peer_subject() const;
   // Why it failed.
   const std::string& failure() const noexcept { return failure_; }
 

@@ -26,8 +26,9 @@ std::vector<AclOperation> operations_of(AclResourceType type) {
 }  // namespace
 
 std::string_view user_of(const ConnectionState& connection) {
-  if (connection.sasl == nullptr || !connection.sasl->complete()) return "ANONYMOUS";
-  return connection.sasl->role();
+  if (connection.sasl != nullptr && connection.sasl->complete()) return connection.sasl->role();
+  if (connection.certificate_subject.empty()) return "ANONYMOUS";
+  return connection.certificate_subject;
 }
 
 Authorizer::Authorizer(const RequestContext& context)

@@ -14,7 +14,7 @@ namespace wt::kafka {
 using controller::AclOperation;
 using controller::AclResourceType;
 
-// Returns the name with which the client has authenticated, or ANONYMOUS.
+// Returns the name with which the client has authenticated, the subject of its certificate, or ANONYMOUS.
 std::string_view user_of(const ConnectionState& connection);
 
 class Authorizer {

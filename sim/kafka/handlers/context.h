@@ -27,11 +27,12 @@ class KafkaService;
 // One client connection; lives as long as it.
 struct ConnectionState {
   ConnectionId id = 0;
-  std::size_t listener = 0;      // listeners.h
-  TimeNs muted_until_ns = 0;     // The next request of a throttled client waits until then.
-  std::string denials;           // It says what the authorizer has denied the current request.
-  bool client_left = false;      // it sends no more: nobody waits longer than needed
-  WaitQueue* waiting = nullptr;  // of a request that ends early then
+  std::size_t listener = 0;         // listeners.h
+  TimeNs muted_until_ns = 0;        // The next request of a throttled client waits until then.
+  std::string denials;              // It says what the authorizer has denied the current request.
+  bool client_left = false;         // it sends no more: nobody waits longer than needed
+  WaitQueue* waiting = nullptr;     // of a request that ends early then
+  std::string certificate_subject;  // It is empty unless the client has shown a certificate.
   std::string client_software_name;
   std::string client_software_version;
   std::unique_ptr<SaslSession> sasl;   // null: the listener asks nobody who he is

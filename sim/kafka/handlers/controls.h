@@ -90,6 +90,8 @@ struct Controls {
   std::shared_ptr<MutationQuotas>
       mutation_quotas;  // They apply across brokers, and are created on first use.
   RequestLog requests;
+  // The subjects of client certificates wait here until a broker handles the connection's first request.
+  std::map<std::uint64_t, std::string> certificate_subjects;
   RequestWatcher* watcher = nullptr;  // outlives its place here
   ApiCaps api_caps;
   Speakers speakers;

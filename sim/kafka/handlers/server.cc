@@ -268,6 +268,10 @@ Task<bool> KafkaServer::handle_frame(ByteStream& stream, ConnectionState& connec
   process_.trace("kafka.request"_label, connection.id, call_of(prefix->api_key, prefix->api_version),
                  static_cast<std::uint32_t>(prefix->correlation_id));
   connection.denials.clear();
+  if (Controls* controls = service_.controls()) {
+    auto subject = controls->certificate_subjects.extract(connection.id);
+    if (!subject.empty()) connection.certificate_subject = std::move(subject.mapped());
+  }
   note(context);
   if (admitted == Admission::wrong_state) {
     const Reply wrong = error_reply(context, ErrorCode::kIllegalSaslState);

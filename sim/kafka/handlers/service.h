@@ -64,6 +64,7 @@ struct RefusedRequest {
 };
 
 class GroupCoordinator;
+class ShareLeader;
 class TransactionCoordinator;
 
 class KafkaService : public ProcessPart {
@@ -89,6 +90,9 @@ class KafkaService : public ProcessPart {
   void set_transactions(TransactionCoordinator& transactions) noexcept { transactions_ = &transactions; }
   TransactionCoordinator& transactions() noexcept { return *transactions_; }
 
+  void set_shares(ShareLeader& shares) noexcept { shares_ = &shares; }
+  ShareLeader& shares() noexcept { return *shares_; }
+
   void log_refusal(std::string_view why, ConnectionId connection, std::int64_t detail);
   // The last ones, oldest first.
   const std::deque<RefusedRequest>& refusals() const noexcept { return refusals_; }
@@ -105,6 +109,7 @@ class KafkaService : public ProcessPart {
   Loggers loggers_;
   GroupCoordinator* groups_ = nullptr;
   TransactionCoordinator* transactions_ = nullptr;
+  ShareLeader* shares_ = nullptr;
   std::deque<RefusedRequest> refusals_;
   std::set<std::string> in_creation_;
 };

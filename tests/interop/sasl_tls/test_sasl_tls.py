@@ -206,11 +206,29 @@ def check_listeners_and_oauth(folder):
     print("listeners and OAUTHBEARER replayed:", check_replays(double.recording)["hash"], flush=True)
 
 
+def check_certificate_principal(folder):
+    """The authorizer knows a client by the subject of its certificate, in a replay too."""
+    double = Double(folder, "--brokers", "1", "--security-protocol", "SSL", "--tls-client-auth", "required",
+                    "--set", "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+    try:
+        pem = double.about["tls_client"]
+        subject = subprocess.check_output(["openssl", "x509", "-in", pem, "-noout", "-subject", "-nameopt", "RFC2253"],
+                                          text=True).strip().removeprefix("subject=")
+        kcat(double, "-Xsecurity.protocol=SSL", f"-Xssl.ca.location={double.about['tls_ca']}",
+             f"-Xssl.certificate.location={pem}", f"-Xssl.key.location={pem}", "-L", "-t", "orders")
+        refusals = [r["why"] for r in double.call("GET", "/v1/refusals")["refusals"]]
+        assert refusals == [f"kafka.refused.acl: User:{subject} is denied Describe on Topic:orders"], refusals
+    finally:
+        double.stop()
+    print("certificate principal replayed:", check_replays(double.recording)["hash"], flush=True)
+
+
 def main():
     for program in ["kcat", "openssl"]:
         if shutil.which(program) is None:
             skip(program + " is not installed")
-    checks = [check_plain, check_tls, check_listeners_and_oauth, lambda folder: check_login(folder, "SASL_PLAINTEXT"),
+    checks = [check_plain, check_tls, check_listeners_and_oauth, check_certificate_principal,
+              lambda folder: check_login(folder, "SASL_PLAINTEXT"),
               lambda folder: check_login(folder, "SASL_SSL")]
     for check in checks:
         with tempfile.TemporaryDirectory(prefix="wavetank-interop-") as folder:
