@@ -7,6 +7,7 @@
 #include "harness/embed/pulsar_settings.h"
 #include "harness/embed/session.h"
 #include "sim/cluster/option_table.h"
+#include "sim/cluster/security_listeners.h"
 #include "sim/controller/config_defs.h"
 #include "sim/controller/config_effects.h"
 #include "sim/kafka/profiles/release_profile.h"
@@ -120,32 +121,66 @@ void take_mechanisms(SessionOptions& options, const std::string& key, const std:
   options.cluster.security.mechanisms = known.empty() ? controller::split_list(value) : known;
 }
 
-// Returns false for a config of another subject.
-bool take_security(SessionOptions& options, const std::string& key, const PrefixedName& parts,
-                   const std::string& value) {
-  cluster::SecurityOptions& security = options.cluster.security;
-  if (parts.name == "ssl.client.auth") {
-    // Kafka ignores the plain name on a SASL_SSL listener.
-    if (!security.tls()) {
-      warn_at_start(options, key, " without the security protocol SSL or SASL_SSL");
-    } else if (security.sasl() && parts.listener.empty()) {
-      warn_at_start(options, key, " with SASL_SSL, as in Kafka; set listener.name.sasl_ssl.ssl.client.auth");
-    } else if (value == "none") {
-      options.tls.client_auth = ClientAuth::none;
-    } else {
-      options.tls.client_auth = value == "required" ? ClientAuth::required : ClientAuth::requested;
-    }
-    return true;
+bool depends_on_listeners(const PrefixedName& parts) {
+  return !parts.listener.empty() || parts.name == "ssl.client.auth" || parts.name == "sasl.jaas.config" ||
+         parts.name == "sasl.enabled.mechanisms";
+}
+
+// Returns the protocols of the listeners with that name, or of all listeners for an empty name.
+std::vector<cluster::SecurityProtocol> protocols_of(const cluster::SecurityOptions& security,
+                                                    const std::string& name) {
+  std::vector<cluster::SecurityProtocol> protocols;
+  const StatusOr<std::vector<cluster::ListenerConfig>> listeners = cluster::listeners_of(security);
+  if (!listeners.ok()) return protocols;
+  for (const cluster::ListenerConfig& listener : *listeners) {
+    if (name.empty() || lower_case(listener.name) == name) protocols.push_back(listener.protocol);
   }
-  if (parts.name != "sasl.enabled.mechanisms" && parts.name != "sasl.jaas.config") return false;
-  if (!security.sasl()) {
+  return protocols;
+}
+
+void take_client_auth(SessionOptions& options, const std::string& key, const std::string& value,
+                      const std::vector<cluster::SecurityProtocol>& protocols) {
+  if (std::ranges::none_of(protocols, cluster::uses_tls)) {
+    warn_at_start(options, key, " without the security protocol SSL or SASL_SSL");
+  } else if (key == "ssl.client.auth" && std::ranges::count(protocols, cluster::SecurityProtocol::ssl) == 0) {
+    warn_at_start(options, key, " with SASL_SSL, as in Kafka; set listener.name.sasl_ssl.ssl.client.auth");
+  } else if (value == "none") {
+    options.tls.client_auth = ClientAuth::none;
+  } else {
+    options.tls.client_auth = value == "required" ? ClientAuth::required : ClientAuth::requested;
+  }
+}
+
+void take_listener_config(SessionOptions& options, const std::string& key, const std::string& value) {
+  const PrefixedName parts = split_prefix(key);
+  const std::vector<cluster::SecurityProtocol> protocols =
+      protocols_of(options.cluster.security, parts.listener);
+  options.cluster.warnings.erase(key);
+  if (protocols.empty() && !parts.listener.empty()) {
+    warn_at_start(options, key, ", because no listener for clients has that name");
+  } else if (parts.name == "ssl.client.auth") {
+    take_client_auth(options, key, value, protocols);
+  } else if (parts.name != "sasl.enabled.mechanisms" && parts.name != "sasl.jaas.config") {
+    warn_at_start(options, key, "");
+  } else if (std::ranges::none_of(protocols, cluster::uses_sasl)) {
     warn_at_start(options, key, " without the security protocol SASL_PLAINTEXT or SASL_SSL");
   } else if (parts.name == "sasl.enabled.mechanisms") {
     take_mechanisms(options, key, value);
-  } else if (parts.mechanism != "plain" || !take_plain_users(value, security)) {
+  } else if (parts.mechanism != "plain" || !take_plain_users(value, options.cluster.security)) {
     warn_at_start(options, key, ", because it names no users of the mechanism PLAIN");
   }
-  return true;
+}
+
+// The lines come in any order, so these are judged again whenever the listeners may have changed. A line with
+// a listener's prefix overrides the plain one.
+void take_listener_configs(SessionOptions& options) {
+  for (const bool prefixed : {false, true}) {
+    for (const auto& [key, value] : options.cluster.static_configs) {
+      const PrefixedName parts = split_prefix(key);
+      if (depends_on_listeners(parts) && parts.listener.empty() != prefixed)
+        take_listener_config(options, key, value);
+    }
+  }
 }
 
 // Returns whether an option of the cluster has taken the config.
@@ -179,6 +214,7 @@ StatusOr<bool> apply_kafka_config(SessionOptions& options, const std::string& ke
   if (parts.listener.empty()) {
     // An option explains its own limits, which can be narrower than Kafka's.
     StatusOr<bool> taken = take_option(options, key, value);
+    if (taken.ok() && *taken && key.find("listener") != std::string::npos) take_listener_configs(options);
     if (!taken.ok() || (*taken && error.ok())) return taken;
   }
   if (!error.ok()) return bad("'" + key + "': " + error.message);
@@ -187,17 +223,11 @@ StatusOr<bool> apply_kafka_config(SessionOptions& options, const std::string& ke
   if (def == nullptr && !is_listed) return false;
   // A recording holds these lines, and people pass recordings on.
   const bool is_secret = def != nullptr ? def->sensitive : key.find("password") != std::string::npos;
-  options.cluster.static_configs[key] = is_secret ? "" : value;
-  const std::string own_listener =
-      lower_case(std::string(cluster::protocol_name(options.cluster.security.protocol)));
-  if (!parts.listener.empty() && parts.listener != own_listener) {
-    warn_at_start(options, key, ", because the brokers' listener is named " + own_listener);
-  } else if (take_security(options, key, parts, value)) {
-    return true;
-  } else if (!parts.listener.empty()) {
-    warn_at_start(options, key, "");
-  } else if (const std::optional<std::string> warning =
-                 controller::static_config_warning(key, options.cluster.replicated)) {
+  const bool holds_users = parts.mechanism == "plain" && parts.name == "sasl.jaas.config";
+  options.cluster.static_configs[key] = is_secret && !holds_users ? "" : value;
+  if (depends_on_listeners(parts)) {
+    take_listener_configs(options);
+  } else if (const auto warning = controller::static_config_warning(key, options.cluster.replicated)) {
     options.cluster.warnings[key] = *warning;
   }
   return true;

@@ -49,23 +49,27 @@ constexpr ConfigGroup kGroups[] = {
      "transaction.state.log.min.isr, transaction.state.log.num.partitions, "
      "transaction.state.log.replication.factor, transaction.state.log.segment.bytes, "
      "transactional.id.expiration.ms"},
+    {kBroker, always, "Authorization, OAuth and quotas",
+     "allow.everyone.if.no.acl.found, authorizer.class.name, controller.quota.window.num, "
+     "controller.quota.window.size.seconds, quota.window.num, quota.window.size.seconds, "
+     "sasl.oauthbearer.expected.audience, sasl.oauthbearer.expected.issuer, sasl.oauthbearer.sub.claim.name, "
+     "super.users"},
+    {kBroker, at_start, "Listeners",
+     "advertised.listeners, controller.listener.names, listener.security.protocol.map, listeners"},
     {kBroker, at_start, "Connections and security",
      "max.connections, metric.reporters, sasl.enabled.mechanisms, sasl.jaas.config, ssl.client.auth"},
     {kBroker, replicated_log, "Replication",
      "log.flush.interval.messages, log.flush.interval.ms, replica.lag.time.max.ms, replica.selector.class, "
      "unclean.leader.election.enable"},
 
-    {kBroker, none, "Listeners",
-     "advertised.listeners, early.start.listeners, inter.broker.listener.name, "
-     "listener.security.protocol.map, listeners"},
-    {kBroker, none, "Authorization",
-     "allow.everyone.if.no.acl.found, authorizer.class.name, principal.builder.class, super.users"},
+    {kBroker, none, "Listeners and principals",
+     "early.start.listeners, inter.broker.listener.name, principal.builder.class"},
     {kBroker, none, "Security",
      "connection.failed.authentication.delay.ms, delegation.token.*, sasl.*, security.*, ssl.*"},
     {kBroker, none, "Quotas and limits",
      "alter.log.dirs.replication.quota.*, client.quota.callback.class, max.connection.creation.rate, "
      "max.connections.per.ip, max.connections.per.ip.overrides, max.decompressed.message.bytes, "
-     "max.request.partition.size.limit, quota.*, telemetry.max.bytes"},
+     "max.request.partition.size.limit, telemetry.max.bytes"},
     {kBroker, none, "Replication",
      "follower.*, leader.replication.throttled.rate, replica.*, replication.*, "
      "unclean.leader.election.interval.ms"},

@@ -166,6 +166,15 @@ TEST_CASE("the security configs of a broker's file have their effect") {
   CHECK_THAT(options.cluster.warnings.at("sasl.enabled.mechanisms"), Contains("GSSAPI"));
 }
 
+TEST_CASE("the configs of a listener apply although they come before its definition") {
+  const SessionOptions options = configured(
+      {{"listener.name.outer.plain.sasl.jaas.config", R"(PlainLoginModule required user_ann="a";)"},
+       {"listener.security.protocol.map", "OUTER:SASL_PLAINTEXT"},
+       {"listeners", "OUTER://127.0.0.1:0"}});
+  CHECK(options.cluster.security.users == Lines{{"ann", "a"}});
+  CHECK(options.cluster.warnings.empty());
+}
+
 TEST_CASE("retention in hours and minutes, the node id and the leader rebalance have their effect") {
   const auto session = started(configured({{"log.retention.hours", "100"},
                                            {"log.retention.minutes", "30"},
