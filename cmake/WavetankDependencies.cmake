@@ -2,8 +2,8 @@
 include_guard()
 
 if(NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
-  message(FATAL_ERROR "Wavetank builds only on Linux. On another system, run its container image and set "
-                      "WAVETANK_ATTACH: see docs/container.md.")
+  message(FATAL_ERROR "Wavetank builds only on Linux. On another system, run its container image: "
+                      "see docs/container.md.")
 endif()
 
 set(CMAKE_FIND_PACKAGE_PREFER_CONFIG ON)
@@ -25,8 +25,8 @@ find_package(Boost 1.81 QUIET)
 wt_need(Boost_FOUND libboost1.81-dev)
 find_package(ZLIB QUIET)
 wt_need(ZLIB_FOUND zlib1g-dev)
-find_package(Snappy QUIET)
-wt_need(Snappy_FOUND libsnappy-dev)
+find_library(WT_SNAPPY snappy)  # Its CMake package has absolute paths, which do not work in a sysroot.
+wt_need(WT_SNAPPY libsnappy-dev)
 find_library(WT_RE2 re2)  # Its pkg-config file asks for -pthread, which the precompiled header lacks.
 wt_need(WT_RE2 libre2-dev)
 find_package(PkgConfig QUIET)
