@@ -1,5 +1,6 @@
 #include "sim/formats/json/json_reader.h"
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <charconv>
 
@@ -49,6 +50,23 @@ std::optional<std::string> read_value(std::string_view text) {
 }
 
 std::optional<std::int64_t> to_number(std::string_view value) {
+  // The parser writes every fraction with an exponent, so 60.0 arrives as "6E1".
+  if (const std::size_t mark = value.find('E'); mark != std::string_view::npos) {
+    constexpr int kMostDigits = 19;
+    int exponent = 0;
+    const auto [last, failure] =
+        std::from_chars(value.data() + mark + 1, value.data() + value.size(), exponent);
+    const std::string_view mantissa = value.substr(0, mark);
+    if (failure != std::errc() || last != value.data() + value.size() || exponent > kMostDigits ||
+        !to_number(mantissa))
+      return std::nullopt;
+    if (exponent < 0) return 0;
+    const std::size_t point = std::min(mantissa.find('.'), mantissa.size());
+    std::string fraction(mantissa.substr(std::min(point + 1, mantissa.size())));
+    fraction.resize(static_cast<std::size_t>(exponent), '0');
+    if (fraction.find_first_not_of("0123456789") != std::string::npos) return std::nullopt;
+    return to_number(std::string(mantissa.substr(0, point)) + fraction);
+  }
   std::int64_t number = 0;
   const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
   if (error != std::errc()) return std::nullopt;

@@ -4,6 +4,7 @@
 #include <set>
 #include <sstream>
 
+#include "sim/formats/batch_builder.h"
 #include "sim/pulsar/policies/broker_settings.h"
 #include "sim/pulsar/policies/policies.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
@@ -125,6 +126,29 @@ TEST_CASE("a Pulsar admin route that is missing says so, and an unknown word is 
   CHECK(sim.ask("DELETE " + kTopic + "/unknown").status == 404);
   CHECK(sim.ask("DELETE " + kSpace + "/unknown").status == 412);
   sim.must("POST " + kSpace + "/permissions/unsubscribe", R"(["produce"])");
+}
+
+TEST_CASE("a policy takes a whole number that is written as a fraction") {
+  Sim sim;
+  sim.must("POST " + kSpace + "/retention", R"({"retentionTimeInMinutes":60.0,"retentionSizeInMB":1500.5})");
+  CHECK(sim.ask("GET " + kSpace + "/retention").body ==
+        R"({"retentionTimeInMinutes":60,"retentionSizeInMB":1500})");
+}
+
+TEST_CASE("a backlog quota counts the records inside a Kafka batch") {
+  Sim sim;
+  sim.must("PUT " + kTopic, R"({"kafkaEntryFormat":"pulsar_non_batched"})");
+  sim.must("PUT " + kTopic + "/subscription/s");
+  formats::BatchBuilder batch;
+  const std::string value(1000, 'x');
+  formats::NewRecord record;
+  record.value = value;
+  for (int i = 0; i < 30; ++i) batch.add_at(i, record);
+  auto kafka_client = sim.connect(1);
+  REQUIRE(sim.call<kafka::ProduceResponse>(kafka_client, 0, 9, sim.produce_request("one", batch.build())));
+  sim.must("POST " + kTopic + "/backlogQuota", R"({"limitSize":10000,"policy":"consumer_backlog_eviction"})");
+  sim.run(2 * kMinute_ns);
+  CHECK(sim.has_backlog(8));
 }
 
 TEST_CASE("backlogs are cleared by topic and by namespace") {
