@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
@@ -40,13 +41,14 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
  */
 public final class Wavetank
     implements AutoCloseable, BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback,
-        TestExecutionExceptionHandler {
+        TestExecutionExceptionHandler, LifecycleMethodExecutionExceptionHandler {
   // HttpURLConnection cannot send PATCH.
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY).build();
 
   private final List<String> arguments = new ArrayList<>(List.of("serve", "--exit-with-parent"));
-  private boolean ofClass;
+  // This counts the running test classes and the Spring contexts that use the cluster.
+  private int holders;
   private Process process;
   private Path errors;
   private Answer addresses;
@@ -155,10 +157,23 @@ public final class Wavetank
     reportedFailures = 0;
   }
 
+  /** Starts the cluster, and keeps it running across test classes until the matching {@link #release}. */
+  public synchronized Wavetank retain() {
+    start();
+    holders++;
+    return this;
+  }
+
+  /** Ends what {@link #retain} began. The cluster stops with the last release. */
+  public synchronized void release() {
+    if (holders > 0 && --holders == 0) close();
+  }
+
   @Override
   public void beforeAll(ExtensionContext context) {
-    ofClass = true;
-    start();
+    retain();
+    // JUnit also calls afterAll if an earlier extension has kept this method from being called.
+    context.getStore(ExtensionContext.Namespace.create(this)).put(context.getUniqueId(), true);
   }
 
   @Override
@@ -171,13 +186,27 @@ public final class Wavetank
     try {
       if (process != null && process.isAlive()) checkWarnings();
     } finally {
-      if (!ofClass) close();
+      closeUnlessRetained();
     }
+  }
+
+  private synchronized void closeUnlessRetained() {
+    if (holders == 0) close();
   }
 
   @Override
   public void afterAll(ExtensionContext context) {
-    close();
+    if (context.getStore(ExtensionContext.Namespace.create(this)).remove(context.getUniqueId()) != null) release();
+  }
+
+  @Override
+  public void handleBeforeAllMethodExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
+    handleTestExecutionException(context, failure);
+  }
+
+  @Override
+  public void handleBeforeEachMethodExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
+    handleTestExecutionException(context, failure);
   }
 
   @Override
@@ -201,6 +230,16 @@ public final class Wavetank
   /** Where Pulsar clients connect. */
   public String pulsarUrl() {
     return start().addresses.text("pulsar");
+  }
+
+  /** Returns the address of Pulsar's admin API. */
+  public String adminUrl() {
+    return start().addresses.text("admin");
+  }
+
+  /** Returns all fields of the line that {@code wavetank serve} prints, such as {@code tls_ca} and {@code token}. */
+  public Answer addresses() {
+    return start().addresses;
   }
 
   /** The address of the schema registry. */

@@ -2,8 +2,10 @@ package wavetank.spring;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.ContextConfigurationAttributes;
@@ -13,10 +15,12 @@ import org.springframework.test.context.MergedContextConfiguration;
 import wavetank.Wavetank;
 
 /**
- * Points {@code spring.kafka.bootstrap-servers} at the cluster in a static field of the test class. Spring finds this
- * by itself; a class with another cluster gets another application context.
+ * Points Spring's Kafka, Pulsar and registry properties at the cluster in a static field of the test class. Spring finds
+ * this by itself; a class with another cluster gets another application context.
  */
 public final class BootstrapServers implements ContextCustomizerFactory {
+  private static final String REGISTRY_URL = "spring.kafka.properties.schema.registry.url";
+
   @Override
   public ContextCustomizer createContextCustomizer(
       Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
@@ -27,7 +31,8 @@ public final class BootstrapServers implements ContextCustomizerFactory {
         }
       }
     }
-    return null;
+    boolean nested = testClass.isMemberClass() && !Modifier.isStatic(testClass.getModifiers());
+    return nested ? createContextCustomizer(testClass.getEnclosingClass(), attributes) : null;
   }
 
   private static Wavetank valueOf(Field field) {
@@ -42,7 +47,20 @@ public final class BootstrapServers implements ContextCustomizerFactory {
   private record Customizer(Wavetank tank) implements ContextCustomizer {
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-      Map<String, Object> properties = Map.of("spring.kafka.bootstrap-servers", tank.start().bootstrap());
+      // Spring keeps a context for later test classes, so its addresses must stay valid until it closes.
+      tank.retain();
+      // Beans are destroyed in reverse order, so the cluster outlives those that use it.
+      context.addBeanFactoryPostProcessor(
+          beans -> ((DefaultSingletonBeanRegistry) beans).registerDisposableBean("wavetank.cluster", tank::release));
+      Map<String, Object> properties = new HashMap<>();
+      properties.put("spring.kafka.bootstrap-servers", tank.bootstrap());
+      if (tank.addresses().fields().get("pulsar") instanceof String url && !url.isEmpty()) {
+        properties.put("spring.pulsar.client.service-url", url);
+        properties.put("spring.pulsar.admin.service-url", tank.adminUrl());
+      }
+      if (!context.getEnvironment().getProperty(REGISTRY_URL, "").startsWith("mock://")) {
+        properties.put(REGISTRY_URL, tank.registryUrl());
+      }
       context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("wavetank", properties));
     }
   }
