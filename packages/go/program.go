@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"syscall"
 )
 
 //go:embed program.gz
@@ -45,6 +46,9 @@ func unpack(folder, path string) error {
 	if err != nil {
 		return err
 	}
+	// A process that a parallel test starts meanwhile would inherit the open file, which could then not be run.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	file, err := os.CreateTemp(folder, "new")
 	if err != nil {
 		return err

@@ -79,6 +79,8 @@ type Tank struct {
 	Bootstrap string
 	// PulsarURL is where Pulsar clients connect.
 	PulsarURL string
+	// AdminURL is the address of Pulsar's admin API.
+	AdminURL string
 	// Control is the address of the control API.
 	Control string
 	// RegistryURL is the address of the schema registry.
@@ -102,6 +104,8 @@ func Start(t testing.TB, options ...Option) *Tank {
 		arguments = append(arguments, option...)
 	}
 	tank := &Tank{t: t, process: exec.Command(program, arguments...)}
+	// HTTP mocking libraries replace the default transport.
+	tank.client.Transport = &http.Transport{}
 	tank.process.Stderr = &tank.errors
 	output, err := tank.process.StdoutPipe()
 	if err == nil {
@@ -116,12 +120,12 @@ func Start(t testing.TB, options ...Option) *Tank {
 		tank.process.Wait()
 		t.Fatalf("%s", tank.errors.String())
 	}
-	var addresses struct{ Kafka, Pulsar, Control, Registry string }
+	var addresses struct{ Kafka, Pulsar, Admin, Control, Registry string }
 	if err := json.Unmarshal(line, &addresses); err != nil {
 		t.Fatalf("wavetank: %v in %s", err, line)
 	}
 	tank.Bootstrap, tank.PulsarURL, tank.Control = addresses.Kafka, addresses.Pulsar, addresses.Control
-	tank.RegistryURL = addresses.Registry
+	tank.RegistryURL, tank.AdminURL = addresses.Registry, addresses.Admin
 	tank.Call("POST", "/v1/requests", fields{"on": true}, nil)
 	return tank
 }

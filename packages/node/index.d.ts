@@ -184,6 +184,8 @@ export class Wavetank {
   readonly control: string;
   /** The address of the schema registry. */
   readonly registryUrl: string;
+  /** The address of Pulsar's admin API. */
+  readonly adminUrl: string;
   /** Every control command, with its types: `tank.api.block({from: 'broker-1', to: 'controller'})`. */
   readonly api: Api;
   /** For `new Kafka(…)` of kafkajs: finds this cluster and does not dawdle. */

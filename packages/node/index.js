@@ -157,6 +157,7 @@ class Wavetank {
   get bootstrap() { return this.addresses.kafka; }
   get pulsarUrl() { return this.addresses.pulsar; }
   get registryUrl() { return this.addresses.registry; }
+  get adminUrl() { return this.addresses.admin; }
   get control() { return this.addresses.control; }
   clientConfig(more = {}) {
     return {brokers: this.bootstrap.split(','), connectionTimeout: 1000,

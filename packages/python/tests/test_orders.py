@@ -92,7 +92,8 @@ def test_a_failed_fixture_tells_the_story(pytester):
 
 
 def test_client_config_is_what_the_client_takes(wavetank):
-    for more in ({}, {"group_protocol": "consumer"}, {"log_level": 6, "enable_auto_commit": False}):
+    for more in ({}, {"group_protocol": "consumer"}, {"log_level": 6, "enable_auto_commit": False},
+                 {"group.protocol": "consumer"}, {"error_cb": print, "on_commit": print}):
         Consumer(wavetank.client_config(group="readers", **more)).close()
 
 
@@ -118,6 +119,12 @@ def test_the_cluster_ends_with_a_test_process_that_is_killed():
             return
         time.sleep(0.1)
     raise AssertionError("the cluster goes on")
+
+
+def test_a_junit_report_has_the_timeline(tmp_path):
+    (tmp_path / "test_fails.py").write_text("def test_fails(wavetank):\n    assert False\n")
+    subprocess.run([sys.executable, "-m", "pytest", "--junitxml=report.xml"], cwd=tmp_path, capture_output=True)
+    assert "what the cluster saw" in (tmp_path / "report.xml").read_text()
 
 
 def test_the_program_is_a_command():

@@ -38,4 +38,8 @@ def pytest_runtest_makereport(item, call):
             story = tank.story()
         except WavetankError as error:
             story = str(error)
-        report.sections.append(("what the cluster saw", story))
+        # A JUnit XML report has the failure's own sections, but not those of the report.
+        if hasattr(report.longrepr, "addsection"):
+            report.longrepr.addsection("what the cluster saw", story)
+        else:
+            report.sections.append(("what the cluster saw", story))

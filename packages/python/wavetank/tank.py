@@ -35,6 +35,9 @@ class Answer(dict):
             raise AttributeError(f"the answer has no '{name}', but {', '.join(self)}") from None
 
 
+# These settings of confluent-kafka, and its callbacks that end in "_cb", have an underscore and not a dot.
+_UNDERSCORED = {"log_level", "on_commit", "on_delivery"}
+
 # For those who tell what clusters saw.
 running: weakref.WeakSet[Wavetank] = weakref.WeakSet()
 
@@ -107,6 +110,11 @@ class Wavetank:
         return self.addresses.pulsar
 
     @property
+    def admin_url(self) -> str:
+        """The address of Pulsar's admin API."""
+        return self.addresses.admin
+
+    @property
     def control(self) -> str:
         """The address of the control API."""
         return self.addresses.control
@@ -134,14 +142,14 @@ class Wavetank:
             config["security.protocol"] = self.addresses.security_protocol
         if "tls_ca" in self.addresses:
             config["ssl.ca.location"] = self.addresses.tls_ca
+        named = {name if name in _UNDERSCORED or name.endswith("_cb") or "." in name else name.replace("_", "."): value
+                 for name, value in more.items()}
         if group is not None:
             config.update({"group.id": group, "auto.offset.reset": "earliest", "fetch.wait.max.ms": 50,
                            "fetch.error.backoff.ms": 20, "auto.commit.interval.ms": 50})
-            if more.get("group_protocol") != "consumer":  # there the broker says how often
+            if named.get("group.protocol") != "consumer":  # there the broker says how often
                 config["heartbeat.interval.ms"] = 50
-        config.update({name if name == "log_level" else name.replace("_", "."): value
-                       for name, value in more.items()})
-        return config
+        return {**config, **named}
 
     # --- topics and records ---
 
