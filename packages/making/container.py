@@ -11,7 +11,8 @@ from .root import make_root
 
 # What `docker run` does without a command of its own.
 SERVE = ["serve", "--listen", "0.0.0.0", "--advertise", "localhost", "--port", "9092", "--pulsar-port", "6650",
-         "--control-port", "8080", "--registry-port", "8081"]
+         "--admin-port", "8090", "--control-port", "8080", "--registry-port", "8081"]
+PORTS = (6650, 6651, 6652, 8080, 8081, 8090, 8091, 8092, 9092, 9093, 9094)
 
 
 def missing_to_make():
@@ -32,6 +33,9 @@ def as_root(entry):
 def make(place):
     root = place.empty("container-root")
     make_root(place, root)
+    # The fuzzer saves its findings there.
+    (root / "found").mkdir()
+    (root / "found").chmod(0o1777)
     layer = io.BytesIO()
     with tarfile.open(fileobj=layer, mode="w") as archive:
         for path in sorted(root.rglob("*")):
@@ -40,7 +44,7 @@ def make(place):
     config = json.dumps({
         "architecture": "amd64", "os": "linux", "created": "2026-01-01T00:00:00Z",
         "config": {"Entrypoint": ["/wavetank"], "Cmd": SERVE, "Env": ["PATH=/"], "StopSignal": "SIGTERM",
-                   "ExposedPorts": {f"{port}/tcp": {} for port in (6650, 6651, 6652, 8080, 8081, 9092, 9093, 9094)}},
+                   "User": "65534:65534", "ExposedPorts": {f"{port}/tcp": {} for port in PORTS}},
         "rootfs": {"type": "layers", "diff_ids": [f"sha256:{digest}"]},
         "history": [{"created": "2026-01-01T00:00:00Z", "created_by": "wavetank"}],
     }).encode()
@@ -73,7 +77,8 @@ def check(place):
             layer.extractall(root)
     # The ports of the image may be taken on this machine.
     options = ["0" if word.isdecimal() else word for word in command["Cmd"]]
-    told = run("chroot", root, *command["Entrypoint"], *options, "--", "/wavetank", "version")
+    told = run("chroot", f"--userspec={command['User']}", root, *command["Entrypoint"], *options,
+               "--", "/wavetank", "version")
     if "wavetank" not in told:
         raise CheckFailed(f"the image's command says: {told}")
     told = run("chroot", root, *command["Entrypoint"], *job_arguments(place), "--time", "1")

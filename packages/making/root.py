@@ -20,4 +20,5 @@ def make_root(place, root):
     for licence in ("LICENSE", "THIRD-PARTY-NOTICES.txt"):
         shutil.copy2(place.unpacked / licence, licences / licence)
     shutil.copy2(pathlib.Path("/usr/share/doc/libc6/copyright"), licences / "libc6.txt")
-    (root / "tmp").mkdir(mode=0o1777)
+    (root / "tmp").mkdir()
+    (root / "tmp").chmod(0o1777)  # The mode of mkdir is subject to the umask.
