@@ -162,6 +162,30 @@ TEST_CASE("a producer without input may reorder, lose, or tell its caller") {
   CHECK(judge(baseline, other, publish("1!3"), {false, ""}).kind == VerdictKind::lost);
 }
 
+TEST_CASE("a message that a producer resends is a finding in Kafka and a note in Pulsar") {
+  const auto publish = [](const std::string& values, bool pulsar) {
+    Script script;
+    for (const char value : values) {
+      if (value == '!') script.fault();
+      if (value != '!') script.write(kTest, "invoices", "account", std::string(1, value)).idempotent = false;
+    }
+    for (ClientRequest& request : script.history.requests) {
+      request.pulsar = pulsar;
+      if (pulsar) request.api = "SEND";
+    }
+    return script.history;
+  };
+  const auto verdict = [&](const std::string& api, const Policy& policy) {
+    const bool pulsar = api == "SEND";
+    const Baseline baseline = learn(publish("12", pulsar), publish("12", pulsar));
+    const Trial trial = find_trial({baseline}, "lose response to " + api + " invoices by rdkafka #1").value();
+    return verdict_name(judge(baseline, trial, publish("1!12", pulsar), {false, ""}, policy).kind);
+  };
+  CHECK(verdict("Produce", {}) == "duplicate");
+  CHECK(verdict("SEND", {}) == "redelivered");
+  CHECK(verdict("SEND", {{}, {"invoices"}}) == "duplicate");
+}
+
 TEST_CASE("three habits give warnings without any fault") {
   CHECK(find_warnings(billing(), infer_roles(billing())).empty());
   Script script;
