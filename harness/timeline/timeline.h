@@ -17,7 +17,7 @@ namespace wt::harness {
 
 struct TimelineOptions {
   std::size_t most_events = 10'000;  // Beyond that the oldest are dropped.
-  bool requests = false;             // Lists Kafka requests from the start.
+  bool requests = false;             // Lists the requests of clients from the start.
   // Lists each routine request by itself, and keeps the fields of every request and response.
   bool in_full = false;
   // Leaves out topics, groups, transactions and rules that only observe. The steps of a scenario say enough
@@ -36,7 +36,7 @@ class Timeline {
   Timeline& operator=(const Timeline&) = delete;
   ~Timeline();
 
-  // Kafka requests are listed from now on.
+  // Kafka requests and Pulsar commands are listed from now on.
   void follow_requests();
   bool follows_requests() const noexcept { return follows_requests_; }
   // Marks the requests whose connection is gone as having no response. Call it before reading the events.

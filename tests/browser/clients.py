@@ -72,6 +72,15 @@ class Clients:
         self._tank.call("POST", f"/v1/clients/{name}/send", {"topic": topic, "value": list(values)})
         self._tank.wait(30, transaction=name, state="Ongoing")
 
+    def use_pulsar(self, producer, consumer, topic, *values):
+        """Passes these from a simulated Pulsar producer to a simulated consumer, which acknowledges them."""
+        subscription = {"topic": topic, "subscription": consumer}
+        self._tank.api.add_client(name=consumer, pulsar_consumer=subscription)
+        self._tank.api.add_client(name=producer, pulsar_producer={"topic": topic})
+        self._tank.api.send(client=producer, value=list(values))
+        self._tank.api.poll(client=consumer)
+        self._tank.api.acknowledge(client=consumer)
+
     def join(self, name, group, topic):
         """Another member of a group, which reads until it is killed."""
         return self._start(name, "-G", group, topic)

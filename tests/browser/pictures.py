@@ -21,6 +21,7 @@ def play(tank, of_tank, page):
     page.eventually("document.querySelector('#rules li')")
     of_tank.produce("checkout", "payments", "10 EUR", "12 EUR")
     page.eventually("document.querySelector('#rules').innerText.includes('hit once')")
+    of_tank.use_pulsar("till", "printer", "receipts", "receipt 1", "receipt 2")
     of_tank.open_transaction("settlement", "payments", "22 EUR")
     page.click(".skip button", "10 s")
     page.eventually("document.querySelector('#transactions li')")

@@ -32,6 +32,12 @@ def soon(condition):
         time.sleep(0.02)
 
 
+def check_pulsar(of_tank):
+    of_tank.use_pulsar("till", "printer", "receipts", "r")
+    for line in ("SEND receipts-0, 1 message", "ACK receipts-0, subscription printer"):
+        page.eventually(f"document.querySelector('#events').innerText.includes('{line}')")
+
+
 def check_brokers():
     second = "#brokers li:nth-child(2) button"
     for text, verb, wanted in (("Pause", "pause", "paused"), ("Resume", "resume", "running"), ("Crash", "crash", "down"),
@@ -176,7 +182,7 @@ if __name__ == "__main__":
         page.eventually("document.querySelectorAll('#brokers li').length === 3")
         for check, arguments in ((check_brokers, ()), (check_partitions, ()), (check_faults, (of_tank,)),
                                  (check_groups_and_transactions, (of_tank,)), (check_schemas, ()),
-                                 (check_time_and_story, ())):
+                                 (check_time_and_story, ()), (check_pulsar, (of_tank,))):
             check(*arguments)
             print(f"{check.__name__}: done after {time.monotonic() - began:.1f} s", flush=True)
         assert not page.complaints, page.complaints

@@ -9,7 +9,7 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 import pulsar  # noqa: E402
 from double import patient, recorded  # noqa: E402
-from pulsar_stories import trouble  # noqa: E402
+from pulsar_stories import rows, trouble  # noqa: E402
 
 ANSWER_MS = int(patient(20) * 1000)
 
@@ -153,6 +153,43 @@ def use_kafkas_topic(client, double):
     assert sum(double.partition("orders", n)["leo"] for n in range(3)) == 12
 
 
+def read_compacted(client, double):
+    """Compressed batches are compacted, and a table view is complete after the log and its owner are gone."""
+    path = "persistent/public/default/prices"
+    producer = client.create_producer("prices", batching_enabled=True, batching_max_publish_delay_ms=60_000,
+                                      compression_type=pulsar.CompressionType.LZ4)
+    for batch in (["a=1", "b=1", "c=1"], ["a=2", "d=1", "c="]):
+        for key, value in (item.split("=") for item in batch):
+            producer.send_async(value.encode(), None, partition_key=key)
+        producer.flush()
+    producer.close()
+    assert rows.ask(double.about["admin"], f"PUT {path}/compaction")[0] == 204
+    double.advance(8 * 86_400_000)
+    trouble(double, "crash", "prices")
+    assert not client.create_reader("prices", pulsar.MessageId.earliest).has_message_available()
+    view = client.create_table_view("prices")
+    assert [view.get(key) for key in "abcd"] == [b"2", b"1", None, b"1"]
+    view.close()
+
+
+def retry_after_faults(client, double):
+    """The client repeats a rejected SUBSCRIBE, and sends a message again whose receipt was lost."""
+    received, answered = "pulsar.command.received", "pulsar.command.answered"
+    double.rule(point=received, command="SUBSCRIBE", group="s", once=True, action="answer", error="ServiceNotReady")
+    double.rule(point=answered, command="SEND", topic="faulty", once=True, action="close_after")
+    double.rule(point=received, command="SEND", topic="faulty", nth=3, action="answer", error="PersistenceError")
+    consumer = client.subscribe("faulty", "s")
+    producer = client.create_producer("faulty", batching_enabled=False)
+    for value in (b"twice", b"once"):
+        producer.send(value)
+    got = {message.message_id().entry_id(): message.data() for message in receive(consumer, 3)}
+    while len(got) < 3:  # The closed connection may make the first message come again.
+        message = consumer.receive(timeout_millis=ANSWER_MS)
+        got[message.message_id().entry_id()] = message.data()
+    assert got == {0: b"twice", 1: b"twice", 2: b"once"}, got
+    assert [rule["hits"] for rule in double.call("GET", "/v1/rules")["rules"][-3:]] == [1, 1, 1]
+
+
 def play(url, name):
     client = connect(url)
     for story in (publish_and_read, read_with_readers, share_work):
@@ -167,7 +204,7 @@ def main():
     with recorded() as double:
         play(double.about["pulsar"], "t")
         client = connect(double.about["pulsar"])
-        for story in (send_large, survive, use_kafkas_topic):
+        for story in (send_large, survive, use_kafkas_topic, retry_after_faults, read_compacted):
             story(client, double)
             print(f"{story.__name__}: fine", flush=True)
         client.close()
