@@ -410,6 +410,8 @@ Task<void> Connection::answer_last_id([[maybe_unused]] std::shared_ptr<Connectio
   response.last_message_id = id_at(topic->origin(), last ? last->ordinal : -1);
   if (!last) response.last_message_id.ledger_id = kEarliestId;
   if (last && last->slot >= 0) response.last_message_id.batch_index = last->slot;
+  // A real broker names the slot 0 if nothing has survived a compaction.
+  if (!last && compaction != nullptr && compaction->horizon() > 0) response.last_message_id.batch_index = 0;
   response.consumer_mark_delete_position = id_at(topic->origin(), subscription->cursor().acks().mark() - 1);
   answer(response);
 }
