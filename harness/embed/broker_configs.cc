@@ -218,6 +218,8 @@ StatusOr<bool> apply_kafka_config(SessionOptions& options, const std::string& ke
     if (!taken.ok() || (*taken && error.ok())) return taken;
   }
   if (!error.ok()) return bad("'" + key + "': " + error.message);
+  if (key == "min.insync.replicas" && options.cluster.single_replica && value != "1")
+    return bad("'min.insync.replicas' must be 1 in a cluster with a single replica.");
   const bool is_listed =
       controller::find_config_group(controller::ConfigResourceType::broker, parts.name, false) != nullptr;
   if (def == nullptr && !is_listed) return false;

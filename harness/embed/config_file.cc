@@ -125,6 +125,8 @@ Status apply_config_file(SessionOptions& options, const std::string& path) {
   if (const Status opened = open_text_file(path, file); !opened.ok()) return unreadable(opened);
   const StatusOr<std::map<std::string, Property>> properties = read_properties(file);
   if (!properties.ok()) return unreadable(properties.status());
+  if (properties->empty())
+    options.cluster.warnings[path] = printable("The file '" + path + "' has no settings.");
   for (const auto& [name, property] : *properties) {
     const std::string place = path + ":" + std::to_string(property.line) + ": ";
     if (!is_setting_name(name))

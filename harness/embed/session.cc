@@ -140,14 +140,7 @@ Status Session::begin() {
     }
     addresses_.push_back(std::move(address));
   }
-  if (options_.cluster.start_stopped) {
-    if (options_.broker_configs.empty()) return ok_status();
-    return make_status(StatusCode::kInvalidArgument,
-                       "A cluster that starts stopped has no controller to take the dynamic config '" +
-                           options_.broker_configs.begin()->first + "'. Set it after the start.");
-  }
-  if (Status settled = settle(); !settled.ok()) return settled;
-  return set_broker_configs();
+  return options_.cluster.start_stopped ? ok_status() : settle();
 }
 
 Status Session::take_addresses(DriverOptions& driver) const {
@@ -228,20 +221,6 @@ Status Session::settle() {
     if (*there) return ok_status();
   }
   return make_status(StatusCode::kDeadlineExceeded, "The cluster did not become ready.\n" + waiting_report());
-}
-
-Status Session::set_broker_configs() {
-  if (options_.broker_configs.empty()) return ok_status();
-  cluster::json::object request;
-  request["do"] = "set_configs";
-  request["type"] = "broker";
-  cluster::json::object configs;
-  for (const auto& [key, value] : options_.broker_configs) configs[key] = value;
-  request["configs"] = std::move(configs);
-  const std::string answer = execute_at_start(cluster::json::serialize(request));
-  const StatusOr<cluster::json::object> parsed = cluster::parse_object(answer);
-  if (parsed.ok() && parsed->contains("ok")) return ok_status();
-  return make_status(StatusCode::kInvalidArgument, "The broker configs were refused: " + answer);
 }
 
 void Session::stop() {

@@ -45,8 +45,6 @@ struct SessionOptions {
   // Links between nodes take time, as in a data centre, instead of none.
   bool real_delays = false;
   RecordingOptions recording;
-  // Dynamic configs of all brokers, set before anybody connects.
-  std::map<std::string, std::string> broker_configs;
 
   // Where clients inside the simulation write down what they do and see. It must outlive the session.
   clients::History* history = nullptr;
@@ -132,7 +130,6 @@ class Session {
   Status begin_tls(DriverOptions& driver);
   std::string with_turned_away(const std::string& refusals) const;
   Status settle();
-  Status set_broker_configs();
   std::string finish_pending(std::string answer, DurationNs wait_ns);
   DurationNs limit_of_wait(DurationNs wait_ns) const;
   std::string no_answer_yet(const std::string& operation) const;

@@ -142,6 +142,11 @@ TEST_CASE("values are trimmed and validated as a broker does it") {
   CHECK(options.cluster.warnings.empty());
   CHECK_THAT(refusal("num.io.threads", "0"), Contains("Value must be at least 1"));
   CHECK_THAT(refusal("ssl.client.auth", "yes"), Contains("required, requested, none"));
+  SessionOptions single;
+  single.cluster.single_replica = true;
+  CHECK_FALSE(apply_broker_config(single, "min.insync.replicas", "2").ok());
+  CHECK(apply_config_file(single, "/dev/null").ok());
+  CHECK(single.cluster.warnings.contains("/dev/null"));
   CHECK_THAT(refusal("node.id", "one"), Contains("Not a number"));
   CHECK_THAT(refusal("log.retention.msec", "1"), Contains("no broker config"));
   CHECK_THAT(refusal("retention.ms", "1"), Contains("'log.retention.ms'"));
