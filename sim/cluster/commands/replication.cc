@@ -176,7 +176,7 @@ Subject replication_commands() {
               .example(R"({"broker":1,"size_bytes":1048576})"),
           command<&elect_leader>("elect_leader", "Runs a preferred or an unclean leader election.")
               .route("POST", "/v1/topics/{name:topic}/partitions/{n:partition}/elect")
-              .example(R"({"topic":"orders","unclean":true})"),
+              .example(R"({"topic":"orders","partition":0,"unclean":true})"),
           query<&get_losses>("losses", "Lists the records that replicated logs have lost.")
               .route("GET", "/v1/losses"),
       },
