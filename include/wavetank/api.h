@@ -59,6 +59,8 @@ struct RuleStep {
 struct KafkaProducer {
   // As `enable.idempotence`. The default is true.
   std::optional<bool> idempotent{};
+  // As `acks`. The value `leader` stands for 1. It is one of all, leader. The default is all.
+  std::optional<std::string> acks{};
   // As `transactional.id`.
   std::optional<std::string> transactional_id{};
   // As `transaction.timeout.ms`. The default is 60000.
@@ -70,6 +72,7 @@ struct KafkaProducer {
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("idempotent", self.idempotent);
+    visit("acks", self.acks);
     visit("transactional_id", self.transactional_id);
     visit("transaction_timeout_ms", self.transaction_timeout_ms);
     visit("request_timeout_ms", self.request_timeout_ms);
@@ -84,6 +87,8 @@ struct KafkaConsumer {
   std::vector<std::string> topics{};
   // As `group.instance.id`.
   std::optional<std::string> instance_id{};
+  // As `client.rack`.
+  std::optional<std::string> rack{};
   // As `group.protocol`. It is one of classic, consumer. The default is classic.
   std::optional<std::string> protocol{};
   // As `isolation.level`. It is one of read_uncommitted, read_committed. The default is read_uncommitted.
@@ -99,6 +104,7 @@ struct KafkaConsumer {
     visit("group", self.group);
     visit("topics", self.topics);
     visit("instance_id", self.instance_id);
+    visit("rack", self.rack);
     visit("protocol", self.protocol);
     visit("isolation", self.isolation);
     visit("auto_offset_reset", self.auto_offset_reset);
@@ -140,6 +146,8 @@ struct PulsarProducer {
   // The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
   // read.
   std::optional<PulsarSchema> schema{};
+  // The transaction timeout. With it, the producer can begin, commit and abort transactions.
+  std::optional<std::int64_t> transaction_timeout_ms{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("topic", self.topic);
@@ -147,6 +155,7 @@ struct PulsarProducer {
     visit("send_timeout_ms", self.send_timeout_ms);
     visit("operation_timeout_ms", self.operation_timeout_ms);
     visit("schema", self.schema);
+    visit("transaction_timeout_ms", self.transaction_timeout_ms);
   }
 };
 
@@ -185,6 +194,8 @@ struct CreateTopicRequest {
   std::optional<std::int32_t> partitions{};
   // The number of replicas; -1 means the cluster's default. The default is -1.
   std::optional<std::int32_t> replication_factor{};
+  // The brokers of every partition, the preferred leader first, instead of `replication_factor`.
+  std::vector<std::int32_t> replicas{};
   // Kafka's topic configs.
   std::map<std::string, std::string> configs{};
   // Pulsar's topic properties.
@@ -198,6 +209,7 @@ struct CreateTopicRequest {
     visit("name", self.name);
     visit("partitions", self.partitions);
     visit("replication_factor", self.replication_factor);
+    visit("replicas", self.replicas);
     visit("configs", self.configs);
     visit("properties", self.properties);
     visit("deduplication", self.deduplication);
@@ -316,9 +328,18 @@ struct StopBrokerRequest {
 struct RestartBrokerRequest {
   // The id of the broker.
   std::int32_t broker{};
+  // A cluster id for this process, which the controller rejects unless it is its own. The default is .
+  std::optional<std::string> cluster_id{};
+  // Capabilities that replace or add to those of this process.
+  std::map<std::string, std::string> capabilities{};
+  // Whether this process finds a local log, which keeps it from starting. The default is false.
+  std::optional<bool> local_log{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("broker", self.broker);
+    visit("cluster_id", self.cluster_id);
+    visit("capabilities", self.capabilities);
+    visit("local_log", self.local_log);
   }
 };
 
@@ -355,6 +376,76 @@ struct OpenPortRequest {
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("broker", self.broker);
+  }
+};
+
+struct GetPartitionStorageRequest {
+  // The name of the topic.
+  std::string topic{};
+  // The number of the partition. The default is 0.
+  std::optional<std::int32_t> partition{};
+  // The offset at which the page of commits begins. The default is 0.
+  std::optional<std::int64_t> from{};
+  // The maximum number of commits. The default is 100.
+  std::optional<std::int32_t> limit{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("topic", self.topic);
+    visit("partition", self.partition);
+    visit("from", self.from);
+    visit("limit", self.limit);
+  }
+};
+
+struct CheckpointRequest {
+  // The name of the topic.
+  std::string topic{};
+  // The number of the partition. The default is 0.
+  std::optional<std::int32_t> partition{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("topic", self.topic);
+    visit("partition", self.partition);
+  }
+};
+
+struct DamageRequest {
+  // The name of the topic.
+  std::string topic{};
+  // The number of the partition. The default is 0.
+  std::optional<std::int32_t> partition{};
+  // The kind of damage. It is one of binding_lost, binding_swapped, observed_end, checkpoint_corrupt,
+  // checkpoint_missing, checkpoint_ahead, checkpoint_foreign, foreign_cluster, object_corrupt, object_lost.
+  std::string what{};
+  // The false value of `observed_end`, or an offset in the damaged object.
+  std::optional<std::int64_t> offset{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("topic", self.topic);
+    visit("partition", self.partition);
+    visit("what", self.what);
+    visit("offset", self.offset);
+  }
+};
+
+struct CrashBookieRequest {
+  // The number of the bookie, from 1.
+  std::int32_t bookie{};
+  // Whether its entries are lost for good. The default is false.
+  std::optional<bool> lose_data{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("bookie", self.bookie);
+    visit("lose_data", self.lose_data);
+  }
+};
+
+struct RestartBookieRequest {
+  // The number of the bookie, from 1.
+  std::int32_t bookie{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("bookie", self.bookie);
   }
 };
 
@@ -415,6 +506,52 @@ struct MoveCoordinatorRequest {
   }
 };
 
+struct PowerOffRequest {
+  // The id of the broker.
+  std::int32_t broker{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("broker", self.broker);
+  }
+};
+
+struct WipeDiskRequest {
+  // The id of the broker.
+  std::int32_t broker{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("broker", self.broker);
+  }
+};
+
+struct SetDiskBytesRequest {
+  // The id of the broker.
+  std::int32_t broker{};
+  // The capacity of the disk. The default is 1 TiB. The default is 1099511627776.
+  std::optional<std::int64_t> size_bytes{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("broker", self.broker);
+    visit("size_bytes", self.size_bytes);
+  }
+};
+
+struct ElectLeaderRequest {
+  // The name of the topic.
+  std::string topic{};
+  // The index of the partition. The default is 0.
+  std::optional<std::int32_t> partition{};
+  // Whether any live replica may lead a partition that has no leader. Otherwise the preferred replica is
+  // elected. The default is false.
+  std::optional<bool> unclean{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("topic", self.topic);
+    visit("partition", self.partition);
+    visit("unclean", self.unclean);
+  }
+};
+
 struct GetGroupRequest {
   // The id of the group.
   std::string group{};
@@ -437,7 +574,7 @@ struct ExpireMemberRequest {
 };
 
 struct GetTransactionRequest {
-  // The transactional id.
+  // The transactional id, or the id of a Pulsar transaction, such as `(0,5)`.
   std::string transaction{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
@@ -508,7 +645,7 @@ struct AddRuleRequest {
   std::optional<std::int32_t> partition{};
   // Only for this client id.
   std::optional<std::string> client_id{};
-  // Only for this group.
+  // Only for this group or Pulsar subscription.
   std::optional<std::string> group{};
   // Only for this transactional id.
   std::optional<std::string> transactional_id{};
@@ -524,7 +661,8 @@ struct AddRuleRequest {
   std::optional<std::string> command{};
   // The error code of `answer` and `answer_after`. The default is 0.
   std::optional<std::int32_t> error_code{};
-  // The name of a Kafka error, such as NOT_COORDINATOR, or a code. It is a shorthand for `error_code`.
+  // The name of a Kafka or Pulsar error, such as NOT_COORDINATOR or ServiceNotReady, or a code. It is a
+  // shorthand for `error_code`.
   std::optional<std::string> error{};
   // How often the rule acts; -1 means always. The default is -1.
   std::optional<std::int64_t> count{};
@@ -623,7 +761,7 @@ struct RemoveRuleRequest {
 };
 
 struct BlockRequest {
-  // The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+  // The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
   // `metadata-log`, `registry`, `operator` or `outside`.
   std::string from{};
   // The receiving node.
@@ -636,7 +774,7 @@ struct BlockRequest {
 };
 
 struct UnblockRequest {
-  // The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+  // The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
   // `metadata-log`, `registry`, `operator` or `outside`.
   std::string from{};
   // The receiving node.
@@ -649,7 +787,7 @@ struct UnblockRequest {
 };
 
 struct ClogRequest {
-  // The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+  // The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
   // `metadata-log`, `registry`, `operator` or `outside`.
   std::string from{};
   // The receiving node.
@@ -662,7 +800,7 @@ struct ClogRequest {
 };
 
 struct UnclogRequest {
-  // The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+  // The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
   // `metadata-log`, `registry`, `operator` or `outside`.
   std::string from{};
   // The receiving node.
@@ -675,7 +813,7 @@ struct UnclogRequest {
 };
 
 struct SetLatencyRequest {
-  // The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+  // The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
   // `metadata-log`, `registry`, `operator` or `outside`.
   std::string from{};
   // The receiving node.
@@ -1101,7 +1239,7 @@ struct TopicSummary {
 };
 
 struct TopicList {
-  // All topics. The list is empty while the controller is down.
+  // All topics.
   std::vector<TopicSummary> topics{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
@@ -1124,6 +1262,27 @@ struct CreatedTopic {
     visit("topic_id", self.topic_id);
     visit("partitions", self.partitions);
     visit("replication_factor", self.replication_factor);
+  }
+};
+
+struct ReplicaState {
+  // The id of the broker.
+  std::int32_t broker{};
+  // The log start offset of its copy.
+  std::int64_t log_start{};
+  // The log end offset of its copy.
+  std::int64_t leo{};
+  // The high watermark that it knows.
+  std::int64_t hw{};
+  // The offset below which its copy survives a power failure.
+  std::int64_t flushed{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("broker", self.broker);
+    visit("log_start", self.log_start);
+    visit("leo", self.leo);
+    visit("hw", self.hw);
+    visit("flushed", self.flushed);
   }
 };
 
@@ -1152,6 +1311,10 @@ struct PartitionState {
   std::vector<std::int32_t> isr{};
   // Whether the leader has opened the log.
   bool writable{};
+  // The eligible leader replicas of a replicated log.
+  std::vector<std::int32_t> elr{};
+  // The copies of a replicated log, in the order of `replicas`.
+  std::vector<ReplicaState> replica_logs{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("topic", self.topic);
@@ -1166,6 +1329,8 @@ struct PartitionState {
     visit("replicas", self.replicas);
     visit("isr", self.isr);
     visit("writable", self.writable);
+    visit("elr", self.elr);
+    visit("replica_logs", self.replica_logs);
   }
 };
 
@@ -1322,6 +1487,175 @@ struct BrokerList {
   }
 };
 
+struct BarrierState {
+  // The id of the broker.
+  std::int32_t broker{};
+  // How far its process has come. It is one of validating, connecting, registering, waiting, verified,
+  // refused.
+  std::string step{};
+  // Why it does not get further, if that is known.
+  std::string reason{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("broker", self.broker);
+    visit("step", self.step);
+    visit("reason", self.reason);
+  }
+};
+
+struct StoreState {
+  // The name of its node.
+  std::string name{};
+  // Only a bookie can be down. It is one of running, down.
+  std::string status{};
+  // The number of its keys, objects or entries.
+  std::int64_t keys{};
+  // The size of its objects or entries. The metadata store has none.
+  std::optional<std::int64_t> bytes{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("name", self.name);
+    visit("status", self.status);
+    visit("keys", self.keys);
+    visit("bytes", self.bytes);
+  }
+};
+
+struct StorageState {
+  // The kind of the cluster's logs.
+  std::string log_kind{};
+  // The state of the activation record. It is one of NONE, PREPARED, ACTIVE.
+  std::string activation{};
+  // Why the controller cannot activate the cluster now.
+  std::string obstacle{};
+  // The digest of the capabilities.
+  std::string digest{};
+  // What every broker must support.
+  std::map<std::string, std::string> capabilities{};
+  // The brokers on which the decision was made.
+  std::vector<std::int32_t> brokers{};
+  // The offset of the metadata on which the decision was made.
+  std::int64_t proof_offset{};
+  // The live brokers that have not passed the barrier.
+  std::vector<BarrierState> not_ready{};
+  // The metadata store, the object store and the bookies.
+  std::vector<StoreState> stores{};
+  // The number of bindings.
+  std::int64_t streams{};
+  // How many of them are in the state `DELETING`.
+  std::int64_t deleting_streams{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("log_kind", self.log_kind);
+    visit("activation", self.activation);
+    visit("obstacle", self.obstacle);
+    visit("digest", self.digest);
+    visit("capabilities", self.capabilities);
+    visit("brokers", self.brokers);
+    visit("proof_offset", self.proof_offset);
+    visit("not_ready", self.not_ready);
+    visit("stores", self.stores);
+    visit("streams", self.streams);
+    visit("deleting_streams", self.deleting_streams);
+  }
+};
+
+struct CommitState {
+  // The first offset.
+  std::int64_t start_offset{};
+  // The offset behind the last record.
+  std::int64_t end_offset{};
+  // The size of its object or entry.
+  std::int64_t bytes{};
+  // It is 0 for the write-ahead log, and 1 for an offloaded copy.
+  std::int32_t generation{};
+  // The key of its object or entry.
+  std::string key{};
+  // The nodes that have its bytes.
+  std::vector<std::string> stores{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("start_offset", self.start_offset);
+    visit("end_offset", self.end_offset);
+    visit("bytes", self.bytes);
+    visit("generation", self.generation);
+    visit("key", self.key);
+    visit("stores", self.stores);
+  }
+};
+
+struct PartitionStorage {
+  // Why the partition cannot be opened. It is empty if nothing is known.
+  std::string problem{};
+  // The id of the stream in the binding. It is 0 without a binding.
+  std::int64_t stream{};
+  // The storage profile.
+  std::string profile{};
+  // The life cycle state of the binding.
+  std::string lifecycle{};
+  // It is always 1, because topic ids are not reused.
+  std::int64_t incarnation{};
+  // The end of the log at the last checkpoint. It is only a hint.
+  std::int64_t observed_end{};
+  // The start of the log at the last checkpoint.
+  std::int64_t observed_trim{};
+  // The offsets of the checkpoints, newest first.
+  std::vector<std::int64_t> checkpoints{};
+  // The digest of the capabilities under which the binding was created.
+  std::string activation_digest{};
+  // The life cycle state of the stream.
+  std::string head_lifecycle{};
+  // The offset of the next record. It is -1 without a head.
+  std::int64_t committed_end{};
+  // The number of commits so far.
+  std::int64_t commit_version{};
+  // The start of the log.
+  std::int64_t trim_offset{};
+  // Offsets below it are read from a compacted copy.
+  std::int64_t compacted_end{};
+  // Offsets below it were copied from bookies to objects.
+  std::int64_t offloaded_end{};
+  // The number of append sessions so far.
+  std::int64_t session_epoch{};
+  // The broker that holds the append session.
+  std::int32_t session_broker{};
+  // The leader epoch to which the session is bound.
+  std::int64_t session_leader_epoch{};
+  // The start offsets of the appends that are not finished.
+  std::vector<std::int64_t> pending_appends{};
+  // The durable Pulsar subscriptions, which hold back retention.
+  std::vector<std::string> subscriptions{};
+  // A page of the commits that are neither trimmed nor compacted.
+  std::vector<CommitState> commits{};
+  // The value of `from` for the next page. It is absent on the last one.
+  std::optional<std::int64_t> next_from{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("problem", self.problem);
+    visit("stream", self.stream);
+    visit("profile", self.profile);
+    visit("lifecycle", self.lifecycle);
+    visit("incarnation", self.incarnation);
+    visit("observed_end", self.observed_end);
+    visit("observed_trim", self.observed_trim);
+    visit("checkpoints", self.checkpoints);
+    visit("activation_digest", self.activation_digest);
+    visit("head_lifecycle", self.head_lifecycle);
+    visit("committed_end", self.committed_end);
+    visit("commit_version", self.commit_version);
+    visit("trim_offset", self.trim_offset);
+    visit("compacted_end", self.compacted_end);
+    visit("offloaded_end", self.offloaded_end);
+    visit("session_epoch", self.session_epoch);
+    visit("session_broker", self.session_broker);
+    visit("session_leader_epoch", self.session_leader_epoch);
+    visit("pending_appends", self.pending_appends);
+    visit("subscriptions", self.subscriptions);
+    visit("commits", self.commits);
+    visit("next_from", self.next_from);
+  }
+};
+
 struct MovedLeader {
   // The id of the new leader.
   std::int32_t leader{};
@@ -1367,6 +1701,57 @@ struct MovedCoordinator {
   static void for_each_field(Self& self, Visit visit) {
     visit("moved", self.moved);
     visit("leader", self.leader);
+  }
+};
+
+struct ElectedLeader {
+  // It is false when the partition needed no election.
+  bool elected{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("elected", self.elected);
+  }
+};
+
+struct Loss {
+  // The name of the topic.
+  std::string topic{};
+  // The index of the partition.
+  std::int32_t partition{};
+  // The epoch of the leader that had the records.
+  std::int32_t leader_epoch{};
+  // The first lost offset.
+  std::int64_t first_offset{};
+  // The last lost offset.
+  std::int64_t last_offset{};
+  // How many of the offsets had been below the high watermark.
+  std::int64_t committed{};
+  // How many were committed, or written with acks=0 or acks=1.
+  std::int64_t acknowledged{};
+  // Why they were lost. It is one of not_replicated, unclean_election, last_known_leader, lost_disk.
+  std::string cause{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("topic", self.topic);
+    visit("partition", self.partition);
+    visit("leader_epoch", self.leader_epoch);
+    visit("first_offset", self.first_offset);
+    visit("last_offset", self.last_offset);
+    visit("committed", self.committed);
+    visit("acknowledged", self.acknowledged);
+    visit("cause", self.cause);
+  }
+};
+
+struct LossList {
+  // The latest 10,000 losses, oldest first.
+  std::vector<Loss> losses{};
+  // The number of earlier losses that are not listed.
+  std::int64_t dropped_losses{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("losses", self.losses);
+    visit("dropped_losses", self.dropped_losses);
   }
 };
 
@@ -1499,13 +1884,13 @@ struct TransactionPartition {
 struct TransactionState {
   // The transactional id.
   std::string transactional_id{};
-  // The state as Kafka's tools name it, such as `Ongoing`.
+  // The state as Kafka's tools name it, such as `Ongoing`, or as Pulsar's do, such as `OPEN`.
   std::string state{};
   // The id of the coordinator.
   std::int32_t coordinator{};
-  // The producer id.
+  // The producer id, or -1 for Pulsar.
   std::int64_t producer_id{};
-  // The producer epoch.
+  // The producer epoch, or -1 for Pulsar.
   std::int32_t epoch{};
   // The transaction timeout.
   std::int64_t timeout_ms{};
@@ -1689,7 +2074,7 @@ struct RuleState {
   std::optional<std::int32_t> partition{};
   // Only for this client id.
   std::optional<std::string> client_id{};
-  // Only for this group.
+  // Only for this group or Pulsar subscription.
   std::optional<std::string> group{};
   // Only for this transactional id.
   std::optional<std::string> transactional_id{};
@@ -2222,7 +2607,7 @@ class Client {
   void stop_broker(const StopBrokerRequest& fields) const {
     return detail::call<void>(*cluster_, "do", "stop_broker", fields);
   }
-  // Starts a broker again on the same ports.
+  // Starts a broker, or starts it again on the same ports.
   void restart_broker(const RestartBrokerRequest& fields) const {
     return detail::call<void>(*cluster_, "do", "restart_broker", fields);
   }
@@ -2250,6 +2635,30 @@ class Client {
   void restart_controller() const {
     return detail::call<void>(*cluster_, "do", "restart_controller", Nothing());
   }
+  // Returns the activation barrier and the size of each store.
+  StorageState get_storage() const {
+    return detail::call<StorageState>(*cluster_, "get", "storage", Nothing());
+  }
+  // Returns the binding, the head and the commits of a partition.
+  PartitionStorage get_partition_storage(const GetPartitionStorageRequest& fields) const {
+    return detail::call<PartitionStorage>(*cluster_, "get", "partition_storage", fields);
+  }
+  // Has the leader of a partition save a checkpoint now.
+  void checkpoint(const CheckpointRequest& fields) const {
+    return detail::call<void>(*cluster_, "do", "checkpoint", fields);
+  }
+  // Damages what is stored of a partition until `heal`.
+  void damage(const DamageRequest& fields) const {
+    return detail::call<void>(*cluster_, "do", "damage", fields);
+  }
+  // Kills a bookie, which then refuses all calls.
+  void crash_bookie(const CrashBookieRequest& fields) const {
+    return detail::call<void>(*cluster_, "do", "crash_bookie", fields);
+  }
+  // Starts a bookie again.
+  void restart_bookie(const RestartBookieRequest& fields) const {
+    return detail::call<void>(*cluster_, "do", "restart_bookie", fields);
+  }
   // Moves the leadership of a partition to another broker.
   MovedLeader move_leader(const MoveLeaderRequest& fields) const {
     return detail::call<MovedLeader>(*cluster_, "do", "move_leader", fields);
@@ -2265,6 +2674,26 @@ class Client {
   // Moves the coordinator of a group or a transactional id.
   MovedCoordinator move_coordinator(const MoveCoordinatorRequest& fields) const {
     return detail::call<MovedCoordinator>(*cluster_, "do", "move_coordinator", fields);
+  }
+  // Kills a broker and drops what it has not flushed to its disk.
+  void power_off(const PowerOffRequest& fields) const {
+    return detail::call<void>(*cluster_, "do", "power_off", fields);
+  }
+  // Kills a broker and empties its disk.
+  void wipe_disk(const WipeDiskRequest& fields) const {
+    return detail::call<void>(*cluster_, "do", "wipe_disk", fields);
+  }
+  // Sets the capacity of a broker's disk. A write beyond it halts the broker.
+  void set_disk_bytes(const SetDiskBytesRequest& fields) const {
+    return detail::call<void>(*cluster_, "do", "set_disk_bytes", fields);
+  }
+  // Runs a preferred or an unclean leader election.
+  ElectedLeader elect_leader(const ElectLeaderRequest& fields) const {
+    return detail::call<ElectedLeader>(*cluster_, "do", "elect_leader", fields);
+  }
+  // Lists the records that replicated logs have lost.
+  LossList get_losses() const {
+    return detail::call<LossList>(*cluster_, "get", "losses", Nothing());
   }
   // Lists all groups.
   GroupList get_groups() const {
@@ -2366,7 +2795,7 @@ class Client {
   void unclog(const UnclogRequest& fields) const {
     return detail::call<void>(*cluster_, "do", "unclog", fields);
   }
-  // Unblocks and unclogs all links.
+  // Unblocks and unclogs all links, and undoes every `damage`.
   void heal() const {
     return detail::call<void>(*cluster_, "do", "heal", Nothing());
   }

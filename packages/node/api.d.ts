@@ -32,6 +32,8 @@ export interface RuleStep {
 export interface KafkaProducer {
   /** As `enable.idempotence`. The default is true. */
   idempotent?: boolean;
+  /** As `acks`. The value `leader` stands for 1. It is one of all, leader. The default is all. */
+  acks?: 'all' | 'leader';
   /** As `transactional.id`. */
   transactional_id?: string;
   /** As `transaction.timeout.ms`. The default is 60000. */
@@ -49,6 +51,8 @@ export interface KafkaConsumer {
   topics?: Array<string>;
   /** As `group.instance.id`. */
   instance_id?: string;
+  /** As `client.rack`. */
+  rack?: string;
   /** As `group.protocol`. It is one of classic, consumer. The default is classic. */
   protocol?: 'classic' | 'consumer';
   /** As `isolation.level`. It is one of read_uncommitted, read_committed. The default is read_uncommitted. */
@@ -91,6 +95,8 @@ export interface PulsarProducer {
    * read.
    */
   schema?: PulsarSchema;
+  /** The transaction timeout. With it, the producer can begin, commit and abort transactions. */
+  transaction_timeout_ms?: number;
 }
 
 export interface PulsarConsumer {
@@ -122,6 +128,8 @@ export interface CreateTopicRequest {
   partitions?: number;
   /** The number of replicas; -1 means the cluster's default. The default is -1. */
   replication_factor?: number;
+  /** The brokers of every partition, the preferred leader first, instead of `replication_factor`. */
+  replicas?: Array<number>;
   /** Kafka's topic configs. */
   configs?: Record<string, unknown>;
   /** Pulsar's topic properties. */
@@ -198,6 +206,12 @@ export interface StopBrokerRequest {
 export interface RestartBrokerRequest {
   /** The id of the broker. */
   broker: number;
+  /** A cluster id for this process, which the controller rejects unless it is its own. The default is . */
+  cluster_id?: string;
+  /** Capabilities that replace or add to those of this process. */
+  capabilities?: Record<string, string>;
+  /** Whether this process finds a local log, which keeps it from starting. The default is false. */
+  local_log?: boolean;
 }
 
 export interface PauseBrokerRequest {
@@ -218,6 +232,50 @@ export interface ClosePortRequest {
 export interface OpenPortRequest {
   /** The id of the broker. */
   broker: number;
+}
+
+export interface GetPartitionStorageRequest {
+  /** The name of the topic. */
+  topic: string;
+  /** The number of the partition. The default is 0. */
+  partition?: number;
+  /** The offset at which the page of commits begins. The default is 0. */
+  from?: number;
+  /** The maximum number of commits. The default is 100. */
+  limit?: number;
+}
+
+export interface CheckpointRequest {
+  /** The name of the topic. */
+  topic: string;
+  /** The number of the partition. The default is 0. */
+  partition?: number;
+}
+
+export interface DamageRequest {
+  /** The name of the topic. */
+  topic: string;
+  /** The number of the partition. The default is 0. */
+  partition?: number;
+  /**
+   * The kind of damage. It is one of binding_lost, binding_swapped, observed_end, checkpoint_corrupt,
+   * checkpoint_missing, checkpoint_ahead, checkpoint_foreign, foreign_cluster, object_corrupt, object_lost.
+   */
+  what: 'binding_lost' | 'binding_swapped' | 'observed_end' | 'checkpoint_corrupt' | 'checkpoint_missing' | 'checkpoint_ahead' | 'checkpoint_foreign' | 'foreign_cluster' | 'object_corrupt' | 'object_lost';
+  /** The false value of `observed_end`, or an offset in the damaged object. */
+  offset?: number;
+}
+
+export interface CrashBookieRequest {
+  /** The number of the bookie, from 1. */
+  bookie: number;
+  /** Whether its entries are lost for good. The default is false. */
+  lose_data?: boolean;
+}
+
+export interface RestartBookieRequest {
+  /** The number of the bookie, from 1. */
+  bookie: number;
 }
 
 export interface MoveLeaderRequest {
@@ -254,6 +312,35 @@ export interface MoveCoordinatorRequest {
   to?: number;
 }
 
+export interface PowerOffRequest {
+  /** The id of the broker. */
+  broker: number;
+}
+
+export interface WipeDiskRequest {
+  /** The id of the broker. */
+  broker: number;
+}
+
+export interface SetDiskBytesRequest {
+  /** The id of the broker. */
+  broker: number;
+  /** The capacity of the disk. The default is 1 TiB. The default is 1099511627776. */
+  size_bytes?: number;
+}
+
+export interface ElectLeaderRequest {
+  /** The name of the topic. */
+  topic: string;
+  /** The index of the partition. The default is 0. */
+  partition?: number;
+  /**
+   * Whether any live replica may lead a partition that has no leader. Otherwise the preferred replica is
+   * elected. The default is false.
+   */
+  unclean?: boolean;
+}
+
 export interface GetGroupRequest {
   /** The id of the group. */
   group: string;
@@ -267,7 +354,7 @@ export interface ExpireMemberRequest {
 }
 
 export interface GetTransactionRequest {
-  /** The transactional id. */
+  /** The transactional id, or the id of a Pulsar transaction, such as `(0,5)`. */
   transaction: string;
 }
 
@@ -315,7 +402,7 @@ export interface AddRuleRequest {
   partition?: number;
   /** Only for this client id. */
   client_id?: string;
-  /** Only for this group. */
+  /** Only for this group or Pulsar subscription. */
   group?: string;
   /** Only for this transactional id. */
   transactional_id?: string;
@@ -331,7 +418,10 @@ export interface AddRuleRequest {
   command?: string;
   /** The error code of `answer` and `answer_after`. The default is 0. */
   error_code?: number;
-  /** The name of a Kafka error, such as NOT_COORDINATOR, or a code. It is a shorthand for `error_code`. */
+  /**
+   * The name of a Kafka or Pulsar error, such as NOT_COORDINATOR or ServiceNotReady, or a code. It is a
+   * shorthand for `error_code`.
+   */
   error?: unknown;
   /** How often the rule acts; -1 means always. The default is -1. */
   count?: number;
@@ -390,7 +480,7 @@ export interface RemoveRuleRequest {
 
 export interface BlockRequest {
   /**
-   * The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+   * The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
    * `metadata-log`, `registry`, `operator` or `outside`.
    */
   from: string;
@@ -400,7 +490,7 @@ export interface BlockRequest {
 
 export interface UnblockRequest {
   /**
-   * The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+   * The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
    * `metadata-log`, `registry`, `operator` or `outside`.
    */
   from: string;
@@ -410,7 +500,7 @@ export interface UnblockRequest {
 
 export interface ClogRequest {
   /**
-   * The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+   * The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
    * `metadata-log`, `registry`, `operator` or `outside`.
    */
   from: string;
@@ -420,7 +510,7 @@ export interface ClogRequest {
 
 export interface UnclogRequest {
   /**
-   * The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+   * The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
    * `metadata-log`, `registry`, `operator` or `outside`.
    */
   from: string;
@@ -430,7 +520,7 @@ export interface UnclogRequest {
 
 export interface SetLatencyRequest {
   /**
-   * The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+   * The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
    * `metadata-log`, `registry`, `operator` or `outside`.
    */
   from: string;
@@ -768,7 +858,7 @@ export interface ChangeLinkRequest {
   /** Whether the command is run for the opposite direction too. The default is false. */
   both_ways?: boolean;
   /**
-   * The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+   * The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
    * `metadata-log`, `registry`, `operator` or `outside`.
    */
   from?: string;
@@ -801,7 +891,7 @@ export interface TopicSummary {
 }
 
 export interface TopicList {
-  /** All topics. The list is empty while the controller is down. */
+  /** All topics. */
   topics: Array<TopicSummary>;
 }
 
@@ -814,6 +904,19 @@ export interface CreatedTopic {
   partitions?: number;
   /** The number of replicas. */
   replication_factor?: number;
+}
+
+export interface ReplicaState {
+  /** The id of the broker. */
+  broker: number;
+  /** The log start offset of its copy. */
+  log_start: number;
+  /** The log end offset of its copy. */
+  leo: number;
+  /** The high watermark that it knows. */
+  hw: number;
+  /** The offset below which its copy survives a power failure. */
+  flushed: number;
 }
 
 export interface PartitionState {
@@ -841,6 +944,10 @@ export interface PartitionState {
   isr: Array<number>;
   /** Whether the leader has opened the log. */
   writable: boolean;
+  /** The eligible leader replicas of a replicated log. */
+  elr: Array<number>;
+  /** The copies of a replicated log, in the order of `replicas`. */
+  replica_logs: Array<ReplicaState>;
 }
 
 export interface TopicState {
@@ -936,6 +1043,116 @@ export interface BrokerList {
   controller: 'running' | 'down';
 }
 
+export interface BarrierState {
+  /** The id of the broker. */
+  broker: number;
+  /**
+   * How far its process has come. It is one of validating, connecting, registering, waiting, verified,
+   * refused.
+   */
+  step: 'validating' | 'connecting' | 'registering' | 'waiting' | 'verified' | 'refused';
+  /** Why it does not get further, if that is known. */
+  reason: string;
+}
+
+export interface StoreState {
+  /** The name of its node. */
+  name: string;
+  /** Only a bookie can be down. It is one of running, down. */
+  status: 'running' | 'down';
+  /** The number of its keys, objects or entries. */
+  keys: number;
+  /** The size of its objects or entries. The metadata store has none. */
+  bytes?: number;
+}
+
+export interface StorageState {
+  /** The kind of the cluster's logs. */
+  log_kind: string;
+  /** The state of the activation record. It is one of NONE, PREPARED, ACTIVE. */
+  activation: 'NONE' | 'PREPARED' | 'ACTIVE';
+  /** Why the controller cannot activate the cluster now. */
+  obstacle: string;
+  /** The digest of the capabilities. */
+  digest: string;
+  /** What every broker must support. */
+  capabilities: Record<string, string>;
+  /** The brokers on which the decision was made. */
+  brokers: Array<number>;
+  /** The offset of the metadata on which the decision was made. */
+  proof_offset: number;
+  /** The live brokers that have not passed the barrier. */
+  not_ready: Array<BarrierState>;
+  /** The metadata store, the object store and the bookies. */
+  stores: Array<StoreState>;
+  /** The number of bindings. */
+  streams: number;
+  /** How many of them are in the state `DELETING`. */
+  deleting_streams: number;
+}
+
+export interface CommitState {
+  /** The first offset. */
+  start_offset: number;
+  /** The offset behind the last record. */
+  end_offset: number;
+  /** The size of its object or entry. */
+  bytes: number;
+  /** It is 0 for the write-ahead log, and 1 for an offloaded copy. */
+  generation: number;
+  /** The key of its object or entry. */
+  key: string;
+  /** The nodes that have its bytes. */
+  stores: Array<string>;
+}
+
+export interface PartitionStorage {
+  /** Why the partition cannot be opened. It is empty if nothing is known. */
+  problem: string;
+  /** The id of the stream in the binding. It is 0 without a binding. */
+  stream: number;
+  /** The storage profile. */
+  profile: string;
+  /** The life cycle state of the binding. */
+  lifecycle: string;
+  /** It is always 1, because topic ids are not reused. */
+  incarnation: number;
+  /** The end of the log at the last checkpoint. It is only a hint. */
+  observed_end: number;
+  /** The start of the log at the last checkpoint. */
+  observed_trim: number;
+  /** The offsets of the checkpoints, newest first. */
+  checkpoints: Array<number>;
+  /** The digest of the capabilities under which the binding was created. */
+  activation_digest: string;
+  /** The life cycle state of the stream. */
+  head_lifecycle: string;
+  /** The offset of the next record. It is -1 without a head. */
+  committed_end: number;
+  /** The number of commits so far. */
+  commit_version: number;
+  /** The start of the log. */
+  trim_offset: number;
+  /** Offsets below it are read from a compacted copy. */
+  compacted_end: number;
+  /** Offsets below it were copied from bookies to objects. */
+  offloaded_end: number;
+  /** The number of append sessions so far. */
+  session_epoch: number;
+  /** The broker that holds the append session. */
+  session_broker: number;
+  /** The leader epoch to which the session is bound. */
+  session_leader_epoch: number;
+  /** The start offsets of the appends that are not finished. */
+  pending_appends: Array<number>;
+  /** The durable Pulsar subscriptions, which hold back retention. */
+  subscriptions: Array<string>;
+  /** A page of the commits that are neither trimmed nor compacted. */
+  commits: Array<CommitState>;
+  /** The value of `from` for the next page. It is absent on the last one. */
+  next_from?: number;
+}
+
 export interface MovedLeader {
   /** The id of the new leader. */
   leader: number;
@@ -962,6 +1179,37 @@ export interface MovedCoordinator {
   moved: number;
   /** The id of the coordinator. */
   leader: number;
+}
+
+export interface ElectedLeader {
+  /** It is false when the partition needed no election. */
+  elected: boolean;
+}
+
+export interface Loss {
+  /** The name of the topic. */
+  topic: string;
+  /** The index of the partition. */
+  partition: number;
+  /** The epoch of the leader that had the records. */
+  leader_epoch: number;
+  /** The first lost offset. */
+  first_offset: number;
+  /** The last lost offset. */
+  last_offset: number;
+  /** How many of the offsets had been below the high watermark. */
+  committed: number;
+  /** How many were committed, or written with acks=0 or acks=1. */
+  acknowledged: number;
+  /** Why they were lost. It is one of not_replicated, unclean_election, last_known_leader, lost_disk. */
+  cause: 'not_replicated' | 'unclean_election' | 'last_known_leader' | 'lost_disk';
+}
+
+export interface LossList {
+  /** The latest 10,000 losses, oldest first. */
+  losses: Array<Loss>;
+  /** The number of earlier losses that are not listed. */
+  dropped_losses: number;
 }
 
 export interface GroupSummary {
@@ -1044,13 +1292,13 @@ export interface TransactionPartition {
 export interface TransactionState {
   /** The transactional id. */
   transactional_id: string;
-  /** The state as Kafka's tools name it, such as `Ongoing`. */
+  /** The state as Kafka's tools name it, such as `Ongoing`, or as Pulsar's do, such as `OPEN`. */
   state: string;
   /** The id of the coordinator. */
   coordinator: number;
-  /** The producer id. */
+  /** The producer id, or -1 for Pulsar. */
   producer_id: number;
-  /** The producer epoch. */
+  /** The producer epoch, or -1 for Pulsar. */
   epoch: number;
   /** The transaction timeout. */
   timeout_ms: number;
@@ -1169,7 +1417,7 @@ export interface RuleState {
   partition?: number;
   /** Only for this client id. */
   client_id?: string;
-  /** Only for this group. */
+  /** Only for this group or Pulsar subscription. */
   group?: string;
   /** Only for this transactional id. */
   transactional_id?: string;
@@ -1554,7 +1802,7 @@ export class Api {
   crashBroker(request: CrashBrokerRequest): Promise<void>;
   /** Shuts a broker down as SIGTERM does, after other brokers have taken over its partitions. */
   stopBroker(request: StopBrokerRequest): Promise<void>;
-  /** Starts a broker again on the same ports. */
+  /** Starts a broker, or starts it again on the same ports. */
   restartBroker(request: RestartBrokerRequest): Promise<void>;
   /** Pauses a broker as SIGSTOP does. */
   pauseBroker(request: PauseBrokerRequest): Promise<void>;
@@ -1568,6 +1816,18 @@ export class Api {
   crashController(): Promise<void>;
   /** Starts the controller again from its log. */
   restartController(): Promise<void>;
+  /** Returns the activation barrier and the size of each store. */
+  getStorage(): Promise<StorageState>;
+  /** Returns the binding, the head and the commits of a partition. */
+  getPartitionStorage(request: GetPartitionStorageRequest): Promise<PartitionStorage>;
+  /** Has the leader of a partition save a checkpoint now. */
+  checkpoint(request: CheckpointRequest): Promise<void>;
+  /** Damages what is stored of a partition until `heal`. */
+  damage(request: DamageRequest): Promise<void>;
+  /** Kills a bookie, which then refuses all calls. */
+  crashBookie(request: CrashBookieRequest): Promise<void>;
+  /** Starts a bookie again. */
+  restartBookie(request: RestartBookieRequest): Promise<void>;
   /** Moves the leadership of a partition to another broker. */
   moveLeader(request: MoveLeaderRequest): Promise<MovedLeader>;
   /** Moves the leadership of every partition that has another replica. */
@@ -1576,6 +1836,16 @@ export class Api {
   getCoordinator(request: GetCoordinatorRequest): Promise<CoordinatorState>;
   /** Moves the coordinator of a group or a transactional id. */
   moveCoordinator(request: MoveCoordinatorRequest): Promise<MovedCoordinator>;
+  /** Kills a broker and drops what it has not flushed to its disk. */
+  powerOff(request: PowerOffRequest): Promise<void>;
+  /** Kills a broker and empties its disk. */
+  wipeDisk(request: WipeDiskRequest): Promise<void>;
+  /** Sets the capacity of a broker's disk. A write beyond it halts the broker. */
+  setDiskBytes(request: SetDiskBytesRequest): Promise<void>;
+  /** Runs a preferred or an unclean leader election. */
+  electLeader(request: ElectLeaderRequest): Promise<ElectedLeader>;
+  /** Lists the records that replicated logs have lost. */
+  getLosses(): Promise<LossList>;
   /** Lists all groups. */
   getGroups(): Promise<GroupList>;
   /** Returns a group with its members and committed offsets. */
@@ -1626,7 +1896,7 @@ export class Api {
   clog(request: ClogRequest): Promise<void>;
   /** Delivers the messages that a clogged link holds. */
   unclog(request: UnclogRequest): Promise<void>;
-  /** Unblocks and unclogs all links. */
+  /** Unblocks and unclogs all links, and undoes every `damage`. */
   heal(): Promise<void>;
   /** Sets the latency from one node to another. */
   setLatency(request: SetLatencyRequest): Promise<void>;

@@ -27,10 +27,21 @@ class Api {
   async openPort(request = {}) { await this.#call('open_port', request); }
   async crashController() { await this.#call('crash_controller', {}); }
   async restartController() { await this.#call('restart_controller', {}); }
+  async getStorage() { return this.#call('get_storage', {}); }
+  async getPartitionStorage(request = {}) { return this.#call('get_partition_storage', request); }
+  async checkpoint(request = {}) { await this.#call('checkpoint', request); }
+  async damage(request = {}) { await this.#call('damage', request); }
+  async crashBookie(request = {}) { await this.#call('crash_bookie', request); }
+  async restartBookie(request = {}) { await this.#call('restart_bookie', request); }
   async moveLeader(request = {}) { return this.#call('move_leader', request); }
   async moveLeaders(request = {}) { return this.#call('move_leaders', request); }
   async getCoordinator(request = {}) { return this.#call('get_coordinator', request); }
   async moveCoordinator(request = {}) { return this.#call('move_coordinator', request); }
+  async powerOff(request = {}) { await this.#call('power_off', request); }
+  async wipeDisk(request = {}) { await this.#call('wipe_disk', request); }
+  async setDiskBytes(request = {}) { await this.#call('set_disk_bytes', request); }
+  async electLeader(request = {}) { return this.#call('elect_leader', request); }
+  async getLosses() { return this.#call('get_losses', {}); }
   async getGroups() { return this.#call('get_groups', {}); }
   async getGroup(request = {}) { return this.#call('get_group', request); }
   async expireMember(request = {}) { await this.#call('expire_member', request); }

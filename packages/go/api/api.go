@@ -95,7 +95,7 @@ func (client *Client) StopBroker(request StopBrokerRequest) error {
 	return client.call("stop_broker", request, nil)
 }
 
-// RestartBroker starts a broker again on the same ports.
+// RestartBroker starts a broker, or starts it again on the same ports.
 func (client *Client) RestartBroker(request RestartBrokerRequest) error {
 	return client.call("restart_broker", request, nil)
 }
@@ -131,6 +131,40 @@ func (client *Client) RestartController() error {
 	return client.call("restart_controller", nil, nil)
 }
 
+// GetStorage returns the activation barrier and the size of each store.
+func (client *Client) GetStorage() (StorageState, error) {
+	var response StorageState
+	err := client.call("get_storage", nil, &response)
+	return response, err
+}
+
+// GetPartitionStorage returns the binding, the head and the commits of a partition.
+func (client *Client) GetPartitionStorage(request GetPartitionStorageRequest) (PartitionStorage, error) {
+	var response PartitionStorage
+	err := client.call("get_partition_storage", request, &response)
+	return response, err
+}
+
+// Checkpoint has the leader of a partition save a checkpoint now.
+func (client *Client) Checkpoint(request CheckpointRequest) error {
+	return client.call("checkpoint", request, nil)
+}
+
+// Damage damages what is stored of a partition until `heal`.
+func (client *Client) Damage(request DamageRequest) error {
+	return client.call("damage", request, nil)
+}
+
+// CrashBookie kills a bookie, which then refuses all calls.
+func (client *Client) CrashBookie(request CrashBookieRequest) error {
+	return client.call("crash_bookie", request, nil)
+}
+
+// RestartBookie starts a bookie again.
+func (client *Client) RestartBookie(request RestartBookieRequest) error {
+	return client.call("restart_bookie", request, nil)
+}
+
 // MoveLeader moves the leadership of a partition to another broker.
 func (client *Client) MoveLeader(request MoveLeaderRequest) (MovedLeader, error) {
 	var response MovedLeader
@@ -156,6 +190,35 @@ func (client *Client) GetCoordinator(request GetCoordinatorRequest) (Coordinator
 func (client *Client) MoveCoordinator(request MoveCoordinatorRequest) (MovedCoordinator, error) {
 	var response MovedCoordinator
 	err := client.call("move_coordinator", request, &response)
+	return response, err
+}
+
+// PowerOff kills a broker and drops what it has not flushed to its disk.
+func (client *Client) PowerOff(request PowerOffRequest) error {
+	return client.call("power_off", request, nil)
+}
+
+// WipeDisk kills a broker and empties its disk.
+func (client *Client) WipeDisk(request WipeDiskRequest) error {
+	return client.call("wipe_disk", request, nil)
+}
+
+// SetDiskBytes sets the capacity of a broker's disk. A write beyond it halts the broker.
+func (client *Client) SetDiskBytes(request SetDiskBytesRequest) error {
+	return client.call("set_disk_bytes", request, nil)
+}
+
+// ElectLeader runs a preferred or an unclean leader election.
+func (client *Client) ElectLeader(request ElectLeaderRequest) (ElectedLeader, error) {
+	var response ElectedLeader
+	err := client.call("elect_leader", request, &response)
+	return response, err
+}
+
+// GetLosses lists the records that replicated logs have lost.
+func (client *Client) GetLosses() (LossList, error) {
+	var response LossList
+	err := client.call("get_losses", nil, &response)
 	return response, err
 }
 
@@ -308,7 +371,7 @@ func (client *Client) Unclog(request UnclogRequest) error {
 	return client.call("unclog", request, nil)
 }
 
-// Heal unblocks and unclogs all links.
+// Heal unblocks and unclogs all links, and undoes every `damage`.
 func (client *Client) Heal() error {
 	return client.call("heal", nil, nil)
 }
@@ -612,6 +675,9 @@ type KafkaProducer struct {
 	// As `enable.idempotence`. The default is true.
 	Idempotent *bool `json:"idempotent,omitempty"`
 
+	// As `acks`. The value `leader` stands for 1. It is one of all, leader. The default is all.
+	Acks *string `json:"acks,omitempty"`
+
 	// As `transactional.id`.
 	TransactionalID *string `json:"transactional_id,omitempty"`
 
@@ -634,6 +700,9 @@ type KafkaConsumer struct {
 
 	// As `group.instance.id`.
 	InstanceID *string `json:"instance_id,omitempty"`
+
+	// As `client.rack`.
+	Rack *string `json:"rack,omitempty"`
 
 	// As `group.protocol`. It is one of classic, consumer. The default is classic.
 	Protocol *string `json:"protocol,omitempty"`
@@ -680,6 +749,9 @@ type PulsarProducer struct {
 	// The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
 	// read.
 	Schema *PulsarSchema `json:"schema,omitempty"`
+
+	// The transaction timeout. With it, the producer can begin, commit and abort transactions.
+	TransactionTimeoutMs *int64 `json:"transaction_timeout_ms,omitempty"`
 }
 
 type PulsarConsumer struct {
@@ -715,6 +787,9 @@ type CreateTopicRequest struct {
 
 	// The number of replicas; -1 means the cluster's default. The default is -1.
 	ReplicationFactor *int `json:"replication_factor,omitempty"`
+
+	// The brokers of every partition, the preferred leader first, instead of `replication_factor`.
+	Replicas []int `json:"replicas,omitempty"`
 
 	// Kafka's topic configs.
 	Configs map[string]string `json:"configs,omitempty"`
@@ -804,6 +879,15 @@ type StopBrokerRequest struct {
 type RestartBrokerRequest struct {
 	// The id of the broker.
 	Broker int `json:"broker"`
+
+	// A cluster id for this process, which the controller rejects unless it is its own. The default is .
+	ClusterID *string `json:"cluster_id,omitempty"`
+
+	// Capabilities that replace or add to those of this process.
+	Capabilities map[string]string `json:"capabilities,omitempty"`
+
+	// Whether this process finds a local log, which keeps it from starting. The default is false.
+	LocalLog bool `json:"local_log,omitempty"`
 }
 
 type PauseBrokerRequest struct {
@@ -824,6 +908,56 @@ type ClosePortRequest struct {
 type OpenPortRequest struct {
 	// The id of the broker.
 	Broker int `json:"broker"`
+}
+
+type GetPartitionStorageRequest struct {
+	// The name of the topic.
+	Topic string `json:"topic"`
+
+	// The number of the partition. The default is 0.
+	Partition *int `json:"partition,omitempty"`
+
+	// The offset at which the page of commits begins. The default is 0.
+	From *int64 `json:"from,omitempty"`
+
+	// The maximum number of commits. The default is 100.
+	Limit *int `json:"limit,omitempty"`
+}
+
+type CheckpointRequest struct {
+	// The name of the topic.
+	Topic string `json:"topic"`
+
+	// The number of the partition. The default is 0.
+	Partition *int `json:"partition,omitempty"`
+}
+
+type DamageRequest struct {
+	// The name of the topic.
+	Topic string `json:"topic"`
+
+	// The number of the partition. The default is 0.
+	Partition *int `json:"partition,omitempty"`
+
+	// The kind of damage. It is one of binding_lost, binding_swapped, observed_end, checkpoint_corrupt,
+	// checkpoint_missing, checkpoint_ahead, checkpoint_foreign, foreign_cluster, object_corrupt, object_lost.
+	What string `json:"what"`
+
+	// The false value of `observed_end`, or an offset in the damaged object.
+	Offset *int64 `json:"offset,omitempty"`
+}
+
+type CrashBookieRequest struct {
+	// The number of the bookie, from 1.
+	Bookie int `json:"bookie"`
+
+	// Whether its entries are lost for good. The default is false.
+	LoseData bool `json:"lose_data,omitempty"`
+}
+
+type RestartBookieRequest struct {
+	// The number of the bookie, from 1.
+	Bookie int `json:"bookie"`
 }
 
 type MoveLeaderRequest struct {
@@ -867,6 +1001,36 @@ type MoveCoordinatorRequest struct {
 	To *int `json:"to,omitempty"`
 }
 
+type PowerOffRequest struct {
+	// The id of the broker.
+	Broker int `json:"broker"`
+}
+
+type WipeDiskRequest struct {
+	// The id of the broker.
+	Broker int `json:"broker"`
+}
+
+type SetDiskBytesRequest struct {
+	// The id of the broker.
+	Broker int `json:"broker"`
+
+	// The capacity of the disk. The default is 1 TiB. The default is 1099511627776.
+	SizeBytes *int64 `json:"size_bytes,omitempty"`
+}
+
+type ElectLeaderRequest struct {
+	// The name of the topic.
+	Topic string `json:"topic"`
+
+	// The index of the partition. The default is 0.
+	Partition *int `json:"partition,omitempty"`
+
+	// Whether any live replica may lead a partition that has no leader. Otherwise the preferred replica is
+	// elected. The default is false.
+	Unclean bool `json:"unclean,omitempty"`
+}
+
 type GetGroupRequest struct {
 	// The id of the group.
 	Group string `json:"group"`
@@ -881,7 +1045,7 @@ type ExpireMemberRequest struct {
 }
 
 type GetTransactionRequest struct {
-	// The transactional id.
+	// The transactional id, or the id of a Pulsar transaction, such as `(0,5)`.
 	Transaction string `json:"transaction"`
 }
 
@@ -937,7 +1101,7 @@ type AddRuleRequest struct {
 	// Only for this client id.
 	ClientID *string `json:"client_id,omitempty"`
 
-	// Only for this group.
+	// Only for this group or Pulsar subscription.
 	Group *string `json:"group,omitempty"`
 
 	// Only for this transactional id.
@@ -961,7 +1125,8 @@ type AddRuleRequest struct {
 	// The error code of `answer` and `answer_after`. The default is 0.
 	ErrorCode *int `json:"error_code,omitempty"`
 
-	// The name of a Kafka error, such as NOT_COORDINATOR, or a code. It is a shorthand for `error_code`.
+	// The name of a Kafka or Pulsar error, such as NOT_COORDINATOR or ServiceNotReady, or a code. It is a
+	// shorthand for `error_code`.
 	Error *string `json:"error,omitempty"`
 
 	// How often the rule acts; -1 means always. The default is -1.
@@ -1031,7 +1196,7 @@ type RemoveRuleRequest struct {
 }
 
 type BlockRequest struct {
-	// The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+	// The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
 	// `metadata-log`, `registry`, `operator` or `outside`.
 	From string `json:"from"`
 
@@ -1040,7 +1205,7 @@ type BlockRequest struct {
 }
 
 type UnblockRequest struct {
-	// The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+	// The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
 	// `metadata-log`, `registry`, `operator` or `outside`.
 	From string `json:"from"`
 
@@ -1049,7 +1214,7 @@ type UnblockRequest struct {
 }
 
 type ClogRequest struct {
-	// The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+	// The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
 	// `metadata-log`, `registry`, `operator` or `outside`.
 	From string `json:"from"`
 
@@ -1058,7 +1223,7 @@ type ClogRequest struct {
 }
 
 type UnclogRequest struct {
-	// The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+	// The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
 	// `metadata-log`, `registry`, `operator` or `outside`.
 	From string `json:"from"`
 
@@ -1067,7 +1232,7 @@ type UnclogRequest struct {
 }
 
 type SetLatencyRequest struct {
-	// The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+	// The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
 	// `metadata-log`, `registry`, `operator` or `outside`.
 	From string `json:"from"`
 
@@ -1484,7 +1649,7 @@ type ChangeLinkRequest struct {
 	// Whether the command is run for the opposite direction too. The default is false.
 	BothWays bool `json:"both_ways,omitempty"`
 
-	// The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
+	// The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`, `metadata-store`, `object-store`,
 	// `metadata-log`, `registry`, `operator` or `outside`.
 	From *string `json:"from,omitempty"`
 
@@ -1524,7 +1689,7 @@ type TopicSummary struct {
 }
 
 type TopicList struct {
-	// All topics. The list is empty while the controller is down.
+	// All topics.
 	Topics []TopicSummary `json:"topics"`
 }
 
@@ -1540,6 +1705,23 @@ type CreatedTopic struct {
 
 	// The number of replicas.
 	ReplicationFactor *int `json:"replication_factor,omitempty"`
+}
+
+type ReplicaState struct {
+	// The id of the broker.
+	Broker int `json:"broker"`
+
+	// The log start offset of its copy.
+	LogStart int64 `json:"log_start"`
+
+	// The log end offset of its copy.
+	LEO int64 `json:"leo"`
+
+	// The high watermark that it knows.
+	HW int64 `json:"hw"`
+
+	// The offset below which its copy survives a power failure.
+	Flushed int64 `json:"flushed"`
 }
 
 type PartitionState struct {
@@ -1578,6 +1760,12 @@ type PartitionState struct {
 
 	// Whether the leader has opened the log.
 	Writable bool `json:"writable"`
+
+	// The eligible leader replicas of a replicated log.
+	Elr []int `json:"elr"`
+
+	// The copies of a replicated log, in the order of `replicas`.
+	ReplicaLogs []ReplicaState `json:"replica_logs"`
 }
 
 type TopicState struct {
@@ -1697,6 +1885,155 @@ type BrokerList struct {
 	Controller string `json:"controller"`
 }
 
+type BarrierState struct {
+	// The id of the broker.
+	Broker int `json:"broker"`
+
+	// How far its process has come. It is one of validating, connecting, registering, waiting, verified,
+	// refused.
+	Step string `json:"step"`
+
+	// Why it does not get further, if that is known.
+	Reason string `json:"reason"`
+}
+
+type StoreState struct {
+	// The name of its node.
+	Name string `json:"name"`
+
+	// Only a bookie can be down. It is one of running, down.
+	Status string `json:"status"`
+
+	// The number of its keys, objects or entries.
+	Keys int64 `json:"keys"`
+
+	// The size of its objects or entries. The metadata store has none.
+	Bytes *int64 `json:"bytes,omitempty"`
+}
+
+type StorageState struct {
+	// The kind of the cluster's logs.
+	LogKind string `json:"log_kind"`
+
+	// The state of the activation record. It is one of NONE, PREPARED, ACTIVE.
+	Activation string `json:"activation"`
+
+	// Why the controller cannot activate the cluster now.
+	Obstacle string `json:"obstacle"`
+
+	// The digest of the capabilities.
+	Digest string `json:"digest"`
+
+	// What every broker must support.
+	Capabilities map[string]string `json:"capabilities"`
+
+	// The brokers on which the decision was made.
+	Brokers []int `json:"brokers"`
+
+	// The offset of the metadata on which the decision was made.
+	ProofOffset int64 `json:"proof_offset"`
+
+	// The live brokers that have not passed the barrier.
+	NotReady []BarrierState `json:"not_ready"`
+
+	// The metadata store, the object store and the bookies.
+	Stores []StoreState `json:"stores"`
+
+	// The number of bindings.
+	Streams int64 `json:"streams"`
+
+	// How many of them are in the state `DELETING`.
+	DeletingStreams int64 `json:"deleting_streams"`
+}
+
+type CommitState struct {
+	// The first offset.
+	StartOffset int64 `json:"start_offset"`
+
+	// The offset behind the last record.
+	EndOffset int64 `json:"end_offset"`
+
+	// The size of its object or entry.
+	Bytes int64 `json:"bytes"`
+
+	// It is 0 for the write-ahead log, and 1 for an offloaded copy.
+	Generation int `json:"generation"`
+
+	// The key of its object or entry.
+	Key string `json:"key"`
+
+	// The nodes that have its bytes.
+	Stores []string `json:"stores"`
+}
+
+type PartitionStorage struct {
+	// Why the partition cannot be opened. It is empty if nothing is known.
+	Problem string `json:"problem"`
+
+	// The id of the stream in the binding. It is 0 without a binding.
+	Stream int64 `json:"stream"`
+
+	// The storage profile.
+	Profile string `json:"profile"`
+
+	// The life cycle state of the binding.
+	Lifecycle string `json:"lifecycle"`
+
+	// It is always 1, because topic ids are not reused.
+	Incarnation int64 `json:"incarnation"`
+
+	// The end of the log at the last checkpoint. It is only a hint.
+	ObservedEnd int64 `json:"observed_end"`
+
+	// The start of the log at the last checkpoint.
+	ObservedTrim int64 `json:"observed_trim"`
+
+	// The offsets of the checkpoints, newest first.
+	Checkpoints []int64 `json:"checkpoints"`
+
+	// The digest of the capabilities under which the binding was created.
+	ActivationDigest string `json:"activation_digest"`
+
+	// The life cycle state of the stream.
+	HeadLifecycle string `json:"head_lifecycle"`
+
+	// The offset of the next record. It is -1 without a head.
+	CommittedEnd int64 `json:"committed_end"`
+
+	// The number of commits so far.
+	CommitVersion int64 `json:"commit_version"`
+
+	// The start of the log.
+	TrimOffset int64 `json:"trim_offset"`
+
+	// Offsets below it are read from a compacted copy.
+	CompactedEnd int64 `json:"compacted_end"`
+
+	// Offsets below it were copied from bookies to objects.
+	OffloadedEnd int64 `json:"offloaded_end"`
+
+	// The number of append sessions so far.
+	SessionEpoch int64 `json:"session_epoch"`
+
+	// The broker that holds the append session.
+	SessionBroker int `json:"session_broker"`
+
+	// The leader epoch to which the session is bound.
+	SessionLeaderEpoch int64 `json:"session_leader_epoch"`
+
+	// The start offsets of the appends that are not finished.
+	PendingAppends []int64 `json:"pending_appends"`
+
+	// The durable Pulsar subscriptions, which hold back retention.
+	Subscriptions []string `json:"subscriptions"`
+
+	// A page of the commits that are neither trimmed nor compacted.
+	Commits []CommitState `json:"commits"`
+
+	// The value of `from` for the next page. It is absent on the last one.
+	NextFrom *int64 `json:"next_from,omitempty"`
+}
+
 type MovedLeader struct {
 	// The id of the new leader.
 	Leader int `json:"leader"`
@@ -1727,6 +2064,45 @@ type MovedCoordinator struct {
 
 	// The id of the coordinator.
 	Leader int `json:"leader"`
+}
+
+type ElectedLeader struct {
+	// It is false when the partition needed no election.
+	Elected bool `json:"elected"`
+}
+
+type Loss struct {
+	// The name of the topic.
+	Topic string `json:"topic"`
+
+	// The index of the partition.
+	Partition int `json:"partition"`
+
+	// The epoch of the leader that had the records.
+	LeaderEpoch int `json:"leader_epoch"`
+
+	// The first lost offset.
+	FirstOffset int64 `json:"first_offset"`
+
+	// The last lost offset.
+	LastOffset int64 `json:"last_offset"`
+
+	// How many of the offsets had been below the high watermark.
+	Committed int64 `json:"committed"`
+
+	// How many were committed, or written with acks=0 or acks=1.
+	Acknowledged int64 `json:"acknowledged"`
+
+	// Why they were lost. It is one of not_replicated, unclean_election, last_known_leader, lost_disk.
+	Cause string `json:"cause"`
+}
+
+type LossList struct {
+	// The latest 10,000 losses, oldest first.
+	Losses []Loss `json:"losses"`
+
+	// The number of earlier losses that are not listed.
+	DroppedLosses int64 `json:"dropped_losses"`
 }
 
 type GroupSummary struct {
@@ -1831,16 +2207,16 @@ type TransactionState struct {
 	// The transactional id.
 	TransactionalID string `json:"transactional_id"`
 
-	// The state as Kafka's tools name it, such as `Ongoing`.
+	// The state as Kafka's tools name it, such as `Ongoing`, or as Pulsar's do, such as `OPEN`.
 	State string `json:"state"`
 
 	// The id of the coordinator.
 	Coordinator int `json:"coordinator"`
 
-	// The producer id.
+	// The producer id, or -1 for Pulsar.
 	ProducerID int64 `json:"producer_id"`
 
-	// The producer epoch.
+	// The producer epoch, or -1 for Pulsar.
 	Epoch int `json:"epoch"`
 
 	// The transaction timeout.
@@ -1990,7 +2366,7 @@ type RuleState struct {
 	// Only for this client id.
 	ClientID *string `json:"client_id,omitempty"`
 
-	// Only for this group.
+	// Only for this group or Pulsar subscription.
 	Group *string `json:"group,omitempty"`
 
 	// Only for this transactional id.

@@ -39,6 +39,8 @@ class RuleStep(_RuleStepRequired, total=False):
 class KafkaProducer(TypedDict, total=False):
     # As `enable.idempotence`. The default is true.
     idempotent: bool
+    # As `acks`. The value `leader` stands for 1. It is one of all, leader. The default is all.
+    acks: str
     # As `transactional.id`.
     transactional_id: str
     # As `transaction.timeout.ms`. The default is 60000.
@@ -56,6 +58,8 @@ class KafkaConsumer(TypedDict, total=False):
     topics: list[str]
     # As `group.instance.id`.
     instance_id: str
+    # As `client.rack`.
+    rack: str
     # As `group.protocol`. It is one of classic, consumer. The default is classic.
     protocol: str
     # As `isolation.level`. It is one of read_uncommitted, read_committed. The default is read_uncommitted.
@@ -97,6 +101,8 @@ class PulsarProducer(_PulsarProducerRequired, total=False):
     # The client's schema. Values stay plain text, but a consumer fails at a message whose schema it cannot
     # read.
     schema: PulsarSchema
+    # The transaction timeout. With it, the producer can begin, commit and abort transactions.
+    transaction_timeout_ms: int
 
 
 class _PulsarConsumerRequired(TypedDict):
@@ -130,7 +136,7 @@ class TopicSummary(TypedDict):
 
 
 class TopicList(TypedDict):
-    # All topics. The list is empty while the controller is down.
+    # All topics.
     topics: list[TopicSummary]
 
 
@@ -143,6 +149,19 @@ class CreatedTopic(TypedDict, total=False):
     partitions: int
     # The number of replicas.
     replication_factor: int
+
+
+class ReplicaState(TypedDict):
+    # The id of the broker.
+    broker: int
+    # The log start offset of its copy.
+    log_start: int
+    # The log end offset of its copy.
+    leo: int
+    # The high watermark that it knows.
+    hw: int
+    # The offset below which its copy survives a power failure.
+    flushed: int
 
 
 class PartitionState(TypedDict):
@@ -170,6 +189,10 @@ class PartitionState(TypedDict):
     isr: list[int]
     # Whether the leader has opened the log.
     writable: bool
+    # The eligible leader replicas of a replicated log.
+    elr: list[int]
+    # The copies of a replicated log, in the order of `replicas`.
+    replica_logs: list[ReplicaState]
 
 
 class TopicState(TypedDict):
@@ -277,6 +300,120 @@ class BrokerList(TypedDict):
     controller: str
 
 
+class BarrierState(TypedDict):
+    # The id of the broker.
+    broker: int
+    # How far its process has come. It is one of validating, connecting, registering, waiting, verified,
+    # refused.
+    step: str
+    # Why it does not get further, if that is known.
+    reason: str
+
+
+class _StoreStateRequired(TypedDict):
+    # The name of its node.
+    name: str
+    # Only a bookie can be down. It is one of running, down.
+    status: str
+    # The number of its keys, objects or entries.
+    keys: int
+
+
+class StoreState(_StoreStateRequired, total=False):
+    # The size of its objects or entries. The metadata store has none.
+    bytes: int
+
+
+class StorageState(TypedDict):
+    # The kind of the cluster's logs.
+    log_kind: str
+    # The state of the activation record. It is one of NONE, PREPARED, ACTIVE.
+    activation: str
+    # Why the controller cannot activate the cluster now.
+    obstacle: str
+    # The digest of the capabilities.
+    digest: str
+    # What every broker must support.
+    capabilities: dict[str, str]
+    # The brokers on which the decision was made.
+    brokers: list[int]
+    # The offset of the metadata on which the decision was made.
+    proof_offset: int
+    # The live brokers that have not passed the barrier.
+    not_ready: list[BarrierState]
+    # The metadata store, the object store and the bookies.
+    stores: list[StoreState]
+    # The number of bindings.
+    streams: int
+    # How many of them are in the state `DELETING`.
+    deleting_streams: int
+
+
+class CommitState(TypedDict):
+    # The first offset.
+    start_offset: int
+    # The offset behind the last record.
+    end_offset: int
+    # The size of its object or entry.
+    bytes: int
+    # It is 0 for the write-ahead log, and 1 for an offloaded copy.
+    generation: int
+    # The key of its object or entry.
+    key: str
+    # The nodes that have its bytes.
+    stores: list[str]
+
+
+class _PartitionStorageRequired(TypedDict):
+    # Why the partition cannot be opened. It is empty if nothing is known.
+    problem: str
+    # The id of the stream in the binding. It is 0 without a binding.
+    stream: int
+    # The storage profile.
+    profile: str
+    # The life cycle state of the binding.
+    lifecycle: str
+    # It is always 1, because topic ids are not reused.
+    incarnation: int
+    # The end of the log at the last checkpoint. It is only a hint.
+    observed_end: int
+    # The start of the log at the last checkpoint.
+    observed_trim: int
+    # The offsets of the checkpoints, newest first.
+    checkpoints: list[int]
+    # The digest of the capabilities under which the binding was created.
+    activation_digest: str
+    # The life cycle state of the stream.
+    head_lifecycle: str
+    # The offset of the next record. It is -1 without a head.
+    committed_end: int
+    # The number of commits so far.
+    commit_version: int
+    # The start of the log.
+    trim_offset: int
+    # Offsets below it are read from a compacted copy.
+    compacted_end: int
+    # Offsets below it were copied from bookies to objects.
+    offloaded_end: int
+    # The number of append sessions so far.
+    session_epoch: int
+    # The broker that holds the append session.
+    session_broker: int
+    # The leader epoch to which the session is bound.
+    session_leader_epoch: int
+    # The start offsets of the appends that are not finished.
+    pending_appends: list[int]
+    # The durable Pulsar subscriptions, which hold back retention.
+    subscriptions: list[str]
+    # A page of the commits that are neither trimmed nor compacted.
+    commits: list[CommitState]
+
+
+class PartitionStorage(_PartitionStorageRequired, total=False):
+    # The value of `from` for the next page. It is absent on the last one.
+    next_from: int
+
+
 class MovedLeader(TypedDict):
     # The id of the new leader.
     leader: int
@@ -303,6 +440,37 @@ class MovedCoordinator(TypedDict):
     moved: int
     # The id of the coordinator.
     leader: int
+
+
+class ElectedLeader(TypedDict):
+    # It is false when the partition needed no election.
+    elected: bool
+
+
+class Loss(TypedDict):
+    # The name of the topic.
+    topic: str
+    # The index of the partition.
+    partition: int
+    # The epoch of the leader that had the records.
+    leader_epoch: int
+    # The first lost offset.
+    first_offset: int
+    # The last lost offset.
+    last_offset: int
+    # How many of the offsets had been below the high watermark.
+    committed: int
+    # How many were committed, or written with acks=0 or acks=1.
+    acknowledged: int
+    # Why they were lost. It is one of not_replicated, unclean_election, last_known_leader, lost_disk.
+    cause: str
+
+
+class LossList(TypedDict):
+    # The latest 10,000 losses, oldest first.
+    losses: list[Loss]
+    # The number of earlier losses that are not listed.
+    dropped_losses: int
 
 
 class GroupSummary(TypedDict):
@@ -394,13 +562,13 @@ class TransactionPartition(TypedDict):
 class _TransactionStateRequired(TypedDict):
     # The transactional id.
     transactional_id: str
-    # The state as Kafka's tools name it, such as `Ongoing`.
+    # The state as Kafka's tools name it, such as `Ongoing`, or as Pulsar's do, such as `OPEN`.
     state: str
     # The id of the coordinator.
     coordinator: int
-    # The producer id.
+    # The producer id, or -1 for Pulsar.
     producer_id: int
-    # The producer epoch.
+    # The producer epoch, or -1 for Pulsar.
     epoch: int
     # The transaction timeout.
     timeout_ms: int
@@ -528,7 +696,7 @@ class RuleState(_RuleStateRequired, total=False):
     partition: int
     # Only for this client id.
     client_id: str
-    # Only for this group.
+    # Only for this group or Pulsar subscription.
     group: str
     # Only for this transactional id.
     transactional_id: str
@@ -939,6 +1107,7 @@ class Api:
         name: str,
         partitions: int | None = None,
         replication_factor: int | None = None,
+        replicas: list[int] | None = None,
         configs: dict[str, Any] | None = None,
         properties: dict[str, Any] | None = None,
         deduplication: bool | None = None,
@@ -950,6 +1119,8 @@ class Api:
         :param name: The name of the topic, or its full Pulsar name.
         :param partitions: The number of partitions; -1 means `num.partitions`. The default is -1.
         :param replication_factor: The number of replicas; -1 means the cluster's default. The default is -1.
+        :param replicas: The brokers of every partition, the preferred leader first, instead of
+        `replication_factor`.
         :param configs: Kafka's topic configs.
         :param properties: Pulsar's topic properties.
         :param deduplication: Whether Pulsar's deduplication is on for this topic. The default is false.
@@ -960,6 +1131,7 @@ class Api:
             "name": name,
             "partitions": partitions,
             "replication_factor": replication_factor,
+            "replicas": replicas,
             "configs": configs,
             "properties": properties,
             "deduplication": deduplication,
@@ -1146,14 +1318,25 @@ class Api:
         self,
         *,
         broker: int,
+        cluster_id: str | None = None,
+        capabilities: dict[str, str] | None = None,
+        local_log: bool | None = None,
     ) -> None:
         """
-        Starts a broker again on the same ports.
+        Starts a broker, or starts it again on the same ports.
 
         :param broker: The id of the broker.
+        :param cluster_id: A cluster id for this process, which the controller rejects unless it is its own.
+        The default is .
+        :param capabilities: Capabilities that replace or add to those of this process.
+        :param local_log: Whether this process finds a local log, which keeps it from starting. The default is
+        false.
         """
         fields: dict[str, Any] = {
             "broker": broker,
+            "cluster_id": cluster_id,
+            "capabilities": capabilities,
+            "local_log": local_log,
         }
         self._run("restart_broker", fields)
 
@@ -1236,6 +1419,117 @@ class Api:
         fields: dict[str, Any] = {
         }
         self._run("restart_controller", fields)
+
+    def get_storage(
+        self,
+    ) -> StorageState:
+        """
+        Returns the activation barrier and the size of each store.
+        """
+        fields: dict[str, Any] = {
+        }
+        return cast("StorageState", self._run("get_storage", fields))
+
+    def get_partition_storage(
+        self,
+        *,
+        topic: str,
+        partition: int | None = None,
+        from_: int | None = None,
+        limit: int | None = None,
+    ) -> PartitionStorage:
+        """
+        Returns the binding, the head and the commits of a partition.
+
+        :param topic: The name of the topic.
+        :param partition: The number of the partition. The default is 0.
+        :param from_: The offset at which the page of commits begins. The default is 0.
+        :param limit: The maximum number of commits. The default is 100.
+        """
+        fields: dict[str, Any] = {
+            "topic": topic,
+            "partition": partition,
+            "from": from_,
+            "limit": limit,
+        }
+        return cast("PartitionStorage", self._run("get_partition_storage", fields))
+
+    def checkpoint(
+        self,
+        *,
+        topic: str,
+        partition: int | None = None,
+    ) -> None:
+        """
+        Has the leader of a partition save a checkpoint now.
+
+        :param topic: The name of the topic.
+        :param partition: The number of the partition. The default is 0.
+        """
+        fields: dict[str, Any] = {
+            "topic": topic,
+            "partition": partition,
+        }
+        self._run("checkpoint", fields)
+
+    def damage(
+        self,
+        *,
+        topic: str,
+        partition: int | None = None,
+        what: str,
+        offset: int | None = None,
+    ) -> None:
+        """
+        Damages what is stored of a partition until `heal`.
+
+        :param topic: The name of the topic.
+        :param partition: The number of the partition. The default is 0.
+        :param what: The kind of damage. It is one of binding_lost, binding_swapped, observed_end,
+        checkpoint_corrupt, checkpoint_missing, checkpoint_ahead, checkpoint_foreign, foreign_cluster,
+        object_corrupt, object_lost.
+        :param offset: The false value of `observed_end`, or an offset in the damaged object.
+        """
+        fields: dict[str, Any] = {
+            "topic": topic,
+            "partition": partition,
+            "what": what,
+            "offset": offset,
+        }
+        self._run("damage", fields)
+
+    def crash_bookie(
+        self,
+        *,
+        bookie: int,
+        lose_data: bool | None = None,
+    ) -> None:
+        """
+        Kills a bookie, which then refuses all calls.
+
+        :param bookie: The number of the bookie, from 1.
+        :param lose_data: Whether its entries are lost for good. The default is false.
+        """
+        fields: dict[str, Any] = {
+            "bookie": bookie,
+            "lose_data": lose_data,
+        }
+        self._run("crash_bookie", fields)
+
+    def restart_bookie(
+        self,
+        *,
+        bookie: int,
+    ) -> None:
+        """
+        Starts a bookie again.
+
+        :param bookie: The number of the bookie, from 1.
+        """
+        fields: dict[str, Any] = {
+            "bookie": bookie,
+        }
+        self._run("restart_bookie", fields)
 
     def move_leader(
         self,
@@ -1320,6 +1614,86 @@ class Api:
         }
         return cast("MovedCoordinator", self._run("move_coordinator", fields))
 
+    def power_off(
+        self,
+        *,
+        broker: int,
+    ) -> None:
+        """
+        Kills a broker and drops what it has not flushed to its disk.
+
+        :param broker: The id of the broker.
+        """
+        fields: dict[str, Any] = {
+            "broker": broker,
+        }
+        self._run("power_off", fields)
+
+    def wipe_disk(
+        self,
+        *,
+        broker: int,
+    ) -> None:
+        """
+        Kills a broker and empties its disk.
+
+        :param broker: The id of the broker.
+        """
+        fields: dict[str, Any] = {
+            "broker": broker,
+        }
+        self._run("wipe_disk", fields)
+
+    def set_disk_bytes(
+        self,
+        *,
+        broker: int,
+        size_bytes: int | None = None,
+    ) -> None:
+        """
+        Sets the capacity of a broker's disk. A write beyond it halts the broker.
+
+        :param broker: The id of the broker.
+        :param size_bytes: The capacity of the disk. The default is 1 TiB. The default is 1099511627776.
+        """
+        fields: dict[str, Any] = {
+            "broker": broker,
+            "size_bytes": size_bytes,
+        }
+        self._run("set_disk_bytes", fields)
+
+    def elect_leader(
+        self,
+        *,
+        topic: str,
+        partition: int | None = None,
+        unclean: bool | None = None,
+    ) -> ElectedLeader:
+        """
+        Runs a preferred or an unclean leader election.
+
+        :param topic: The name of the topic.
+        :param partition: The index of the partition. The default is 0.
+        :param unclean: Whether any live replica may lead a partition that has no leader. Otherwise the
+        preferred replica is elected. The default is false.
+        """
+        fields: dict[str, Any] = {
+            "topic": topic,
+            "partition": partition,
+            "unclean": unclean,
+        }
+        return cast("ElectedLeader", self._run("elect_leader", fields))
+
+    def get_losses(
+        self,
+    ) -> LossList:
+        """
+        Lists the records that replicated logs have lost.
+        """
+        fields: dict[str, Any] = {
+        }
+        return cast("LossList", self._run("get_losses", fields))
+
     def get_groups(
         self,
     ) -> GroupList:
@@ -1381,7 +1755,7 @@ class Api:
         """
         Returns the transaction of a transactional id.
 
-        :param transaction: The transactional id.
+        :param transaction: The transactional id, or the id of a Pulsar transaction, such as `(0,5)`.
         """
         fields: dict[str, Any] = {
             "transaction": transaction,
@@ -1576,7 +1950,7 @@ class Api:
         text.
         :param partition: Only for this partition.
         :param client_id: Only for this client id.
-        :param group: Only for this group.
+        :param group: Only for this group or Pulsar subscription.
         :param transactional_id: Only for this transactional id.
         :param broker: Only on this broker.
         :param api_key: Only for the Kafka API or the Pulsar command with this number.
@@ -1584,8 +1958,8 @@ class Api:
         :param api: The name of a Kafka API, such as Produce. It is a shorthand for `api_key`.
         :param command: The name of a Pulsar command, such as SEND. It is a shorthand for `api_key`.
         :param error_code: The error code of `answer` and `answer_after`. The default is 0.
-        :param error: The name of a Kafka error, such as NOT_COORDINATOR, or a code. It is a shorthand for
-        `error_code`.
+        :param error: The name of a Kafka or Pulsar error, such as NOT_COORDINATOR or ServiceNotReady, or a
+        code. It is a shorthand for `error_code`.
         :param count: How often the rule acts; -1 means always. The default is -1.
         :param once: Whether the rule acts only once. It is a shorthand for `count`.
         :param times: How often the rule acts. It is a shorthand for `count`.
@@ -1707,8 +2081,8 @@ class Api:
         """
         Drops all messages from one node to another.
 
-        :param from_: The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`,
-        `object-store`, `metadata-log`, `registry`, `operator` or `outside`.
+        :param from_: The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`,
+        `metadata-store`, `object-store`, `metadata-log`, `registry`, `operator` or `outside`.
         :param to: The receiving node.
         """
         fields: dict[str, Any] = {
@@ -1726,8 +2100,8 @@ class Api:
         """
         Ends the block of a link.
 
-        :param from_: The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`,
-        `object-store`, `metadata-log`, `registry`, `operator` or `outside`.
+        :param from_: The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`,
+        `metadata-store`, `object-store`, `metadata-log`, `registry`, `operator` or `outside`.
         :param to: The receiving node.
         """
         fields: dict[str, Any] = {
@@ -1745,8 +2119,8 @@ class Api:
         """
         Holds all messages from one node to another until `unclog`.
 
-        :param from_: The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`,
-        `object-store`, `metadata-log`, `registry`, `operator` or `outside`.
+        :param from_: The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`,
+        `metadata-store`, `object-store`, `metadata-log`, `registry`, `operator` or `outside`.
         :param to: The receiving node.
         """
         fields: dict[str, Any] = {
@@ -1764,8 +2138,8 @@ class Api:
         """
         Delivers the messages that a clogged link holds.
 
-        :param from_: The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`,
-        `object-store`, `metadata-log`, `registry`, `operator` or `outside`.
+        :param from_: The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`,
+        `metadata-store`, `object-store`, `metadata-log`, `registry`, `operator` or `outside`.
         :param to: The receiving node.
         """
         fields: dict[str, Any] = {
@@ -1778,7 +2152,7 @@ class Api:
         self,
     ) -> None:
         """
-        Unblocks and unclogs all links.
+        Unblocks and unclogs all links, and undoes every `damage`.
         """
         fields: dict[str, Any] = {
         }
@@ -1798,8 +2172,8 @@ class Api:
         """
         Sets the latency from one node to another.
 
-        :param from_: The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`,
-        `object-store`, `metadata-log`, `registry`, `operator` or `outside`.
+        :param from_: The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`,
+        `metadata-store`, `object-store`, `metadata-log`, `registry`, `operator` or `outside`.
         :param to: The receiving node.
         :param base_us: The delay of every message. The default is 0.
         :param tail_us: The mean of an additional delay that some messages get. The default is 0.
@@ -2617,8 +2991,8 @@ class Api:
         :param action: The command, where `latency` stands for `set_latency`. It is one of block, unblock,
         clog, unclog, heal, latency.
         :param both_ways: Whether the command is run for the opposite direction too. The default is false.
-        :param from_: The sending node: `broker-ID`, `client-NAME`, `controller`, `metadata-store`,
-        `object-store`, `metadata-log`, `registry`, `operator` or `outside`.
+        :param from_: The sending node: `broker-ID`, `bookie-N`, `client-NAME`, `controller`,
+        `metadata-store`, `object-store`, `metadata-log`, `registry`, `operator` or `outside`.
         :param to: The receiving node.
         :param base_us: The delay of every message. The default is 0.
         :param tail_us: The mean of an additional delay that some messages get. The default is 0.

@@ -79,7 +79,7 @@ public final class Api {
     call.apply("stop_broker", request.fields());
   }
 
-  /** Starts a broker again on the same ports. */
+  /** Starts a broker, or starts it again on the same ports. */
   public void restartBroker(RestartBrokerRequest request) {
     call.apply("restart_broker", request.fields());
   }
@@ -114,6 +114,36 @@ public final class Api {
     call.apply("restart_controller", Map.of());
   }
 
+  /** Returns the activation barrier and the size of each store. */
+  public StorageState getStorage() {
+    return new StorageState(call.apply("get_storage", Map.of()));
+  }
+
+  /** Returns the binding, the head and the commits of a partition. */
+  public PartitionStorage getPartitionStorage(GetPartitionStorageRequest request) {
+    return new PartitionStorage(call.apply("get_partition_storage", request.fields()));
+  }
+
+  /** Has the leader of a partition save a checkpoint now. */
+  public void checkpoint(CheckpointRequest request) {
+    call.apply("checkpoint", request.fields());
+  }
+
+  /** Damages what is stored of a partition until {@code heal}. */
+  public void damage(DamageRequest request) {
+    call.apply("damage", request.fields());
+  }
+
+  /** Kills a bookie, which then refuses all calls. */
+  public void crashBookie(CrashBookieRequest request) {
+    call.apply("crash_bookie", request.fields());
+  }
+
+  /** Starts a bookie again. */
+  public void restartBookie(RestartBookieRequest request) {
+    call.apply("restart_bookie", request.fields());
+  }
+
   /** Moves the leadership of a partition to another broker. */
   public MovedLeader moveLeader(MoveLeaderRequest request) {
     return new MovedLeader(call.apply("move_leader", request.fields()));
@@ -132,6 +162,31 @@ public final class Api {
   /** Moves the coordinator of a group or a transactional id. */
   public MovedCoordinator moveCoordinator(MoveCoordinatorRequest request) {
     return new MovedCoordinator(call.apply("move_coordinator", request.fields()));
+  }
+
+  /** Kills a broker and drops what it has not flushed to its disk. */
+  public void powerOff(PowerOffRequest request) {
+    call.apply("power_off", request.fields());
+  }
+
+  /** Kills a broker and empties its disk. */
+  public void wipeDisk(WipeDiskRequest request) {
+    call.apply("wipe_disk", request.fields());
+  }
+
+  /** Sets the capacity of a broker's disk. A write beyond it halts the broker. */
+  public void setDiskBytes(SetDiskBytesRequest request) {
+    call.apply("set_disk_bytes", request.fields());
+  }
+
+  /** Runs a preferred or an unclean leader election. */
+  public ElectedLeader electLeader(ElectLeaderRequest request) {
+    return new ElectedLeader(call.apply("elect_leader", request.fields()));
+  }
+
+  /** Lists the records that replicated logs have lost. */
+  public LossList getLosses() {
+    return new LossList(call.apply("get_losses", Map.of()));
   }
 
   /** Lists all groups. */
@@ -259,7 +314,7 @@ public final class Api {
     call.apply("unclog", request.fields());
   }
 
-  /** Unblocks and unclogs all links. */
+  /** Unblocks and unclogs all links, and undoes every {@code damage}. */
   public void heal() {
     call.apply("heal", Map.of());
   }
@@ -566,6 +621,14 @@ public final class Api {
       return this;
     }
 
+    /**
+     * As {@code acks}. The value {@code leader} stands for 1. It is one of all, leader. The default is all.
+     */
+    public KafkaProducer acks(String acks) {
+      set("acks", acks);
+      return this;
+    }
+
     /** As {@code transactional.id}. */
     public KafkaProducer transactionalId(String transactionalId) {
       set("transactional_id", transactionalId);
@@ -610,6 +673,12 @@ public final class Api {
     /** As {@code group.instance.id}. */
     public KafkaConsumer instanceId(String instanceId) {
       set("instance_id", instanceId);
+      return this;
+    }
+
+    /** As {@code client.rack}. */
+    public KafkaConsumer rack(String rack) {
+      set("rack", rack);
       return this;
     }
 
@@ -708,6 +777,12 @@ public final class Api {
       set("schema", schema);
       return this;
     }
+
+    /** The transaction timeout. With it, the producer can begin, commit and abort transactions. */
+    public PulsarProducer transactionTimeoutMs(long transactionTimeoutMs) {
+      set("transaction_timeout_ms", transactionTimeoutMs);
+      return this;
+    }
   }
 
   public static final class PulsarConsumer extends ApiObject {
@@ -768,6 +843,12 @@ public final class Api {
     /** The number of replicas; -1 means the cluster's default. The default is -1. */
     public CreateTopicRequest replicationFactor(int replicationFactor) {
       set("replication_factor", replicationFactor);
+      return this;
+    }
+
+    /** The brokers of every partition, the preferred leader first, instead of {@code replication_factor}. */
+    public CreateTopicRequest replicas(List<Integer> replicas) {
+      set("replicas", replicas);
       return this;
     }
 
@@ -917,6 +998,24 @@ public final class Api {
     public RestartBrokerRequest(int broker) {
       set("broker", broker);
     }
+
+    /** A cluster id for this process, which the controller rejects unless it is its own. The default is . */
+    public RestartBrokerRequest clusterId(String clusterId) {
+      set("cluster_id", clusterId);
+      return this;
+    }
+
+    /** Capabilities that replace or add to those of this process. */
+    public RestartBrokerRequest capabilities(Map<String, String> capabilities) {
+      set("capabilities", capabilities);
+      return this;
+    }
+
+    /** Whether this process finds a local log, which keeps it from starting. The default is false. */
+    public RestartBrokerRequest localLog(boolean localLog) {
+      set("local_log", localLog);
+      return this;
+    }
   }
 
   public static final class PauseBrokerRequest extends ApiObject {
@@ -944,6 +1043,88 @@ public final class Api {
     /** {@code broker}: The id of the broker. */
     public OpenPortRequest(int broker) {
       set("broker", broker);
+    }
+  }
+
+  public static final class GetPartitionStorageRequest extends ApiObject {
+    /** {@code topic}: The name of the topic. */
+    public GetPartitionStorageRequest(String topic) {
+      set("topic", topic);
+    }
+
+    /** The number of the partition. The default is 0. */
+    public GetPartitionStorageRequest partition(int partition) {
+      set("partition", partition);
+      return this;
+    }
+
+    /** The offset at which the page of commits begins. The default is 0. */
+    public GetPartitionStorageRequest from(long from) {
+      set("from", from);
+      return this;
+    }
+
+    /** The maximum number of commits. The default is 100. */
+    public GetPartitionStorageRequest limit(int limit) {
+      set("limit", limit);
+      return this;
+    }
+  }
+
+  public static final class CheckpointRequest extends ApiObject {
+    /** {@code topic}: The name of the topic. */
+    public CheckpointRequest(String topic) {
+      set("topic", topic);
+    }
+
+    /** The number of the partition. The default is 0. */
+    public CheckpointRequest partition(int partition) {
+      set("partition", partition);
+      return this;
+    }
+  }
+
+  public static final class DamageRequest extends ApiObject {
+    /**
+     * {@code topic}: The name of the topic. {@code what}: The kind of damage. It is one of binding_lost,
+     * binding_swapped, observed_end, checkpoint_corrupt, checkpoint_missing, checkpoint_ahead,
+     * checkpoint_foreign, foreign_cluster, object_corrupt, object_lost.
+     */
+    public DamageRequest(String topic, String what) {
+      set("topic", topic);
+      set("what", what);
+    }
+
+    /** The number of the partition. The default is 0. */
+    public DamageRequest partition(int partition) {
+      set("partition", partition);
+      return this;
+    }
+
+    /** The false value of {@code observed_end}, or an offset in the damaged object. */
+    public DamageRequest offset(long offset) {
+      set("offset", offset);
+      return this;
+    }
+  }
+
+  public static final class CrashBookieRequest extends ApiObject {
+    /** {@code bookie}: The number of the bookie, from 1. */
+    public CrashBookieRequest(int bookie) {
+      set("bookie", bookie);
+    }
+
+    /** Whether its entries are lost for good. The default is false. */
+    public CrashBookieRequest loseData(boolean loseData) {
+      set("lose_data", loseData);
+      return this;
+    }
+  }
+
+  public static final class RestartBookieRequest extends ApiObject {
+    /** {@code bookie}: The number of the bookie, from 1. */
+    public RestartBookieRequest(int bookie) {
+      set("bookie", bookie);
     }
   }
 
@@ -1021,6 +1202,55 @@ public final class Api {
     }
   }
 
+  public static final class PowerOffRequest extends ApiObject {
+    /** {@code broker}: The id of the broker. */
+    public PowerOffRequest(int broker) {
+      set("broker", broker);
+    }
+  }
+
+  public static final class WipeDiskRequest extends ApiObject {
+    /** {@code broker}: The id of the broker. */
+    public WipeDiskRequest(int broker) {
+      set("broker", broker);
+    }
+  }
+
+  public static final class SetDiskBytesRequest extends ApiObject {
+    /** {@code broker}: The id of the broker. */
+    public SetDiskBytesRequest(int broker) {
+      set("broker", broker);
+    }
+
+    /** The capacity of the disk. The default is 1 TiB. The default is 1099511627776. */
+    public SetDiskBytesRequest sizeBytes(long sizeBytes) {
+      set("size_bytes", sizeBytes);
+      return this;
+    }
+  }
+
+  public static final class ElectLeaderRequest extends ApiObject {
+    /** {@code topic}: The name of the topic. */
+    public ElectLeaderRequest(String topic) {
+      set("topic", topic);
+    }
+
+    /** The index of the partition. The default is 0. */
+    public ElectLeaderRequest partition(int partition) {
+      set("partition", partition);
+      return this;
+    }
+
+    /**
+     * Whether any live replica may lead a partition that has no leader. Otherwise the preferred replica is
+     * elected. The default is false.
+     */
+    public ElectLeaderRequest unclean(boolean unclean) {
+      set("unclean", unclean);
+      return this;
+    }
+  }
+
   public static final class GetGroupRequest extends ApiObject {
     /** {@code group}: The id of the group. */
     public GetGroupRequest(String group) {
@@ -1040,7 +1270,9 @@ public final class Api {
   }
 
   public static final class GetTransactionRequest extends ApiObject {
-    /** {@code transaction}: The transactional id. */
+    /**
+     * {@code transaction}: The transactional id, or the id of a Pulsar transaction, such as {@code (0,5)}.
+     */
     public GetTransactionRequest(String transaction) {
       set("transaction", transaction);
     }
@@ -1136,7 +1368,7 @@ public final class Api {
       return this;
     }
 
-    /** Only for this group. */
+    /** Only for this group or Pulsar subscription. */
     public AddRuleRequest group(String group) {
       set("group", group);
       return this;
@@ -1185,8 +1417,8 @@ public final class Api {
     }
 
     /**
-     * The name of a Kafka error, such as NOT_COORDINATOR, or a code. It is a shorthand for {@code
-     * error_code}.
+     * The name of a Kafka or Pulsar error, such as NOT_COORDINATOR or ServiceNotReady, or a code. It is a
+     * shorthand for {@code error_code}.
      */
     public AddRuleRequest error(String error) {
       set("error", error);
@@ -1320,9 +1552,9 @@ public final class Api {
 
   public static final class BlockRequest extends ApiObject {
     /**
-     * {@code from}: The sending node: {@code broker-ID}, {@code client-NAME}, {@code controller}, {@code
-     * metadata-store}, {@code object-store}, {@code metadata-log}, {@code registry}, {@code operator} or
-     * {@code outside}. {@code to}: The receiving node.
+     * {@code from}: The sending node: {@code broker-ID}, {@code bookie-N}, {@code client-NAME}, {@code
+     * controller}, {@code metadata-store}, {@code object-store}, {@code metadata-log}, {@code registry},
+     * {@code operator} or {@code outside}. {@code to}: The receiving node.
      */
     public BlockRequest(String from, String to) {
       set("from", from);
@@ -1332,9 +1564,9 @@ public final class Api {
 
   public static final class UnblockRequest extends ApiObject {
     /**
-     * {@code from}: The sending node: {@code broker-ID}, {@code client-NAME}, {@code controller}, {@code
-     * metadata-store}, {@code object-store}, {@code metadata-log}, {@code registry}, {@code operator} or
-     * {@code outside}. {@code to}: The receiving node.
+     * {@code from}: The sending node: {@code broker-ID}, {@code bookie-N}, {@code client-NAME}, {@code
+     * controller}, {@code metadata-store}, {@code object-store}, {@code metadata-log}, {@code registry},
+     * {@code operator} or {@code outside}. {@code to}: The receiving node.
      */
     public UnblockRequest(String from, String to) {
       set("from", from);
@@ -1344,9 +1576,9 @@ public final class Api {
 
   public static final class ClogRequest extends ApiObject {
     /**
-     * {@code from}: The sending node: {@code broker-ID}, {@code client-NAME}, {@code controller}, {@code
-     * metadata-store}, {@code object-store}, {@code metadata-log}, {@code registry}, {@code operator} or
-     * {@code outside}. {@code to}: The receiving node.
+     * {@code from}: The sending node: {@code broker-ID}, {@code bookie-N}, {@code client-NAME}, {@code
+     * controller}, {@code metadata-store}, {@code object-store}, {@code metadata-log}, {@code registry},
+     * {@code operator} or {@code outside}. {@code to}: The receiving node.
      */
     public ClogRequest(String from, String to) {
       set("from", from);
@@ -1356,9 +1588,9 @@ public final class Api {
 
   public static final class UnclogRequest extends ApiObject {
     /**
-     * {@code from}: The sending node: {@code broker-ID}, {@code client-NAME}, {@code controller}, {@code
-     * metadata-store}, {@code object-store}, {@code metadata-log}, {@code registry}, {@code operator} or
-     * {@code outside}. {@code to}: The receiving node.
+     * {@code from}: The sending node: {@code broker-ID}, {@code bookie-N}, {@code client-NAME}, {@code
+     * controller}, {@code metadata-store}, {@code object-store}, {@code metadata-log}, {@code registry},
+     * {@code operator} or {@code outside}. {@code to}: The receiving node.
      */
     public UnclogRequest(String from, String to) {
       set("from", from);
@@ -1368,9 +1600,9 @@ public final class Api {
 
   public static final class SetLatencyRequest extends ApiObject {
     /**
-     * {@code from}: The sending node: {@code broker-ID}, {@code client-NAME}, {@code controller}, {@code
-     * metadata-store}, {@code object-store}, {@code metadata-log}, {@code registry}, {@code operator} or
-     * {@code outside}. {@code to}: The receiving node.
+     * {@code from}: The sending node: {@code broker-ID}, {@code bookie-N}, {@code client-NAME}, {@code
+     * controller}, {@code metadata-store}, {@code object-store}, {@code metadata-log}, {@code registry},
+     * {@code operator} or {@code outside}. {@code to}: The receiving node.
      */
     public SetLatencyRequest(String from, String to) {
       set("from", from);
@@ -2110,8 +2342,9 @@ public final class Api {
     }
 
     /**
-     * The sending node: {@code broker-ID}, {@code client-NAME}, {@code controller}, {@code metadata-store},
-     * {@code object-store}, {@code metadata-log}, {@code registry}, {@code operator} or {@code outside}.
+     * The sending node: {@code broker-ID}, {@code bookie-N}, {@code client-NAME}, {@code controller}, {@code
+     * metadata-store}, {@code object-store}, {@code metadata-log}, {@code registry}, {@code operator} or
+     * {@code outside}.
      */
     public ChangeLinkRequest from(String from) {
       set("from", from);
@@ -2192,7 +2425,7 @@ public final class Api {
       super(json);
     }
 
-    /** All topics. The list is empty while the controller is down. */
+    /** All topics. */
     public List<TopicSummary> topics() {
       return get("topics", listOf(TopicSummary::new));
     }
@@ -2221,6 +2454,37 @@ public final class Api {
     /** The number of replicas. */
     public Integer replicationFactor() {
       return get("replication_factor", ApiObject::asInteger);
+    }
+  }
+
+  public static final class ReplicaState extends ApiObject {
+    ReplicaState(Object json) {
+      super(json);
+    }
+
+    /** The id of the broker. */
+    public int broker() {
+      return get("broker", ApiObject::asInteger);
+    }
+
+    /** The log start offset of its copy. */
+    public long logStart() {
+      return get("log_start", ApiObject::asLong);
+    }
+
+    /** The log end offset of its copy. */
+    public long leo() {
+      return get("leo", ApiObject::asLong);
+    }
+
+    /** The high watermark that it knows. */
+    public long hw() {
+      return get("hw", ApiObject::asLong);
+    }
+
+    /** The offset below which its copy survives a power failure. */
+    public long flushed() {
+      return get("flushed", ApiObject::asLong);
     }
   }
 
@@ -2287,6 +2551,16 @@ public final class Api {
     /** Whether the leader has opened the log. */
     public boolean writable() {
       return get("writable", ApiObject::asBoolean);
+    }
+
+    /** The eligible leader replicas of a replicated log. */
+    public List<Integer> elr() {
+      return get("elr", listOf(ApiObject::asInteger));
+    }
+
+    /** The copies of a replicated log, in the order of {@code replicas}. */
+    public List<ReplicaState> replicaLogs() {
+      return get("replica_logs", listOf(ReplicaState::new));
     }
   }
 
@@ -2509,6 +2783,269 @@ public final class Api {
     }
   }
 
+  public static final class BarrierState extends ApiObject {
+    BarrierState(Object json) {
+      super(json);
+    }
+
+    /** The id of the broker. */
+    public int broker() {
+      return get("broker", ApiObject::asInteger);
+    }
+
+    /**
+     * How far its process has come. It is one of validating, connecting, registering, waiting, verified,
+     * refused.
+     */
+    public String step() {
+      return get("step", ApiObject::asString);
+    }
+
+    /** Why it does not get further, if that is known. */
+    public String reason() {
+      return get("reason", ApiObject::asString);
+    }
+  }
+
+  public static final class StoreState extends ApiObject {
+    StoreState(Object json) {
+      super(json);
+    }
+
+    /** The name of its node. */
+    public String name() {
+      return get("name", ApiObject::asString);
+    }
+
+    /** Only a bookie can be down. It is one of running, down. */
+    public String status() {
+      return get("status", ApiObject::asString);
+    }
+
+    /** The number of its keys, objects or entries. */
+    public long keys() {
+      return get("keys", ApiObject::asLong);
+    }
+
+    /** The size of its objects or entries. The metadata store has none. */
+    public Long bytes() {
+      return get("bytes", ApiObject::asLong);
+    }
+  }
+
+  public static final class StorageState extends ApiObject {
+    StorageState(Object json) {
+      super(json);
+    }
+
+    /** The kind of the cluster's logs. */
+    public String logKind() {
+      return get("log_kind", ApiObject::asString);
+    }
+
+    /** The state of the activation record. It is one of NONE, PREPARED, ACTIVE. */
+    public String activation() {
+      return get("activation", ApiObject::asString);
+    }
+
+    /** Why the controller cannot activate the cluster now. */
+    public String obstacle() {
+      return get("obstacle", ApiObject::asString);
+    }
+
+    /** The digest of the capabilities. */
+    public String digest() {
+      return get("digest", ApiObject::asString);
+    }
+
+    /** What every broker must support. */
+    public Map<String, String> capabilities() {
+      return get("capabilities", mapOf(ApiObject::asString));
+    }
+
+    /** The brokers on which the decision was made. */
+    public List<Integer> brokers() {
+      return get("brokers", listOf(ApiObject::asInteger));
+    }
+
+    /** The offset of the metadata on which the decision was made. */
+    public long proofOffset() {
+      return get("proof_offset", ApiObject::asLong);
+    }
+
+    /** The live brokers that have not passed the barrier. */
+    public List<BarrierState> notReady() {
+      return get("not_ready", listOf(BarrierState::new));
+    }
+
+    /** The metadata store, the object store and the bookies. */
+    public List<StoreState> stores() {
+      return get("stores", listOf(StoreState::new));
+    }
+
+    /** The number of bindings. */
+    public long streams() {
+      return get("streams", ApiObject::asLong);
+    }
+
+    /** How many of them are in the state {@code DELETING}. */
+    public long deletingStreams() {
+      return get("deleting_streams", ApiObject::asLong);
+    }
+  }
+
+  public static final class CommitState extends ApiObject {
+    CommitState(Object json) {
+      super(json);
+    }
+
+    /** The first offset. */
+    public long startOffset() {
+      return get("start_offset", ApiObject::asLong);
+    }
+
+    /** The offset behind the last record. */
+    public long endOffset() {
+      return get("end_offset", ApiObject::asLong);
+    }
+
+    /** The size of its object or entry. */
+    public long bytes() {
+      return get("bytes", ApiObject::asLong);
+    }
+
+    /** It is 0 for the write-ahead log, and 1 for an offloaded copy. */
+    public int generation() {
+      return get("generation", ApiObject::asInteger);
+    }
+
+    /** The key of its object or entry. */
+    public String key() {
+      return get("key", ApiObject::asString);
+    }
+
+    /** The nodes that have its bytes. */
+    public List<String> stores() {
+      return get("stores", listOf(ApiObject::asString));
+    }
+  }
+
+  public static final class PartitionStorage extends ApiObject {
+    PartitionStorage(Object json) {
+      super(json);
+    }
+
+    /** Why the partition cannot be opened. It is empty if nothing is known. */
+    public String problem() {
+      return get("problem", ApiObject::asString);
+    }
+
+    /** The id of the stream in the binding. It is 0 without a binding. */
+    public long stream() {
+      return get("stream", ApiObject::asLong);
+    }
+
+    /** The storage profile. */
+    public String profile() {
+      return get("profile", ApiObject::asString);
+    }
+
+    /** The life cycle state of the binding. */
+    public String lifecycle() {
+      return get("lifecycle", ApiObject::asString);
+    }
+
+    /** It is always 1, because topic ids are not reused. */
+    public long incarnation() {
+      return get("incarnation", ApiObject::asLong);
+    }
+
+    /** The end of the log at the last checkpoint. It is only a hint. */
+    public long observedEnd() {
+      return get("observed_end", ApiObject::asLong);
+    }
+
+    /** The start of the log at the last checkpoint. */
+    public long observedTrim() {
+      return get("observed_trim", ApiObject::asLong);
+    }
+
+    /** The offsets of the checkpoints, newest first. */
+    public List<Long> checkpoints() {
+      return get("checkpoints", listOf(ApiObject::asLong));
+    }
+
+    /** The digest of the capabilities under which the binding was created. */
+    public String activationDigest() {
+      return get("activation_digest", ApiObject::asString);
+    }
+
+    /** The life cycle state of the stream. */
+    public String headLifecycle() {
+      return get("head_lifecycle", ApiObject::asString);
+    }
+
+    /** The offset of the next record. It is -1 without a head. */
+    public long committedEnd() {
+      return get("committed_end", ApiObject::asLong);
+    }
+
+    /** The number of commits so far. */
+    public long commitVersion() {
+      return get("commit_version", ApiObject::asLong);
+    }
+
+    /** The start of the log. */
+    public long trimOffset() {
+      return get("trim_offset", ApiObject::asLong);
+    }
+
+    /** Offsets below it are read from a compacted copy. */
+    public long compactedEnd() {
+      return get("compacted_end", ApiObject::asLong);
+    }
+
+    /** Offsets below it were copied from bookies to objects. */
+    public long offloadedEnd() {
+      return get("offloaded_end", ApiObject::asLong);
+    }
+
+    /** The number of append sessions so far. */
+    public long sessionEpoch() {
+      return get("session_epoch", ApiObject::asLong);
+    }
+
+    /** The broker that holds the append session. */
+    public int sessionBroker() {
+      return get("session_broker", ApiObject::asInteger);
+    }
+
+    /** The leader epoch to which the session is bound. */
+    public long sessionLeaderEpoch() {
+      return get("session_leader_epoch", ApiObject::asLong);
+    }
+
+    /** The start offsets of the appends that are not finished. */
+    public List<Long> pendingAppends() {
+      return get("pending_appends", listOf(ApiObject::asLong));
+    }
+
+    /** The durable Pulsar subscriptions, which hold back retention. */
+    public List<String> subscriptions() {
+      return get("subscriptions", listOf(ApiObject::asString));
+    }
+
+    /** A page of the commits that are neither trimmed nor compacted. */
+    public List<CommitState> commits() {
+      return get("commits", listOf(CommitState::new));
+    }
+
+    /** The value of {@code from} for the next page. It is absent on the last one. */
+    public Long nextFrom() {
+      return get("next_from", ApiObject::asLong);
+    }
+  }
+
   public static final class MovedLeader extends ApiObject {
     MovedLeader(Object json) {
       super(json);
@@ -2570,6 +3107,79 @@ public final class Api {
     /** The id of the coordinator. */
     public int leader() {
       return get("leader", ApiObject::asInteger);
+    }
+  }
+
+  public static final class ElectedLeader extends ApiObject {
+    ElectedLeader(Object json) {
+      super(json);
+    }
+
+    /** It is false when the partition needed no election. */
+    public boolean elected() {
+      return get("elected", ApiObject::asBoolean);
+    }
+  }
+
+  public static final class Loss extends ApiObject {
+    Loss(Object json) {
+      super(json);
+    }
+
+    /** The name of the topic. */
+    public String topic() {
+      return get("topic", ApiObject::asString);
+    }
+
+    /** The index of the partition. */
+    public int partition() {
+      return get("partition", ApiObject::asInteger);
+    }
+
+    /** The epoch of the leader that had the records. */
+    public int leaderEpoch() {
+      return get("leader_epoch", ApiObject::asInteger);
+    }
+
+    /** The first lost offset. */
+    public long firstOffset() {
+      return get("first_offset", ApiObject::asLong);
+    }
+
+    /** The last lost offset. */
+    public long lastOffset() {
+      return get("last_offset", ApiObject::asLong);
+    }
+
+    /** How many of the offsets had been below the high watermark. */
+    public long committed() {
+      return get("committed", ApiObject::asLong);
+    }
+
+    /** How many were committed, or written with acks=0 or acks=1. */
+    public long acknowledged() {
+      return get("acknowledged", ApiObject::asLong);
+    }
+
+    /** Why they were lost. It is one of not_replicated, unclean_election, last_known_leader, lost_disk. */
+    public String cause() {
+      return get("cause", ApiObject::asString);
+    }
+  }
+
+  public static final class LossList extends ApiObject {
+    LossList(Object json) {
+      super(json);
+    }
+
+    /** The latest 10,000 losses, oldest first. */
+    public List<Loss> losses() {
+      return get("losses", listOf(Loss::new));
+    }
+
+    /** The number of earlier losses that are not listed. */
+    public long droppedLosses() {
+      return get("dropped_losses", ApiObject::asLong);
     }
   }
 
@@ -2765,7 +3375,9 @@ public final class Api {
       return get("transactional_id", ApiObject::asString);
     }
 
-    /** The state as Kafka's tools name it, such as {@code Ongoing}. */
+    /**
+     * The state as Kafka's tools name it, such as {@code Ongoing}, or as Pulsar's do, such as {@code OPEN}.
+     */
     public String state() {
       return get("state", ApiObject::asString);
     }
@@ -2775,12 +3387,12 @@ public final class Api {
       return get("coordinator", ApiObject::asInteger);
     }
 
-    /** The producer id. */
+    /** The producer id, or -1 for Pulsar. */
     public long producerId() {
       return get("producer_id", ApiObject::asLong);
     }
 
-    /** The producer epoch. */
+    /** The producer epoch, or -1 for Pulsar. */
     public int epoch() {
       return get("epoch", ApiObject::asInteger);
     }
@@ -3058,7 +3670,7 @@ public final class Api {
       return get("client_id", ApiObject::asString);
     }
 
-    /** Only for this group. */
+    /** Only for this group or Pulsar subscription. */
     public String group() {
       return get("group", ApiObject::asString);
     }
