@@ -7,6 +7,7 @@
 #include "sim/kernel/hash.h"
 #include "sim/pulsar/compaction/compacted_copy.h"
 #include "sim/pulsar/compaction/survivors.h"
+#include "sim/pulsar/topics/topic.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
 
 using namespace wt;
