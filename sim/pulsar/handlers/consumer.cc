@@ -223,9 +223,10 @@ bool Connection::on_ack(const Frame& frame) {
   } else {
     found->subscription->ack(*found->consumer, *command);
   }
-  if (command->request_id) {
-    process_.spawn(
-        answer_ack(shared_from_this(), std::make_shared<const Receiver>(*found), *command->request_id));
+  // Most clients ask for no receipt, and a rule must reach their acknowledgements too.
+  if (command->request_id || server_.broker().rules().armed(FaultPath::pulsar)) {
+    process_.spawn(answer_ack(shared_from_this(), std::make_shared<const Receiver>(*found),
+                              command->request_id.value_or(kNoRequest)));
   }
   return true;
 }
@@ -242,7 +243,7 @@ Task<void> Connection::answer_ack([[maybe_unused]] std::shared_ptr<Connection> s
   written.group = receiver->subscription->name();
   written.client_id = receiver->consumer->candidate.name;
   const FaultDecision fault = co_await server_.broker().rules().at(process_, written);
-  if (fault.is(FaultAction::drop_answer)) co_return;
+  if (fault.is(FaultAction::drop_answer) || request_id == kNoRequest) co_return;
   CommandAckResponse response;
   response.consumer_id = receiver->consumer->id;
   response.request_id = request_id;

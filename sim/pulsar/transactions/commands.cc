@@ -67,14 +67,13 @@ struct Transactions::Request {
     if (type == CommandType::add_partition_to_txn) {
       const auto command = read<CommandAddPartitionToTxn>(frame);
       if (!command) return false;
-      for (const std::string& topic : command->partitions)
-        change.added.push_back({full_name(topic), std::nullopt});
+      for (const std::string& topic : command->partitions) change.added.push_back({topic, std::nullopt});
       return true;
     }
     const auto command = read<CommandAddSubscriptionToTxn>(frame);
     if (!command) return false;
     for (const TxnSubscription& one : command->subscription)
-      change.added.push_back({full_name(one.topic), one.subscription});
+      change.added.push_back({one.topic, one.subscription});
     return true;
   }
 

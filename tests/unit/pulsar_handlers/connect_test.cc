@@ -154,8 +154,8 @@ TEST_CASE(
     "a command that is not supported is refused by its request, and bytes that are none end the connection") {
   PulsarSim sim;
   auto client = sim.client(1);
-  // NEW_TXN with request id 7.
-  const std::uint8_t bytes[] = {0, 0, 0, 11, 0, 0, 0, 7, 8, 50, 0x92, 3, 2, 8, 7};
+  // END_TXN_ON_PARTITION, which only brokers send to each other, with request id 7.
+  const std::uint8_t bytes[] = {0, 0, 0, 11, 0, 0, 0, 7, 8, 58, 0xd2, 3, 2, 8, 7};
   sim.send_bytes(client, Slice::copy_of(bytes));
   const auto refused = sim.hear<CommandError>(client);
   REQUIRE(refused);
