@@ -143,7 +143,8 @@ TEST_CASE("what no coordinator will end holds readers back for a minute at most"
   sim.create_topic("t");
   const TxnId ended = sim.begin().value();
   REQUIRE(!sim.end(ended, TxnAction::commit));
-  const TxnId id = GENERATE_COPY(ended, TxnId{0, 77}, TxnId{900, 1});
+  const std::vector<TxnId> strays = {ended, {0, 77}, {900, 1}};
+  const TxnId id = strays.at(GENERATE(0U, 1U, 2U));
   REQUIRE(sim.write("t", "first"));
   REQUIRE(sim.write("t", "stray", id));
   REQUIRE(sim.write("t", "plain"));
