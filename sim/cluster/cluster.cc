@@ -14,6 +14,7 @@
 #include "sim/kafka/groups/settings.h"
 #include "sim/kafka/handlers/listeners.h"
 #include "sim/kafka/handlers/producer_reports.h"
+#include "sim/kafka/share/leader.h"
 #include "sim/kafka/transactions/coordinator.h"
 #include "sim/network/http_server.h"
 #include "sim/pulsar/topics/addresses.h"
@@ -263,6 +264,7 @@ void Cluster::start_broker(BrokerSlot& slot) {
   slot.service = &process.emplace<kafka::KafkaService>(process, service);
   start_groups(slot, process);
   start_transactions(slot, process);
+  slot.service->set_shares(process.emplace<kafka::ShareLeader>(*slot.broker, *slot.peers, *slot.groups));
   if (replication_ != nullptr) replication_->attach(*slot.broker, *slot.peers, controller_node_);
 
   kafka::ServerOptions server;
@@ -300,7 +302,7 @@ void Cluster::start_groups(BrokerSlot& slot, Process& process) {
   for (const auto& [name, value] : file_configs(options_)) options.static_configs[name] = value;
   options.static_configs.insert(options_.static_configs.begin(), options_.static_configs.end());
   // Each kind of group brings a module.
-  options.modules = {&kafka::classic_module(), &kafka::consumer_group_module()};
+  options.modules = {&kafka::classic_module(), &kafka::consumer_group_module(), &kafka::share_group_module()};
   slot.groups = &process.emplace<kafka::GroupCoordinator>(process, *slot.broker, options);
   slot.service->set_groups(*slot.groups);
 }

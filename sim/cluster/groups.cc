@@ -5,6 +5,7 @@
 
 #include "sim/cluster/cluster.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
+#include "sim/kafka/share/group.h"
 
 namespace wt::cluster {
 namespace {
@@ -23,13 +24,21 @@ void name_partitions(kafka::MemberView& member) {
 GroupView to_view(const kafka::GroupShard& shard, const kafka::Group& group, std::int32_t broker) {
   GroupView view;
   view.group = group.id();
-  view.kind = group.kind() == kafka::GroupKind::consumer ? "consumer" : "classic";
+  view.kind = kafka::group_kind_name(group.kind());
   view.state = group.state_name();
   view.protocol_type = group.protocol_type();
   view.coordinator = broker;
   view.members = group.member_views();
   if (view.protocol_type == "consumer")
     std::for_each(view.members.begin(), view.members.end(), name_partitions);
+  // The start offset of a share group is what the committed offset is for other groups.
+  if (const auto* share = dynamic_cast<const kafka::ShareGroup*>(&group)) {
+    for (const auto& [id, state] : share->states()) {
+      const controller::TopicState* topic = shard.image().topic(id.first);
+      if (topic != nullptr && state.end_offset >= 0)
+        view.offsets.push_back({topic->name, id.second, state.start_offset(), ""});
+    }
+  }
   const kafka::OffsetStore::Topics* topics = shard.offsets().find(group.id());
   if (topics == nullptr) return view;
   for (const auto& [topic, partitions] : *topics) {

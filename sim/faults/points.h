@@ -170,6 +170,10 @@ inline constexpr auto kFaultPoints = [] {
       {"controller.heartbeat", kCall, "a broker sends a heartbeat to the controller"},
       {"controller.registration", kCall, "a broker registers with the controller"},
       {"broker.metadata.apply", kNothing, "a broker is about to apply a metadata change"},
+      // Share groups, at the leader of a partition; filter by group.
+      {"share.acquired", kNothing, "records are locked for a member, and the response is not sent yet"},
+      {"share.state.call", kCall, "a broker reads or writes the state of a share group at its coordinator"},
+      {"share.acknowledged", kNothing, "acknowledgements are durable, and the response is not sent yet"},
   });
 }();
 

@@ -97,6 +97,7 @@ constexpr Knowledge kKnowledge[] = {
     {"registry.", "topic"},
     {"group.", "broker, topic, partition, client_id, group, api, connection"},
     {"txn.marker.", "broker, topic, partition"},
+    {"share.", "broker, topic, partition, group"},
     {"txn.markers.", "broker, topic, partition, transactional_id"},
     {"txn.verify.", "broker, topic, transactional_id"},
     {"txn.verified", "broker, client_id, transactional_id, api, connection"},

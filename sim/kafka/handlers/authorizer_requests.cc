@@ -16,6 +16,7 @@
 #include "sim/kafka/wire/messages/consumer_groups.h"
 #include "sim/kafka/wire/messages/group_admin.h"
 #include "sim/kafka/wire/messages/metadata.h"
+#include "sim/kafka/wire/messages/share_groups.h"
 
 namespace wt::kafka {
 namespace {
@@ -50,6 +51,10 @@ constexpr Needs kNeeds[] = {
     {"LeaveGroup", kNone, kNone, Op::read},
     {"SyncGroup", kNone, kNone, Op::read},
     {"ConsumerGroupHeartbeat", kNone, kNone, Op::read},
+    {"ShareGroupHeartbeat", kNone, kNone, Op::read},
+    {"ShareFetch", kNone, kNone, Op::read},
+    {"ShareAcknowledge", kNone, kNone, Op::read},
+    {"AlterShareGroupOffsets", kNone, kNone, Op::read},
     {"DeleteShareGroupOffsets", kNone, kNone, Op::remove},
     {"CreateTopics", kNone, kNone, kNone, Op::create, Op::create},
     {"DeleteTopics", kNone, kNone, kNone, Op::remove, Op::remove},
@@ -115,12 +120,16 @@ ErrorCode denial_of_request(const Authorizer& authorizer, const RequestContext& 
   if (denies(needs.transaction, Type::transactional_id, first_of(names.transactional_ids)))
     return ErrorCode::kTransactionalIdAuthorizationFailed;
   if (denies(needs.group, Type::group, first_of(names.groups))) return ErrorCode::kGroupAuthorizationFailed;
-  const auto* heartbeat = context.request.body.get<ConsumerGroupHeartbeatRequest>();
-  if (heartbeat == nullptr || !heartbeat->subscribed_topic_names) return ErrorCode::kNone;
-  for (const std::string& topic : *heartbeat->subscribed_topic_names) {
-    if (denies(Op::describe, Type::topic, topic)) return ErrorCode::kTopicAuthorizationFailed;
-  }
-  return ErrorCode::kNone;
+  const auto subscribes_to_denied = [&denies](const auto* heartbeat) {
+    return heartbeat != nullptr && heartbeat->subscribed_topic_names &&
+           std::ranges::any_of(*heartbeat->subscribed_topic_names, [&denies](const std::string& topic) {
+             return denies(Op::describe, Type::topic, topic);
+           });
+  };
+  const AnyMessage& body = context.request.body;
+  const bool denied = subscribes_to_denied(body.get<ConsumerGroupHeartbeatRequest>()) ||
+                      subscribes_to_denied(body.get<ShareGroupHeartbeatRequest>());
+  return denied ? ErrorCode::kTopicAuthorizationFailed : ErrorCode::kNone;
 }
 
 bool may_auto_create(const Authorizer& authorizer, const RequestContext& context, const std::string& topic) {

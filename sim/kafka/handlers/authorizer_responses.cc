@@ -15,6 +15,7 @@
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/offsets.h"
 #include "sim/kafka/wire/messages/share_groups.h"
+#include "sim/kafka/wire/messages/share_offsets.h"
 #include "sim/kafka/wire/messages/streams_groups.h"
 #include "sim/kafka/wire/messages/topics.h"
 #include "sim/kafka/wire/messages/transaction_admin.h"
@@ -184,6 +185,23 @@ class Filter {
         refuse_group(group, ErrorCode::kTopicAuthorizationFailed);
     }
   }
+  void apply(DescribeShareGroupOffsetsResponse& response) const {
+    const auto& asked = context_.body<DescribeShareGroupOffsetsRequest>().groups;
+    for (std::size_t i = 0; i < response.groups.size(); ++i) {
+      auto& group = response.groups[i];
+      if (denies(Type::group, group.group_id)) refuse_group(group, ErrorCode::kGroupAuthorizationFailed);
+      if (!asked.at(i).topics)
+        std::erase_if(group.topics,
+                      [this](const auto& topic) { return hides(Type::topic, topic.topic_name); });
+      for (auto& topic : group.topics) {
+        if (!denies(Type::topic, topic.topic_name)) continue;
+        topic.topic_id = Uuid();
+        for (auto& partition : topic.partitions)
+          partition = {
+              partition.partition_index, -1, 0, -1, ErrorCode::kTopicAuthorizationFailed, std::nullopt};
+      }
+    }
+  }
   void apply(ListGroupsResponse& response) const {
     if (authorizer_.allows_on_cluster(Op::describe)) return;
     std::erase_if(response.groups, [this](const auto& group) { return hides(Type::group, group.group_id); });
@@ -214,7 +232,8 @@ void filter_response(const Authorizer& authorizer, const RequestContext& context
                        CreateTopicsResponse, DescribeConfigsResponse, FindCoordinatorResponse,
                        OffsetFetchResponse, DescribeGroupsResponse, ShareGroupDescribeResponse,
                        StreamsGroupDescribeResponse, ConsumerGroupDescribeResponse, ListGroupsResponse,
-                       DescribeTransactionsResponse, ListTransactionsResponse>(response);
+                       DescribeTransactionsResponse, ListTransactionsResponse,
+                       DescribeShareGroupOffsetsResponse>(response);
 }
 
 }  // namespace wt::kafka

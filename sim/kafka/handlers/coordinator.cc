@@ -73,14 +73,14 @@ bool is_share_key(std::string_view key) {
          Uuid::from_text(key.substr(first + 1, last - first - 1)).has_value();
 }
 
-// There are no coordinators of share groups yet: clients ask again until there are.
+// Only brokers look for a share coordinator. There is none, because group coordinators keep that state.
 Found find_coordinator(RequestContext& context, KeyType type, std::string_view key) {
   if (type != KeyType::share) return find_leader(context, type, key);
   Found found;
   if (context.version() < kFirstVersionWithShareKeys || !is_share_key(key)) {
     found.code = ErrorCode::kInvalidRequest;
   }
-  log_not_built(context.service, "share groups", context.connection.id);
+  log_not_built(context.service, "share coordinators", context.connection.id);
   return found;
 }
 

@@ -27,10 +27,6 @@ std::string trimmed(const std::string& text) {
   return text.substr(first, text.find_last_not_of(" \t\r\n") - first + 1);
 }
 
-std::string_view type_name(GroupKind kind) {
-  return kind == GroupKind::consumer ? "consumer" : "classic";
-}
-
 // What a client wants to see; nothing named is everything.
 class Filter {
  public:
@@ -40,7 +36,7 @@ class Filter {
   }
   bool passes(const Group& group) const {
     return (states_.empty() || states_.count(lower(group.state_name())) != 0) &&
-           (types_.empty() || types_.count(std::string(type_name(group.kind()))) != 0);
+           (types_.empty() || types_.count(std::string(group_kind_name(group.kind()))) != 0);
   }
 
  private:
@@ -66,7 +62,7 @@ Task<Reply> handle_list_groups(RequestContext& context) {
       listed.group_id = group->id();
       listed.protocol_type = group->protocol_type();
       listed.group_state = group->state_name();
-      listed.group_type = type_name(group->kind());
+      listed.group_type = group_kind_name(group->kind());
     }
   }
   co_return answer_with(std::move(response));

@@ -6,6 +6,7 @@
 #include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/produce.h"
+#include "sim/kafka/wire/messages/share_fetch.h"
 
 namespace wt::kafka {
 
@@ -23,6 +24,9 @@ void use_own_listener(const RequestContext& context, AnyMessage& response) {
   if (auto* metadata = response.get<MetadataResponse>()) replace_all(metadata->brokers);
   if (auto* produce = response.get<ProduceResponse>()) replace_all(produce->node_endpoints);
   if (auto* fetch = response.get<FetchResponse>()) replace_all(fetch->node_endpoints);
+  if (auto* shared = response.get<ShareFetchResponse>()) replace_all(shared->node_endpoints);
+  if (auto* acknowledged = response.get<ShareAcknowledgeResponse>())
+    replace_all(acknowledged->node_endpoints);
   if (auto* found = response.get<FindCoordinatorResponse>()) {
     replace(found->node_id, *found);
     replace_all(found->coordinators);

@@ -18,6 +18,7 @@
 #include "sim/kafka/handlers/service.h"
 #include "sim/kafka/handlers/throttle.h"
 #include "sim/kafka/profiles/release_profile.h"
+#include "sim/kafka/share/leader.h"
 #include "sim/kernel/kernel.h"
 #include "sim/network/idle_watch.h"
 
@@ -136,6 +137,7 @@ Task<void> KafkaServer::serve(ByteStream stream, [[maybe_unused]] Place place) {
       StatusOr<Slice> bytes = co_await stream.read(process_);
       if (!bytes.ok() || bytes->empty()) {
         voices.client_left(service_.groups());
+        service_.shares().on_disconnect(connection.id);
         co_return;
       }
       frames.feed(std::move(*bytes));
@@ -145,6 +147,7 @@ Task<void> KafkaServer::serve(ByteStream stream, [[maybe_unused]] Place place) {
       const bool tls = frames.claimed_bytes() >> 16 == kTlsHandshake;
       refuse(connection, tls ? "kafka.refused.tls"_label : "kafka.refused.length"_label,
              frames.claimed_bytes());
+      service_.shares().on_disconnect(connection.id);
       co_return;
     }
     const Slice frame = frames.pop();
@@ -155,6 +158,7 @@ Task<void> KafkaServer::serve(ByteStream stream, [[maybe_unused]] Place place) {
       if (go_on || !connection.sasl || connection.sasl->complete()) voices.heard(frame);
       if (!go_on) {
         voices.client_left(service_.groups());
+        service_.shares().on_disconnect(connection.id);
         co_return;
       }
       if (connection.muted_until_ns > process_.now()) {

@@ -282,7 +282,7 @@ TEST_CASE("what clients ask for again and again and is not built is among the re
   simulated.kernel().run_ready();
   const auto& refusals = simulated.cluster().kafka_service(1)->refusals();
   REQUIRE(refusals.size() == 1);
-  CHECK(refusals.front().why == "not built yet: share groups");
+  CHECK(refusals.front().why == "not built yet: share coordinators");
 }
 
 TEST_CASE("the key that a killed process has left is removed, and one in use is not") {

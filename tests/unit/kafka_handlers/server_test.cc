@@ -7,7 +7,7 @@
 #include "sim/kafka/wire/messages/coordinator.h"
 #include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/metadata.h"
-#include "sim/kafka/wire/messages/share_groups.h"
+#include "sim/kafka/wire/messages/streams_groups.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
 using namespace wt;
@@ -257,11 +257,11 @@ TEST_CASE("a frame that never becomes whole holds nothing up") {
 }
 
 TEST_CASE("an API that is offered but not built is refused in its own form and logged") {
-  constexpr std::int16_t kShareGroupHeartbeat = 76;
+  constexpr std::int16_t kStreamsGroupHeartbeat = 88;
   KafkaSim sim(brokers(1));
   auto connection = sim.connect(1);
-  const auto answer = sim.call<ShareGroupHeartbeatResponse>(connection, kShareGroupHeartbeat, 1,
-                                                            ShareGroupHeartbeatRequest());
+  const auto answer = sim.call<StreamsGroupHeartbeatResponse>(connection, kStreamsGroupHeartbeat, 0,
+                                                              StreamsGroupHeartbeatRequest());
   REQUIRE(answer);
   CHECK(answer->error_code == ErrorCode::kUnsupportedVersion);
   CHECK(sim.cluster.kafka_service(1)->refusals().back().why == "kafka.refused.unimplemented");
@@ -280,9 +280,9 @@ TEST_CASE("ApiVersions lists the whole release, or on request what has a handler
       return request;
     }());
     REQUIRE(answer);
-    const bool offers_share_groups = std::any_of(answer->api_keys.begin(), answer->api_keys.end(),
-                                                 [](const auto& api) { return api.api_key == 76; });
-    CHECK(offers_share_groups != narrow);
+    const bool offers_streams_groups = std::any_of(answer->api_keys.begin(), answer->api_keys.end(),
+                                                   [](const auto& api) { return api.api_key == 88; });
+    CHECK(offers_streams_groups != narrow);
     CHECK((answer->api_keys.size() == 77) != narrow);
   }
 }

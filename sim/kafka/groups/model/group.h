@@ -104,7 +104,12 @@ struct OffsetExpiry {
   std::optional<std::int64_t> since_ms;  // absent: from when each offset was committed
 };
 
-enum class GroupKind : std::uint8_t { classic, consumer };
+enum class GroupKind : std::uint8_t { classic, consumer, share };
+
+constexpr std::string_view group_kind_name(GroupKind kind) {
+  if (kind == GroupKind::share) return "share";
+  return kind == GroupKind::consumer ? "consumer" : "classic";
+}
 
 // A member, for whoever looks from outside.
 struct MemberView {

@@ -1,0 +1,260 @@
+// ShareFetch (78) and ShareAcknowledge (79).
+#include "sim/kafka/wire/messages/share_fetch.h"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "sim/kafka/handlers/authorization.h"
+#include "sim/kafka/handlers/handlers.h"
+#include "sim/kafka/handlers/partition_errors.h"
+#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/share/leader.h"
+#include "sim/kernel/kernel.h"
+
+namespace wt::kafka {
+namespace {
+
+constexpr std::int32_t kOpeningEpoch = 0;
+constexpr std::int32_t kClosingEpoch = -1;
+constexpr std::size_t kMaxMemberId_bytes = 36;
+
+using Acknowledgements = std::map<SharePartitionId, std::vector<Acknowledgement>>;
+using Codes = std::map<SharePartitionId, ErrorCode>;
+using Acquisitions = std::map<SharePartitionId, ShareAcquisition>;
+
+// It ends the wait of a fetch when one of its logs or share partitions changes, or when the client leaves.
+class ShareWait final : public broker::PartitionListener {
+ public:
+  ShareWait(const RequestContext& context, const ShareSession& session)
+      : connection_(context.connection), queue_(context.process) {
+    connection_.waiting = &queue_;
+    for (const auto& [id, partition] : session.partitions) {
+      shares_.emplace_back(partition)->waiters.push_back(this);
+      const broker::Found found = context.broker.find(id.first, id.second);
+      if (found.partition != nullptr) logs_.emplace_back(found.partition)->listen(*this);
+    }
+  }
+  ShareWait(const ShareWait&) = delete;
+  ShareWait& operator=(const ShareWait&) = delete;
+  ~ShareWait() override {
+    connection_.waiting = nullptr;
+    for (const auto& share : shares_) std::erase(share->waiters, this);
+    for (const auto& log : logs_) log->unlisten(*this);
+  }
+
+  void on_partition_changed(const broker::PartitionChange&) override {
+    changed_ = true;
+    queue_.notify_all();
+  }
+  // It returns whether there is a reason to look for records again.
+  Task<bool> until(Process& process, TimeNs deadline_ns) {
+    TimeNs expiry_ns = kNever_ns;
+    for (const auto& share : shares_) {
+      // An overdue lock could not be released, and another try at this instant would fail as well.
+      if (share->next_expiry_ns() > process.now()) expiry_ns = std::min(expiry_ns, share->next_expiry_ns());
+    }
+    const TimeNs until_ns = std::min(deadline_ns, expiry_ns);
+    if (!changed_ && !connection_.client_left)
+      co_await queue_.wait_until(until_ns, TimerKind::park, connection_.id);
+    co_return (std::exchange(changed_, false) || process.now() >= expiry_ns) && !connection_.client_left;
+  }
+
+ private:
+  ConnectionState& connection_;
+  WaitQueue queue_;
+  bool changed_ = false;
+  std::vector<std::shared_ptr<SharePartition>> shares_;
+  std::vector<std::shared_ptr<broker::Partition>> logs_;
+};
+
+template <class Body>
+Acknowledgements acknowledgements_of(const Body& request) {
+  Acknowledgements all;
+  for (const auto& topic : request.topics) {
+    for (const auto& partition : topic.partitions) {
+      for (const auto& batch : partition.acknowledgement_batches)
+        all[{topic.topic_id, partition.partition_index}].push_back(
+            {batch.first_offset, batch.last_offset, batch.acknowledge_types});
+    }
+  }
+  return all;
+}
+
+// It returns null and sets `code` if the request is refused as a whole.
+template <class Body>
+std::shared_ptr<ShareSession> session_of(const RequestContext& context, const Body& request, bool may_open,
+                                         ErrorCode& code) {
+  const auto refuse = [&code](ErrorCode why) {
+    code = why;
+    return std::shared_ptr<ShareSession>();
+  };
+  if (!has_share_groups(context.broker.image())) return refuse(ErrorCode::kUnsupportedVersion);
+  const std::string group = request.group_id.value_or("");
+  const std::string member = request.member_id.value_or("");
+  if (group.empty() || member.empty() || member.size() > kMaxMemberId_bytes)
+    return refuse(ErrorCode::kInvalidRequest);
+  ShareLeader& leader = context.service.shares();
+  if (request.share_session_epoch == kOpeningEpoch) {
+    if (!may_open) return refuse(ErrorCode::kInvalidShareSessionEpoch);
+    if (!acknowledgements_of(request).empty()) return refuse(ErrorCode::kInvalidRequest);
+    std::shared_ptr<ShareSession> opened = leader.open(group, member, context.connection.id);
+    return opened != nullptr ? opened : refuse(ErrorCode::kShareSessionLimitReached);
+  }
+  std::shared_ptr<ShareSession> session = leader.find(group, member);
+  if (session == nullptr) return refuse(ErrorCode::kShareSessionNotFound);
+  if (request.share_session_epoch == kClosingEpoch) return session;
+  if (request.share_session_epoch != session->next_epoch) return refuse(ErrorCode::kInvalidShareSessionEpoch);
+  session->next_epoch = std::max(1, next_epoch(session->next_epoch));
+  return session;
+}
+
+ErrorCode check_partition(const RequestContext& context, const SharePartitionId& id) {
+  const controller::TopicState* topic = context.broker.image().topic(id.first);
+  if (topic == nullptr) return ErrorCode::kUnknownTopicId;
+  if (!may_consume(context, topic->name)) return ErrorCode::kTopicAuthorizationFailed;
+  return topic->partition(id.second) == nullptr ? ErrorCode::kUnknownTopicOrPartition : ErrorCode::kNone;
+}
+
+Task<Codes> acknowledge_all(RequestContext& context, ShareSession& session, const ShareSettings& settings,
+                            const Acknowledgements& all, bool renews) {
+  Codes codes;
+  for (const auto& entry : all) {
+    ErrorCode code = check_partition(context, entry.first);
+    if (!are_well_formed(entry.second, renews && settings.may_renew)) code = ErrorCode::kInvalidRequest;
+    if (code == ErrorCode::kNone) {
+      const std::shared_ptr<SharePartition> partition = context.service.shares().use(session, entry.first);
+      code = co_await partition->acknowledge(session.member, settings, entry.second);
+    }
+    codes[entry.first] = code;
+  }
+  co_return codes;
+}
+
+// It returns the partitions that have records or an error. The first one rotates, so that none starves.
+Task<Acquisitions> acquire_all(RequestContext& context, const ShareSession& session,
+                               const ShareSettings& settings) {
+  const auto& request = context.body<ShareFetchRequest>();
+  ShareBudget budget;
+  budget.records = request.max_records;
+  budget.bytes = std::min<std::int64_t>(request.max_bytes,
+                                        static_cast<std::int64_t>(context.service.options().fetch_max_bytes));
+  budget.is_exact = request.share_acquire_mode == 1;
+  std::vector<std::pair<SharePartitionId, std::shared_ptr<SharePartition>>> order(session.partitions.begin(),
+                                                                                  session.partitions.end());
+  if (!order.empty())
+    std::rotate(order.begin(), order.begin() + (session.next_epoch - 1) % std::ssize(order), order.end());
+  Acquisitions found;
+  for (const auto& entry : order) {
+    ShareAcquisition acquisition;
+    acquisition.code = check_partition(context, entry.first);
+    if (acquisition.code == ErrorCode::kNone)
+      acquisition = co_await entry.second->acquire(session.member, settings, budget);
+    // Clients take this error of a partition for fatal, although the next fetch may succeed.
+    if (acquisition.code == ErrorCode::kCoordinatorNotAvailable) continue;
+    if (acquisition.code != ErrorCode::kNone || !acquisition.ranges.empty())
+      found[entry.first] = std::move(acquisition);
+  }
+  co_return found;
+}
+
+Task<Acquisitions> acquire_or_wait(RequestContext& context, const ShareSession& session,
+                                   const ShareSettings& settings) {
+  const TimeNs deadline_ns = saturating_add(
+      context.process.now(), from_ms(std::max(0, context.body<ShareFetchRequest>().max_wait_ms)));
+  ShareWait wait(context, session);
+  for (;;) {
+    Acquisitions found = co_await acquire_all(context, session, settings);
+    if (!found.empty() || context.process.now() >= deadline_ns) co_return found;
+    const bool again = co_await wait.until(context.process, deadline_ns);
+    if (!again) co_return found;
+  }
+}
+
+// The partitions must come in ascending order.
+template <class Response>
+auto& add_partition(const RequestContext& context, Response& response, const SharePartitionId& id,
+                    bool with_leader) {
+  if (response.responses.empty() || response.responses.back().topic_id != id.first)
+    response.responses.emplace_back().topic_id = id.first;
+  auto& partition = response.responses.back().partitions.emplace_back();
+  partition.partition_index = id.second;
+  if (!with_leader) return partition;
+  const broker::LeaderHint hint = context.broker.leader_of(id.first, id.second);
+  partition.current_leader = {hint.leader, hint.epoch};
+  add_endpoint(response.node_endpoints, context.broker, hint.leader);
+  return partition;
+}
+
+// It returns the partitions that the response has to mention.
+Acquisitions update_session(const RequestContext& context, ShareSession& session) {
+  const auto& request = context.body<ShareFetchRequest>();
+  Acquisitions mentioned;
+  for (const auto& topic : request.topics) {
+    for (const auto& partition : topic.partitions) {
+      const SharePartitionId id(topic.topic_id, partition.partition_index);
+      if (session.partitions.contains(id)) continue;
+      const ErrorCode code = mentioned[id].code = check_partition(context, id);
+      if (code == ErrorCode::kNone) session.partitions[id] = context.service.shares().use(session, id);
+    }
+  }
+  for (const auto& topic : request.forgotten_topics_data) {
+    for (const std::int32_t number : topic.partitions) session.partitions.erase({topic.topic_id, number});
+  }
+  return mentioned;
+}
+
+}  // namespace
+
+Task<Reply> handle_share_fetch(RequestContext& context) {
+  const auto& request = context.body<ShareFetchRequest>();
+  ShareFetchResponse response;
+  const std::shared_ptr<ShareSession> session = session_of(context, request, true, response.error_code);
+  if (session == nullptr) co_return answer_with(std::move(response));
+  const ShareSettings settings = context.service.shares().settings(session->group);
+  const Acknowledgements acknowledgements = acknowledgements_of(request);
+  Codes acknowledged =
+      co_await acknowledge_all(context, *session, settings, acknowledgements, request.is_renew_ack);
+  Acquisitions results;
+  if (request.share_session_epoch == kClosingEpoch) {
+    co_await context.service.shares().close(session);
+  } else {
+    Acquisitions mentioned = update_session(context, *session);
+    if (!request.is_renew_ack && request.max_records > 0)
+      results = co_await acquire_or_wait(context, *session, settings);
+    results.merge(mentioned);
+  }
+  for (const auto& [id, code] : acknowledged) results.try_emplace(id);
+  response.acquisition_lock_timeout_ms = settings.lock_duration_ms;
+  for (auto& [id, result] : results) {
+    const ErrorCode acknowledge_code = acknowledged.try_emplace(id, ErrorCode::kNone).first->second;
+    auto& partition = add_partition(context, response, id,
+                                    result.code == ErrorCode::kNotLeaderOrFollower ||
+                                        acknowledge_code == ErrorCode::kNotLeaderOrFollower);
+    partition.error_code = result.code;
+    partition.acknowledge_error_code = acknowledge_code;
+    partition.records = std::move(result.records);
+    for (const ShareWindow::Range& range : result.ranges)
+      partition.acquired_records.push_back({range.first_offset, range.last_offset, range.delivery_count});
+  }
+  co_return answer_with(std::move(response));
+}
+
+Task<Reply> handle_share_acknowledge(RequestContext& context) {
+  const auto& request = context.body<ShareAcknowledgeRequest>();
+  ShareAcknowledgeResponse response;
+  const std::shared_ptr<ShareSession> session = session_of(context, request, false, response.error_code);
+  if (session == nullptr) co_return answer_with(std::move(response));
+  const ShareSettings settings = context.service.shares().settings(session->group);
+  const Acknowledgements acknowledgements = acknowledgements_of(request);
+  const Codes codes =
+      co_await acknowledge_all(context, *session, settings, acknowledgements, request.is_renew_ack);
+  if (request.share_session_epoch == kClosingEpoch) co_await context.service.shares().close(session);
+  response.acquisition_lock_timeout_ms = settings.lock_duration_ms;
+  for (const auto& [id, code] : codes)
+    add_partition(context, response, id, code == ErrorCode::kNotLeaderOrFollower).error_code = code;
+  co_return answer_with(std::move(response));
+}
+
+}  // namespace wt::kafka

@@ -1,0 +1,68 @@
+// A share group (KIP-932) as its coordinator keeps it: the members with their assignments, and the durable
+// state of each partition. All of it changes only when a record is replayed.
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/kafka/groups/shard.h"
+#include "sim/kafka/share/records.h"
+#include "sim/kafka/wire/messages/share_groups.h"
+
+namespace wt::kafka {
+
+using SharePartitionId = std::pair<Uuid, std::int32_t>;
+
+class ShareGroup final : public Group {
+ public:
+  ShareGroup(std::string id, GroupShard& shard) : id_(std::move(id)), shard_(shard) {}
+
+  const std::string& id() const override { return id_; }
+  GroupKind kind() const override { return GroupKind::share; }
+  std::string_view state_name() const override { return members_.empty() ? "Empty" : "Stable"; }
+  std::string_view protocol_type() const override { return "share"; }
+  // Even without members it neither expires nor gives its name to a group of another kind.
+  bool is_empty() const override { return false; }
+  std::vector<MemberView> member_views() const override;
+  ErrorCode check_commit(const Committer&) override { return ErrorCode::kGroupIdNotFound; }
+  ErrorCode check_fetch(std::string_view, std::int32_t) const override { return ErrorCode::kGroupIdNotFound; }
+  bool subscribes_to(std::string_view) const override { return false; }
+  ErrorCode check_offset_delete() const override { return ErrorCode::kGroupIdNotFound; }
+  std::optional<OffsetExpiry> offset_expiry() const override { return std::nullopt; }
+  ErrorCode check_delete() const override {
+    return members_.empty() ? ErrorCode::kNone : ErrorCode::kNonEmptyGroup;
+  }
+  void delete_records(std::vector<GroupRecord>& records) const override;
+  void on_timer(const GroupTimer& timer, Outcome& outcome) override;
+  void on_append_failed(ErrorCode code, Outcome& failed) override;
+  void close(ErrorCode, Outcome&) override {}
+
+  void replay(const GroupRecord& record);
+  void restart_sessions();
+  // It may be called on a group that is not in the shard yet, which the records then create.
+  ShareGroupHeartbeatResponse heartbeat(const Caller& caller, const ShareGroupHeartbeatRequest& request,
+                                        std::vector<GroupRecord>& records) const;
+  ShareGroupDescribeResponse::DescribedGroup describe() const;
+
+  const std::map<SharePartitionId, ShareStateValue>& states() const noexcept { return states_; }
+  // Returns a state whose epoch differs from that of every earlier one.
+  ShareStateValue new_state(std::int64_t start_offset) const;
+
+ private:
+  void restart_session(const std::string& member) const;
+  void remove_member(const std::string& member, std::vector<GroupRecord>& records) const;
+  std::vector<ShareMemberValue::Topic> assign(const std::string& member,
+                                              const std::vector<std::string>& topics) const;
+
+  const std::string id_;
+  GroupShard& shard_;
+  std::int32_t epoch_ = 0;
+  std::map<std::string, ShareMemberValue> members_;
+  std::map<SharePartitionId, ShareStateValue> states_;
+};
+
+const GroupModule& share_group_module();
+
+}  // namespace wt::kafka

@@ -1,0 +1,33 @@
+// The settings of one share group: its own configs, else the broker's, else Kafka's defaults.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "sim/controller/image.h"
+#include "sim/kafka/groups/options.h"
+
+namespace wt::kafka {
+
+struct ShareSettings {
+  std::int32_t session_timeout_ms = 45'000;
+  std::int32_t heartbeat_interval_ms = 5'000;
+  std::int32_t max_size = 200;
+  std::int32_t max_sessions = 2'000;  // of one broker
+  std::int32_t lock_duration_ms = 30'000;
+  std::int32_t delivery_count_limit = 5;
+  std::int32_t max_record_locks = 2'000;
+  bool read_committed = false;
+  bool may_renew = true;
+  // `share.auto.offset.reset`: a new group starts at the log's start, this long ago, or else at its end.
+  bool from_earliest = false;
+  std::optional<std::int64_t> from_ago_ms;
+};
+
+ShareSettings share_settings(const controller::MetadataImage& image, const GroupCoordinatorOptions& broker,
+                             std::string_view group);
+
+bool has_share_groups(const controller::MetadataImage& image);
+
+}  // namespace wt::kafka
