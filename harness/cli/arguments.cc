@@ -113,7 +113,7 @@ void add_security(CLI::App& app, ServeFlags& flags) {
       ->capture_default_str();
   add_value(app, "--sasl-user", "NAME:PASSWORD", flags.users, "Add a user. Repeatable");
   add_value(app, "--sasl-mechanisms", "LIST", flags.mechanisms,
-            "Enable only some of PLAIN,SCRAM-SHA-256,SCRAM-SHA-512")
+            "Choose from PLAIN,SCRAM-SHA-256,SCRAM-SHA-512 (the default) and OAUTHBEARER")
       ->delimiter(',');
   add_value(app, "--token-key", "KEY", flags.token_key,
             "Secret or PEM public key that verifies clients' tokens");

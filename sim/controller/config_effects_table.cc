@@ -54,6 +54,10 @@ constexpr ConfigGroup kGroups[] = {
      "controller.quota.window.size.seconds, quota.window.num, quota.window.size.seconds, "
      "sasl.oauthbearer.expected.audience, sasl.oauthbearer.expected.issuer, sasl.oauthbearer.sub.claim.name, "
      "super.users"},
+    {kBroker, always, "Share groups",
+     "group.share.delivery.count.limit, group.share.heartbeat.interval.ms, group.share.max.share.sessions, "
+     "group.share.max.size, group.share.partition.max.record.locks, group.share.record.lock.duration.ms, "
+     "group.share.session.timeout.ms"},
     {kBroker, at_start, "Listeners",
      "advertised.listeners, controller.listener.names, listener.security.protocol.map, listeners"},
     {kBroker, at_start, "Connections and security",
@@ -119,6 +123,10 @@ constexpr ConfigGroup kGroups[] = {
 
     {kGroup, always, "Consumer groups",
      "consumer.assignment.interval.ms, consumer.heartbeat.interval.ms, consumer.session.timeout.ms"},
+    {kGroup, always, "Share groups",
+     "share.auto.offset.reset, share.delivery.count.limit, share.heartbeat.interval.ms, "
+     "share.isolation.level, share.partition.max.record.locks, share.record.lock.duration.ms, "
+     "share.renew.acknowledge.enable, share.session.timeout.ms"},
     {kGroup, none, "Share groups", "errors.deadletterqueue.*, share.*"},
     {kGroup, none, "Streams groups", "streams.*"},
 };
