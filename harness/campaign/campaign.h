@@ -115,5 +115,7 @@ Trial with_fault(const scenario::Scenario& workload, const Fault& fault);
 // Some clients, some troubles, drawn from the seed. Each plan leaves out half of what there is, since much of
 // it hides the rest.
 Trial random_trial(std::uint64_t seed);
+// The same for a cluster with replicated logs.
+Trial replicated_trial(std::uint64_t seed);
 
 }  // namespace wt::harness::campaign

@@ -28,6 +28,10 @@ const std::vector<FaultPoint>& plan_points() {
     std::vector<FaultPoint> reachable;
     for (const FaultPoint& point : kFaultPoints) {
       if (point.name.starts_with("pulsar.txn.")) continue;  // Nor do they use Pulsar's transactions.
+      // Only a replicated log has these, and replicated_plan.cc adds them.
+      if (point.name.starts_with("replica.") || point.name.starts_with("disk.") ||
+          point.name.starts_with("isr."))
+        continue;
       if (!point.name.starts_with("registry.") && !point.name.starts_with("pulsar.schema."))
         reachable.push_back(point);
     }

@@ -75,6 +75,7 @@ struct FuzzArguments {
   std::uint64_t seeds = 0;  // random plans, if it is no sweep
   bool guided = false;      // plans that showed something new are changed and played again
   std::uint64_t first_seed = 1;
+  std::string log_kind = "shared";
   std::uint64_t shard = 0;  // plays only each `shards`-th run, beginning with this one
   std::uint64_t shards = 1;
   int jobs = 0;  // 0: one for each core

@@ -207,6 +207,9 @@ struct Runs {
 
 Runs random_runs(const FuzzArguments& arguments, const campaign::Guide& guide) {
   const std::uint64_t first = arguments.first_seed;
+  if (arguments.log_kind == "replicated")
+    return {[first](std::uint64_t number) { return campaign::replicated_trial(first + number); },
+            arguments.seeds};
   if (arguments.guided)
     return {[&guide](std::uint64_t number) { return guide.trial(number); }, arguments.seeds};
   return {[first](std::uint64_t number) { return campaign::random_trial(first + number); }, arguments.seeds};

@@ -58,6 +58,11 @@ void add_fuzz(CLI::App& app, FuzzArguments& out) {
       "--guided", out.guided,
       "With --seeds, mutate the scenarios that reached new states. This suits long searches");
   guided->needs(seeds);
+  fuzz_app.add_option("--log-kind", out.log_kind, "With --seeds, the log kind of the clusters")
+      ->check(CLI::IsMember({"shared", "replicated"}))
+      ->capture_default_str()
+      ->needs(seeds)
+      ->excludes(guided);
   fuzz_app
       .add_option_function<std::string>(
           "--shard",

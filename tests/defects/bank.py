@@ -27,6 +27,7 @@ ROOT = HERE.parent.parent
 PAGE = ROOT / "docs/bug-bank.md"
 # The first one that finds it counts.
 SEARCHES = [["--seeds", "4000"], ["--sweep", "--passes", "2"], ["--seeds", "20000", "--first", "4001"]]
+REPLICATED_SEARCHES = [["--seeds", "24000", "--log-kind", "replicated"]]
 ROW = re.compile(r"^\| `([\w-]+)` \|")
 STEPS = re.compile(r"(\d+) → (\d+) \|$")
 PATCHED = re.compile(r"^\+\+\+ b/(\S+)", re.M)
@@ -104,7 +105,7 @@ def with_defects(build, paths, jobs):
 
 def search(program, right_program, name, jobs):
     """What the table says of how it was found, or None when nothing found it."""
-    for arguments in SEARCHES:
+    for arguments in REPLICATED_SEARCHES if name.startswith("replica-") else SEARCHES:
         started = time.monotonic()
         run = subprocess.run([program, "fuzz", *arguments, "--jobs", str(jobs), "--stop", "--json",
                               "--out", program.parent / "found" / name],

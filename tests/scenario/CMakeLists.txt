@@ -10,6 +10,8 @@ set(search wavetank fuzz --shard ${part} --out ${CMAKE_CURRENT_BINARY_DIR}/found
 add_test(NAME scenario.sweep COMMAND ${search} --sweep --passes 1)
 add_test(NAME scenario.seeds COMMAND ${search} --seeds 200 --first 1100)
 set_tests_properties(scenario.all scenario.sweep scenario.seeds PROPERTIES LABELS scenario TIMEOUT 300)
+add_test(NAME scenario.replicated_seeds COMMAND ${search} --seeds 100 --log-kind replicated)
+set_tests_properties(scenario.replicated_seeds PROPERTIES LABELS scenario TIMEOUT 300)
 # Exit code 77: there is no kcat here.
 find_package(Python3 COMPONENTS Interpreter)
 add_test(NAME scenario.activation_sweep

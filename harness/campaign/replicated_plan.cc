@@ -1,0 +1,171 @@
+// Random scenarios for replicated logs: the clients and faults of an ordinary random scenario, with the
+// faults of the shared storage turned into those of disks and followers, and with more of these in between.
+#include <algorithm>
+#include <array>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/campaign/campaign.h"
+#include "sim/faults/points.h"
+
+namespace wt::harness::campaign {
+namespace {
+
+using cluster::json::object;
+using scenario::Scenario;
+using scenario::Step;
+
+constexpr std::array<const char*, 6> kReplicationPoints = {"disk.write",        "replica.fetch",
+                                                           "replica.appended",  "replica.truncated",
+                                                           "replica.hw.before", "isr.alter.call"};
+
+std::string text_field(const object& call, const char* name) {
+  const cluster::json::value* const value = call.if_contains(name);
+  return value != nullptr && value->is_string() ? std::string(cluster::view(value->get_string())) : "";
+}
+
+bool has_pulsar_clients(const Scenario& plan) {
+  return std::ranges::any_of(plan.steps, [](const Step& step) {
+    return step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer");
+  });
+}
+
+class ReplicatedPlan {
+ public:
+  explicit ReplicatedPlan(std::uint64_t seed) : random_(fold64(hash_text("campaign.replicated"), seed)) {}
+
+  Scenario make() {
+    do {
+      plan_ = random_trial(random_.next() >> 1).scenario;
+    } while (has_pulsar_clients(plan_));
+    choose_cluster();
+    for (Step& step : std::exchange(plan_.steps, {})) {
+      adapt(step.call);
+      const bool passes_time = step.word() == "advance";
+      plan_.steps.push_back(std::move(step));
+      if (passes_time && one_in(2)) add_fault();
+    }
+    return std::move(plan_);
+  }
+
+ private:
+  bool one_in(std::uint64_t times) { return random_.below(times) == 0; }
+  std::int64_t broker() { return random_.between(1, 3); }
+  Step& add(object call) {
+    Step& step = plan_.steps.emplace_back();
+    step.call = std::move(call);
+    step.may_fail = step.word() != "advance";
+    return step;
+  }
+  void add_in_background(object call) {
+    Step& step = add(std::move(call));
+    step.background = true;
+    step.name = "replication " + std::to_string(plan_.steps.size());
+  }
+  void pass(std::int64_t most_ms) { add({{"do", "advance"}, {"ms", random_.between(1, most_ms)}}); }
+
+  void choose_cluster() {
+    plan_.cluster["log_kind"] = "replicated";
+    // Followers leave the ISR within the few seconds that a plan takes.
+    if (!one_in(4))
+      plan_.cluster["broker_configs"] =
+          object{{"replica.lag.time.max.ms", std::to_string(random_.between(500, 1'500))}};
+    if (one_in(5)) plan_.cluster["features"] = features_without_elr();
+    plan_.options = *scenario::options_of(plan_.cluster);
+  }
+  object features_without_elr() const {
+    object features =
+        plan_.cluster.contains("features") ? plan_.cluster.at("features").as_object() : object();
+    features["eligible.leader.replicas.version"] = 0;
+    return features;
+  }
+
+  void adapt(object& call) {
+    const std::string word = text_field(call, "do");
+    if (word == "create_topic" && !call.contains("client")) adapt_topic(call);
+    if (word == "add_rule") adapt_rule(call);
+    if (word == "crash_broker" && one_in(2)) call["do"] = one_in(3) ? "wipe_disk" : "power_off";
+    for (const char* const end : {"from", "to"}) {
+      // Both steps of a pair must name the same link, so the choice is not random.
+      if (text_field(call, end) == "metadata-store") call[end] = "broker-1";
+      if (text_field(call, end) == "object-store") call[end] = "broker-2";
+    }
+    cluster::json::value* const producer = call.if_contains("kafka_producer");
+    if (producer != nullptr && !producer->as_object().contains("transactional_id") && one_in(3)) {
+      producer->as_object()["idempotent"] = false;
+      producer->as_object()["acks"] = "leader";
+    }
+  }
+  void adapt_topic(object& call) {
+    topics_.push_back(text_field(call, "name"));
+    object configs = call.contains("configs") ? call.at("configs").as_object() : object();
+    if (!one_in(3)) configs["min.insync.replicas"] = "2";
+    if (one_in(5)) configs["unclean.leader.election.enable"] = "true";
+    if (one_in(4)) configs["flush.messages"] = std::to_string(random_.between(1, 5));
+    call["configs"] = std::move(configs);
+  }
+  void adapt_rule(object& call) {
+    const std::string name = text_field(call, "point");
+    const FaultPoint* const point = find_fault_point(name);
+    const bool is_of_stores = point != nullptr && point->path == FaultPath::storage;
+    if (!is_of_stores && !name.starts_with("open.")) return;
+    const FaultPoint& other = *find_fault_point(kReplicationPoints[random_.below(kReplicationPoints.size())]);
+    call["point"] = std::string(other.name);
+    const std::optional<FaultAction> action = fault_action_from_name(text_field(call, "action"));
+    if (!action || !other.carries_out(*action)) call["action"] = "crash";
+  }
+
+  void add_fault() {
+    const std::int64_t one = broker();
+    switch (random_.below(6)) {
+      case 0:
+        return delay("replica.fetch", one);
+      case 1:
+        delay("isr.alter.call", -1);
+        [[fallthrough]];
+      case 2:
+        return bounce(one);
+      case 3:
+        // A follower falls behind while leaders change.
+        delay("replica.fetch", one);
+        pass(600);
+        return bounce(broker());
+      case 4:
+        return add_in_background({{"do", "move_leaders"}});
+      default:
+        if (topics_.empty()) return;
+        return add_in_background({{"do", "elect_leader"}, {"topic", topics_.front()}, {"unclean", true}});
+    }
+  }
+  void delay(const char* point, std::int64_t at_broker) {
+    object call{{"do", "add_rule"}, {"point", point}, {"action", "delay"}};
+    call["delay_ms"] = random_.between(100, 3'000);
+    call["times"] = random_.between(1, 6);
+    if (at_broker >= 0) call["broker"] = at_broker;
+    Step& step = add(std::move(call));
+    step.name = "replication " + std::to_string(plan_.steps.size());
+  }
+  void bounce(std::int64_t one) {
+    constexpr std::array<const char*, 3> kEnds = {"crash_broker", "power_off", "wipe_disk"};
+    for (std::int64_t times = random_.between(1, 2); times > 0; --times) {
+      add({{"do", kEnds[random_.below(kEnds.size())]}, {"broker", one}});
+      pass(300);
+      if (one_in(4)) return;
+      add({{"do", "restart_broker"}, {"broker", one}});
+      pass(300);
+    }
+  }
+
+  RandomStream random_;
+  Scenario plan_;
+  std::vector<std::string> topics_;
+};
+
+}  // namespace
+
+Trial replicated_trial(std::uint64_t seed) {
+  return {"seed " + std::to_string(seed), ReplicatedPlan(seed).make()};
+}
+
+}  // namespace wt::harness::campaign
