@@ -135,7 +135,7 @@ struct LossList {
 
   void describe(Table& table) {
     table.name("LossList");
-    table.field("losses", losses, "The latest 10,000 losses, oldest first.");
+    table.field("losses", losses, "The latest 10,000 losses, oldest first.").in_scenarios("loss", "Loss");
     table.field("dropped_losses", dropped_losses, "The number of earlier losses that are not listed.");
   }
 };

@@ -267,7 +267,8 @@ struct PartitionState : PartitionView {
     table.field("isr", isr, "The in-sync replicas.");
     table.field("writable", writable, "Whether the leader has opened the log.");
     table.field("elr", elr, "The eligible leader replicas of a replicated log.");
-    table.field("replica_logs", replica_logs, "The copies of a replicated log, in the order of `replicas`.");
+    table.field("replica_logs", replica_logs, "The copies of a replicated log, in the order of `replicas`.")
+        .in_scenarios("replica_log", "ReplicaLog");
   }
 };
 
