@@ -44,7 +44,7 @@ def main() -> None:
     if len(sys.argv) not in (2, 3):
         sys.exit(__doc__)
     produces = int(sys.argv[2]) if len(sys.argv) == 3 else 10_000
-    print("| Profile | Virtual ms per produce | CPU µs per produce | Object bytes per record | Bookie bytes per record |")
+    print("| Profile | Virtual ms per produce | CPU µs per produce | Object bytes each | Bookie bytes each |")
     print("|---|--:|--:|--:|--:|")
     with tempfile.TemporaryDirectory() as folder:
         for profile in PROFILES:
