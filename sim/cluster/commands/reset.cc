@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/cluster/commands/command.h"
+#include "sim/cluster/storage_services.h"
 #include "sim/controller/names.h"
 
 namespace wt::cluster::commands {
@@ -30,13 +31,17 @@ void restore_links(Cluster& cluster) {
 }
 
 void restore_processes(Cluster& cluster) {
+  cluster.storage().heal();
+  for (std::size_t i = 0; i < cluster.storage().bookies().size(); ++i) cluster.storage().restart_bookie(i);
   if (cluster.controller() == nullptr) cluster.restart_controller();
   if (cluster.registry_status() == BrokerStatus::paused) cluster.resume_registry();
-  if (cluster.options().registry && cluster.registry_status() == BrokerStatus::down) cluster.restart_registry();
+  if (cluster.options().registry && cluster.registry_status() == BrokerStatus::down)
+    cluster.restart_registry();
   for (const std::int32_t id : cluster.broker_ids()) {
     cluster.open_port(id);
     if (cluster.status(id) == BrokerStatus::paused) cluster.resume(id);
-    if (cluster.status(id) == BrokerStatus::down) cluster.restart(id);
+    if (cluster.status(id) == BrokerStatus::down || cluster.storage().runs_with_overrides(id))
+      cluster.restart(id);
   }
 }
 
@@ -134,9 +139,10 @@ Result<Nothing> reset(const Context& context, const Nothing&) {
 }  // namespace
 
 Command reset_command() {
-  return command<&reset>("reset",
-                         "Removes all rules, restores links, ports and API versions, restarts dead processes and "
-                         "deletes the records of all topics. Topics, configs, groups and schemas stay.")
+  return command<&reset>(
+             "reset",
+             "Removes all rules, restores links, ports and API versions, restarts dead processes and "
+             "deletes the records of all topics. Topics, configs, groups and schemas stay.")
       .route("POST", "/v1/reset");
 }
 
