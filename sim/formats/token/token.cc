@@ -19,11 +19,18 @@ std::span<const std::uint8_t> bytes_of(std::string_view text) {
   return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
 }
 
-std::string hmac_sha256(std::string_view secret, std::string_view text) {
+// Returns null for an algorithm that is not based on a secret.
+const EVP_MD* hash_of(std::string_view algorithm) {
+  if (algorithm == "HS256") return EVP_sha256();
+  if (algorithm == "HS384") return EVP_sha384();
+  return algorithm == "HS512" ? EVP_sha512() : nullptr;
+}
+
+std::string hmac(const EVP_MD* hash, std::string_view secret, std::string_view text) {
   unsigned char digest[EVP_MAX_MD_SIZE];
   unsigned int size = 0;
-  HMAC(EVP_sha256(), secret.data(), static_cast<int>(secret.size()), bytes_of(text).data(), text.size(),
-       digest, &size);
+  HMAC(hash, secret.data(), static_cast<int>(secret.size()), bytes_of(text).data(), text.size(), digest,
+       &size);
   return std::string(reinterpret_cast<const char*>(digest), size);
 }
 
@@ -71,10 +78,18 @@ absl::StatusOr<json_text::Object> claims_of_token(std::string_view token, std::s
     return absl::UnauthenticatedError("Failed to authentication token: it cannot be read");
   const bool is_public = key.starts_with("-----BEGIN");
   // The key says which way it is, never the token.
-  const bool holds = key.empty() ? member(*about, "alg") == "none" && signature->empty()
-                                 : member(*about, "alg") == (is_public ? "RS256" : "HS256") &&
-                                       (is_public ? is_signed_by(key, content, *signature)
-                                                  : hmac_sha256(key, content) == *signature);
+  const std::string_view algorithm = member(*about, "alg");
+  const EVP_MD* hash = hash_of(algorithm);
+  if (hash == nullptr && algorithm != "RS256" && algorithm != "none") {
+    return absl::UnauthenticatedError("Failed to authentication token: the algorithm '" +
+                                      std::string(algorithm.substr(0, 16)) + "' is not supported");
+  }
+  bool holds = algorithm == "none" && signature->empty();
+  if (is_public) {
+    holds = algorithm == "RS256" && is_signed_by(key, content, *signature);
+  } else if (!key.empty()) {
+    holds = hash != nullptr && hmac(hash, key, content) == *signature;
+  }
   if (!holds)
     return absl::UnauthenticatedError("Failed to authentication token: JWT signature does not match");
   return *claims;
@@ -86,6 +101,8 @@ absl::StatusOr<std::string> role_of_token(std::string_view token, std::string_vi
   const std::string_view end = member(*claims, "exp");
   if (!end.empty() && json_text::to_number(end).value_or(0) <= now_s)
     return absl::UnauthenticatedError("Failed to authentication token: JWT expired");
+  if (json_text::to_number(member(*claims, "nbf")).value_or(0) > now_s)
+    return absl::UnauthenticatedError("Failed to authentication token: JWT is not valid yet");
   const std::string role(member(*claims, "sub"));
   if (role.empty()) return absl::UnauthenticatedError("Failed to authentication token: it names no role");
   return role;
@@ -99,7 +116,7 @@ std::string make_token(std::string_view role, std::string_view secret) {
 
 std::string sign_token(std::string_view claims, std::string_view secret) {
   const std::string content = encoded(R"({"alg":"HS256"})") + "." + encoded(claims);
-  return content + "." + encoded(hmac_sha256(secret, content));
+  return content + "." + encoded(hmac(EVP_sha256(), secret, content));
 }
 
 }  // namespace wt

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "sim/formats/batch_builder.h"
+#include "sim/formats/token/token.h"
 #include "sim/pulsar/policies/broker_settings.h"
 #include "sim/pulsar/policies/policies.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
@@ -149,6 +150,18 @@ TEST_CASE("a backlog quota counts the records inside a Kafka batch") {
   sim.must("POST " + kTopic + "/backlogQuota", R"({"limitSize":10000,"policy":"consumer_backlog_eviction"})");
   sim.run(2 * kMinute_ns);
   CHECK(sim.has_backlog(8));
+}
+
+TEST_CASE("a Pulsar token may use a longer hash, a start time and fractional seconds") {
+  const std::string longer =
+      "eyJhbGciOiJIUzM4NCJ9.eyJzdWIiOiJhIn0."
+      "z6VSGA8gHQhzb8A1UqNg-MAGMchf9ixouRq9A9_32jf4hzqLghjJbkE65KZMDd27";
+  CHECK(role_of_token(longer, "secret", 0).ok());
+  CHECK_FALSE(role_of_token(longer, "other", 0).ok());
+  const std::string timed = sign_token(R"({"sub":"a","nbf":100,"exp":200.5})", "secret");
+  CHECK_FALSE(role_of_token(timed, "secret", 99).ok());
+  CHECK(role_of_token(timed, "secret", 150).ok());
+  CHECK_FALSE(role_of_token(timed, "secret", 201).ok());
 }
 
 TEST_CASE("backlogs are cleared by topic and by namespace") {
