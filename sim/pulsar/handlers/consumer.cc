@@ -113,7 +113,7 @@ Task<std::int64_t> Connection::start_of(TopicPtr topic, std::shared_ptr<const Co
   if (command->start_message_rollback_duration_sec > 0) {
     const auto now_s = static_cast<std::uint64_t>(to_ms(process_.now()) / 1000);
     const std::uint64_t back_s = std::min(now_s, command->start_message_rollback_duration_sec);
-    start = co_await first_appended(process_, topic->shared_partition(), (now_s - back_s) * 1000);
+    start = co_await first_published(process_, topic->shared_partition(), (now_s - back_s) * 1000);
     if (command->read_compacted)
       start = co_await topic->compaction()->position_at((now_s - back_s) * 1000, start);
   } else if (!command->durable && command->start_message_id) {

@@ -190,7 +190,8 @@ bool has_effect(const PolicyRow& row) {
 std::optional<std::string> policy_warning(const PolicyRow& row, std::string_view json,
                                           const std::string& value) {
   const std::string about = "The Pulsar policy '" + std::string(row.name_space) + "' ";
-  if (!has_effect(row) && value != row.unset) return about + "has no effect.";
+  // Clients send an empty list of clusters when they create a namespace with default policies.
+  if (!has_effect(row) && value != row.unset && value != "[]") return about + "has no effect.";
   if (row.form.find('|') != std::string_view::npos &&
       json_text::read_value(json) != json_text::read_value(value)) {
     return about + "has no value " + std::string(json) + ", so it becomes " + value + ". Its values are " +
