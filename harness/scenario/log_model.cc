@@ -1,6 +1,7 @@
 #include "harness/scenario/log_model.h"
 
 #include "sim/cluster/storage_services.h"
+#include "sim/formats/pulsar_entry.h"
 #include "sim/formats/record.h"
 #include "sim/stream/keys.h"
 #include "sim/stream/profiles.h"
@@ -92,12 +93,26 @@ class LogWalk {
     if (!entries.ok()) return false;
     for (auto entry = entries->rbegin(); entry != entries->rend(); ++entry) {
       entry->header.base_offset = position_ -= entry->header.record_count;
-      take_batch(flatten(formats::project_kafka(*entry)));
+      take_batch(flatten(formats::project_kafka(*entry)), is_kept_by_pulsar(*entry));
     }
     return true;
   }
 
-  void take_batch(const Slice& batch) {
+  // Notes what a Pulsar marker says. Returns false for the data of a Pulsar transaction that has not
+  // committed.
+  bool is_kept_by_pulsar(const formats::Entry& entry) {
+    const formats::EntryHeader& header = entry.header;
+    if (header.kind != formats::PayloadKind::kPulsarEntry || !header.transactional) return true;
+    bool& commits = pulsar_commits_[{header.producer_id, header.producer_epoch}];
+    if (header.control) {
+      constexpr std::int32_t kCommitMarker = 21;
+      const auto stored = formats::read_pulsar_payload(entry.payload);
+      commits = stored.ok() && stored->metadata.marker_type == kCommitMarker;
+    }
+    return commits;
+  }
+
+  void take_batch(const Slice& batch, bool kept_by_pulsar) {
     const auto header = formats::parse_batch_header(batch.bytes());
     if (!header.ok()) return;
     const auto content =
@@ -113,8 +128,8 @@ class LogWalk {
         const auto value = record.value.value_or(std::span<const std::uint8_t>());
         StoredRecord& stored = log_.records[offset];
         stored.value_hash = hash_text({reinterpret_cast<const char*>(value.data()), value.size()});
-        stored.committed =
-            !header->transactional() || !header->has_producer_id() || commits_[header->producer_id];
+        stored.committed = kept_by_pulsar && (!header->transactional() || !header->has_producer_id() ||
+                                              commits_[header->producer_id]);
       }
     }
   }
@@ -123,6 +138,7 @@ class LogWalk {
   StoredLog& log_;
   std::int64_t position_ = 0;
   std::map<std::int64_t, bool> commits_;  // by producer: whether its next marker does
+  std::map<std::pair<std::int64_t, std::int16_t>, bool> pulsar_commits_;  // The same by Pulsar transaction.
 };
 
 std::string name_of(const History::Place& place) {

@@ -94,6 +94,7 @@ constexpr Knowledge kKnowledge[] = {
     {"pulsar.command.", "broker, topic, partition, client_id, group, api, connection"},
     {"pulsar.publish.", "broker, topic, partition, client_id"},
     {"pulsar.ack.", "broker, topic, partition, client_id, group"},
+    {"pulsar.txn.", "broker, topic, partition, group, transactional_id"},
     {"registry.", "topic"},
     {"group.", "broker, topic, partition, client_id, group, api, connection"},
     {"txn.marker.", "broker, topic, partition"},
