@@ -44,7 +44,9 @@ std::string wrong_json(const Step& step) {
 
 void expect_empty(const std::string& name, object& expect) {
   const google::protobuf::FieldDescriptor& field = *message_type("Expect")->FindFieldByName(name);
-  if (!field.is_map()) expect.emplace(field.json_name(), cluster::json::array());
+  // A JSON name with a capital letter was made up by protoc from a name with an underscore.
+  const bool is_made_up = field.json_name().find_first_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") != std::string::npos;
+  if (!field.is_map()) expect.emplace(is_made_up ? name : field.json_name(), cluster::json::array());
 }
 
 // With `may_fail`, a rule that the cluster rejects would pass without having been armed.

@@ -223,7 +223,8 @@ class Damager {
       if (lose) {
         store.remove(key);
       } else {
-        store.damage(key, good.info.size_bytes / 2);
+        // Each damage takes another byte, because flipping the same bit twice would repair the object.
+        store.damage(key, (good.info.size_bytes / 2 + cluster_.storage().damages()) % good.info.size_bytes);
       }
       cluster_.storage().on_heal([&cluster = cluster_, index, good, head = head_key()] {
         if (!cluster.metadata_store().find(head)) return;
