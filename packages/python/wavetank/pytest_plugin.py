@@ -10,7 +10,8 @@ import pytest
 
 from .tank import Wavetank, WavetankError, running, start
 
-pytest_plugins = ["wavetank.pytest_explore"]
+# Exploring needs pytest 7, and the fixture does not.
+pytest_plugins = ["wavetank.pytest_explore"] if hasattr(pytest, "StashKey") else []
 
 
 @pytest.fixture
