@@ -27,7 +27,8 @@ const std::vector<FaultPoint>& plan_points() {
   static const std::vector<FaultPoint> points = [] {
     std::vector<FaultPoint> reachable;
     for (const FaultPoint& point : kFaultPoints) {
-      if (point.name.starts_with("pulsar.txn.")) continue;  // Nor do they use Pulsar's transactions.
+      // Simulated consumers do not acknowledge in transactions either.
+      if (point.name == "pulsar.txn.acks.written") continue;
       // Only a replicated log has these, and replicated_plan.cc adds them.
       if (point.name.starts_with("replica.") || point.name.starts_with("disk.") ||
           point.name.starts_with("isr."))
@@ -360,13 +361,18 @@ class Plan {
     options["send_timeout_ms"] = request_timeout_ms();
     // Who is shut out waits in vain for each message: those of several acts would outlast the judge.
     if (acts_ == 1 && one_in(2)) options["access_mode"] = any(kSoleAccess);
+    const bool transactional = one_in(3);
+    if (transactional) options["transaction_timeout_ms"] = one_in(3) ? 1'000 : 20'000;
     in_background({{"do", "add_client"}, {"name", name}, {"pulsar_producer", std::move(options)}});
     array operations;
+    if (transactional) operations.emplace_back(object{{"do", "begin_transaction"}});
     for (std::int64_t i = random_.between(1, 3); i > 0; --i) {
       object call = send(name, place_of_pulsar());
       if (type_ == "Key_Shared") call["key"] = one_in(2) ? "apple" : "pear";
       operations.emplace_back(std::move(call));
     }
+    if (transactional)
+      operations.emplace_back(object{{"do", one_in(3) ? "abort_transaction" : "commit_transaction"}});
     run(name, operations);
   }
 

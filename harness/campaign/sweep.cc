@@ -82,6 +82,10 @@ step { name: "till comes" background: true may_fail: true add_client { name: "ti
 step { name: "print comes" background: true may_fail: true add_client { name: "print" pulsar_consumer { topic: "bills" subscription: "print" type: "Key_Shared" operation_timeout_ms: 2000 } } }
 step { name: "till" background: true run_program { client: "till" rounds: 5 every_ms: 100 operation { send { key: "apple" value: "till-%" value: "till-%" } } } }
 step { name: "print" background: true run_program { client: "print" rounds: 5 every_ms: 20 operation { poll {} } operation { acknowledge {} } } }
+step { name: "refunds come" background: true may_fail: true add_client { name: "refunds" pulsar_producer { topic: "bills" transaction_timeout_ms: 5000 send_timeout_ms: 2000 operation_timeout_ms: 2000 } } }
+step { name: "offers come" background: true may_fail: true add_client { name: "offers" pulsar_producer { topic: "prices" transaction_timeout_ms: 5000 send_timeout_ms: 2000 operation_timeout_ms: 2000 } } }
+step { name: "refunds" background: true run_program { client: "refunds" rounds: 3 every_ms: 50 operation { begin_transaction {} } operation { send { key: "pear" value: "refund-%" } } operation { commit_transaction {} } } }
+step { name: "offers" background: true run_program { client: "offers" rounds: 2 every_ms: 50 operation { begin_transaction {} } operation { send { key: "pear" value: "offer-%" } } operation { abort_transaction {} } } }
 step { advance { ms: 200 } }
 step { name: "move" background: true move_leaders {} }
 step { advance { ms: 200 } }
