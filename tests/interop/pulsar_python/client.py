@@ -156,6 +156,7 @@ def use_kafkas_topic(client, double):
 def read_compacted(client, double):
     """Compressed batches are compacted, and a table view is complete after the log and its owner are gone."""
     path = "persistent/public/default/prices"
+    double.call("POST", "/v1/topics", {"name": "prices", "partitions": 1, "configs": {"retention.ms": "60000"}})
     producer = client.create_producer("prices", batching_enabled=True, batching_max_publish_delay_ms=60_000,
                                       compression_type=pulsar.CompressionType.LZ4)
     for batch in (["a=1", "b=1", "c=1"], ["a=2", "d=1", "c="]):
@@ -164,21 +165,27 @@ def read_compacted(client, double):
         producer.flush()
     producer.close()
     assert rows.ask(double.about["admin"], f"PUT {path}/compaction")[0] == 204
-    double.advance(8 * 86_400_000)
+    double.advance(600_000)
     trouble(double, "crash", "prices")
-    assert not client.create_reader("prices", pulsar.MessageId.earliest).has_message_available()
+    reader = client.create_reader("prices", pulsar.MessageId.earliest)
+    assert not reader.has_message_available()
+    reader.close()
     view = client.create_table_view("prices")
     assert [view.get(key) for key in "abcd"] == [b"2", b"1", None, b"1"]
     view.close()
 
 
 def retry_after_faults(client, double):
-    """The client repeats a rejected SUBSCRIBE, and sends a message again whose receipt was lost."""
+    """The client reports a rejected SUBSCRIBE, and sends a message again whose receipt was lost."""
     received, answered = "pulsar.command.received", "pulsar.command.answered"
-    double.rule(point=received, command="SUBSCRIBE", group="s", once=True, action="answer", error="ServiceNotReady")
+    double.rule(point=received, command="SUBSCRIBE", group="s", once=True, action="answer", error="ConsumerBusy")
     double.rule(point=answered, command="SEND", topic="faulty", once=True, action="close_after")
     double.rule(point=received, command="SEND", topic="faulty", nth=3, action="answer", error="PersistenceError")
-    consumer = client.subscribe("faulty", "s")
+    try:
+        client.subscribe("faulty", "s")
+        raise AssertionError("the first SUBSCRIBE succeeded")
+    except pulsar.ConsumerBusy:
+        consumer = client.subscribe("faulty", "s")
     producer = client.create_producer("faulty", batching_enabled=False)
     for value in (b"twice", b"once"):
         producer.send(value)

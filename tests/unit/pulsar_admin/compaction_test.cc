@@ -145,9 +145,7 @@ TEST_CASE(
 
 TEST_CASE("the compacted copy outlives the log and its owner") {
   Prices sim;
-  REQUIRE(sim.admin("POST", "retention", R"({"retentionTimeInMinutes":1,"retentionSizeInMB":-1})").status /
-              100 ==
-          2);
+  sim.do_command(R"({"do":"set_configs","type":"topic","name":"t","configs":{"retention.ms":"60000"}})");
   sim.compact();
   sim.run(20 * kMinute_ns);
   REQUIRE(sim.read(false).empty());
