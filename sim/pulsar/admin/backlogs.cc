@@ -4,6 +4,7 @@
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
 #include "sim/pulsar/admin/admin.h"
+#include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/topics/positions.h"
 #include "sim/pulsar/topics/topic_list.h"
 
@@ -35,6 +36,11 @@ Task<http::Response> truncate_topic(Admin& admin, const Call& call) {
   const TopicPtr& topic = std::get<TopicPtr>(opened);
   const std::int64_t end = topic->start_ordinal(InitialPosition::latest);
   const std::int64_t end_offset = topic->shared_partition()->high_watermark();
+  // The compacted copy outlives the log, and only this subscription's properties name it.
+  if (const std::shared_ptr<Subscription> holder = topic->find(std::string(kCompactionSubscription))) {
+    holder->cursor().set_properties({});
+    holder->cursor().save();
+  }
   const auto subscriptions = topic->subscriptions();
   for (const auto& [name, subscription] : subscriptions) subscription->pass(end);
   for (const auto& [name, subscription] : subscriptions) {

@@ -156,6 +156,8 @@ TEST_CASE("the compacted copy outlives the log and its owner") {
   sim.write({{"a", "a3"}});
   sim.compact();
   CHECK(sim.read() == Texts{"b1", "a3"});
+  REQUIRE(sim.admin("DELETE", "truncate").status == 204);
+  CHECK(sim.read().empty());
 }
 
 TEST_CASE("a crash at any step of a compaction leaves the old copy or the new one") {
