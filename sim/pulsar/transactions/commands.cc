@@ -14,7 +14,7 @@ constexpr int kLoadChecks = 50;
 constexpr DurationNs kLoadCheck_ns = 10 * kMillisecond_ns;
 
 template <class Response>
-void send_txn_response(ClientLink& link, std::uint64_t request_id, const TxnId& id,
+void send_txn_response(ClientLink& link, std::uint64_t request_id, [[maybe_unused]] const TxnId& id,
                        const std::optional<Refusal>& refusal) {
   Response response;
   response.request_id = request_id;
