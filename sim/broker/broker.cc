@@ -170,7 +170,12 @@ void Broker::update_partition(const controller::MetadataImage& image, const cont
     mine = partitions_.emplace(key, std::move(partition)).first;
   }
   Replicas* const replicas = mine->second->replicas();
-  if (replicas == nullptr) mine->second->set_in_sync(state.isr.size(), state.replicas.size());
+  if (replicas == nullptr) {
+    mine->second->set_in_sync(state.isr.size(), state.replicas.size());
+  } else if (state.leader == id() && !state.elr.empty()) {
+    // One snapshot may bring both a smaller ISR and the higher minimum on which its ELR relies.
+    mine->second->set_settings(settings_of(image, topic));
+  }
   if (state.leader == id()) {
     mine->second->become_leader(state.leader_epoch);
   } else {

@@ -36,7 +36,6 @@ struct LogPrefix {
 class StoredLog {
  public:
   const LogPrefix& prefix() const noexcept { return prefix_; }
-  const std::deque<formats::Entry>& entries() const noexcept { return entries_; }
   std::int64_t start() const noexcept { return prefix_.start; }
   std::int64_t prefix_end() const noexcept { return prefix_.state.end_offset(); }
   std::int64_t end() const noexcept {

@@ -44,10 +44,10 @@ Task<void> Replica::apply(std::shared_ptr<const FetchedPartition> fetched,
   } else {
     co_await append(*fetched);
   }
-  if (busy_epoch_ != fetched->position.leader_epoch) co_return;
+  // After a disk failure the replica stays busy, or it would fetch the same records again until it halts.
+  if (busy_epoch_ != fetched->position.leader_epoch || manager_.has_failed_disk()) co_return;
   busy_epoch_ = -1;
-  if (partition_.role() == Role::follower && !manager_.has_failed_disk())
-    manager_.follow(key_, partition_.leader());
+  if (partition_.role() == Role::follower) manager_.follow(key_, partition_.leader());
 }
 
 // The leader checks the new end with the next fetch, so several epochs may take several rounds.

@@ -200,6 +200,7 @@ bool Replica::check_lag() {
     if (std::erase(isr, broker) > 0) follower.end = -1;
   }
   if (isr != assignment_.isr) propose(isr);
+  expand_isr();  // An idle follower whose proposal was rejected does not fetch again.
   return is_anybody_behind;
 }
 

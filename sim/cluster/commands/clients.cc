@@ -243,6 +243,8 @@ std::string_view contradiction(const clients::ActorOptions& options, const Clust
   // The history checker could not compare what such a client does with what Kafka's clients see.
   if (topic->starts_with("non-persistent:") || controller::split_partition_name(*topic))
     return "The field 'topic' must name a whole persistent topic.";
+  if (cluster.replicated)
+    return "Pulsar's clients need the log kind 'shared', because a truncation would reuse message ids.";
   return cluster.pulsar ? "" : "The brokers of this cluster have no port for Pulsar's clients.";
 }
 

@@ -38,6 +38,13 @@ Result<AddedRule> add_fault_rule(const Context& context, const RuleRequest& requ
                   "', because the metadata store has no sessions. Use 'controller.heartbeat' to end a "
                   "broker's session.";
     warn(context.cluster.kernel(), request.point, *out.warning);
+  } else if (const bool replicated = context.cluster.options().replicated;
+             replicated ? request.point.starts_with("append.") || request.point.starts_with("objects.")
+                        : request.point.starts_with("replica.") || request.point.starts_with("disk.") ||
+                              request.point.starts_with("isr.")) {
+    out.warning = "The rule never acts: the fault point '" + request.point + "' needs --log-kind " +
+                  (replicated ? "shared." : "replicated.");
+    warn(context.cluster.kernel(), request.point, *out.warning);
   } else if (!is_effective) {
     out.warning = "The rule only counts its hits: the fault point '" + request.point +
                   "' has no partition whose leader could crash or move. Use 'crash' or 'crash_broker'.";
