@@ -1,5 +1,6 @@
 // The commands for the cluster as a whole.
 #include "sim/cluster/commands/states.h"
+#include "sim/formats/utf8.h"
 
 namespace wt::cluster::commands {
 namespace {
@@ -110,10 +111,12 @@ struct WarningList {
 Result<WarningList> get_warnings(const Context& context, const Nothing&) {
   const Warnings& warnings = context.cluster.kernel().warnings();
   WarningList out;
+  // A name can come from a client, and so can hold any bytes.
   for (const Warning& one : warnings.all())
-    out.warnings.push_back({one.name, one.message, one.time_ns, static_cast<std::int64_t>(one.count)});
+    out.warnings.push_back(
+        {as_utf8(one.name), as_utf8(one.message), one.time_ns, static_cast<std::int64_t>(one.count)});
   out.failures = static_cast<std::int64_t>(warnings.failures());
-  if (out.failures > 0) out.last_failure = strict_refusal(warnings.last_failure());
+  if (out.failures > 0) out.last_failure = as_utf8(strict_refusal(warnings.last_failure()));
   return out;
 }
 

@@ -21,6 +21,7 @@ TEST_CASE("reset removes every fault and all records, and offsets go on counting
   const bool with_delays = GENERATE(false, true);
   options.clock = with_delays ? wavetank::Clock::virtual_time : wavetank::Clock::frozen;
   options.real_delays = options.crash_by_session = with_delays;
+  options.bookies = 3;
   wavetank::Cluster sim(options);
   sim.create_topic("orders", {3});
   sim.create_topic("users", {1, 1, {{"cleanup.policy", "compact"}}});
@@ -33,12 +34,14 @@ TEST_CASE("reset removes every fault and all records, and offsets go on counting
        {R"({"do":"add_rule","point":"append.wal.before","action":"hold"})",
         R"({"do":"set_latency","from":"broker-1","to":"object-store","base_us":600000000})",
         R"({"do":"block","from":"broker-3","to":"controller"})", R"({"do":"crash_broker","broker":1})",
-        R"({"do":"pause_broker","broker":2})", R"({"do":"crash_registry"})", R"({"do":"crash_controller"})"})
+        R"({"do":"pause_broker","broker":2})", R"({"do":"crash_registry"})",
+        R"({"do":"crash_bookie","bookie":1})", R"({"do":"crash_controller"})"})
     REQUIRE_THAT(sim.execute(fault), Catch::Contains(R"("ok":true)"));
 
   sim.reset();
 
   CHECK_THAT(sim.query(R"({"get":"brokers"})"), !Catch::Contains("down") && !Catch::Contains("paused"));
+  CHECK_THAT(sim.query(R"({"get":"storage"})"), Catch::Contains("bookie") && !Catch::Contains(R"("down")"));
   CHECK(sim.partition("orders", 0).log_start == 2);
   CHECK(sim.partition("users", 0).log_start == 1);
   sim.execute(R"({"do":"move_leader","topic":"orders","to":1})");
