@@ -25,9 +25,13 @@ std::string text_field(const object& call, const char* name) {
   return value != nullptr && value->is_string() ? std::string(cluster::view(value->get_string())) : "";
 }
 
-bool has_pulsar_clients(const Scenario& plan) {
+bool needs_shared_log(const Scenario& plan) {
+  if (plan.cluster.contains("start_stopped") || plan.cluster.contains("bookies") ||
+      plan.cluster.contains("storage_profile"))
+    return true;
   return std::ranges::any_of(plan.steps, [](const Step& step) {
-    return step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer");
+    return step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer") ||
+           step.call.contains("capabilities");
   });
 }
 
@@ -38,7 +42,7 @@ class ReplicatedPlan {
   Scenario make() {
     do {
       plan_ = random_trial(random_.next() >> 1).scenario;
-    } while (has_pulsar_clients(plan_));
+    } while (needs_shared_log(plan_));
     choose_cluster();
     for (Step& step : std::exchange(plan_.steps, {})) {
       adapt(step.call);

@@ -40,7 +40,13 @@ class Ending {
 
   Judgement run() {
     heal();
-    if (!wait([this] { return idle(); })) return stuck("client", "not every client is done");
+    const TimeNs healed_ns = cluster_.kernel().now();
+    const auto are_done = [this, healed_ns] {
+      if (cluster_.kernel().now() - healed_ns > kMinute_ns && note_losses(cluster_, audit_))
+        remove_busy_clients();
+      return idle();
+    };
+    if (!wait(are_done)) return stuck("client", "not every client is done");
     if (!wait([this] { return stable(); })) return stuck("partition", "not every partition is well again");
     note_ends();
     // After a loss of committed records, a hanging transaction may stop a group for good.
@@ -123,6 +129,12 @@ class Ending {
   array clients() { return ask(object{{"get", "clients"}}).at("clients").as_array(); }
   static bool is_busy(const cluster::json::value& client) {
     return client.at("waiting").to_number<int>() > 0;
+  }
+  // A loss of committed records can take away a client's group or leave a transaction hanging for good.
+  void remove_busy_clients() {
+    for (const auto& client : clients()) {
+      if (is_busy(client)) stage_.execute(object{{"do", "remove_client"}, {"client", client.at("name")}});
+    }
   }
   bool idle() {
     const array all = clients();
