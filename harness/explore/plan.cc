@@ -52,7 +52,8 @@ const ApiFaults* faults_of(const std::string& api) {
       {"AddPartitionsToTxn", "NOT_COORDINATOR", kBasic},
       {"AddOffsetsToTxn", "NOT_COORDINATOR", kBasic},
       {"PRODUCER", "ServiceNotReady", {retriable, lost_response, lost_request}},
-      {"SUBSCRIBE", "ServiceNotReady", {retriable, lost_response, lost_request}},
+      // After a retriable error to its first SUBSCRIBE, Pulsar's C++ client hangs whatever the service does.
+      {"SUBSCRIBE", "", {lost_response, lost_request}},
   };
   const auto found =
       std::find_if(kTable.begin(), kTable.end(), [&](const ApiFaults& row) { return row.api == api; });

@@ -61,7 +61,7 @@ TEST_CASE("Pulsar commands get Pulsar's errors, lost responses and a zombie") {
   };
   CHECK(text_at(rule_named("refuse SEND invoices by rdkafka"), "error") == "NotAllowedError");
   CHECK(text_at(rule_named("retriable error to SEND invoices by rdkafka"), "error") == "PersistenceError");
-  CHECK(text_at(rule_named("retriable error to SUBSCRIBE orders by rdkafka"), "error") == "ServiceNotReady");
+  CHECK(rule_named("retriable error to SUBSCRIBE orders by rdkafka").is_null());
   CHECK(text_at(rule_named("lose response to SEND invoices by rdkafka"), "action") == "close_after");
   CHECK(text_at(rule_named("zombie at ACK orders by rdkafka"), "action") == "pause_client");
   ClientRequest& begin = history.requests.emplace_back();
@@ -88,6 +88,12 @@ TEST_CASE("--spare and --target correct the roles, but never make the command ki
   CHECK(roles.is_service(history.requests.front()));
   CHECK(roles.matched_overrides == std::set<std::string>{"write:orders", "read:invoices"});
   CHECK_FALSE(roles.restartable.contains(kTest));
+}
+
+TEST_CASE("a targeted service is not killed when it is the command itself") {
+  History history = billing();
+  history.processes[kService].is_host = true;
+  CHECK(infer_roles(history, {{}, {"billing.py"}}).restartable.empty());
 }
 
 TEST_CASE("a request that the test sends too gets no fault") {
