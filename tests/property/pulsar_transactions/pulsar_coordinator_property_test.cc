@@ -9,7 +9,7 @@
 
 using namespace wt;
 using namespace wt::pulsar;
-using wt::test::TransactionSim;
+using wt::test::PulsarTransactionSim;
 
 namespace {
 
@@ -51,9 +51,9 @@ class CoordinatorModel {
   }
 
   void check() {
-    const TransactionSim::Texts input = sim_.consume("in", "s");
-    const TransactionSim::Texts left = sim_.consume("left", "s");
-    const TransactionSim::Texts right = sim_.consume("right", "s");
+    const PulsarTransactionSim::Texts input = sim_.consume("in", "s");
+    const PulsarTransactionSim::Texts left = sim_.consume("left", "s");
+    const PulsarTransactionSim::Texts right = sim_.consume("right", "s");
     for (const ModelTransaction& one : all_) {
       CAPTURE(one.value, one.step);
       const auto copies = std::ranges::count(left, one.value);
@@ -103,7 +103,7 @@ class CoordinatorModel {
   }
 
   std::mt19937 random_;
-  TransactionSim sim_;
+  PulsarTransactionSim sim_;
   std::vector<ModelTransaction> all_;
   std::set<TxnId> issued_;
 };

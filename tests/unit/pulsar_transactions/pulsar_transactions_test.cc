@@ -6,8 +6,8 @@
 
 using namespace wt;
 using namespace wt::pulsar;
-using wt::test::TransactionSim;
-using Texts = TransactionSim::Texts;
+using wt::test::PulsarTransactionSim;
+using Texts = PulsarTransactionSim::Texts;
 
 namespace {
 
@@ -17,9 +17,9 @@ struct Fetched {
   std::vector<std::int64_t> aborted;
 };
 
-Fetched fetch_committed(TransactionSim& sim, const std::string& topic) {
+Fetched fetch_committed(PulsarTransactionSim& sim, const std::string& topic) {
   auto connection = sim.connect(sim.leader(topic));
-  kafka::FetchRequest request = TransactionSim::fetch_request(topic, 0, 0);
+  kafka::FetchRequest request = PulsarTransactionSim::fetch_request(topic, 0, 0);
   request.isolation_level = 1;
   const auto response = sim.call<kafka::FetchResponse>(connection, 1, 12, request);
   REQUIRE(response);
@@ -40,7 +40,7 @@ Fetched fetch_committed(TransactionSim& sim, const std::string& topic) {
   return fetched;
 }
 
-void write_and_end(TransactionSim& sim, const std::string& topic, const std::string& value,
+void write_and_end(PulsarTransactionSim& sim, const std::string& topic, const std::string& value,
                    TxnAction action) {
   const TxnId id = sim.begin().value();
   REQUIRE(!sim.add_partition(id, topic));
@@ -55,7 +55,7 @@ TEST_CASE("a Pulsar transaction is atomic whichever of its fault points crashes"
                                      "marker.appended", "acks.written", "completing");
   const TxnAction action = GENERATE(TxnAction::commit, TxnAction::abort);
   CAPTURE(point, action);
-  TransactionSim sim;
+  PulsarTransactionSim sim;
   sim.create_topic("in");
   sim.create_topic("out");
   REQUIRE(sim.write("in", "a"));
@@ -82,7 +82,7 @@ TEST_CASE("a Pulsar transaction is atomic whichever of its fault points crashes"
 }
 
 TEST_CASE("both kinds of transactions share a partition through a cleaning and a new leader") {
-  TransactionSim sim;
+  PulsarTransactionSim sim;
   sim.do_command(
       R"({"do":"create_topic","name":"t","partitions":1,"configs":{"cleanup.policy":"compact","segment.ms":"1","min.cleanable.dirty.ratio":"0"}})");
   write_and_end(sim, "t", "dropped", TxnAction::abort);
@@ -123,7 +123,7 @@ TEST_CASE("both kinds of transactions share a partition through a cleaning and a
 }
 
 TEST_CASE("a Pulsar transaction times out, also after its coordinator has moved") {
-  TransactionSim sim;
+  PulsarTransactionSim sim;
   sim.create_topic("t");
   const TxnId id = sim.begin(20'000).value();
   REQUIRE(!sim.add_partition(id, "t"));
@@ -139,7 +139,7 @@ TEST_CASE("a Pulsar transaction times out, also after its coordinator has moved"
 }
 
 TEST_CASE("what no coordinator will end holds readers back for a minute at most") {
-  TransactionSim sim;
+  PulsarTransactionSim sim;
   sim.create_topic("t");
   const TxnId ended = sim.begin().value();
   REQUIRE(!sim.end(ended, TxnAction::commit));
@@ -162,7 +162,7 @@ TEST_CASE("what no coordinator will end holds readers back for a minute at most"
 }
 
 TEST_CASE("a slow Pulsar transaction is no stray, and the control API can abort it") {
-  TransactionSim sim;
+  PulsarTransactionSim sim;
   sim.create_topic("t");
   const TxnId id = sim.begin().value();
   REQUIRE(!sim.add_partition(id, "t"));

@@ -12,12 +12,12 @@
 
 namespace wt::test {
 
-class TransactionSim : public PulsarSim {
+class PulsarTransactionSim : public PulsarSim {
  public:
   using Error = std::optional<pulsar::ServerError>;
   using Texts = std::vector<std::string>;
 
-  explicit TransactionSim(const cluster::ClusterOptions& options = {}) : PulsarSim(options) {
+  explicit PulsarTransactionSim(const cluster::ClusterOptions& options = {}) : PulsarSim(options) {
     Connection first = client(1);
     pulsar::CommandLookupTopic lookup;
     lookup.topic = std::string(controller::kPulsarCoordinatorTopic) + "-partition-0";
