@@ -48,8 +48,8 @@ TEST_CASE("one more event at the simulation's start changes nothing in a report"
 }
 
 TEST_CASE("a response that differs from the recorded one is an event at its time") {
-  CHECK_THAT(report_of("fe2093d/recordings/crash.wtj", in_form(Form::text)).text,
-             Contains("0.032  replay           connection 1 to kafka:3: the ApiVersions response has "));
+  CHECK_THAT(report_of("fe2093d/recordings/plain.wtj", in_form(Form::text)).text,
+             Contains("0.021  replay           connection 1 to kafka:2: the ApiVersions response has "));
 }
 
 TEST_CASE("a timeline that lacks its beginning says so") {
