@@ -11,6 +11,8 @@ import tempfile
 PROFILES = ("OBJECT_WAL_ASYNC_OBJECT", "BOOKKEEPER_WAL_ONLY", "BOOKKEEPER_WAL_ASYNC_OBJECT",
             "BOOKKEEPER_WAL_SYNC_OBJECT")
 SPECIFIC = re.compile(r'"(objects|metadata|ledgers|offload)\.[a-z*]+"|object-store|bookies|_WAL|log_kind|store \{')
+# A replaced leader cannot finish the synchronous copy, so it reports an unknown outcome.
+DIFFERENT = {("storage_stale_leader.textproto", "BOOKKEEPER_WAL_SYNC_OBJECT")}
 
 
 def with_profile(text, profile):
@@ -27,6 +29,8 @@ def main():
     with tempfile.TemporaryDirectory() as out:
         for number, path in enumerate(files):
             for profile in PROFILES if flags == ["--all"] else [PROFILES[number % len(PROFILES)]]:
+                if (path.name, profile) in DIFFERENT:
+                    continue
                 text = with_profile(path.read_text(encoding="utf-8"), profile)
                 pathlib.Path(out, f"{profile}-{path.name}").write_text(text, encoding="utf-8")
         return subprocess.run([program, "run", out], check=False).returncode

@@ -1,10 +1,19 @@
 // The storage panel shows the activation barrier, the stores and the stream of one partition. Sizing the stores takes
 // time, so the panel is loaded on request instead of with every overview.
 
+/** @param {string} id */
+const storageElement = id => /** @type {HTMLInputElement} */ (document.getElementById(id));
+
+/**
+ * @param {string} name
+ * @param {string} description
+ * @param {...HTMLElement} more
+ */
 function storageLine(name, description, ...more) {
   return make('li', {}, make('b', {}, name), make('span.second', {}, description), ...more);
 }
 
+/** @param {{name: string, status: string, keys: number, bytes?: number}} store */
 function storeLine(store) {
   const size = counted(store.keys, 'key') + (store.bytes === undefined ? '' : `, ${counted(store.bytes, 'byte')}`);
   if (!store.name.startsWith('bookie-')) return storageLine(store.name, size);
@@ -17,6 +26,10 @@ function storeLine(store) {
   return storageLine(store.name, `${store.status}, ${size}`, button(label, '', change));
 }
 
+/**
+ * @param {string} topic
+ * @param {number} partition
+ */
 async function streamLines(topic, partition) {
   const stream = await call('GET', `${topicPath(topic)}/partitions/${partition}/storage?limit=20`);
   const head = `stream ${stream.stream}, ${stream.profile}, offsets ${stream.trim_offset} to ${stream.committed_end}, ` +
@@ -31,19 +44,21 @@ async function streamLines(topic, partition) {
 
 async function showStorage() {
   try {
+    /** @type {{activation: string, obstacle: string, stores: Parameters<typeof storeLine>[0][],
+     *          not_ready: {broker: number, step: string, reason: string}[]}} */
     const storage = await call('GET', '/v1/storage');
-    const topic = $('storage-topic').value;
-    $('storage').replaceChildren(
+    const topic = storageElement('storage-topic').value;
+    storageElement('storage').replaceChildren(
         storageLine('activation', `${storage.activation} ${storage.obstacle}`),
         ...storage.not_ready.map(broker => storageLine(`broker ${broker.broker}`, `${broker.step} ${broker.reason}`)),
         ...storage.stores.map(storeLine),
-        ...(topic ? await streamLines(topic, Number($('storage-partition').value)) : []));
+        ...(topic ? await streamLines(topic, Number(storageElement('storage-partition').value)) : []));
   } catch (error) {
-    complain(error.message);
+    complain(/** @type {Error} */ (error).message);
   }
 }
 
-$('storage-form').addEventListener('submit', event => {
+storageElement('storage-form').addEventListener('submit', event => {
   event.preventDefault();
   showStorage();
 });

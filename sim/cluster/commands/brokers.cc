@@ -36,7 +36,7 @@ struct StartRequest : BrokerRequest {
 
   void describe(Table& table) {
     BrokerRequest::describe(table);
-    table.name("BrokerStart");
+    // It keeps the name Broker, which released scenario schemas give to the step restart_broker.
     table.field("cluster_id", cluster_id,
                 "A cluster id for this process, which the controller rejects unless it is its own.");
     table.field("capabilities", capabilities, "Capabilities that replace or add to those of this process.");
