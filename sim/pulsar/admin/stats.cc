@@ -203,8 +203,9 @@ void write_consumer(const ConsumerStats& consumer, JsonWriter& out) {
   out.member("blockedConsumerOnUnackedMsgs", consumer.is_blocked);
   out.member("consumerName", consumer.name).member("availablePermits", consumer.permits);
   out.member("unackedMessages", consumer.unacked);
+  // The entries that Kafka consumers get are not counted.
   out.member("avgMessagesPerEntry",
-             consumer.received.total.messages / std::max<std::int64_t>(consumer.entries, 1));
+             consumer.entries == 0 ? 0 : consumer.received.total.messages / consumer.entries);
   write_times(consumer.last, out);
   write_client(consumer.client, out);
   out.end_object();
@@ -407,12 +408,6 @@ void write_stats(const TopicStats& stats, const StatsOptions& options, JsonWrite
     sent.add(subscription.sent);
     add_cursor(all, subscription);
   }
-  write_cursor_sizes(all, out);
-  out.member("earliestMsgPublishTimeInBacklogs", options.earliest_times ? all.earliest_publish_ms : 0);
-  out.member("backlogQuotaLimitSize", stats.quota_bytes).member("backlogQuotaLimitTime", stats.quota_s);
-  out.member("oldestBacklogMessageAgeSeconds", stats.oldest_age_s);
-  out.member("publishRateLimitedTimes", stats.times_limited)
-      .member("msgChunkPublished", stats.in.total.chunks > 0);
   out.member("msgRateIn", Thousandths{stats.in.message_rate});
   out.member("msgThroughputIn", Thousandths{stats.in.byte_rate});
   write_out(sent, out);
@@ -432,6 +427,12 @@ void write_stats(const TopicStats& stats, const StatsOptions& options, JsonWrite
     write_subscription(subscription, options, out);
   }
   out.end_object().raw(kQuietTopic);
+  write_cursor_sizes(all, out);
+  out.member("earliestMsgPublishTimeInBacklogs", options.earliest_times ? all.earliest_publish_ms : 0);
+  out.member("backlogQuotaLimitSize", stats.quota_bytes).member("backlogQuotaLimitTime", stats.quota_s);
+  out.member("oldestBacklogMessageAgeSeconds", stats.oldest_age_s);
+  out.member("publishRateLimitedTimes", stats.times_limited)
+      .member("msgChunkPublished", stats.in.total.chunks > 0);
   out.member("deduplicationStatus", stats.deduplicates ? "Enabled" : "Disabled");
   if (!stats.owner.empty()) out.member("ownerBroker", stats.owner);
 }
