@@ -7,6 +7,7 @@ import clients
 from chromium import Page
 
 PICTURES = os.path.join(clients.SOURCE, "docs", "pictures")
+TOPICS = ["orders:3", "payments:2", "receipts:1", "refunds:1"]
 
 
 def play(tank, of_tank, page):
@@ -21,8 +22,8 @@ def play(tank, of_tank, page):
     page.eventually("document.querySelector('#rules li')")
     of_tank.produce("checkout", "payments", "10 EUR", "12 EUR")
     page.eventually("document.querySelector('#rules').innerText.includes('hit once')")
-    of_tank.use_pulsar("till", "printer", "receipts", "receipt 1", "receipt 2")
     of_tank.open_transaction("settlement", "payments", "22 EUR")
+    of_tank.use_pulsar("till", "printer", "receipts", "receipt 1", "receipt 2")
     page.click(".skip button", "10 s")
     page.eventually("document.querySelector('#transactions li')")
     page.eventually("document.querySelector('#events').innerText.includes('skips 10 s')")
@@ -41,7 +42,7 @@ if __name__ == "__main__":
     os.makedirs(PICTURES, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="wavetank-pictures-") as folder:
         recording, report = os.path.join(folder, "payments.wtj"), os.path.join(folder, "payments.html")
-        with clients.Wavetank(topics=["orders:3", "payments:2", "refunds:1"], record=recording) as tank, \
+        with clients.Wavetank(topics=TOPICS, record=recording) as tank, \
                 clients.Clients(tank) as of_tank, Page(tank.control) as page:
             play(tank, of_tank, page)
             take(page, "page")
