@@ -28,6 +28,9 @@ why Wavetank does not pass them; – says that a server was not asked.
 The results of librdkafka's suite are from its quick mode, which leaves out slow subtests and reports a test as passed even
 if none is left. Such tests, among them all those of the share consumer, count as skipped here. Other tests may have run
 only in part.
+
+The results are from a build without ACLs, quota enforcement, the replicated log, and Pulsar's transactions and
+compaction. The suites have not been run against those features.
 """
 
 
