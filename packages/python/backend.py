@@ -1,4 +1,4 @@
-"""Builds the wheel, as pip and `./dev package python` ask for it; needs nothing but Python 3.11.
+"""Builds the wheel of `./dev package python` around a finished program; needs nothing but Python 3.11.
 
 The program is the file that WAVETANK_PROGRAM names, its licences lie beside it. The version is that of the project."""
 import base64
@@ -37,7 +37,7 @@ def entry_points(project):
 
 def contents(version):
     """Names, bytes and modes of all files of the wheel but its record."""
-    project = tomllib.loads((HERE / "pyproject.toml").read_text())["project"]
+    project = tomllib.loads((HERE.parent.parent / "pyproject.toml").read_text())["project"]
     program = pathlib.Path(os.environ["WAVETANK_PROGRAM"])
     info = f"wavetank-{version}.dist-info"
     for path in sorted((HERE / "wavetank").iterdir()):
