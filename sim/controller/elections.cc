@@ -121,6 +121,7 @@ void change_without(Planner& planner, const Uuid& topic_id, std::int32_t number,
 // Visits the partitions as they were before the first visit has changed any.
 template <class Visit>
 void for_each_partition(Planner& planner, const Visit& visit) {
+  // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): each record changes the original.
   const MetadataImage before = planner.image();
   before.for_each_topic_by_id([&visit](const TopicState& topic) {
     for (std::int32_t number = 0; number < topic.partition_count(); ++number)
