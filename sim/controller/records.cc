@@ -254,10 +254,14 @@ class DigestWalker : public Walker<DigestWalker> {
 };
 
 constexpr std::array<std::string_view, std::variant_size_v<Record>> kKinds = {
-    "RegisterBroker", "UnregisterBroker", "FenceBroker",     "UnfenceBroker", "ShutdownBroker",
-    "Topic",          "Partition",        "PartitionChange", "RemoveTopic",   "Config",
-    "FeatureLevel",   "TopicProperty",    "ProducerIds",     "UserScram",     "ClientQuota",
-    "Acl"};
+    "RegisterBroker", "UnregisterBroker",
+    "FenceBroker",    "UnfenceBroker",
+    "ShutdownBroker", "Topic",
+    "Partition",      "PartitionChange",
+    "RemoveTopic",    "Config",
+    "FeatureLevel",   "TopicProperty",
+    "ProducerIds",    "UserScram",
+    "ClientQuota",    "Acl"};
 
 }  // namespace
 

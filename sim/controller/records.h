@@ -161,11 +161,11 @@ struct AclRecord {
   bool removed = false;
 };
 
-using Record = std::variant<RegisterBrokerRecord, UnregisterBrokerRecord, FenceBrokerRecord,
-                            UnfenceBrokerRecord, ShutdownBrokerRecord, TopicRecord, PartitionRecord,
-                            PartitionChangeRecord, RemoveTopicRecord, ConfigRecord, FeatureLevelRecord,
-                            TopicPropertyRecord, ProducerIdsRecord, UserScramRecord, ClientQuotaRecord,
-                            AclRecord>;
+using Record =
+    std::variant<RegisterBrokerRecord, UnregisterBrokerRecord, FenceBrokerRecord, UnfenceBrokerRecord,
+                 ShutdownBrokerRecord, TopicRecord, PartitionRecord, PartitionChangeRecord, RemoveTopicRecord,
+                 ConfigRecord, FeatureLevelRecord, TopicPropertyRecord, ProducerIdsRecord, UserScramRecord,
+                 ClientQuotaRecord, AclRecord>;
 
 struct RecordBatch {
   MetadataOffset base_offset = 0;
