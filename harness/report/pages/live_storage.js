@@ -13,7 +13,7 @@ function storageLine(name, description, ...more) {
   return make('li', {}, make('b', {}, name), make('span.second', {}, description), ...more);
 }
 
-/** @param {{name: string, status: string, keys: number, bytes?: number}} store */
+/** @param { {name: string, status: string, keys: number, bytes?: number}} store */
 function storeLine(store) {
   const size = counted(store.keys, 'key') + (store.bytes === undefined ? '' : `, ${counted(store.bytes, 'byte')}`);
   if (!store.name.startsWith('bookie-')) return storageLine(store.name, size);
@@ -44,7 +44,7 @@ async function streamLines(topic, partition) {
 
 async function showStorage() {
   try {
-    /** @type {{activation: string, obstacle: string, stores: Parameters<typeof storeLine>[0][],
+    /** @type { {activation: string, obstacle: string, stores: Parameters<typeof storeLine>[0][],
      *          not_ready: {broker: number, step: string, reason: string}[]}} */
     const storage = await call('GET', '/v1/storage');
     const topic = storageElement('storage-topic').value;
