@@ -9,5 +9,5 @@ def outcome(name: str, output: str) -> str:
     if os.environ.get("CI") != "true":
         return "skipped"
     print(f"{name} FAILED: with CI=true a skip is a failure. "
-          f"'./dev setup' installs missing tools. The test said: {output.strip()[-500:]}")
+          f"'./dev setup' installs missing tools. The test said: {' '.join(output.split())[-500:]}")
     return "failed"
