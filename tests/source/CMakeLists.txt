@@ -16,3 +16,4 @@ set_tests_properties(source.rules source.self_test source.dev source.groups sour
 set_tests_properties(source.compile_times PROPERTIES LABELS source TIMEOUT 900)
 add_test(NAME source.generated COMMAND ${python} ${CMAKE_SOURCE_DIR}/tools/generate/main.py --check --program $<TARGET_FILE:wavetank>)
 set_tests_properties(source.generated PROPERTIES LABELS source TIMEOUT 120)
+set_tests_properties(source.rules PROPERTIES TIMEOUT 300)  # It reads every source, often beside a build.
