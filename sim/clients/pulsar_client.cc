@@ -5,6 +5,7 @@
 
 #include "sim/controller/names.h"
 #include "sim/kernel/random.h"
+#include "sim/pulsar/handlers/command_fields.h"
 #include "sim/pulsar/wire/commands_connect.h"
 #include "sim/pulsar/wire/commands_lookup.h"
 
@@ -18,34 +19,6 @@ namespace {
 
 constexpr DurationNs kLongestBackoff_ns = 2 * kSecond_ns;
 constexpr std::uint32_t kMostPartitions = 1024;  // each takes a connection
-
-// By their numbers, as the protocol calls them.
-constexpr std::string_view kServerErrors[] = {"UnknownError",
-                                              "MetadataError",
-                                              "PersistenceError",
-                                              "AuthenticationError",
-                                              "AuthorizationError",
-                                              "ConsumerBusy",
-                                              "ServiceNotReady",
-                                              "ProducerBlockedQuotaExceededError",
-                                              "ProducerBlockedQuotaExceededException",
-                                              "ChecksumError",
-                                              "UnsupportedVersionError",
-                                              "TopicNotFound",
-                                              "SubscriptionNotFound",
-                                              "ConsumerNotFound",
-                                              "TooManyRequests",
-                                              "TopicTerminatedError",
-                                              "ProducerBusy",
-                                              "InvalidTopicName",
-                                              "IncompatibleSchema",
-                                              "ConsumerAssignError",
-                                              "TransactionCoordinatorNotFound",
-                                              "InvalidTxnStatus",
-                                              "NotAllowedError",
-                                              "TransactionConflict",
-                                              "TransactionNotFound",
-                                              "ProducerFenced"};
 
 Result named_failure(std::string_view name) {
   Result result;
@@ -74,7 +47,7 @@ bool may_be_behind(ServerError error) {
 
 Result pulsar_refusal(ServerError error) {
   const auto number = static_cast<std::size_t>(error);
-  return named_failure(kServerErrors[number < std::size(kServerErrors) ? number : 0]);
+  return named_failure(pulsar::kErrorNames[number < std::size(pulsar::kErrorNames) ? number : 0]);
 }
 
 Result pulsar_timeout() {
