@@ -1758,7 +1758,7 @@ struct LossList {
 struct GroupSummary {
   // The id of the group.
   std::string group{};
-  // The rebalance protocol, which is `classic` or `consumer`.
+  // The rebalance protocol, which is `classic`, `consumer` or `share`.
   std::string kind{};
   // The state as ListGroups names it, such as `Stable`.
   std::string state{};
@@ -1839,7 +1839,7 @@ struct CommittedOffset {
 struct GroupState {
   // The id of the group.
   std::string group{};
-  // The rebalance protocol, which is `classic` or `consumer`.
+  // The rebalance protocol, which is `classic`, `consumer` or `share`.
   std::string kind{};
   // The state as ListGroups names it, such as `Stable`.
   std::string state{};

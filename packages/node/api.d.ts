@@ -1215,7 +1215,7 @@ export interface LossList {
 export interface GroupSummary {
   /** The id of the group. */
   group: string;
-  /** The rebalance protocol, which is `classic` or `consumer`. */
+  /** The rebalance protocol, which is `classic`, `consumer` or `share`. */
   kind: string;
   /** The state as ListGroups names it, such as `Stable`. */
   state: string;
@@ -1264,7 +1264,7 @@ export interface CommittedOffset {
 export interface GroupState {
   /** The id of the group. */
   group: string;
-  /** The rebalance protocol, which is `classic` or `consumer`. */
+  /** The rebalance protocol, which is `classic`, `consumer` or `share`. */
   kind: string;
   /** The state as ListGroups names it, such as `Stable`. */
   state: string;

@@ -2109,7 +2109,7 @@ type GroupSummary struct {
 	// The id of the group.
 	Group string `json:"group"`
 
-	// The rebalance protocol, which is `classic` or `consumer`.
+	// The rebalance protocol, which is `classic`, `consumer` or `share`.
 	Kind string `json:"kind"`
 
 	// The state as ListGroups names it, such as `Stable`.
@@ -2170,7 +2170,7 @@ type GroupState struct {
 	// The id of the group.
 	Group string `json:"group"`
 
-	// The rebalance protocol, which is `classic` or `consumer`.
+	// The rebalance protocol, which is `classic`, `consumer` or `share`.
 	Kind string `json:"kind"`
 
 	// The state as ListGroups names it, such as `Stable`.

@@ -476,7 +476,7 @@ class LossList(TypedDict):
 class GroupSummary(TypedDict):
     # The id of the group.
     group: str
-    # The rebalance protocol, which is `classic` or `consumer`.
+    # The rebalance protocol, which is `classic`, `consumer` or `share`.
     kind: str
     # The state as ListGroups names it, such as `Stable`.
     state: str
@@ -531,7 +531,7 @@ class CommittedOffset(_CommittedOffsetRequired, total=False):
 class _GroupStateRequired(TypedDict):
     # The id of the group.
     group: str
-    # The rebalance protocol, which is `classic` or `consumer`.
+    # The rebalance protocol, which is `classic`, `consumer` or `share`.
     kind: str
     # The state as ListGroups names it, such as `Stable`.
     state: str

@@ -44,7 +44,7 @@ struct GroupSummary {
   void describe(Table& table) {
     table.name("GroupSummary");
     table.field("group", group, "The id of the group.");
-    table.field("kind", kind, "The rebalance protocol, which is `classic` or `consumer`.");
+    table.field("kind", kind, "The rebalance protocol, which is `classic`, `consumer` or `share`.");
     table.field("state", state, "The state as ListGroups names it, such as `Stable`.");
     table.field("coordinator", coordinator, "The id of the coordinator.");
   }
@@ -135,7 +135,7 @@ void GroupState::Offset::describe(Table& table) {
 void GroupState::describe(Table& table) {
   table.name("GroupState");
   table.field("group", group, "The id of the group.");
-  table.field("kind", kind, "The rebalance protocol, which is `classic` or `consumer`.");
+  table.field("kind", kind, "The rebalance protocol, which is `classic`, `consumer` or `share`.");
   table.field("state", state, "The state as ListGroups names it, such as `Stable`.");
   table.field("protocol_type", protocol_type, "The protocol type, such as `consumer`.");
   table.field("coordinator", coordinator, "The id of the coordinator.");

@@ -3193,7 +3193,7 @@ public final class Api {
       return get("group", ApiObject::asString);
     }
 
-    /** The rebalance protocol, which is {@code classic} or {@code consumer}. */
+    /** The rebalance protocol, which is {@code classic}, {@code consumer} or {@code share}. */
     public String kind() {
       return get("kind", ApiObject::asString);
     }
@@ -3308,7 +3308,7 @@ public final class Api {
       return get("group", ApiObject::asString);
     }
 
-    /** The rebalance protocol, which is {@code classic} or {@code consumer}. */
+    /** The rebalance protocol, which is {@code classic}, {@code consumer} or {@code share}. */
     public String kind() {
       return get("kind", ApiObject::asString);
     }
