@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "harness/campaign/guide.h"
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/utf8.h"
 #include "sim/kernel/hash.h"
 
 namespace wt::harness::campaign {

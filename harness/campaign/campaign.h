@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "harness/campaign/workers.h"
-#include "harness/embed/single_faults.h"
 #include "harness/scenario/play.h"
+#include "harness/simulation/single_faults.h"
 
 namespace wt::harness::campaign {
 

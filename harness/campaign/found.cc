@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "harness/campaign/campaign.h"
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wt::harness::campaign {
 namespace {

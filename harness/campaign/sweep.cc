@@ -4,7 +4,7 @@
 #include "harness/campaign/campaign.h"
 #include "sim/faults/points.h"
 #include "sim/faults/rules.h"
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wt::harness::campaign {
 namespace {

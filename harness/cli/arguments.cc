@@ -5,7 +5,7 @@
 
 #include "harness/cli/help_formatter.h"
 #include "harness/cli/scenario_arguments.h"
-#include "harness/embed/config_file.h"
+#include "harness/config/config_file.h"
 #include "sim/formats/token/token.h"
 
 namespace wt::harness::cli {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/embed/session.h"
+#include "harness/session/session.h"
 
 namespace wt::harness::cli {
 

@@ -3,9 +3,9 @@
 
 #include "harness/cli/commands.h"
 #include "harness/cli/demo_client.h"
-#include "harness/control/http_server.h"
-#include "harness/control/session_backend.h"
-#include "harness/embed/replay_session.h"
+#include "harness/http/http_server.h"
+#include "harness/http/session_backend.h"
+#include "harness/simulation/replay_session.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness::cli {

@@ -4,7 +4,7 @@
 #include <atomic>
 #include <memory>
 
-#include "harness/control/session_backend.h"
+#include "harness/http/session_backend.h"
 
 namespace wt::harness::cli {
 

@@ -3,11 +3,11 @@
 #include <fstream>
 
 #include "harness/cli/commands.h"
-#include "harness/embed/replay_session.h"
 #include "harness/report/run_report.h"
+#include "harness/simulation/replay_session.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wt::harness::cli {
 namespace {

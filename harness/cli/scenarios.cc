@@ -12,8 +12,8 @@
 
 #include "harness/cli/child.h"
 #include "harness/cli/commands.h"
-#include "harness/control/http_server.h"
-#include "harness/control/session_backend.h"
+#include "harness/http/http_server.h"
+#include "harness/http/session_backend.h"
 #include "harness/journal/text_file.h"
 #include "harness/scenario/play.h"
 #include "harness/scenario/schema.h"

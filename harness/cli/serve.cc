@@ -13,15 +13,15 @@
 #include "harness/cli/child.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/follow.h"
-#include "harness/control/http_server.h"
-#include "harness/control/session_backend.h"
-#include "harness/embed/listener_ports.h"
+#include "harness/config/listener_ports.h"
 #include "harness/explore/agent.h"
+#include "harness/http/http_server.h"
+#include "harness/http/session_backend.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/token/token.h"
-#include "sim/kafka/handlers/missing.h"
-#include "sim/kafka/handlers/not_built.h"
+#include "sim/kafka/server/missing.h"
+#include "sim/kafka/server/not_built.h"
 
 namespace wt::harness::cli {
 namespace {

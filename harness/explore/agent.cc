@@ -10,9 +10,9 @@
 #include <filesystem>
 #include <utility>
 
-#include "harness/embed/rule_request.h"
 #include "harness/explore/json_access.h"
 #include "harness/gateway/client_processes.h"
+#include "harness/simulation/rule_request.h"
 
 namespace wt::harness::explore {
 namespace {

@@ -17,8 +17,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/embed/session.h"
 #include "harness/explore/replication_fault.h"
+#include "harness/session/session.h"
 
 namespace wt::harness {
 struct ProcessEvent;

@@ -3,10 +3,10 @@
 #include <set>
 #include <sstream>
 
-#include "harness/embed/replay_session.h"
 #include "harness/explore/json_access.h"
 #include "harness/explore/kafka_tap.h"
 #include "harness/explore/pulsar_tap.h"
+#include "harness/simulation/replay_session.h"
 #include "sim/faults/points.h"
 
 namespace wt::harness::explore {

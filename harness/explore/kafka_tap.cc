@@ -7,7 +7,7 @@
 #include "sim/cluster/replication.h"
 #include "sim/cluster/transactions.h"
 #include "sim/controller/elections.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/kafka/wire/messages/classic_groups.h"

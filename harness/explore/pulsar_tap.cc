@@ -7,7 +7,7 @@
 #include "harness/explore/json_access.h"
 #include "sim/cluster/subscriptions.h"
 #include "sim/controller/names.h"
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/wire/commands_consume.h"
 #include "sim/pulsar/wire/commands_publish.h"
 #include "sim/pulsar/wire/frame.h"

@@ -5,10 +5,10 @@
 #include <set>
 #include <tuple>
 
-#include "harness/embed/simulated_cluster.h"
 #include "harness/explore/history.h"
 #include "harness/journal/boundary.h"
 #include "harness/journal/reader.h"
+#include "harness/simulation/simulated_cluster.h"
 #include "sim/network/frame_buffer.h"
 #include "sim/pulsar/wire/commands_transaction.h"
 

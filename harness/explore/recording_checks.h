@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "harness/embed/session.h"
 #include "harness/explore/roles.h"
+#include "harness/session/session.h"
 
 namespace wt::harness::explore {
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/embed/session.h"
 #include "harness/explore/plan.h"
+#include "harness/session/session.h"
 
 namespace wt::harness::explore {
 

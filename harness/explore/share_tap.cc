@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/messages/share_fetch.h"
 
 namespace wt::harness::explore {

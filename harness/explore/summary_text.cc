@@ -6,7 +6,7 @@
 
 #include "harness/explore/rule_text.h"
 #include "harness/explore/summary.h"
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wt::harness::explore {
 namespace {

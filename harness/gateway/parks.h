@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "harness/gateway/simulated.h"
+#include "harness/journal/simulated.h"
 
 namespace wt::harness {
 

@@ -20,7 +20,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/gateway/simulated.h"
+#include "harness/journal/simulated.h"
 
 namespace wt::harness {
 

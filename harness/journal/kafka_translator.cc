@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <optional>
-#include "sim/kafka/handlers/listeners.h"
+#include "sim/kafka/server/listeners.h"
 
 #include "sim/cluster/json_fields.h"
-#include "sim/formats/batch_header.h"
 #include "sim/formats/byte_writer.h"
+#include "sim/formats/records/batch_header.h"
 #include "sim/kafka/wire/messages/produce.h"
 
 namespace wt::harness {

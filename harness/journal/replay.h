@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/gateway/simulated.h"
 #include "harness/journal/reader.h"
 #include "harness/journal/recorder.h"
+#include "harness/journal/simulated.h"
 #include "harness/journal/translator.h"
 
 namespace wt::harness {

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wt::harness {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/gateway/simulated.h"
+#include "harness/journal/simulated.h"
 
 namespace wt::harness {
 

@@ -8,13 +8,13 @@
 #include <span>
 #include <utility>
 
-#include "harness/embed/replay_session.h"
 #include "harness/journal/payloads.h"
 #include "harness/report/pages.h"
 #include "harness/report/partition_samples.h"
+#include "harness/simulation/replay_session.h"
 #include "harness/timeline/text.h"
 #include "harness/timeline/timeline.h"
-#include "sim/formats/compression.h"
+#include "sim/formats/compression/compression.h"
 #include "sim/formats/schema/schema_text.h"
 
 namespace wt::harness {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/embed/simulated_cluster.h"
 #include "harness/journal/reader.h"
+#include "harness/simulation/simulated_cluster.h"
 
 namespace wt::harness {
 

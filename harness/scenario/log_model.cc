@@ -3,7 +3,7 @@
 #include "harness/scenario/replica_checks.h"
 #include "sim/broker/transactions.h"
 #include "sim/cluster/storage_services.h"
-#include "sim/formats/record.h"
+#include "sim/formats/records/record.h"
 #include "sim/stream/keys.h"
 #include "sim/stream/profiles.h"
 #include "sim/stream/records.h"

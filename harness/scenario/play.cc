@@ -5,13 +5,13 @@
 #include <memory>
 #include <utility>
 
-#include "harness/embed/rule_request.h"
-#include "harness/embed/waiting_report.h"
 #include "harness/journal/file_sink.h"
 #include "harness/scenario/expect.h"
 #include "harness/scenario/judge.h"
 #include "harness/scenario/replica_checks.h"
 #include "harness/scenario/witness.h"
+#include "harness/session/waiting_report.h"
+#include "harness/simulation/rule_request.h"
 #include "harness/timeline/text.h"
 #include "harness/timeline/timeline.h"
 

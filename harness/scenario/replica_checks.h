@@ -9,7 +9,7 @@
 
 #include "harness/scenario/stage.h"
 #include "sim/clients/history_check.h"
-#include "sim/formats/entry.h"
+#include "sim/formats/records/entry.h"
 #include "sim/formats/uuid.h"
 
 namespace wt::harness::scenario {

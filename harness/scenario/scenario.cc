@@ -1,8 +1,8 @@
 #include "harness/scenario/scenario.h"
 
-#include "harness/embed/rule_request.h"
-#include "harness/embed/session_json.h"
 #include "harness/scenario/schema.h"
+#include "harness/session/session_json.h"
+#include "harness/simulation/rule_request.h"
 #include "sim/clients/actor.h"
 #include "sim/cluster/commands/rule_request.h"
 #include "sim/faults/points.h"

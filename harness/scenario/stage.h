@@ -4,7 +4,7 @@
 #include <functional>
 #include <string>
 
-#include "harness/embed/session.h"
+#include "harness/session/session.h"
 #include "sim/clients/history.h"
 #include "sim/cluster/commands.h"
 #include "sim/cluster/json_fields.h"

@@ -7,7 +7,7 @@
 
 #include "harness/timeline/cluster_events.h"
 #include "harness/timeline/text.h"
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/kafka/wire/trace_text.h"
 #include "sim/pulsar/handlers/response_faults.h"
 #include "sim/pulsar/wire/commands_consume.h"

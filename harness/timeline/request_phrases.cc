@@ -4,7 +4,7 @@
 #include <array>
 
 #include "harness/timeline/text.h"
-#include "sim/formats/batch_header.h"
+#include "sim/formats/records/batch_header.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/kafka/wire/messages/classic_groups.h"

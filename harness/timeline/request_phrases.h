@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/kafka/handlers/controls.h"
+#include "sim/kafka/server/controls.h"
 
 namespace wt::harness {
 

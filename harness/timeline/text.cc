@@ -4,7 +4,7 @@
 #include <array>
 #include <cstdio>
 
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wt::harness {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/embed/simulated_cluster.h"
+#include "harness/simulation/simulated_cluster.h"
 #include "harness/timeline/event.h"
 
 namespace wt::harness {

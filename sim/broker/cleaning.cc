@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "sim/formats/batch_cleaner.h"
-#include "sim/formats/record.h"
+#include "sim/formats/records/batch_cleaner.h"
+#include "sim/formats/records/record.h"
 
 namespace wt::broker {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "sim/formats/crc32c.h"
-#include "sim/formats/record.h"
+#include "sim/formats/records/record.h"
 #include "sim/kernel/finding.h"
 
 namespace wt::broker {

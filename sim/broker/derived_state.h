@@ -15,8 +15,8 @@
 #include "sim/broker/publisher_states.h"
 #include "sim/broker/segments.h"
 #include "sim/broker/transactions.h"
-#include "sim/formats/entry.h"
-#include "sim/formats/record.h"
+#include "sim/formats/records/entry.h"
+#include "sim/formats/records/record.h"
 
 namespace wt::broker {
 

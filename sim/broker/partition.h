@@ -18,7 +18,7 @@
 #include "sim/broker/partition_log.h"
 #include "sim/broker/verifications.h"
 #include "sim/faults/rules.h"
-#include "sim/formats/batch_validation.h"
+#include "sim/formats/records/batch_validation.h"
 #include "sim/kernel/sync.h"
 
 namespace wt::broker {

@@ -7,7 +7,7 @@
 #include "sim/broker/partition.h"
 #include "sim/broker/replicas.h"
 #include "sim/faults/points.h"
-#include "sim/formats/batch_builder.h"
+#include "sim/formats/records/batch_builder.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::broker {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/broker/derived_state.h"
-#include "sim/formats/entry.h"
+#include "sim/formats/records/entry.h"
 #include "sim/kernel/status.h"
 #include "sim/kernel/task.h"
 

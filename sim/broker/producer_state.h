@@ -12,7 +12,7 @@
 
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
-#include "sim/formats/entry.h"
+#include "sim/formats/records/entry.h"
 #include "sim/kernel/time.h"
 
 namespace wt::broker {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "sim/formats/pulsar_entry.h"
+#include "sim/formats/records/pulsar_entry.h"
 
 namespace wt::broker {
 namespace {

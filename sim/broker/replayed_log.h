@@ -10,7 +10,7 @@
 #include <memory>
 
 #include "sim/broker/partition.h"
-#include "sim/formats/record.h"
+#include "sim/formats/records/record.h"
 
 namespace wt::broker {
 

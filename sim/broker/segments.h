@@ -11,7 +11,7 @@
 
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
-#include "sim/formats/entry.h"
+#include "sim/formats/records/entry.h"
 
 namespace wt::broker {
 

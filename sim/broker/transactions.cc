@@ -4,7 +4,7 @@
 #include <string>
 
 #include "sim/formats/crc32c.h"
-#include "sim/formats/pulsar_entry.h"
+#include "sim/formats/records/pulsar_entry.h"
 #include "sim/kernel/finding.h"
 
 namespace wt::broker {

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/offsets.h"
 

@@ -3,7 +3,7 @@
 #include <limits>
 #include <utility>
 
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/messages/producers.h"
 
 namespace wt::clients {

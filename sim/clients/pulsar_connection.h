@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/process.h"
 #include "sim/network/byte_stream.h"
 #include "sim/network/frame_buffer.h"

@@ -4,7 +4,7 @@
 #include <bit>
 #include <utility>
 
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/pulsar/cursors/ack_state.h"
 #include "sim/pulsar/schemas/parsed.h"
 #include "sim/pulsar/schemas/types.h"

@@ -4,7 +4,7 @@
 #include <optional>
 #include <tuple>
 
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/messages/configs.h"
 #include "sim/kafka/wire/messages/share_groups.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wt::cluster {
 namespace {

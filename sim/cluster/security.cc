@@ -3,7 +3,7 @@
 #include "sim/cluster/security_listeners.h"
 #include "sim/cluster/security_tokens.h"
 #include "sim/formats/token/token.h"
-#include "sim/kafka/sasl/scram.h"
+#include "sim/kafka/security/sasl/scram.h"
 #include "sim/kernel/hash.h"
 #include "sim/kernel/random.h"
 

@@ -10,7 +10,7 @@
 
 #include "sim/broker/access.h"
 #include "sim/controller/records.h"
-#include "sim/kafka/handlers/sasl_session.h"
+#include "sim/kafka/security/sasl_session.h"
 #include "sim/kernel/status.h"
 #include "sim/kernel/time.h"
 

@@ -6,7 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "sim/cluster/security.h"
 #include "sim/cluster/security_listeners.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/server/service.h"
 
 namespace wt::cluster {
 namespace {

@@ -4,10 +4,10 @@
 #include <map>
 #include <string>
 
-#include "sim/formats/base64.h"
 #include "sim/formats/json/json_writer.h"
+#include "sim/formats/text/base64.h"
 #include "sim/formats/token/token.h"
-#include "sim/kafka/sasl/oauth.h"
+#include "sim/kafka/security/sasl/oauth.h"
 
 namespace wt::cluster {
 namespace {

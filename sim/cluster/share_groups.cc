@@ -4,8 +4,8 @@
 #include <map>
 #include <utility>
 
-#include "sim/kafka/handlers/service.h"
-#include "sim/kafka/share/group.h"
+#include "sim/kafka/groups/share/group.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/share/leader.h"
 
 namespace wt::cluster {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/transactions/coordinator.h"
 #include "sim/pulsar/transactions/transactions.h"
 

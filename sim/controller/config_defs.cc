@@ -7,7 +7,7 @@
 #include <set>
 
 #include "absl/strings/ascii.h"
-#include "sim/formats/nearest_name.h"
+#include "sim/formats/text/nearest_name.h"
 
 namespace wt::controller {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "sim/formats/base64.h"
+#include "sim/formats/text/base64.h"
 #include "sim/kernel/hash.h"
 
 namespace wt::controller {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/formats/base64.h"
+#include "sim/formats/text/base64.h"
 
 namespace wt {
 namespace {

@@ -1,7 +1,7 @@
 // Sends one HTTP request from a simulated process to an `HttpServer`, over a connection of its own.
 #pragma once
 
-#include "sim/formats/http.h"
+#include "sim/formats/http/http.h"
 #include "sim/network/byte_stream.h"
 
 namespace wt {

@@ -6,7 +6,7 @@
 
 #include <optional>
 
-#include "sim/formats/http.h"
+#include "sim/formats/http/http.h"
 #include "sim/kernel/process.h"
 #include "sim/network/byte_stream.h"
 

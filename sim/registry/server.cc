@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "sim/faults/points.h"
-#include "sim/formats/base64.h"
+#include "sim/formats/text/base64.h"
+#include "sim/formats/text/utf8.h"
 #include "sim/formats/token/token.h"
-#include "sim/formats/utf8.h"
 #include "sim/registry/errors.h"
 
 namespace wt::registry {

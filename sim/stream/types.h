@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/formats/entry.h"
+#include "sim/formats/records/entry.h"
 #include "sim/formats/uuid.h"
 #include "sim/kernel/status.h"
 #include "sim/kernel/time.h"

@@ -1,9 +1,9 @@
 #include "sim/stream/wal_object.h"
 
 #include "absl/container/inlined_vector.h"
-#include "sim/formats/batch_header.h"
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/crc32c.h"
+#include "sim/formats/records/batch_header.h"
 
 namespace wt::stream {
 namespace {

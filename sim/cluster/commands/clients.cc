@@ -3,7 +3,7 @@
 #include "sim/cluster/commands/client_jobs.h"
 #include "sim/cluster/commands/states.h"
 #include "sim/controller/names.h"
-#include "sim/kafka/share/settings.h"
+#include "sim/kafka/groups/share/settings.h"
 #include "sim/pulsar/schemas/types.h"
 
 namespace wt::cluster::commands {

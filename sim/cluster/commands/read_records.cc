@@ -4,8 +4,8 @@
 #include "sim/cluster/commands/partition_tasks.h"
 #include "sim/cluster/commands/record_schema.h"
 #include "sim/controller/names.h"
-#include "sim/formats/record_batch.h"
-#include "sim/formats/utf8.h"
+#include "sim/formats/records/record_batch.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wt::cluster::commands {
 namespace {

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "sim/cluster/commands/command.h"
-#include "sim/formats/entry.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/entry.h"
+#include "sim/formats/records/record_batch.h"
 
 namespace wt::cluster::commands {
 

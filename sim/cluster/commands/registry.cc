@@ -1,6 +1,6 @@
 // The commands for the schema registry.
 #include "sim/cluster/commands/states.h"
-#include "sim/formats/http.h"
+#include "sim/formats/http/http.h"
 #include "sim/registry/subjects.h"
 
 namespace wt::cluster::commands {

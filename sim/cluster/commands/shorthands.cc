@@ -4,7 +4,7 @@
 
 #include "absl/strings/match.h"
 #include "sim/cluster/commands/command.h"
-#include "sim/formats/nearest_name.h"
+#include "sim/formats/text/nearest_name.h"
 #include "sim/kafka/wire/api.h"
 
 namespace wt::cluster::commands {

@@ -1,6 +1,6 @@
 // The commands for the cluster as a whole.
 #include "sim/cluster/commands/states.h"
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wt::cluster::commands {
 namespace {

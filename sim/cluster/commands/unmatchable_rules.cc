@@ -10,7 +10,7 @@
 #include "sim/controller/names.h"
 #include "sim/faults/points.h"
 #include "sim/formats/error_code.h"
-#include "sim/formats/nearest_name.h"
+#include "sim/formats/text/nearest_name.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/pulsar/handlers/command_fields.h"
 #include "sim/registry/server.h"

@@ -4,7 +4,7 @@
 #include "absl/strings/escaping.h"
 #include "sim/cluster/commands/partition_tasks.h"
 #include "sim/controller/names.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/handlers/partition_errors.h"
 
 namespace wt::cluster::commands {

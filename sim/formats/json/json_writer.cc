@@ -1,6 +1,6 @@
 #include "sim/formats/json/json_writer.h"
 
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wt {
 

@@ -3,8 +3,8 @@
 #include <charconv>
 #include <cmath>
 
-#include "sim/formats/base64.h"
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/base64.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wt::schema {
 namespace {

@@ -15,9 +15,9 @@
 #include <optional>
 #include <vector>
 
-#include "sim/formats/base64.h"
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
+#include "sim/formats/text/base64.h"
 
 namespace wt {
 namespace {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sim/broker/partition.h"
-#include "sim/formats/batch_builder.h"
+#include "sim/formats/records/batch_builder.h"
 #include "sim/kafka/coordinators/record_codec.h"
 #include "sim/kafka/wire/error_code.h"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "sim/broker/partition.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/groups/options.h"
 
 namespace wt::kafka {

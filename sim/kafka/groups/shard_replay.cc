@@ -1,5 +1,5 @@
 // GroupShard: from the log to groups.
-#include "sim/formats/record.h"
+#include "sim/formats/records/record.h"
 #include "sim/kafka/groups/shard.h"
 #include "sim/kernel/kernel.h"
 

@@ -8,7 +8,7 @@
 #include "sim/broker/broker.h"
 #include "sim/controller/acl_requests.h"
 #include "sim/kafka/handlers/handlers.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::kafka {

@@ -6,7 +6,7 @@
 #include "sim/broker/broker.h"
 #include "sim/kafka/handlers/controller_errors.h"
 #include "sim/kafka/handlers/handlers.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/configs.h"
 #include "sim/kernel/hash.h"
 #include "sim/kernel/kernel.h"

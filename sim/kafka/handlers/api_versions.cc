@@ -5,7 +5,7 @@
 
 #include "sim/broker/broker.h"
 #include "sim/kafka/handlers/handlers.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/server/service.h"
 
 namespace wt::kafka {
 namespace {

@@ -2,9 +2,9 @@
 #include "sim/kafka/groups/classic/answers.h"
 #include "sim/kafka/groups/classic/module.h"
 #include "sim/kafka/groups/consumer/module.h"
-#include "sim/kafka/handlers/answer_room.h"
 #include "sim/kafka/handlers/group_call.h"
 #include "sim/kafka/handlers/handlers.h"
+#include "sim/kafka/server/answer_room.h"
 
 namespace wt::kafka {
 namespace {

@@ -8,11 +8,11 @@
 #include "sim/controller/config_defs.h"
 #include "sim/controller/config_effects.h"
 #include "sim/controller/names.h"
-#include "sim/kafka/handlers/answer_room.h"
 #include "sim/kafka/handlers/controller_errors.h"
 #include "sim/kafka/handlers/group_call.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/handlers/log_dir.h"
+#include "sim/kafka/server/answer_room.h"
 #include "sim/kafka/wire/messages/configs.h"
 #include "sim/kernel/kernel.h"
 

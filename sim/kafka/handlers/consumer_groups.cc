@@ -2,10 +2,10 @@
 #include "sim/kafka/wire/messages/consumer_groups.h"
 
 #include "sim/kafka/groups/consumer/consumer_group.h"
-#include "sim/kafka/handlers/answer_room.h"
-#include "sim/kafka/handlers/authorizer.h"
 #include "sim/kafka/handlers/group_call.h"
 #include "sim/kafka/handlers/handlers.h"
+#include "sim/kafka/security/authorizer.h"
+#include "sim/kafka/server/answer_room.h"
 
 namespace wt::kafka {
 namespace {

@@ -5,10 +5,10 @@
 
 #include "sim/broker/broker.h"
 #include "sim/kafka/groups/coordinator.h"
-#include "sim/kafka/handlers/authorizer.h"
 #include "sim/kafka/handlers/handlers.h"
-#include "sim/kafka/handlers/missing.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/security/authorizer.h"
+#include "sim/kafka/server/missing.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/share/leader.h"
 #include "sim/kafka/transactions/coordinator.h"
 

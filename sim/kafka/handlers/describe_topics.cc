@@ -4,8 +4,8 @@
 #include "sim/broker/broker.h"
 #include "sim/controller/config_defs.h"
 #include "sim/controller/names.h"
-#include "sim/kafka/handlers/authorizer.h"
 #include "sim/kafka/handlers/handlers.h"
+#include "sim/kafka/security/authorizer.h"
 #include "sim/kafka/wire/messages/metadata.h"
 
 namespace wt::kafka {

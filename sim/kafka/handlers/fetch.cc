@@ -3,12 +3,12 @@
 
 #include "sim/broker/broker.h"
 #include "sim/broker/replicas.h"
-#include "sim/kafka/handlers/authorization.h"
 #include "sim/kafka/handlers/fetch_session.h"
 #include "sim/kafka/handlers/fetch_wait.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/handlers/partition_errors.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/security/token_roles.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kernel/kernel.h"
 

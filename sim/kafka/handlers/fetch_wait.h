@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "sim/broker/partition.h"
-#include "sim/kafka/handlers/context.h"
 #include "sim/kafka/handlers/fetch_session.h"
+#include "sim/kafka/server/context.h"
 
 namespace wt::kafka {
 

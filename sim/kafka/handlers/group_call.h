@@ -2,8 +2,8 @@
 #pragma once
 
 #include "sim/kafka/groups/coordinator.h"
-#include "sim/kafka/handlers/context.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/server/context.h"
+#include "sim/kafka/server/service.h"
 
 namespace wt::kafka {
 

@@ -4,9 +4,9 @@
 #include "sim/broker/broker.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/groups/offsets.h"
-#include "sim/kafka/handlers/answer_room.h"
 #include "sim/kafka/handlers/group_call.h"
 #include "sim/kafka/handlers/handlers.h"
+#include "sim/kafka/server/answer_room.h"
 #include "sim/kafka/wire/messages/offsets.h"
 
 namespace wt::kafka {

@@ -1,7 +1,7 @@
 // The handlers of all APIs, one function each, as sim/kafka/apis.inc names them.
 #pragma once
 
-#include "sim/kafka/handlers/context.h"
+#include "sim/kafka/server/context.h"
 
 namespace wt::kafka {
 

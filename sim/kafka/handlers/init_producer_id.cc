@@ -1,8 +1,8 @@
 // InitProducerId (22).
 #include "sim/broker/broker.h"
 #include "sim/kafka/handlers/handlers.h"
-#include "sim/kafka/handlers/missing.h"
 #include "sim/kafka/handlers/transaction_call.h"
+#include "sim/kafka/server/missing.h"
 #include "sim/kafka/wire/messages/producers.h"
 
 namespace wt::kafka {

@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "sim/broker/broker.h"
-#include "sim/kafka/handlers/answer_room.h"
 #include "sim/kafka/handlers/handlers.h"
+#include "sim/kafka/server/answer_room.h"
 #include "sim/kafka/wire/messages/telemetry.h"
 
 namespace wt::kafka {

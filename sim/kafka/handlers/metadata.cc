@@ -4,7 +4,7 @@
 #include "sim/broker/broker.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/handlers/handlers.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kernel/kernel.h"
 

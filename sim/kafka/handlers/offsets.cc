@@ -4,7 +4,7 @@
 
 #include "sim/broker/broker.h"
 #include "sim/broker/replicas.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/handlers/partition_errors.h"
 #include "sim/kafka/wire/messages/list_offsets.h"

@@ -7,9 +7,9 @@
 #include "sim/formats/token/token.h"
 #include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/handlers/handlers.h"
-#include "sim/kafka/handlers/service.h"
-#include "sim/kafka/sasl/key_set.h"
-#include "sim/kafka/sasl/oauth.h"
+#include "sim/kafka/security/sasl/key_set.h"
+#include "sim/kafka/security/sasl/oauth.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/sasl.h"
 #include "sim/kernel/kernel.h"
 

@@ -1,7 +1,7 @@
 // The messages of SASL mechanisms, with and without a request around them.
 #pragma once
 
-#include "sim/kafka/handlers/context.h"
+#include "sim/kafka/server/context.h"
 
 namespace wt::kafka {
 

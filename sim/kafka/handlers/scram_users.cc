@@ -2,7 +2,7 @@
 #include "sim/broker/broker.h"
 #include "sim/kafka/handlers/controller_errors.h"
 #include "sim/kafka/handlers/handlers.h"
-#include "sim/kafka/sasl/scram.h"
+#include "sim/kafka/security/sasl/scram.h"
 #include "sim/kafka/wire/messages/scram_credentials.h"
 #include "sim/kernel/kernel.h"
 

@@ -6,10 +6,10 @@
 #include <memory>
 #include <vector>
 
-#include "sim/kafka/handlers/authorization.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/handlers/partition_errors.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/security/token_roles.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/share/leader.h"
 #include "sim/kernel/kernel.h"
 

@@ -8,12 +8,12 @@
 #include <string>
 
 #include "sim/controller/names.h"
-#include "sim/kafka/handlers/answer_room.h"
-#include "sim/kafka/handlers/authorization.h"
+#include "sim/kafka/groups/share/group.h"
 #include "sim/kafka/handlers/group_call.h"
 #include "sim/kafka/handlers/handlers.h"
-#include "sim/kafka/handlers/service.h"
-#include "sim/kafka/share/group.h"
+#include "sim/kafka/security/token_roles.h"
+#include "sim/kafka/server/answer_room.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/share/leader.h"
 #include "sim/kafka/wire/messages/share_offsets.h"
 

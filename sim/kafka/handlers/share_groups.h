@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/kafka/handlers/context.h"
+#include "sim/kafka/server/context.h"
 
 namespace wt::kafka {
 

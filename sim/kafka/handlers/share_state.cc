@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "sim/kafka/handlers/handlers.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/share/leader.h"
 
 namespace wt::kafka {

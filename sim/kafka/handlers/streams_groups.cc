@@ -11,10 +11,10 @@
 #include "sim/broker/broker.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/groups/streams/group.h"
-#include "sim/kafka/handlers/answer_room.h"
-#include "sim/kafka/handlers/authorizer.h"
 #include "sim/kafka/handlers/group_call.h"
 #include "sim/kafka/handlers/handlers.h"
+#include "sim/kafka/security/authorizer.h"
+#include "sim/kafka/server/answer_room.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::kafka {

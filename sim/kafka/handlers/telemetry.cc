@@ -4,7 +4,7 @@
 #include "sim/broker/broker.h"
 #include "sim/controller/config_defs.h"
 #include "sim/kafka/handlers/handlers.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::kafka {

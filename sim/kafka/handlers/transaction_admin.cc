@@ -3,10 +3,10 @@
 #include <set>
 
 #include "sim/kafka/groups/consumer/regex.h"
-#include "sim/kafka/handlers/answer_room.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/handlers/producer_reports.h"
 #include "sim/kafka/handlers/transaction_call.h"
+#include "sim/kafka/server/answer_room.h"
 #include "sim/kafka/wire/messages/transaction_admin.h"
 #include "sim/kernel/kernel.h"
 

@@ -1,8 +1,8 @@
 // From a request to what the transaction coordinator needs to know of it.
 #pragma once
 
-#include "sim/kafka/handlers/context.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/server/context.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/transactions/coordinator.h"
 
 namespace wt::kafka {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/broker/partition.h"
-#include "sim/kafka/handlers/context.h"
+#include "sim/kafka/server/context.h"
 
 namespace wt::kafka {
 

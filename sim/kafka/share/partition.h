@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/kafka/groups/share/settings.h"
 #include "sim/kafka/share/coordinator.h"
-#include "sim/kafka/share/settings.h"
 #include "sim/kafka/share/window.h"
 #include "sim/kernel/sync.h"
 

@@ -1,7 +1,7 @@
 #include "sim/kafka/wire/trace_text.h"
 
 #include "absl/strings/str_cat.h"
-#include "sim/formats/batch_header.h"
+#include "sim/formats/records/batch_header.h"
 #include "sim/formats/schema/schema_text.h"
 #include "sim/kafka/wire/error_code.h"
 

@@ -1,5 +1,5 @@
 // Who may ask what of the administration, where clients show who they are.
-#include "sim/formats/base64.h"
+#include "sim/formats/text/base64.h"
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/topics/permissions.h"
 

@@ -1,8 +1,8 @@
 // Single messages of a topic: looked at without a subscription's taking notice.
-#include "sim/formats/base64.h"
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
-#include "sim/formats/pulsar_entry.h"
+#include "sim/formats/records/pulsar_entry.h"
+#include "sim/formats/text/base64.h"
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/admin/iso_time.h"
 #include "sim/pulsar/topics/positions.h"

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/formats/http.h"
+#include "sim/formats/http/http.h"
 #include "sim/kernel/task.h"
 
 namespace wt::pulsar {

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "sim/formats/http.h"
+#include "sim/formats/http/http.h"
 
 namespace wt::pulsar {
 

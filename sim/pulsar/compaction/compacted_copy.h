@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/formats/pulsar_view.h"
+#include "sim/formats/records/pulsar_view.h"
 #include "sim/formats/slice.h"
 
 namespace wt::pulsar {

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "sim/formats/crc32c.h"
-#include "sim/formats/protobuf.h"
-#include "sim/formats/pulsar_entry.h"
+#include "sim/formats/records/pulsar_entry.h"
+#include "sim/formats/schema/protobuf.h"
 
 namespace wt::pulsar {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/formats/pulsar_view.h"
+#include "sim/formats/records/pulsar_view.h"
 
 namespace wt::pulsar {
 

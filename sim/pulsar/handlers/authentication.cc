@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/formats/token/token.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/wire/commands_auth.h"

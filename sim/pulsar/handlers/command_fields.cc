@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/match.h"
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/subscriptions/client_link.h"
 #include "sim/pulsar/wire/commands_lookup.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/handlers/command_watcher.h"
 #include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/topics/permissions.h"

@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "sim/faults/points.h"
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/topics/positions.h"

@@ -1,6 +1,6 @@
 // Where topics are, and which there are.
 #include "sim/controller/names.h"
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/transactions/transactions.h"

@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "sim/formats/crc32c.h"
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/kernel.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/transactions/transactions.h"

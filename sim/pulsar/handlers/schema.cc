@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "sim/controller/names.h"
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/schemas/store.h"
 #include "sim/pulsar/schemas/types.h"

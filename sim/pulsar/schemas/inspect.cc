@@ -1,6 +1,6 @@
 #include "sim/pulsar/schemas/inspect.h"
 
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/schemas/records.h"
 #include "sim/pulsar/schemas/types.h"
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "sim/formats/pulsar_entry.h"
+#include "sim/formats/records/pulsar_entry.h"
 #include "sim/metadata/store.h"
 
 namespace wt::pulsar {

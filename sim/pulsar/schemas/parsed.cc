@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/formats/base64.h"
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
+#include "sim/formats/text/base64.h"
 #include "sim/pulsar/schemas/key_value.h"
 #include "sim/pulsar/schemas/types.h"
 #include "sim/registry/avro/parser.h"

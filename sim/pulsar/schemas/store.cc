@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sim/faults/points.h"
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/schemas/types.h"
 #include "sim/pulsar/topics/topic_name.h"
 

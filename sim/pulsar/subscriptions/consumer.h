@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "sim/formats/pulsar_view.h"
+#include "sim/formats/records/pulsar_view.h"
 #include "sim/kernel/time.h"
 #include "sim/pulsar/choosers/key_shared.h"
 #include "sim/pulsar/subscriptions/client_link.h"

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "sim/formats/base64.h"
-#include "sim/formats/pulsar_entry.h"
+#include "sim/formats/records/pulsar_entry.h"
+#include "sim/formats/text/base64.h"
 #include "sim/pulsar/subscriptions/subscription.h"
 
 namespace wt::pulsar {

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/formats/pulsar_entry.h"
+#include "sim/formats/records/pulsar_entry.h"
 #include "sim/kernel/kernel.h"
 #include "sim/pulsar/compaction/compaction.h"
 #include "sim/pulsar/subscriptions/subscription.h"

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "sim/broker/partition.h"
-#include "sim/formats/pulsar_view.h"
+#include "sim/formats/records/pulsar_view.h"
 
 namespace wt::pulsar {
 

@@ -1,6 +1,6 @@
 #include "sim/pulsar/topics/positions.h"
 
-#include "sim/formats/pulsar_entry.h"
+#include "sim/formats/records/pulsar_entry.h"
 #include "sim/pulsar/subscriptions/views.h"
 
 namespace wt::pulsar {

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "sim/broker/partition.h"
-#include "sim/formats/pulsar_view.h"
+#include "sim/formats/records/pulsar_view.h"
 
 namespace wt::pulsar {
 

@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "sim/controller/names.h"
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/transactions/transactions.h"
 
 namespace wt::pulsar {

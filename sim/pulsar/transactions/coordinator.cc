@@ -5,7 +5,7 @@
 
 #include "sim/controller/names.h"
 #include "sim/faults/points.h"
-#include "sim/formats/batch_builder.h"
+#include "sim/formats/records/batch_builder.h"
 #include "sim/pulsar/topics/topic_name.h"
 
 namespace wt::pulsar {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 
 namespace wt::pulsar {
 namespace {

@@ -1,7 +1,7 @@
 // Structures that several commands share.
 #pragma once
 
-#include "sim/formats/pulsar_entry.h"
+#include "sim/formats/records/pulsar_entry.h"
 #include "sim/pulsar/wire/server_error.h"
 
 namespace wt::pulsar {

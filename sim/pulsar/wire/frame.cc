@@ -2,7 +2,7 @@
 
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 
 namespace wt::pulsar {
 namespace {

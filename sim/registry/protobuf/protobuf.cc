@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/formats/base64.h"
+#include "sim/formats/text/base64.h"
 #include "sim/registry/protobuf/compatibility.h"
 #include "sim/registry/protobuf/descriptor.h"
 #include "sim/registry/protobuf/limits.h"

@@ -1,6 +1,6 @@
 #include "sim/registry/protobuf/wire.h"
 
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 
 namespace wt::registry::proto {
 namespace {

@@ -1,7 +1,7 @@
 // Reads and writes Protobuf's binary format field by field.
 //
-// Descriptors do not use the field tables of sim/formats/protobuf.h: they nest without bound, and the tables'
-// decoder would recurse as deep as a client wishes. Here the caller opens one level at a time.
+// Descriptors do not use the field tables of sim/formats/schema/protobuf.h: they nest without bound, and the
+// tables' decoder would recurse as deep as a client wishes. Here the caller opens one level at a time.
 #pragma once
 
 #include <cstddef>

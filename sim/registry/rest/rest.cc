@@ -4,7 +4,7 @@
 #include <array>
 #include <span>
 
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/utf8.h"
 #include "sim/registry/errors.h"
 #include "sim/registry/limits.h"
 #include "sim/registry/names.h"

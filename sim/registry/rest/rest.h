@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/formats/http.h"
+#include "sim/formats/http/http.h"
 #include "sim/registry/subjects.h"
 
 namespace wt::registry {

@@ -6,7 +6,7 @@
 
 #include "sim/clients/kafka_connection.h"
 #include "sim/cluster/commands.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/messages/produce.h"
 
 namespace wt::bench {

@@ -2,8 +2,8 @@
 #include <benchmark/benchmark.h>
 
 #include "sim/formats/crc32c.h"
-#include "sim/formats/entry.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/entry.h"
+#include "sim/formats/records/record_batch.h"
 
 using namespace wt;
 using namespace wt::formats;

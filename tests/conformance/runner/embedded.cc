@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "sim/formats/base64.h"
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
 #include "sim/formats/schema/schema_text.h"
+#include "sim/formats/text/base64.h"
 #include "sim/kafka/wire/codec.h"
 #include "sim/kafka/wire/json/from_json.h"
 #include "tests/conformance/runner/records.h"

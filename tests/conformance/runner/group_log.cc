@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/formats/byte_reader.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/formats/schema/schema_text.h"
 #include "sim/kafka/groups/classic/module.h"
 #include "sim/kafka/groups/consumer/module.h"

@@ -1,8 +1,8 @@
 #include "tests/conformance/runner/message.h"
 
 #include "absl/strings/str_cat.h"
-#include "sim/formats/base64.h"
 #include "sim/formats/schema/schema_text.h"
+#include "sim/formats/text/base64.h"
 #include "sim/kafka/wire/frame.h"
 #include "sim/kafka/wire/json/from_json.h"
 #include "tests/conformance/runner/embedded.h"

@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/formats/byte_writer.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 
 namespace wt::conformance {
 

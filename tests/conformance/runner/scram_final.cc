@@ -2,8 +2,8 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "sim/formats/base64.h"
-#include "sim/kafka/sasl/scram.h"
+#include "sim/formats/text/base64.h"
+#include "sim/kafka/security/sasl/scram.h"
 #include "tests/conformance/runner/step_fields.h"
 
 namespace wt::conformance {

@@ -1,7 +1,7 @@
 // The first byte chooses the codec, the rest is a stream to decompress; and content to compress.
 #include <cstdlib>
 
-#include "sim/formats/compression.h"
+#include "sim/formats/compression/compression.h"
 
 using namespace wt::formats;
 

@@ -2,7 +2,7 @@
 #include <cstdlib>
 
 #include "sim/formats/crc32c.h"
-#include "sim/formats/entry.h"
+#include "sim/formats/records/entry.h"
 
 using namespace wt;
 using namespace wt::formats;

@@ -2,8 +2,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "sim/formats/entry.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/entry.h"
+#include "sim/formats/records/record_batch.h"
 
 using namespace wt;
 using namespace wt::formats;

@@ -2,8 +2,8 @@
 // that mutations get past it.
 #include <cstdlib>
 
-#include "sim/formats/entry.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/entry.h"
+#include "sim/formats/records/record_batch.h"
 
 using namespace wt;
 using namespace wt::formats;

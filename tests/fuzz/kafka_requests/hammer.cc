@@ -9,7 +9,7 @@
 #include "sim/kafka/groups/consumer/module.h"
 #include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/groups/offset_records.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/api_versions.h"
 #include "sim/kafka/wire/messages/coordinator.h"
 #include "tests/fuzz/kafka_requests/messages.h"

@@ -2,8 +2,8 @@
 // into two messages. Nobody without the password gets in. The first byte 'O' selects OAUTHBEARER.
 #include <cstdlib>
 
-#include "sim/kafka/sasl/oauth.h"
-#include "sim/kafka/sasl/scram.h"
+#include "sim/kafka/security/sasl/oauth.h"
+#include "sim/kafka/security/sasl/scram.h"
 
 namespace {
 

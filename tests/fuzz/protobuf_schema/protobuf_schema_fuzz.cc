@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/formats/base64.h"
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/base64.h"
+#include "sim/formats/text/utf8.h"
 #include "sim/registry/protobuf/descriptor_fields.h"
 #include "sim/registry/protobuf/descriptor_set.h"
 #include "sim/registry/protobuf/protobuf.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/utf8.h"
 #include "tests/unit/registry/rest_driver.h"
 
 namespace {

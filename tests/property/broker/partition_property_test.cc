@@ -4,7 +4,7 @@
 #include <rapidcheck.h>
 #include <catch2/catch.hpp>
 
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "tests/unit/broker/scripted_log.h"
 
 namespace wt::broker {

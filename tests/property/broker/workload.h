@@ -9,7 +9,7 @@
 #include "sim/clients/kafka_connection.h"
 #include "sim/clients/patience.h"
 #include "sim/cluster/cluster.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/error_code.h"
 #include "sim/kafka/wire/messages/fetch.h"
 

@@ -5,9 +5,9 @@
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
 #include "sim/formats/crc32c.h"
-#include "sim/formats/entry.h"
-#include "sim/formats/record_batch.h"
-#include "sim/formats/record_scanner.h"
+#include "sim/formats/records/entry.h"
+#include "sim/formats/records/record_batch.h"
+#include "sim/formats/records/record_scanner.h"
 
 using namespace wt;
 using namespace wt::formats;

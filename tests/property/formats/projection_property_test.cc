@@ -7,10 +7,10 @@
 #include <catch2/catch.hpp>
 
 #include "sim/formats/crc32c.h"
-#include "sim/formats/pulsar_batch_scan.h"
-#include "sim/formats/pulsar_entry.h"
-#include "sim/formats/pulsar_view.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/pulsar_batch_scan.h"
+#include "sim/formats/records/pulsar_entry.h"
+#include "sim/formats/records/pulsar_view.h"
+#include "sim/formats/records/record_batch.h"
 
 using namespace wt;
 using namespace wt::formats;

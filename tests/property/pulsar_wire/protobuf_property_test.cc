@@ -5,8 +5,8 @@
 
 #include <catch2/catch.hpp>
 
-#include "sim/formats/protobuf.h"
-#include "sim/formats/pulsar_entry.h"
+#include "sim/formats/records/pulsar_entry.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/formats/schema/schema_random.h"
 #include "sim/pulsar/wire/command_types.h"
 

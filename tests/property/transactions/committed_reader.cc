@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 
 namespace wt::test {
 

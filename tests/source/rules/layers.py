@@ -40,7 +40,7 @@ def _layer(path):
 def _check_sim(folder, name):
     target = _layer(name)
     if name.startswith(("wavetank/", "include/")):
-        return "sim/ does not know the public API; translate in harness/embed"
+        return "sim/ does not know the public API; translate in harness/api"
     if target is None:
         return None
     if target[0] == "harness":

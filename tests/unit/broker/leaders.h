@@ -6,7 +6,7 @@
 
 #include "sim/broker/partition.h"
 #include "sim/broker/shared_log.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "tests/unit/stream/world.h"
 
 namespace wt::broker {

@@ -2,7 +2,7 @@
 #include <catch2/catch.hpp>
 #include <deque>
 
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "tests/unit/broker/scripted_log.h"
 
 using namespace wt;

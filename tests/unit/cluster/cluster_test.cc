@@ -3,7 +3,7 @@
 #include "sim/clients/kafka_connection.h"
 #include "sim/cluster/commands.h"
 #include "sim/cluster/option_table.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/produce.h"

@@ -5,8 +5,8 @@
 
 #include "absl/strings/escaping.h"
 #include "harness/control/openapi.h"
-#include "harness/control/session_backend.h"
 #include "harness/control/session_commands.h"
+#include "harness/http/session_backend.h"
 #include "harness/scenario/play.h"
 #include "harness/scenario/schema.h"
 

@@ -7,7 +7,7 @@
 #include <regex>
 #include <set>
 
-#include "harness/control/session_backend.h"
+#include "harness/http/session_backend.h"
 
 using namespace wt;
 using namespace wt::harness;

@@ -1,5 +1,5 @@
 // The control API over real sockets: limits, malformed and slow clients, several at a time.
-#include "harness/control/http_server.h"
+#include "harness/http/http_server.h"
 
 #include <arpa/inet.h>
 #include <sys/socket.h>

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "harness/cli/arguments.h"
-#include "harness/control/session_backend.h"
+#include "harness/http/session_backend.h"
 #include "harness/scenario/play.h"
 
 using namespace wt;

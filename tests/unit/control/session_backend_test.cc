@@ -1,5 +1,5 @@
 // The control API on a running cluster.
-#include "harness/control/session_backend.h"
+#include "harness/http/session_backend.h"
 
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>

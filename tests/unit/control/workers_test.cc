@@ -1,4 +1,4 @@
-#include "harness/control/workers.h"
+#include "harness/http/workers.h"
 
 #include <atomic>
 #include <catch2/catch.hpp>

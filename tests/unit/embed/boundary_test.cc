@@ -10,8 +10,8 @@
 #include <thread>
 
 #include "harness/cli/demo_client.h"
-#include "harness/embed/replay_session.h"
-#include "harness/embed/session.h"
+#include "harness/session/session.h"
+#include "harness/simulation/replay_session.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/kafka/wire/messages/api_versions.h"
 #include "sim/kafka/wire/messages/fetch.h"

@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/embed/config_file.h"
-#include "harness/embed/pulsar_settings.h"
-#include "harness/embed/session_json.h"
+#include "harness/config/config_file.h"
+#include "harness/config/pulsar_settings.h"
 #include "harness/journal/text_file.h"
+#include "harness/session/session_json.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/controller/config_defs.h"
 #include "sim/controller/config_effects.h"

@@ -5,7 +5,7 @@
 #include <catch2/catch.hpp>
 #include <string>
 
-#include "harness/embed/replay_session.h"
+#include "harness/simulation/replay_session.h"
 #include "wavetank/cluster.h"
 
 namespace {

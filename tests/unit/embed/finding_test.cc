@@ -1,7 +1,7 @@
 // What a finding does to an embedded cluster.
 #include <catch2/catch.hpp>
 
-#include "harness/embed/cluster_impl.h"
+#include "harness/api/cluster_impl.h"
 #include "sim/cluster/json_fields.h"
 
 using namespace std::chrono_literals;

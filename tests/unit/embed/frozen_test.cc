@@ -1,9 +1,9 @@
 // A clock that stands still is no live-lock, however much clients ask for meanwhile.
 #include <catch2/catch.hpp>
 
-#include "harness/embed/simulated_cluster.h"
 #include "harness/journal/boundary.h"
-#include "sim/formats/record_batch.h"
+#include "harness/simulation/simulated_cluster.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/frame.h"
 #include "sim/kafka/wire/messages/produce.h"
 

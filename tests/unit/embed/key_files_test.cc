@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/embed/key_stores.h"
-#include "sim/formats/base64.h"
+#include "harness/config/key_stores.h"
+#include "sim/formats/text/base64.h"
 #include "tests/unit/kafka_handlers/sasl_client.h"
 
 namespace wt::harness {

@@ -1,8 +1,8 @@
-#include "sim/formats/batch_validation.h"
+#include "sim/formats/records/batch_validation.h"
 
 #include <catch2/catch.hpp>
 
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 
 using namespace wt;
 using namespace wt::formats;

@@ -1,4 +1,4 @@
-#include "sim/formats/compression.h"
+#include "sim/formats/compression/compression.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,9 +1,9 @@
-#include "sim/formats/entry.h"
+#include "sim/formats/records/entry.h"
 
 #include <catch2/catch.hpp>
 
 #include "sim/formats/crc32c.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 
 using namespace wt;
 using namespace wt::formats;

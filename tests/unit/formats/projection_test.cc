@@ -1,12 +1,12 @@
 // How the clients of one protocol see what the clients of the other one wrote.
 #include <catch2/catch.hpp>
 
-#include "sim/formats/batch_cleaner.h"
 #include "sim/formats/crc32c.h"
-#include "sim/formats/pulsar_entry.h"
-#include "sim/formats/pulsar_headers.h"
-#include "sim/formats/pulsar_view.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/batch_cleaner.h"
+#include "sim/formats/records/pulsar_entry.h"
+#include "sim/formats/records/pulsar_headers.h"
+#include "sim/formats/records/pulsar_view.h"
+#include "sim/formats/records/record_batch.h"
 
 using namespace wt;
 using namespace wt::formats;

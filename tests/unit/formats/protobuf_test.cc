@@ -1,5 +1,5 @@
 // Protobuf's wire form over a table declared here: what random messages do not reach.
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,4 @@
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 
 #include <catch2/catch.hpp>
 

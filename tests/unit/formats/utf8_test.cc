@@ -1,4 +1,4 @@
-#include "sim/formats/utf8.h"
+#include "sim/formats/text/utf8.h"
 
 #include <catch2/catch.hpp>
 

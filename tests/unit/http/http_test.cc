@@ -1,5 +1,5 @@
 // Requests as clients really send them, and bytes that are none.
-#include "sim/formats/http.h"
+#include "sim/formats/http/http.h"
 
 #include <catch2/catch.hpp>
 

@@ -3,8 +3,8 @@
 #include <catch2/catch.hpp>
 #include <string>
 
-#include "harness/embed/replay_session.h"
 #include "harness/journal/kafka_translator.h"
+#include "harness/simulation/replay_session.h"
 #include "tests/unit/gateway/rig.h"
 
 namespace wt::harness {

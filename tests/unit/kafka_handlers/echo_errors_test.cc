@@ -2,7 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "sim/formats/schema/schema_text.h"
-#include "sim/kafka/handlers/echo_errors.h"
+#include "sim/kafka/server/echo_errors.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/kafka/wire/json/from_json.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"

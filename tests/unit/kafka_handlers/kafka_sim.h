@@ -8,7 +8,7 @@
 #include <string>
 
 #include "sim/cluster/commands.h"
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/frame.h"
 #include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kafka/wire/messages/produce.h"

@@ -1,7 +1,7 @@
 // Levels of a broker's loggers.
 #include <catch2/catch.hpp>
 
-#include "sim/kafka/handlers/loggers.h"
+#include "sim/kafka/server/loggers.h"
 #include "sim/kafka/wire/messages/configs.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 

@@ -1,12 +1,12 @@
 // Requests of every API and version, filled at random: taken apart by a rule, nothing is lost, and every
 // answer can be sent.
-#include "sim/kafka/handlers/partial_answer.h"
+#include "sim/kafka/faults/partial_answer.h"
 
 #include <algorithm>
 #include <catch2/catch.hpp>
 
 #include "sim/formats/schema/schema_random.h"
-#include "sim/kafka/handlers/request_names.h"
+#include "sim/kafka/faults/request_names.h"
 #include "sim/kafka/wire/api.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 

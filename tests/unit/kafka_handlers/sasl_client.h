@@ -1,9 +1,9 @@
 // A client that logs in, step by step, for tests.
 #pragma once
 
-#include "sim/formats/base64.h"
 #include "sim/formats/byte_writer.h"
-#include "sim/kafka/sasl/scram.h"
+#include "sim/formats/text/base64.h"
+#include "sim/kafka/security/sasl/scram.h"
 #include "sim/kafka/wire/messages/api_versions.h"
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/sasl.h"

@@ -1,7 +1,7 @@
 // Clients that send their metrics, and what a broker says of the quorum.
 #include <catch2/catch.hpp>
 
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/configs.h"
 #include "sim/kafka/wire/messages/quorum.h"
 #include "sim/kafka/wire/messages/telemetry.h"

@@ -1,4 +1,4 @@
-#include "sim/kafka/sasl/plain.h"
+#include "sim/kafka/security/sasl/plain.h"
 
 #include <catch2/catch.hpp>
 

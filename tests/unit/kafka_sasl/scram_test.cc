@@ -1,9 +1,9 @@
 // SCRAM with the examples of its RFC, with a transcript of a real broker, and with what clients get wrong.
-#include "sim/kafka/sasl/scram.h"
+#include "sim/kafka/security/sasl/scram.h"
 
 #include <catch2/catch.hpp>
 
-#include "sim/formats/base64.h"
+#include "sim/formats/text/base64.h"
 
 using namespace wt;
 using namespace wt::kafka::sasl;

@@ -2,8 +2,8 @@
 #include <catch2/catch.hpp>
 
 #include "sim/cluster/transactions.h"
-#include "sim/kafka/handlers/missing.h"
-#include "sim/kafka/handlers/service.h"
+#include "sim/kafka/server/missing.h"
+#include "sim/kafka/server/service.h"
 #include "tests/unit/kafka_transactions/transaction_sim.h"
 
 using namespace wt;

@@ -4,7 +4,7 @@
 #include <set>
 #include <sstream>
 
-#include "sim/formats/batch_builder.h"
+#include "sim/formats/records/batch_builder.h"
 #include "sim/formats/token/token.h"
 #include "sim/pulsar/policies/broker_settings.h"
 #include "sim/pulsar/policies/policies.h"

@@ -15,9 +15,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/embed/pulsar_settings.h"
+#include "harness/config/pulsar_settings.h"
 #include "sim/cluster/commands.h"
-#include "sim/formats/base64.h"
+#include "sim/formats/text/base64.h"
 #include "sim/formats/token/token.h"
 #include "sim/pulsar/policies/policies.h"
 #include "sim/pulsar/topics/topic.h"

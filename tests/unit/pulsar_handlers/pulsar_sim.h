@@ -6,8 +6,8 @@
 #include <string>
 
 #include "sim/formats/crc32c.h"
-#include "sim/formats/protobuf.h"
-#include "sim/formats/pulsar_entry.h"
+#include "sim/formats/records/pulsar_entry.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/wire/commands_connect.h"
 #include "sim/pulsar/wire/commands_consume.h"
 #include "sim/pulsar/wire/commands_lookup.h"

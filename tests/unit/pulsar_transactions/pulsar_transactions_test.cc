@@ -2,7 +2,7 @@
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
 
-#include "sim/formats/record_batch.h"
+#include "sim/formats/records/record_batch.h"
 #include "sim/formats/token/token.h"
 #include "tests/unit/pulsar_transactions/transaction_sim.h"
 

@@ -2,7 +2,7 @@
 #include <catch2/catch.hpp>
 
 #include "sim/formats/crc32c.h"
-#include "sim/formats/protobuf.h"
+#include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/wire/commands_connect.h"
 #include "sim/pulsar/wire/commands_lookup.h"
 #include "sim/pulsar/wire/commands_publish.h"

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/formats/http.h"
+#include "sim/formats/http/http.h"
 #include "sim/registry/errors.h"
 #include "sim/registry/json/value.h"
 #include "sim/registry/rest/rest.h"

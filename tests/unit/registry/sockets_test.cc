@@ -10,7 +10,7 @@
 #include <memory>
 #include <string>
 
-#include "harness/embed/session.h"
+#include "harness/session/session.h"
 #include "tests/unit/registry/rest_driver.h"
 #include "wavetank/cluster.h"
 

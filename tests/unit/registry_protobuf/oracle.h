@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/formats/base64.h"
+#include "sim/formats/text/base64.h"
 #include "sim/registry/protobuf/protobuf.h"
 
 namespace wt::registry::protobuf_test {

@@ -1,7 +1,7 @@
 // Reading: positions, boundary modes, limits, repair of the index, damage.
 #include <catch2/catch.hpp>
 
-#include "sim/formats/batch_header.h"
+#include "sim/formats/records/batch_header.h"
 #include "sim/stream/records.h"
 #include "tests/unit/stream/world.h"
 

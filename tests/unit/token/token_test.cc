@@ -1,7 +1,7 @@
 // Tokens, one of them made by somebody else.
 #include <catch2/catch.hpp>
 
-#include "sim/formats/base64.h"
+#include "sim/formats/text/base64.h"
 #include "sim/formats/token/token.h"
 
 using namespace wt;

@@ -5,8 +5,8 @@
 #include <limits>
 
 #include "absl/strings/str_cat.h"
-#include "sim/formats/base64.h"
-#include "sim/formats/batch_builder.h"
+#include "sim/formats/records/batch_builder.h"
+#include "sim/formats/text/base64.h"
 #include "sim/kafka/wire/error_code.h"
 
 namespace wt::kafka {

@@ -1,0 +1,318 @@
+#include "harness/api/campaign_run.h"
+
+#include <algorithm>
+#include <exception>
+#include <utility>
+
+#include "harness/simulation/rule_request.h"
+#include "sim/faults/points.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace sim {
+namespace {
+
+// Clients give up long before a run ends for want of an answer.
+constexpr std::int64_t kRequestTimeout_ms = 2'000;
+constexpr std::int64_t kDeliveryTimeout_ms = 20'000;
+constexpr std::int64_t kSessionTimeout_ms = 6'000;
+constexpr std::int64_t kTransactionTimeout_ms = 20'000;
+constexpr std::chrono::minutes kPatience{5};
+constexpr std::chrono::milliseconds kLook{100};
+// No program has so much to do in one run.
+constexpr std::chrono::hours kLongestRun{24 * 7};
+constexpr std::uint64_t kMostCallsAtOnce = 20'000;
+
+std::string text_of(const json::value& from) {
+  return from.is_string() ? std::string(wt::cluster::view(from.get_string())) : std::string();
+}
+
+std::vector<Record> records_in(const json::object& answer) {
+  std::vector<Record> records;
+  for (const json::value& one : answer.at("records").as_array()) {
+    const json::object& from = one.as_object();
+    Record& record = records.emplace_back();
+    record.partition = from.at("partition").to_number<int>();
+    record.offset = from.at("offset").to_number<std::int64_t>();
+    if (const json::value* key = from.if_contains("key")) record.key = text_of(*key);
+    if (const json::value* value = from.if_contains("value")) record.value = text_of(*value);
+  }
+  return records;
+}
+
+// A rule at any other point would raise a warning, and in strict mode an error.
+std::vector<std::string> points_of(const Options& options) {
+  std::vector<std::string> points;
+  for (const wt::FaultPoint& point : wt::kFaultPoints) {
+    if (point.exists_with(options.log_kind == LogKind::replicated) &&
+        point.exists_with_controllers(options.controllers > 1))
+      points.emplace_back(point.name);
+  }
+  return points;
+}
+
+}  // namespace
+
+RunImpl::RunImpl(const Options& options, std::vector<wt::harness::Fault> faults)
+    : cluster_(options),
+      random_(options.seed),
+      faults_(std::move(faults)),
+      points_(points_of(options)),
+      began_(cluster_.now()),
+      last_call_(began_) {}
+
+void RunImpl::play(const std::function<void(Run&)>& program) {
+  Run run(*this);
+  try {
+    program(run);
+    count_passes();
+  } catch (const Ended&) {
+  } catch (const std::exception& thrown) {
+    if (!failed()) {
+      check_ = "exception";
+      what_ = thrown.what();
+    }
+  } catch (...) {
+    if (!failed()) {
+      check_ = "exception";
+      what_ = "The program threw what is no std::exception.";
+    }
+  }
+  if (const std::optional<Finding> found = cluster_.finding()) {
+    check_ = found->check;
+    what_ = found->message;
+  }
+}
+
+void RunImpl::fail(const std::string& check, const std::string& what) {
+  if (!failed()) {
+    check_ = check;
+    what_ = what;
+  }
+  throw Ended();
+}
+
+bool RunImpl::fault(const std::string& name) {
+  const std::uint64_t pass = ++own_passes_[name];
+  return std::any_of(faults_.begin(), faults_.end(), [&](const wt::harness::Fault& fault) {
+    return fault.action.empty() && fault.point == name && fault.nth == pass;
+  });
+}
+
+// --- faults of the cluster ---
+
+void RunImpl::arm() {
+  if (std::exchange(armed_, true)) return;
+  std::vector<wt::harness::Fault> rules = faults_;
+  if (rules.empty()) {
+    for (const std::string& point : points_) rules.push_back({point, "observe", 0});
+  }
+  for (const wt::harness::Fault& fault : rules) {
+    if (fault.action.empty()) continue;  // the program's own
+    const auto answer = call(wt::harness::rule_request(wt::harness::rule_of(fault)).value());
+    if (answer && faults_.empty()) observers_[fault.point] = answer->at("rule").to_number<std::int64_t>();
+  }
+}
+
+void RunImpl::count_passes() {
+  for (const auto& [point, rule] : std::exchange(observers_, {})) {
+    const std::string answer = cluster_.query(json::serialize(json::object{{"get", "rule"}, {"rule", rule}}));
+    passes_[point] = wt::cluster::parse_answer(answer).at("hits").to_number<std::uint64_t>();
+  }
+}
+
+void RunImpl::heal() {
+  count_passes();
+  cluster_.remove_rules();
+  cluster_.execute(R"({"do":"heal"})");
+  const TimePoint limit = cluster_.now() + kPatience;
+  for (;;) {
+    bring_back();
+    if (is_well()) return;
+    if (cluster_.now() >= limit)
+      fail("liveness.partition", "Not every partition is well again. " + cluster_.waiting_report());
+    cluster_.advance(kLook);
+  }
+}
+
+// What runs is left alone: to start it again would be one more fault.
+void RunImpl::bring_back() {
+  const json::value controllers = ask({{"get", "quorum"}}).at("controllers");
+  for (const json::value& one : controllers.as_array()) {
+    if (one.at("status") == "running") continue;
+    const char* const command = one.at("status") == "paused" ? "resume_controller" : "restart_controller";
+    cluster_.execute(json::serialize(json::object{{"do", command}, {"controller", one.at("id")}}));
+  }
+  const json::value registry = ask({{"get", "registry"}}).at("state");
+  if (registry != "running")
+    cluster_.execute(registry == "paused" ? R"({"do":"resume_registry"})" : R"({"do":"restart_registry"})");
+  const json::object storage = ask({{"get", "storage"}});
+  std::int64_t bookie = 0;
+  for (const json::value& store : storage.at("stores").as_array()) {
+    if (!store.at("name").as_string().starts_with("bookie-")) continue;
+    ++bookie;
+    if (store.at("status") == "down")
+      cluster_.execute(json::serialize(json::object{{"do", "restart_bookie"}, {"bookie", bookie}}));
+  }
+  for (const int broker : cluster_.brokers()) {
+    if (storage.at("log_kind") == "replicated")
+      cluster_.execute(json::serialize(json::object{{"do", "set_disk_bytes"}, {"broker", broker}}));
+    const BrokerStatus status = cluster_.broker_status(broker);
+    if (status == BrokerStatus::paused) cluster_.resume(broker);
+    if (status == BrokerStatus::down) cluster_.restart(broker);
+    cluster_.execute(json::serialize(json::object{{"do", "open_port"}, {"broker", broker}}));
+  }
+}
+
+bool RunImpl::is_well() {
+  // Before that the controller may not know yet which topics there are.
+  if (ask({{"get", "status"}}).at("settled") != true) return false;
+  const std::vector<std::string> topics = cluster_.topics();
+  return std::all_of(topics.begin(), topics.end(), [this](const std::string& topic) {
+    const json::object answer = ask({{"get", "topic"}, {"topic", topic}});
+    const json::array& partitions = answer.at("partitions").as_array();
+    return std::all_of(partitions.begin(), partitions.end(), [](const json::value& partition) {
+      return partition.at("writable") == true &&
+             partition.at("lso").as_int64() >= partition.at("leo").as_int64();
+    });
+  });
+}
+
+json::object RunImpl::ask(const json::object& question) {
+  return wt::cluster::parse_answer(cluster_.query(json::serialize(question)));
+}
+
+// --- clients ---
+
+std::string RunImpl::add_client(const std::string& word, json::object options) {
+  arm();
+  const std::string name = "client " + std::to_string(++clients_);
+  options["request_timeout_ms"] = kRequestTimeout_ms;
+  json::object request{{"do", "add_client"}, {"name", name}};
+  request[word] = std::move(options);
+  call(request);  // a producer that could not begin is refused whatever it does
+  return name;
+}
+
+// Also while the run ends with a failure.
+void RunImpl::remove_client(const std::string& name) noexcept {
+  try {
+    cluster_.execute(json::serialize(json::object{{"do", "remove_client"}, {"client", name}}));
+  } catch (const Error&) {  // the cluster has ended before its client
+  }
+}
+
+void RunImpl::limit_calls() {
+  if (std::uncaught_exceptions() > 0) return;  // it is ending, and its destructors may call
+  const TimePoint now = cluster_.now();
+  calls_ = std::exchange(last_call_, now) == now ? calls_ + 1 : 0;
+  if (calls_ > kMostCallsAtOnce || now - began_ > kLongestRun)
+    fail("liveness.program", "The function never returns. " + cluster_.waiting_report());
+}
+
+std::optional<json::object> RunImpl::call(const json::object& request, std::string* error_name) {
+  limit_calls();
+  json::object answer = wt::cluster::parse_answer(cluster_.execute(json::serialize(request)));
+  const json::value* error = answer.if_contains("error");
+  if (error == nullptr) return answer;
+  const std::string code = text_of(error->at("code"));
+  const std::string message = text_of(error->at("message"));
+  if (code == "timed_out") fail("liveness.client", message + " " + cluster_.waiting_report());
+  if (code == "finding") fail(code, message);
+  // Kafka's errors have names in capitals; all others are misuse.
+  if (code.empty() || code.front() < 'A' || code.front() > 'Z')
+    throw Error(ErrorCode::invalid_argument, message);
+  if (error_name != nullptr) *error_name = code;
+  return std::nullopt;
+}
+
+std::optional<json::object> RunImpl::call(const char* word, const std::string& client, std::string& error,
+                                          json::object request) {
+  request["do"] = word;
+  request["client"] = client;
+  return call(request, &error);
+}
+
+// --- the public faces ---
+
+Cluster& Run::cluster() const {
+  impl_.limit_calls();
+  return impl_.cluster();
+}
+bool Run::fault(const std::string& name) {
+  return impl_.fault(name);
+}
+std::uint64_t Run::below(std::uint64_t bound) {
+  if (bound == 0) throw Error(ErrorCode::invalid_argument, "There is no number below 0.");
+  return impl_.random().below(bound);
+}
+void Run::heal() {
+  impl_.heal();
+}
+void Run::expect(bool holds, const std::string& check, const std::string& what) {
+  if (!holds) impl_.fail(check, what);
+}
+
+std::vector<Record> Run::records(const std::string& topic) {
+  const auto answer = impl_.call({{"do", "read_records"}, {"topic", topic}});
+  return answer ? records_in(*answer) : std::vector<Record>();
+}
+
+Producer::Producer(Run& run, const std::string& transactional_id) : run_(run.impl_) {
+  json::object options{{"delivery_timeout_ms", kDeliveryTimeout_ms}};
+  if (!transactional_id.empty()) {
+    options["transactional_id"] = transactional_id;
+    options["transaction_timeout_ms"] = kTransactionTimeout_ms;
+  }
+  name_ = run_.add_client("kafka_producer", std::move(options));
+}
+Producer::~Producer() {
+  run_.remove_client(name_);
+}
+
+std::optional<std::int64_t> Producer::send(const std::string& topic, const std::string& value,
+                                           int partition) {
+  const auto answer =
+      run_.call("send", name_, error_,
+                {{"topic", topic}, {"partition", partition}, {"value", json::array{json::value(value)}}});
+  if (!answer) return std::nullopt;
+  return answer->at("base_offset").to_number<std::int64_t>();
+}
+bool Producer::begin() {
+  return run_.call("begin_transaction", name_, error_).has_value();
+}
+bool Producer::commit() {
+  return run_.call("commit_transaction", name_, error_).has_value();
+}
+bool Producer::abort() {
+  return run_.call("abort_transaction", name_, error_).has_value();
+}
+bool Producer::send_offset(const std::string& group, const std::string& topic, int partition,
+                           std::int64_t offset) {
+  const json::object request{
+      {"group", group}, {"topic", topic}, {"partition", partition}, {"offset", offset}};
+  return run_.call("send_offset", name_, error_, request).has_value();
+}
+
+Consumer::Consumer(Run& run, const std::string& group, const std::vector<std::string>& topics)
+    : run_(run.impl_) {
+  json::object options{{"group", group}, {"isolation", "read_committed"}};
+  options["session_timeout_ms"] = kSessionTimeout_ms;
+  options["topics"] = json::array(topics.begin(), topics.end());
+  name_ = run_.add_client("kafka_consumer", std::move(options));
+}
+Consumer::~Consumer() {
+  run_.remove_client(name_);
+}
+
+std::vector<Record> Consumer::poll() {
+  const auto answer = run_.call("poll", name_, error_);
+  return answer ? records_in(*answer) : std::vector<Record>();
+}
+bool Consumer::commit() {
+  return run_.call("commit", name_, error_).has_value();
+}
+
+}  // namespace sim
+}  // namespace v1
+}  // namespace wavetank

@@ -1,0 +1,75 @@
+// One run of a user's program inside the simulation (include/wavetank/campaign.h).
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/simulation/single_faults.h"
+#include "sim/kernel/random.h"
+#include "wavetank/campaign.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace sim {
+
+namespace json = wt::cluster::json;
+
+class RunImpl {
+ public:
+  // Without faults it counts what could have one.
+  RunImpl(const Options& options, std::vector<wt::harness::Fault> faults);
+
+  // Runs the program to its end, its failure, or a violated invariant.
+  void play(const std::function<void(Run&)>& program);
+  bool failed() const noexcept { return !check_.empty(); }
+  const std::string& check() const noexcept { return check_; }
+  const std::string& what() const noexcept { return what_; }
+  std::uint64_t hash() const { return cluster_.trace_hash(); }
+  // How often each fault point was passed, and each fault of the program's own.
+  const std::map<std::string, std::uint64_t>& passes() const noexcept { return passes_; }
+  const std::map<std::string, std::uint64_t>& own_passes() const noexcept { return own_passes_; }
+
+  // --- what Run, Producer and Consumer do ---
+  Cluster& cluster() noexcept { return cluster_; }
+  wt::RandomStream& random() noexcept { return random_; }
+  // Counts one more call, and ends a program that goes on for ever.
+  void limit_calls();
+  bool fault(const std::string& name);
+  void heal();
+  [[noreturn]] void fail(const std::string& check, const std::string& what);
+  std::string add_client(const std::string& word, json::object options);
+  void remove_client(const std::string& name) noexcept;
+  // The answer, or nothing and the error when a client was refused or gave up.
+  std::optional<json::object> call(const json::object& request, std::string* error = nullptr);
+  std::optional<json::object> call(const char* word, const std::string& client, std::string& error,
+                                   json::object request = {});
+
+ private:
+  struct Ended {};  // thrown through the program
+
+  void arm();
+  void count_passes();
+  void bring_back();
+  bool is_well();
+  json::object ask(const json::object& question);
+
+  Cluster cluster_;
+  wt::RandomStream random_;
+  std::vector<wt::harness::Fault> faults_;
+  std::vector<std::string> points_;  // A cluster with these options can pass them.
+  bool armed_ = false;
+  std::uint64_t clients_ = 0;
+  std::uint64_t calls_ = 0;  // since time passed
+  TimePoint began_;
+  TimePoint last_call_;
+  std::map<std::string, std::int64_t> observers_;  // rules, by point
+  std::map<std::string, std::uint64_t> passes_;
+  std::map<std::string, std::uint64_t> own_passes_;
+  std::string check_;
+  std::string what_;
+};
+
+}  // namespace sim
+}  // namespace v1
+}  // namespace wavetank

@@ -1,0 +1,428 @@
+#include "harness/api/cluster_impl.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <exception>
+
+#include "harness/api/display.h"
+#include "harness/config/config_file.h"
+#include "harness/explore/agent.h"
+#include "harness/timeline/text.h"
+#include "sim/cluster/json_fields.h"
+
+namespace wavetank {
+inline namespace v1 {
+
+Error::Error(ErrorCode code, const std::string& message) : std::runtime_error(message), code_(code) {}
+Error::Error(const Error&) noexcept = default;
+Error::~Error() = default;
+
+namespace detail {
+namespace {
+
+// Whether this thread runs a predicate now.
+thread_local bool in_predicate = false;
+
+class InPredicate {
+ public:
+  InPredicate() { in_predicate = true; }
+  InPredicate(const InPredicate&) = delete;
+  InPredicate& operator=(const InPredicate&) = delete;
+  ~InPredicate() { in_predicate = false; }
+};
+
+ErrorCode code_from_name(std::string_view name) {
+  if (name == "not_found") return ErrorCode::not_found;
+  if (name == "already_exists") return ErrorCode::already_exists;
+  if (name == "timed_out" || name == "unavailable") return ErrorCode::timed_out;
+  if (name == "finding") return ErrorCode::finding;
+  if (name == "stopped") return ErrorCode::stopped;
+  return ErrorCode::invalid_argument;
+}
+
+void print_finding(const Finding& finding) {
+  std::fprintf(
+      stderr,
+      "wavetank: an invariant was violated, and the test did not call finding(): %s: %s (step %llu)\n",
+      finding.check.c_str(), finding.message.c_str(), static_cast<unsigned long long>(finding.step));
+}
+
+}  // namespace
+
+bool is_in_predicate() noexcept {
+  return in_predicate;
+}
+
+json::object unwrap(const std::string& answer) {
+  boost::system::error_code problem;
+  json::value value = json::parse(answer, problem);
+  json::object* object = problem ? nullptr : value.if_object();
+  if (object == nullptr) throw Error(ErrorCode::stopped, "The cluster did not respond.");
+  const json::value* error = object->if_contains("error");
+  if (error == nullptr || !error->is_object()) return std::move(*object);
+  const std::string code(wt::cluster::view(error->get_object().at("code").as_string()));
+  throw Error(code_from_name(code),
+              std::string(wt::cluster::view(error->get_object().at("message").as_string())));
+}
+
+ClusterImpl::ClusterImpl(const Options& options) : options_(options) {
+  check_callable(true);
+  wt::harness::SessionOptions session_options = to_session_options(options);
+  agent_ = std::make_unique<wt::harness::explore::Agent>(session_options);
+  wt::StatusOr<std::unique_ptr<wt::harness::Session>> session =
+      wt::harness::Session::start(std::move(session_options));
+  if (!session.ok()) raise(session.status());
+  session_ = std::move(*session);
+  if (const wt::Status attached = agent_->attach_embedded(*session_); !attached.ok()) raise(attached);
+  if (options.timeline) display_ = std::make_unique<Display>(*session_);
+  for (const auto& [name, spec] : options.topics)
+    unwrap(session_->execute_at_start(json::serialize(topic_request(name, spec))));
+}
+
+ClusterImpl::~ClusterImpl() {
+  if (session_ == nullptr) return;
+  if (session_->driver().in_forked_child()) {
+    (void)display_.release();  // Its threads do not exist in the child.
+    wt::harness::end_session(std::move(session_));
+    return;
+  }
+  try {
+    const std::optional<Finding> left = finding(false);
+    if (left && !finding_read_) print_finding(*left);
+    // A destructor cannot fail the test, so this is for those who have not called check_warnings().
+    const json::object warnings = wt::cluster::parse_answer(session_->query(R"({"get":"warnings"})"));
+    if (const json::value* const failure = warnings.if_contains("last_failure"))
+      std::fprintf(stderr, "wavetank: %s\n", wt::harness::printable(failure->as_string().c_str()).c_str());
+  } catch (...) {
+    std::fputs("wavetank: a finding could not be read\n", stderr);
+  }
+  session_->stop();
+}
+
+void ClusterImpl::raise(const wt::Status& status) {
+  ErrorCode code = ErrorCode::stopped;
+  if (status.code() == wt::StatusCode::kInvalidArgument) code = ErrorCode::invalid_argument;
+  if (status.code() == wt::StatusCode::kFailedPrecondition) code = ErrorCode::finding;
+  if (status.code() == wt::StatusCode::kDeadlineExceeded) code = ErrorCode::timed_out;
+  if (status.code() == wt::StatusCode::kAborted) code = ErrorCode::interrupted;
+  throw Error(code, std::string(wt::message_of(status)));
+}
+
+void ClusterImpl::check_callable(bool looking) {
+  if (in_predicate) {
+    throw Error(ErrorCode::would_deadlock,
+                "A predicate of wait_until() cannot call the cluster: use its view.");
+  }
+  if (looking || session_ == nullptr) return;
+  if (const std::optional<Finding> found = finding(false)) {
+    throw Error(ErrorCode::finding, "An invariant was violated: " + found->message);
+  }
+}
+
+json::object ClusterImpl::tell(const json::object& request) {
+  check_callable(true);
+  return unwrap(session_->execute(json::serialize(request)));
+}
+
+json::object ClusterImpl::ask(const json::object& question) {
+  check_callable(false);
+  return unwrap(session_->query(json::serialize(question)));
+}
+
+json::object ClusterImpl::ask(const char* what) {
+  json::object question;
+  question["get"] = what;
+  return ask(question);
+}
+
+bool ClusterImpl::wait_until(const std::function<bool(const View&)>& predicate, Duration timeout,
+                             bool reports) {
+  check_callable(false);
+  ViewImpl view(session_->simulated());
+  std::exception_ptr thrown;
+  const auto done = [&] {
+    const InPredicate marker;
+    try {
+      return predicate(view.view());
+    } catch (...) {
+      thrown = std::current_exception();
+      return true;
+    }
+  };
+  const wt::StatusOr<bool> holds = session_->driver().wait_until(done, to_duration_ns(timeout));
+  if (!holds.ok()) raise(holds.status());
+  if (thrown) std::rethrow_exception(thrown);
+  if (*holds) return true;
+  check_callable(false);
+  if (reports && options_.print_timeouts) {
+    const double waited = std::chrono::duration<double>(timeout).count();
+    std::fprintf(stderr, "wavetank: wait_until() gave up after %.3f s: %s", waited,
+                 session_->waiting_report().c_str());
+  }
+  return false;
+}
+
+std::optional<Finding> ClusterImpl::finding(bool read) {
+  const auto look = [this] { return session_->simulated().kernel().finding(); };
+  const wt::StatusOr<std::optional<wt::Finding>> answer = session_->driver().call(look);
+  const std::optional<wt::Finding> found = answer.ok() ? *answer : look();
+  if (!found) return std::nullopt;
+  if (read) finding_read_ = true;
+  Finding out;
+  out.check = found->check;
+  out.message = found->message;
+  out.step = found->step;
+  out.time = to_time_point(found->time_ns);
+  out.last_events = found->last_events;
+  return out;
+}
+
+// --- conversions ---
+
+json::object topic_request(const std::string& name, const TopicSpec& spec) {
+  json::object request{{"do", "create_topic"},
+                       {"name", name},
+                       {"partitions", spec.partitions},
+                       {"replication_factor", spec.replication_factor}};
+  json::object configs;
+  for (const auto& [key, value] : spec.configs) configs[key] = value;
+  if (!configs.empty()) request["configs"] = std::move(configs);
+  return request;
+}
+
+TimePoint to_time_point(wt::TimeNs time_ns) {
+  return TimePoint(Duration(time_ns));
+}
+
+wt::DurationNs to_duration_ns(Duration duration) {
+  return std::max<wt::DurationNs>(0, duration.count());
+}
+
+Partition to_partition(const wt::cluster::PartitionView& view) {
+  Partition out;
+  out.topic = view.topic;
+  out.partition = view.partition;
+  out.topic_id = view.topic_id;
+  out.leader = view.leader;
+  out.leader_epoch = view.leader_epoch;
+  out.log_start = view.log_start;
+  out.leo = view.leo;
+  out.hw = view.hw;
+  out.lso = view.lso;
+  out.isr.assign(view.isr.begin(), view.isr.end());
+  out.replicas.assign(view.replicas.begin(), view.replicas.end());
+  out.writable = view.writable;
+  return out;
+}
+
+Group to_group(const wt::cluster::Cluster& cluster, const wt::cluster::GroupView& view) {
+  Group out;
+  out.id = view.group;
+  out.kind = view.kind;
+  out.state = view.state;
+  out.protocol_type = view.protocol_type;
+  out.coordinator = view.coordinator;
+  for (const auto& member : view.members) {
+    Group::Member& one = out.members.emplace_back();
+    one.member_id = member.member_id;
+    one.instance_id = member.instance_id.value_or("");
+    one.client_id = member.client_id;
+    for (const auto& owned : member.partitions) one.partitions.push_back({owned.topic, owned.partition});
+  }
+  for (const auto& offset : view.offsets) {
+    out.offsets.push_back({offset.topic, offset.partition, offset.offset, offset.metadata,
+                           wt::cluster::lag_of(cluster, offset)});
+  }
+  for (const auto& reads : wt::cluster::uncommitted_of(cluster, view)) {
+    const auto partition = cluster.partition(reads.topic, reads.partition);
+    out.offsets.push_back({reads.topic, reads.partition, -1, "", partition->hw - partition->log_start});
+  }
+  return out;
+}
+
+Transaction to_transaction(const wt::cluster::TransactionView& view) {
+  Transaction out;
+  out.id = view.transactional_id;
+  out.state = view.state;
+  out.coordinator = view.coordinator;
+  out.producer_id = view.producer_id;
+  out.epoch = view.epoch;
+  if (view.left_ms) out.left = std::chrono::milliseconds(*view.left_ms);
+  for (const auto& partition : view.partitions) {
+    out.partitions.push_back({partition.topic, partition.partition, partition.ended});
+  }
+  return out;
+}
+
+Subscription to_subscription(const wt::cluster::SubscriptionView& view) {
+  Subscription out;
+  out.name = view.name;
+  out.partition = view.partition;
+  out.type = view.type;
+  out.durable = view.durable;
+  out.next_unacked = view.next_unacked;
+  out.backlog = view.backlog;
+  out.unacked = view.unacked;
+  out.delayed = view.delayed;
+  for (const auto& consumer : view.consumers) {
+    out.consumers.push_back({consumer.name, consumer.permits, consumer.unacked});
+  }
+  return out;
+}
+
+BrokerStatus to_status(wt::cluster::BrokerStatus status) {
+  switch (status) {
+    case wt::cluster::BrokerStatus::running:
+      return BrokerStatus::running;
+    case wt::cluster::BrokerStatus::paused:
+      return BrokerStatus::paused;
+    case wt::cluster::BrokerStatus::down:
+      break;
+  }
+  return BrokerStatus::down;
+}
+
+namespace {
+
+void take_security(const Options& options, wt::harness::SessionOptions& out) {
+  using Protocol = wt::cluster::SecurityProtocol;
+  wt::cluster::SecurityOptions& security = out.cluster.security;
+  if (options.security_protocol == SecurityProtocol::sasl_plaintext)
+    security.protocol = Protocol::sasl_plaintext;
+  if (options.security_protocol == SecurityProtocol::ssl) security.protocol = Protocol::ssl;
+  if (options.security_protocol == SecurityProtocol::sasl_ssl) security.protocol = Protocol::sasl_ssl;
+  security.mechanisms = options.sasl_mechanisms;
+  security.users = options.sasl_users;
+  security.max_reauth_ns = to_duration_ns(options.sasl_session_lifetime);
+  out.tls.certificate_file = options.tls.certificate_file;
+  out.tls.key_file = options.tls.key_file;
+  out.tls.client_ca_file = options.tls.client_ca_file;
+  if (options.tls.client_auth == ClientAuth::requested)
+    out.tls.client_auth = wt::harness::ClientAuth::requested;
+  if (options.tls.client_auth == ClientAuth::required)
+    out.tls.client_auth = wt::harness::ClientAuth::required;
+}
+
+}  // namespace
+
+wt::harness::SessionOptions to_session_options(const Options& options) {
+  wt::harness::SessionOptions out;
+  take_security(options, out);
+  out.cluster.registry = true;
+  out.cluster.seed = options.seed;
+  out.cluster.brokers = options.brokers;
+  out.cluster.first_broker_id = options.first_broker_id;
+  out.cluster.controllers = options.controllers;
+  out.cluster.cluster_id = options.cluster_id;
+  if (!options.profile.empty()) out.cluster.profile = options.profile;
+  for (const auto& [name, level] : options.features) {
+    out.cluster.features[name] = static_cast<std::int16_t>(std::clamp(level, -1, 32'767));
+  }
+  out.cluster.advertise_only_implemented = options.advertise_only_implemented;
+  out.cluster.default_partitions = options.default_partitions;
+  out.cluster.default_replication_factor =
+      static_cast<std::int16_t>(std::clamp(options.default_replication_factor, -32'768, 32'767));
+  out.cluster.auto_create_topics = options.auto_create_topics;
+  out.cluster.single_replica = options.single_replica;
+  out.cluster.storage_profile = options.storage_profile;
+  out.cluster.bookies = options.bookies;
+  out.cluster.write_quorum = options.write_quorum;
+  out.cluster.ack_quorum = options.ack_quorum;
+  out.cluster.max_offload_lag_bytes = options.max_offload_lag_bytes;
+  out.cluster.start_stopped = options.start_stopped;
+  out.cluster.replicated = options.log_kind == LogKind::replicated;
+  out.cluster.ursa = options.ursa;
+  out.cluster.strict_entry_format = options.strict_entry_format;
+  out.cluster.kept_bytes = options.kept_bytes;
+  out.cluster.crash_by_session = options.crash_by_session;
+  out.real_delays = options.real_delays;
+  out.rate = options.rate;
+  out.ports = options.ports;
+  out.listen = options.listen;
+  out.advertise = options.advertise;
+  out.drive = options.drive == Drive::caller ? wt::harness::Drive::caller : wt::harness::Drive::thread;
+  if (options.clock == Clock::frozen) out.clock = wt::harness::ClockMode::frozen;
+  if (options.clock == Clock::virtual_time) out.clock = wt::harness::ClockMode::virtual_time;
+  using Where = wt::harness::RecordingOptions::Where;
+  out.recording.limit_bytes = options.recording.limit_bytes;
+  out.recording.path = options.recording.path;
+  if (options.recording.where == Recording::Where::off) out.recording.where = Where::off;
+  if (options.recording.where == Recording::Where::file) out.recording.where = Where::file;
+  for (const std::string& file : options.config_files) {
+    if (wt::Status applied = wt::harness::apply_config_file(out, file); !applied.ok())
+      ClusterImpl::raise(applied);
+  }
+  for (const auto& [key, value] : options.broker_configs) {
+    if (wt::Status applied = wt::harness::apply_broker_config(out, key, value); !applied.ok()) {
+      ClusterImpl::raise(applied);
+    }
+  }
+  out.cluster.strict = options.strict;
+  return out;
+}
+
+}  // namespace detail
+
+// --- View ---
+
+TimePoint View::now() const {
+  return detail::to_time_point(impl_.cluster().kernel().now());
+}
+
+bool View::has_topic(std::string_view topic) const {
+  return impl_.cluster().partition(topic, 0).has_value();
+}
+
+Partition View::partition(std::string_view topic, int number) const {
+  const auto view = impl_.cluster().partition(topic, number);
+  if (view) return detail::to_partition(*view);
+  Partition none;
+  none.topic = std::string(topic);
+  none.partition = number;
+  return none;
+}
+
+Group View::group(std::string_view id) const {
+  const auto view = impl_.cluster().group(id);
+  if (view) return detail::to_group(impl_.cluster(), *view);
+  Group none;
+  none.id = std::string(id);
+  return none;
+}
+
+std::vector<Subscription> View::subscriptions(std::string_view topic) const {
+  std::vector<Subscription> all;
+  if (const auto views = wt::cluster::subscriptions_of(impl_.cluster(), std::string(topic))) {
+    for (const wt::cluster::SubscriptionView& view : *views) all.push_back(detail::to_subscription(view));
+  }
+  return all;
+}
+
+Transaction View::transaction(std::string_view id) const {
+  const auto view = wt::cluster::find_transaction(impl_.cluster(), id);
+  if (view) return detail::to_transaction(*view);
+  Transaction none;
+  none.id = std::string(id);
+  return none;
+}
+
+BrokerStatus View::broker(int id) const {
+  return detail::to_status(impl_.cluster().status(id));
+}
+
+std::uint64_t View::hits(const Rule& rule) const {
+  const auto state = impl_.cluster().rules().state(rule.id());
+  return state ? state->hits : 0;
+}
+
+std::uint64_t View::holding(const Rule& rule) const {
+  const auto state = impl_.cluster().rules().state(rule.id());
+  return state ? state->holding : 0;
+}
+
+std::size_t View::connections() const {
+  return impl_.cluster().streams().open_connections();
+}
+
+}  // namespace v1
+}  // namespace wavetank

@@ -1,0 +1,103 @@
+// The functions of the public Cluster that write and read records without a client.
+#include <absl/strings/escaping.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/api/cluster_impl.h"
+#include "sim/formats/text/utf8.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace {
+
+namespace json = wt::cluster::json;
+
+std::optional<std::string> text_of(const json::value* value) {
+  if (value == nullptr || !value->is_string()) return std::nullopt;
+  return std::string(wt::cluster::view(value->get_string()));
+}
+
+// Bytes that are not UTF-8 come in a field of their own.
+std::optional<std::string> bytes_of(const json::object& record, const std::string& name) {
+  const std::optional<std::string> encoded = text_of(record.if_contains(name + "_base64"));
+  std::string bytes;
+  if (encoded && absl::Base64Unescape(*encoded, &bytes)) return bytes;
+  return text_of(record.if_contains(name));
+}
+
+TopicRecord to_record(const json::object& stored) {
+  TopicRecord record;
+  record.value = bytes_of(stored, "value");
+  record.key = bytes_of(stored, "key");
+  if (const json::value* const headers = stored.if_contains("headers")) {
+    for (const auto& header : headers->as_object())
+      record.headers[std::string(wt::cluster::view(header.key()))] = text_of(&header.value());
+  }
+  record.partition = stored.at("partition").to_number<int>();
+  record.timestamp_ms = stored.at("timestamp_ms").to_number<std::int64_t>();
+  record.offset = stored.at("offset").to_number<std::int64_t>();
+  return record;
+}
+
+// Text stays text, so that the timeline can show it.
+void set_bytes(json::object& record, const std::string& name, const std::string& bytes) {
+  if (wt::is_utf8(bytes)) {
+    record[name] = bytes;
+  } else {
+    record[name + "_base64"] = absl::Base64Escape(bytes);
+  }
+}
+
+json::object to_json(const TopicRecord& record) {
+  json::object out;
+  if (record.value) set_bytes(out, "value", *record.value);
+  if (record.key) set_bytes(out, "key", *record.key);
+  json::object headers;
+  for (const auto& [name, value] : record.headers) {
+    headers[name] = nullptr;
+    if (value) headers[name] = *value;
+  }
+  if (!headers.empty()) out["headers"] = std::move(headers);
+  if (record.partition != -1) out["partition"] = record.partition;
+  if (record.timestamp_ms != -1) out["timestamp_ms"] = record.timestamp_ms;
+  return out;
+}
+
+}  // namespace
+
+std::vector<TopicRecord> Cluster::write(const std::string& topic, std::vector<TopicRecord> records) {
+  const auto impl = impl_;
+  json::array list;
+  for (const TopicRecord& record : records) list.emplace_back(to_json(record));
+  const json::object written =
+      impl->tell({{"do", "write_records"}, {"topic", topic}, {"records", std::move(list)}});
+  for (std::size_t i = 0; i < records.size(); ++i) {
+    const json::value& position = written.at("records").at(i);
+    records[i].partition = position.at("partition").to_number<int>();
+    records[i].offset = position.at("offset").to_number<std::int64_t>();
+  }
+  return records;
+}
+
+std::vector<TopicRecord> Cluster::records(const std::string& topic, int partition, std::int64_t from) const {
+  const auto impl = impl_;
+  std::vector<TopicRecord> all;
+  std::vector<std::pair<int, std::int64_t>> unread{{partition, from}};
+  while (!unread.empty()) {
+    const auto [number, offset] = unread.back();
+    unread.pop_back();
+    const json::object page =
+        impl->tell({{"do", "read_records"}, {"topic", topic}, {"partition", number}, {"from", offset}});
+    for (const json::value& stored : page.at("records").as_array())
+      all.push_back(to_record(stored.as_object()));
+    if (!page.contains("more")) continue;
+    for (const json::value& rest : page.at("more").as_array())
+      unread.emplace_back(rest.at("partition").to_number<int>(), rest.at("offset").to_number<std::int64_t>());
+  }
+  std::ranges::stable_sort(all, {}, &TopicRecord::partition);
+  return all;
+}
+
+}  // namespace v1
+}  // namespace wavetank

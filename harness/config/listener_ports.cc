@@ -1,0 +1,119 @@
+#include "harness/config/listener_ports.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/cluster/security_listeners.h"
+#include "sim/cluster/security_tokens.h"
+
+namespace wt::harness {
+namespace {
+
+Status bad(const std::string& message) {
+  return make_status(StatusCode::kInvalidArgument, message);
+}
+
+std::uint16_t port_of_broker(std::uint16_t first, std::size_t broker) {
+  return static_cast<std::uint16_t>(first == 0 ? 0 : first + broker);
+}
+
+Status take_hosts(const cluster::ListenerConfig& listener, const DriverOptions& driver,
+                  ListenerOptions& socket) {
+  socket.host = listener.host.empty() ? driver.host : listener.host;
+  if (socket.host == "localhost") socket.host = "127.0.0.1";
+  if (socket.host.find_first_not_of("0123456789.") != std::string::npos) {
+    return bad(
+        "The listener " + listener.name + " cannot listen on '" + socket.host +
+        "'. Give it an IPv4 address, localhost or no host, and put the name into 'advertised.listeners'.");
+  }
+  socket.advertised_host =
+      listener.advertised_host.empty() ? driver.advertised_host : listener.advertised_host;
+  if (socket.advertised_host.empty())
+    socket.advertised_host = listener.host.empty() ? socket.host : listener.host;
+  if (socket.advertised_host != "0.0.0.0") return ok_status();
+  return bad("The listener " + listener.name +
+             " listens on all addresses, so 'advertised.listeners' must name a host for it.");
+}
+
+}  // namespace
+
+Status take_listeners(const SessionOptions& options, const SimulatedCluster& simulated,
+                      DriverOptions& driver) {
+  const cluster::SecurityOptions& security = options.cluster.security;
+  if (security.configs.empty()) return ok_status();
+  const std::vector<cluster::ListenerConfig> listeners = cluster::listeners_of(security).value();
+  const auto brokers = static_cast<std::size_t>(options.cluster.brokers);
+  std::map<std::pair<std::string, std::uint16_t>, std::string> users;  // of each fixed address
+  for (std::size_t number = 0; number < listeners.size(); ++number) {
+    const cluster::ListenerConfig& listener = listeners[number];
+    if (std::max(listener.port, listener.advertised_port) + brokers - 1 > UINT16_MAX)
+      return bad("There are not enough ports above that of the listener " + listener.name +
+                 " for all brokers.");
+    for (std::size_t broker = 0; broker < brokers; ++broker) {
+      const std::size_t index = simulated.kafka_listener(number, broker);
+      ListenerOptions& socket = driver.listeners[index];
+      if (Status taken = take_hosts(listener, driver, socket); !taken.ok()) return taken;
+      socket.port = port_of_broker(listener.port, broker);
+      socket.advertised_port = port_of_broker(listener.advertised_port, broker);
+      socket.tls = cluster::uses_tls(listener.protocol);
+      // The session's own options apply to the main listener where its configs leave a port open.
+      if (number == 0 && socket.port == 0) socket.port = driver.ports[index];
+      if (number == 0 && socket.advertised_port == 0)
+        socket.advertised_port = port_of_broker(driver.advertised_port, broker);
+      if (socket.port == 0) continue;
+      const auto [user, is_first] = users.try_emplace({socket.host, socket.port}, listener.name);
+      if (is_first) continue;
+      return bad(
+          "The listeners " + user->second + " and " + listener.name + " both need the port " +
+          std::to_string(socket.port) +
+          ", because each broker takes the next port. Leave more room between them, or start one broker.");
+    }
+  }
+  return ok_status();
+}
+
+namespace {
+
+void describe_listeners(Session& session, cluster::json::object& out) {
+  const cluster::SecurityOptions& security = session.options().cluster.security;
+  const std::vector<cluster::ListenerConfig> listeners = cluster::listeners_of(security).value();
+  if (listeners.front().protocol != cluster::SecurityProtocol::plaintext)
+    out["security_protocol"] = std::string(cluster::protocol_name(listeners.front().protocol));
+  if (cluster::has_token_endpoint(security))
+    out["oauth_token_url"] = session.registry_url() + std::string(cluster::kTokenPath);
+  const std::vector<ListenerAddress> addresses = session.driver().addresses();
+  if (!security.configs.contains("listeners") || addresses.empty()) return;
+  cluster::json::object by_name;
+  for (std::size_t number = 0; number < listeners.size(); ++number) {
+    std::string servers;
+    for (std::size_t broker = 0; broker < session.addresses().size(); ++broker) {
+      const ListenerAddress& address = addresses.at(session.simulated().kafka_listener(number, broker));
+      servers += (broker == 0 ? "" : ",") + address.host + ":" + std::to_string(address.port);
+    }
+    by_name[listeners[number].name] = servers;
+  }
+  out["listeners"] = std::move(by_name);
+}
+
+}  // namespace
+
+cluster::json::object describe_addresses(Session& session) {
+  cluster::json::object out;
+  out["kafka"] = session.bootstrap();
+  out["pulsar"] = session.pulsar_url();
+  out["admin"] = session.admin_url();
+  if (session.options().cluster.replicated) out["pulsar_closed"] = kPulsarIsClosed;
+  out["registry"] = session.registry_url();
+  cluster::json::array brokers;
+  for (const BrokerAddress& address : session.addresses())
+    brokers.emplace_back(cluster::json::object{{"id", address.broker}, {"address", address.address}});
+  out["brokers"] = std::move(brokers);
+  describe_listeners(session, out);
+  if (const TlsFiles* files = session.tls_files()) out["tls_ca"] = files->ca();
+  return out;
+}
+
+}  // namespace wt::harness

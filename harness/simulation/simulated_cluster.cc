@@ -1,0 +1,87 @@
+#include "harness/simulation/simulated_cluster.h"
+
+#include "sim/cluster/json_fields.h"
+#include "sim/cluster/security_listeners.h"
+#include "sim/kafka/server/listeners.h"
+#include "sim/network/http_server.h"
+
+namespace wt::harness {
+
+std::vector<ListenerSpec> SimulatedCluster::listeners() {
+  std::vector<ListenerSpec> listeners;
+  const auto add = [&](std::string_view name, Service service, const std::string& suffix = "") {
+    for (const std::int32_t broker : cluster_.broker_ids()) {
+      ListenerSpec& listener = listeners.emplace_back();
+      listener.name = std::string(name) + ":" + std::to_string(broker) + suffix;
+      listener.node = cluster_.broker_node(broker);
+      listener.service = service;
+    }
+  };
+  add("kafka", Service::kafka);
+  if (cluster_.options().pulsar) {
+    add("pulsar", Service::pulsar);
+    add("admin", kHttpService);
+  }
+  if (cluster_.options().registry) {
+    ListenerSpec& listener = listeners.emplace_back();
+    listener.name = "registry";
+    listener.node = cluster_.registry_node();
+    listener.service = kHttpService;
+  }
+  const std::vector<cluster::ListenerConfig> configured =
+      cluster::listeners_of(cluster_.options().security).value();
+  for (std::size_t i = 1; i < configured.size(); ++i)
+    add("kafka", kafka::service_of_listener(i), ":" + configured[i].name);
+  return listeners;
+}
+
+bool SimulatedCluster::listening(std::size_t listener) {
+  if (is_registry(listener)) return cluster_.registry_status() != cluster::BrokerStatus::down;
+  return cluster_.accepts(broker_of(listener));
+}
+
+void SimulatedCluster::set_address(std::size_t listener, std::string_view host, std::uint16_t port) {
+  const std::size_t all = listeners().size();
+  if (started_ || listener >= all) return;
+  const Service service = listeners()[listener].service;
+  // Nobody in the cluster needs to know the address of the registry.
+  if (!is_registry(listener))
+    cluster_.set_broker_address(broker_of(listener), std::string(host), port, service);
+  if (++addresses_known_ == all) start_once();
+}
+
+std::string SimulatedCluster::introduction(ConnectionId connection, const std::string& subject,
+                                           const std::string& host) {
+  cluster::json::object call;
+  call["certificate_subject"] = subject;
+  call["connection"] = connection;
+  if (!host.empty()) call["host"] = host;
+  return cluster::json::serialize(call);
+}
+
+// It is no control command, because only the gateway makes this call.
+bool SimulatedCluster::take_introduction(std::string_view request) {
+  if (!request.starts_with(R"({"certificate_subject":)")) return false;
+  const StatusOr<cluster::json::object> call = cluster::parse_object(request);
+  if (!call.ok()) return false;
+  cluster::Fields fields(*call);
+  const auto connection = static_cast<ConnectionId>(fields.number("connection", 0, 0, INT64_MAX));
+  auto& subjects = cluster_.controls().certificate_subjects;
+  std::erase_if(subjects, [this](const auto& entry) { return !streams().exists(entry.first); });
+  if (std::string subject = fields.text("certificate_subject", ""); !subject.empty())
+    subjects[connection] = std::move(subject);
+  cluster_.controls().next_client_host = fields.text("host", "");
+  return true;
+}
+
+void SimulatedCluster::start_without_listeners() {
+  start_once();
+}
+
+void SimulatedCluster::start_once() {
+  if (started_) return;
+  started_ = true;
+  cluster_.start();
+}
+
+}  // namespace wt::harness

@@ -1,0 +1,71 @@
+// A share group (KIP-932) as its coordinator keeps it: the members with their assignments, and the topics
+// for which the share coordinator has state. All of it changes only when a record is replayed.
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/kafka/groups/shard.h"
+#include "sim/kafka/groups/share/records.h"
+#include "sim/kafka/wire/messages/share_groups.h"
+
+namespace wt::kafka {
+
+// How many partitions of each topic have state at the share coordinator.
+using InitializedTopics = std::map<Uuid, std::int32_t>;
+
+class ShareGroup final : public Group {
+ public:
+  ShareGroup(std::string id, GroupShard& shard) : id_(std::move(id)), shard_(shard) {}
+
+  const std::string& id() const override { return id_; }
+  GroupKind kind() const override { return GroupKind::share; }
+  std::string_view state_name() const override { return members_.empty() ? "Empty" : "Stable"; }
+  std::string_view protocol_type() const override { return "share"; }
+  // Even without members it neither expires nor gives its name to a group of another kind.
+  bool is_empty() const override { return false; }
+  std::vector<MemberView> member_views() const override;
+  ErrorCode check_commit(const Committer&) override { return ErrorCode::kGroupIdNotFound; }
+  ErrorCode check_fetch(std::string_view, std::int32_t) const override { return ErrorCode::kGroupIdNotFound; }
+  bool subscribes_to(std::string_view) const override { return false; }
+  ErrorCode check_offset_delete() const override { return ErrorCode::kGroupIdNotFound; }
+  std::optional<OffsetExpiry> offset_expiry() const override { return std::nullopt; }
+  ErrorCode check_delete() const override {
+    return members_.empty() ? ErrorCode::kNone : ErrorCode::kNonEmptyGroup;
+  }
+  void delete_records(std::vector<GroupRecord>& records) const override;
+  void on_timer(const GroupTimer& timer, Outcome& outcome) override;
+  void on_append_failed(ErrorCode code, Outcome& failed) override;
+  void close(ErrorCode, Outcome&) override {}
+
+  void replay(const GroupRecord& record);
+  void restart_sessions();
+  // It may be called on a group that is not in the shard yet, which the records then create. `wanted`
+  // receives the subscribed topics that have partitions without state, with their numbers of partitions.
+  ShareGroupHeartbeatResponse heartbeat(const Caller& caller, const ShareGroupHeartbeatRequest& request,
+                                        std::vector<GroupRecord>& records, InitializedTopics& wanted) const;
+  ShareGroupDescribeResponse::DescribedGroup describe() const;
+
+  const InitializedTopics& topics() const noexcept { return topics_; }
+
+ private:
+  using Members = std::map<std::string, ShareMemberValue>;
+  void restart_session(const std::string& member) const;
+  void remove_member(const std::string& member, std::vector<GroupRecord>& records) const;
+  std::int64_t review_topics(const Members& members, std::vector<GroupRecord>& records,
+                             InitializedTopics& wanted) const;
+  void assign(Members& members) const;
+  std::int32_t initialized(const Uuid& topic_id) const;
+
+  const std::string id_;
+  GroupShard& shard_;
+  ShareGroupValue value_;
+  Members members_;
+  InitializedTopics topics_;
+};
+
+const GroupModule& share_group_module();
+
+}  // namespace wt::kafka

@@ -1,0 +1,444 @@
+#include "sim/kafka/server/server.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/broker/broker.h"
+#include "sim/faults/points.h"
+#include "sim/kafka/faults/corruption.h"
+#include "sim/kafka/faults/partial_answer.h"
+#include "sim/kafka/faults/request_names.h"
+#include "sim/kafka/handlers/produce_now.h"
+#include "sim/kafka/handlers/sasl.h"
+#include "sim/kafka/profiles/release_profile.h"
+#include "sim/kafka/quotas/throttle.h"
+#include "sim/kafka/security/authorizer.h"
+#include "sim/kafka/security/token_roles.h"
+#include "sim/kafka/server/listeners.h"
+#include "sim/kafka/server/member_voices.h"
+#include "sim/kafka/server/own_names.h"
+#include "sim/kafka/server/service.h"
+#include "sim/kafka/share/leader.h"
+#include "sim/kernel/kernel.h"
+#include "sim/network/idle_watch.h"
+
+namespace wt::kafka {
+namespace {
+
+FaultSite site_of(const RequestContext& context, const FaultPoint& point, const FaultNames& names) {
+  FaultSite site(point);
+  site.broker = context.broker.id();
+  site.client_id = context.client_id;
+  site.api_key = context.request.api->key;
+  site.api_version = context.version();
+  site.connection = context.connection.id;
+  site.names = &names;
+  return site;
+}
+
+// How a client begins that speaks TLS to a listener without it: a handshake record of version 3.x.
+constexpr std::int64_t kTlsHandshake = 0x1603;
+
+// Without what the request names.
+SeenRequest seen_at(TimeNs now, const RequestContext& context) {
+  SeenRequest seen;
+  seen.time_ns = now;
+  seen.broker = context.broker.id();
+  seen.connection = context.connection.id;
+  seen.api_key = context.request.api->key;
+  seen.api_version = context.version();
+  seen.correlation_id = context.request.header.correlation_id;
+  seen.client_id = context.client_id;
+  seen.denials = context.connection.denials;
+  return seen;
+}
+
+// API and version as one number, for the trace.
+std::int64_t call_of(std::int16_t api_key, Version version) {
+  return (std::int64_t{api_key} << 16) | static_cast<std::uint16_t>(version);
+}
+
+}  // namespace
+
+KafkaServer::KafkaServer(Process& process, broker::Broker& broker, KafkaService& service,
+                         const ServerOptions& options)
+    : process_(process),
+      broker_(broker),
+      service_(service),
+      options_(options),
+      limits_(broker, service, options.max_connections) {}
+
+std::size_t KafkaServer::read_ahead_bytes(ConnectionId connection) const {
+  const auto found = served_.find(connection);
+  return found == served_.end() ? 0 : found->second.frames.buffered_bytes();
+}
+
+class KafkaServer::ExtraListener final : public ProcessPart, public Acceptor {
+ public:
+  ExtraListener(KafkaServer& server, std::size_t listener) : server_(server), listener_(listener) {}
+  void on_accept(ByteStream stream) override { server_.accept(std::move(stream), listener_); }
+  void on_left(ConnectionId connection) override { server_.on_left(connection); }
+
+ private:
+  KafkaServer& server_;
+  std::size_t listener_;
+};
+
+void KafkaServer::listen(NodeId node) {
+  broker_.streams().listen(node, process_, *this);
+  for (std::size_t i = 1; i < service_.options().listeners.size(); ++i) {
+    auto& acceptor = process_.emplace<ExtraListener>(*this, i);
+    broker_.streams().listen(node, process_, acceptor, service_of_listener(i));
+  }
+}
+
+void KafkaServer::accept(ByteStream stream, std::size_t listener) {
+  const ConnectionId id = stream.id();
+  Served& served = served_.emplace(id, Served{{}, FrameBuffer(options_.max_request_bytes)}).first->second;
+  served.state.id = id;
+  served.state.listener = listener;
+  if (Controls* controls = service_.controls(); controls != nullptr && !controls->next_client_host.empty())
+    served.state.host = std::exchange(controls->next_client_host, {});
+  served.verdict = limits_.admit(served.state, served.state.host, process_.now());
+  if (!served.verdict.admitted) refuse(served.state, "kafka.connection.limit"_label, 0);
+  broker_.traffic().came(id);
+  process_.spawn(serve(std::move(stream), Place(*this, id)));
+}
+
+// What it has asked for is done; its place is free at once, however long that takes.
+void KafkaServer::on_left(ConnectionId connection) {
+  const auto found = served_.find(connection);
+  if (found == served_.end() || found->second.state.client_left) return;
+  found->second.state.client_left = true;
+  if (found->second.verdict.admitted) limits_.release(found->second.state);
+  if (found->second.state.waiting != nullptr) found->second.state.waiting->notify_all();
+}
+
+void KafkaServer::forget(ConnectionId connection) {
+  const auto found = served_.find(connection);
+  broker_.traffic().left(connection);
+  if (!found->second.state.client_left && found->second.verdict.admitted)
+    limits_.release(found->second.state);
+  served_.erase(found);
+}
+
+Task<void> KafkaServer::serve(ByteStream stream, [[maybe_unused]] Place place) {
+  Served& served = served_.at(stream.id());
+  ConnectionState& connection = served.state;
+  FrameBuffer& frames = served.frames;
+  if (served.verdict.delay_ns > 0)
+    co_await process_.sleep(served.verdict.delay_ns, TimerKind::park, connection.id);
+  if (!served.verdict.admitted) co_return;
+  if (service_.options().listeners[connection.listener].sasl)
+    connection.sasl = std::make_unique<SaslSession>(*service_.options().sasl);
+  IdleWatch idle(process_, broker_.streams(), connection.id, options_.max_idle_ns,
+                 "kafka.connection.idle"_label);
+  MemberVoices voices(service_.controls(), connection.id);
+  for (;;) {
+    if (connection.sasl) {
+      frames.set_max_frame_bytes(connection.sasl->complete() ? options_.max_request_bytes
+                                                             : connection.sasl->settings().max_receive_bytes);
+    }
+    FrameBuffer::State state = frames.state();
+    while (state == FrameBuffer::State::incomplete) {
+      StatusOr<Slice> bytes = co_await stream.read(process_);
+      if (!bytes.ok() || bytes->empty()) {
+        voices.client_left(service_.groups());
+        service_.shares().on_disconnect(connection.id);
+        co_return;
+      }
+      frames.feed(std::move(*bytes));
+      state = frames.state();
+    }
+    if (state == FrameBuffer::State::bad_length) {
+      const bool tls = frames.claimed_bytes() >> 16 == kTlsHandshake;
+      refuse(connection, tls ? "kafka.refused.tls"_label : "kafka.refused.length"_label,
+             frames.claimed_bytes());
+      service_.shares().on_disconnect(connection.id);
+      co_return;
+    }
+    const Slice frame = frames.pop();
+    idle.touch();
+    if (!answer_now(stream, connection, frame)) {
+      const bool go_on = co_await handle_frame(stream, connection, frame);
+      // A client that has not authenticated must not start the session timer of somebody else's member.
+      if (go_on || !connection.sasl || connection.sasl->complete()) voices.heard(frame);
+      if (!go_on) {
+        voices.client_left(service_.groups());
+        service_.shares().on_disconnect(connection.id);
+        co_return;
+      }
+      if (connection.muted_until_ns > process_.now()) {
+        const TimeNs until_ns = std::exchange(connection.muted_until_ns, 0);
+        co_await process_.sleep_until(until_ns, TimerKind::park, connection.id);
+      }
+      idle.touch();
+    }
+    if (stream.congested()) co_await stream.drained(process_);
+  }
+}
+
+void KafkaServer::refuse(const ConnectionState& connection, Label why, std::int64_t detail) {
+  process_.trace(why, connection.id, detail);
+  service_.log_refusal(why.name(), connection.id, detail);
+}
+
+bool KafkaServer::takes(std::int16_t api_key, Version version) const {
+  const Controls* controls = service_.controls();
+  return service_.takes(api_key, version) &&
+         (controls == nullptr || controls->api_caps.allows(api_key, version));
+}
+
+SaslSession::Admission KafkaServer::admission(const ConnectionState& connection,
+                                              const RequestPrefix& prefix) {
+  using Admission = SaslSession::Admission;
+  if (!connection.sasl) return Admission::pass;
+  const Admission admission = connection.sasl->admit(prefix.api_key, process_.now());
+  const std::int64_t call = call_of(prefix.api_key, prefix.api_version);
+  if (admission == Admission::unauthenticated)
+    refuse(connection, "kafka.refused.unauthenticated"_label, call);
+  if (admission == Admission::expired) refuse(connection, "kafka.refused.session_expired"_label, call);
+  if (admission == Admission::wrong_state) refuse(connection, "kafka.refused.sasl_state"_label, call);
+  return admission;
+}
+
+Task<bool> KafkaServer::handle_bare_message(ByteStream& stream, ConnectionState& connection,
+                                            const Slice& message) {
+  SaslAnswer answer = co_await answer_sasl_message(process_, broker_, service_, connection, message);
+  if (answer.code != ErrorCode::kNone) co_return false;
+  std::string frame(4, '\0');
+  for (int i = 0; i < 4; ++i) frame[i] = static_cast<char>(answer.bytes.size() >> (24 - 8 * i));
+  frame += answer.bytes;
+  stream.write_one(Slice::copy_of(frame));
+  co_return stream.open();
+}
+
+// Whether this release takes such a request; else the refusal is logged.
+bool KafkaServer::is_taken(const ConnectionState& connection, const RequestPrefix& prefix) {
+  if (takes(prefix.api_key, prefix.api_version)) return true;
+  refuse(connection, "kafka.refused.version"_label, call_of(prefix.api_key, prefix.api_version));
+  return false;
+}
+
+// handle_frame() for the usual Produce, while nobody watches and no rule can act. False, and no mark left,
+// for all else.
+bool KafkaServer::answer_now(ByteStream& stream, const ConnectionState& connection, const Slice& frame) {
+  Controls* controls = service_.controls();
+  if (connection.sasl || controls == nullptr || controls->is_watched() ||
+      broker_.rules().armed(FaultPath::kafka))
+    return false;
+  if (service_.options().authorizer || !broker_.image().quotas().empty()) return false;
+  const std::optional<SingleProduce> request = read_single_produce(frame);
+  if (!request || !takes(kProduceKey, request->version) || !stream.open()) return false;
+  const ProduceNow produce(broker_, *request);
+  if (!produce.is_possible()) return false;
+  process_.trace("kafka.request"_label, connection.id, call_of(kProduceKey, request->version),
+                 static_cast<std::uint32_t>(request->correlation_id));
+  Slice answer = produce.carry_out(connection.id, scratch_);
+  process_.trace("kafka.answer"_label, connection.id, kProduceKey, answer.size());
+  stream.write_one(std::move(answer));
+  ++controls->answered_now;
+  return true;
+}
+
+Task<bool> KafkaServer::handle_frame(ByteStream& stream, ConnectionState& connection, const Slice& frame) {
+  if (connection.sasl && connection.sasl->awaits_bare_message()) {
+    const bool go_on = co_await handle_bare_message(stream, connection, frame);
+    co_return go_on;
+  }
+  const std::optional<RequestPrefix> prefix = read_request_prefix(frame.bytes());
+  if (!prefix) {
+    refuse(connection, "kafka.refused.header"_label, static_cast<std::int64_t>(frame.size()));
+    co_return false;
+  }
+  using Admission = SaslSession::Admission;
+  const Admission admitted = admission(connection, *prefix);
+  if (admitted == Admission::unauthenticated || admitted == Admission::expired) co_return false;
+  if (prefix->api_key == kApiVersionsKey && admitted == Admission::pass &&
+      !takes(kApiVersionsKey, prefix->api_version)) {
+    co_return send_unsupported_version(stream, *prefix);
+  }
+  if (!is_taken(connection, *prefix)) co_return false;
+  DecodeLimits limits;
+  limits.max_memory_bytes = options_.max_decoded_bytes;
+  limits.allow_trailing_bytes = true;
+  StatusOr<Request> request = decode_request(frame, limits);
+  if (!request.ok()) {
+    refuse(connection, "kafka.refused.body"_label, call_of(prefix->api_key, prefix->api_version));
+    co_return false;
+  }
+  std::optional<OwnNames> own_names;
+  if (OwnNames::are_used_by(connection)) {
+    own_names.emplace(connection);
+    *request = own_names->in_full(*request);
+  }
+  const OwnNames* const in_answer = own_names ? &*own_names : nullptr;
+  const std::string_view client_id =
+      request->header.client_id ? std::string_view(*request->header.client_id) : std::string_view();
+  RequestContext context{process_, broker_, service_, connection, *request, client_id};
+  process_.trace("kafka.request"_label, connection.id, call_of(prefix->api_key, prefix->api_version),
+                 static_cast<std::uint32_t>(prefix->correlation_id));
+  connection.denials.clear();
+  if (Controls* controls = service_.controls()) {
+    auto subject = controls->certificate_subjects.extract(connection.id);
+    if (!subject.empty()) connection.certificate_subject = std::move(subject.mapped());
+  }
+  note(context);
+  if (admitted == Admission::wrong_state) {
+    const Reply wrong = error_reply(context, ErrorCode::kIllegalSaslState);
+    if (wrong.kind == Reply::Kind::answer) send(stream, context, wrong);
+    co_return false;
+  }
+  const bool go_on = co_await handle_request(stream, context, in_answer);
+  co_return go_on;
+}
+
+// For the operator's list; leaves no mark in the run.
+void KafkaServer::note(const RequestContext& context) {
+  Controls* controls = service_.controls();
+  if (controls == nullptr || !controls->is_watched()) return;
+  SeenRequest seen = seen_at(process_.now(), context);
+  FaultNames names = names_in(context);
+  if (!names.partitions.empty()) {
+    seen.topic = std::move(names.partitions.front().topic);
+    seen.partition = names.partitions.front().partition;
+  }
+  if (!names.groups.empty()) seen.group = std::move(names.groups.front());
+  if (!names.transactional_ids.empty()) seen.transactional_id = std::move(names.transactional_ids.front());
+  if (controls->watcher != nullptr) controls->watcher->on_request(seen, context.request.body);
+  controls->requests.add(std::move(seen));
+}
+
+// Between the two fault points of every request. Rules may come while a request is served.
+Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& context,
+                                       const OwnNames* own_names) {
+  const FaultRules& rules = broker_.rules();
+  FaultNames names;
+  FaultDecision before;
+  const bool watched = rules.armed(FaultPath::kafka);
+  if (watched) {
+    names = names_in(context);
+    const FaultSite received = site_of(context, "kafka.request.received"_point, names);
+    before = co_await broker_.rules().at(process_, received);
+    if (before.is(FaultAction::close)) co_return false;
+    if (before.is(FaultAction::drop_request)) co_return true;
+  }
+  Reply reply;
+  if (before.is(FaultAction::answer)) {
+    reply = co_await refuse_part(context, before, names);
+  } else {
+    reply = co_await run_handler(context);
+  }
+  const Controls* const controls = service_.controls();
+  if (controls != nullptr && controls->watcher != nullptr && reply.kind == Reply::Kind::answer)
+    controls->watcher->on_result(seen_at(process_.now(), context), reply.body);
+  if (!broker_.image().quotas().empty() || before.is(FaultAction::throttle))
+    throttle(context, reply, before.is(FaultAction::throttle) ? before.delay_ns : 0);
+  FaultDecision after;
+  if (rules.armed(FaultPath::kafka)) {
+    co_await pass_fetched_records(context, reply);
+    if (!watched) names = names_in(context);
+    const FaultSite answered = site_of(context, "kafka.request.answered"_point, names);
+    after = co_await broker_.rules().at(process_, answered);
+    // The work is done.
+    if (after.is(FaultAction::answer)) after.action = FaultAction::answer_after;
+  }
+  for (const FaultDecision* fault : {&before, &after}) {
+    if (fault->is(FaultAction::drop_answer) || fault->is(FaultAction::drop_request)) co_return true;
+    if (fault->is(FaultAction::close_after) || fault->is(FaultAction::close)) co_return false;
+    if (fault->is(FaultAction::answer_after)) {
+      reply = is_partial(context, *fault) ? with_errors(context, *fault, names, std::move(reply))
+                                          : error_reply(context, static_cast<ErrorCode>(fault->error_code));
+    }
+  }
+  if (reply.kind == Reply::Kind::close) co_return false;
+  if (context.connection.listener != 0 && reply.body) use_own_listener(context, reply.body);
+  if (own_names != nullptr) own_names->make_short(reply.body, context.version());
+  const bool sent = reply.kind == Reply::Kind::none || send(stream, context, reply);
+  co_return sent && !reply.last;
+}
+
+// An error instead of the work, for all of the request or for the partitions that the rule means.
+Task<Reply> KafkaServer::refuse_part(RequestContext& context, const FaultDecision& fault,
+                                     const FaultNames& names) {
+  if (!is_partial(context, fault)) co_return error_reply(context, static_cast<ErrorCode>(fault.error_code));
+  Reply reply;
+  const std::optional<Request> rest = without_faulty(context, fault);
+  if (rest) {
+    RequestContext narrowed{context.process,    context.broker, context.service,
+                            context.connection, *rest,          context.client_id};
+    reply = co_await run_handler(narrowed);
+  }
+  if (reply.kind == Reply::Kind::close) co_return reply;
+  co_return with_errors(context, fault, names, std::move(reply));
+}
+
+Task<Reply> KafkaServer::run_handler(RequestContext& context) {
+  const Handler handler = find_handler(context.request.api->key);
+  if (handler == nullptr) {
+    // In the profile's list, not built yet: the client is told that it cannot have it.
+    refuse(context.connection, "kafka.refused.unimplemented"_label, context.request.api->key);
+    const std::string api_name = context.request.api->name;
+    warn(context.broker.process().kernel(), api_name,
+         "A client uses the Kafka API " + api_name + ", which Wavetank does not implement.");
+    co_return error_reply(context, ErrorCode::kUnsupportedVersion);
+  }
+  Reply reply;
+  const Handler inner = broker_.image().quotas().empty() ? handler : &run_within_quotas;
+  if (service_.options().authorizer) {
+    reply = co_await run_with_acls(inner, context);
+  } else if (is_limited(context)) {
+    reply = co_await run_limited(inner, context);
+  } else {
+    reply = co_await inner(context);
+  }
+  co_return reply;
+}
+
+void KafkaServer::throttle(RequestContext& context, Reply& reply, DurationNs by_rule_ns) {
+  if (byte_quotas_ == nullptr) byte_quotas_ = std::make_shared<ByteQuotas>();
+  const std::int64_t time_ms = std::max(byte_quotas_->charge(context, reply), to_ms(by_rule_ns));
+  if (time_ms > 0) throttle_client(context, reply, time_ms);
+}
+
+bool KafkaServer::send_unsupported_version(ByteStream& stream, const RequestPrefix& prefix) {
+  ApiVersionsResponse response = api_versions_unsupported(service_.profile());
+  if (service_.controls() != nullptr) service_.controls()->api_caps.apply(response);
+  StatusOr<SliceList> bytes =
+      encode_response(*find_api(kApiVersionsKey), 0, prefix.correlation_id, &response);
+  WT_INVARIANT(bytes.ok(), "kafka.encode", "the answer to an unknown ApiVersions version cannot be encoded");
+  stream.write(std::move(*bytes));
+  return true;
+}
+
+// An answer that does not fit its version is a bug of ours, but a client provoked it: it costs that client
+// its connection, never the run. Tests look for this refusal.
+bool KafkaServer::send(ByteStream& stream, const RequestContext& context, const Reply& reply) {
+  // Nobody is there to read it, nor the answers to what else the client has sent. Until here all was done, as
+  // a broker does it: whoever wants no answers may write and leave.
+  if (!stream.open()) return false;
+  WT_INVARIANT(static_cast<bool>(reply.body), "kafka.reply", "a handler gave no answer");
+  EncodeOptions options;
+  options.length_prefix = true;
+  options.inline_below_bytes = kCopyBelow_bytes;
+  StatusOr<SliceList> bytes =
+      encode_response(*context.request.api, context.version(), context.request.header.correlation_id,
+                      reply.body.object(), options);
+  if (!bytes.ok()) {
+    const std::int64_t what = call_of(context.request.api->key, context.version());
+    process_.trace("kafka.refused.unencodable"_label, context.connection.id, what);
+    service_.log_refusal("kafka.refused.unencodable: " + std::string(context.request.api->name) +
+                             " version " + std::to_string(context.version()) + ": " +
+                             std::string(message_of(bytes.status())),
+                         context.connection.id, what);
+    return false;
+  }
+  process_.trace("kafka.answer"_label, context.connection.id, context.request.api->key, total_size(*bytes));
+  const Controls* controls = service_.controls();
+  if (controls != nullptr && controls->watcher != nullptr)
+    controls->watcher->on_answer(seen_at(process_.now(), context), reply.body);
+  stream.write(std::move(*bytes));
+  return true;
+}
+
+}  // namespace wt::kafka
