@@ -9,16 +9,22 @@ set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${wavetank_BINARY_DIR}/bin)
 
-# "Dev": optimised as far as is quickly done, short debug information, assertions of the standard library off, ours on.
+# "Dev": only the sources in hot_sources.txt are optimised. Our invariants are on, as in every build.
 # These are plain variables, because the cache may belong to a project that includes this one.
-set(CMAKE_CXX_FLAGS_DEV "-O1 -g1")
-set(CMAKE_C_FLAGS_DEV "-O2 -g1")
+set(CMAKE_CXX_FLAGS_DEV "-O0")
+set(CMAKE_C_FLAGS_DEV "-O2")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 if(NOT PROJECT_IS_TOP_LEVEL)
   # A user who debugs a test still wants a fast cluster, and has not asked for warnings about our sources.
   add_compile_options("$<$<CONFIG:,Debug>:-O1;-g1>" -w)
 elseif(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Dev CACHE STRING "" FORCE)
+endif()
+set(WT_HOT_SOURCES "")
+if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL Dev AND WT_OPTIMISE_HOT)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/hot_sources.txt)
+  file(STRINGS ${wavetank_SOURCE_DIR}/cmake/hot_sources.txt WT_HOT_SOURCES REGEX "^[^#]")
+  list(JOIN WT_HOT_SOURCES "|" WT_HOT_SOURCES)
 endif()
 
 add_compile_options(-Wall -Wextra -Wshadow -Wno-missing-field-initializers
@@ -39,12 +45,18 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 else()
   add_compile_options("SHELL:-Xclang -fno-pch-timestamp" -Wno-missing-braces -Wno-unused-command-line-argument
                       $<$<COMPILE_LANGUAGE:CXX>:-Wno-mismatched-tags>)
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 18)
+    # Later versions name some of Abseil's templates differently from g++ 12, which has built Debian's library.
+    add_compile_options(-fclang-abi-compat=17)
+    # libstdc++ 12 calls a deprecated function in std::stable_sort, and these versions blame the caller.
+    add_compile_options(-Wno-deprecated-declarations)
+  endif()
 endif()
 if(WT_WERROR)
   add_compile_options(-Werror)
 endif()
 if(WT_SANITIZE)
-  add_compile_options(-fsanitize=${WT_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer -O1)
+  add_compile_options(-fsanitize=${WT_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer -g1)
   add_link_options(-fsanitize=${WT_SANITIZE})
   add_compile_definitions(WT_SANITIZED=1)
   # AddressSanitizer reports what these find as well, and they cost a fifth of the build.
@@ -62,7 +74,7 @@ else()
   add_compile_options(-ffunction-sections)  # for the order below
 endif()
 # lld links in a quarter of the time. g++ looks for it under its plain name, which Debian keeps in LLVM's folder.
-find_program(WT_LLD ld.lld PATHS /usr/lib/llvm-14/bin)
+find_program(WT_LLD ld.lld PATHS /usr/lib/llvm-19/bin /usr/lib/llvm-14/bin)
 if(WT_LLD AND NOT CMAKE_CROSSCOMPILING)
   cmake_path(GET WT_LLD PARENT_PATH lld_folder)
   add_link_options(-fuse-ld=lld $<$<CXX_COMPILER_ID:GNU>:-B${lld_folder}>)
@@ -76,10 +88,22 @@ endif()
 add_compile_definitions(_FILE_OFFSET_BITS=64)
 include_directories(${wavetank_SOURCE_DIR})
 
+if(SKBUILD OR NOT PROJECT_IS_TOP_LEVEL)
+  # `./dev` does not choose the number of jobs here, and Ninja would look only at the cores.
+  cmake_host_system_information(RESULT free_mib QUERY AVAILABLE_PHYSICAL_MEMORY)
+  math(EXPR depth "${free_mib} / 2560")
+  if(depth LESS 1)
+    set(depth 1)
+  endif()
+  set_property(GLOBAL APPEND PROPERTY JOB_POOLS wt_compile=${depth})
+  set(CMAKE_JOB_POOL_COMPILE wt_compile)
+endif()
+
 find_program(WT_CCACHE ccache)
 if(WT_CCACHE AND PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
   # With its cache of inodes it does not hash a precompiled header again for each unit.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
+  # Huge pages for its heap save clang a tenth of its time.
+  set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
       CCACHE_DEPEND=1 CCACHE_INODECACHE=1 CCACHE_BASEDIR=${wavetank_SOURCE_DIR} ${WT_CCACHE})
 endif()
@@ -90,11 +114,16 @@ if(WT_GROUPED)
   list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER ${python} -ISB ${wavetank_SOURCE_DIR}/cmake/groups.py --compile)
 endif()
 
-# Precompiled headers, which targets take over with REUSE_FROM: one for all, and one for what stands on a whole
-# cluster and would read the headers of half the project again and again.
-file(WRITE ${wavetank_BINARY_DIR}/pch/pch.cc "// carrier of a precompiled header\n")
-foreach(header pch pch_cluster)
-  add_library(wt_${header} OBJECT ${wavetank_BINARY_DIR}/pch/pch.cc)
-  target_precompile_headers(wt_${header} PRIVATE ${wavetank_SOURCE_DIR}/cmake/${header}.h)
-  target_link_libraries(wt_${header} PRIVATE absl::status absl::statusor)
-endforeach()
+# wt_precompiled_header(name header [option…]): targets take it over with REUSE_FROM, and need the same options.
+# Each is built only if a target asks for it.
+file(CONFIGURE OUTPUT ${wavetank_BINARY_DIR}/pch/pch.cc CONTENT "// carrier of a precompiled header\n")
+function(wt_precompiled_header name header)
+  add_library(${name} OBJECT EXCLUDE_FROM_ALL ${wavetank_BINARY_DIR}/pch/pch.cc)
+  target_precompile_headers(${name} PRIVATE ${wavetank_SOURCE_DIR}/cmake/${header})
+  target_compile_options(${name} PRIVATE ${ARGN})
+  target_link_libraries(${name} PRIVATE absl::status absl::statusor)
+endfunction()
+wt_precompiled_header(wt_pch pch.h)
+wt_precompiled_header(wt_pch_broker pch_broker.h)
+wt_precompiled_header(wt_pch_cluster pch_cluster.h)
+wt_precompiled_header(wt_pch_hot pch_broker.h -O1)

@@ -7,9 +7,6 @@ function(wt_tier tier)
   endforeach()
 endfunction()
 
-# Tests themselves need no speed, and benches measure only in a release.
-add_compile_options($<$<CONFIG:Dev>:-Og>)
-
 # A small simulation for those that need one behind a gateway or a journal.
 add_library(wt_echo STATIC echo/echo.cc)
 wt_precompile(wt_echo)
@@ -38,11 +35,12 @@ target_include_directories(wt_catch INTERFACE catch)
 target_link_libraries(wt_catch INTERFACE $<IF:$<TARGET_EXISTS:Catch2::Catch2WithMain>,Catch2::Catch2WithMain,wt_catch_main>)
 
 wt_tests(property TIMEOUT 900 FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf)
-wt_tests(unit TIMEOUT 600 FOLDERS ${WT_UNIT} DEPS tools echo LINK $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka>)
+wt_tests(unit TIMEOUT 600 FOLDERS ${WT_UNIT} DEPS tools echo LINK rapidcheck $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka>)
 set_target_properties(unit_tests PROPERTIES LINK_DEPENDS $<TARGET_FILE:wavetank>)  # some cases run it
 # With -Og g++ 12 mistrusts <regex> (GCC bug 105562).
 target_compile_options(unit_tests PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
+add_custom_target(corpora)  # The programs of the tests whose names begin with "fuzz.".
 wt_tier(fuzz)
 foreach(folder compat conformance consumer readme docs interop explore browser scenario defects)
   add_subdirectory(${folder})

@@ -49,7 +49,7 @@ Status validate_features(const ClusterOptions& options) {
   for (const auto& [name, level] : options.features) {
     const auto known =
         std::find_if(profile.supported_features.begin(), profile.supported_features.end(),
-                     [&name = name](const kafka::FeatureRange& feature) { return feature.name == name; });
+                     [&wanted = name](const kafka::FeatureRange& feature) { return feature.name == wanted; });
     if (known == profile.supported_features.end()) {
       std::string names;
       for (const kafka::FeatureRange& feature : profile.supported_features)
