@@ -5,6 +5,7 @@
 #include "sim/kernel/hash.h"
 #include "sim/stream/rows.h"
 #include "tests/bench/cluster/world.h"
+#include "tests/property/seeds.h"
 
 namespace wt {
 namespace {
@@ -138,7 +139,7 @@ class Story {
 TEST_CASE("random stories end the same with fast paths and without") {
   std::uint64_t fast_appends = 0;
   std::uint64_t fast_requests = 0;
-  for (std::uint64_t seed = 1; seed <= kStories; ++seed) {
+  for (const std::uint64_t seed : wt::test::drawn_seeds(kStories)) {
     INFO("seed " << seed);
     Story fast(seed, true);
     Story slow(seed, false);

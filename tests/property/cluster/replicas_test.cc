@@ -10,6 +10,7 @@
 #include "sim/cluster/replication.h"
 #include "sim/kernel/hash.h"
 #include "tests/bench/cluster/world.h"
+#include "tests/property/seeds.h"
 
 namespace wt {
 namespace {
@@ -176,7 +177,7 @@ class Machine {
 
 TEST_CASE("replicas keep what was committed, or the oracle reports exactly what they lost") {
   int losses = 0;
-  for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
+  for (const std::uint64_t seed : wt::test::drawn_seeds(kSeeds)) {
     INFO("seed " << seed);
     Machine machine(seed);
     for (int step = 0; step < kSteps; ++step) machine.step();

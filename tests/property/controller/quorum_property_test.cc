@@ -11,6 +11,7 @@
 
 #include "sim/controller/quorum/voter.h"
 #include "sim/kernel/finding.h"
+#include "tests/property/seeds.h"
 
 using namespace wt;
 using namespace wt::controller;
@@ -179,7 +180,7 @@ std::string quorum_violation_of(Action action) {
 
 TEST_CASE("a quorum keeps what it has acknowledged and recovers from any history", "[controller][property]") {
   QuorumCoverage coverage;
-  for (std::uint64_t seed = 1; seed <= 150; ++seed) {
+  for (const std::uint64_t seed : wt::test::drawn_seeds(150)) {
     CAPTURE(seed);
     REQUIRE(quorum_violation_of([&] {
               VoterNetwork network(seed, coverage);

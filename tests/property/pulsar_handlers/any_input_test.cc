@@ -5,6 +5,7 @@
 
 #include "sim/controller/policies.h"
 #include "sim/formats/schema/schema_random.h"
+#include "tests/property/seeds.h"
 #include "tests/unit/pulsar_handlers/pulsar_sim.h"
 
 namespace wt::pulsar {
@@ -192,7 +193,7 @@ void count_answers(PulsarSim::Connection& from, std::map<std::int32_t, int>& ans
 
 TEST_CASE("whatever clients say, the others are served") {
   std::map<std::int32_t, int> answers;
-  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+  for (const std::uint64_t seed : wt::test::drawn_seeds(20)) {
     INFO("seed " << seed);
     PulsarSim sim;
     sim.create_topic("parted", 2);

@@ -4,6 +4,7 @@
 
 #include "sim/kernel/random.h"
 #include "sim/pulsar/admin/route.h"
+#include "tests/property/seeds.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
 
 namespace wt::pulsar {
@@ -82,7 +83,7 @@ TEST_CASE("whatever administrators ask, the others are served") {
   for (const std::span<const Route> some : all_routes())
     routes.insert(routes.end(), some.begin(), some.end());
   std::map<int, int> statuses;
-  for (std::uint64_t seed = 0; seed < 40; ++seed) {
+  for (const std::uint64_t seed : wt::test::drawn_seeds(40)) {
     test::AdminSim sim;
     sim.create_topic("parted", 2);
     REQUIRE(sim.ask("PUT namespaces/public/apart").status == 204);

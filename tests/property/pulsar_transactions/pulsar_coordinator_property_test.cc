@@ -5,6 +5,7 @@
 #include <random>
 #include <set>
 
+#include "tests/property/seeds.h"
 #include "tests/unit/pulsar_transactions/transaction_sim.h"
 
 using namespace wt;
@@ -111,7 +112,7 @@ class CoordinatorModel {
 }  // namespace
 
 TEST_CASE("Pulsar's transactions are atomic and all end, whatever faults strike their coordinator") {
-  const std::uint32_t seed = GENERATE(range(0U, 25U));
+  const auto seed = static_cast<std::uint32_t>(GENERATE(from_range(wt::test::drawn_seeds(25))));
   CAPTURE(seed);
   CoordinatorModel model(seed);
   model.run();

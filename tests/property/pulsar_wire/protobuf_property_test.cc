@@ -9,6 +9,7 @@
 #include "sim/formats/schema/protobuf.h"
 #include "sim/formats/schema/schema_random.h"
 #include "sim/pulsar/wire/command_types.h"
+#include "tests/property/seeds.h"
 
 namespace wt::pulsar {
 namespace {
@@ -107,7 +108,7 @@ TEST_CASE("Protobuf reads what is written here, writes the same, and that is rea
   options.unknown_tag_one_in = 0;
   for (const Table* table : Oracle::tables()) {
     const std::unique_ptr<pb::Message> judge = oracle.create(*table);
-    for (std::uint64_t seed = 0; seed < 200; ++seed) {
+    for (const std::uint64_t seed : wt::test::drawn_seeds(200)) {
       INFO(table->name << " from seed " << seed);
       schema::AnyMessage message(*table);
       schema::randomize(*table, message.object(), 0, false, seed, options);
@@ -125,7 +126,7 @@ TEST_CASE("what Protobuf accepts of damaged bytes is accepted here, with the sam
   Oracle oracle;
   for (const Table* table : Oracle::tables()) {
     const std::unique_ptr<pb::Message> judge = oracle.create(*table);
-    for (std::uint64_t seed = 0; seed < 200; ++seed) {
+    for (const std::uint64_t seed : wt::test::drawn_seeds(200)) {
       schema::AnyMessage message(*table);
       schema::randomize(*table, message.object(), 0, false, seed);
       std::string bytes = encoded(*table, message.object());

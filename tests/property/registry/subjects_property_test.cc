@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/kernel/random.h"
+#include "tests/property/seeds.h"
 #include "tests/unit/registry/rest_driver.h"
 
 namespace wt::registry::test {
@@ -172,7 +173,7 @@ void compare_contents(RestDriver& rest, Model& model, const std::string& subject
 TEST_CASE("the registry follows a model of ids, versions, levels and deletion through restarts") {
   std::map<std::int64_t, int> codes;
   std::map<std::string, int> rejections_by_older;
-  for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
+  for (const std::uint64_t seed : wt::test::drawn_seeds(kSeeds)) {
     RandomStream random(seed);
     RestDriver rest;
     Model model;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/kernel/random.h"
+#include "tests/property/seeds.h"
 #include "tests/unit/registry_protobuf/oracle.h"
 
 namespace wt::registry::protobuf_test {
@@ -162,7 +163,7 @@ std::string text_of(const pb::FileDescriptorProto& file) {
 }
 
 TEST_CASE("a random Protobuf file keeps its meaning in every form") {
-  for (std::uint64_t seed = 0; seed < kSeeds; ++seed) {
+  for (const std::uint64_t seed : wt::test::drawn_seeds(kSeeds)) {
     INFO("seed " << seed);
     const pb::FileDescriptorProto file = FileGenerator(seed).file();
     const std::string meaning = meaning_of(file);
@@ -180,7 +181,7 @@ TEST_CASE("a random Protobuf file keeps its meaning in every form") {
 
 TEST_CASE("a Protobuf field may change its type exactly within its class, in every form") {
   std::uint64_t refused = 0;
-  for (std::uint64_t seed = 0; seed < kSeeds; ++seed) {
+  for (const std::uint64_t seed : wt::test::drawn_seeds(kSeeds)) {
     INFO("seed " << seed);
     FileGenerator generator(seed);
     const pb::FileDescriptorProto before = generator.file();

@@ -19,7 +19,7 @@ class ClientSim : public WithHistory, public KafkaSim {
 
   // Lets time pass until the answer is there.
   std::string ask(const std::string& text) {
-    const std::string answer = do_command(text);
+    const std::string answer = try_command(text);
     const std::uint64_t operation = pending(answer);
     if (operation == 0) return answer;
     cluster.kernel().run_until_condition([&] { return commands.answered(operation); },

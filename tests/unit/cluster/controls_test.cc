@@ -19,7 +19,7 @@ constexpr std::int16_t kApiVersions = 18;
 constexpr std::int16_t kMetadata = 3;
 
 struct Rig {
-  json::object does(const std::string& text) { return parsed(sim.do_command(text)); }
+  json::object does(const std::string& text) { return parsed(sim.try_command(text)); }
   json::object asks(const std::string& text) { return parsed(sim.commands.query(text)); }
   static json::object parsed(const std::string& text) { return json::parse(text).as_object(); }
   static bool failed(const json::object& answer) { return answer.contains("error"); }

@@ -51,7 +51,7 @@ TEST_CASE("a write that crashes its own leader fails at once") {
   sim.create_topic("orders");
   REQUIRE_THAT(sim.do_command(R"({"do":"add_rule","point":"append.wal.before","action":"crash","count":1})"),
                Catch::Contains(R"("ok":true)"));
-  CHECK_THAT(sim.do_command(R"({"do":"write_records","topic":"orders","records":[{"value":"a"}]})"),
+  CHECK_THAT(sim.try_command(R"({"do":"write_records","topic":"orders","records":[{"value":"a"}]})"),
              Catch::Contains("may or may not have been written"));
 }
 

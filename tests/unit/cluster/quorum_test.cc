@@ -101,23 +101,23 @@ TEST_CASE("a number or an id of controllers that cannot be is refused with the r
 
   KafkaSim sim(with_controllers(3));
   for (const std::string command : {"crash", "restart", "pause", "resume"}) {
-    CHECK_THAT(sim.do_command(R"({"do":")" + command + R"(_controller","controller":3003})"),
+    CHECK_THAT(sim.try_command(R"({"do":")" + command + R"(_controller","controller":3003})"),
                Contains("There is no controller 3003. The controllers have the ids 3000 to 3002."));
   }
   CHECK_THAT(
       sim.do_command(R"({"do":"add_rule","point":"controller.quorum.voted","action":"crash","broker":1})"),
       Contains("There is no controller 1."));
-  CHECK_THAT(sim.do_command(R"({"do":"block","from":"controller-3003","to":"controllers"})"),
+  CHECK_THAT(sim.try_command(R"({"do":"block","from":"controller-3003","to":"controllers"})"),
              Contains("There is no node 'controller-3003'."));
-  CHECK_THAT(sim.do_command(R"({"do":"add_rule","point":"controller.log.claim","action":"crash"})"),
+  CHECK_THAT(sim.try_command(R"({"do":"add_rule","point":"controller.log.claim","action":"crash"})"),
              Contains("needs a single controller"));
   sim.do_command(R"({"do":"crash_controller"})");
   sim.do_command(R"({"do":"crash_controller"})");
-  CHECK_THAT(sim.do_command(R"({"do":"crash_controller"})"),
+  CHECK_THAT(sim.try_command(R"({"do":"crash_controller"})"),
              Contains("The quorum has no active controller."));
 
   KafkaSim single;
-  CHECK_THAT(single.do_command(R"({"do":"add_rule","point":"controller.quorum.*","action":"crash"})"),
+  CHECK_THAT(single.try_command(R"({"do":"add_rule","point":"controller.quorum.*","action":"crash"})"),
              Contains("needs a quorum"));
 }
 
@@ -125,6 +125,8 @@ TEST_CASE("a reset brings back every controller") {
   KafkaSim sim(with_controllers(3));
   sim.do_command(R"({"do":"crash_controller","controller":3001})");
   sim.do_command(R"({"do":"pause_controller","controller":3002})");
+  REQUIRE(sim.cluster.controllers().any(cluster::BrokerStatus::down));
+  REQUIRE(sim.cluster.controllers().any(cluster::BrokerStatus::paused));
   sim.do_command(R"({"do":"reset"})");
   CHECK_FALSE(sim.cluster.controllers().any(cluster::BrokerStatus::down));
   CHECK_FALSE(sim.cluster.controllers().any(cluster::BrokerStatus::paused));

@@ -493,7 +493,10 @@ TEST_CASE("a huge file is rejected by its size, and a stream when it reaches the
   std::filesystem::remove(path);
   std::ifstream endless("/dev/zero");
   TextReader reader(endless, 2 << 20);
-  for (std::string line; reader.next_line(line);) CHECK(line.size() > kMostLine_bytes);
+  std::string line;
+  REQUIRE(reader.next_line(line));
+  CHECK(line.size() > kMostLine_bytes);
+  CHECK_FALSE(reader.next_line(line));
   CHECK_THAT(std::string(message_of(reader.status())), Contains("2 MiB"));
 }
 

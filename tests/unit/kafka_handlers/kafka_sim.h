@@ -5,6 +5,7 @@
 
 #include <map>
 #include <optional>
+#include <stdexcept>
 #include <string>
 
 #include "sim/cluster/commands.h"
@@ -87,7 +88,13 @@ class KafkaSim {
     return receive_as<Response>(on, key, version);
   }
 
+  // A rejected command fails the test, which would otherwise go on without the fault that it is about.
   std::string do_command(const std::string& text) {
+    std::string answer = try_command(text);
+    if (!answer.starts_with(R"({"ok":true)")) throw std::runtime_error(text + " failed: " + answer);
+    return answer;
+  }
+  std::string try_command(const std::string& text) {
     std::string answer = commands.execute(text);
     cluster.kernel().run_ready();
     return answer;

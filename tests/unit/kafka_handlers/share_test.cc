@@ -13,6 +13,7 @@
 #include "sim/kafka/wire/messages/share_offsets.h"
 #include "sim/kafka/wire/messages/share_state.h"
 #include "sim/kernel/random.h"
+#include "tests/property/seeds.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
 using namespace wt;
@@ -391,7 +392,7 @@ TEST_CASE("near the delivery limit a batch is delivered in smaller parts", "[kaf
 
 TEST_CASE("a share window behaves like a model of single records", "[kafka_handlers/share]") {
   constexpr std::int32_t kLimit = 4;
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+  for (const std::uint64_t seed : wt::test::drawn_seeds(60)) {
     INFO("seed " << seed);
     RandomStream random(seed);
     std::vector<ShareWindow::LogBatch> log;

@@ -14,7 +14,7 @@ TEST_CASE("an open transaction can be looked at, and aborted before its time is 
   CHECK_FALSE(cluster::find_transaction(sim.cluster, "x"));
   CHECK_FALSE(cluster::abort_transaction(sim.cluster, "x"));
   const auto producer = sim.init("x").producer;
-  CHECK(sim.do_command(R"({"do":"abort_transaction","transaction":"x"})").find("no open transaction") !=
+  CHECK(sim.try_command(R"({"do":"abort_transaction","transaction":"x"})").find("no open transaction") !=
         std::string::npos);
   REQUIRE(sim.add("x", producer, 1) == ErrorCode::kNone);
   REQUIRE(sim.produce("x", producer, 0, 1) == ErrorCode::kNone);

@@ -205,16 +205,16 @@ TEST_CASE("the commands for coordinators take the id of a Pulsar transaction") {
 
 TEST_CASE("write_records rejects Pulsar's transaction log") {
   PulsarTransactionSim sim;
-  CHECK_THAT(sim.do_command(R"({"do":"write_records","records":[{"key":"k","value":"v"}],"topic":")" +
-                            std::string(controller::kPulsarCoordinatorTopic) + "\"}"),
+  CHECK_THAT(sim.try_command(R"({"do":"write_records","records":[{"key":"k","value":"v"}],"topic":")" +
+                             std::string(controller::kPulsarCoordinatorTopic) + "\"}"),
              Catch::Contains("Only the coordinators write"));
 }
 
 TEST_CASE("a Pulsar rule rejects a transaction id of another form") {
   PulsarTransactionSim sim;
   const auto add = [&sim](const std::string& point, const std::string& id) {
-    return sim.do_command(R"({"do":"add_rule","action":"hold","point":")" + point +
-                          R"(","transactional_id":")" + id + "\"}");
+    return sim.try_command(R"({"do":"add_rule","action":"hold","point":")" + point +
+                           R"(","transactional_id":")" + id + "\"}");
   };
   for (const char* const point : {"pulsar.txn.prepared", "pulsar.command.received"}) {
     CHECK_THAT(add(point, "payments"), Catch::Contains("can never match"));

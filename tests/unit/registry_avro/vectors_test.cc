@@ -109,11 +109,12 @@ TEST_CASE("Avro schemas get the verdicts of the real servers") {
   const char* chosen = std::getenv("WT_AVRO_VECTORS");
   std::ifstream file(chosen != nullptr ? chosen : WT_SOURCE_DIR "/tests/unit/registry_avro/vectors.jsonl");
   int rows = 0;
-  for (std::string line; std::getline(file, line); ++rows) {
+  for (std::string line; std::getline(file, line);) {
     const StatusOr<JsonValue> row = parse_json(line);
     REQUIRE(row.ok());
     INFO(row->find("id")->text());
     if (row->find("oddity") != nullptr) continue;
+    ++rows;
     if (row->find("schema") != nullptr) {
       check_validity(*row);
     } else if (row->find("schemas") != nullptr) {
