@@ -72,7 +72,7 @@ class Chaos {
         cluster.kernel().guarded([&] { cluster.restart(step.broker); });
         break;
       case Trouble::move:
-        sim_.do_command(R"({"do":"move_leader","topic":"t","partition":0,"to":)" +
+        sim_.try_command(R"({"do":"move_leader","topic":"t","partition":0,"to":)" +
                         std::to_string(step.broker) + "}");
         break;
       case Trouble::rule:
@@ -91,7 +91,7 @@ class Chaos {
         cluster.resume(step.broker);
         break;
       case Trouble::other_topic:
-        sim_.do_command(step.number % 2 == 0 ? R"({"do":"create_topic","name":"u","partitions":3})"
+        sim_.try_command(step.number % 2 == 0 ? R"({"do":"create_topic","name":"u","partitions":3})"
                                              : R"({"do":"delete_topic","name":"u"})");
         break;
       case Trouble::controller_restart:

@@ -152,7 +152,7 @@ class Run {
     sim_.settle();
   }
   void move(const std::string& group, std::int32_t to) {
-    sim_.do_command(R"({"do":"move_leader","topic":"__consumer_offsets","partition":)" +
+    sim_.try_command(R"({"do":"move_leader","topic":"__consumer_offsets","partition":)" +
                     std::to_string(sim_.partition_of(group)) + R"(,"to":)" + std::to_string(to) + "}");
   }
   void check() {

@@ -135,13 +135,13 @@ class Chaos {
         cluster.kernel().guarded([&] { cluster.restart(step.broker); });
         break;
       case Trouble::move:
-        sim_.do_command(R"({"do":"move_leader","topic":"t","partition":)" +
+        sim_.try_command(R"({"do":"move_leader","topic":"t","partition":)" +
                         std::to_string(step.number % kPartitions) + to);
         break;
       case Trouble::trim:
       case Trouble::other_topic: {
         const std::string& id = transactors_[step.number % transactors_.size()]->plan().id;
-        sim_.do_command(R"({"do":"move_coordinator","type":"transaction","key":")" + id + "\"" + to);
+        sim_.try_command(R"({"do":"move_coordinator","type":"transaction","key":")" + id + "\"" + to);
         break;
       }
       case Trouble::rule:

@@ -105,7 +105,7 @@ TEST_CASE("a number or an id of controllers that cannot be is refused with the r
                Contains("There is no controller 3003. The controllers have the ids 3000 to 3002."));
   }
   CHECK_THAT(
-      sim.do_command(R"({"do":"add_rule","point":"controller.quorum.voted","action":"crash","broker":1})"),
+      sim.try_command(R"({"do":"add_rule","point":"controller.quorum.voted","action":"crash","broker":1})"),
       Contains("There is no controller 1."));
   CHECK_THAT(sim.try_command(R"({"do":"block","from":"controller-3003","to":"controllers"})"),
              Contains("There is no node 'controller-3003'."));

@@ -253,7 +253,8 @@ TEST_CASE("records whose coordinator dies are refused at once, in a way that cli
   // On a broker of its own, so that only the coordinator goes.
   const std::int32_t coordinator = sim.find_coordinator("x");
   const std::int32_t other = coordinator % 3 + 1;
-  sim.do_command(R"({"do":"move_leader","topic":"t","partition":0,"to":)" + std::to_string(other) + "}");
+  if (sim.leader("t") != other)
+    sim.do_command(R"({"do":"move_leader","topic":"t","partition":0,"to":)" + std::to_string(other) + "}");
   arm(sim, "txn.prepared", FaultAction::hold);
   auto writing = sim.connect(other);
   sim.send(writing, 0, kRaisingProduce, records(sim, producer, 0));

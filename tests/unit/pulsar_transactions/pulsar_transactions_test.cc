@@ -233,7 +233,7 @@ TEST_CASE("compact_topic fails if an owner crashes, and can be repeated") {
   sim.do_command(R"({"do":"add_rule","topic":"t","partition":0,"times":1,"point":"pulsar.compaction.)" +
                  point + R"(","action":")" + action + "\"}");
   const auto compact = [&sim](bool crashes_owner) {
-    std::string response = sim.do_command(R"({"do":"compact_topic","topic":"t"})");
+    std::string response = sim.try_command(R"({"do":"compact_topic","topic":"t"})");
     if (crashes_owner) sim.cluster.crash(sim.leader("t"));
     sim.run(kSecond_ns);
     const boost::json::object fields = boost::json::parse(response).get_object();
