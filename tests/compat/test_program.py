@@ -32,7 +32,10 @@ CALLS = [
     ("GET /v1/coordinators/group/{id}", "/coordinators/group/g", None),
     ("GET /v1/transactions/{id}", "/transactions/t", None),
     *((f"GET /v1/{name}", f"/{name}", None)
-      for name in ["rules", "status", "brokers", "topics", "groups", "transactions", "requests", "finding"]),
+      for name in ["rules", "status", "brokers", "topics", "groups", "transactions", "requests", "finding",
+                   "addresses", "losses", "quorum", "registry", "storage", "warnings"]),
+    ("GET /v1/topics/{name}/partitions/{n}/storage", "/topics/orders/partitions/0/storage", None),
+    ("GET /v1/topics/{name}/subscriptions/{subscription}", "/topics/orders/subscriptions/s", None),
     ("POST /v1/advance", "/advance", {"ms": 1}),
     ("GET an unknown topic", "/topics/nothing", None),
 ]
