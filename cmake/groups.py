@@ -86,6 +86,8 @@ class Text:
         with open(path, encoding="utf-8") as file:
             self.text = file.read()
         self.code = _LITERALS.sub(lambda match: "" if match.group(0)[0] == "/" else '""', self.text)
+        # RapidCheck's templates make a property test twice as costly as other code of its length.
+        self.counted_bytes = len(self.text) * (2 if "/tests/property/" in path else 1)
         self.is_header = path.endswith(".h")
         self.private = private_names(self.text, everything=self.is_header)
         self.mentioned = set(_MENTIONED.findall(self.code))
@@ -171,11 +173,11 @@ class Group:
         yield from (name for name in source.fixed if meets_any(source, name, self.headers - source.headers))
 
     def takes(self, source):
-        return self.size_bytes + len(source.text) <= MAX_BYTES and not any(self.clashes(source))
+        return self.size_bytes + source.counted_bytes <= MAX_BYTES and not any(self.clashes(source))
 
     def add(self, path, source):
         self.paths.append(path)
-        self.size_bytes += len(source.text)
+        self.size_bytes += source.counted_bytes
         self.fixed += [(name, source) for name in source.fixed]
         self.headers |= source.headers
 

@@ -95,6 +95,8 @@ def with_defects(build, paths, jobs):
         copy = home / f"unit_{len(objects)}.cc"
         copy.write_text(text)
         objects.append(str(copy.with_suffix(".o")))
+        # The optimised sources are linked as objects, so the linker would find them twice.
+        link = link.replace(" " + re.search(r" -o (\S+)", command).group(1) + " ", " ")
         command = re.sub(r" -MD -MT \S+ -MF \S+", "", command)
         compiling.append(re.sub(r" -o \S+ -c \S+$", f" -w -include {HERE}/defect.h -o {objects[-1]} -c {copy}", command))
     with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
