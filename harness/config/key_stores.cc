@@ -14,6 +14,8 @@
 #include "absl/strings/ascii.h"
 #include "harness/journal/text_file.h"
 #include "sim/cluster/key_store_configs.h"
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
 
 namespace wt::harness {
 namespace {
@@ -23,8 +25,16 @@ constexpr std::size_t kMostStore_bytes = std::size_t{4} << 20;
 using Bio = std::unique_ptr<BIO, decltype(&BIO_free)>;
 using PrivateKey = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
 using Certificate = std::unique_ptr<X509, decltype(&X509_free)>;
-// The values of the configs, by their names without a listener's prefix.
-using StoreConfigs = std::map<std::string, std::string>;
+
+struct StoreRows {
+  const config::Def& type;
+  const config::Def& location;
+  const config::Def& password;
+};
+constexpr StoreRows kKeyStore = {config::broker::kSslKeystoreType, config::broker::kSslKeystoreLocation,
+                                 config::broker::kSslKeystorePassword};
+constexpr StoreRows kTrustStore = {config::broker::kSslTruststoreType, config::broker::kSslTruststoreLocation,
+                                   config::broker::kSslTruststorePassword};
 
 // Both are PEM text, and the key is not encrypted.
 struct StoreContents {
@@ -122,30 +132,33 @@ StatusOr<std::string> read_store_file(const std::string& path) {
   return bytes;
 }
 
-// `store` is "ssl.keystore" or "ssl.truststore", and `given` is what the configs hold in place of a file.
-StatusOr<StoreContents> read_store(StoreConfigs& configs, const std::string& store,
+// `given` is what the configs hold in place of a file.
+StatusOr<StoreContents> read_store(const config::Resolver& configs, const StoreRows& store,
                                    const std::string& given) {
-  const bool is_pem = configs[store + ".type"] == "PEM";
-  const std::string& path = configs[store + ".location"];
-  if (!given.empty() && !is_pem) return unusable(store + ".type is not PEM");
-  if (given.empty() && path.empty()) return unusable(store + ".location is missing");
-  if (!given.empty() && !path.empty()) return unusable(store + ".location is given besides the PEM text");
+  const bool is_pem = configs.text(store.type) == "PEM";
+  const std::string path(configs.text(store.location));
+  const std::string password(configs.text(is_pem ? config::broker::kSslKeyPassword : store.password));
+  if (!given.empty() && !is_pem) return unusable(std::string(store.type.name) + " is not PEM");
+  if (given.empty() && path.empty()) return unusable(std::string(store.location.name) + " is missing");
+  if (!given.empty() && !path.empty())
+    return unusable(std::string(store.location.name) + " is given besides the PEM text");
   const StatusOr<std::string> bytes = given.empty() ? read_store_file(path) : StatusOr<std::string>(given);
   if (!bytes.ok()) return bytes.status();
   // Java reads a PKCS12 file also under the type JKS, which is Kafka's default.
   StatusOr<StoreContents> contents =
-      is_pem ? StatusOr<StoreContents>(read_pem(*bytes, configs["ssl.key.password"]))
-             : read_pkcs12(*bytes, configs[store + ".password"]);
+      is_pem ? StatusOr<StoreContents>(read_pem(*bytes, password)) : read_pkcs12(*bytes, password);
   ERR_clear_error();
   if (contents.ok() && contents->certificates.empty()) return unusable("the store has no certificate");
   return contents;
 }
 
-Status take_key_store(StoreConfigs& configs, TlsOptions& tls) {
+Status take_key_store(const config::Resolver& configs, TlsOptions& tls) {
   if (!tls.certificate_file.empty() || !tls.key_file.empty())
     return unusable("the certificate and its key are given as files");
-  const StatusOr<StoreContents> contents = read_store(
-      configs, "ssl.keystore", configs["ssl.keystore.certificate.chain"] + configs["ssl.keystore.key"]);
+  const StatusOr<StoreContents> contents =
+      read_store(configs, kKeyStore,
+                 std::string(configs.get(config::broker::kSslKeystoreCertificateChain))
+                     .append(configs.get(config::broker::kSslKeystoreKey)));
   if (!contents.ok()) return contents.status();
   if (contents->key.empty()) return unusable("the store has no private key, or ssl.key.password is wrong");
   tls.certificate_file = contents->certificates;
@@ -153,11 +166,11 @@ Status take_key_store(StoreConfigs& configs, TlsOptions& tls) {
   return ok_status();
 }
 
-Status take_trust_store(StoreConfigs& configs, TlsOptions& tls) {
+Status take_trust_store(const config::Resolver& configs, TlsOptions& tls) {
   if (tls.client_auth == ClientAuth::none) return unusable("clients are not asked for certificates");
   if (!tls.client_ca_file.empty()) return unusable("the authority is given as a file");
   const StatusOr<StoreContents> contents =
-      read_store(configs, "ssl.truststore", configs["ssl.truststore.certificates"]);
+      read_store(configs, kTrustStore, std::string(configs.get(config::broker::kSslTruststoreCertificates)));
   if (!contents.ok()) return contents.status();
   tls.client_ca_file = contents->certificates;
   return ok_status();
@@ -166,7 +179,7 @@ Status take_trust_store(StoreConfigs& configs, TlsOptions& tls) {
 }  // namespace
 
 void settle_key_stores(SessionOptions& options) {
-  StoreConfigs configs;
+  config::Map configs;  // The names have no listener's prefix here.
   std::map<std::string, bool> is_of_trust_store;
   for (const auto& [key, value] : options.cluster.static_configs) {
     const std::string name(cluster::key_store_config(key));
@@ -177,8 +190,8 @@ void settle_key_stores(SessionOptions& options) {
     is_of_trust_store[key] = name.starts_with("ssl.truststore");
   }
   if (configs.empty()) return;
-  const Status of_keys = take_key_store(configs, options.tls);
-  const Status of_trust = take_trust_store(configs, options.tls);
+  const Status of_keys = take_key_store(config::Resolver(configs), options.tls);
+  const Status of_trust = take_trust_store(config::Resolver(configs), options.tls);
   for (const auto& [key, trusts] : is_of_trust_store) {
     const Status& status = trusts ? of_trust : of_keys;
     if (status.ok()) continue;

@@ -16,7 +16,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "sim/cluster/option_table.h"
-#include "sim/controller/config_defs.h"
+#include "sim/config/values.h"
 #include "sim/formats/text/base64.h"
 #include "sim/formats/token/token.h"
 #include "sim/pulsar/policies/broker_settings.h"
@@ -185,7 +185,7 @@ void settle_bind_address(SessionOptions& options) {
 
 // All ports share one list, which the first setting gives.
 void settle_tls_list(SessionOptions& options, const std::string& name, std::vector<std::string>& list) {
-  const std::vector<std::string> wanted = controller::split_list(given(options, name));
+  const std::vector<std::string> wanted = config::split_list(given(options, name));
   if (list.empty()) list = wanted;
   if (!std::ranges::is_permutation(list, wanted))
     warn_if_given(options, name, "because another setting gives the list that all ports share");

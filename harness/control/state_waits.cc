@@ -7,7 +7,7 @@
 #include "absl/strings/match.h"
 #include "harness/control/routes.h"
 #include "harness/control/session_commands.h"
-#include "sim/controller/config_defs.h"
+#include "sim/config/values.h"
 #include "sim/pulsar/wire/commands_transaction.h"
 
 namespace wt::harness {
@@ -100,7 +100,7 @@ std::string unknown_state(const WaitTarget& target, const json::object& query, c
   const json::value* const id = query.if_contains("transaction");
   if (id != nullptr && id->is_string() && pulsar::TxnId::parse(id->get_string().c_str()))
     states = "OPEN, COMMITTING, ABORTING, COMMITTED, ABORTED, " + states;
-  for (const std::string& known : controller::split_list(states)) {
+  for (const std::string& known : config::split_list(states)) {
     if (fulfils_condition("state", known.c_str(), *state)) return "";
   }
   return "A " + std::string(target.name) + " has no state '" + state->get_string().c_str() +

@@ -1,7 +1,5 @@
 #include "harness/explore/kafka_tap.h"
 
-#include <absl/strings/match.h>
-
 #include <algorithm>
 
 #include "sim/cluster/replication.h"
@@ -250,10 +248,8 @@ void KafkaTap::note_replication(const std::string& topic) {
   const controller::ImagePtr image = cluster_.image();
   const controller::TopicState* const state = image == nullptr ? nullptr : image->topic(topic);
   if (state == nullptr) return;
-  constexpr std::string_view kKey = "unclean.leader.election.enable";
-  const std::string value(
-      controller::topic_config(*image, *state, controller::kNoBroker, kKey, kKey).value_or(""));
-  history_.replication[topic] = {state->partition(0)->replicas.size(), absl::EqualsIgnoreCase(value, "true")};
+  history_.replication[topic] = {state->partition(0)->replicas.size(),
+                                 controller::allows_unclean(*image, *state)};
 }
 
 void KafkaTap::on_loss() {

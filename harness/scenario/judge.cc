@@ -15,8 +15,9 @@
 #include "sim/cluster/share_groups.h"
 #include "sim/cluster/storage_services.h"
 #include "sim/cluster/subscriptions.h"
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
 #include "sim/controller/names.h"
-#include "sim/kafka/groups/settings.h"
 #include "sim/pulsar/policies/limits.h"
 
 namespace wt::harness::scenario {
@@ -206,11 +207,9 @@ class Ending {
   }
   // Whether a group without members may have forgotten what it had committed.
   bool offsets_expire() const {
-    kafka::GroupCoordinatorOptions options;
-    const auto set = cluster_.options().group_configs.find("offsets.retention.minutes");
-    if (set != cluster_.options().group_configs.end())
-      kafka::find_group_config(set->first)->set(options, set->second);
-    return to_ms(cluster_.kernel().now() - cluster_.kernel().epoch()) >= options.retention_ms;
+    const std::int64_t minutes =
+        config::Resolver(cluster_.broker_file()).get(config::broker::kOffsetsRetentionMinutes);
+    return (cluster_.kernel().now() - cluster_.kernel().epoch()) / kMinute_ns >= minutes;
   }
 
   // Who reads together: members that are alive and have not left, and the topics that any of them wants.

@@ -53,9 +53,9 @@ struct BrokerOptions {
   std::string listener = "PLAINTEXT";  // whose addresses clients are told
   stream::StorageOptions storage;
   controller::FollowerOptions follower;
-  DurationNs producer_expiry_scan_ns = 10 * kMinute_ns;
-  DurationNs first_retention_check_ns = 30 * kSecond_ns;
-  DurationNs retention_check_ns = 5 * kMinute_ns;
+  DurationNs producer_expiry_scan_ns = 0;
+  DurationNs first_retention_check_ns = 0;
+  DurationNs retention_check_ns = 0;
   std::int64_t kept_bytes = 0;  // of each log; 0: as much as the topic's configs say
   bool ursa = false;            // a topic's pulsar_non_batched means pulsar
   Access access;

@@ -56,19 +56,22 @@ enum class Refusal : std::uint8_t {
 
 // What topic configuration means for one partition.
 struct PartitionSettings {
-  formats::TimestampType timestamp_type = formats::TimestampType::kCreateTime;
-  std::int64_t timestamp_before_max_ms = std::numeric_limits<std::int64_t>::max();
-  std::int64_t timestamp_after_max_ms = 3'600'000;
-  bool compacted = false;
+  PartitionSettings();  // It has Kafka's defaults.
+  explicit PartitionSettings(const config::Resolver& configs);
+
+  formats::TimestampType timestamp_type;
+  std::int64_t timestamp_before_max_ms;
+  std::int64_t timestamp_after_max_ms;
+  bool compacted;
   CleaningLimits cleaning;
-  std::int64_t cleaner_backoff_ms = 15'000;  // log.cleaner.backoff.ms; negative: the cleaner is off
+  std::int64_t cleaner_backoff_ms;  // negative: the cleaner is off
   SegmentLimits segments;
-  std::int64_t max_message_bytes = 1'048'588;
-  std::int64_t producer_id_expiration_ms = 86'400'000;
-  std::int64_t min_in_sync = 1;         // min.insync.replicas
+  std::int64_t max_message_bytes;
+  std::int64_t producer_id_expiration_ms;
+  std::int64_t min_in_sync;
   std::optional<formats::Codec> codec;  // compression.type; nothing: the client's
   formats::CompressionLevels levels;
-  std::int64_t max_record_bytes = formats::kMaxRecord_bytes;  // max.decompressed.message.bytes
+  std::int64_t max_record_bytes;  // max.decompressed.message.bytes
   // Nothing: the topic names a format that there is not.
   std::optional<formats::EntryFormat> entry_format = formats::EntryFormat::kPulsar;
 };

@@ -9,6 +9,7 @@
 #include <limits>
 #include <vector>
 
+#include "sim/config/resource.h"
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
 #include "sim/formats/records/entry.h"
@@ -17,25 +18,29 @@ namespace wt::broker {
 
 // Of the topic, else the broker's. Negative: no limit.
 struct SegmentLimits {
-  std::int64_t segment_bytes = 1'073'741'824;  // segment.bytes: no larger, unless by a single entry
-  std::int64_t segment_ms = 604'800'000;       // segment.ms: between the timestamps of its entries
-  std::int64_t retention_bytes = -1;           // retention.bytes: of the whole log
-  std::int64_t retention_ms = 604'800'000;     // retention.ms: since the largest timestamp in a segment
-  std::int64_t since_append_ms = 0;            // Pulsar's retention: since the last append to a segment
-  bool deletable = true;                       // cleanup.policy contains delete
-  bool at_once = false;                        // what may go does not wait for the next check
+  SegmentLimits();  // It has Kafka's defaults.
+  explicit SegmentLimits(const config::Resolver& configs);
+
+  std::int64_t segment_bytes;        // no larger, unless by a single entry
+  std::int64_t segment_ms;           // between the timestamps of its entries
+  std::int64_t retention_bytes;      // of the whole log
+  std::int64_t retention_ms;         // since the largest timestamp in a segment
+  std::int64_t since_append_ms = 0;  // Pulsar's retention: since the last append to a segment
+  bool deletable;                    // cleanup.policy contains delete
+  bool at_once = false;              // what may go does not wait for the next check
   // segment.jitter.ms: each segment closes up to this much earlier, by an amount that the seed decides.
-  std::int64_t jitter_ms = 0;
+  std::int64_t jitter_ms;
   std::uint64_t jitter_seed = 0;
 };
 
 // When a compacted topic is cleaned, and what of it.
 struct CleaningLimits {
-  std::int64_t min_lag_ms = 0;  // min.compaction.lag.ms: a segment with a younger record waits
-  std::int64_t max_lag_ms =
-      std::numeric_limits<std::int64_t>::max();   // max.compaction.lag.ms: none waits longer
-  std::int64_t min_dirty_millionths = 500'000;    // min.cleanable.dirty.ratio
-  std::int64_t delete_retention_ms = 86'400'000;  // delete.retention.ms: of tombstones
+  explicit CleaningLimits(const config::Resolver& configs);
+
+  std::int64_t min_lag_ms;  // a segment with a younger record waits
+  std::int64_t max_lag_ms;  // none waits longer
+  std::int64_t min_dirty_millionths;
+  std::int64_t delete_retention_ms;  // of tombstones
 };
 
 // What a cleaner would do now.

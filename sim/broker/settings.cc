@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
-#include "sim/controller/config_defs.h"
+#include "sim/config/rows.h"
+#include "sim/config/values.h"
+#include "sim/controller/configs.h"
 #include "sim/controller/names.h"
 #include "sim/controller/policies.h"
 #include "sim/formats/json/json_reader.h"
@@ -11,42 +13,6 @@
 
 namespace wt::broker {
 namespace {
-
-using controller::ConfigResourceType;
-
-// The value of a topic config: the topic's own, else this broker's, else that of all brokers or their files.
-class ConfigReader {
- public:
-  ConfigReader(const controller::MetadataImage& image, const std::string& topic, std::int32_t broker)
-      : topic_(image.configs(ConfigResourceType::topic, topic)),
-        broker_(image.configs(ConfigResourceType::broker, std::to_string(broker))),
-        brokers_(image.configs(ConfigResourceType::broker, "")),
-        files_(image.configs(ConfigResourceType::broker, controller::kBrokerFiles)),
-        converted_(image.configs(ConfigResourceType::broker, controller::kConvertedBrokerFiles)) {}
-
-  std::optional<std::string_view> text(std::string_view key, std::string_view broker_key) const {
-    if (const auto own = topic_.find(key); own != topic_.end()) return own->second;
-    for (const controller::ConfigMap* configs : {&broker_, &brokers_, &files_, &converted_}) {
-      if (const auto found = configs->find(broker_key); found != configs->end()) return found->second;
-    }
-    return std::nullopt;
-  }
-
-  std::int64_t number(std::string_view key, std::string_view broker_key, std::int64_t otherwise) const {
-    const auto value = text(key, broker_key);
-    if (!value) return otherwise;
-    std::int64_t parsed = otherwise;
-    std::from_chars(value->data(), value->data() + value->size(), parsed);
-    return parsed;
-  }
-
- private:
-  const controller::ConfigMap& topic_;
-  const controller::ConfigMap& broker_;
-  const controller::ConfigMap& brokers_;
-  const controller::ConfigMap& files_;
-  const controller::ConfigMap& converted_;
-};
 
 constexpr std::int64_t kMillion = 1'000'000;
 // Coordinators live by their logs: so that these stay as short as what they say, they are cut and compacted
@@ -76,19 +42,6 @@ std::int64_t millionths_of(std::string_view text) {
   return digits;
 }
 
-bool contains_policy(std::string_view list, std::string_view policy) {
-  while (!list.empty()) {
-    const std::size_t comma = list.find(',');
-    std::string_view item = list.substr(0, comma);
-    while (!item.empty() && item.front() == ' ') item.remove_prefix(1);
-    while (!item.empty() && item.back() == ' ') item.remove_suffix(1);
-    if (item == policy) return true;
-    if (comma == std::string_view::npos) return false;
-    list.remove_prefix(comma + 1);
-  }
-  return false;
-}
-
 // Nothing for "producer": as the client compressed it.
 std::optional<formats::Codec> codec_of(std::string_view name) {
   if (name == "uncompressed") return formats::Codec::kNone;
@@ -97,35 +50,6 @@ std::optional<formats::Codec> codec_of(std::string_view name) {
   if (name == "lz4") return formats::Codec::kLz4;
   if (name == "zstd") return formats::Codec::kZstd;
   return std::nullopt;
-}
-
-void read_compression(const ConfigReader& configs, PartitionSettings& settings) {
-  settings.codec = codec_of(configs.text("compression.type", "compression.type").value_or("producer"));
-  const auto read_level = [&configs](std::string_view key, int& level) {
-    level = static_cast<int>(configs.number(key, key, level));
-  };
-  read_level("compression.gzip.level", settings.levels.gzip);
-  read_level("compression.lz4.level", settings.levels.lz4);
-  read_level("compression.zstd.level", settings.levels.zstd);
-  settings.max_record_bytes = configs.number("max.decompressed.message.bytes",
-                                             "max.decompressed.message.bytes", settings.max_record_bytes);
-}
-
-void read_cleaning(const ConfigReader& configs, PartitionSettings& settings) {
-  CleaningLimits& cleaning = settings.cleaning;
-  cleaning.min_lag_ms =
-      configs.number("min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms", cleaning.min_lag_ms);
-  cleaning.max_lag_ms =
-      configs.number("max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms", cleaning.max_lag_ms);
-  cleaning.delete_retention_ms =
-      configs.number("delete.retention.ms", "log.cleaner.delete.retention.ms", cleaning.delete_retention_ms);
-  const auto ratio = configs.text("min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio");
-  if (ratio) cleaning.min_dirty_millionths = millionths_of(*ratio);
-  settings.cleaner_backoff_ms = configs.number("", "log.cleaner.backoff.ms", settings.cleaner_backoff_ms);
-  if (configs.text("", "log.cleaner.enable") == "false") settings.cleaner_backoff_ms = -1;
-  // What has to be cleaned in time must be in a segment that can be.
-  if (settings.compacted)
-    settings.segments.segment_ms = std::min(settings.segments.segment_ms, cleaning.max_lag_ms);
 }
 
 // What Pulsar's administrators say about messages that every subscription has acknowledged: of the topic,
@@ -162,41 +86,56 @@ std::optional<formats::EntryFormat> format_named(std::string_view name) {
 
 }  // namespace
 
+SegmentLimits::SegmentLimits() : SegmentLimits(config::Resolver()) {}
+
+SegmentLimits::SegmentLimits(const config::Resolver& configs)
+    : segment_bytes(std::max<std::int64_t>(configs.number(config::topic::kInternalSegmentBytes)
+                                               .value_or(configs.get(config::topic::kSegmentBytes)),
+                                           1)),
+      segment_ms(configs.get(config::topic::kSegmentMs)),
+      retention_bytes(configs.get(config::topic::kRetentionBytes)),
+      retention_ms(configs.get(config::topic::kRetentionMs)),
+      deletable(config::list_contains(configs.text(config::topic::kCleanupPolicy), "delete")),
+      jitter_ms(configs.get(config::topic::kSegmentJitterMs)) {}
+
+CleaningLimits::CleaningLimits(const config::Resolver& configs)
+    : min_lag_ms(configs.get(config::topic::kMinCompactionLagMs)),
+      max_lag_ms(configs.get(config::topic::kMaxCompactionLagMs)),
+      min_dirty_millionths(millionths_of(configs.text(config::topic::kMinCleanableDirtyRatio))),
+      delete_retention_ms(configs.get(config::topic::kDeleteRetentionMs)) {}
+
+PartitionSettings::PartitionSettings() : PartitionSettings(config::Resolver()) {}
+
+PartitionSettings::PartitionSettings(const config::Resolver& configs)
+    : timestamp_type(configs.get(config::topic::kMessageTimestampType) == "LogAppendTime"
+                         ? formats::TimestampType::kLogAppendTime
+                         : formats::TimestampType::kCreateTime),
+      timestamp_before_max_ms(configs.get(config::topic::kMessageTimestampBeforeMaxMs)),
+      timestamp_after_max_ms(configs.get(config::topic::kMessageTimestampAfterMaxMs)),
+      compacted(config::list_contains(configs.text(config::topic::kCleanupPolicy), "compact")),
+      cleaning(configs),
+      cleaner_backoff_ms(configs.get(config::broker::kLogCleanerEnable)
+                             ? configs.get(config::broker::kLogCleanerBackoffMs)
+                             : -1),
+      segments(configs),
+      max_message_bytes(configs.get(config::topic::kMaxMessageBytes)),
+      producer_id_expiration_ms(configs.get(config::broker::kProducerIdExpirationMs)),
+      min_in_sync(configs.get(config::topic::kMinInsyncReplicas)),
+      codec(codec_of(configs.get(config::topic::kCompressionType))),
+      levels{configs.get(config::topic::kCompressionGzipLevel),
+             configs.get(config::topic::kCompressionLz4Level),
+             configs.get(config::topic::kCompressionZstdLevel)},
+      max_record_bytes(configs.get(config::topic::kMaxDecompressedMessageBytes)) {
+  // What has to be cleaned in time must be in a segment that can be.
+  if (compacted) segments.segment_ms = std::min(segments.segment_ms, cleaning.max_lag_ms);
+}
+
 PartitionSettings partition_settings(const controller::MetadataImage& image,
                                      const controller::TopicState& topic, std::int32_t broker,
                                      std::string_view pulsar_retention) {
-  const ConfigReader configs(image, topic.name, broker);
-  PartitionSettings settings;
-  const auto timestamp_type = configs.text("message.timestamp.type", "log.message.timestamp.type");
-  if (timestamp_type == "LogAppendTime") settings.timestamp_type = formats::TimestampType::kLogAppendTime;
-  settings.timestamp_before_max_ms =
-      configs.number("message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms",
-                     settings.timestamp_before_max_ms);
-  settings.timestamp_after_max_ms =
-      configs.number("message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms",
-                     settings.timestamp_after_max_ms);
-  settings.max_message_bytes =
-      configs.number("max.message.bytes", "message.max.bytes", settings.max_message_bytes);
-  settings.producer_id_expiration_ms =
-      configs.number("", "producer.id.expiration.ms", settings.producer_id_expiration_ms);
-  settings.min_in_sync = configs.number("min.insync.replicas", "min.insync.replicas", settings.min_in_sync);
-  read_compression(configs, settings);
-  const std::string_view policy = configs.text("cleanup.policy", "log.cleanup.policy").value_or("delete");
-  settings.compacted = contains_policy(policy, "compact");
-  settings.segments.deletable = contains_policy(policy, "delete");
-  settings.segments.segment_bytes =
-      configs.number("segment.bytes", "log.segment.bytes", settings.segments.segment_bytes);
-  settings.segments.segment_bytes = std::max<std::int64_t>(
-      configs.number("internal.segment.bytes", "", settings.segments.segment_bytes), 1);
-  settings.segments.segment_ms = configs.number("segment.ms", "log.roll.ms", settings.segments.segment_ms);
-  settings.segments.jitter_ms = configs.number("segment.jitter.ms", "log.roll.jitter.ms", 0);
+  PartitionSettings settings(controller::topic_configs(image, topic.name, broker));
   settings.segments.jitter_seed = fold64(topic.topic_id.high(), topic.topic_id.low());
-  settings.segments.retention_bytes =
-      configs.number("retention.bytes", "log.retention.bytes", settings.segments.retention_bytes);
-  settings.segments.retention_ms =
-      configs.number("retention.ms", "log.retention.ms", settings.segments.retention_ms);
   read_pulsar_retention(image, topic, pulsar_retention, settings.segments);
-  read_cleaning(configs, settings);
   if (controller::is_internal_topic(topic.name)) {
     settings.segments.segment_bytes = std::min(settings.segments.segment_bytes, kInternalSegment_bytes);
     settings.cleaner_backoff_ms = std::min<std::int64_t>(settings.cleaner_backoff_ms, 0);

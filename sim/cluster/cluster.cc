@@ -8,7 +8,6 @@
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/storage_services.h"
-#include "sim/controller/config_effects.h"
 #include "sim/kafka/groups/classic/module.h"
 #include "sim/kafka/groups/consumer/module.h"
 #include "sim/kafka/groups/settings.h"
@@ -56,6 +55,12 @@ metadata::StoreLimits metadata_limits(const ClusterOptions& options) {
   return limits;
 }
 
+// An internal topic has as many copies as there can be, whatever default.replication.factor says: with a
+// single copy, a crash of the coordinator would leave its groups without one.
+std::int16_t internal_copies(const ClusterOptions& options) {
+  return static_cast<std::int16_t>(options.single_replica ? 1 : std::min(3, options.brokers));
+}
+
 ClusterOptions with_cluster_id(ClusterOptions options) {
   if (options.cluster_id.empty()) options.cluster_id = drawn_cluster_id(options.seed);
   return options;
@@ -65,6 +70,7 @@ ClusterOptions with_cluster_id(ClusterOptions options) {
 
 Cluster::Cluster(const ClusterOptions& options)
     : options_(with_cluster_id(options)),
+      broker_file_(cluster::broker_file(options)),
       kernel_(kernel_options(options)),
       rules_(kernel_),
       links_(kernel_, options.link_latency),
@@ -169,7 +175,7 @@ void Cluster::start_broker(BrokerSlot& slot) {
   pulsar::apply_broker_settings(options_.static_configs, options);
   options.follower.cluster_id = options_.cluster_id;
   options.follower.broker = slot.id;
-  kafka::apply_static_configs(options_.static_configs, options.follower);
+  kafka::apply_static_configs(broker_file_, options.follower);
   if (replication_ != nullptr)
     options.follower.previous_broker_epoch = replication_->take_clean_epoch(slot.id);
   options.follower.node = slot.node;
@@ -210,7 +216,7 @@ void Cluster::start_broker(BrokerSlot& slot) {
   service.advertise_only_implemented = options_.advertise_only_implemented;
   service.telemetry_receiver = options_.telemetry_receiver;
   service.auto_create_topics = options_.auto_create_topics;
-  kafka::apply_static_configs(options_.static_configs, service);
+  kafka::apply_static_configs(broker_file_, service);
   service.num_partitions = options_.default_partitions;
   service.default_replication_factor = options_.default_replication_factor;
   service.fetch_sessions.max_sessions = options_.max_fetch_sessions;
@@ -243,18 +249,8 @@ Task<void> Cluster::listen_when_ready(BrokerSlot& slot) {
 }
 
 void Cluster::start_groups(BrokerSlot& slot, Process& process) {
-  kafka::GroupCoordinatorOptions options;
-  // As many copies as there can be, whatever default.replication.factor says: with a single copy a crash
-  // of the coordinator would leave its groups without one.
-  options.replication_factor =
-      options_.single_replica ? std::int16_t{1} : static_cast<std::int16_t>(std::min(3, options_.brokers));
-  kafka::apply_switches(kafka::find_profile(options_.profile)->switches, options.settings);
-  for (const auto& [name, value] : options_.group_configs) {
-    kafka::find_group_config(name)->set(options, value);
-    options.static_configs[name] = kafka::group_config_text(name, value);
-  }
-  for (const auto& [name, value] : file_configs(options_)) options.static_configs[name] = value;
-  kafka::apply_static_configs(options_.static_configs, options);
+  kafka::GroupCoordinatorOptions options =
+      kafka::coordinator_options(broker_file_, slot.service->profile().switches, internal_copies(options_));
   // Each kind of group brings a module.
   options.modules = {&kafka::classic_module(), &kafka::consumer_group_module(), &kafka::share_group_module(),
                      &kafka::streams_group_module()};
@@ -268,12 +264,8 @@ void Cluster::start_transactions(BrokerSlot& slot, Process& process) {
   peers.node = slot.node;
   for (const BrokerSlot& other : brokers_) peers.nodes[other.id] = other.node;
   slot.peers = &process.emplace<broker::Peers>(process, calls_, peers);
-  kafka::TransactionSettings settings;
-  const int copies = options_.single_replica ? 1 : std::min(3, options_.brokers);
-  settings.replication_factor = static_cast<std::int16_t>(copies);
-  settings.min_in_sync = static_cast<std::int16_t>(std::min(2, copies));
-  settings.switches = kafka::find_profile(options_.profile)->switches;
-  kafka::apply_configs(options_.group_configs, settings);
+  const kafka::TransactionSettings settings =
+      kafka::transaction_settings(broker_file_, slot.service->profile().switches, internal_copies(options_));
   slot.service->set_transactions(
       process.emplace<kafka::TransactionCoordinator>(process, *slot.broker, *slot.peers, settings));
   process.emplace<kafka::ProducerReports>(*slot.broker, *slot.peers);

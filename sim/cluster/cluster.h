@@ -91,6 +91,8 @@ class Cluster {
   ~Cluster();
 
   const ClusterOptions& options() const noexcept { return options_; }
+  // Returns all lines that a broker's file would have.
+  const config::Map& broker_file() const noexcept { return broker_file_; }
   const std::string& cluster_id() const noexcept { return options_.cluster_id; }
 
   // Where clients reach a broker; before start().
@@ -239,6 +241,7 @@ class Cluster {
   void ask_controller(const Request& request, std::function<void(StatusOr<typename Request::Response>)> done);
 
   ClusterOptions options_;
+  config::Map broker_file_;
   kafka::Controls controls_;
   pulsar::CommandWatcher* pulsar_watcher_ = nullptr;
   mutable Kernel kernel_;

@@ -4,9 +4,10 @@
 #include <string>
 #include <utility>
 
+#include "sim/cluster/security_listeners.h"
 #include "sim/cluster/storage_services.h"
-#include "sim/controller/config_effects.h"
-#include "sim/controller/storage_profiles.h"
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
 #include "sim/kafka/profiles/release_profile.h"
 #include "sim/stream/sweeper.h"
 
@@ -118,12 +119,15 @@ controller::ControllerOptions Controllers::controller_options(const Slot& slot) 
   options.delete_topic_enable = given.delete_topics;
   options.single_replica = given.single_replica;
   options.has_bookies = given.bookies > 0;
-  if (given.storage_profile != ClusterOptions().storage_profile)
-    options.broker_default_configs.emplace(controller::kDefaultStorageProfileConfig, given.storage_profile);
   options.replicated = given.replicated;
   options.scram_users = scram_users_;
   options.static_configs.insert(given.static_configs.begin(), given.static_configs.end());
-  options.group_configs.insert(given.group_configs.begin(), given.group_configs.end());
+  // The default storage profile has an option of its own, and is a line of the file too.
+  if (given.storage_profile != ClusterOptions().storage_profile)
+    options.static_configs.emplace(config::broker::kNereusKafkaStorageProfile.name, given.storage_profile);
+  options.broker_file = cluster_.broker_file();
+  const StatusOr<std::vector<ListenerConfig>> listeners = listeners_of(given.security);
+  for (const ListenerConfig& listener : listeners.value()) options.listeners.push_back(listener.name);
   const kafka::ReleaseProfile& profile = *kafka::find_profile(given.profile);
   options.release = profile.minor;
   options.warnings = &cluster_.kernel().warnings();

@@ -1,22 +1,26 @@
 #include "sim/cluster/key_store_configs.h"
 
+#include "sim/config/listener_prefix.h"
+#include "sim/config/rows.h"
+
 namespace wt::cluster {
 
 std::string_view key_store_config(std::string_view key) {
-  constexpr std::string_view kNames[] = {"ssl.key.password",
-                                         "ssl.keystore.certificate.chain",
-                                         "ssl.keystore.key",
-                                         "ssl.keystore.location",
-                                         "ssl.keystore.password",
-                                         "ssl.keystore.type",
-                                         "ssl.truststore.certificates",
-                                         "ssl.truststore.location",
-                                         "ssl.truststore.password",
-                                         "ssl.truststore.type"};
-  constexpr std::string_view kPrefix = "listener.name.";
-  if (key.starts_with(kPrefix)) key.remove_prefix(key.find('.', kPrefix.size()) + 1);
-  for (const std::string_view name : kNames) {
-    if (key == name) return name;
+  constexpr const config::Def* kRows[] = {
+      &config::broker::kSslKeyPassword,
+      &config::broker::kSslKeystoreCertificateChain,
+      &config::broker::kSslKeystoreKey,
+      &config::broker::kSslKeystoreLocation,
+      &config::broker::kSslKeystorePassword,
+      &config::broker::kSslKeystoreType,
+      &config::broker::kSslTruststoreCertificates,
+      &config::broker::kSslTruststoreLocation,
+      &config::broker::kSslTruststorePassword,
+      &config::broker::kSslTruststoreType,
+  };
+  const std::string_view name = config::split_listener_prefix(key).name;
+  for (const config::Def* const row : kRows) {
+    if (name == row->name) return row->name;
   }
   return {};
 }

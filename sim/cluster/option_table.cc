@@ -3,6 +3,8 @@
 #include <charconv>
 #include <limits>
 
+#include "sim/config/catalog.h"
+#include "sim/config/rows.h"
 #include "sim/kafka/groups/settings.h"
 
 namespace wt::cluster {
@@ -25,14 +27,17 @@ constexpr OptionRow kRows[] = {
         .in_file("isSchemaValidationEnforced"),
     option<&O::registry>("registry"),
     option<&O::advertise_only_implemented>("advertise_only_implemented"),
-    option<&O::default_partitions>("default_partitions").between(1, 100'000).in_file("num.partitions"),
+    option<&O::default_partitions>("default_partitions")
+        .between(1, 100'000)
+        .in_file(config::broker::kNumPartitions),
     option<&O::default_replication_factor>("default_replication_factor")
         .between(-1, kMaxBrokers)
-        .in_file("default.replication.factor"),
-    option<&O::auto_create_topics>("auto_create_topics").in_file("auto.create.topics.enable"),
+        .in_file(config::broker::kDefaultReplicationFactor),
+    option<&O::auto_create_topics>("auto_create_topics").in_file(config::broker::kAutoCreateTopicsEnable),
     option<&O::telemetry_receiver>("telemetry_receiver"),
-    option<&O::delete_topics>("delete_topics").in_file("delete.topic.enable"),
-    option<&O::max_fetch_sessions>("max_fetch_sessions").in_file("max.incremental.fetch.session.cache.slots"),
+    option<&O::delete_topics>("delete_topics").in_file(config::broker::kDeleteTopicEnable),
+    option<&O::max_fetch_sessions>("max_fetch_sessions")
+        .in_file(config::broker::kMaxIncrementalFetchSessionCacheSlots),
     option<&O::single_replica>("single_replica"),
     option<&O::bookies>("bookies").between(0, kMaxBookies),
     option<&O::write_quorum>("write_quorum").between(1, kMaxBookies),
@@ -45,21 +50,23 @@ constexpr OptionRow kRows[] = {
     option<&O::link_latency, &LinkLatency::tail_ppm>("link_tail_ppm").between(0, kPpmAlways),
     option<&O::broker_session_timeout_ns>("broker_session_timeout_ns")
         .between(1, std::numeric_limits<std::int32_t>::max() * kMillisecond_ns)
-        .in_file("broker.session.timeout.ms", kMillisecond_ns),
+        .in_file(config::broker::kBrokerSessionTimeoutMs, kMillisecond_ns),
     option<&O::producer_expiry_check_ns>("producer_expiry_check_ns")
         .at_least(1)
-        .in_file("producer.id.expiration.check.interval.ms", kMillisecond_ns),
+        .in_file(config::broker::kProducerIdExpirationCheckIntervalMs, kMillisecond_ns),
     option<&O::first_retention_check_ns>("first_retention_check_ns")
-        .in_file("log.initial.task.delay.ms", kMillisecond_ns),
+        .in_file(config::broker::kLogInitialTaskDelayMs, kMillisecond_ns),
     option<&O::retention_check_ns>("retention_check_ns")
         .at_least(1)
-        .in_file("log.retention.check.interval.ms", kMillisecond_ns),
+        .in_file(config::broker::kLogRetentionCheckIntervalMs, kMillisecond_ns),
     option<&O::kept_bytes>("kept_bytes"),
-    option<&O::max_idle_ns>("max_idle_ns").at_least(1).in_file("connections.max.idle.ms", kMillisecond_ns),
-    option<&O::max_connections>("max_connections").at_least(1).in_file("max.connections"),
+    option<&O::max_idle_ns>("max_idle_ns")
+        .at_least(1)
+        .in_file(config::broker::kConnectionsMaxIdleMs, kMillisecond_ns),
+    option<&O::max_connections>("max_connections").at_least(1).in_file(config::broker::kMaxConnections),
     option<&O::max_request_bytes>("max_request_bytes")
         .between(1024, 2'147'483'647)
-        .in_file("socket.request.max.bytes"),
+        .in_file(config::broker::kSocketRequestMaxBytes),
     option<&O::max_pulsar_message_bytes>("max_pulsar_message_bytes")
         .between(1, 1'073'741'824)
         .in_file("maxMessageSize"),
@@ -67,7 +74,7 @@ constexpr OptionRow kRows[] = {
         .at_least(kSecond_ns)
         .in_file("keepAliveIntervalSeconds", kSecond_ns),
     option<&O::security, &SecurityOptions::max_reauth_ns>("sasl_max_reauth_ns")
-        .in_file("connections.max.reauth.ms", kMillisecond_ns),
+        .in_file(config::broker::kConnectionsMaxReauthMs, kMillisecond_ns),
     option<&O::ready, &ReadyPolicyOptions::pct_change_points>("pct_change_points").between(0, 1'000'000),
     option<&O::ready, &ReadyPolicyOptions::pct_horizon_steps>("pct_horizon_steps"),
     option<&O::trace_ring_records>("trace_ring_records").between(1, 100'000'000),
@@ -101,6 +108,12 @@ Status take(const OptionRow& row, const std::string& value, ClusterOptions& opti
 
 }  // namespace
 
+ClusterOptions::ClusterOptions() {
+  for (const OptionRow& row : kRows) {
+    if (row.def != nullptr) row.set(*this, row.def->default_number * row.unit);
+  }
+}
+
 std::span<const OptionRow> option_rows() {
   return kRows;
 }
@@ -111,7 +124,7 @@ StatusOr<bool> take_file_config(ClusterOptions& options, const std::string& key,
     if (Status taken = take(row, value, options); !taken.ok()) return taken;
     return true;
   }
-  if (key == "nereus.kafka.storage.profile") {
+  if (key == config::broker::kNereusKafkaStorageProfile.name) {
     options.storage_profile = value;
     return true;
   }
@@ -119,21 +132,17 @@ StatusOr<bool> take_file_config(ClusterOptions& options, const std::string& key,
     options.schema_compatibility_strategy = value;
     return true;
   }
-  const kafka::GroupConfig* config = kafka::find_group_config(key);
-  if (config == nullptr) return take_security_config(options.security, key, value);
-  const std::optional<std::int64_t> number = kafka::read_group_config(*config, value);
-  if (!number) {
-    const std::string what =
-        config->read != nullptr ? std::string(config->words) : between(config->low, config->high);
-    return bad("'" + key + "' is " + what + ", not '" + value + "'.");
-  }
+  const config::Def* const def = config::find_coordinator_def(key);
+  if (def == nullptr) return take_security_config(options.security, key, value);
+  const StatusOr<std::int64_t> number = kafka::group_config_number(*def, value);
+  if (!number.ok()) return number.status();
   options.group_configs[key] = *number;
   return true;
 }
 
-std::map<std::string, std::string> file_configs(const ClusterOptions& options) {
+config::Map file_configs(const ClusterOptions& options) {
   const ClusterOptions defaults;
-  std::map<std::string, std::string> configs = options.security.configs;
+  config::Map configs = options.security.configs;
   for (const OptionRow& row : kRows) {
     const std::int64_t value = row.get(options);
     if (row.config.empty() || value == row.get(defaults)) continue;
@@ -141,6 +150,14 @@ std::map<std::string, std::string> file_configs(const ClusterOptions& options) {
         row.is_truth ? (value != 0 ? "true" : "false") : std::to_string(value / row.unit);
   }
   return configs;
+}
+
+config::Map broker_file(const ClusterOptions& options) {
+  config::Map lines = file_configs(options);
+  for (const auto& [name, number] : options.group_configs)
+    lines.emplace(name, kafka::group_config_text(name, number));
+  lines.insert(options.static_configs.begin(), options.static_configs.end());
+  return lines;
 }
 
 }  // namespace wt::cluster

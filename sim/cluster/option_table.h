@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "sim/cluster/options.h"
+#include "sim/config/def.h"
 
 namespace wt::cluster {
 
@@ -21,8 +22,9 @@ struct OptionRow {
   bool is_truth = false;  // else a whole number
   std::int64_t low = 0;
   std::int64_t high = 1;
-  std::string_view config;  // in a broker's file; empty: it has no such line
-  std::int64_t unit = 1;    // of a number in the file, such as a millisecond in nanoseconds
+  std::string_view config;               // in a broker's file; empty: it has no such line
+  const wt::config::Def* def = nullptr;  // of that line, if it is one of Kafka's
+  std::int64_t unit = 1;                 // of a number in the file, such as a millisecond in nanoseconds
   std::int64_t (*get)(const ClusterOptions& options) = nullptr;
   void (*set)(ClusterOptions& options, std::int64_t value) = nullptr;
 
@@ -37,6 +39,11 @@ struct OptionRow {
     OptionRow row = *this;
     row.config = line;
     row.unit = its_unit;
+    return row;
+  }
+  constexpr OptionRow in_file(const wt::config::Def& line, std::int64_t its_unit = 1) const {
+    OptionRow row = in_file(line.name, its_unit);
+    row.def = &line;
     return row;
   }
 };
@@ -66,6 +73,8 @@ StatusOr<bool> take_file_config(ClusterOptions& options, const std::string& key,
 
 // What a broker's file would have to say to start it with these options, where that is not the default:
 // DescribeConfigs tells it.
-std::map<std::string, std::string> file_configs(const ClusterOptions& options);
+config::Map file_configs(const ClusterOptions& options);
+// Returns all lines of a broker's file, whichever member of the options holds them.
+config::Map broker_file(const ClusterOptions& options);
 
 }  // namespace wt::cluster

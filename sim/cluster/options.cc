@@ -8,7 +8,7 @@
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/security_json.h"
 #include "sim/cluster/storage_services.h"
-#include "sim/kafka/groups/settings.h"
+#include "sim/config/catalog.h"
 #include "sim/kafka/profiles/release_profile.h"
 #include "sim/stream/storage.h"
 
@@ -117,11 +117,11 @@ Status validate(const ClusterOptions& options) {
         "messages the same message id.");
   }
   for (const auto& [name, value] : options.group_configs) {
-    const kafka::GroupConfig* config = kafka::find_group_config(name);
-    if (config == nullptr) return bad("Coordinators have no config '" + name + "'.");
-    if (value < config->low || value > config->high) {
-      return bad("'" + name + "' must be between " + std::to_string(config->low) + " and " +
-                 std::to_string(config->high) + ".");
+    const config::Def* const def = config::find_coordinator_def(name);
+    if (def == nullptr) return bad("Coordinators have no config '" + name + "'.");
+    if (value < def->own_low || value > def->own_high) {
+      return bad("'" + name + "' must be between " + std::to_string(def->own_low) + " and " +
+                 std::to_string(def->own_high) + ".");
     }
   }
   if (options.default_replication_factor != -1 &&
@@ -206,7 +206,7 @@ void take_group_configs(Fields& fields, ClusterOptions& options) {
   if (configs == nullptr) return;
   for (const auto& [name, value] : *configs) {
     const std::string key(view(name));
-    if (kafka::find_group_config(key) == nullptr || !value.is_int64())
+    if (config::find_coordinator_def(key) == nullptr || !value.is_int64())
       return fields.fail("Coordinators have no config '" + key + "'.");
     options.group_configs[key] = value.get_int64();
   }

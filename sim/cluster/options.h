@@ -19,6 +19,8 @@ inline constexpr std::int32_t kMaxBookies = 16;
 
 // Numbers and truths have their names and limits in option_table.cc.
 struct ClusterOptions {
+  ClusterOptions();  // A member that is a broker config gets the default of its row (option_table.cc).
+
   std::uint64_t seed = 1;
   TimeNs epoch_ns = kDefaultEpoch_ns;
   std::int32_t brokers = 3;
@@ -46,21 +48,21 @@ struct ClusterOptions {
   bool advertise_only_implemented = false;
   bool replicated = false;  // Each broker has a disk, and followers fetch from leaders (docs/replication.md).
 
-  std::int32_t default_partitions = 1;
-  std::int16_t default_replication_factor = -1;  // -1: min(3, brokers)
-  // Static broker configs of coordinators, such as offsets.topic.num.partitions; all of them are in
-  // sim/kafka/groups/settings.cc.
+  std::int32_t default_partitions = 0;
+  std::int16_t default_replication_factor = 0;  // -1: min(3, brokers)
+  // Static broker configs of coordinators, such as offsets.topic.num.partitions; their rows have
+  // of_coordinators().
   std::map<std::string, std::int64_t> group_configs;
   // The lines of the brokers' files that no other member holds, without the values of passwords.
   std::map<std::string, std::string> static_configs;
   // The warnings with which the cluster starts, by name (sim/kernel/warnings.h).
   std::map<std::string, std::string> warnings;
   bool strict = false;  // Warnings are errors.
-  bool auto_create_topics = true;
-  bool telemetry_receiver = false;        // metric.reporters: clients are asked for their metrics
-  bool delete_topics = true;              // delete.topic.enable
-  std::size_t max_fetch_sessions = 1000;  // of each broker
-  bool single_replica = false;            // any replication factor but 1 is refused
+  bool auto_create_topics = false;
+  bool telemetry_receiver = false;     // metric.reporters: clients are asked for their metrics
+  bool delete_topics = false;          // delete.topic.enable
+  std::size_t max_fetch_sessions = 0;  // of each broker
+  bool single_replica = false;         // any replication factor but 1 is refused
 
   // These are the options of shared storage (docs/storage.md).
   std::string storage_profile = "OBJECT_WAL";  // This is the default for new topics.
@@ -74,18 +76,18 @@ struct ClusterOptions {
   // A crash is noticed when the broker's session expires, as in reality, instead of at once.
   bool crash_by_session = false;
   LinkLatency link_latency;  // of every link between nodes; zero by default
-  DurationNs broker_session_timeout_ns = 9 * kSecond_ns;
+  DurationNs broker_session_timeout_ns = 0;
   // How often a broker looks for producer ids that wrote nothing for producer.id.expiration.ms.
-  DurationNs producer_expiry_check_ns = 10 * kMinute_ns;
+  DurationNs producer_expiry_check_ns = 0;
   // Retention is carried out first so long after a broker's start (log.initial.task.delay.ms), then so often
   // (log.retention.check.interval.ms).
-  DurationNs first_retention_check_ns = 30 * kSecond_ns;
-  DurationNs retention_check_ns = 5 * kMinute_ns;
+  DurationNs first_retention_check_ns = 0;
+  DurationNs retention_check_ns = 0;
   // Of each partition's log: what is more goes at once, oldest first, as by retention. 0: no such limit.
   std::int64_t kept_bytes = 0;
-  DurationNs max_idle_ns = 10 * kMinute_ns;  // of client connections
-  std::size_t max_connections = 10'000;      // of each broker
-  std::int64_t max_request_bytes = 104'857'600;
+  DurationNs max_idle_ns = 0;       // of client connections
+  std::size_t max_connections = 0;  // of each broker
+  std::int64_t max_request_bytes = 0;
   std::int32_t max_pulsar_message_bytes = 5 * 1024 * 1024;  // of a message or batch from Pulsar's clients
   // A silent Pulsar client is pinged after this long, and given up after as long again.
   DurationNs pulsar_keep_alive_ns = 30 * kSecond_ns;

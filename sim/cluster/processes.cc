@@ -5,6 +5,8 @@
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/storage_services.h"
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
 
 namespace wt::cluster {
 namespace {
@@ -44,8 +46,7 @@ void Cluster::crash(std::int32_t broker) {
 void Cluster::stop(std::int32_t broker) {
   BrokerSlot* leaving = slot(broker);
   if (leaving == nullptr || !alive(*leaving)) return;
-  if (const auto controlled = options_.static_configs.find("controlled.shutdown.enable");
-      controlled != options_.static_configs.end() && controlled->second == "false") {
+  if (!config::Resolver(broker_file_).get(config::broker::kControlledShutdownEnable)) {
     // The broker closes its logs but hands over no partition, so the controller sees a crash.
     if (replication_ != nullptr) replication_->disk(broker).stop_cleanly();
     return crash(broker);

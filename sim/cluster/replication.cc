@@ -1,10 +1,11 @@
 #include "sim/cluster/replication.h"
 
-#include <charconv>
 #include <string>
 #include <utility>
 
 #include "sim/broker/replicated/manager.h"
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
 
 namespace wt::cluster {
 
@@ -16,19 +17,14 @@ std::int64_t Replication::take_clean_epoch(std::int32_t broker) {
 void Replication::attach(broker::Broker& broker, broker::Peers& peers) {
   broker::replicated::ReplicationOptions options;
   options.node = cluster_.broker_node(broker.id());
-  const std::map<std::string, std::string>& configs = cluster_.options().static_configs;
-  if (const auto lag = configs.find("replica.lag.time.max.ms"); lag != configs.end()) {
-    std::int64_t lag_ms = to_ms(options.max_lag_ns);
-    std::from_chars(lag->second.data(), lag->second.data() + lag->second.size(), lag_ms);
-    options.max_lag_ns = from_ms(lag_ms);
-  }
-  if (const auto selector = configs.find("replica.selector.class"); selector != configs.end()) {
-    options.reads_by_rack = selector->second.ends_with("RackAwareReplicaSelector");
-    if (!options.reads_by_rack && !selector->second.empty()) {
-      warn(cluster_.kernel(), "replica.selector.class",
-           "The broker config 'replica.selector.class' has no effect unless it names the "
-           "RackAwareReplicaSelector.");
-    }
+  const config::Resolver configs(cluster_.broker_file());
+  options.max_lag_ns = from_ms(configs.get(config::broker::kReplicaLagTimeMaxMs));
+  const std::string_view selector = configs.get(config::broker::kReplicaSelectorClass);
+  options.reads_by_rack = selector.ends_with("RackAwareReplicaSelector");
+  if (!options.reads_by_rack && !selector.empty()) {
+    warn(cluster_.kernel(), std::string(config::broker::kReplicaSelectorClass.name),
+         "The broker config 'replica.selector.class' has no effect unless it names the "
+         "RackAwareReplicaSelector.");
   }
   // A frame that runs cannot end its own process, so an event does.
   options.halt = [this, process = broker.process().id()] {

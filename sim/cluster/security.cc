@@ -2,6 +2,8 @@
 
 #include "sim/cluster/security_listeners.h"
 #include "sim/cluster/security_tokens.h"
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
 #include "sim/formats/token/token.h"
 #include "sim/kafka/security/sasl/scram.h"
 #include "sim/kernel/hash.h"
@@ -127,9 +129,11 @@ kafka::SaslSettings sasl_settings(const SecurityOptions& options) {
   settings.mechanisms = enabled(options);
   settings.plain_users.insert(options.users.begin(), options.users.end());
   settings.max_reauth_ns = options.max_reauth_ns;
-  settings.oauth.subject_claim = options.config("sasl.oauthbearer.sub.claim.name", "sub");
-  settings.oauth.audiences = split_config(options.config("sasl.oauthbearer.expected.audience", ""), ',');
-  settings.oauth.issuer = options.config("sasl.oauthbearer.expected.issuer", "");
+  const config::Resolver configs(options.configs);
+  settings.oauth.subject_claim = configs.get(config::broker::kSaslOauthbearerSubClaimName);
+  settings.oauth.audiences =
+      split_config(configs.text(config::broker::kSaslOauthbearerExpectedAudience), ',');
+  settings.oauth.issuer = configs.get(config::broker::kSaslOauthbearerExpectedIssuer);
   return settings;
 }
 

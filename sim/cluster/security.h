@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/broker/access.h"
+#include "sim/config/resource.h"
 #include "sim/controller/records.h"
 #include "sim/kafka/security/sasl_session.h"
 #include "sim/kernel/status.h"
@@ -37,12 +38,11 @@ constexpr bool uses_tls(SecurityProtocol protocol) noexcept {
 struct SecurityOptions {
   // It applies to the ports of Pulsar and the schema registry, and to Kafka's unless `listeners` is set.
   SecurityProtocol protocol = SecurityProtocol::plaintext;
-  std::vector<std::string> mechanisms;         // sasl.enabled.mechanisms; empty: all there are
-  std::map<std::string, std::string> users;    // passwords, for every mechanism
-  DurationNs max_reauth_ns = 0;                // connections.max.reauth.ms; 0: sessions have no end
-  std::map<std::string, std::string> configs;  // what take_security_config() has accepted
+  std::vector<std::string> mechanisms;       // sasl.enabled.mechanisms; empty: all there are
+  std::map<std::string, std::string> users;  // passwords, for every mechanism
+  DurationNs max_reauth_ns = 0;              // connections.max.reauth.ms; 0: sessions have no end
+  config::Map configs;                       // what take_security_config() has accepted
 
-  std::string config(const std::string& key, std::string_view fallback) const;
   // Whether any listener uses SASL.
   bool sasl() const;
   bool tls() const noexcept { return uses_tls(protocol); }

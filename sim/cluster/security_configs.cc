@@ -1,69 +1,52 @@
 // The broker configs of listeners, the authorizer, OAUTHBEARER and quotas, and the settings that they result
 // in.
 #include <algorithm>
-#include <charconv>
 
 #include "absl/strings/ascii.h"
 #include "sim/cluster/security.h"
 #include "sim/cluster/security_listeners.h"
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
+#include "sim/config/values.h"
 #include "sim/kafka/server/service.h"
 
 namespace wt::cluster {
 namespace {
 
-enum class Type : std::uint8_t { text, flag, count, seconds, authorizer, principals };
-
-constexpr std::pair<std::string_view, Type> kConfigs[] = {
-    {"listeners", Type::text},
-    {"advertised.listeners", Type::text},
-    {"listener.security.protocol.map", Type::text},
-    {"controller.listener.names", Type::text},
-    {"authorizer.class.name", Type::authorizer},
-    {"super.users", Type::principals},
-    {"allow.everyone.if.no.acl.found", Type::flag},
-    {"sasl.oauthbearer.sub.claim.name", Type::text},
-    {"sasl.oauthbearer.expected.audience", Type::text},
-    {"sasl.oauthbearer.expected.issuer", Type::text},
-    {"quota.window.num", Type::count},
-    {"quota.window.size.seconds", Type::seconds},
-    {"controller.quota.window.num", Type::count},
-    {"controller.quota.window.size.seconds", Type::seconds},
+constexpr const config::Def* kSecurityConfigs[] = {
+    &config::broker::kListeners,
+    &config::broker::kAdvertisedListeners,
+    &config::broker::kListenerSecurityProtocolMap,
+    &config::broker::kControllerListenerNames,
+    &config::broker::kAuthorizerClassName,
+    &config::broker::kSuperUsers,
+    &config::broker::kAllowEveryoneIfNoAclFound,
+    &config::broker::kSaslOauthbearerSubClaimName,
+    &config::broker::kSaslOauthbearerExpectedAudience,
+    &config::broker::kSaslOauthbearerExpectedIssuer,
+    &config::broker::kQuotaWindowNum,
+    &config::broker::kQuotaWindowSizeSeconds,
+    &config::broker::kControllerQuotaWindowNum,
+    &config::broker::kControllerQuotaWindowSizeSeconds,
 };
 constexpr std::string_view kStandardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
-// Returns 0 for a text that is no number.
-std::int64_t number_of(std::string_view text) {
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() ? number : 0;
-}
-
 // Returns what the value has to be, or an empty text if it is valid.
-std::string requirement(Type type, const std::string& value) {
-  const std::int64_t number = number_of(value);
+std::string requirement(const config::Def& def, const std::string& value) {
+  const std::optional<std::int64_t> number = config::parse_number(def, value);
   const auto has_type = [](const std::string& principal) { return principal.find(':') != std::string::npos; };
-  switch (type) {
-    case Type::text:
-      break;
-    case Type::flag:
-      return value == "true" || value == "false" ? "" : "true or false";
-    case Type::count:
-      return number >= 1 && number <= 1000 ? "" : "a whole number between 1 and 1000";
-    case Type::seconds:
-      return number >= 1 && number <= 3600 ? "" : "a whole number between 1 and 3600";
-    case Type::authorizer:
-      return value.empty() || value == kStandardAuthorizer ? ""
-                                                           : std::string(kStandardAuthorizer) + " or empty";
-    case Type::principals:
-      return std::ranges::all_of(split_config(value, ';'), has_type) ? ""
-                                                                     : "a list such as User:admin;User:ops";
-  }
+  if (def.type == config::Type::boolean && !number) return "true or false";
+  if (def.type == config::Type::integer && (!number || *number < def.own_low || *number > def.own_high))
+    return "a whole number between " + std::to_string(def.own_low) + " and " + std::to_string(def.own_high);
+  if (&def == &config::broker::kAuthorizerClassName && !value.empty() && value != kStandardAuthorizer)
+    return std::string(kStandardAuthorizer) + " or empty";
+  if (&def == &config::broker::kSuperUsers && !std::ranges::all_of(split_config(value, ';'), has_type))
+    return "a list such as User:admin;User:ops";
   return "";
 }
 
-kafka::QuotaWindows windows_of(const SecurityOptions& options, const std::string& prefix) {
-  return {number_of(options.config(prefix + "quota.window.num", "11")),
-          number_of(options.config(prefix + "quota.window.size.seconds", "1")) * 1000};
+kafka::QuotaWindows windows_of(std::int64_t count, std::int64_t length_s) {
+  return {count, length_s * 1000};
 }
 
 }  // namespace
@@ -80,11 +63,6 @@ std::vector<std::string> split_config(std::string_view value, char separator) {
   return items;
 }
 
-std::string SecurityOptions::config(const std::string& key, std::string_view fallback) const {
-  const auto found = configs.find(key);
-  return found == configs.end() ? std::string(fallback) : found->second;
-}
-
 bool SecurityOptions::sasl() const {
   if (uses_sasl(protocol) || configs.empty()) return uses_sasl(protocol);
   const StatusOr<std::vector<ListenerConfig>> listeners = listeners_of(*this);
@@ -93,10 +71,10 @@ bool SecurityOptions::sasl() const {
 
 StatusOr<bool> take_security_config(SecurityOptions& options, const std::string& key,
                                     const std::string& value) {
-  for (const auto& [name, type] : kConfigs) {
-    if (name != key) continue;
-    std::string kept = type == Type::flag ? absl::AsciiStrToLower(value) : value;
-    const std::string wanted = requirement(type, kept);
+  for (const config::Def* const def : kSecurityConfigs) {
+    if (def->name != key) continue;
+    std::string kept = def->type == config::Type::boolean ? absl::AsciiStrToLower(value) : value;
+    const std::string wanted = requirement(*def, kept);
     if (!wanted.empty())
       return make_status(StatusCode::kInvalidArgument,
                          "'" + key + "' is " + wanted + ", not '" + value + "'.");
@@ -113,13 +91,16 @@ void apply_security(const SecurityOptions& options, kafka::ServiceOptions& servi
   for (const ListenerConfig& listener : listeners.value())
     service.listeners.push_back(
         {listener.name, std::string(protocol_name(listener.protocol)), uses_sasl(listener.protocol)});
-  service.byte_quota_windows = windows_of(options, "");
-  service.mutation_quota_windows = windows_of(options, "controller.");
-  if (options.config("authorizer.class.name", "").empty()) return;
+  const config::Resolver configs(options.configs);
+  service.byte_quota_windows = windows_of(configs.get(config::broker::kQuotaWindowNum),
+                                          configs.get(config::broker::kQuotaWindowSizeSeconds));
+  service.mutation_quota_windows = windows_of(configs.get(config::broker::kControllerQuotaWindowNum),
+                                              configs.get(config::broker::kControllerQuotaWindowSizeSeconds));
+  if (configs.get(config::broker::kAuthorizerClassName).empty()) return;
   kafka::AuthorizerSettings& authorizer = service.authorizer.emplace();
-  for (std::string& principal : split_config(options.config("super.users", ""), ';'))
+  for (std::string& principal : split_config(configs.get(config::broker::kSuperUsers), ';'))
     authorizer.super_users.insert(std::move(principal));
-  authorizer.allow_without_acls = options.config("allow.everyone.if.no.acl.found", "false") == "true";
+  authorizer.allow_without_acls = configs.get(config::broker::kAllowEveryoneIfNoAclFound);
 }
 
 }  // namespace wt::cluster

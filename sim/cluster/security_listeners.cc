@@ -5,6 +5,8 @@
 #include <string_view>
 
 #include "absl/strings/ascii.h"
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
 
 namespace wt::cluster {
 namespace {
@@ -40,11 +42,16 @@ StatusOr<ListenerConfig> parse_address(const std::string& key, const std::string
 
 // It leaves out the listeners of the controller, which no client connects to.
 StatusOr<std::vector<ListenerConfig>> parse_addresses(const SecurityOptions& options,
-                                                      const std::string& key) {
-  const std::vector<std::string> controllers =
-      split_config(upper(options.config("controller.listener.names", "CONTROLLER")), ',');
+                                                      const config::Def& def) {
+  const config::Resolver configs(options.configs);
   std::vector<ListenerConfig> listeners;
-  for (const std::string& text : split_config(options.config(key, ""), ',')) {
+  // Kafka's default for `listeners` has a fixed port, so only a value that is set counts.
+  const std::optional<config::Origin> line = configs.find(def);
+  if (!line) return listeners;
+  const std::string key(def.name);
+  const std::optional<config::Origin> names = configs.find(config::broker::kControllerListenerNames);
+  const std::vector<std::string> controllers = split_config(upper(names ? names->value : "CONTROLLER"), ',');
+  for (const std::string& text : split_config(line->value, ',')) {
     StatusOr<ListenerConfig> listener = parse_address(key, text);
     if (!listener.ok()) return listener.status();
     if (std::ranges::find(controllers, listener->name) != controllers.end()) continue;
@@ -57,8 +64,9 @@ StatusOr<std::vector<ListenerConfig>> parse_addresses(const SecurityOptions& opt
 }
 
 StatusOr<SecurityProtocol> protocol_of(const SecurityOptions& options, const std::string& name) {
-  for (const std::string& pair :
-       split_config(upper(options.config("listener.security.protocol.map", "")), ',')) {
+  const std::optional<config::Origin> map =
+      config::Resolver(options.configs).find(config::broker::kListenerSecurityProtocolMap);
+  for (const std::string& pair : split_config(upper(map ? map->value : ""), ',')) {
     const std::vector<std::string> sides = split_config(pair, ':');
     if (sides.size() != 2)
       return bad("'listener.security.protocol.map': '" + pair + "' is not NAME:PROTOCOL.");
@@ -72,7 +80,8 @@ StatusOr<SecurityProtocol> protocol_of(const SecurityOptions& options, const std
 }
 
 Status take_advertised(const SecurityOptions& options, std::vector<ListenerConfig>& listeners) {
-  const StatusOr<std::vector<ListenerConfig>> advertised = parse_addresses(options, "advertised.listeners");
+  const StatusOr<std::vector<ListenerConfig>> advertised =
+      parse_addresses(options, config::broker::kAdvertisedListeners);
   if (!advertised.ok()) return advertised.status();
   for (const ListenerConfig& address : *advertised) {
     const auto listener = std::ranges::find(listeners, address.name, &ListenerConfig::name);
@@ -90,12 +99,13 @@ Status take_advertised(const SecurityOptions& options, std::vector<ListenerConfi
 }  // namespace
 
 StatusOr<std::vector<ListenerConfig>> listeners_of(const SecurityOptions& options) {
-  StatusOr<std::vector<ListenerConfig>> parsed = parse_addresses(options, "listeners");
+  StatusOr<std::vector<ListenerConfig>> parsed = parse_addresses(options, config::broker::kListeners);
   if (!parsed.ok()) return parsed;
   std::vector<ListenerConfig>& listeners = *parsed;
   const std::string protocol_text(protocol_name(options.protocol));
   if (listeners.empty()) {
-    if (options.configs.contains("listeners")) return bad("'listeners' has no listener for clients.");
+    if (options.configs.contains(config::broker::kListeners.name))
+      return bad("'listeners' has no listener for clients.");
     listeners.emplace_back().name = protocol_text;
   }
   for (ListenerConfig& listener : listeners) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/numbers.h"
 #include "sim/controller/acl_requests.h"
 #include "sim/controller/activation.h"
 #include "sim/controller/elections.h"
@@ -169,14 +168,6 @@ struct DueElections {
   bool preferred = false;
 };
 
-DurationNs unclean_election_interval_ns(const ControllerOptions& options) {
-  const auto found = options.static_configs.find("unclean.leader.election.interval.ms");
-  std::int64_t interval_ms = 0;
-  if (found == options.static_configs.end() || !absl::SimpleAtoi(found->second, &interval_ms))
-    return 5 * kMinute_ns;
-  return from_ms(std::max<std::int64_t>(1, interval_ms));
-}
-
 // Plans the request if it is a `Request`; the answer goes to `answer`.
 template <class Request, class Plan>
 bool plan_if(MessageBody& request, BodyPtr& answer, Plan&& plan) {
@@ -245,7 +236,7 @@ void Controller::plan_job(Planner& planner, const Work& work) {
 Task<void> Controller::watch_balance() {
   // With a short interval, the checks would otherwise fill the queue of a controller that cannot write.
   constexpr std::size_t kBusyQueue = 64;
-  const DurationNs unclean_ns = options_.replicated ? unclean_election_interval_ns(options_) : kNever_ns;
+  const DurationNs unclean_ns = options_.replicated ? options_.unclean_election_interval_ns : kNever_ns;
   const DurationNs preferred_ns =
       options_.auto_leader_rebalance ? options_.leader_imbalance_check_ns : kNever_ns;
   TimeNs unclean_at_ns = saturating_add(process_.now(), unclean_ns);

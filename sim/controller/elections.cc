@@ -1,11 +1,11 @@
 #include "sim/controller/elections.h"
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 #include <utility>
 
-#include "sim/controller/config_defs.h"
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
 #include "sim/controller/plans.h"
 
 namespace wt::controller {
@@ -21,18 +21,11 @@ std::size_t min_isr(const MetadataImage& image, const TopicState& topic,
                     const std::vector<BrokerId>& replicas) {
   std::size_t least = replicas.size();
   for (const BrokerId replica : replicas) {
-    const auto text = topic_config(image, topic, replica, "min.insync.replicas", "min.insync.replicas");
-    std::size_t value = 1;
-    if (text) std::from_chars(text->data(), text->data() + text->size(), value);
-    least = std::min(least, value);
+    const std::int32_t value =
+        topic_configs(image, topic.name, replica).get(config::topic::kMinInsyncReplicas);
+    least = std::min(least, static_cast<std::size_t>(value));
   }
   return least;
-}
-
-bool allows_unclean(const MetadataImage& image, const TopicState& topic) {
-  constexpr std::string_view kKey = "unclean.leader.election.enable";
-  const auto text = topic_config(image, topic, kNoBroker, kKey, kKey);
-  return text && !text->empty() && (text->front() == 't' || text->front() == 'T');
 }
 
 struct Elected {
@@ -150,13 +143,8 @@ ErrorCode check_proposal(const MetadataImage& image, BrokerId sender,
 
 }  // namespace
 
-std::optional<std::string_view> topic_config(const MetadataImage& image, const TopicState& topic,
-                                             BrokerId broker, std::string_view key,
-                                             std::string_view broker_key) {
-  const std::string* value = image.config(ConfigResourceType::topic, topic.name, key);
-  if (value == nullptr) value = broker_config(image, broker, broker_key);
-  if (value == nullptr) return std::nullopt;
-  return *value;
+bool allows_unclean(const MetadataImage& image, const TopicState& topic) {
+  return topic_configs(image, topic.name, kNoBroker).get(config::topic::kUncleanLeaderElectionEnable);
 }
 
 bool has_elr(const MetadataImage& image) {
@@ -177,7 +165,7 @@ void elect_missing_leaders(Planner& planner) {
 void drop_outdated_elrs(Planner& planner) {
   const bool may_matter = std::ranges::any_of(planner.records(), [](const Record& record) {
     const auto* const config = std::get_if<ConfigRecord>(&record);
-    return (config != nullptr && config->key == "min.insync.replicas") ||
+    return (config != nullptr && config->key == config::topic::kMinInsyncReplicas.name) ||
            std::holds_alternative<FeatureLevelRecord>(record);
   });
   if (!may_matter) return;

@@ -1,18 +1,13 @@
 // Leader elections and ISR changes of the replicated log, where a live replica may lack committed records.
 #pragma once
 
-#include <optional>
-#include <string_view>
-
 #include "sim/controller/planner.h"
 #include "sim/controller/requests.h"
 
 namespace wt::controller {
 
-// Returns the value that is set for a topic, or else for the broker, or else as the default of all brokers.
-std::optional<std::string_view> topic_config(const MetadataImage& image, const TopicState& topic,
-                                             BrokerId broker, std::string_view key,
-                                             std::string_view broker_key);
+// Whether unclean.leader.election.enable is set for the topic.
+bool allows_unclean(const MetadataImage& image, const TopicState& topic);
 // Whether the cluster keeps eligible leader replicas (ELR).
 bool has_elr(const MetadataImage& image);
 

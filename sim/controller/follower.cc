@@ -1,4 +1,6 @@
 #include "sim/controller/follower.h"
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
 #include "sim/controller/quorum/redirect.h"
 #include "sim/faults/points.h"
 
@@ -32,6 +34,9 @@ std::string topic_of(const MetadataImage& image, const RecordBatch& batch) {
 }
 
 }  // namespace
+
+FollowerOptions::FollowerOptions()
+    : heartbeat_interval_ns(from_ms(default_of(config::broker::kBrokerHeartbeatIntervalMs))) {}
 
 MetadataFollower::MetadataFollower(Process& process, Calls& calls, FaultRules& rules,
                                    const FollowerOptions& options)

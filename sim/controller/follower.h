@@ -26,6 +26,8 @@
 namespace wt::controller {
 
 struct FollowerOptions {
+  FollowerOptions();  // The heartbeat interval gets the default of its config.
+
   std::string cluster_id = "wavetank-cluster-00000";
   BrokerId broker = 0;
   NodeId node = 0;
@@ -37,7 +39,7 @@ struct FollowerOptions {
   CowPtr<BrokerProfile> profile;
   std::int64_t previous_broker_epoch = -1;  // of the previous process, if that one has shut down cleanly
 
-  DurationNs heartbeat_interval_ns = 2 * kSecond_ns;
+  DurationNs heartbeat_interval_ns;
   DurationNs fetch_wait_ns = 5 * kSecond_ns;  // how long the controller may hold a poll
   DurationNs call_timeout_ns = 3 * kSecond_ns;
   DurationNs retry_backoff_ns = 50 * kMillisecond_ns;  // doubles up to the maximum

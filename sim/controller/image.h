@@ -74,7 +74,7 @@ struct BrokerState {
 
 // Key of the configs of one resource.
 using ConfigResource = std::pair<ConfigResourceType, std::string>;
-using ConfigMap = std::map<std::string, std::string, std::less<>>;
+using ConfigMap = config::Map;
 
 // Key of a password: user, and the number of the SCRAM mechanism.
 using ScramUser = std::pair<std::string, std::int8_t>;

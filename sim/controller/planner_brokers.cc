@@ -1,5 +1,5 @@
 // Brokers: registration, heartbeats, fencing.
-#include "sim/controller/config_effects.h"
+#include "sim/controller/configs.h"
 #include "sim/controller/elections.h"
 #include "sim/controller/plans.h"
 

@@ -2,9 +2,13 @@
 #include <algorithm>
 #include <charconv>
 
-#include "sim/controller/config_checks.h"
-#include "sim/controller/config_defs.h"
-#include "sim/controller/config_effects.h"
+#include "sim/config/broker_checks.h"
+#include "sim/config/catalog.h"
+#include "sim/config/listener_prefix.h"
+#include "sim/config/resource_checks.h"
+#include "sim/config/rows.h"
+#include "sim/config/values.h"
+#include "sim/controller/configs.h"
 #include "sim/controller/names.h"
 #include "sim/controller/plans.h"
 #include "sim/controller/storage_profiles.h"
@@ -23,10 +27,10 @@ Error invalid_request(std::string why) {
 }
 
 // What a list config is before anything is appended to it.
-std::vector<std::string> list_now(const ConfigDef& def, const ConfigMap& configs) {
+std::vector<std::string> list_now(const config::Def& def, const ConfigMap& configs) {
   const auto found = configs.find(def.name);
-  if (found != configs.end()) return split_list(found->second);
-  return split_list(def.default_value.value_or(""));
+  if (found != configs.end()) return config::split_list(found->second);
+  return config::split_list(def.default_text.value_or(""));
 }
 
 Error check_broker_name(const std::string& name, BrokerId asked_broker) {
@@ -41,20 +45,15 @@ Error check_broker_name(const std::string& name, BrokerId asked_broker) {
   return {};
 }
 
-// Takes "listener.name.NAME." off the name of a config.
-std::string_view without_listener(std::string_view key) {
-  constexpr std::string_view kPrefix = "listener.name.";
-  return key.starts_with(kPrefix) ? key.substr(key.find('.', kPrefix.size()) + 1) : key;
-}
-
 // What only a broker refuses: a dynamic value of the wrong kind is a bad request there.
 Error check_broker_values(const ConfigMap& configs, int release) {
   for (const auto& [key, value] : configs) {
     // A broker may have configs of its plug-ins.
-    const ConfigDef* def = find_any_config(ConfigResourceType::broker, without_listener(key), release);
-    if (def == nullptr) continue;
-    Error error = validate_config_value(*def, value);
-    if (error.ok()) error.message = broker_value_problem(key, value);
+    const config::PrefixedName parts = config::split_listener_prefix(key);
+    const config::Def* def = config::find_def(ConfigResourceType::broker, parts.name, release);
+    if (def == nullptr || !parts.mechanism.empty()) continue;
+    Error error = config::validate_value(*def, value);
+    if (error.ok()) error.message = config::broker_value_problem(key, value);
     if (!error.message.empty()) return invalid_request(std::move(error.message));
   }
   return {};
@@ -66,10 +65,8 @@ Error check_broker_conflicts(const Planner& planner, const std::string& resource
   const auto conflicts_of = [&](ConfigMap configs) {
     const ConfigMap& of_all = planner.image().configs(ConfigResourceType::broker, "");
     if (!resource.empty()) configs.insert(of_all.begin(), of_all.end());
-    configs.insert(planner.options().static_configs.begin(), planner.options().static_configs.end());
-    for (const auto& [key, number] : planner.options().group_configs)
-      configs.emplace(key, std::to_string(number));
-    return broker_config_conflicts(configs, planner.options().release);
+    configs.insert(planner.options().broker_file.begin(), planner.options().broker_file.end());
+    return config::broker_config_conflicts(configs, planner.options().release);
   };
   const std::map<std::string, std::string> known = conflicts_of(before);
   for (const auto& [names, message] : conflicts_of(after)) {
@@ -78,26 +75,16 @@ Error check_broker_conflicts(const Planner& planner, const std::string& resource
   return {};
 }
 
-// Listeners and their security belong to one broker.
-bool is_per_broker(std::string_view key) {
-  const std::string_view name = without_listener(key);
-  if (name == "max.connections" || name == "max.connection.creation.rate" || name == "num.network.threads")
-    return false;
-  return name != key || name.starts_with("ssl.") || name.starts_with("sasl.") || name == "listeners" ||
-         name == "listener.security.protocol.map" || name == "principal.builder.class" ||
-         name == "cordoned.log.dirs";
-}
-
 Error check_values(ConfigResourceType type, const ConfigMap& configs, const ControllerOptions& options) {
   switch (type) {
     case ConfigResourceType::topic:
-      return validate_topic_configs(configs, options.release);
+      return config::validate_topic_configs(configs, options.release);
     case ConfigResourceType::broker:
       return check_broker_values(configs, options.release);
     case ConfigResourceType::group:
-      return validate_group_configs(configs, options.group_configs, options.release);
+      return config::validate_group_configs(configs, config::Resolver(options.broker_file), options.release);
     case ConfigResourceType::client_metrics:
-      return validate_client_metrics_configs(configs);
+      return config::validate_client_metrics_configs(configs);
     case ConfigResourceType::unknown:
       break;
   }
@@ -130,9 +117,10 @@ Error check_resource(const Planner& planner, const IncrementalAlterConfigs::Reso
       std::vector<std::string> fixed;
       std::vector<std::string> per_broker;
       for (const auto& op : resource.ops) {
-        const ConfigDef* def = find_any_config(ConfigResourceType::broker, op.key, planner.options().release);
-        if (def != nullptr && def->read_only) fixed.push_back(op.key);
-        if (resource.name.empty() && op.value && is_per_broker(op.key)) per_broker.push_back(op.key);
+        const config::Def* def =
+            config::find_def(ConfigResourceType::broker, op.key, planner.options().release);
+        if (def != nullptr && def->is_read_only) fixed.push_back(op.key);
+        if (resource.name.empty() && op.value && config::is_per_broker(op.key)) per_broker.push_back(op.key);
       }
       if (fixed.empty() && !per_broker.empty()) {
         return invalid_request(
@@ -158,7 +146,6 @@ Error check_resource(const Planner& planner, const IncrementalAlterConfigs::Reso
 Error changed_configs(const Planner& planner, const IncrementalAlterConfigs::Resource& resource,
                       ConfigMap& configs) {
   const auto type = static_cast<ConfigResourceType>(resource.type);
-  const auto defs = config_defs(type, planner.options().release);
   for (const auto& op : resource.ops) {
     switch (static_cast<AlterOp>(op.op)) {
       case AlterOp::set:
@@ -170,12 +157,13 @@ Error changed_configs(const Planner& planner, const IncrementalAlterConfigs::Res
       case AlterOp::append:
       case AlterOp::subtract: {
         const bool append = static_cast<AlterOp>(op.op) == AlterOp::append;
-        const ConfigDef* def = find_config(defs, op.key);
+        const config::Def* def = config::find_def(type, op.key, planner.options().release);
+        if (def != nullptr && def->listing != config::Listing::always) def = nullptr;
         if (def == nullptr && type == ConfigResourceType::broker)
           return Error(ErrorCode::kInvalidConfig, "Unknown config name: " + op.key);
         // The list of a client metrics subscription is none to the controller.
         const bool is_list =
-            def != nullptr && def->type == ConfigType::list && type != ConfigResourceType::client_metrics;
+            def != nullptr && def->type == config::Type::list && type != ConfigResourceType::client_metrics;
         if (!is_list && type == ConfigResourceType::broker) {
           return Error(ErrorCode::kInvalidConfig, std::string("Config value ") +
                                                       (append ? "append" : "subtract") +
@@ -186,7 +174,7 @@ Error changed_configs(const Planner& planner, const IncrementalAlterConfigs::Res
                                                       " to key " + op.key + " because its type is not LIST.");
         }
         std::vector<std::string> list = list_now(*def, configs);
-        for (const std::string& part : split_list(*op.value)) {
+        for (const std::string& part : config::split_list(*op.value)) {
           if (!append) {
             std::erase(list, part);
           } else if (std::find(list.begin(), list.end(), part) == list.end()) {
@@ -206,7 +194,7 @@ Error changed_configs(const Planner& planner, const IncrementalAlterConfigs::Res
 // With eligible leader replicas on, the cluster always has one min ISR for all brokers.
 Error check_min_isr(const Planner& planner, const IncrementalAlterConfigs::Resource& resource,
                     const ConfigMap& after) {
-  constexpr std::string_view kKey = "min.insync.replicas";
+  constexpr std::string_view kKey = config::broker::kMinInsyncReplicas.name;
   const bool touched = std::any_of(resource.ops.begin(), resource.ops.end(),
                                    [kKey](const auto& op) { return op.key == kKey; });
   if (!touched || !planner.image().features().contains("eligible.leader.replicas.version")) return {};
@@ -234,7 +222,8 @@ Error alter_resource(Planner& planner, const IncrementalAlterConfigs::Resource& 
   ConfigMap after = before;
   error = changed_configs(planner, resource, after);
   if (error.ok() && !by_broker) error = check_resource(planner, resource, asked_broker);
-  if (type != ConfigResourceType::client_metrics) normalize_configs(type, planner.options().release, after);
+  if (type != ConfigResourceType::client_metrics)
+    config::normalize_configs(type, planner.options().release, after);
   if (error.ok()) error = check_values(type, after, planner.options());
   if (error.ok() && type == ConfigResourceType::broker)
     error = check_broker_conflicts(planner, resource.name, before, after);
@@ -276,7 +265,7 @@ AlterConfigs::Response plan(Planner& planner, const AlterConfigs& request) {
     }
     for (const auto& [key, value] :
          planner.image().configs(static_cast<ConfigResourceType>(resource.type), resource.name)) {
-      if (named.contains(key) || key == kStorageProfileConfig) continue;
+      if (named.contains(key) || key == config::topic::kNereusStorageProfile.name) continue;
       target.ops.push_back({key, static_cast<std::int8_t>(AlterOp::remove), std::nullopt});
     }
   }

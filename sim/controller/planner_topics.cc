@@ -1,8 +1,9 @@
 // Topics: create, delete, grow.
 #include <algorithm>
 
-#include "sim/controller/config_defs.h"
-#include "sim/controller/config_effects.h"
+#include "sim/config/resource_checks.h"
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
 #include "sim/controller/early_grants.h"
 #include "sim/controller/names.h"
 #include "sim/controller/plans.h"
@@ -201,8 +202,8 @@ Error check_topic_configs(const Planner& planner, const CreateTopics::Topic& top
   }
   if (!nulls.empty())
     return Error(ErrorCode::kInvalidConfig, "Null value not supported for topic configs: " + nulls);
-  normalize_configs(ConfigResourceType::topic, planner.options().release, configs);
-  Error error = validate_topic_configs(configs, planner.options().release);
+  config::normalize_configs(ConfigResourceType::topic, planner.options().release, configs);
+  Error error = config::validate_topic_configs(configs, planner.options().release);
   // The coordinators create their topics with the configs that Kafka's have.
   if (error.ok() && !is_internal_topic(topic.name))
     error = warn_of_configs(planner.options(), planner.now(), ConfigResourceType::topic, {}, configs);
@@ -213,7 +214,7 @@ Error check_topic_configs(const Planner& planner, const CreateTopics::Topic& top
 }  // namespace
 
 Error check_single_replica(const Planner& planner, const ConfigMap& configs) {
-  const auto found = configs.find("min.insync.replicas");
+  const auto found = configs.find(config::topic::kMinInsyncReplicas.name);
   if (!planner.options().single_replica || found == configs.end() || found->second == "1") return {};
   return Error(ErrorCode::kInvalidConfig, "Invalid value " + found->second +
                                               " for configuration min.insync.replicas: Value must be 1 in a "
@@ -227,7 +228,8 @@ Error create_topic(Planner& planner, const CreateTopics::Topic& topic, const std
   ConfigMap configs;
   Error error = check_topic_configs(planner, topic, configs);
   if (error.ok()) error = choose_storage_profile(planner.image(), planner.options().has_bookies, configs);
-  if (error.ok() && planner.options().replicated && configs.contains(kStorageProfileConfig))
+  if (error.ok() && planner.options().replicated &&
+      configs.contains(config::topic::kNereusStorageProfile.name))
     error = Error(ErrorCode::kInvalidConfig, "A replicated log has no storage profile.");
   std::vector<Assignment> assignments;
   const std::uint64_t cursor = planner.placement_cursor();

@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include "sim/config/resource.h"
 #include "sim/controller/acls.h"
 #include "sim/controller/cow_map.h"
 #include "sim/controller/scram.h"
@@ -106,14 +107,7 @@ struct RemoveTopicRecord {
   Uuid topic_id;
 };
 
-// Values as in the Kafka protocol.
-enum class ConfigResourceType : std::int8_t {
-  unknown = 0,
-  topic = 2,
-  broker = 4,
-  client_metrics = 16,
-  group = 32
-};
+using ConfigResourceType = config::ResourceType;
 
 // A config of the resource is set, or removed when there is no value. Broker "" is the default of
 // all brokers.

@@ -105,7 +105,7 @@ struct CreateTopics {
     std::int32_t partitions = -1;
     std::int16_t replication_factor = -1;
     // Configs set on the topic; the handler adds defaults.
-    std::map<std::string, std::string> configs;
+    config::Map configs;
   };
   struct Response {
     std::vector<Result> results;    // one for each name, by name

@@ -3,11 +3,16 @@
 #include <optional>
 #include <utility>
 
-#include "sim/controller/config_defs.h"
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
 #include "sim/stream/profiles.h"
 
 namespace wt::controller {
 namespace {
+
+constexpr std::string_view kStorageProfileConfig = config::topic::kNereusStorageProfile.name;
+// This broker config is the default for new topics.
+constexpr std::string_view kDefaultStorageProfileConfig = config::broker::kNereusKafkaStorageProfile.name;
 
 std::optional<stream::Profile> profile_in(const ConfigMap& configs, std::string_view key) {
   const auto found = configs.find(key);
@@ -39,9 +44,8 @@ stream::Profile storage_profile_of(const MetadataImage& image, const std::string
 }
 
 Error choose_storage_profile(const MetadataImage& image, bool has_bookies, ConfigMap& configs) {
-  const std::string* const name = broker_config(image, kNoBroker, kDefaultStorageProfileConfig);
   const std::optional<stream::Profile> fallback =
-      name == nullptr ? std::nullopt : stream::find_profile(*name);
+      stream::find_profile(broker_configs(image, kNoBroker).get(config::broker::kNereusKafkaStorageProfile));
   if (fallback && *fallback != stream::Profile::kObjectWalSyncObject)
     configs.emplace(kStorageProfileConfig, stream::profile_name(*fallback));
   return check_value(configs, kStorageProfileConfig, has_bookies);

@@ -10,10 +10,6 @@
 
 namespace wt::controller {
 
-inline constexpr std::string_view kStorageProfileConfig = "nereus.storage.profile";
-// This broker config is the default for new topics.
-inline constexpr std::string_view kDefaultStorageProfileConfig = "nereus.kafka.storage.profile";
-
 // Returns why a cluster with or without bookies cannot use the profile, or an empty string if it can.
 std::string storage_profile_problem(std::string_view name, bool has_bookies);
 

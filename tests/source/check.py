@@ -15,7 +15,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from rules import coroutines, cpp_text, determinism, files, layers, unused  # noqa: E402
+from rules import configs, coroutines, cpp_text, determinism, files, layers, unused  # noqa: E402
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 BINARY = (".bin", ".png", ".ico", ".gz", ".pem", ".der", ".p12", ".jks")
@@ -56,7 +56,7 @@ def check_files(root, names, are_all):
         sources.append(cpp_text.Source(name, data.decode("utf-8", "replace")))
         for line, rule, message in check_source(sources[-1]):
             findings.append(f"{name}:{line}: [{rule}] {message}")
-    for source, line, rule, message in unused.check(sources) if are_all else ():
+    for source, line, rule, message in [*unused.check(sources), *configs.check(sources)] if are_all else ():
         findings.append(f"{source.path}:{line}: [{rule}] {message}")
     return findings
 

@@ -3,7 +3,7 @@
 Each row: path, rule, line of the finding, bad text, good text. Layout rules see the path, so the same
 snippet may be good elsewhere. Text that the rules look for is put together here from pieces.
 """
-from rules import cpp_text, unused
+from rules import configs, cpp_text, unused
 
 H = "// What it is.\n#pragma once\n"
 FN = "Task<void> f() {\n"
@@ -98,8 +98,31 @@ def run_unused():
     return failures
 
 
+ROW = 'WT_CONFIG(kAB, broker_def(Type::integer, "a.b", "1"))\n'
+READER = "int x = configs.get(config::broker::kAB);\n"
+# Each row: the path and text of a file beside ROW, and the number of findings.
+CONFIGS = [
+    ("sim/a/a.cc", READER, 0),
+    ("sim/a/a.cc", "// config::broker::kAB\nint x = configs.get(config::topic::kAB);\n", 1),
+    ("tests/unit/a/a.cc", READER, 1),
+    ("sim/a/a.cc", READER + 'auto y = lines.find("a.b");\n', 1),
+    ("sim/a/a.cc", READER + 'void f() { lines.push_back({"a.b", "2"}); }\n', 0),
+]
+
+
+def run_configs():
+    failures = 0
+    for path, text, wanted in CONFIGS:
+        sources = [cpp_text.Source("sim/config/broker_rows.inc", ROW), cpp_text.Source(path, text)]
+        found = [f[1:] for f in configs.check(sources)]
+        if len(found) != wanted:
+            failures += 1
+            print(f"config: expected {wanted} findings, got {found}\n{text}")
+    return failures
+
+
 def run(check_source):
-    failures = run_unused()
+    failures = run_unused() + run_configs()
     for number, (path, rule, line, bad, good) in enumerate(ROWS):
         found = check_source(cpp_text.Source(path, bad))
         if not any(f[0] == line and f[1] == rule for f in found):

@@ -19,8 +19,8 @@ class Replica;
 class ReplicaManager;
 
 struct ReplicationOptions {
-  DurationNs max_lag_ns = 30 * kSecond_ns;  // replica.lag.time.max.ms
-  bool reads_by_rack = false;               // replica.selector.class is the RackAwareReplicaSelector.
+  DurationNs max_lag_ns = 0;   // replica.lag.time.max.ms
+  bool reads_by_rack = false;  // replica.selector.class is the RackAwareReplicaSelector.
   NodeId node = 0;
   std::function<void()> halt;  // It ends the broker's process after its disk has failed.
   // It returns another broker's replication if that broker runs and its links to this one take no time, or

@@ -2,12 +2,11 @@
 #include "sim/broker/replicated/replica.h"
 
 #include <algorithm>
-#include <charconv>
-#include <limits>
 #include <utility>
 
 #include "sim/broker/replicated/manager.h"
-#include "sim/controller/elections.h"
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
 #include "sim/faults/points.h"
 
 namespace wt::broker::replicated {
@@ -132,15 +131,10 @@ Replica::Replica(ReplicaManager& manager, PartitionKey key, Partition& partition
       changed_(partition.process_) {}
 
 void Replica::configure(const controller::TopicState& topic) {
-  const auto number = [&](std::string_view key, std::string_view broker_key) {
-    const auto text =
-        controller::topic_config(manager_.image(), topic, partition_.identity().broker, key, broker_key);
-    std::int64_t value = std::numeric_limits<std::int64_t>::max();
-    if (text) std::from_chars(text->data(), text->data() + text->size(), value);
-    return value;
-  };
-  flush_messages_ = number("flush.messages", "log.flush.interval.messages");
-  flush_after_ns_ = from_ms(std::min(number("flush.ms", "log.flush.interval.ms"), kWriteBack_ms));
+  const config::Resolver configs =
+      controller::topic_configs(manager_.image(), topic.name, partition_.identity().broker);
+  flush_messages_ = configs.get(config::topic::kFlushMessages);
+  flush_after_ns_ = from_ms(std::min(configs.get(config::topic::kFlushMs), kWriteBack_ms));
   advance_soon();  // min.insync.replicas may be lower now.
 }
 

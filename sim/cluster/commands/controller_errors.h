@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "sim/cluster/commands/command.h"
-#include "sim/controller/config_defs.h"
+#include "sim/config/catalog.h"
 #include "sim/controller/errors.h"
 
 namespace wt::cluster::commands {
@@ -14,8 +14,8 @@ inline Failure controller_failure(const controller::Error& error) {
   constexpr std::string_view kUnknownConfig = "Unknown topic config name: ";
   std::string message = error.message.empty() ? std::string(general_message(error.code)) : error.message;
   if (message.starts_with(kUnknownConfig)) {
-    const std::string hint = controller::nearest_config_hint(controller::ConfigResourceType::topic,
-                                                             message.substr(kUnknownConfig.size()));
+    const std::string hint =
+        config::nearest_name_hint(config::ResourceType::topic, message.substr(kUnknownConfig.size()));
     if (!hint.empty()) message += "." + hint;
   }
   switch (error.code) {

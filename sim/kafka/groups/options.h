@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <vector>
 
@@ -20,16 +19,16 @@ inline constexpr std::uint8_t kConsumerProtocol = 2;
 inline constexpr std::uint8_t kStreamsProtocol = 4;
 inline constexpr std::uint8_t kShareProtocol = 8;  // may be named, and changes nothing
 
+// coordinator_options() in settings.h reads these from the broker's file.
 struct GroupCoordinatorOptions {
-  std::int32_t partitions = 50;                        // offsets.topic.num.partitions
-  std::int16_t replication_factor = 3;                 // offsets.topic.replication.factor
-  std::int32_t segment_bytes = 104'857'600;            // offsets.topic.segment.bytes
-  std::int64_t retention_ms = 10'080LL * 60'000;       // offsets.retention.minutes
-  std::int64_t retention_check_interval_ms = 600'000;  // offsets.retention.check.interval.ms
-  std::uint8_t protocols = kClassicProtocol | kConsumerProtocol | kStreamsProtocol;
+  std::int32_t partitions = 0;
+  std::int16_t replication_factor = 0;
+  std::int32_t segment_bytes = 0;
+  std::int64_t retention_ms = 0;
+  std::int64_t retention_check_interval_ms = 0;
+  std::uint8_t protocols = 0;
   GroupSettings settings;
-  // Those of these settings that are in the broker's file, by their names there.
-  std::map<std::string, std::string, std::less<>> static_configs;
+  config::Map static_configs;  // It has all lines of the broker's file.
   std::vector<const GroupModule*> modules;
 };
 

@@ -1,13 +1,14 @@
 // Settings of the coordinator and of one group: the broker's, overridden by what is set on the group.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "sim/config/resource.h"
 #include "sim/kafka/groups/options.h"
 #include "sim/kafka/profiles/release_profile.h"
+#include "sim/kernel/status.h"
 
 namespace wt::kafka {
 
@@ -17,27 +18,16 @@ GroupSettings group_settings(const controller::MetadataImage& image, std::int32_
 // The defaults of a release that does otherwise than the newest.
 void apply_switches(const Switches& switches, GroupSettings& settings);
 
-// A static broker config that the coordinator reads when it starts.
-struct GroupConfig {
-  std::string_view name;  // as in server.properties
-  std::int64_t low;
-  std::int64_t high;
-  void (*set)(GroupCoordinatorOptions& options, std::int64_t value);
-  // Where values are words: what the words say as a number, and which there are, for a sentence.
-  std::optional<std::int64_t> (*read)(std::string_view words) = nullptr;
-  std::string_view words = {};
-};
-// Its values are words: a MigrationPolicy by its number.
-inline constexpr std::string_view kMigrationPolicyConfig = "group.consumer.migration.policy";
+// The offsets topic has `copies` replicas unless the file says otherwise.
+GroupCoordinatorOptions coordinator_options(const config::Map& file, const Switches& switches,
+                                            std::int16_t copies);
+
+// ClusterOptions::group_configs keeps each value as a number. A migration policy is the number of its
+// MigrationPolicy, and a list of protocols is kClassicProtocol and the like as bits.
+StatusOr<std::int64_t> group_config_number(const config::Def& def, std::string_view text);
+std::string group_config_text(std::string_view name, std::int64_t number);
 std::optional<std::int64_t> migration_policy(std::string_view word);
-// The value as a file says it.
-std::string group_config_text(std::string_view name, std::int64_t value);
-// A list of words; kClassicProtocol and the like as bits. Nothing for a list that is empty, names something
-// twice or something else, or lacks `classic`.
+// Returns nothing for a list that names something twice or something unknown, or that lacks `classic`.
 std::optional<std::int64_t> rebalance_protocols(std::string_view list);
-// What `value` says, within the limits; nothing when it says nothing of the kind.
-std::optional<std::int64_t> read_group_config(const GroupConfig& config, std::string_view value);
-// Null for a name that is none of them.
-const GroupConfig* find_group_config(std::string_view name);
 
 }  // namespace wt::kafka

@@ -66,8 +66,7 @@ void GroupShard::follow_up(std::string_view group, Outcome& outcome) {
 }
 
 Task<ErrorCode> GroupShard::append(const GroupCall& call, const std::vector<GroupRecord>& records) {
-  const WriteSettings settings =
-      write_settings(options_, "offsets.topic.compression.codec", "offsets.commit.timeout.ms");
+  const WriteSettings settings = offsets_write_settings(options_);
   formats::BatchOptions options;
   options.codec = settings.codec;
   options.base_sequence = 0;  // as a broker writes it

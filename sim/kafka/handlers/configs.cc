@@ -5,8 +5,10 @@
 #include <set>
 
 #include "sim/broker/broker.h"
-#include "sim/controller/config_defs.h"
-#include "sim/controller/config_effects.h"
+#include "sim/config/catalog.h"
+#include "sim/config/listener_prefix.h"
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/handlers/controller_errors.h"
 #include "sim/kafka/handlers/group_call.h"
@@ -19,9 +21,10 @@
 namespace wt::kafka {
 namespace {
 
-using controller::ConfigDef;
+using config::Def;
+using config::Origin;
+using config::Source;
 using controller::ConfigResourceType;
-using controller::ConfigSource;
 using Described = DescribeConfigsResponse::DescribeConfigsResourceResult;
 using DescribeResult = DescribeConfigsResponse::DescribeConfigsResult;
 using Synonym = DescribeConfigsResponse::DescribeConfigsSynonym;
@@ -33,49 +36,18 @@ constexpr std::string_view kMalformed =
     "sent to "
     "an incompatible broker. See the broker logs for more details.";
 
-// Broker configs without a default: another one, in other units, stands in for it.
-struct StandIn {
-  std::string_view key;
-  std::string_view name;
-  std::string_view value;
-};
-constexpr StandIn kStandIns[] = {
-    {"log.flush.interval.ms", "log.flush.scheduler.interval.ms", "9223372036854775807"},
-    {"log.retention.ms", "log.retention.hours", "168"},
-    {"log.roll.jitter.ms", "log.roll.jitter.hours", "0"},
-    {"log.roll.ms", "log.roll.hours", "168"},
-};
-
-// Configs that no properties file has but clients may set: rates of replication, and those of plug-ins, of
-// which a broker knows nothing and tells nothing.
-constexpr std::string_view kRates[] = {"follower.replication.throttled.rate",
-                                       "leader.replication.throttled.rate",
-                                       "replica.alter.log.dirs.io.max.bytes.per.second"};
 constexpr std::string_view kNoRoom =
     "The request names this resource more often than there is room for in an answer.";
-constexpr auto kUnknownType = static_cast<controller::ConfigType>(0);
 
-ConfigDef def_beside_file(std::string_view name) {
-  if (const ConfigDef* internal = controller::find_any_config(ConfigResourceType::broker, name))
-    return *internal;
-  ConfigDef def;
-  def.name = name;
-  if (controller::is_listener_limit(name)) {
-    def.type = controller::ConfigType::integer;
-    return def;
-  }
-  const bool is_rate = std::find(std::begin(kRates), std::end(kRates), name) != std::end(kRates);
-  def.type = is_rate ? controller::ConfigType::long_integer : kUnknownType;
-  def.sensitive = def.read_only = !is_rate;
-  return def;
+// Returns the definition of a broker config that DescribeConfigs lists only because it is set. A broker knows
+// nothing of the configs of plug-ins, and treats them as secrets.
+Def def_beside_file(std::string_view name) {
+  const Def* const known = config::find_any_def(ConfigResourceType::broker, name);
+  if (known != nullptr && known->is_in(config::kNewestRelease) && known->listing != config::Listing::plug_in)
+    return *known;
+  if (config::is_listener_limit(name)) return config::broker_def(config::Type::integer, name);
+  return config::broker_def(config::Type::unknown, name).read_only();
 }
-
-// One place where a config can have its value from.
-struct Origin {
-  ConfigSource source;
-  std::string name;
-  std::optional<std::string> value;
-};
 
 class Describer {
  public:
@@ -84,6 +56,8 @@ class Describer {
         request_(request),
         image_(context.broker.image()),
         release_(context.service.profile().minor),
+        in_metadata_(controller::broker_configs(image_, context.broker.id())),
+        of_broker_(in_metadata_.with(Source::file, context.service.groups().options().static_configs)),
         room_(context.version()) {}
 
   DescribeResult describe(const DescribeConfigsRequest::DescribeConfigsResource& resource);
@@ -101,23 +75,18 @@ class Describer {
   std::optional<std::string> static_value(std::string_view key) const;
   bool wants(std::string_view key) const;
   void want(const std::optional<std::vector<std::string>>& keys);
-  // `own` comes before the others; null: the resource has no value of its own.
-  Described make(const ConfigDef& def, const Origin* own, const std::vector<Origin>& others) const;
-  void add_config(const ConfigDef& def, ConfigSource source, const controller::ConfigMap& set,
-                  DescribeResult& result);
-  void add_internal_configs(ConfigResourceType type, ConfigSource source, const controller::ConfigMap& set,
-                            DescribeResult& result);
-  std::vector<Origin> broker_origins(const ConfigDef& def, std::string_view key, bool with_own,
-                                     bool with_builtin) const;
+  Described make(const Def& def, const std::vector<Origin>& origins) const;
+  void add_configs(ConfigResourceType type, Source source, const controller::ConfigMap& own,
+                   DescribeResult& result) const;
 
   RequestContext& context_;
   const DescribeConfigsRequest& request_;
   const controller::MetadataImage& image_;
   int release_;
+  config::Resolver in_metadata_;
+  config::Resolver of_broker_;  // It also has the lines of the file that the metadata lacks.
   AnswerRoom room_;
   std::vector<std::string_view> wanted_;  // in order; none: all
-  // What configs of topics and groups have from the brokers: the same for each of them.
-  std::map<std::pair<ConfigSource, std::string_view>, std::vector<Origin>> inherited_;
 };
 
 // Groups and subscriptions need not exist. All that have no configs of their own are the same to tell of.
@@ -175,93 +144,64 @@ bool Describer::wants(std::string_view key) const {
   return wanted_.empty() || std::binary_search(wanted_.begin(), wanted_.end(), key);
 }
 
-Described Describer::make(const ConfigDef& def, const Origin* own, const std::vector<Origin>& others) const {
+// Returns the places where the config is set. A value that follows from a line in other units is none of
+// them.
+std::vector<Origin> set_origins(const Def& def, const config::Resolver& configs) {
+  std::vector<Origin> origins = configs.origins(def);
+  std::erase_if(origins, [](const Origin& origin) { return origin.source == Source::builtin; });
+  return origins;
+}
+
+// Adds the built-in default, which is a synonym only if it has a name among the broker's configs.
+std::vector<Origin> all_origins(const Def& def, const config::Resolver& configs) {
+  std::vector<Origin> origins = set_origins(def, configs);
+  if (const Def* const stand_in = config::stand_in_for(def.broker_name)) {
+    // It is listed only beside a broker's value that hides it.
+    if (!origins.empty() && origins.back().source != Source::topic)
+      origins.push_back({Source::builtin, stand_in->name, *stand_in->default_text});
+  } else if (def.default_text && (def.has_default_as_synonym || !def.broker_name.empty())) {
+    origins.push_back(
+        {Source::builtin, def.has_default_as_synonym ? def.name : def.broker_name, *def.default_text});
+  }
+  return origins;
+}
+
+Described Describer::make(const Def& def, const std::vector<Origin>& origins) const {
   Described config;
   config.name = std::string(def.name);
-  config.is_sensitive = def.sensitive;
-  config.read_only = def.read_only;
+  config.is_sensitive = def.is_sensitive() || def.type == config::Type::unknown;
+  config.read_only = def.is_read_only;
   config.config_type = static_cast<std::int8_t>(def.type);
   config.documentation.reset();
   config.value.reset();
-  // A default without a name of its own among the broker's configs is no synonym.
-  if (def.default_value && !def.sensitive) config.value = std::string(*def.default_value);
-  config.config_source = static_cast<std::int8_t>(ConfigSource::builtin);
-  const Origin* first = own == nullptr && !others.empty() ? &others.front() : own;
-  if (first != nullptr) {
-    if (!def.sensitive) config.value = first->value;
-    config.config_source = static_cast<std::int8_t>(first->source);
-  }
+  const std::optional<std::string_view> value = origins.empty() ? def.default_text : origins.front().value;
+  if (value && !config.is_sensitive) config.value = std::string(*value);
+  config.config_source = static_cast<std::int8_t>(origins.empty() ? Source::builtin : origins.front().source);
   if (!request_.include_synonyms) return config;
-  config.synonyms.reserve(others.size() + 1);
-  const auto tell = [&](const Origin& origin) {
+  config.synonyms.reserve(origins.size());
+  for (const Origin& origin : origins) {
     Synonym& synonym = config.synonyms.emplace_back();
-    synonym.name = origin.name;
-    synonym.value = def.sensitive ? std::nullopt : origin.value;
+    synonym.name = std::string(origin.key);
+    synonym.value.reset();
+    if (!config.is_sensitive) synonym.value = std::string(origin.value);
     synonym.source = static_cast<std::int8_t>(origin.source);
-  };
-  if (own != nullptr) tell(*own);
-  for (const Origin& origin : others) tell(origin);
+  }
   return config;
 }
 
-// A config of a topic, a group or a subscription, of which `set` are the own ones.
-void Describer::add_config(const ConfigDef& def, ConfigSource source, const controller::ConfigMap& set,
-                           DescribeResult& result) {
-  if (!wants(def.name)) return;
-  const auto [known, is_new] = inherited_.try_emplace({source, def.name});
-  if (is_new && !def.broker_synonym.empty())
-    known->second = broker_origins(def, def.broker_synonym, true, true);
-  std::optional<Origin> own;
-  if (const auto found = set.find(def.name); found != set.end())
-    own.emplace(Origin{source, std::string(def.name), found->second});
-  Described& config = result.configs.emplace_back(make(def, own ? &*own : nullptr, known->second));
-  // A value that follows from a line in hours or minutes counts as the default.
-  const std::string* const converted =
-      image_.config(ConfigResourceType::broker, controller::kConvertedBrokerFiles, def.broker_synonym);
-  if (converted != nullptr && !own && known->second.empty()) config.value = *converted;
-}
-
-void Describer::add_internal_configs(ConfigResourceType type, ConfigSource source,
-                                     const controller::ConfigMap& set, DescribeResult& result) {
-  for (const ConfigDef& def : controller::internal_config_defs(type, release_)) {
-    if (set.contains(def.name)) add_config(def, source, set, result);
-  }
-}
-
-// Where broker config `key` comes from, most specific first; the built-in default last.
-std::vector<Origin> Describer::broker_origins(const ConfigDef& def, std::string_view key, bool with_own,
-                                              bool with_builtin) const {
-  std::vector<Origin> origins;
-  const std::string name(key);
-  if (with_own) {
-    const std::string id = std::to_string(context_.broker.id());
-    if (const std::string* value = image_.config(ConfigResourceType::broker, id, key)) {
-      origins.push_back({static_cast<ConfigSource>(2), name, *value});
+// Describes a topic, a group or a subscription.
+void Describer::add_configs(ConfigResourceType type, Source source, const controller::ConfigMap& own,
+                            DescribeResult& result) const {
+  const config::Resolver configs = of_broker_.with(source, own);
+  for (const config::Listing listing : {config::Listing::always, config::Listing::internal}) {
+    for (const Def* const def : config::defs_of(type, release_, listing)) {
+      if (!wants(def->name) || (listing == config::Listing::internal && !own.contains(def->name))) continue;
+      const std::vector<Origin> origins = all_origins(*def, configs);
+      Described& described = result.configs.emplace_back(make(*def, origins));
+      // A value that follows from a line in hours or minutes counts as the default.
+      if (origins.empty()) described.value = std::string(configs.text(*def));
     }
   }
-  if (const std::string* value = image_.config(ConfigResourceType::broker, "", key)) {
-    origins.push_back({ConfigSource::broker_default, name, *value});
-  }
-  const auto& in_file = context_.service.groups().options().static_configs;
-  if (const auto found = in_file.find(key); found != in_file.end() && with_builtin) {
-    origins.push_back({ConfigSource::static_file, name, found->second});
-  } else if (const std::string* line =
-                 image_.config(ConfigResourceType::broker, controller::kBrokerFiles, key);
-             line != nullptr && with_own) {
-    origins.push_back({ConfigSource::static_file, name, *line});
-  }
-  const auto* stand_in = std::find_if(std::begin(kStandIns), std::end(kStandIns),
-                                      [key](const StandIn& entry) { return entry.key == key; });
-  if (stand_in != std::end(kStandIns)) {
-    // It is told only beside a value that hides it.
-    if (with_builtin && !origins.empty())
-      origins.push_back({ConfigSource::builtin, std::string(stand_in->name), std::string(stand_in->value)});
-    return origins;
-  }
-  if (with_builtin && def.default_value) {
-    origins.push_back({ConfigSource::builtin, name, std::string(*def.default_value)});
-  }
-  return origins;
 }
 
 void Describer::describe_topic(const std::string& name, DescribeResult& result) {
@@ -276,10 +216,8 @@ void Describer::describe_topic(const std::string& name, DescribeResult& result) 
     result.error_code = ErrorCode::kUnknownTopicOrPartition;
     return;
   }
-  const controller::ConfigMap& set = image_.configs(ConfigResourceType::topic, topic->name);
-  for (const ConfigDef& def : controller::topic_config_defs(release_))
-    add_config(def, ConfigSource::topic, set, result);
-  add_internal_configs(ConfigResourceType::topic, ConfigSource::topic, set, result);
+  add_configs(ConfigResourceType::topic, Source::topic,
+              image_.configs(ConfigResourceType::topic, topic->name), result);
 }
 
 bool Describer::is_this_broker(const std::string& name, std::string_view or_what, std::string_view received,
@@ -307,10 +245,7 @@ void Describer::describe_other(ConfigResourceType type, const std::string& name,
         is_group ? "Group name must not be empty" : "Client metrics subscription name must not be empty";
     return;
   }
-  const controller::ConfigMap& set = image_.configs(type, name);
-  const ConfigSource source = is_group ? ConfigSource::group : ConfigSource::client_metrics;
-  for (const ConfigDef& def : controller::config_defs(type, release_)) add_config(def, source, set, result);
-  add_internal_configs(type, source, set, result);
+  add_configs(type, is_group ? Source::group : Source::client_metrics, image_.configs(type, name), result);
 }
 
 void Describer::describe_loggers(const std::string& name, DescribeResult& result) const {
@@ -333,41 +268,41 @@ void Describer::describe_loggers(const std::string& name, DescribeResult& result
 // What would be in this broker's file.
 std::optional<std::string> Describer::static_value(std::string_view key) const {
   const std::string id = std::to_string(context_.broker.id());
-  if (key == "node.id" || key == "broker.id") return id;
+  if (key == config::broker::kNodeId.name || key == config::broker::kBrokerId.name) return id;
+  // config-ok: The value is a fact about the broker, and no setting changes it.
   if (key == "process.roles") return "broker";
-  if (key == "log.dirs") return log_dir_of(context_.broker);
+  if (key == "log.dirs") return log_dir_of(context_.broker);  // config-ok: The same holds here.
   const auto endpoint = context_.broker.endpoint_of(context_.broker.id());
   if (!endpoint) return std::nullopt;
-  if (key == "listeners" && !context_.service.groups().options().static_configs.contains(key)) {
+  if (key == config::broker::kListeners.name &&
+      !context_.service.groups().options().static_configs.contains(key)) {
     const auto& listeners = *image_.broker(context_.broker.id())->endpoints;
     const auto own = std::find_if(listeners.begin(), listeners.end(), [&endpoint](const auto& listener) {
       return listener.host == endpoint->host && listener.port == endpoint->port;
     });
     return own->protocol + "://" + endpoint->host + ":" + std::to_string(endpoint->port);
   }
-  if (key == "broker.rack") return endpoint->rack;
+  if (key == config::broker::kBrokerRack.name) return endpoint->rack;
   return std::nullopt;
 }
 
 void Describer::describe_broker(const std::string& name, DescribeResult& result) const {
   if (!name.empty() && !is_this_broker(name, " or empty string", ", but received ", result)) return;
-  for (const ConfigDef& def : controller::broker_config_defs(release_)) {
-    if (!wants(def.name)) continue;
-    // The default of all brokers: only what is set.
-    if (name.empty() && image_.config(ConfigResourceType::broker, "", def.name) == nullptr) continue;
-    std::optional<Origin> own;
-    if (!name.empty()) {
-      if (std::optional<std::string> value = static_value(def.name))
-        own.emplace(Origin{ConfigSource::static_file, std::string(def.name), std::move(value)});
-    }
-    const std::vector<Origin> origins = broker_origins(def, def.name, !name.empty(), !name.empty());
-    result.configs.push_back(make(def, own ? &*own : nullptr, origins));
+  // The default of all brokers has only what is set for them.
+  const config::Resolver of_all =
+      config::Resolver().with(Source::all_brokers, image_.configs(ConfigResourceType::broker, ""));
+  for (const Def* const def : config::defs_of(ConfigResourceType::broker, release_)) {
+    if (!wants(def->name)) continue;
+    std::vector<Origin> origins = name.empty() ? set_origins(*def, of_all) : all_origins(*def, of_broker_);
+    const std::optional<std::string> fact = name.empty() ? std::nullopt : static_value(def->name);
+    if (fact) origins.insert(origins.begin(), Origin{Source::file, def->name, *fact});
+    if (!name.empty() || !origins.empty()) result.configs.push_back(make(*def, origins));
   }
   std::set<std::string> beside;
   const auto add = [&](const std::string& resource) {
     for (const auto& [key, value] : image_.configs(ConfigResourceType::broker, resource)) {
-      if (wants(key) && controller::find_config(controller::broker_config_defs(release_), key) == nullptr)
-        beside.insert(key);
+      const Def* const def = config::find_def(ConfigResourceType::broker, key, release_);
+      if (wants(key) && (def == nullptr || def->listing != config::Listing::always)) beside.insert(key);
     }
   };
   add("");
@@ -376,8 +311,8 @@ void Describer::describe_broker(const std::string& name, DescribeResult& result)
     add(std::string(controller::kBrokerFiles));
   }
   for (const std::string& key : beside) {
-    const ConfigDef def = def_beside_file(key);
-    result.configs.push_back(make(def, nullptr, broker_origins(def, key, !name.empty(), false)));
+    const Def def = def_beside_file(key);
+    result.configs.push_back(make(def, set_origins(def, name.empty() ? of_all : in_metadata_)));
   }
 }
 

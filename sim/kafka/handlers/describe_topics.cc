@@ -2,7 +2,8 @@
 #include <algorithm>
 
 #include "sim/broker/broker.h"
-#include "sim/controller/config_defs.h"
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/security/authorizer.h"
@@ -11,7 +12,6 @@
 namespace wt::kafka {
 namespace {
 
-constexpr std::int32_t kMaxPartitions = 2000;    // This is the default of max.request.partition.size.limit.
 constexpr std::int32_t kTopicOperations = 3576;  // what somebody with every right may do
 
 using TopicAnswer = DescribeTopicPartitionsResponse::DescribeTopicPartitionsResponseTopic;
@@ -118,7 +118,8 @@ void describe_all(const DescribeTopicPartitionsRequest& request, const std::vect
     answer.topic_id = topic->topic_id;
     answer.is_internal = broker::Broker::is_internal_topic(topic->name);
     answer.topic_authorized_operations = kTopicOperations;
-    const std::int64_t min_in_sync = controller::topic_config_int(image, topic->name, "min.insync.replicas");
+    const std::int64_t min_in_sync = controller::topic_configs(image, topic->name, controller::kNoBroker)
+                                         .get(config::topic::kMinInsyncReplicas);
     for (; number < topic->partition_count() && left > 0; ++number, --left) {
       answer.partitions.push_back(
           describe(image, *topic->partition(number), number, min_in_sync, replicated));
@@ -147,8 +148,8 @@ Task<Reply> handle_describe_topic_partitions(RequestContext& context) {
     hidden = std::stable_partition(names.begin(), names.end(),
                                    [&](const std::string& name) { return may_describe(image, name); });
   }
-  const auto max_partitions = static_cast<std::int32_t>(controller::broker_config_int(
-      image, context.broker.id(), "max.request.partition.size.limit", kMaxPartitions));
+  const std::int32_t max_partitions = controller::broker_configs(image, context.broker.id())
+                                          .get(config::broker::kMaxRequestPartitionSizeLimit);
   describe_all(request, {names.begin(), hidden}, image, context.broker.log_store() != nullptr, max_partitions,
                response);
   // The authorizer's filter turns these into denials.

@@ -2,7 +2,8 @@
 #include "sim/kafka/handlers/sasl.h"
 
 #include "sim/broker/broker.h"
-#include "sim/controller/config_defs.h"
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
 #include "sim/faults/points.h"
 #include "sim/formats/token/token.h"
 #include "sim/kafka/groups/coordinator.h"
@@ -92,8 +93,8 @@ void log_failure(Process& process, KafkaService& service, const ConnectionState&
 }
 
 DurationNs failure_delay_ns(broker::Broker& broker) {
-  return from_ms(controller::broker_config_int(broker.image(), broker.id(),
-                                               "connection.failed.authentication.delay.ms", 0));
+  const config::Resolver configs = controller::broker_configs(broker.image(), broker.id());
+  return from_ms(configs.get(config::broker::kConnectionFailedAuthenticationDelayMs));
 }
 
 }  // namespace

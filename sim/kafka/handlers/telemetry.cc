@@ -2,7 +2,8 @@
 // counted, not read.
 #include "sim/kafka/wire/messages/telemetry.h"
 #include "sim/broker/broker.h"
-#include "sim/controller/config_defs.h"
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/server/service.h"
 #include "sim/kernel/kernel.h"
@@ -15,8 +16,7 @@ constexpr std::int8_t kLastCompression = 4;
 constexpr std::uint64_t kReserved = 2;  // ids below are not for clients
 
 std::int32_t max_telemetry_bytes(const broker::Broker& broker) {
-  return static_cast<std::int32_t>(
-      controller::broker_config_int(broker.image(), broker.id(), "telemetry.max.bytes", 1'048'576));
+  return controller::broker_configs(broker.image(), broker.id()).get(config::broker::kTelemetryMaxBytes);
 }
 
 TelemetryClient client_of(const RequestContext& context, const Uuid& instance_id) {

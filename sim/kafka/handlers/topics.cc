@@ -1,7 +1,8 @@
 // CreateTopics (19), DeleteTopics (20), CreatePartitions (37): asked of the controller.
 #include "sim/kafka/wire/messages/topics.h"
 #include "sim/broker/broker.h"
-#include "sim/controller/config_defs.h"
+#include "sim/config/catalog.h"
+#include "sim/controller/configs.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/handlers/controller_errors.h"
 #include "sim/kafka/handlers/handlers.h"
@@ -35,21 +36,16 @@ controller::CreateTopics to_controller(const CreateTopicsRequest& request) {
 // All topic configs as they are for a topic with these of its own.
 std::vector<CreateTopicsResponse::CreatableTopicConfigs> all_configs(
     const controller::MetadataImage& image, const controller::CreateTopics::Result& result, int release) {
+  const config::Resolver resolver =
+      controller::broker_configs(image, controller::kNoBroker).with(config::Source::topic, result.configs);
   std::vector<CreateTopicsResponse::CreatableTopicConfigs> configs;
-  for (const controller::ConfigDef& def : controller::topic_config_defs(release)) {
-    auto& config = configs.emplace_back();
-    config.name = std::string(def.name);
-    config.is_sensitive = def.sensitive;
-    const auto own = result.configs.find(config.name);
-    if (own != result.configs.end()) {
-      config.value = own->second;
-      config.config_source = static_cast<std::int8_t>(controller::ConfigSource::topic);
-      continue;
-    }
-    const controller::EffectiveConfig effective =
-        controller::effective_topic_config(image, result.name, def.name);
-    config.value = effective.value;
-    config.config_source = static_cast<std::int8_t>(effective.source);
+  for (const config::Def* const def : config::defs_of(config::ResourceType::topic, release)) {
+    const std::optional<config::Origin> origin = resolver.find(*def);
+    auto& described = configs.emplace_back();
+    described.name = std::string(def->name);
+    described.is_sensitive = def->is_sensitive();
+    described.value = std::string(resolver.text(*def));
+    described.config_source = static_cast<std::int8_t>(origin ? origin->source : config::Source::builtin);
   }
   return configs;
 }

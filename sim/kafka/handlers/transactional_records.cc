@@ -1,7 +1,8 @@
 #include "sim/kafka/handlers/transactional_records.h"
 
 #include "sim/broker/broker.h"
-#include "sim/controller/config_defs.h"
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
 #include "sim/kafka/handlers/transaction_call.h"
 #include "sim/kafka/transactions/admission.h"
 #include "sim/kafka/wire/messages/produce.h"
@@ -12,12 +13,11 @@ namespace {
 constexpr Version kFirstVersionWithAbortable = 11;
 constexpr Version kFirstVersionThatAdds = 12;
 constexpr std::int16_t kRaisingVersion = 2;
-constexpr std::string_view kVerificationConfig = "transaction.partition.verification.enable";
 
 // Off, a late batch can open a transaction that never ends: the way to get one on purpose.
 bool verification_enabled(const broker::Broker& broker) {
-  const std::string* value = controller::broker_config(broker.image(), broker.id(), kVerificationConfig);
-  return value == nullptr || *value != "false";
+  const config::Resolver configs = controller::broker_configs(broker.image(), broker.id());
+  return configs.get(config::broker::kTransactionPartitionVerificationEnable);
 }
 
 // What the coordinator says in words of Produce. Older clients do not ask again after some of them.

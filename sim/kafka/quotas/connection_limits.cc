@@ -5,10 +5,11 @@
 #include <limits>
 #include <optional>
 
-#include "absl/strings/ascii.h"
 #include "sim/broker/broker.h"
-#include "sim/controller/config_checks.h"
-#include "sim/controller/config_defs.h"
+#include "sim/config/broker_checks.h"
+#include "sim/config/rows.h"
+#include "sim/config/values.h"
+#include "sim/controller/configs.h"
 #include "sim/kafka/server/service.h"
 #include "sim/kernel/finding.h"
 
@@ -34,23 +35,27 @@ std::int64_t rate_of_host(const controller::MetadataImage& image, const std::str
 
 }  // namespace
 
-std::int64_t ConnectionLimits::limit(const std::string& key) const {
-  return controller::broker_config_int(broker_.image(), broker_.id(), key, kNoLimit);
+// A listener's limit holds beside that of the broker, and does not replace it.
+std::int64_t ConnectionLimits::limit_of_listener(const ConnectionState& connection,
+                                                 const config::Resolver& configs,
+                                                 const config::Def& limit) const {
+  const std::string& listener = service_.options().listeners[connection.listener].name;
+  const std::optional<config::Origin> line = configs.with_listener(listener).find_with_prefix(limit);
+  return line ? config::parse_number(limit, line->value).value_or(kNoLimit) : kNoLimit;
 }
 
 bool ConnectionLimits::has_room(const ConnectionState& connection, const std::string& host,
-                                const std::string& prefix) {
-  std::int64_t of_host = limit("max.connections.per.ip");
-  if (const std::string* const text =
-          controller::broker_config(broker_.image(), broker_.id(), "max.connections.per.ip.overrides")) {
-    const std::map<std::string, std::int64_t> overrides = controller::connection_overrides(*text);
-    if (const auto found = overrides.find(host); found != overrides.end()) of_host = found->second;
-  }
+                                const config::Resolver& configs) {
+  const std::map<std::string, std::int64_t> overrides =
+      config::connection_overrides(configs.get(config::broker::kMaxConnectionsPerIpOverrides));
+  const auto own = overrides.find(host);
+  const std::int64_t of_host =
+      own != overrides.end() ? own->second : configs.get(config::broker::kMaxConnectionsPerIp);
   const auto from_host = connections_by_host_.find(host);
-  const std::int64_t of_broker = controller::broker_config_int(
-      broker_.image(), broker_.id(), "max.connections", static_cast<std::int64_t>(max_connections_));
-  return std::ssize(hosts_) < of_broker &&
-         listeners_[connection.listener].connections < limit(prefix + "max.connections") &&
+  const std::int64_t of_broker =
+      configs.number(config::broker::kMaxConnections).value_or(static_cast<std::int64_t>(max_connections_));
+  const std::int64_t of_listener = limit_of_listener(connection, configs, config::broker::kMaxConnections);
+  return std::ssize(hosts_) < of_broker && listeners_[connection.listener].connections < of_listener &&
          (from_host == connections_by_host_.end() ? 0 : from_host->second) < of_host;
 }
 
@@ -74,9 +79,8 @@ std::int64_t ConnectionLimits::record(Samples& samples, std::int64_t rate, std::
 
 ConnectionVerdict ConnectionLimits::admit(const ConnectionState& connection, const std::string& host,
                                           TimeNs now_ns) {
-  const std::string prefix =
-      "listener.name." + absl::AsciiStrToLower(service_.options().listeners[connection.listener].name) + ".";
-  if (!has_room(connection, host, prefix)) return {0, false};
+  const config::Resolver configs = controller::broker_configs(broker_.image(), broker_.id());
+  if (!has_room(connection, host, configs)) return {0, false};
   const std::int64_t now_ms = to_ms(now_ns);
   if (const std::int64_t rate = rate_of_host(broker_.image(), host); rate < kNoLimit) {
     if (samples_by_host_.size() >= kMaxHosts) samples_by_host_.erase(samples_by_host_.begin());
@@ -88,9 +92,11 @@ ConnectionVerdict ConnectionLimits::admit(const ConnectionState& connection, con
   }
   Listener& listener = listeners_[connection.listener];
   const std::int64_t turn_ms = std::max(now_ms, listener.accepts_at_ms);
-  const std::int64_t by_broker_ms = record(samples_, limit("max.connection.creation.rate"), turn_ms);
+  const std::int64_t by_broker_ms =
+      record(samples_, configs.get(config::broker::kMaxConnectionCreationRate), turn_ms);
   const std::int64_t by_listener_ms =
-      record(listener.samples, limit(prefix + "max.connection.creation.rate"), turn_ms);
+      record(listener.samples,
+             limit_of_listener(connection, configs, config::broker::kMaxConnectionCreationRate), turn_ms);
   listener.accepts_at_ms = turn_ms + std::max(by_broker_ms, by_listener_ms);
   hosts_[connection.id] = host;
   ++listener.connections;

@@ -8,6 +8,7 @@
 #include <map>
 #include <string>
 
+#include "sim/config/resource.h"
 #include "sim/kafka/server/context.h"
 #include "sim/kernel/time.h"
 
@@ -40,8 +41,9 @@ class ConnectionLimits {
     Samples samples;
   };
 
-  std::int64_t limit(const std::string& key) const;
-  bool has_room(const ConnectionState& connection, const std::string& host, const std::string& prefix);
+  bool has_room(const ConnectionState& connection, const std::string& host, const config::Resolver& configs);
+  std::int64_t limit_of_listener(const ConnectionState& connection, const config::Resolver& configs,
+                                 const config::Def& limit) const;
   std::int64_t record(Samples& samples, std::int64_t rate, std::int64_t now_ms) const;
 
   const broker::Broker& broker_;

@@ -18,7 +18,7 @@ namespace wt::kafka {
 
 // These are the broker configs that begin with `sasl.oauthbearer.`.
 struct OAuthSettings {
-  std::string subject_claim = "sub";
+  std::string subject_claim;
   std::vector<std::string> audiences;  // empty: any
   std::string issuer;                  // empty: any
 };
@@ -27,8 +27,8 @@ struct SaslSettings {
   OAuthSettings oauth;
   std::vector<sasl::Mechanism> mechanisms = sasl::all_mechanisms();  // sasl.enabled.mechanisms
   std::map<std::string, std::string, std::less<>> plain_users;       // passwords by name
-  DurationNs max_reauth_ns = 0;              // connections.max.reauth.ms; 0: a session has no end
-  std::int64_t max_receive_bytes = 524'288;  // sasl.server.max.receive.size
+  DurationNs max_reauth_ns = 0;        // connections.max.reauth.ms; 0: a session has no end
+  std::int64_t max_receive_bytes = 0;  // sasl.server.max.receive.size
 };
 
 class SaslSession {

@@ -22,9 +22,9 @@ class ByteQuotas;
 class OwnNames;
 
 struct ServerOptions {
-  std::int64_t max_request_bytes = 104'857'600;         // socket.request.max.bytes
-  DurationNs max_idle_ns = 10 * kMinute_ns;             // connections.max.idle.ms
-  std::size_t max_connections = 10'000;                 // per broker; more are closed at once
+  std::int64_t max_request_bytes = 0;                   // socket.request.max.bytes
+  DurationNs max_idle_ns = 0;                           // connections.max.idle.ms
+  std::size_t max_connections = 0;                      // per broker; more are closed at once
   std::size_t max_decoded_bytes = 256UL * 1024 * 1024;  // of one request
 };
 

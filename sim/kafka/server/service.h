@@ -32,23 +32,24 @@ struct AuthorizerSettings {
 
 // A rate is measured over this many samples of this length.
 struct QuotaWindows {
-  std::int64_t count = 11;
-  std::int64_t length_ms = 1000;
+  std::int64_t count = 0;
+  std::int64_t length_ms = 0;
 };
 
+// The cluster sets the members that are broker configs.
 struct ServiceOptions {
   const ReleaseProfile* profile = &default_profile();
   // Tell clients only of APIs that have a handler, instead of the profile's whole list.
   bool advertise_only_implemented = false;
   // Somebody takes the metrics of clients, and so clients are asked for them.
   bool telemetry_receiver = false;
-  std::size_t fetch_max_bytes = 57'671'680;  // fetch.max.bytes of the broker
+  std::size_t fetch_max_bytes = 0;  // fetch.max.bytes of the broker
   FetchSessionOptions fetch_sessions;
-  bool auto_create_topics = true;                // auto.create.topics.enable
-  std::int32_t num_partitions = 1;               // of topics created without a count
-  std::int16_t default_replication_factor = -1;  // -1: min(3, brokers)
-  Controls* controls = nullptr;                  // of the cluster; outlives the broker
-  std::optional<SaslSettings> sasl;              // nothing: no listener uses SASL
+  bool auto_create_topics = false;              // auto.create.topics.enable
+  std::int32_t num_partitions = 0;              // of topics created without a count
+  std::int16_t default_replication_factor = 0;  // -1: min(3, brokers)
+  Controls* controls = nullptr;                 // of the cluster; outlives the broker
+  std::optional<SaslSettings> sasl;             // nothing: no listener uses SASL
   std::vector<ListenerSettings> listeners = {ListenerSettings()};
   std::optional<AuthorizerSettings> authorizer;  // nothing: there are no ACLs
   QuotaWindows byte_quota_windows;

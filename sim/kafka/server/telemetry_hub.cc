@@ -1,10 +1,11 @@
 #include "sim/kafka/server/telemetry_hub.h"
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 
-#include "sim/controller/config_defs.h"
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
+#include "sim/config/values.h"
 #include "sim/kernel/hash.h"
 
 namespace wt::kafka {
@@ -33,7 +34,7 @@ std::string_view property_of(const TelemetryClient& client, std::string_view nam
 // All patterns must fit; without any, every client does.
 bool is_matched(const TelemetryClient& client, std::string_view patterns) {
   const std::string id = client.instance_id.text();
-  for (const std::string& pattern : controller::split_list(patterns)) {
+  for (const std::string& pattern : config::split_list(patterns)) {
     const std::size_t equals = pattern.find('=');
     if (equals == std::string::npos) return false;
     const std::string_view value = property_of(client, std::string_view(pattern).substr(0, equals), id);
@@ -42,26 +43,20 @@ bool is_matched(const TelemetryClient& client, std::string_view patterns) {
   return true;
 }
 
-std::string_view value_of(const controller::ConfigMap& configs, std::string_view key) {
-  const auto found = configs.find(key);
-  return found == configs.end() ? std::string_view() : std::string_view(found->second);
-}
-
 }  // namespace
 
 TelemetrySubscription subscription_of(const TelemetryClient& client, const controller::MetadataImage& image) {
   TelemetrySubscription all;
+  all.push_interval_ms = default_of(config::client_metrics::kIntervalMs);
   std::set<std::string> metrics;
   image.for_each_configured([&](const controller::ConfigResource& resource) {
     if (resource.first != ConfigResourceType::client_metrics) return;
-    const controller::ConfigMap& configs = image.configs(resource.first, resource.second);
-    if (!is_matched(client, value_of(configs, "match"))) return;
-    for (std::string& metric : controller::split_list(value_of(configs, "metrics")))
+    const config::Resolver configs = config::Resolver().with(config::Source::client_metrics,
+                                                             image.configs(resource.first, resource.second));
+    if (!is_matched(client, configs.text(config::client_metrics::kMatch))) return;
+    for (std::string& metric : configs.get(config::client_metrics::kMetrics))
       metrics.insert(std::move(metric));
-    const std::string_view interval = value_of(configs, "interval.ms");
-    std::int32_t interval_ms = all.push_interval_ms;
-    std::from_chars(interval.data(), interval.data() + interval.size(), interval_ms);
-    all.push_interval_ms = std::min(all.push_interval_ms, interval_ms);
+    all.push_interval_ms = std::min(all.push_interval_ms, configs.get(config::client_metrics::kIntervalMs));
   });
   if (metrics.contains(std::string(kAllMetrics))) metrics = {std::string(kAllMetrics)};
   all.metrics.assign(metrics.begin(), metrics.end());

@@ -16,7 +16,7 @@ namespace wt::kafka {
 // What the subscriptions that match a client ask of it, all together.
 struct TelemetrySubscription {
   std::vector<std::string> metrics;  // sorted; "*" alone: all
-  std::int32_t push_interval_ms = 300'000;
+  std::int32_t push_interval_ms = 0;
   std::int32_t id = 0;
 };
 

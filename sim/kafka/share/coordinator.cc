@@ -1,12 +1,13 @@
 #include "sim/kafka/share/coordinator.h"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 #include <string>
 #include <utility>
 
 #include "sim/broker/replayed_log.h"
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
 #include "sim/faults/points.h"
 #include "sim/kafka/coordinators/append.h"
 #include "sim/kafka/groups/coordinator.h"
@@ -35,21 +36,20 @@ bool lacks_coordinator(ErrorCode code) {
 
 // Every record is a whole state, so compaction bounds the log.
 controller::CreateTopics::Topic state_topic(const GroupCoordinatorOptions& options) {
-  const auto setting = [&options](const std::string& name, std::int32_t number) {
-    const auto found = options.static_configs.find("share.coordinator.state.topic." + name);
-    if (found != options.static_configs.end())
-      std::from_chars(found->second.data(), found->second.data() + found->second.size(), number);
-    return number;
-  };
+  const config::Resolver configs(options.static_configs);
+  const std::int64_t copies = configs.number(config::broker::kShareCoordinatorStateTopicReplicationFactor)
+                                  .value_or(options.replication_factor);
+  const config::Def& min_isr = config::broker::kShareCoordinatorStateTopicMinIsr;
+  const std::int64_t min_in_sync = configs.number(min_isr).value_or(std::min(min_isr.default_number, copies));
+  const std::int32_t segment_bytes = configs.get(config::broker::kShareCoordinatorStateTopicSegmentBytes);
   controller::CreateTopics::Topic topic;
   topic.name = kShareStateTopic;
-  topic.partitions = setting("num.partitions", 50);
-  const std::int32_t copies = setting("replication.factor", options.replication_factor);
+  topic.partitions = configs.get(config::broker::kShareCoordinatorStateTopicNumPartitions);
   topic.replication_factor = static_cast<std::int16_t>(copies);
   topic.configs.push_back({"cleanup.policy", "compact"});
   topic.configs.push_back({"compression.type", "producer"});
-  topic.configs.push_back({"min.insync.replicas", std::to_string(setting("min.isr", std::min(2, copies)))});
-  topic.configs.push_back({"segment.bytes", std::to_string(setting("segment.bytes", 104'857'600))});
+  topic.configs.push_back({"min.insync.replicas", std::to_string(min_in_sync)});
+  topic.configs.push_back({"segment.bytes", std::to_string(segment_bytes)});
   return topic;
 }
 
@@ -199,8 +199,7 @@ ShareCoordinator::ShareCoordinator(broker::Broker& broker, broker::Peers& peers,
     : broker_(broker),
       peers_(peers),
       topic_(broker.process(), broker, state_topic(options)),
-      settings_(write_settings(options, "share.coordinator.state.topic.compression.codec",
-                               "share.coordinator.write.timeout.ms")) {
+      settings_(share_state_write_settings(options)) {
   codec_.add(RecordType{0, &ShareStateKey::kTable, &ShareState::kTable});
   peers_.serve<ShareStateCall>(*this);
   broker_.follower().add_listener(*this);

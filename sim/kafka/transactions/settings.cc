@@ -1,21 +1,32 @@
 #include "sim/kafka/transactions/settings.h"
 
+#include <algorithm>
+
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
+
 namespace wt::kafka {
 
-void apply_configs(const std::map<std::string, std::int64_t>& configs, TransactionSettings& settings) {
-  const auto read = [&configs](const char* name, auto& field) {
-    const auto found = configs.find(name);
-    if (found != configs.end()) field = static_cast<std::decay_t<decltype(field)>>(found->second);
-  };
-  read("transaction.abort.timed.out.transaction.cleanup.interval.ms", settings.time_out_check_interval_ms);
-  read("transaction.max.timeout.ms", settings.max_timeout_ms);
-  read("transaction.remove.expired.transaction.cleanup.interval.ms", settings.expiration_check_interval_ms);
-  read("transaction.state.log.min.isr", settings.min_in_sync);
-  read("transaction.state.log.num.partitions", settings.partitions);
-  read("transaction.state.log.replication.factor", settings.replication_factor);
-  read("transaction.state.log.segment.bytes", settings.segment_bytes);
-  read("transactional.id.expiration.ms", settings.id_expiration_ms);
-  read("wavetank.first.producer.epoch", settings.first_epoch);
+TransactionSettings transaction_settings(const config::Map& file, const Switches& switches,
+                                         std::int16_t copies) {
+  const config::Resolver configs(file);
+  const config::Def& min_isr = config::broker::kTransactionStateLogMinIsr;
+  TransactionSettings settings;
+  settings.partitions = configs.get(config::broker::kTransactionStateLogNumPartitions);
+  settings.replication_factor = static_cast<std::int16_t>(
+      configs.number(config::broker::kTransactionStateLogReplicationFactor).value_or(copies));
+  settings.min_in_sync = static_cast<std::int16_t>(
+      configs.number(min_isr).value_or(std::min<std::int64_t>(min_isr.default_number, copies)));
+  settings.segment_bytes = configs.get(config::broker::kTransactionStateLogSegmentBytes);
+  settings.max_timeout_ms = configs.get(config::broker::kTransactionMaxTimeoutMs);
+  settings.time_out_check_interval_ms =
+      configs.get(config::broker::kTransactionAbortTimedOutTransactionCleanupIntervalMs);
+  settings.id_expiration_ms = configs.get(config::broker::kTransactionalIdExpirationMs);
+  settings.expiration_check_interval_ms =
+      configs.get(config::broker::kTransactionRemoveExpiredTransactionCleanupIntervalMs);
+  settings.first_epoch = configs.get(config::broker::kFirstProducerEpoch);
+  settings.switches = switches;
+  return settings;
 }
 
 }  // namespace wt::kafka

@@ -2,7 +2,7 @@
 
 #include "absl/strings/str_split.h"
 #include "sim/cluster/option_table.h"
-#include "sim/controller/config_effects.h"
+#include "sim/config/warnings.h"
 #include "sim/formats/byte_reader.h"
 
 namespace wt::conformance {
@@ -28,7 +28,8 @@ absl::Status apply(const std::string& setting, cluster::ClusterOptions& options)
   const absl::StatusOr<bool> taken = cluster::take_file_config(options, key, value);
   if (!taken.ok()) return taken.status();
   if (*taken) return absl::OkStatus();
-  if (controller::static_config_warning(key, options.replicated))
+  if (config::warning_about(config::ResourceType::broker, key, value, config::SetAt::start,
+                            options.replicated))
     return absl::UnimplementedError("Wavetank has no setting " + setting);
   options.static_configs[key] = value;
   return absl::OkStatus();

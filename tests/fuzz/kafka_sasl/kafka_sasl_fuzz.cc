@@ -30,7 +30,7 @@ class Alice final : public Users {
   }
   // As in a cluster without a token key, an unsigned token will do.
   std::optional<Bearer> bearer(std::string_view token) const override {
-    return validate_bearer(token, "", {}, kNow_ms);
+    return validate_bearer(token, "", {"sub", {}, ""}, kNow_ms);
   }
 };
 

@@ -5,7 +5,7 @@ import re
 RANKS = {
     "kernel": 0, "faults": 1, "formats": 2, "network": 3,
     "metadata": 4, "objects": 4, "ledgers": 4,
-    "stream": 5, "controller": 6, "broker": 7,
+    "stream": 5, "config": 5, "controller": 6, "broker": 7,
     "registry": 8, "kafka": 8, "pulsar": 8, "clients": 8,
     "cluster": 9,
 }

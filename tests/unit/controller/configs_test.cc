@@ -1,10 +1,19 @@
 #include <catch2/catch.hpp>
 
-#include "sim/controller/config_defs.h"
+#include "sim/config/catalog.h"
+#include "sim/config/resource_checks.h"
+#include "sim/config/rows.h"
+#include "sim/config/values.h"
+#include "sim/controller/configs.h"
 #include "tests/unit/controller/cluster.h"
 
 using namespace wt;
 using namespace wt::controller;
+using config::defs_of;
+using config::Source;
+using config::validate_client_metrics_configs;
+using config::validate_group_configs;
+using config::validate_topic_configs;
 
 namespace {
 
@@ -22,22 +31,21 @@ IncrementalAlterConfigs alter(ConfigResourceType type, const std::string& name,
 
 constexpr auto kTopic = ConfigResourceType::topic;
 constexpr auto kBroker = ConfigResourceType::broker;
+constexpr auto kGroup = ConfigResourceType::group;
 
 }  // namespace
 
 TEST_CASE("config tables are sorted and complete", "[controller][configs]") {
-  CHECK(topic_config_defs().size() == 37);
-  CHECK(broker_config_defs().size() == 350);
-  for (const auto defs :
-       {topic_config_defs(), broker_config_defs(), group_config_defs(), client_metrics_config_defs()}) {
-    for (std::size_t i = 1; i < defs.size(); ++i) CHECK(defs[i - 1].name < defs[i].name);
-    for (const ConfigDef& def : defs) {
-      CHECK(find_config(defs, def.name) == &def);
-      INFO(def.name);
-      if (def.default_value && def.name != "cleanup.policy")
-        CHECK(validate_config_value(def, *def.default_value).ok());
-      if (!def.broker_synonym.empty() && defs.data() == topic_config_defs().data())
-        CHECK(find_config(broker_config_defs(), def.broker_synonym) != nullptr);
+  CHECK(defs_of(kTopic).size() == 37);
+  CHECK(defs_of(kBroker).size() == 350);
+  for (const auto type : {kTopic, kBroker, kGroup, ConfigResourceType::client_metrics}) {
+    const auto defs = defs_of(type);
+    for (std::size_t i = 1; i < defs.size(); ++i) CHECK(defs[i - 1]->name < defs[i]->name);
+    for (const config::Def* def : defs) {
+      INFO(def->name);
+      CHECK(config::find_def(type, def->name) == def);
+      if (def->default_text) CHECK(config::validate_value(*def, *def->default_text).ok());
+      if (!def->broker_name.empty()) CHECK(config::find_def(kBroker, def->broker_name) != nullptr);
     }
   }
 }
@@ -45,19 +53,18 @@ TEST_CASE("config tables are sorted and complete", "[controller][configs]") {
 TEST_CASE("every release has its own configs", "[controller][configs]") {
   // Counted on brokers of 4.0.2, 4.1.2, 4.2.2, 4.3.1 and 4.4.0.
   const std::size_t sizes[][3] = {{33, 289, 6}, {33, 316, 10}, {34, 321, 11}, {33, 340, 17}, {37, 350, 21}};
-  for (int release = kOldestRelease; release <= kNewestRelease; ++release) {
+  for (int release = config::kOldestRelease; release <= config::kNewestRelease; ++release) {
     INFO(release);
-    CHECK(topic_config_defs(release).size() == sizes[release][0]);
-    CHECK(broker_config_defs(release).size() == sizes[release][1]);
-    CHECK(group_config_defs(release).size() == sizes[release][2]);
-    for (const auto defs :
-         {topic_config_defs(release), broker_config_defs(release), group_config_defs(release)}) {
-      for (std::size_t i = 1; i < defs.size(); ++i) CHECK(defs[i - 1].name < defs[i].name);
+    CHECK(defs_of(kTopic, release).size() == sizes[release][0]);
+    CHECK(defs_of(kBroker, release).size() == sizes[release][1]);
+    CHECK(defs_of(kGroup, release).size() == sizes[release][2]);
+    for (const auto& defs : {defs_of(kTopic, release), defs_of(kBroker, release), defs_of(kGroup, release)}) {
+      for (std::size_t i = 1; i < defs.size(); ++i) CHECK(defs[i - 1]->name < defs[i]->name);
     }
   }
   const auto broker_default = [](int release, std::string_view name) {
-    const ConfigDef* def = find_config(broker_config_defs(release), name);
-    return def == nullptr ? "none" : std::string(def->default_value.value_or("null"));
+    const config::Def* def = config::find_def(kBroker, name, release);
+    return def == nullptr ? "none" : std::string(def->default_text.value_or("null"));
   };
   CHECK(broker_default(0, "group.share.max.groups") == "10");
   CHECK(broker_default(1, "group.share.max.groups") == "none");
@@ -134,10 +141,10 @@ TEST_CASE("values of topic configs", "[controller][configs]") {
 
 TEST_CASE("every topic config is checked, and of several wrong ones the first of a broker is told",
           "[controller][configs]") {
-  for (const ConfigDef& def : topic_config_defs()) {
-    if (def.type == ConfigType::string || def.type == ConfigType::list) continue;
-    INFO(def.name);
-    CHECK(said(validate_topic_configs({{std::string(def.name), "x"}})).starts_with("40 Invalid value x"));
+  for (const config::Def* def : defs_of(kTopic)) {
+    if (def->type == config::Type::string || def->type == config::Type::list) continue;
+    INFO(def->name);
+    CHECK(said(validate_topic_configs({{std::string(def->name), "x"}})).starts_with("40 Invalid value x"));
   }
   CHECK(said(validate_topic_configs({{"flush.ms", "x"}, {"segment.ms", "x"}}))
             .starts_with("40 Invalid value x for configuration segment.ms"));
@@ -148,15 +155,15 @@ TEST_CASE("every topic config is checked, and of several wrong ones the first of
 TEST_CASE("configs at creation", "[controller][configs]") {
   TestCluster cluster(1);
   const auto result = cluster.create("t", 1, 1, {{"retention.ms", "5"}, {"cleanup.policy", "compact"}});
-  CHECK(result.configs ==
-        std::map<std::string, std::string>{{"cleanup.policy", "compact"}, {"retention.ms", "5"}});
+  CHECK(result.configs == ConfigMap{{"cleanup.policy", "compact"}, {"retention.ms", "5"}});
   CHECK(*cluster.broker(1).image()->config(kTopic, "t", "retention.ms") == "5");
-  CHECK(topic_config_int(cluster.image(), "t", "retention.ms") == 5);
-  CHECK(topic_config_int(cluster.image(), "t", "segment.bytes") == 1073741824);
-  CHECK(effective_topic_config(cluster.image(), "t", "retention.ms").source == ConfigSource::topic);
-  CHECK(effective_topic_config(cluster.image(), "t", "min.insync.replicas").source ==
-        ConfigSource::broker_default);
-  CHECK(effective_topic_config(cluster.image(), "t", "segment.ms").source == ConfigSource::builtin);
+  CHECK(topic_configs(cluster.image(), "t", 1).get(config::topic::kRetentionMs) == 5);
+  CHECK(topic_configs(cluster.image(), "t", 1).get(config::topic::kSegmentBytes) == 1073741824);
+  CHECK(topic_configs(cluster.image(), "t", 1).find(config::topic::kRetentionMs).value().source ==
+        Source::topic);
+  CHECK(topic_configs(cluster.image(), "t", 1).find(config::topic::kMinInsyncReplicas).value().source ==
+        Source::all_brokers);
+  CHECK_FALSE(topic_configs(cluster.image(), "t", 1).find(config::topic::kSegmentMs));
   CHECK(
       said(cluster.create("u", 1, 1, {{"retention.ms", std::nullopt}, {"segment.ms", std::nullopt}}).error) ==
       "40 Null value not supported for topic configs: retention.ms,segment.ms");
@@ -203,7 +210,7 @@ TEST_CASE("altering configs", "[controller][configs]") {
   CHECK(ask(alter(kBroker, "", {{"node.id", 0, "3"}})) ==
         "42 Cannot update these configs dynamically: [node.id]");
   CHECK(ask(alter(kBroker, "", {{"log.segment.bytes", 0, "2000000"}})) == "0 ");
-  CHECK(topic_config_int(cluster.image(), "t", "segment.bytes") == 2000000);
+  CHECK(topic_configs(cluster.image(), "t", 1).get(config::topic::kSegmentBytes) == 2000000);
   CHECK(ask(alter(kBroker, "1", {{"log.retention.ms", 0, "x"}})).starts_with("42 Invalid value x"));
   CHECK(ask(alter(kBroker, "", {{"min.insync.replicas", 1, std::nullopt}})) ==
         "40 Cluster-level min.insync.replicas cannot be removed while ELR is enabled.");
@@ -259,8 +266,9 @@ TEST_CASE("configs of groups and of client metrics", "[controller][configs]") {
   CHECK(said(validate_group_configs({{"share.auto.offset.reset", "x"}}))
             .ends_with("or of the format 'by_duration:<PnDTnHnMn.nS>'."));
   CHECK(validate_group_configs({{"share.auto.offset.reset", "by_duration:PT1H"}}).ok());
-  const std::map<std::string, std::int64_t, std::less<>> in_file = {
-      {"group.consumer.min.session.timeout.ms", 100}, {"group.consumer.max.heartbeat.interval.ms", 20'000}};
+  const ConfigMap file = {{"group.consumer.min.session.timeout.ms", "100"},
+                          {"group.consumer.max.heartbeat.interval.ms", "20000"}};
+  const config::Resolver in_file(file);
   CHECK(validate_group_configs({{"consumer.session.timeout.ms", "5001"}}, in_file).ok());
   CHECK(said(validate_group_configs({{"consumer.session.timeout.ms", "5000"}}, in_file)) ==
         "40 consumer.session.timeout.ms must be greater than consumer.heartbeat.interval.ms");

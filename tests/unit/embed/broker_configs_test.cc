@@ -18,8 +18,8 @@
 #include "harness/journal/text_file.h"
 #include "harness/session/session_json.h"
 #include "sim/cluster/json_fields.h"
-#include "sim/controller/config_defs.h"
-#include "sim/controller/config_effects.h"
+#include "sim/config/catalog.h"
+#include "sim/config/values.h"
 #include "sim/kafka/wire/messages/api_versions.h"
 #include "sim/kafka/wire/messages/share_groups.h"
 #include "sim/kafka/wire/messages/share_state.h"
@@ -29,7 +29,7 @@
 using namespace wt;
 using namespace wt::harness;
 using Catch::Contains;
-using controller::ConfigEffect;
+using config::Effect;
 using controller::ConfigResourceType;
 using Lines = std::map<std::string, std::string>;
 
@@ -58,19 +58,16 @@ std::string refusal(const std::string& key, const std::string& value) {
 }
 
 std::string table_of(ConfigResourceType type, const std::string& title) {
-  const std::map<ConfigEffect, std::string> effects = {
-      {ConfigEffect::always, "Yes"},
-      {ConfigEffect::at_start, "At the start only"},
-      {ConfigEffect::replicated_log, "With a replicated log"},
-      {ConfigEffect::none, "None"},
-      {ConfigEffect::removed, "None"}};
+  const std::map<Effect, std::string> effects = {{Effect::always, "Yes"},
+                                                 {Effect::at_start, "At the start only"},
+                                                 {Effect::replicated_log, "With a replicated log"},
+                                                 {Effect::none, "None"},
+                                                 {Effect::removed, "None"}};
   std::string out = "\n### " + title + "\n\n| Effect | Subject | Names |\n|---|---|---|\n";
-  for (const controller::ConfigGroup& group : controller::config_groups()) {
-    if (group.type != type) continue;
+  for (const config::Subject& subject : config::subjects_of(type)) {
     std::string names;
-    for (const std::string& name : controller::split_list(group.names))
-      names += (names.empty() ? "`" : ", `") + name + "`";
-    out += "| " + effects.at(group.effect) + " | " + std::string(group.subject) + " | " + names + " |\n";
+    for (const std::string& name : subject.names) names += (names.empty() ? "`" : ", `") + name + "`";
+    out += "| " + effects.at(subject.effect) + " | " + std::string(subject.title) + " | " + names + " |\n";
   }
   return out;
 }
@@ -133,42 +130,37 @@ struct CoordinatorSim : test::GroupSim {
 
 }  // namespace
 
-TEST_CASE("every config of every release is in the table of effects") {
-  for (int release = controller::kOldestRelease; release <= controller::kNewestRelease; ++release) {
+TEST_CASE("every config of every release is found, has a valid default and does not count as removed") {
+  for (int release = config::kOldestRelease; release <= config::kNewestRelease; ++release) {
     for (const auto type :
          {ConfigResourceType::broker, ConfigResourceType::topic, ConfigResourceType::group}) {
-      const auto listed = controller::config_defs(type, release);
-      const auto internal = controller::internal_config_defs(type, release);
-      std::vector<controller::ConfigDef> defs(listed.begin(), listed.end());
-      defs.insert(defs.end(), internal.begin(), internal.end());
-      for (const controller::ConfigDef& def : defs) {
-        CHECK(controller::find_any_config(type, def.name, release) != nullptr);
-        INFO(def.name);
-        const controller::ConfigGroup* const group = controller::find_config_group(type, def.name);
-        REQUIRE(group != nullptr);
-        CHECK(group->effect != ConfigEffect::removed);
-        if (def.default_value)
-          CHECK(controller::validate_config_value(def, *def.default_value).message.empty());
+      for (const auto listing : {config::Listing::always, config::Listing::internal}) {
+        for (const config::Def* def : config::defs_of(type, release, listing)) {
+          INFO(def->name);
+          CHECK(config::find_def(type, def->name, release) == def);
+          CHECK(config::effect_of(type, def->name) != Effect::removed);
+          if (def->default_text) CHECK(config::validate_value(*def, *def->default_text).message.empty());
+        }
       }
     }
   }
 }
 
-TEST_CASE("a broker config raises a warning exactly when the table says that it has no effect") {
-  for (const controller::ConfigDef& def : controller::broker_config_defs()) {
-    const std::string name(def.name);
+TEST_CASE("a broker config raises a warning exactly when its row has no effect") {
+  for (const config::Def* def : config::defs_of(ConfigResourceType::broker)) {
+    const std::string name(def->name);
     INFO(name);
-    const ConfigEffect effect = controller::find_config_group(ConfigResourceType::broker, name)->effect;
+    const Effect effect = config::effect_of(ConfigResourceType::broker, name);
     const bool is_security = name.starts_with("sasl.") || name.starts_with("ssl.");
-    if (effect == ConfigEffect::at_start && is_security) continue;  // These depend on the protocol.
+    if (effect == Effect::at_start && is_security) continue;  // These depend on the protocol.
     const std::string_view any_value = name == "process.roles" ? "broker" : "1";
-    const SessionOptions options = configured({{name, std::string(def.default_value.value_or(any_value))}});
+    const SessionOptions options = configured({{name, std::string(def->default_text.value_or(any_value))}});
     CHECK(options.cluster.warnings.contains(name) ==
-          (effect == ConfigEffect::none || effect == ConfigEffect::replicated_log));
+          (effect == Effect::none || effect == Effect::replicated_log));
   }
 }
 
-TEST_CASE("the manual lists the configs as the table has them") {
+TEST_CASE("the manual lists the configs as the rows have them") {
   const std::string path = WT_SOURCE_DIR "/docs/configuration.md";
   std::ostringstream text;
   text << std::ifstream(path).rdbuf();

@@ -379,7 +379,7 @@ TEST_CASE("where the consumer protocol is off its APIs say so, and classic group
 
 cluster::ClusterOptions with_policy(std::string_view policy) {
   cluster::ClusterOptions options = test::group_cluster();
-  options.group_configs[std::string(kMigrationPolicyConfig)] = *migration_policy(policy);
+  options.group_configs["group.consumer.migration.policy"] = *migration_policy(policy);
   return options;
 }
 

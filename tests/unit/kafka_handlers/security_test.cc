@@ -319,11 +319,12 @@ TEST_CASE("an OAUTHBEARER session ends when its token expires", "[kafka_handlers
 TEST_CASE("a bearer token needs the key's signature and the expected claims", "[kafka_handlers/security]") {
   // {"alg":"none"} and {"sub":"a","exp":9}
   const std::string without_signature = "eyJhbGciOiJub25lIn0.eyJzdWIiOiJhIiwiZXhwIjo5fQ.";
-  CHECK(sasl::validate_bearer(without_signature, "", {}, 8999).value().principal == "a");
-  CHECK_FALSE(sasl::validate_bearer(without_signature, "", {}, 9000));
-  CHECK_FALSE(sasl::validate_bearer(without_signature, "key", {}, 0));
+  CHECK(sasl::validate_bearer(without_signature, "", {"sub", {}, ""}, 8999).value().principal == "a");
+  CHECK_FALSE(sasl::validate_bearer(without_signature, "", {"sub", {}, ""}, 9000));
+  CHECK_FALSE(sasl::validate_bearer(without_signature, "key", {"sub", {}, ""}, 0));
   const std::string claims = R"({"sub":"a","app":"b","exp":9,"aud":["x","y"],"iss":"i"})";
-  CHECK_FALSE(sasl::validate_bearer(sign_token(claims, sasl::kDefaultTokenSecret), "key", {}, 0));
+  CHECK_FALSE(
+      sasl::validate_bearer(sign_token(claims, sasl::kDefaultTokenSecret), "key", {"sub", {}, ""}, 0));
   const std::string token = sign_token(claims, "key");
   CHECK(sasl::validate_bearer(token, "key", {"app", {"y"}, "i"}, 0).value().principal == "b");
   CHECK_FALSE(sasl::validate_bearer(token, "key", {"sub", {"z"}, ""}, 0));

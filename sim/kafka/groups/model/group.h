@@ -85,28 +85,30 @@ enum class MigrationPolicy : std::uint8_t { disabled, upgrade, downgrade, bidire
 
 // Settings of the broker, overridden by the configs of the group. Milliseconds where the name says so.
 struct GroupSettings {
-  std::int32_t min_session_timeout_ms = 6'000;
-  std::int32_t max_session_timeout_ms = 1'800'000;
-  std::int32_t max_size = 2'147'483'647;
-  std::int32_t initial_rebalance_delay_ms = 3'000;
+  GroupSettings();  // It has Kafka's defaults (settings.cc).
+
+  std::int32_t min_session_timeout_ms = 0;
+  std::int32_t max_session_timeout_ms = 0;
+  std::int32_t max_size = 0;
+  std::int32_t initial_rebalance_delay_ms = 0;
   std::int32_t new_member_join_timeout_ms = 300'000;
-  std::int32_t consumer_session_timeout_ms = 45'000;
-  std::int32_t consumer_heartbeat_interval_ms = 5'000;
-  std::int32_t consumer_max_size = 2'147'483'647;
-  std::vector<std::string> consumer_assignors = {"uniform", "range"};
-  std::int32_t consumer_assignment_interval_ms = 1'000;
-  std::int32_t consumer_regex_refresh_interval_ms = 600'000;
-  MigrationPolicy consumer_migration = MigrationPolicy::bidirectional;
-  std::int32_t streams_session_timeout_ms = 45'000;
-  std::int32_t streams_heartbeat_interval_ms = 5'000;
-  std::int32_t streams_max_size = 2'147'483'647;
+  std::int32_t consumer_session_timeout_ms = 0;
+  std::int32_t consumer_heartbeat_interval_ms = 0;
+  std::int32_t consumer_max_size = 0;
+  std::vector<std::string> consumer_assignors;
+  std::int32_t consumer_assignment_interval_ms = 0;
+  std::int32_t consumer_regex_refresh_interval_ms = 0;
+  MigrationPolicy consumer_migration;
+  std::int32_t streams_session_timeout_ms = 0;
+  std::int32_t streams_heartbeat_interval_ms = 0;
+  std::int32_t streams_max_size = 0;
   std::int32_t streams_standby_replicas = 0;
-  std::int32_t streams_initial_rebalance_delay_ms = 3'000;
-  std::int32_t streams_assignment_interval_ms = 1'000;
+  std::int32_t streams_initial_rebalance_delay_ms = 0;
+  std::int32_t streams_assignment_interval_ms = 0;
   // As the release does it: see Switches in sim/kafka/profiles.
   bool rejoin_with_epoch_zero = true;
   bool commit_with_older_epoch = true;
-  std::int32_t offset_metadata_max_bytes = 4'096;
+  std::int32_t offset_metadata_max_bytes = 0;
 };
 
 // When offsets of a group grow too old: after the retention time, counted from here.

@@ -1,10 +1,11 @@
 #include "sim/kafka/groups/share/settings.h"
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 
 #include "absl/strings/ascii.h"
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
 
 namespace wt::kafka {
 namespace {
@@ -29,35 +30,24 @@ std::int64_t duration_ms(std::string_view text) {
 
 ShareSettings share_settings(const controller::MetadataImage& image, std::int32_t broker_id,
                              const GroupCoordinatorOptions& broker, std::string_view group) {
-  const auto value_of = [&](const std::string& name) {
-    if (const std::string* own = image.config(controller::ConfigResourceType::group, group, "share." + name))
-      return absl::AsciiStrToLower(*own);
-    for (const std::string& scope : {std::to_string(broker_id), std::string()}) {
-      if (const std::string* set =
-              image.config(controller::ConfigResourceType::broker, scope, "group.share." + name))
-        return *set;
-    }
-    const auto found = broker.static_configs.find("group.share." + name);
-    return found == broker.static_configs.end() ? std::string() : found->second;
-  };
-  const auto read = [&value_of](const std::string& name, std::int32_t& number) {
-    const std::string text = value_of(name);
-    std::from_chars(text.data(), text.data() + text.size(), number);
-  };
+  const config::Resolver configs =
+      controller::group_configs(image, group, broker_id).with(config::Source::file, broker.static_configs);
   ShareSettings settings;
-  read("session.timeout.ms", settings.session_timeout_ms);
-  read("heartbeat.interval.ms", settings.heartbeat_interval_ms);
+  settings.session_timeout_ms = configs.get(config::group::kShareSessionTimeoutMs);
+  settings.heartbeat_interval_ms = configs.get(config::group::kShareHeartbeatIntervalMs);
   // Consumer groups have no interval where the release has none, or where the cluster leaves out real delays.
-  settings.assignment_interval_ms = broker.settings.consumer_assignment_interval_ms;
-  read("assignment.interval.ms", settings.assignment_interval_ms);
-  read("max.size", settings.max_size);
-  read("max.share.sessions", settings.max_sessions);
-  read("record.lock.duration.ms", settings.lock_duration_ms);
-  read("delivery.count.limit", settings.delivery_count_limit);
-  read("partition.max.record.locks", settings.max_record_locks);
-  settings.read_committed = value_of("isolation.level") == "read_committed";
-  settings.may_renew = value_of("renew.acknowledge.enable") != "false";
-  const std::string reset = value_of("auto.offset.reset");
+  settings.assignment_interval_ms =
+      static_cast<std::int32_t>(configs.number(config::group::kShareAssignmentIntervalMs)
+                                    .value_or(broker.settings.consumer_assignment_interval_ms));
+  settings.max_size = configs.get(config::broker::kGroupShareMaxSize);
+  settings.max_sessions = configs.get(config::broker::kGroupShareMaxShareSessions);
+  settings.lock_duration_ms = configs.get(config::group::kShareRecordLockDurationMs);
+  settings.delivery_count_limit = configs.get(config::group::kShareDeliveryCountLimit);
+  settings.max_record_locks = configs.get(config::group::kSharePartitionMaxRecordLocks);
+  settings.read_committed = configs.get(config::group::kShareIsolationLevel) == "read_committed";
+  settings.may_renew = configs.get(config::group::kShareRenewAcknowledgeEnable);
+  const std::string reset =
+      absl::AsciiStrToLower(std::string(configs.get(config::group::kShareAutoOffsetReset)));
   settings.from_earliest = reset == "earliest";
   constexpr std::string_view kByDuration = "by_duration:";
   if (reset.starts_with(kByDuration))

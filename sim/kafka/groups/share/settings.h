@@ -11,16 +11,16 @@
 namespace wt::kafka {
 
 struct ShareSettings {
-  std::int32_t session_timeout_ms = 45'000;
-  std::int32_t heartbeat_interval_ms = 5'000;
+  std::int32_t session_timeout_ms = 0;
+  std::int32_t heartbeat_interval_ms = 0;
   std::int32_t assignment_interval_ms = 0;
-  std::int32_t max_size = 200;
-  std::int32_t max_sessions = 2'000;  // of one broker
-  std::int32_t lock_duration_ms = 30'000;
-  std::int32_t delivery_count_limit = 5;
-  std::int32_t max_record_locks = 2'000;
+  std::int32_t max_size = 0;
+  std::int32_t max_sessions = 0;  // of one broker
+  std::int32_t lock_duration_ms = 0;
+  std::int32_t delivery_count_limit = 0;
+  std::int32_t max_record_locks = 0;
   bool read_committed = false;
-  bool may_renew = true;
+  bool may_renew = false;
   // `share.auto.offset.reset`: a new group starts at the log's start, this long ago, or else at its end.
   bool from_earliest = false;
   std::optional<std::int64_t> from_ago_ms;

@@ -1,14 +1,17 @@
-#include "sim/controller/config_checks.h"
+#include "sim/config/broker_checks.h"
 
 #include <algorithm>
 #include <optional>
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/numbers.h"
-#include "sim/controller/config_defs.h"
+#include "sim/config/catalog.h"
+#include "sim/config/listener_prefix.h"
+#include "sim/config/rows.h"
+#include "sim/config/values.h"
 
-namespace wt::controller {
+// Most checks here name configs by their texts, because a check gives no config an effect.
+namespace wt::config {
 namespace {
 
 std::string unmet(const std::string& requirement) {
@@ -21,17 +24,15 @@ struct BuiltInAssignor {
   std::string_view class_name;
 };
 constexpr BuiltInAssignor kBuiltInAssignors[] = {
-    {"group.consumer.assignors", "uniform", "org.apache.kafka.coordinator.group.assignor.UniformAssignor"},
-    {"group.consumer.assignors", "range", "org.apache.kafka.coordinator.group.assignor.RangeAssignor"},
-    {"group.share.assignors", "simple", "org.apache.kafka.coordinator.group.assignor.SimpleAssignor"},
-    {"group.streams.assignors", "sticky",
+    {broker::kGroupConsumerAssignors.name, "uniform",
+     "org.apache.kafka.coordinator.group.assignor.UniformAssignor"},
+    {broker::kGroupConsumerAssignors.name, "range",
+     "org.apache.kafka.coordinator.group.assignor.RangeAssignor"},
+    {broker::kGroupShareAssignors.name, "simple",
+     "org.apache.kafka.coordinator.group.assignor.SimpleAssignor"},
+    {broker::kGroupStreamsAssignors.name, "sticky",
      "org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor"},
 };
-
-std::optional<std::int64_t> whole(std::string_view text) {
-  std::int64_t number = 0;
-  return absl::SimpleAtoi(std::string(text), &number) ? std::optional(number) : std::nullopt;
-}
 
 // The last colon counts, because IPv6 addresses have colons too.
 std::pair<std::string, std::string> split_override(const std::string& item) {
@@ -52,7 +53,7 @@ std::string overrides_problem(std::string_view value) {
       return "Error parsing configuration property 'max.connections.per.ip.overrides': " + item +
              " is not HOST:COUNT";
     const auto [host, count] = split_override(item);
-    if (!whole(count)) return "For input string: \"" + count + "\"";
+    if (!parse_whole(count)) return "For input string: \"" + count + "\"";
     if (!std::ranges::all_of(host, is_of_host))
       return "max.connections.per.ip.overrides contains invalid addresses : " + host;
   }
@@ -67,7 +68,7 @@ std::string assignors_problem(std::string_view name, std::string_view value) {
       return "Invalid value " + other + " for configuration " + std::string(name) + ": Class cannot be found";
   }
   const std::size_t count = assignors.built_in.size() + assignors.others.size();
-  if (name != "group.share.assignors" || count == 1) return "";
+  if (name != broker::kGroupShareAssignors.name || count == 1) return "";
   return "group.share.assignors must contain exactly one assignor, but found " + std::to_string(count);
 }
 
@@ -75,12 +76,12 @@ enum class Equal : std::uint8_t { allowed, refused };
 
 class Conflicts {
  public:
-  Conflicts(const ConfigMap& configs, int release) : configs_(configs), release_(release) {}
+  Conflicts(const Map& configs, int release) : configs_(configs), release_(release) {}
 
   std::optional<std::int64_t> number(const std::string& name) const {
-    if (const auto found = configs_.find(name); found != configs_.end()) return whole(found->second);
-    const ConfigDef* const def = find_any_config(ConfigResourceType::broker, name, release_);
-    return def == nullptr ? std::nullopt : whole(def->default_value.value_or(""));
+    if (const auto found = configs_.find(name); found != configs_.end()) return parse_whole(found->second);
+    const Def* const def = find_def(ResourceType::broker, name, release_);
+    return def == nullptr ? std::nullopt : parse_whole(def->default_text.value_or(""));
   }
   void add(const std::string& one, const std::string& other, std::string message) {
     found_.insert({one + " and " + other, std::move(message)});
@@ -102,7 +103,7 @@ class Conflicts {
   std::map<std::string, std::string> take() { return std::move(found_); }
 
  private:
-  const ConfigMap& configs_;
+  const Map& configs_;
   int release_;
   std::map<std::string, std::string> found_;
 };
@@ -129,7 +130,7 @@ void check_groups(Conflicts& conflicts) {
                              "group.streams.min.task.offset.interval.ms");
 }
 
-void check_connections(const ConfigMap& configs, Conflicts& conflicts) {
+void check_connections(const Map& configs, Conflicts& conflicts) {
   const auto overrides = configs.find("max.connections.per.ip.overrides");
   if (conflicts.number("max.connections.per.ip") == 0 &&
       (overrides == configs.end() || overrides->second.empty())) {
@@ -169,7 +170,7 @@ void check_logs(Conflicts& conflicts) {
 }  // namespace
 
 std::string broker_value_problem(std::string_view name, std::string_view value) {
-  const std::optional<std::int64_t> number = whole(value);
+  const std::optional<std::int64_t> number = parse_whole(value);
   if ((name == "log.retention.ms" || name == "log.retention.minutes" || name == "log.retention.hours") &&
       number == 0)
     return unmet("log.retention.ms must be unlimited (-1) or, greater than or equal to 1");
@@ -182,7 +183,7 @@ std::string broker_value_problem(std::string_view name, std::string_view value) 
   return name.ends_with(".assignors") ? assignors_problem(name, value) : "";
 }
 
-std::map<std::string, std::string> broker_config_conflicts(const ConfigMap& configs, int release) {
+std::map<std::string, std::string> broker_config_conflicts(const Map& configs, int release) {
   Conflicts conflicts(configs, release);
   check_groups(conflicts);
   check_connections(configs, conflicts);
@@ -190,11 +191,20 @@ std::map<std::string, std::string> broker_config_conflicts(const ConfigMap& conf
   return conflicts.take();
 }
 
+bool is_per_broker(std::string_view key) {
+  const std::string_view name = split_listener_prefix(key).name;
+  if (name == "max.connections" || name == "max.connection.creation.rate" || name == "num.network.threads")
+    return false;
+  return name != key || name.starts_with("ssl.") || name.starts_with("sasl.") || name == "listeners" ||
+         name == "listener.security.protocol.map" || name == "principal.builder.class" ||
+         name == "cordoned.log.dirs";
+}
+
 std::map<std::string, std::int64_t> connection_overrides(std::string_view value) {
   std::map<std::string, std::int64_t> limits;
   for (const std::string& item : split_list(value)) {
     const auto [host, count] = split_override(item);
-    limits[host == "localhost" ? "127.0.0.1" : host] = whole(count).value_or(0);
+    limits[host == "localhost" ? "127.0.0.1" : host] = parse_whole(count).value_or(0);
   }
   return limits;
 }
@@ -215,4 +225,4 @@ Assignors assignors_of(std::string_view name, std::string_view value) {
   return assignors;
 }
 
-}  // namespace wt::controller
+}  // namespace wt::config

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/controller/image.h"
+#include "sim/config/resource.h"
 
-namespace wt::controller {
+namespace wt::config {
 
 // Returns what is wrong with a normalized value beyond its definition, in a broker's words, or an empty
 // string.
@@ -17,17 +17,20 @@ std::string broker_value_problem(std::string_view name, std::string_view value);
 
 // Returns a broker's message for each pair of configs that contradict each other, by "NAME and NAME". A
 // config that `configs` lacks has its default.
-std::map<std::string, std::string> broker_config_conflicts(const ConfigMap& configs, int release);
+std::map<std::string, std::string> broker_config_conflicts(const Map& configs, int release);
+
+// Listeners and their security belong to one broker, so these configs have no default of all brokers.
+bool is_per_broker(std::string_view key);
 
 // Reads max.connections.per.ip.overrides. The host "localhost" becomes its address.
 std::map<std::string, std::int64_t> connection_overrides(std::string_view value);
 
 struct Assignors {
-  std::vector<std::string>
-      built_in;  // These have their short names, also where the list names their classes.
+  // These have their short names, also where the list names their classes.
+  std::vector<std::string> built_in;
   std::vector<std::string> others;
 };
 // Reads group.consumer.assignors and its like. Both lists are empty for any other config.
 Assignors assignors_of(std::string_view name, std::string_view value);
 
-}  // namespace wt::controller
+}  // namespace wt::config

@@ -1,0 +1,162 @@
+#include "harness/config/listener_configs.h"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "harness/config/config_file.h"
+#include "sim/cluster/key_store_configs.h"
+#include "sim/cluster/security_listeners.h"
+#include "sim/config/listener_prefix.h"
+#include "sim/config/rows.h"
+#include "sim/config/values.h"
+#include "sim/config/warnings.h"
+#include "sim/kafka/security/sasl/mechanism.h"
+
+namespace wt::harness {
+namespace {
+
+constexpr std::string_view kMechanisms = config::broker::kSaslEnabledMechanisms.name;
+constexpr std::string_view kJaas = config::broker::kSaslJaasConfig.name;
+constexpr std::string_view kClientAuth = config::broker::kSslClientAuth.name;
+constexpr std::string_view kTlsProtocols = config::broker::kSslEnabledProtocols.name;
+constexpr std::string_view kCipherSuites = config::broker::kSslCipherSuites.name;
+constexpr std::string_view kPrincipalRules = config::broker::kSslPrincipalMappingRules.name;
+
+void warn_at_start(SessionOptions& options, const std::string& key, const std::string& why) {
+  options.cluster.warnings[key] = "The broker config '" + key + "' has no effect" + why + ".";
+}
+
+// Takes the options user_NAME="PASSWORD" of PlainLoginModule, and returns whether there were any.
+bool take_plain_users(std::string_view jaas, cluster::SecurityOptions& security) {
+  constexpr std::string_view kOption = "user_";
+  constexpr std::string_view kSeparators = " \t\r\n;=";
+  std::vector<std::string> words;
+  for (std::size_t at = jaas.find_first_not_of(kSeparators); at < jaas.size();) {
+    const bool quoted = jaas[at] == '"' || jaas[at] == '\'';
+    const std::size_t first = quoted ? at + 1 : at;
+    const std::size_t end =
+        std::min(quoted ? jaas.find(jaas[at], first) : jaas.find_first_of(kSeparators, first), jaas.size());
+    words.emplace_back(jaas.substr(first, end - first));
+    at = jaas.find_first_not_of(kSeparators, end + 1);
+  }
+  bool found = false;
+  // The module and its flag come first, and pairs of a name and a value follow.
+  for (std::size_t at = 2; at + 1 < words.size(); at += 2) {
+    if (!words[at].starts_with(kOption)) continue;
+    security.users[words[at].substr(kOption.size())] = words[at + 1];
+    found = true;
+  }
+  return found;
+}
+
+void take_mechanisms(SessionOptions& options, const std::string& key, const std::string& value) {
+  std::vector<std::string> known;
+  std::string missing;
+  for (const std::string& mechanism : config::split_list(value)) {
+    if (kafka::sasl::mechanism_from_name(mechanism)) {
+      known.push_back(mechanism);
+    } else {
+      missing += (missing.empty() ? "" : ", ") + mechanism;
+    }
+  }
+  if (!missing.empty())
+    warn_at_start(options, key, " for " + missing + ", which Wavetank does not implement");
+  // Without any known one, validation names what there is, instead of all mechanisms being enabled.
+  options.cluster.security.mechanisms = known.empty() ? config::split_list(value) : known;
+}
+
+bool is_tls_option(std::string_view name) {
+  return name == kTlsProtocols || name == kCipherSuites || name == kPrincipalRules ||
+         !cluster::key_store_config(name).empty();
+}
+
+// Returns the protocols of the listeners with that name, or of all listeners for an empty name.
+std::vector<cluster::SecurityProtocol> protocols_of(const cluster::SecurityOptions& security,
+                                                    std::string_view name) {
+  std::vector<cluster::SecurityProtocol> protocols;
+  const StatusOr<std::vector<cluster::ListenerConfig>> listeners = cluster::listeners_of(security);
+  if (!listeners.ok()) return protocols;
+  for (const cluster::ListenerConfig& listener : *listeners) {
+    if (name.empty() || config::equals_ignoring_case(listener.name, name))
+      protocols.push_back(listener.protocol);
+  }
+  return protocols;
+}
+
+void take_client_auth(SessionOptions& options, const std::string& key, const std::string& value,
+                      const std::vector<cluster::SecurityProtocol>& protocols) {
+  if (std::ranges::none_of(protocols, cluster::uses_tls)) {
+    warn_at_start(options, key, " without the security protocol SSL or SASL_SSL");
+  } else if (key == kClientAuth && std::ranges::count(protocols, cluster::SecurityProtocol::ssl) == 0) {
+    warn_at_start(options, key, " with SASL_SSL, as in Kafka; set listener.name.sasl_ssl.ssl.client.auth");
+  } else if (value == "none") {
+    options.tls.client_auth = ClientAuth::none;
+  } else {
+    options.tls.client_auth = value == "required" ? ClientAuth::required : ClientAuth::requested;
+  }
+}
+
+void take_tls_option(SessionOptions& options, const std::string& key, const std::string& value,
+                     const std::vector<cluster::SecurityProtocol>& protocols) {
+  if (std::ranges::none_of(protocols, cluster::uses_tls)) {
+    warn_at_start(options, key, " without the security protocol SSL or SASL_SSL");
+  } else if (!cluster::key_store_config(key).empty()) {
+    return;  // The stores are read at the start, when all their configs are known.
+  } else if (key.ends_with(kTlsProtocols)) {
+    options.tls.protocols = config::split_list(value);
+  } else if (key.ends_with(kCipherSuites)) {
+    options.tls.cipher_suites = config::split_list(value);
+  } else if (std::ranges::count(protocols, cluster::SecurityProtocol::ssl) == 0) {
+    warn_at_start(options, key, " with SASL_SSL, where SASL names the principal");
+  } else {
+    options.tls.principal_rules = value;
+  }
+}
+
+void take_listener_config(SessionOptions& options, const std::string& key, const std::string& value) {
+  const config::PrefixedName parts = config::split_listener_prefix(key);
+  const std::vector<cluster::SecurityProtocol> protocols =
+      protocols_of(options.cluster.security, parts.listener);
+  options.cluster.warnings.erase(key);
+  if (protocols.empty() && !parts.listener.empty()) {
+    options.cluster.warnings[key] = config::unknown_listener_warning(key);
+  } else if (parts.name == kClientAuth) {
+    take_client_auth(options, key, value, protocols);
+  } else if (is_tls_option(parts.name)) {
+    take_tls_option(options, key, value, protocols);
+  } else if (parts.name != kMechanisms && parts.name != kJaas) {
+    if (!config::is_listener_limit(key)) warn_at_start(options, key, "");
+  } else if (std::ranges::none_of(protocols, cluster::uses_sasl)) {
+    warn_at_start(options, key, " without the security protocol SASL_PLAINTEXT or SASL_SSL");
+  } else if (parts.name == kMechanisms) {
+    take_mechanisms(options, key, value);
+  } else if (!holds_plain_users(key) || !take_plain_users(value, options.cluster.security)) {
+    warn_at_start(options, key, ", because it names no users of the mechanism PLAIN");
+  }
+}
+
+}  // namespace
+
+bool depends_on_listeners(std::string_view key) {
+  const config::PrefixedName parts = config::split_listener_prefix(key);
+  return !parts.listener.empty() || key == kClientAuth || key == kJaas || key == kMechanisms ||
+         is_tls_option(key);
+}
+
+bool holds_plain_users(std::string_view key) {
+  const config::PrefixedName parts = config::split_listener_prefix(key);
+  return parts.name == kJaas && config::equals_ignoring_case(parts.mechanism, "plain");
+}
+
+void take_listener_configs(SessionOptions& options) {
+  // A line with a listener's prefix overrides the plain one.
+  for (const bool prefixed : {false, true}) {
+    for (const auto& [key, value] : options.cluster.static_configs) {
+      if (depends_on_listeners(key) && config::split_listener_prefix(key).listener.empty() != prefixed)
+        take_listener_config(options, key, value);
+    }
+  }
+}
+
+}  // namespace wt::harness

@@ -1,0 +1,33 @@
+// The symbols of the configs that have an effect, such as config::topic::kRetentionMs. tests/source checks
+// that code refers to each. Only sources include this header, so that a new row recompiles little.
+#pragma once
+
+#include "sim/config/def.h"
+
+#define WT_SUBJECT(effect, title)
+// NOLINTNEXTLINE(bugprone-macro-parentheses): The symbol is a name that is being declared.
+#define WT_CONFIG(symbol, def) inline constexpr Row<(def).type> symbol{def};
+
+namespace wt::config::broker {
+#include "sim/config/broker_rows.inc"
+
+// Kafka has no such config. It is the first epoch of a producer with a new transactional id.
+WT_CONFIG(kFirstProducerEpoch, broker_def(Type::short_integer, "wavetank.first.producer.epoch", "0")
+                                   .of_coordinators()
+                                   .own_limits(0, 32'766))
+}  // namespace wt::config::broker
+
+namespace wt::config::topic {
+#include "sim/config/topic_rows.inc"
+}
+
+namespace wt::config::group {
+#include "sim/config/group_rows.inc"
+}
+
+namespace wt::config::client_metrics {
+#include "sim/config/client_metrics_rows.inc"
+}
+
+#undef WT_CONFIG
+#undef WT_SUBJECT
