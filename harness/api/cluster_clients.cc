@@ -12,16 +12,15 @@ namespace {
 using Settings = std::map<std::string, std::string>;
 
 // The client logs in as the first user, with the first enabled mechanism that takes a password.
-void add_login(const wt::cluster::SecurityOptions& security, Settings& settings) {
-  const auto mechanism = std::ranges::find_if(security.mechanisms, [](const std::string& name) {
-    return name == "PLAIN" || name.starts_with("SCRAM-");
-  });
+void add_login(const wt::cluster::SecurityOptions& security, const std::string& listener,
+               Settings& settings) {
+  const std::vector<std::string> mechanisms = wt::cluster::mechanism_names(security, listener);
+  const auto mechanism = std::ranges::find_if(
+      mechanisms, [](const std::string& name) { return name == "PLAIN" || name.starts_with("SCRAM-"); });
   const auto user =
       std::ranges::find_if(security.users, [](const auto& entry) { return entry.first != wt::kTokenPrefix; });
-  if (user == security.users.end() ||
-      (mechanism == security.mechanisms.end() && !security.mechanisms.empty()))
-    return;
-  settings["sasl.mechanism"] = security.mechanisms.empty() ? "PLAIN" : *mechanism;
+  if (user == security.users.end() || (mechanism == mechanisms.end() && !mechanisms.empty())) return;
+  settings["sasl.mechanism"] = mechanisms.empty() ? "PLAIN" : *mechanism;
   settings["sasl.username"] = user->first;
   settings["sasl.password"] = user->second;
 }
@@ -38,11 +37,12 @@ std::map<std::string, std::string> Cluster::client_config(const std::string& gro
                     {"log.connection.close", "false"},
                     {"log_level", "2"}};
   const wt::harness::SessionOptions& options = impl->session().options();
-  const wt::cluster::SecurityProtocol protocol =
-      wt::cluster::listeners_of(options.cluster.security).value().front().protocol;
+  const wt::cluster::ListenerConfig listener =
+      wt::cluster::listeners_of(options.cluster.security).value().front();
+  const wt::cluster::SecurityProtocol protocol = listener.protocol;
   if (protocol != wt::cluster::SecurityProtocol::plaintext)
     settings["security.protocol"] = wt::cluster::protocol_name(protocol);
-  if (wt::cluster::uses_sasl(protocol)) add_login(options.cluster.security, settings);
+  if (wt::cluster::uses_sasl(protocol)) add_login(options.cluster.security, listener.name, settings);
   if (wt::cluster::uses_tls(protocol) && !tls_ca_file().empty()) {
     settings["ssl.ca.location"] = tls_ca_file();
     if (options.tls.client_auth != wt::harness::ClientAuth::none && options.tls.client_ca_file.empty())

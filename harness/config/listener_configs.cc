@@ -1,13 +1,18 @@
 #include "harness/config/listener_configs.h"
 
 #include <algorithm>
+#include <map>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/config/config_file.h"
 #include "sim/cluster/key_store_configs.h"
 #include "sim/cluster/security_listeners.h"
+#include "sim/config/catalog.h"
 #include "sim/config/listener_prefix.h"
+#include "sim/config/resolver.h"
 #include "sim/config/rows.h"
 #include "sim/config/values.h"
 #include "sim/config/warnings.h"
@@ -27,8 +32,10 @@ void warn_at_start(SessionOptions& options, const std::string& key, const std::s
   options.cluster.warnings[key] = "The broker config '" + key + "' has no effect" + why + ".";
 }
 
-// Takes the options user_NAME="PASSWORD" of PlainLoginModule, and returns whether there were any.
-bool take_plain_users(std::string_view jaas, cluster::SecurityOptions& security) {
+using Users = std::map<std::string, std::string>;
+
+// Reads the options user_NAME="PASSWORD" of PlainLoginModule.
+Users plain_users(std::string_view jaas) {
   constexpr std::string_view kOption = "user_";
   constexpr std::string_view kSeparators = " \t\r\n;=";
   std::vector<std::string> words;
@@ -40,14 +47,19 @@ bool take_plain_users(std::string_view jaas, cluster::SecurityOptions& security)
     words.emplace_back(jaas.substr(first, end - first));
     at = jaas.find_first_not_of(kSeparators, end + 1);
   }
-  bool found = false;
+  Users users;
   // The module and its flag come first, and pairs of a name and a value follow.
   for (std::size_t at = 2; at + 1 < words.size(); at += 2) {
     if (!words[at].starts_with(kOption)) continue;
-    security.users[words[at].substr(kOption.size())] = words[at + 1];
-    found = true;
+    users[words[at].substr(kOption.size())] = words[at + 1];
   }
-  return found;
+  return users;
+}
+
+void take_users(SessionOptions& options, const std::string& key, const std::string& value) {
+  const Users users = holds_plain_users(key) ? plain_users(value) : Users();
+  if (users.empty()) warn_at_start(options, key, ", because it names no users of the mechanism PLAIN");
+  for (const auto& [name, password] : users) options.cluster.security.users[name] = password;
 }
 
 void take_mechanisms(SessionOptions& options, const std::string& key, const std::string& value) {
@@ -62,6 +74,10 @@ void take_mechanisms(SessionOptions& options, const std::string& key, const std:
   }
   if (!missing.empty())
     warn_at_start(options, key, " for " + missing + ", which Wavetank does not implement");
+  if (key != kMechanisms) {
+    options.cluster.security.configs[key] = value;
+    return;
+  }
   // Without any known one, validation names what there is, instead of all mechanisms being enabled.
   options.cluster.security.mechanisms = known.empty() ? config::split_list(value) : known;
 }
@@ -119,22 +135,91 @@ void take_listener_config(SessionOptions& options, const std::string& key, const
   const std::vector<cluster::SecurityProtocol> protocols =
       protocols_of(options.cluster.security, parts.listener);
   options.cluster.warnings.erase(key);
+  options.cluster.security.configs.erase(key);
   if (protocols.empty() && !parts.listener.empty()) {
     options.cluster.warnings[key] = config::unknown_listener_warning(key);
   } else if (parts.name == kClientAuth) {
     take_client_auth(options, key, value, protocols);
   } else if (is_tls_option(parts.name)) {
     take_tls_option(options, key, value, protocols);
-  } else if (parts.name != kMechanisms && parts.name != kJaas) {
+  } else if (parts.name != kJaas && (parts.name != kMechanisms || !parts.mechanism.empty())) {
     if (!config::is_listener_limit(key)) warn_at_start(options, key, "");
   } else if (std::ranges::none_of(protocols, cluster::uses_sasl)) {
     warn_at_start(options, key, " without the security protocol SASL_PLAINTEXT or SASL_SSL");
   } else if (parts.name == kMechanisms) {
     take_mechanisms(options, key, value);
-  } else if (!holds_plain_users(key) || !take_plain_users(value, options.cluster.security)) {
-    warn_at_start(options, key, ", because it names no users of the mechanism PLAIN");
+  } else {
+    take_users(options, key, value);
   }
 }
+
+// The listeners share one TLS context and one list of users, so a line for one of them reaches the others.
+class SharedLines {
+ public:
+  static constexpr std::string_view kReason = ", because all listeners share it.";
+
+  SharedLines(cluster::ClusterOptions& cluster, std::vector<cluster::ListenerConfig> listeners)
+      : warnings_(cluster.warnings), listeners_(std::move(listeners)) {
+    for (const auto& [key, value] : cluster.static_configs) {
+      if (depends_on_listeners(key) && !warnings_.contains(key)) lines_.emplace(key, value);
+    }
+  }
+
+  void warn() {
+    for (const auto& [key, value] : lines_) {
+      const std::string_view name = config::split_listener_prefix(key).name;
+      if (holds_plain_users(key)) warn_of_users(key, plain_users(value));
+      if ((name == kClientAuth || is_tls_option(name)) && key == applied_key(name))
+        warn_of_tls(*config::find_def(config::ResourceType::broker, name), key, value);
+    }
+  }
+
+ private:
+  // Of the lines with a prefix, a key store takes the first and any other TLS setting the last.
+  std::string_view applied_key(std::string_view name) const {
+    std::string_view applied = name;
+    for (const auto& [key, value] : lines_) {
+      if (key == name || config::split_listener_prefix(key).name != name) continue;
+      if (applied == name || cluster::key_store_config(name).empty()) applied = key;
+    }
+    return applied;
+  }
+
+  void warn_of_tls(const config::Def& def, const std::string& key, std::string_view value) {
+    for (const cluster::ListenerConfig& listener : listeners_) {
+      const bool has_sasl = cluster::uses_sasl(listener.protocol);
+      if (!cluster::uses_tls(listener.protocol) || (has_sasl && def.name == kPrincipalRules)) continue;
+      const config::Resolver configs = config::Resolver(lines_).with_listener(listener.name);
+      // In Kafka, only a line with the prefix makes a listener with SASL ask for certificates.
+      const std::optional<config::Origin> own =
+          has_sasl && def.name == kClientAuth ? configs.find_with_prefix(def) : configs.find(def);
+      if (value != (own ? own->value : def.default_text.value_or("")))
+        add(key, listener.name, own ? " in place of '" + std::string(own->key) + "'" : "");
+    }
+  }
+
+  void warn_of_users(const std::string& key, const Users& users) {
+    for (const cluster::ListenerConfig& listener : listeners_) {
+      if (!cluster::uses_sasl(listener.protocol)) continue;
+      Users own;
+      for (const auto& [other, value] : lines_) {
+        if (holds_plain_users(other) &&
+            config::equals_ignoring_case(config::split_listener_prefix(other).listener, listener.name))
+          own = plain_users(value);
+      }
+      if (!std::includes(own.begin(), own.end(), users.begin(), users.end())) add(key, listener.name, "");
+    }
+  }
+
+  void add(const std::string& key, const std::string& listener, const std::string& detail) {
+    warnings_[key + " on " + listener] = "The broker config '" + key + "' also applies to the listener " +
+                                         listener + detail + std::string(kReason);
+  }
+
+  std::map<std::string, std::string>& warnings_;
+  std::vector<cluster::ListenerConfig> listeners_;
+  config::Map lines_;  // A line with a warning of its own has no effect, and is left out.
+};
 
 }  // namespace
 
@@ -157,6 +242,10 @@ void take_listener_configs(SessionOptions& options) {
         take_listener_config(options, key, value);
     }
   }
+  std::erase_if(options.cluster.warnings,
+                [](const auto& warning) { return warning.second.ends_with(SharedLines::kReason); });
+  StatusOr<std::vector<cluster::ListenerConfig>> listeners = cluster::listeners_of(options.cluster.security);
+  if (listeners.ok()) SharedLines(options.cluster, std::move(*listeners)).warn();
 }
 
 }  // namespace wt::harness

@@ -1,9 +1,12 @@
 #include "sim/cluster/security.h"
 
+#include <algorithm>
+
 #include "sim/cluster/security_listeners.h"
 #include "sim/cluster/security_tokens.h"
 #include "sim/config/resolver.h"
 #include "sim/config/rows.h"
+#include "sim/config/values.h"
 #include "sim/formats/token/token.h"
 #include "sim/kafka/security/sasl/scram.h"
 #include "sim/kernel/hash.h"
@@ -37,15 +40,42 @@ Status check_user(const std::string& name, const std::string& password) {
 }
 
 // The default ones when none is named, in the order in which a broker lists them.
-std::vector<Mechanism> enabled(const SecurityOptions& options) {
+std::vector<Mechanism> enabled(const std::vector<std::string>& names) {
   std::vector<Mechanism> mechanisms = kafka::sasl::all_mechanisms();
-  if (options.mechanisms.empty()) return mechanisms;
+  if (names.empty()) return mechanisms;
   mechanisms.push_back(Mechanism::oauthbearer);
-  std::erase_if(mechanisms, [&options](Mechanism mechanism) {
-    const std::string_view name = kafka::sasl::mechanism_name(mechanism);
-    return std::find(options.mechanisms.begin(), options.mechanisms.end(), name) == options.mechanisms.end();
+  std::erase_if(mechanisms, [&names](Mechanism mechanism) {
+    return std::find(names.begin(), names.end(), kafka::sasl::mechanism_name(mechanism)) == names.end();
   });
   return mechanisms;
+}
+
+// Returns the names in the lists of all listeners with SASL.
+std::vector<std::string> named_by_listeners(const SecurityOptions& options) {
+  if (options.configs.empty() || !options.sasl()) return options.mechanisms;
+  const StatusOr<std::vector<ListenerConfig>> listeners = listeners_of(options);
+  if (!listeners.ok()) return options.mechanisms;
+  std::vector<std::string> all;
+  for (const ListenerConfig& listener : *listeners) {
+    if (!uses_sasl(listener.protocol)) continue;
+    const std::vector<std::string> names = mechanism_names(options, listener.name);
+    all.insert(all.end(), names.begin(), names.end());
+    for (const Mechanism mechanism : enabled(names)) all.emplace_back(kafka::sasl::mechanism_name(mechanism));
+  }
+  return all;
+}
+
+// A listener may be left without a known mechanism, of which a warning tells, as long as another has one.
+Status check_mechanisms(const SecurityOptions& options) {
+  const std::vector<std::string> of_listeners = named_by_listeners(options);
+  const bool has_any = !enabled(of_listeners).empty();
+  if (has_any && enabled(options.mechanisms).empty()) return ok_status();
+  for (const std::string& name : has_any ? options.mechanisms : of_listeners) {
+    if (kafka::sasl::mechanism_from_name(name)) continue;
+    return bad("There is no SASL mechanism '" + name +
+               "'; there are: PLAIN SCRAM-SHA-256 SCRAM-SHA-512 OAUTHBEARER.");
+  }
+  return ok_status();
 }
 
 std::string draw_salt(RandomStream& random) {
@@ -90,11 +120,7 @@ Status add_user(SecurityOptions& options, std::string_view name_and_password) {
 
 Status validate(const SecurityOptions& options) {
   if (const auto listeners = listeners_of(options); !listeners.ok()) return listeners.status();
-  for (const std::string& name : options.mechanisms) {
-    if (kafka::sasl::mechanism_from_name(name)) continue;
-    return bad("There is no SASL mechanism '" + name +
-               "'; there are: PLAIN SCRAM-SHA-256 SCRAM-SHA-512 OAUTHBEARER.");
-  }
+  if (Status checked = check_mechanisms(options); !checked.ok()) return checked;
   if (options.users.size() > kMaxUsers)
     return bad("There can be at most " + std::to_string(kMaxUsers) + " SASL users.");
   for (const auto& [name, password] : options.users) {
@@ -124,24 +150,40 @@ broker::Access access(const SecurityOptions& options) {
   return access;
 }
 
-kafka::SaslSettings sasl_settings(const SecurityOptions& options) {
+std::vector<std::string> mechanism_names(const SecurityOptions& options, std::string_view listener) {
+  const std::optional<config::Origin> own =
+      config::Resolver(options.configs).with_listener(listener).find(config::broker::kSaslEnabledMechanisms);
+  return own ? config::split_list(own->value) : options.mechanisms;
+}
+
+std::vector<Mechanism> offered_mechanisms(const SecurityOptions& options) {
+  return enabled(named_by_listeners(options));
+}
+
+kafka::OAuthSettings oauth_settings(const SecurityOptions& options) {
+  const config::Resolver configs(options.configs);
+  kafka::OAuthSettings settings;
+  settings.subject_claim = configs.get(config::broker::kSaslOauthbearerSubClaimName);
+  settings.audiences = split_config(configs.text(config::broker::kSaslOauthbearerExpectedAudience), ',');
+  settings.issuer = configs.get(config::broker::kSaslOauthbearerExpectedIssuer);
+  return settings;
+}
+
+kafka::SaslSettings sasl_settings(const SecurityOptions& options, std::string_view listener) {
   kafka::SaslSettings settings;
-  settings.mechanisms = enabled(options);
+  settings.mechanisms = enabled(mechanism_names(options, listener));
   settings.plain_users.insert(options.users.begin(), options.users.end());
   settings.max_reauth_ns = options.max_reauth_ns;
-  const config::Resolver configs(options.configs);
-  settings.oauth.subject_claim = configs.get(config::broker::kSaslOauthbearerSubClaimName);
-  settings.oauth.audiences =
-      split_config(configs.text(config::broker::kSaslOauthbearerExpectedAudience), ',');
-  settings.oauth.issuer = configs.get(config::broker::kSaslOauthbearerExpectedIssuer);
+  settings.oauth = oauth_settings(options);
   return settings;
 }
 
 std::vector<controller::UserScramRecord> scram_users(const SecurityOptions& options, std::uint64_t seed) {
   std::vector<controller::UserScramRecord> records;
   RandomStream random(fold64(seed, hash_text("cluster.scram.salt")));
+  const std::vector<Mechanism> mechanisms = offered_mechanisms(options);
   for (const auto& [name, password] : options.users) {
-    for (const Mechanism mechanism : enabled(options)) {
+    for (const Mechanism mechanism : mechanisms) {
       if (kafka::sasl::scram_type(mechanism) == 0 || name == kTokenPrefix || name == kAnonymousUser) continue;
       std::string salt = draw_salt(random);
       controller::UserScramRecord record;

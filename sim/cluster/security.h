@@ -38,7 +38,7 @@ constexpr bool uses_tls(SecurityProtocol protocol) noexcept {
 struct SecurityOptions {
   // It applies to the ports of Pulsar and the schema registry, and to Kafka's unless `listeners` is set.
   SecurityProtocol protocol = SecurityProtocol::plaintext;
-  std::vector<std::string> mechanisms;       // sasl.enabled.mechanisms; empty: all there are
+  std::vector<std::string> mechanisms;       // of listeners without their own; empty: all there are
   std::map<std::string, std::string> users;  // passwords, for every mechanism
   DurationNs max_reauth_ns = 0;              // connections.max.reauth.ms; 0: sessions have no end
   config::Map configs;                       // what take_security_config() has accepted
@@ -48,7 +48,8 @@ struct SecurityOptions {
   bool tls() const noexcept { return uses_tls(protocol); }
 };
 
-// Takes a broker config of listeners, the authorizer, OAUTHBEARER or quotas, and returns false for any other.
+// Takes a broker config of listeners, the authorizer, OAUTHBEARER or quotas, or the mechanisms of one
+// listener, and returns false for any other.
 StatusOr<bool> take_security_config(SecurityOptions& options, const std::string& key,
                                     const std::string& value);
 // Returns the items of a list, trimmed and without empty ones.
@@ -62,8 +63,12 @@ Status validate(const SecurityOptions& options);
 
 // What clients may do: whoever is a user may do everything.
 broker::Access access(const SecurityOptions& options);
-// For a broker; only when there is SASL.
-kafka::SaslSettings sasl_settings(const SecurityOptions& options);
+// Returns the listener's sasl.enabled.mechanisms. An empty list stands for all that take a password.
+std::vector<std::string> mechanism_names(const SecurityOptions& options, std::string_view listener);
+// Returns the mechanisms that any listener offers, in the order in which a broker lists them.
+std::vector<kafka::sasl::Mechanism> offered_mechanisms(const SecurityOptions& options);
+kafka::OAuthSettings oauth_settings(const SecurityOptions& options);
+kafka::SaslSettings sasl_settings(const SecurityOptions& options, std::string_view listener);
 // The users' passwords for SCRAM as the first controller writes them down; the salts come from the seed.
 std::vector<controller::UserScramRecord> scram_users(const SecurityOptions& options, std::uint64_t seed);
 

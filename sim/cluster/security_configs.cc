@@ -5,6 +5,7 @@
 #include "absl/strings/ascii.h"
 #include "sim/cluster/security.h"
 #include "sim/cluster/security_listeners.h"
+#include "sim/config/listener_prefix.h"
 #include "sim/config/resolver.h"
 #include "sim/config/rows.h"
 #include "sim/config/values.h"
@@ -71,6 +72,12 @@ bool SecurityOptions::sasl() const {
 
 StatusOr<bool> take_security_config(SecurityOptions& options, const std::string& key,
                                     const std::string& value) {
+  const config::PrefixedName parts = config::split_listener_prefix(key);
+  if (!parts.listener.empty() && parts.mechanism.empty() &&
+      parts.name == config::broker::kSaslEnabledMechanisms.name) {
+    options.configs[key] = value;
+    return true;
+  }
   for (const config::Def* const def : kSecurityConfigs) {
     if (def->name != key) continue;
     std::string kept = def->type == config::Type::boolean ? absl::AsciiStrToLower(value) : value;
@@ -85,12 +92,12 @@ StatusOr<bool> take_security_config(SecurityOptions& options, const std::string&
 }
 
 void apply_security(const SecurityOptions& options, kafka::ServiceOptions& service) {
-  if (options.sasl()) service.sasl = sasl_settings(options);
   service.listeners.clear();
   const StatusOr<std::vector<ListenerConfig>> listeners = listeners_of(options);
-  for (const ListenerConfig& listener : listeners.value())
-    service.listeners.push_back(
-        {listener.name, std::string(protocol_name(listener.protocol)), uses_sasl(listener.protocol)});
+  for (const ListenerConfig& listener : listeners.value()) {
+    service.listeners.push_back({listener.name, std::string(protocol_name(listener.protocol)), std::nullopt});
+    if (uses_sasl(listener.protocol)) service.listeners.back().sasl = sasl_settings(options, listener.name);
+  }
   const config::Resolver configs(options.configs);
   service.byte_quota_windows = windows_of(configs.get(config::broker::kQuotaWindowNum),
                                           configs.get(config::broker::kQuotaWindowSizeSeconds));

@@ -53,7 +53,7 @@ http::Response oauth_error(int status, std::string_view error, std::string_view 
 }  // namespace
 
 bool has_token_endpoint(const SecurityOptions& options) {
-  return std::ranges::find(options.mechanisms, "OAUTHBEARER") != options.mechanisms.end();
+  return std::ranges::count(offered_mechanisms(options), kafka::sasl::Mechanism::oauthbearer) > 0;
 }
 
 Task<std::optional<http::Response>> TokenEndpoint::answer(const http::Request& request) {
@@ -87,7 +87,7 @@ http::Response TokenEndpoint::issue(const http::Request& request) const {
     return oauth_error(400, "invalid_request",
                        "The cluster's token key is a public key, with which it cannot sign.");
 
-  const kafka::OAuthSettings settings = sasl_settings(options_).oauth;
+  const kafka::OAuthSettings settings = oauth_settings(options_);
   const std::int64_t now_s = process_.now() / kSecond_ns;
   JsonWriter claims;
   claims.begin_object().member("sub", user->first).member("iat", now_s).member("exp", now_s + lifetime_s);

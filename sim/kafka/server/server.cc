@@ -129,8 +129,8 @@ Task<void> KafkaServer::serve(ByteStream stream, [[maybe_unused]] Place place) {
   if (served.verdict.delay_ns > 0)
     co_await process_.sleep(served.verdict.delay_ns, TimerKind::park, connection.id);
   if (!served.verdict.admitted) co_return;
-  if (service_.options().listeners[connection.listener].sasl)
-    connection.sasl = std::make_unique<SaslSession>(*service_.options().sasl);
+  if (const std::optional<SaslSettings>& sasl = service_.options().listeners[connection.listener].sasl)
+    connection.sasl = std::make_unique<SaslSession>(*sasl);
   IdleWatch idle(process_, broker_.streams(), connection.id, options_.max_idle_ns,
                  "kafka.connection.idle"_label);
   MemberVoices voices(service_.controls(), connection.id);

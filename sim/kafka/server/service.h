@@ -22,7 +22,7 @@ namespace wt::kafka {
 struct ListenerSettings {
   std::string name = "PLAINTEXT";
   std::string protocol = "PLAINTEXT";
-  bool sasl = false;
+  std::optional<SaslSettings> sasl;
 };
 
 struct AuthorizerSettings {
@@ -49,7 +49,6 @@ struct ServiceOptions {
   std::int32_t num_partitions = 0;              // of topics created without a count
   std::int16_t default_replication_factor = 0;  // -1: min(3, brokers)
   Controls* controls = nullptr;                 // of the cluster; outlives the broker
-  std::optional<SaslSettings> sasl;             // nothing: no listener uses SASL
   std::vector<ListenerSettings> listeners = {ListenerSettings()};
   std::optional<AuthorizerSettings> authorizer;  // nothing: there are no ACLs
   QuotaWindows byte_quota_windows;

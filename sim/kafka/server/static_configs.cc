@@ -17,7 +17,10 @@ void apply_static_configs(const config::Map& file, controller::FollowerOptions& 
 void apply_static_configs(const config::Map& file, ServiceOptions& service) {
   const config::Resolver configs(file);
   service.fetch_max_bytes = static_cast<std::size_t>(configs.get(config::broker::kFetchMaxBytes));
-  if (service.sasl) service.sasl->max_receive_bytes = configs.get(config::broker::kSaslServerMaxReceiveSize);
+  for (ListenerSettings& listener : service.listeners) {
+    if (listener.sasl)
+      listener.sasl->max_receive_bytes = configs.get(config::broker::kSaslServerMaxReceiveSize);
+  }
 }
 
 }  // namespace wt::kafka

@@ -46,6 +46,11 @@ inline std::string scram_final_message(kafka::sasl::Mechanism mechanism, const s
 class SaslClient {
  public:
   explicit SaslClient(KafkaSim& sim) : sim_(sim), connection_(sim.connect(1)) {}
+  SaslClient(KafkaSim& sim, Service service) : sim_(sim) {
+    cluster::Cluster& cluster = sim.cluster;
+    connection_.id =
+        cluster.streams().external_connect(cluster.outside_node(), cluster.broker_node(1), service).value();
+  }
 
   std::optional<kafka::SaslHandshakeResponse> handshake(const std::string& mechanism,
                                                         kafka::Version version = 1) {
