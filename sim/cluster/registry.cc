@@ -90,7 +90,10 @@ void Cluster::start_registry() {
   store.to = metadata_node_;
   store.timeout_ns = kMetadataTimeout_ns;
   auto& server = process.emplace<registry::Server>(process, calls_, rules_, store, options_.cluster_id);
-  auto& guarded = process.emplace<registry::Authenticator>(process, access(options_.security), server);
+  // The users may be there only for a Kafka listener with another protocol than the registry's.
+  const broker::Access logins =
+      uses_sasl(options_.security.protocol) ? access(options_.security) : broker::Access();
+  auto& guarded = process.emplace<registry::Authenticator>(process, logins, server);
   auto& tokens = process.emplace<TokenEndpoint>(process, options_.security, guarded);
   auto& for_clients = process.emplace<HttpServer>(process, streams_, tokens, HttpServerOptions());
   streams_.listen(registry_node_, process, for_clients, kHttpService);

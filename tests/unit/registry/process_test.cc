@@ -222,6 +222,16 @@ TEST_CASE("with users or tokens, clients must authenticate") {
   CHECK(outcome(sim.send("GET", "/subjects")) == "200");
 }
 
+TEST_CASE("a Kafka listener with SASL does not lock a registry whose protocol has none") {
+  cluster::ClusterOptions options = with_registry();
+  options.security.configs["listeners"] = "PLAINTEXT://:0,SASL_PLAINTEXT://:0";
+  options.security.users = {{"alice", "wonder"}};
+  REQUIRE(cluster::validate(options).ok());
+  RegistrySim sim(options);
+  CHECK_THAT(sim.from_outside(sim.cluster.registry_node(), "GET /subjects"),
+             Catch::StartsWith("HTTP/1.1 200"));
+}
+
 TEST_CASE("a broker's admin port passes requests under /kafka on to the registry") {
   RegistrySim sim;
   REQUIRE(id_of(sim.add("int")) == 1);
