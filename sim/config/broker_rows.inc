@@ -173,6 +173,10 @@ WT_CONFIG(kShareCoordinatorStateTopicCompressionCodec,
           broker_def(Type::integer, "share.coordinator.state.topic.compression.codec", "0").read_only())
 
 WT_SUBJECT(always, "Producers and transactions")
+WT_CONFIG(kAddPartitionsToTxnRetryBackoffMaxMs,
+          broker_def(Type::integer, "add.partitions.to.txn.retry.backoff.max.ms", "100").at_least(0).read_only())
+WT_CONFIG(kAddPartitionsToTxnRetryBackoffMs,
+          broker_def(Type::integer, "add.partitions.to.txn.retry.backoff.ms", "20").at_least(1).read_only())
 WT_CONFIG(kProducerIdExpirationCheckIntervalMs,
           broker_def(Type::integer, "producer.id.expiration.check.interval.ms", "600000").at_least(1).read_only()
               .listed_as(Listing::internal))

@@ -152,8 +152,6 @@ constexpr Def kBrokerStreamsGroups[] = {
     broker_def(Type::class_name, "group.streams.topology.description.plugin.class").read_only().since(4),
 };
 constexpr Def kBrokerCoordinators[] = {
-    broker_def(Type::integer, "add.partitions.to.txn.retry.backoff.max.ms", "100").at_least(0).read_only(),
-    broker_def(Type::integer, "add.partitions.to.txn.retry.backoff.ms", "20").at_least(1).read_only(),
     broker_def(Type::boolean, "group.consumer.assignor.offload.enable", "true").listed_as(Listing::internal),
     broker_def(Type::integer, "group.coordinator.append.linger.ms", "5").read_only().until(1),
     broker_def(Type::integer, "group.coordinator.append.linger.ms", "-1").at_least(-1).read_only().since(2),
@@ -304,7 +302,7 @@ constexpr RowsWithoutEffect kWithoutEffect[] = {
     {ResourceType::broker, "The controller and its quorum", "controller.*, metadata.*", kBrokerControllerQuorum},
     {ResourceType::broker, "Share groups", "errors.deadletterqueue.*, group.share.*, share.*", kBrokerShareGroups},
     {ResourceType::broker, "Streams groups", "group.streams.*", kBrokerStreamsGroups},
-    {ResourceType::broker, "Coordinators", "add.partitions.to.txn.*, group.coordinator.*, offsets.*", kBrokerCoordinators},
+    {ResourceType::broker, "Coordinators", "group.coordinator.*, offsets.*", kBrokerCoordinators},
     {ResourceType::broker, "Tiered storage", "log.local.*, log.remote.*, remote.*", kBrokerTieredStorage},
     {ResourceType::broker, "Files and the cleaner", "internal.metadata.*, log.*", kBrokerFilesCleaner},
     {ResourceType::broker, "Threads, buffers and sockets", "num.*, queued.*, socket.*", kBrokerThreadsBuffersSockets},

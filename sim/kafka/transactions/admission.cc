@@ -2,15 +2,15 @@
 
 #include <algorithm>
 
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
 #include "sim/faults/points.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::kafka {
 namespace {
 
-// The end of the producer's last transaction may still be under way: its client would only ask again.
-constexpr DurationNs kRetry_ns = 20 * kMillisecond_ns;
-constexpr int kMostRetries = 5;
+constexpr int kMostGuardRetries = 5;
 
 broker::VerificationRequest question_of(const AdmissionRequest& request, const AdmittedPartition& admitted,
                                         const Switches& switches) {
@@ -76,13 +76,16 @@ Task<void> admit(Process& process, broker::Broker& broker, TransactionCoordinato
   const Switches& switches = coordinator.settings().switches;
   std::vector<AdmittedPartition*> asked = take_guards(request, switches);
   if (asked.empty()) co_return;
-  const int most_retries = end_raises_epoch(request.client_version) ? kMostRetries : 0;
-  for (int retries = 0; !asked.empty(); ++retries) {
+  for (std::int64_t retries = 0; !asked.empty(); ++retries) {
     co_await ask(coordinator, request, asked);
-    if (retries == most_retries) break;
+    if (!end_raises_epoch(request.client_version)) break;
     if (asked.front()->code == ErrorCode::kConcurrentTransactions) {
-      co_await process.sleep(kRetry_ns, TimerKind::park, request.call.connection);
-    } else if (!lost_a_guard(request, asked, switches)) {
+      // The end of the producer's last transaction may still be under way: its client would only ask again.
+      const config::Resolver configs = controller::broker_configs(broker.image(), broker.id());
+      const std::int64_t backoff_ms = configs.get(config::broker::kAddPartitionsToTxnRetryBackoffMs);
+      if (retries * backoff_ms >= configs.get(config::broker::kAddPartitionsToTxnRetryBackoffMaxMs)) break;
+      co_await process.sleep(from_ms(backoff_ms), TimerKind::park, request.call.connection);
+    } else if (retries >= kMostGuardRetries || !lost_a_guard(request, asked, switches)) {
       break;
     }
     asked = take_guards(request, switches);

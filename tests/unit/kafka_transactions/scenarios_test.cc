@@ -230,6 +230,25 @@ TEST_CASE("the next transaction waits until the last one is complete") {
   CHECK(sim.add("x", producer, 1) == ErrorCode::kNone);
 }
 
+TEST_CASE("a broker waits for the end of the last transaction as add.partitions.to.txn.retry.backoff says") {
+  const auto waited_ms = [](const std::string& backoff_ms, const std::string& max_ms) {
+    cluster::ClusterOptions options;
+    options.static_configs = {{"add.partitions.to.txn.retry.backoff.ms", backoff_ms},
+                              {"add.partitions.to.txn.retry.backoff.max.ms", max_ms}};
+    TransactionSim sim(options);
+    const auto producer = sim.init("x").producer;
+    REQUIRE(sim.produce("x", producer, 0, 0, test::kRaisingProduce) == ErrorCode::kNone);
+    arm(sim, "txn.markers.call", FaultAction::hold);
+    const auto next = sim.end("x", producer, true, test::kRaisingEnd).producer;
+    const TimeNs start_ns = sim.cluster.kernel().now();
+    CHECK(sim.produce("x", next, 0, 1, test::kRaisingProduce) != ErrorCode::kNone);
+    return to_ms(sim.cluster.kernel().now() - start_ns);
+  };
+  CHECK(waited_ms("20", "100") == 100);
+  CHECK(waited_ms("300", "700") == 900);
+  CHECK(waited_ms("20", "0") == 0);
+}
+
 TEST_CASE("I3, I4: markers of a coordinator that was replaced are refused, and it sends no more") {
   TransactionSim sim;
   const auto producer = sim.init("x").producer;
