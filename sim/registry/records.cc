@@ -1,15 +1,13 @@
 #include "sim/registry/records.h"
 
-#include <openssl/evp.h>
-
 #include <algorithm>
 #include <array>
 #include <charconv>
 
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
+#include "sim/formats/crypto/crypto.h"
 #include "sim/formats/uuid.h"
-#include "sim/kernel/finding.h"
 
 namespace wt::registry {
 namespace {
@@ -256,10 +254,10 @@ std::string guid_of(const Definition& definition) {
   if (!metadata.empty()) hashed.u8(1);
   for (const auto& [name, value] : metadata.properties) hashed.text(name + value);
   if (!metadata.tags.empty() || !metadata.sensitive.empty()) write(hashed, metadata);
+  const std::string md5 =
+      crypto::hash(crypto::Digest::md5, {reinterpret_cast<const char*>(hashed.view().data()), hashed.size()});
   Uuid digest;
-  const int done =
-      EVP_Digest(hashed.view().data(), hashed.size(), digest.bytes.data(), nullptr, EVP_md5(), nullptr);
-  WT_INVARIANT(done == 1, "registry.guid", "OpenSSL does not provide MD5");
+  std::ranges::copy(md5, digest.bytes.begin());
   return digest.hex_text();
 }
 

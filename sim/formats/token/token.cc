@@ -1,20 +1,10 @@
 #include "sim/formats/token/token.h"
 
-#include <openssl/bio.h>
-#include <openssl/bn.h>
-#include <openssl/ec.h>
-#include <openssl/err.h>
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
-#include <openssl/pem.h>
-#include <openssl/rsa.h>
-#include <openssl/x509.h>
-
 #include <algorithm>
-#include <memory>
 #include <optional>
 #include <vector>
 
+#include "sim/formats/crypto/crypto.h"
 #include "sim/formats/json/json_reader.h"
 #include "sim/formats/json/json_writer.h"
 #include "sim/formats/text/base64.h"
@@ -26,68 +16,31 @@ std::span<const std::uint8_t> bytes_of(std::string_view text) {
   return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
 }
 
-// Returns null for an algorithm that is not based on a secret.
-const EVP_MD* hash_of(std::string_view algorithm) {
-  if (algorithm == "HS256") return EVP_sha256();
-  if (algorithm == "HS384") return EVP_sha384();
-  return algorithm == "HS512" ? EVP_sha512() : nullptr;
+// Returns nothing for an algorithm that is not supported, and for "none".
+std::optional<crypto::Digest> digest_of(std::string_view algorithm) {
+  const std::string_view family = algorithm.substr(0, 2);
+  if (family != "HS" && family != "RS" && family != "PS" && family != "ES") return std::nullopt;
+  const std::string_view bits = algorithm.substr(2);
+  if (bits == "256") return crypto::Digest::sha256;
+  if (bits == "384") return crypto::Digest::sha384;
+  if (bits == "512") return crypto::Digest::sha512;
+  return std::nullopt;
 }
 
-std::string hmac(const EVP_MD* hash, std::string_view secret, std::string_view text) {
+// Returns nothing for an algorithm that is not based on a public key.
+std::optional<crypto::SignatureScheme> scheme_of(std::string_view algorithm) {
+  if (algorithm.starts_with("RS")) return crypto::SignatureScheme::rsa_pkcs1;
+  if (algorithm.starts_with("PS")) return crypto::SignatureScheme::rsa_pss;
+  if (algorithm.starts_with("ES")) return crypto::SignatureScheme::ecdsa;
+  return std::nullopt;
+}
+
+std::string sign_with_secret(crypto::Digest digest, std::string_view secret, std::string_view text) {
   std::optional<std::vector<std::uint8_t>> binary;
   if (secret.starts_with(kBinarySecretPrefix))
     binary = base64_decode(secret.substr(kBinarySecretPrefix.size()), Base64Alphabet::kStandard);
   if (binary) secret = {reinterpret_cast<const char*>(binary->data()), binary->size()};
-  unsigned char digest[EVP_MAX_MD_SIZE];
-  unsigned int size = 0;
-  HMAC(hash, secret.data(), static_cast<int>(secret.size()), bytes_of(text).data(), text.size(), digest,
-       &size);
-  return std::string(reinterpret_cast<const char*>(digest), size);
-}
-
-// Returns null for an algorithm that is not based on a public key.
-const EVP_MD* public_hash_of(std::string_view algorithm) {
-  const std::string_view family = algorithm.substr(0, 2);
-  if (family != "RS" && family != "PS" && family != "ES") return nullptr;
-  return hash_of("HS" + std::string(algorithm.substr(2)));
-}
-
-// A token has the two numbers of an ECDSA signature side by side, whereas OpenSSL wants them in DER form.
-std::vector<std::uint8_t> ecdsa_in_der(std::span<const std::uint8_t> numbers) {
-  const std::size_t half = numbers.size() / 2;
-  const std::unique_ptr<ECDSA_SIG, decltype(&ECDSA_SIG_free)> pair(ECDSA_SIG_new(), &ECDSA_SIG_free);
-  ECDSA_SIG_set0(pair.get(), BN_bin2bn(numbers.data(), static_cast<int>(half), nullptr),
-                 BN_bin2bn(numbers.subspan(half).data(), static_cast<int>(half), nullptr));
-  std::vector<std::uint8_t> der(static_cast<std::size_t>(std::max(i2d_ECDSA_SIG(pair.get(), nullptr), 0)));
-  std::uint8_t* next = der.data();
-  i2d_ECDSA_SIG(pair.get(), &next);
-  return der;
-}
-
-bool is_signed_by(std::string_view public_key, std::string_view algorithm, std::string_view text,
-                  std::string_view signature) {
-  const std::unique_ptr<BIO, decltype(&BIO_free)> source(
-      BIO_new_mem_buf(public_key.data(), static_cast<int>(public_key.size())), &BIO_free);
-  const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key(
-      PEM_read_bio_PUBKEY(source.get(), nullptr, nullptr, nullptr), &EVP_PKEY_free);
-  const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> context(EVP_MD_CTX_new(), &EVP_MD_CTX_free);
-  const bool is_ecdsa = algorithm.starts_with("ES");
-  const EVP_MD* hash = public_hash_of(algorithm);
-  if (key == nullptr || hash == nullptr ||
-      EVP_PKEY_base_id(key.get()) != (is_ecdsa ? EVP_PKEY_EC : EVP_PKEY_RSA))
-    return false;
-  EVP_PKEY_CTX* parameters = nullptr;
-  if (EVP_DigestVerifyInit(context.get(), &parameters, hash, nullptr, key.get()) != 1) return false;
-  if (algorithm.starts_with("PS") && EVP_PKEY_CTX_set_rsa_padding(parameters, RSA_PKCS1_PSS_PADDING) != 1)
-    return false;
-  std::span<const std::uint8_t> bytes = bytes_of(signature);
-  std::vector<std::uint8_t> der;
-  if (is_ecdsa) {
-    if (std::ssize(bytes) != std::ptrdiff_t{2} * ((EVP_PKEY_bits(key.get()) + 7) / 8)) return false;
-    der = ecdsa_in_der(bytes);
-    bytes = der;
-  }
-  return EVP_DigestVerify(context.get(), bytes.data(), bytes.size(), bytes_of(text).data(), text.size()) == 1;
+  return crypto::hmac(digest, secret, text);
 }
 
 std::optional<std::string> decoded(std::string_view part) {
@@ -116,11 +69,7 @@ std::vector<std::string> values_of(const json_text::Object& claims, std::string_
 std::string token_key_of(std::string_view bytes) {
   if (bytes.starts_with("-----BEGIN")) return std::string(bytes);
   const std::string text = base64_encode(bytes_of(bytes), Base64Alphabet::kStandard);
-  const unsigned char* next = bytes_of(bytes).data();
-  const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key(
-      d2i_PUBKEY(nullptr, &next, static_cast<long>(bytes.size())), &EVP_PKEY_free);
-  ERR_clear_error();
-  if (key == nullptr) return std::string(kBinarySecretPrefix) + text;
+  if (!crypto::is_der_public_key(bytes)) return std::string(kBinarySecretPrefix) + text;
   constexpr std::size_t kLine_bytes = 64;
   std::string pem = "-----BEGIN PUBLIC KEY-----\n";
   for (std::size_t at = 0; at < text.size(); at += kLine_bytes) pem += text.substr(at, kLine_bytes) + "\n";
@@ -143,17 +92,17 @@ absl::StatusOr<json_text::Object> claims_of_token(std::string_view token, std::s
   const bool is_public = key.starts_with("-----BEGIN");
   // The key says which way it is, never the token.
   const std::string_view algorithm = member(*about, "alg");
-  const EVP_MD* hash = hash_of(algorithm);
-  if (hash == nullptr && public_hash_of(algorithm) == nullptr && algorithm != "none") {
+  const std::optional<crypto::Digest> digest = digest_of(algorithm);
+  const std::optional<crypto::SignatureScheme> scheme = scheme_of(algorithm);
+  if (!digest && algorithm != "none") {
     return absl::UnauthenticatedError("Failed to authentication token: the algorithm '" +
                                       std::string(algorithm.substr(0, 16)) + "' is not supported");
   }
   bool holds = algorithm == "none" && signature->empty();
   if (is_public) {
-    holds = is_signed_by(key, algorithm, content, *signature);
-    ERR_clear_error();
+    holds = digest && scheme && crypto::verify_signature(*scheme, *digest, key, content, *signature);
   } else if (!key.empty()) {
-    holds = hash != nullptr && hmac(hash, key, content) == *signature;
+    holds = digest && !scheme && sign_with_secret(*digest, key, content) == *signature;
   }
   if (!holds)
     return absl::UnauthenticatedError("Failed to authentication token: JWT signature does not match");
@@ -186,7 +135,7 @@ std::string make_token(std::string_view role, std::string_view secret) {
 
 std::string sign_token(std::string_view claims, std::string_view secret) {
   const std::string content = encoded(R"({"alg":"HS256"})") + "." + encoded(claims);
-  return content + "." + encoded(hmac(EVP_sha256(), secret, content));
+  return content + "." + encoded(sign_with_secret(crypto::Digest::sha256, secret, content));
 }
 
 }  // namespace wt

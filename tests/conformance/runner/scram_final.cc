@@ -10,7 +10,7 @@ namespace wt::conformance {
 
 namespace {
 
-using kafka::sasl::Digest;
+using crypto::Digest;
 
 struct Challenge {
   std::string text;  // as it came
@@ -52,12 +52,12 @@ absl::StatusOr<std::string> scram_final(const json::value& description) {
   if (!challenge) return absl::InvalidArgumentError("scram_final has no challenge");
   const Digest digest = kafka::sasl::digest_of(*mechanism);
   const std::string salted =
-      kafka::sasl::pbkdf2(digest, text(fields, "password"), challenge->salt, challenge->iterations);
-  const std::string client_key = kafka::sasl::hmac(digest, salted, "Client Key");
+      crypto::pbkdf2(digest, text(fields, "password"), challenge->salt, challenge->iterations);
+  const std::string client_key = crypto::hmac(digest, salted, "Client Key");
   const std::string nonce(text(fields, "nonce", challenge->nonce));
   const std::string without_proof = "c=biws,r=" + nonce;
   const std::string signed_text = std::string(first.substr(3)) + "," + challenge->text + "," + without_proof;
-  const std::string signature = kafka::sasl::hmac(digest, kafka::sasl::hash(digest, client_key), signed_text);
+  const std::string signature = crypto::hmac(digest, crypto::hash(digest, client_key), signed_text);
   const std::string proof = kafka::sasl::exclusive_or(client_key, signature);
   return without_proof + ",p=" +
          base64_encode({reinterpret_cast<const std::uint8_t*>(proof.data()), proof.size()},

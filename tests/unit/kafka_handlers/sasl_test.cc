@@ -335,7 +335,7 @@ TEST_CASE("Users that a client adds can log in with SCRAM") {
   carol.iterations = 8192;
   carol.salt = Slice::copy_of(std::string_view("salt"));
   carol.salted_password =
-      Slice::copy_of(kafka::sasl::pbkdf2(kafka::sasl::Digest::sha512, "secret", "salt", 8192));
+      Slice::copy_of(crypto::pbkdf2(crypto::Digest::sha512, "secret", "salt", 8192));
   auto& keyless = request.upsertions.emplace_back();
   keyless.name = "keyless";
   keyless.mechanism = controller::kScramSha256;

@@ -1,6 +1,7 @@
 #include "sim/kafka/security/sasl/scram.h"
 
 #include "sim/formats/text/base64.h"
+#include "sim/kernel/finding.h"
 
 namespace wt::kafka::sasl {
 namespace {
@@ -26,6 +27,13 @@ bool wants_token(const ClientFirst& message) {
 
 Digest digest_of(Mechanism mechanism) noexcept {
   return mechanism == Mechanism::scram_sha_512 ? Digest::sha512 : Digest::sha256;
+}
+
+std::string exclusive_or(std::string_view a, std::string_view b) {
+  WT_INVARIANT(a.size() == b.size(), "kafka.sasl.digest", "bytes of two lengths cannot be combined");
+  std::string out(a);
+  for (std::size_t i = 0; i < out.size(); ++i) out[i] = static_cast<char>(out[i] ^ b[i]);
+  return out;
 }
 
 ScramCredential credential_of_salted(Mechanism mechanism, std::string_view salted_password, std::string salt,

@@ -1,13 +1,17 @@
 // SCRAM (RFC 5802, RFC 7677) without channel binding: the server's side, and credentials.
 #pragma once
 
-#include "sim/kafka/security/sasl/digest.h"
+#include "sim/formats/crypto/crypto.h"
 #include "sim/kafka/security/sasl/mechanism.h"
 #include "sim/kafka/security/sasl/scram_messages.h"
 
 namespace wt::kafka::sasl {
 
+using crypto::Digest;
+
 Digest digest_of(Mechanism mechanism) noexcept;
+// `a` and `b` have the same length.
+std::string exclusive_or(std::string_view a, std::string_view b);
 
 // What a server keeps of a password; the salted one is what clients send to set a credential.
 ScramCredential credential_of_salted(Mechanism mechanism, std::string_view salted_password, std::string salt,
