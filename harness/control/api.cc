@@ -4,35 +4,13 @@
 #include <future>
 
 #include "harness/control/routes.h"
+#include "sim/formats/http/http.h"
+#include "sim/formats/http/path_pattern.h"
 
 namespace wt::harness {
 namespace {
 
 using cluster::json::object;
-
-// "%41" to "A"; false for a broken escape.
-bool decode_part(std::string_view part, std::string& out) {
-  const auto digit = [](char c) -> int {
-    if (c >= '0' && c <= '9') return c - '0';
-    if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-    if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-    return -1;
-  };
-  out.clear();
-  for (std::size_t i = 0; i < part.size(); ++i) {
-    if (part[i] != '%') {
-      out += part[i];
-      continue;
-    }
-    if (i + 2 >= part.size()) return false;
-    const int high = digit(part[i + 1]);
-    const int low = digit(part[i + 2]);
-    if (high < 0 || low < 0) return false;
-    out += static_cast<char>(high * 16 + low);
-    i += 2;
-  }
-  return true;
-}
 
 std::vector<std::string_view> split_path(std::string_view path) {
   std::vector<std::string_view> parts;
@@ -46,21 +24,6 @@ std::vector<std::string_view> split_path(std::string_view path) {
   return parts;
 }
 
-// Whether the path is that of the route; then `taken` holds what stands for the {names}.
-bool matches(const std::vector<std::string_view>& pattern, const std::vector<std::string>& path,
-             std::vector<std::string>& taken) {
-  if (pattern.size() != path.size()) return false;
-  taken.clear();
-  for (std::size_t i = 0; i < pattern.size(); ++i) {
-    if (pattern[i].front() == '{') {
-      taken.push_back(path[i]);
-    } else if (pattern[i] != path[i]) {
-      return false;
-    }
-  }
-  return true;
-}
-
 // "a=1&b=two" as fields; false for a broken escape or a parameter without a value.
 bool read_parameters(const Route& route, std::string_view query, object& out) {
   while (!query.empty()) {
@@ -68,13 +31,11 @@ bool read_parameters(const Route& route, std::string_view query, object& out) {
     const std::string_view one = query.substr(0, end);
     query.remove_prefix(std::min(end + 1, query.size()));
     const std::size_t equals = one.find('=');
-    std::string name;
-    std::string value;
-    if (equals == std::string_view::npos || !decode_part(one.substr(0, equals), name) ||
-        !decode_part(one.substr(equals + 1), value)) {
-      return false;
-    }
-    out[name] = parameter_value(route, name, value);
+    if (equals == std::string_view::npos) return false;
+    const std::optional<std::string> name = wt::http::percent_decode(one.substr(0, equals), false);
+    const std::optional<std::string> value = wt::http::percent_decode(one.substr(equals + 1), false);
+    if (!name || !value) return false;
+    out[*name] = parameter_value(route, *name, *value);
   }
   return true;
 }
@@ -107,15 +68,17 @@ ControlCall plan(const HttpRequest& request) {
   }
   std::vector<std::string> parts;
   for (const std::string_view part : split_path(path)) {
-    if (!decode_part(part, parts.emplace_back())) {
-      return answered_with(error_response(400, "bad_request", "The path has a broken '%' escape."));
-    }
+    std::optional<std::string> decoded = wt::http::percent_decode(part, false);
+    if (!decoded) return answered_with(error_response(400, "bad_request", "The path has a broken '%' escape."));
+    parts.push_back(std::move(*decoded));
   }
   std::string allow;
+  wt::http::PathCaptures captures;
   for (const Route& route : routes()) {
-    RouteInput input;
-    if (!matches(split_path(route.path), parts, input.parts)) continue;
+    if (!wt::http::match_path(route.path, parts, captures)) continue;
     if (route.method == request.method) {
+      RouteInput input;
+      for (const auto& [name, segment] : captures) input.parts.emplace_back(segment);
       const bool wanted = route.takes_parameters || parameters.empty();
       if (!wanted || !read_parameters(route, parameters, input.body)) {
         return answered_with(error_response(

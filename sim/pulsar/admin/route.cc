@@ -1,5 +1,6 @@
 #include "sim/pulsar/admin/route.h"
 
+#include "sim/formats/http/path_pattern.h"
 #include "sim/formats/json/json_writer.h"
 
 namespace wt::pulsar {
@@ -14,23 +15,6 @@ constexpr std::size_t kShortestTopicPath = 6;
 bool is_about_other_domain(const http::Request& request) {
   return request.path.size() >= kShortestTopicPath &&
          (request.path[kDomainSegment] == kOtherDomain || request.path[kDomainSegment + 1] == kOtherDomain);
-}
-
-bool fits(std::string_view pattern, const std::vector<std::string>& path, std::string_view domain,
-          Match& match) {
-  match.names.clear();
-  for (const std::string& segment : path) {
-    if (pattern.empty()) return false;
-    const std::size_t end = std::min(pattern.find('/'), pattern.size());
-    const std::string_view wanted = pattern.substr(0, end);
-    pattern.remove_prefix(std::min(end + 1, pattern.size()));
-    if (wanted.starts_with('*')) {
-      match.names.emplace_back(wanted.substr(1), segment);
-    } else if (wanted != segment && !(wanted == kPersistent && segment == domain)) {
-      return false;
-    }
-  }
-  return pattern.empty();
 }
 
 }  // namespace
@@ -64,7 +48,7 @@ Match find_route(const http::Request& request, std::string_view domain) {
   Match match;
   for (const auto routes : all_routes()) {
     for (const Route& route : routes) {
-      if (!fits(route.path, request.path, domain, match)) continue;
+      if (!http::match_path(route.path, request.path, match.names, {kPersistent, domain})) continue;
       // Whoever asks for the head alone gets that of the whole answer.
       if (route.method == request.method || (route.method == "GET" && request.method == "HEAD")) {
         match.route = &route;

@@ -1,8 +1,9 @@
 #include "sim/pulsar/admin/unimplemented.h"
 
-#include <algorithm>
 #include <string>
 #include <vector>
+
+#include "sim/formats/http/path_pattern.h"
 
 namespace wt::pulsar {
 namespace {
@@ -62,15 +63,8 @@ constexpr Missing kMissing[] = {
 };
 
 bool matches(std::string_view pattern, const std::vector<std::string>& path) {
-  for (const std::string& segment : path) {
-    const std::string_view wanted = pattern.substr(0, pattern.find('/'));
-    if (wanted == "**") return true;
-    const bool is_domain = wanted == "persistent" && segment == "non-persistent";
-    const bool is_bundle = wanted == "0x*" && segment.starts_with("0x");
-    if (wanted != "*" && wanted != segment && !is_domain && !is_bundle) return false;
-    pattern.remove_prefix(std::min(wanted.size() + 1, pattern.size()));
-  }
-  return pattern.empty() || pattern == "**";
+  http::PathCaptures captures;
+  return http::match_path(pattern, path, captures, {"persistent", "non-persistent"});
 }
 
 }  // namespace

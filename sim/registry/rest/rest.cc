@@ -4,6 +4,7 @@
 #include <array>
 #include <span>
 
+#include "sim/formats/http/path_pattern.h"
 #include "sim/formats/text/utf8.h"
 #include "sim/registry/errors.h"
 #include "sim/registry/limits.h"
@@ -100,18 +101,16 @@ constexpr std::array<std::string_view, 3> kMediaTypes = {kMediaType, "applicatio
 
 // Fills in the arguments of `call` if the path matches.
 bool match(std::string_view pattern, std::span<const std::string> path, RestCall& call) {
-  for (const std::string& segment : path) {
-    const std::string_view part = pattern.substr(0, pattern.find('/'));
-    pattern.remove_prefix(std::min(part.size() + 1, pattern.size()));
-    if (part == "{subject}" || part == "{scope}") {
-      call.subject = qualify(segment, call.context);
-    } else if (part == "{}") {
+  http::PathCaptures captures;
+  if (!http::match_path(pattern, path, captures)) return false;
+  for (const auto& [name, segment] : captures) {
+    if (name.empty()) {
       call.argument = segment;
-    } else if (part != segment) {
-      return false;
+    } else {
+      call.subject = qualify(segment, call.context);
     }
   }
-  return pattern.empty();
+  return true;
 }
 
 bool is_printable(std::string_view text) {
@@ -159,7 +158,7 @@ Status negotiate(const http::Request& request, RestCall& call) {
   const auto accepts = [&accepted](std::string_view type) {
     return std::find(accepted.begin(), accepted.end(), type) != accepted.end();
   };
-  const auto* const chosen = std::find_if(kMediaTypes.begin(), kMediaTypes.end(), accepts);
+  const auto chosen = std::find_if(kMediaTypes.begin(), kMediaTypes.end(), accepts);
   if (chosen != kMediaTypes.end()) call.media_type = *chosen;
   if (chosen != kMediaTypes.end() || accepted.empty() || accepts("*/*") || accepts("application/*"))
     return ok_status();
