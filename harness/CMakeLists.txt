@@ -1,5 +1,5 @@
 # The only door to the outside world: the public library, and the program around it.
-wt_library(embed FOLDERS journal simulation timeline report control gateway config session explore http api DEPS cluster LINK Threads::Threads OpenSSL::SSL)
+wt_library(embed FOLDERS journal simulation timeline report control core system gateway config session explore http api DEPS cluster LINK Threads::Threads OpenSSL::SSL)
 target_include_directories(wt_embed PUBLIC ${wavetank_SOURCE_DIR}/include)
 include(report/pages/embed.cmake)
 # Versions stay the same for months; the commit, as of the last configuration, tells builds apart.

@@ -13,7 +13,6 @@
 #include "harness/cli/child.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/follow.h"
-#include "harness/config/listener_ports.h"
 #include "harness/explore/agent.h"
 #include "harness/http/http_server.h"
 #include "harness/http/session_backend.h"

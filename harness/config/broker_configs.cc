@@ -7,7 +7,7 @@
 #include "harness/config/key_sets.h"
 #include "harness/config/listener_configs.h"
 #include "harness/config/pulsar_settings.h"
-#include "harness/session/session.h"
+#include "harness/config/session_options.h"
 #include "sim/cluster/key_store_configs.h"
 #include "sim/cluster/option_table.h"
 #include "sim/config/broker_checks.h"

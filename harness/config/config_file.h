@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "harness/session/session.h"
+#include "harness/config/session_options.h"
 
 namespace wt::harness {
 

@@ -1,7 +1,7 @@
 // Reads the key store and the trust store that a Kafka broker's configs name.
 #pragma once
 
-#include "harness/session/session.h"
+#include "harness/config/session_options.h"
 
 namespace wt::harness {
 

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "sim/cluster/security_listeners.h"
-#include "sim/cluster/security_tokens.h"
 
 namespace wt::harness {
 namespace {
@@ -73,47 +72,6 @@ Status take_listeners(const SessionOptions& options, const SimulatedCluster& sim
     }
   }
   return ok_status();
-}
-
-namespace {
-
-void describe_listeners(Session& session, cluster::json::object& out) {
-  const cluster::SecurityOptions& security = session.options().cluster.security;
-  const std::vector<cluster::ListenerConfig> listeners = cluster::listeners_of(security).value();
-  if (listeners.front().protocol != cluster::SecurityProtocol::plaintext)
-    out["security_protocol"] = std::string(cluster::protocol_name(listeners.front().protocol));
-  if (cluster::has_token_endpoint(security))
-    out["oauth_token_url"] = session.registry_url() + std::string(cluster::kTokenPath);
-  const std::vector<ListenerAddress> addresses = session.driver().addresses();
-  if (!security.configs.contains("listeners") || addresses.empty()) return;
-  cluster::json::object by_name;
-  for (std::size_t number = 0; number < listeners.size(); ++number) {
-    std::string servers;
-    for (std::size_t broker = 0; broker < session.addresses().size(); ++broker) {
-      const ListenerAddress& address = addresses.at(session.simulated().kafka_listener(number, broker));
-      servers += (broker == 0 ? "" : ",") + address.host + ":" + std::to_string(address.port);
-    }
-    by_name[listeners[number].name] = servers;
-  }
-  out["listeners"] = std::move(by_name);
-}
-
-}  // namespace
-
-cluster::json::object describe_addresses(Session& session) {
-  cluster::json::object out;
-  out["kafka"] = session.bootstrap();
-  out["pulsar"] = session.pulsar_url();
-  out["admin"] = session.admin_url();
-  if (session.options().cluster.replicated) out["pulsar_closed"] = kPulsarIsClosed;
-  out["registry"] = session.registry_url();
-  cluster::json::array brokers;
-  for (const BrokerAddress& address : session.addresses())
-    brokers.emplace_back(cluster::json::object{{"id", address.broker}, {"address", address.address}});
-  out["brokers"] = std::move(brokers);
-  describe_listeners(session, out);
-  if (const TlsFiles* files = session.tls_files()) out["tls_ca"] = files->ca();
-  return out;
 }
 
 }  // namespace wt::harness

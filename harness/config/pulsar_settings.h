@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/session/session.h"
+#include "harness/config/session_options.h"
 
 namespace wt::harness {
 

@@ -1,7 +1,7 @@
 #include "harness/control/api.h"
 
 #include <algorithm>
-#include <future>
+#include <optional>
 
 #include "harness/control/routes.h"
 #include "sim/formats/http/http.h"
@@ -69,7 +69,8 @@ ControlCall plan(const HttpRequest& request) {
   std::vector<std::string> parts;
   for (const std::string_view part : split_path(path)) {
     std::optional<std::string> decoded = wt::http::percent_decode(part, false);
-    if (!decoded) return answered_with(error_response(400, "bad_request", "The path has a broken '%' escape."));
+    if (!decoded)
+      return answered_with(error_response(400, "bad_request", "The path has a broken '%' escape."));
     parts.push_back(std::move(*decoded));
   }
   std::string allow;
@@ -150,19 +151,33 @@ HttpResponse text_response(std::string text) {
   return response;
 }
 
-// Everything but waiting.
-HttpResponse carry_out(const ControlCall& call, ControlBackend& backend) {
-  switch (call.kind) {
+using Told = std::function<void(HttpResponse)>;
+
+// Executes the requests from `index` on, one after the other. The first error ends that.
+void execute_from(std::size_t index, const std::shared_ptr<const ControlCall>& call, ControlBackend& backend,
+                  const Told& told) {
+  backend.execute(call->requests[index], [index, call, &backend, told](const std::string& answer) {
+    HttpResponse response = respond(*call, answer);
+    if (response.status >= 400 || index + 1 == call->requests.size()) return told(std::move(response));
+    execute_from(index + 1, call, backend, told);
+  });
+}
+
+// Returns the response if it is there at once. Otherwise `told` will get it.
+std::optional<HttpResponse> carry_out(const std::shared_ptr<const ControlCall>& call, ControlBackend& backend,
+                                      const Told& told) {
+  const auto tell = [call, told](const std::string& answer) { told(respond(*call, answer)); };
+  switch (call->kind) {
+    case ControlCall::Kind::answered:
+      return call->response;
     case ControlCall::Kind::query:
-      return respond(call, backend.query(call.requests.front()));
-    case ControlCall::Kind::advance:
-      return respond(call, backend.advance(call.by_ns, call.silence_counts));
+      return respond(*call, backend.query(call->requests.front()));
     case ControlCall::Kind::end_advance:
-      return respond(call, backend.end_advance());
+      return respond(*call, backend.end_advance());
     case ControlCall::Kind::flush:
-      return respond(call, backend.flush_recording());
+      return respond(*call, backend.flush_recording());
     case ControlCall::Kind::overview:
-      return respond(call, backend.overview(call.after));
+      return respond(*call, backend.overview(call->after));
     case ControlCall::Kind::addresses: {
       HttpResponse response;
       response.body = backend.addresses() + "\n";
@@ -170,59 +185,37 @@ HttpResponse carry_out(const ControlCall& call, ControlBackend& backend) {
     }
     case ControlCall::Kind::story:
       return text_response(backend.story());
-    case ControlCall::Kind::answered:
-    case ControlCall::Kind::wait:
-    case ControlCall::Kind::wait_state:
-      return call.response;
     case ControlCall::Kind::execute:
+      execute_from(0, call, backend, told);
+      break;
+    case ControlCall::Kind::advance:
+      backend.advance(call->by_ns, call->silence_counts, tell);
+      break;
+    case ControlCall::Kind::wait:
+      backend.wait_rule(call->wait, tell);
+      break;
+    case ControlCall::Kind::wait_state:
+      backend.wait_state(call->state, tell);
       break;
   }
-  HttpResponse response;
-  for (const std::string& one : call.requests) {
-    response = respond(call, backend.execute(one));
-    if (response.status >= 400) break;
-  }
-  return response;
-}
-
-// An exception that got out would end the program of which the cluster is a part.
-HttpResponse carry_out_safely(const ControlCall& call, ControlBackend& backend) {
-  try {
-    return carry_out(call, backend);
-  } catch (const std::exception& error) {
-    return error_response(500, "internal", error.what());
-  }
+  return std::nullopt;
 }
 
 }  // namespace
 
 void serve(const HttpRequest& request, ControlBackend& backend,
            const std::function<void(HttpResponse)>& told) {
-  ControlCall call;
+  std::optional<HttpResponse> response;
+  // An exception that got out would end the program of which the cluster is a part.
   try {
-    call = plan(request);
+    const auto call = std::make_shared<ControlCall>(plan(request));
+    call->wait.client_gone = request.client_gone;
+    call->state.client_gone = request.client_gone;
+    response = carry_out(call, backend, told);
   } catch (const std::exception& error) {
-    call.response = error_response(500, "internal", error.what());
+    response = error_response(500, "internal", error.what());
   }
-  call.wait.client_gone = request.client_gone;
-  call.state.client_gone = request.client_gone;
-  auto tell = [call, told](const std::string& answer) { told(respond(call, answer)); };
-  if (call.kind == ControlCall::Kind::wait) return backend.wait_rule(call.wait, std::move(tell));
-  if (call.kind == ControlCall::Kind::wait_state) return backend.wait_state(call.state, std::move(tell));
-  if (call.kind != ControlCall::Kind::execute || call.requests.size() != 1)
-    return told(carry_out_safely(call, backend));
-  try {
-    backend.carry_out(call.requests.front(), tell);
-  } catch (const std::exception& error) {
-    told(error_response(500, "internal", error.what()));
-  }
-}
-
-HttpResponse serve(const HttpRequest& request, ControlBackend& backend) {
-  const auto response = std::make_shared<std::promise<HttpResponse>>();
-  std::future<HttpResponse> future = response->get_future();
-  serve(request, backend, [response](HttpResponse answer) { response->set_value(std::move(answer)); });
-  return future.get();
+  if (response) told(std::move(*response));
 }
 
 }  // namespace wt::harness

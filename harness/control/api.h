@@ -83,24 +83,20 @@ HttpResponse respond(const ControlCall& call, std::string_view answer);
 HttpResponse error_response(int status, std::string_view code, std::string_view message);
 int status_of_code(std::string_view code);
 
-// Whoever carries the calls out. From any thread; may take a while.
+// Whoever carries the calls out. A function with a callback returns at once, and calls it exactly once, also
+// when the cluster ends.
 class ControlBackend {
  public:
   virtual ~ControlBackend() = default;
   // JSON text to JSON text; an answer that is pending is waited for.
-  virtual std::string execute(std::string request) = 0;
-  // The same without waiting: `told` gets the answer, exactly once and from any thread.
-  virtual void carry_out(std::string request, const std::function<void(std::string)>& told) {
-    told(execute(std::move(request)));
-  }
+  virtual void execute(std::string request, std::function<void(std::string)> told) = 0;
   virtual std::string query(std::string request) = 0;
   // {"ok":true,"now_ms":…} or an error.
-  virtual std::string advance(DurationNs by_ns, bool silence_counts) = 0;
+  virtual void advance(DurationNs by_ns, bool silence_counts, std::function<void(std::string)> told) = 0;
   // Ends the jump that another call has begun: {"ok":true,"now_ms":…}, or not_found.
   virtual std::string end_advance() = 0;
   // {"ok":true,"hit":…,"hits":…,"holding":…}, or not_found; when the time is over with a "report" that says
-  // who waits for whom. The time is that of Driver::wait_until. Returns at once: `told` gets the answer,
-  // exactly once and from any thread, also when the cluster ends.
+  // who waits for whom. The time is that of Runner::watch.
   virtual void wait_rule(const RuleWait& wait, std::function<void(std::string)> told) = 0;
   // {"ok":true,"reached":…} with the last state; otherwise like wait_rule().
   virtual void wait_state(const StateWait& wait, std::function<void(std::string)> told) = 0;
@@ -113,11 +109,9 @@ class ControlBackend {
   virtual std::string flush_recording() = 0;
 };
 
-// plan, carry out, respond. `told` gets the response, exactly once and from any thread: a call that waits for
-// something keeps no thread meanwhile.
+// plan, carry out, respond. `told` gets the response, exactly once, wherever the backend calls back: a call
+// that waits for something keeps no thread meanwhile.
 void serve(const HttpRequest& request, ControlBackend& backend,
            const std::function<void(HttpResponse)>& told);
-// The same for those who wait for it.
-HttpResponse serve(const HttpRequest& request, ControlBackend& backend);
 
 }  // namespace wt::harness

@@ -9,7 +9,7 @@
 #include <array>
 #include <cerrno>
 
-#include "harness/journal/own_descriptors.h"
+#include "harness/system/own_descriptors.h"
 
 namespace wt::harness {
 

@@ -33,15 +33,30 @@ auto Driver::call(Work work) {
   if (inside()) return run(work);
   auto task = std::make_shared<std::packaged_task<Result()>>(std::move(work));
   std::future<Result> future = task->get_future();
-  if (!submit([task] { (*task)(); }))
-    return Answer(make_status(StatusCode::kUnavailable, "the driver has stopped"));
+  if (!post([task] { (*task)(); })) return Answer(stopped_status());
   task.reset();
   await(future);
   try {
     return run([&future] { return future.get(); });
   } catch (const std::future_error&) {
-    return Answer(make_status(StatusCode::kUnavailable, "the driver has stopped"));
+    return Answer(stopped_status());
   }
+}
+
+template <class Result>
+void Driver::begin(Operation<Result> operation, Callback<Result> done) {
+  post([operation = std::move(operation), done = exactly_once(std::move(done))] { operation(done); });
+}
+
+template <class Result>
+Result Driver::complete(Operation<Result> operation) {
+  if (inside())
+    return make_status(StatusCode::kFailedPrecondition, "a call from inside a call would never end");
+  const auto result = std::make_shared<std::promise<Result>>();
+  std::future<Result> future = result->get_future();
+  begin<Result>(std::move(operation), [result](Result value) { result->set_value(std::move(value)); });
+  await(future);
+  return future.get();
 }
 
 }  // namespace wt::harness

@@ -2,7 +2,7 @@
 #include <unistd.h>
 
 #include "harness/gateway/driver.h"
-#include "harness/journal/own_descriptors.h"
+#include "harness/system/own_descriptors.h"
 
 namespace wt::harness {
 
@@ -10,24 +10,19 @@ namespace {
 constexpr int kMaxAcceptsPerTurn = 128;
 }  // namespace
 
-// --- waiting ---
-
-std::span<const Poller::Ready> Driver::wait_for_sockets(DurationNs at_most_wall_ns) {
-  // Before going to sleep, write down what happened.
-  if (recorder_ != nullptr && at_most_wall_ns != 0) recorder_->flush();
-  return poller_.wait(at_most_wall_ns);
-}
-
 // --- inputs ---
 
-void Driver::gather(std::span<const Poller::Ready> ready) {
-  for (const Poller::Ready& event : ready) {
+void Driver::read_connections() {
+  for (const Poller::Ready& event : ready_) {
     if (event.source->kind == PollSource::Kind::listener) {
       accept_from(static_cast<Listener&>(*event.source));
     } else {
       on_ready(static_cast<Connection&>(*event.source), event.events);
     }
   }
+  give_inputs();
+  serve_one_hungry();
+  send_one_long();
 }
 
 // A portion of the first in the line, alone, so that it learns what its own bytes cost. The others have their
@@ -58,34 +53,22 @@ void Driver::accept_from(Listener& listener) {
       continue;
     }
     give_inputs();  // what was read before this connection came, in its own batch
-    // A broker limits connections by address as it accepts them. The id 0 stands for the next connection.
-    const bool is_kafka = boundary_.listeners()[listener.index()].name.starts_with("kafka:");
-    if (const std::string host = is_kafka ? peer_host_of(descriptor) : ""; !host.empty()) {
-      const std::string call = boundary_.simulated().introduction(0, "", host);
-      if (!call.empty()) record_and_execute(call);
-    }
-    begin_batch();
-    if (recorder_ != nullptr) {
-      AcceptPayload payload;
-      payload.listener = listener.index();
-      recorder_->input_of(EntryKind::accept, payload);
-      recorder_->flush();
-    }
-    const StatusOr<ConnectionId> id = boundary_.accept(listener.index());
-    if (!id.ok()) {
+    ConnectionId id = 0;
+    const auto adopt = [&](ConnectionId given) {
+      id = given;
+      ++stats_.connections_accepted;
+      const auto own = options_.listeners.find(listener.index());
+      const bool tls = own == options_.listeners.end() ? options_.tls_by_default : own->second.tls;
+      connections_[id] = std::make_unique<Connection>(id, descriptor, tls ? options_.tls.get() : nullptr);
+      connections_[id]->listener = listener.index();
+      if (plugin_ != nullptr) plugin_->on_accept(id, descriptor);
+    };
+    if (!runner_.accept(listener.index(), peer_host_of(descriptor), adopt)) {
       Connection refused(0, descriptor);
       refused.abort();
-      boundary_.settle();
       continue;
     }
-    ++stats_.connections_accepted;
-    const auto own = options_.listeners.find(listener.index());
-    const bool tls = own == options_.listeners.end() ? options_.tls_by_default : own->second.tls;
-    connections_[*id] = std::make_unique<Connection>(*id, descriptor, tls ? options_.tls.get() : nullptr);
-    connections_[*id]->listener = listener.index();
-    if (plugin_ != nullptr) plugin_->on_accept(*id, descriptor);
-    boundary_.settle();  // can end the connection again
-    const auto accepted = connections_.find(*id);
+    const auto accepted = connections_.find(id);  // The simulation can have ended it again.
     if (accepted != connections_.end()) accepted->second->update_interest(poller_);
   }
 }
@@ -114,6 +97,18 @@ void Driver::on_ready(Connection& connection, std::uint32_t events) {
     if (connection.broken_by_peer()) inputs_.push_back({EntryKind::reset, connection.id(), {}});
   }
   connection.update_interest(poller_);
+}
+
+// The handshake is complete when the first plain text comes, and the broker must know the client before that.
+// It returns false for a Kafka client whose certificate no rule maps to a principal.
+bool Driver::introduce(Connection& connection) {
+  if (std::exchange(connection.introduced, true)) return true;
+  const std::string subject = connection.peer_subject();
+  if (subject.empty()) return true;
+  const std::optional<std::string> principal = options_.tls->principals().map(subject);
+  if (!principal) return !runner_.is_kafka(connection.listener);
+  runner_.introduce(connection.id(), *principal);
+  return true;
 }
 
 void Driver::read_from(Connection& connection) {
@@ -154,31 +149,16 @@ void Driver::note_refusal(const Connection& connection) {
   turned_away_.push_back({connection.id(), connection.listener, std::move(why), kernel_.now()});
 }
 
-// One batch: ordered by connection, written down with one write, given in together, worked off.
 void Driver::give_inputs() {
   if (inputs_.empty()) return;
-  const auto before = [](const Input& a, const Input& b) { return a.connection < b.connection; };
-  if (!std::is_sorted(inputs_.begin(), inputs_.end(), before))
-    std::stable_sort(inputs_.begin(), inputs_.end(), before);
-  ConnectionId reset = 0;  // nothing counts after a reset, nor on a connection that was dropped meanwhile
-  std::erase_if(inputs_, [this, &reset](const Input& input) {
-    if (input.connection == reset || !connections_.contains(input.connection)) return true;
-    if (input.kind == EntryKind::reset) reset = input.connection;
-    if (streams_.exists(input.connection)) return false;
-    // The simulation has let go before. A peer that is gone will not take the rest.
-    if (input.kind == EntryKind::reset) drop(*connections_.at(input.connection), true);
-    return true;
+  std::erase_if(inputs_, [this](const ConnectionInput& input) {
+    const auto found = connections_.find(input.connection);
+    if (found == connections_.end()) return true;  // dropped meanwhile
+    if (input.kind == EntryKind::bytes) touched_.push_back(found->second.get());
+    if (input.kind == EntryKind::reset) drop(*found->second, true);
+    return false;
   });
-  if (inputs_.empty()) return;
-  begin_batch();
-  if (recorder_ != nullptr) {
-    for (const Input& input : inputs_) recorder_->received(input.kind, input.connection, input.bytes);
-    recorder_->flush();
-  }
-  const std::int64_t before_wall_ns = wall_.monotonic_ns();
-  for (const Input& input : inputs_) give(input);
-  boundary_.settle();
-  charge(wall_.monotonic_ns() - before_wall_ns);
+  charge(runner_.deliver(inputs_));
   inputs_.clear();
 }
 
@@ -188,7 +168,7 @@ void Driver::charge(DurationNs work_ns) {
   std::size_t total_bytes = 0;
   std::size_t senders = 0;
   ConnectionId last = 0;
-  for (const Input& input : inputs_) {
+  for (const ConnectionInput& input : inputs_) {
     total_bytes += input.bytes.size();
     if (!input.bytes.empty() && std::exchange(last, input.connection) != input.connection) ++senders;
   }
@@ -206,31 +186,9 @@ void Driver::charge(DurationNs work_ns) {
   }
 }
 
-void Driver::give(const Input& input) {
-  const auto found = connections_.find(input.connection);
-  if (found == connections_.end()) return;
-  Connection& connection = *found->second;
-  switch (input.kind) {
-    case EntryKind::bytes:
-      touched_.push_back(&connection);
-      boundary_.bytes(input.connection, input.bytes);
-      break;
-    case EntryKind::half_close:
-      boundary_.half_close(input.connection);
-      break;
-    case EntryKind::reset:
-      boundary_.reset(input.connection);
-      drop(connection, true);
-      break;
-    default:
-      break;
-  }
-}
-
 // --- outputs ---
 
 void Driver::on_outputs(std::vector<Output>& outputs) {
-  if (recorder_ != nullptr) recorder_->outputs(outputs);
   for (Output& output : outputs) {
     const auto found = connections_.find(output.connection);
     if (found == connections_.end()) continue;
@@ -252,6 +210,11 @@ void Driver::mark_dirty(Connection& connection) {
   if (connection.dirty) return;
   connection.dirty = true;
   dirty_.push_back(&connection);
+}
+
+void Driver::write_connections() {
+  work_off_outputs();
+  check_backlogs();
 }
 
 // Sending can show that a peer has gone, or that it has caught up, and both can set off more output. What
@@ -338,19 +301,15 @@ void Driver::hold_back_if_behind(Connection& connection) {
 // An input, because when a client reads is up to the outside.
 void Driver::unblock() {
   if (caught_up_.empty()) return;
-  begin_batch();
-  for (const ConnectionId id : caught_up_) {
-    if (recorder_ != nullptr) recorder_->input(EntryKind::output_unblocked, id, {});
-  }
-  for (const ConnectionId id : std::exchange(caught_up_, {})) {
+  const std::vector<ConnectionId> ids = std::exchange(caught_up_, {});
+  for (const ConnectionId id : ids) {
     const auto found = connections_.find(id);
     WT_INVARIANT(found != connections_.end() && found->second->output_blocked, "gateway.unblock",
                  "connection " + std::to_string(id) + " has caught up and was not behind");
     found->second->output_blocked = false;
     found->second->caught_up = false;
-    boundary_.unblocked(id);
   }
-  boundary_.settle();
+  runner_.unblock(ids);
 }
 
 // Stops reading from clients that are ahead of the simulation, and goes on when it has caught up.

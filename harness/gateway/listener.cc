@@ -9,7 +9,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "harness/journal/own_descriptors.h"
+#include "harness/system/own_descriptors.h"
 
 namespace wt::harness {
 

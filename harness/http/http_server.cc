@@ -182,8 +182,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
     ++shared_.unanswered;
     shared_.workers.post([self = shared_from_this(), request = std::move(request), keep_alive]() mutable {
       ControlBackend& backend = self->shared_.backend;
-      serve(request, backend, [self = std::move(self), keep_alive](HttpResponse response) mutable {
-        answer(std::move(self), std::move(response), keep_alive);
+      // Copies of the callback share one reference, so that none of them keeps the connection on its thread.
+      const auto held = std::make_shared<std::shared_ptr<Connection>>(std::move(self));
+      serve(request, backend, [held, keep_alive](HttpResponse response) {
+        answer(std::move(*held), std::move(response), keep_alive);
       });
     });
   }

@@ -1,9 +1,8 @@
-// A session behind the control API.
+// The control API of a session for any thread: it takes each call to the CoreBackend on the driver's thread.
 #pragma once
 
-#include "harness/control/api.h"
+#include "harness/core/core_backend.h"
 #include "harness/session/session.h"
-#include "harness/timeline/timeline.h"
 
 namespace wt::harness {
 
@@ -14,15 +13,12 @@ class SessionBackend final : public ControlBackend {
   SessionBackend& operator=(const SessionBackend&) = delete;
   ~SessionBackend() override;
 
-  std::string execute(std::string request) override { return session_.execute(std::move(request)); }
-  void carry_out(std::string request, const std::function<void(std::string)>& told) override {
-    session_.execute(std::move(request), told);
-  }
+  void execute(std::string request, Callback<std::string> done) override;
   std::string query(std::string request) override { return session_.query(std::move(request)); }
-  std::string advance(DurationNs by_ns, bool silence_counts) override;
+  void advance(DurationNs by_ns, bool silence_counts, Callback<std::string> done) override;
   std::string end_advance() override;
-  void wait_rule(const RuleWait& wait, std::function<void(std::string)> told) override;
-  void wait_state(const StateWait& wait, std::function<void(std::string)> told) override;
+  void wait_rule(const RuleWait& wait, Callback<std::string> done) override;
+  void wait_state(const StateWait& wait, Callback<std::string> done) override;
   std::string story() override;
   std::string addresses() override;
   std::string overview(std::uint64_t after) override;
@@ -36,14 +32,15 @@ class SessionBackend final : public ControlBackend {
   void announce_advance(DurationNs by_ns);
 
  private:
-  std::string moved_clock(const Status& status);
-  std::string new_lines(bool all);
-  std::string after_wait(const RuleWait& wait, const std::optional<FaultRules::RuleState>& state);
+  std::string call(const std::function<std::string()>& work);
+  void begin(Driver::Operation<StatusOr<std::string>> operation, Callback<std::string> done);
 
   Session& session_;
   // Belongs to the driver's thread. Null when the session had ended before.
-  std::unique_ptr<Timeline> timeline_;
-  std::uint64_t followed_ = 0;  // the last event that follow() has told
+  std::unique_ptr<CoreBackend> core_;
 };
+
+// Serves a request and waits for the response. It must not be called on the thread that drives the backend.
+HttpResponse serve(const HttpRequest& request, ControlBackend& backend);
 
 }  // namespace wt::harness

@@ -5,10 +5,10 @@
 #include <optional>
 #include <set>
 
+#include "harness/core/waiting_report.h"
 #include "harness/scenario/log_model.h"
 #include "harness/scenario/replica_checks.h"
 #include "harness/scenario/witness.h"
-#include "harness/session/waiting_report.h"
 #include "sim/clients/history_losses.h"
 #include "sim/clients/share_check.h"
 #include "sim/cluster/controllers.h"

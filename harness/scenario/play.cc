@@ -5,13 +5,13 @@
 #include <memory>
 #include <utility>
 
-#include "harness/journal/file_sink.h"
+#include "harness/core/waiting_report.h"
 #include "harness/scenario/expect.h"
 #include "harness/scenario/judge.h"
 #include "harness/scenario/replica_checks.h"
 #include "harness/scenario/witness.h"
-#include "harness/session/waiting_report.h"
 #include "harness/simulation/rule_request.h"
+#include "harness/system/file_sink.h"
 #include "harness/timeline/text.h"
 #include "harness/timeline/timeline.h"
 

@@ -8,48 +8,14 @@
 #include "harness/config/listener_ports.h"
 #include "harness/config/pulsar_settings.h"
 #include "harness/gateway/client_processes.h"
-#include "harness/journal/file_sink.h"
+#include "harness/system/file_sink.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
-#include "sim/cluster/key_store_configs.h"
 
 namespace wt::harness {
-namespace {
-
-constexpr DurationNs kStartLimit_ns = 60 * kSecond_ns;
-constexpr DurationNs kFrozenStep_ns = kMillisecond_ns;
-constexpr DurationNs kVirtualWait_ns = 5 * kMinute_ns;  // costs nobody any time
-constexpr double kFastest = 1e6;                        // more, and no client could do anything in time
-
-// Between machines of one data centre: half a millisecond, now and then some more.
-LinkLatency real_link_latency() {
-  LinkLatency latency;
-  latency.base_ns = 500 * kMicrosecond_ns;
-  latency.tail_mean_ns = 2 * kMillisecond_ns;
-  latency.tail_ppm = 20'000;
-  return latency;
-}
-
-}  // namespace
 
 SessionOptions prepared(SessionOptions options) {
-  options.cluster.static_configs = cluster::without_key_store_secrets(options.cluster.static_configs);
-  options.cluster.pulsar =
-      options.with_pulsar && options.clock != ClockMode::virtual_time && !options.cluster.replicated;
-  if (options.clock != ClockMode::virtual_time) {
-    options.cluster.registry = options.with_registry;
-    options.cluster.epoch_ns = starting_epoch_ns(options.clock, system_wall_clock());
-  }
-  if (options.real_delays && options.cluster.link_latency.is_zero()) {
-    options.cluster.link_latency = real_link_latency();
-  }
-  // Kafka waits so that more members can come to a new group, and so that many changes make one assignment.
-  if (!options.real_delays) {
-    options.cluster.group_configs.try_emplace("group.initial.rebalance.delay.ms", 0);
-    options.cluster.group_configs.try_emplace("group.consumer.assignment.interval.ms", 0);
-    options.cluster.group_configs.try_emplace("group.streams.initial.rebalance.delay.ms", 0);
-    options.cluster.group_configs.try_emplace("group.streams.assignment.interval.ms", 0);
-  }
+  prepare(options, system_wall_clock());
   return options;
 }
 
@@ -60,11 +26,6 @@ bool is_host(const std::string& text) {
   return !text.empty() && text.find_first_not_of(
                               "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
                               "0123456789.-_") == std::string::npos;
-}
-
-std::string error_of_status(const Status& status) {
-  const bool finding = status.code() == StatusCode::kFailedPrecondition;
-  return cluster::error_answer(finding ? "finding" : "stopped", message_of(status));
 }
 
 void print_warning(const Warning& warning) {
@@ -83,11 +44,7 @@ Session::~Session() {
 StatusOr<std::unique_ptr<Session>> Session::start(SessionOptions options) {
   if (Status settled = settle_pulsar_settings(options); !settled.ok()) return settled;
   settle_key_stores(options);
-  if (Status valid = cluster::validate(options.cluster); !valid.ok()) return valid;
-  if (!(options.rate > 0 && options.rate <= kFastest)) {
-    return make_status(StatusCode::kInvalidArgument,
-                       "The rate of the clock must be more than 0 and at most 1000000.");
-  }
+  if (Status valid = validate(options); !valid.ok()) return valid;
   std::unique_ptr<Session> session(new Session(std::move(options)));
   if (Status begun = session->begin(); !begun.ok()) return begun;
   return session;
@@ -106,10 +63,7 @@ Status Session::begin() {
     recorder_ = std::make_unique<Recorder>(std::move(*file), recorder);
   }
   DriverOptions driver;
-  driver.clock = options_.clock;
-  driver.rate = options_.rate;
   driver.drive = options_.drive;
-  driver.listen = options_.clock != ClockMode::virtual_time;
   driver.ports = options_.ports;
   if (Status addresses = take_addresses(driver); !addresses.ok()) return addresses;
   driver.ports.resize(static_cast<std::size_t>(options_.cluster.brokers));
@@ -123,34 +77,15 @@ Status Session::begin() {
   driver.spare_descriptors = options_.spare_descriptors;
   // The brokers enforce max.connections, each for itself. This limit is for all ports together.
   driver.max_connections = std::max(driver.max_connections, options_.cluster.max_connections);
-  driver.options_json = cluster::to_json(simulated_.cluster().options());
-  if (!cluster::parse_object(driver.options_json).ok()) {  // nor could a replay read it
-    return make_status(StatusCode::kInvalidArgument,
-                       "A text among the options (cluster id, user, password, rack, …) is not UTF-8.");
-  }
+  if (Status configured = configure_runner(options_, simulated_, driver); !configured.ok()) return configured;
   if (Status tls = begin_tls(driver); !tls.ok()) return tls;
   driver_ = std::make_unique<Driver>(simulated_, driver, system_wall_clock(), recorder_.get());
   if (driver.listen) ClientProcesses::install(*driver_, simulated_.cluster());
-  if (!driver.listen) simulated_.start_without_listeners();
+  core_ = std::make_unique<SessionCore>(options_, simulated_, driver_->runner());
   if (Status started = driver_->start(); !started.ok()) return started;
-  const std::vector<ListenerAddress> listening = driver_->addresses();
-  const std::vector<std::int32_t> ids = simulated_.cluster().broker_ids();
-  const auto text = [&](std::size_t listener) {
-    if (listener >= listening.size()) return std::string();
-    return listening[listener].host + ":" + std::to_string(listening[listener].port);
-  };
-  if (options_.cluster.registry) registry_address_ = text(ports_per_broker * ids.size());
-  for (std::size_t i = 0; i < ids.size(); ++i) {
-    BrokerAddress address;
-    address.broker = ids[i];
-    address.address = text(i);
-    if (options_.cluster.pulsar) {
-      address.pulsar = text(ids.size() + i);
-      address.admin = text(2 * ids.size() + i);
-    }
-    addresses_.push_back(std::move(address));
-  }
-  return options_.cluster.start_stopped ? ok_status() : settle();
+  addresses_ = client_addresses(simulated_, options_.cluster, driver_->addresses());
+  if (options_.cluster.start_stopped) return ok_status();
+  return driver_->complete<Status>([this](auto done) { core_->wait_until_ready(std::move(done)); });
 }
 
 Status Session::take_addresses(DriverOptions& driver) const {
@@ -214,156 +149,56 @@ std::string Session::with_turned_away(const std::string& refusals) const {
   return cluster::json::serialize(*answer);
 }
 
-// Waits until clients can be served. A frozen clock is moved on where links take time.
-Status Session::settle() {
-  const auto settled = [this] { return simulated_.cluster().settled(); };
-  if (options_.clock == ClockMode::frozen) {
-    for (DurationNs spent_ns = 0; spent_ns < kStartLimit_ns; spent_ns += kFrozenStep_ns) {
-      const StatusOr<bool> there = driver_->wait_until(settled, 0);
-      if (!there.ok()) return there.status();
-      if (*there) return ok_status();
-      if (Status moved = driver_->advance(kFrozenStep_ns); !moved.ok()) return moved;
-    }
-  } else {
-    const StatusOr<bool> there = driver_->wait_until(settled, kStartLimit_ns);
-    if (!there.ok()) return there.status();
-    if (*there) return ok_status();
-  }
-  return make_status(StatusCode::kDeadlineExceeded, "The cluster did not become ready.\n" + waiting_report());
-}
-
 void Session::stop() {
   if (driver_ != nullptr) driver_->stop();
 }
 
-std::string Session::bootstrap() const {
-  std::string text;
-  for (const BrokerAddress& address : addresses_) {
-    if (address.address.empty()) continue;
-    if (!text.empty()) text += ",";
-    text += address.address;
-  }
-  return text;
+cluster::json::object describe_addresses(Session& session) {
+  cluster::json::object out =
+      describe_addresses(session.simulated(), session.options().cluster, session.driver().addresses());
+  if (const TlsFiles* files = session.tls_files()) out["tls_ca"] = files->ca();
+  return out;
 }
 
-std::string Session::pulsar_url() const {
-  std::string text;
-  for (const BrokerAddress& address : addresses_) {
-    if (address.pulsar.empty()) continue;
-    text += text.empty() ? (options_.cluster.security.tls() ? "pulsar+ssl://" : "pulsar://") : ",";
-    text += address.pulsar;
-  }
-  return text;
-}
-
-std::string Session::admin_url() const {
-  if (addresses_.empty() || addresses_.front().admin.empty()) return {};
-  return (options_.cluster.security.tls() ? "https://" : "http://") + addresses_.front().admin;
-}
-
-std::string Session::registry_url() const {
-  if (registry_address_.empty()) return {};
-  return (options_.cluster.security.tls() ? "https://" : "http://") + registry_address_;
+std::string answer_or_error(StatusOr<std::string> answer) {
+  return answer.ok() ? std::move(*answer) : error_answer_of(answer.status());
 }
 
 std::string Session::execute(std::string request, DurationNs wait_ns) {
-  StatusOr<std::string> answer = driver_->execute(std::move(request));
-  if (!answer.ok()) return error_of_status(answer.status());
-  return finish_pending(std::move(*answer), wait_ns);
-}
-
-std::string Session::query(std::string request) {
-  StatusOr<std::string> answer = driver_->call([&] {
-    std::string said = simulated_.query(request);
-    return driver_->turned_away().empty() ? said : with_turned_away(said);
-  });
-  return answer.ok() ? std::move(*answer) : error_of_status(answer.status());
-}
-
-// The operation that an answer of the controller is still to come from; empty when it is there.
-static std::string pending_operation(const std::string& answer) {
-  const StatusOr<cluster::json::object> parsed = cluster::parse_object(answer);
-  const cluster::json::value* pending = parsed.ok() ? parsed->if_contains("pending") : nullptr;
-  return pending == nullptr || !pending->is_number() ? std::string() : cluster::json::serialize(*pending);
+  return answer_or_error(driver_->complete<StatusOr<std::string>>(
+      [&](auto done) { core_->execute(std::move(request), wait_ns, std::move(done)); }));
 }
 
 std::string Session::execute_at_start(std::string request) {
-  if (options_.clock != ClockMode::frozen) return execute(std::move(request));
-  const StatusOr<std::string> first = driver_->execute(std::move(request));
-  if (!first.ok()) return error_of_status(first.status());
-  std::string answer = *first;
-  const std::string operation = pending_operation(answer);
-  for (DurationNs spent_ns = 0; spent_ns < kStartLimit_ns; spent_ns += kFrozenStep_ns) {
-    if (pending_operation(answer).empty()) break;
-    if (Status moved = driver_->advance(kFrozenStep_ns); !moved.ok()) return error_of_status(moved);
-    answer = query(R"({"get":"operation","id":)" + operation + "}");
-  }
-  return answer;
+  return answer_or_error(driver_->complete<StatusOr<std::string>>(
+      [&](auto done) { core_->execute_at_start(std::move(request), std::move(done)); }));
 }
 
-DurationNs Session::limit_of_wait(DurationNs wait_ns) const {
-  if (options_.clock == ClockMode::virtual_time) return std::max(wait_ns, kVirtualWait_ns);
-  if (options_.clock != ClockMode::flow) return wait_ns;
-  return static_cast<DurationNs>(static_cast<double>(wait_ns) * options_.rate);
-}
-
-std::string Session::no_answer_yet(const std::string& operation) const {
-  const std::string_view why = options_.clock == ClockMode::frozen
-                                   ? " The clock is frozen and the response takes virtual time: advance it."
-                                   : "";
-  return cluster::error_answer(
-      "timed_out", "The call has no response yet; it is operation " + operation + "." + std::string(why));
-}
-
-// Looks at an operation until it has its answer.
-static std::function<bool()> looking_for(SimulatedCluster& cluster, const std::string& operation,
-                                         const std::shared_ptr<std::string>& latest) {
-  return [&cluster, latest, question = R"({"get":"operation","id":)" + operation + "}"] {
-    *latest = cluster.query(question);
-    return latest->find("\"pending\":") == std::string::npos;
-  };
-}
-
-// Answers of the controller can take virtual time: waits until they are there.
-std::string Session::finish_pending(std::string answer, DurationNs wait_ns) {
-  const std::string operation = pending_operation(answer);
-  if (operation.empty()) return answer;
-  const auto latest = std::make_shared<std::string>();
-  const StatusOr<bool> there =
-      driver_->wait_until(looking_for(simulated_, operation, latest), limit_of_wait(wait_ns));
-  if (!there.ok()) return error_of_status(there.status());
-  return *there ? *latest : no_answer_yet(operation);
-}
-
-void Session::execute(std::string request, std::function<void(std::string)> told) {
-  StatusOr<std::string> answer = driver_->execute(std::move(request));
-  if (!answer.ok()) return told(error_of_status(answer.status()));
-  const std::string operation = pending_operation(*answer);
-  if (operation.empty()) return told(std::move(*answer));
-  const auto latest = std::make_shared<std::string>();
-  driver_->watch(looking_for(simulated_, operation, latest), limit_of_wait(kCallWait_ns),
-                 [this, operation, latest, told = std::move(told)](const StatusOr<bool>& there) {
-                   if (!there.ok()) return told(error_of_status(there.status()));
-                   told(*there ? *latest : no_answer_yet(operation));
-                 });
+std::string Session::query(std::string request) {
+  return answer_or_error(driver_->call([&] {
+    std::string said = simulated_.query(request);
+    return driver_->turned_away().empty() ? said : with_turned_away(said);
+  }));
 }
 
 Status Session::advance(DurationNs by_ns, bool silence_counts) {
-  if (by_ns < 0) return make_status(StatusCode::kInvalidArgument, "Time does not go back.");
-  if (by_ns > kLongestJump_ns) {
-    return make_status(StatusCode::kInvalidArgument,
-                       "One advance is at most " + std::to_string(kLongestJump_ns / kDay_ns) + " days.");
-  }
-  Status moved = driver_->advance(by_ns, silence_counts);
-  if (moved.code() != StatusCode::kAborted) return moved;
-  return make_status(StatusCode::kAborted, "Another call has ended the advance early.");
+  return driver_->complete<Status>(
+      [&](auto done) { core_->advance(by_ns, silence_counts, std::move(done)); });
+}
+
+Status Session::call_core(Status (SessionCore::*function)()) {
+  Status result;
+  const Status called = driver_->call([&] { result = std::invoke(function, *core_); });
+  return called.ok() ? result : called;
 }
 
 Status Session::end_advance() {
-  const Status ended = driver_->end_jump();
-  return ended.code() == StatusCode::kNotFound
-             ? make_status(StatusCode::kNotFound, "No advance is in progress.")
-             : ended;
+  return call_core(&SessionCore::end_advance);
+}
+
+std::string Session::waiting_report() {
+  StatusOr<std::string> report = driver_->call([this] { return core_->waiting_report(); });
+  return report.ok() ? std::move(*report) : std::string(message_of(report.status()));
 }
 
 TimeNs Session::now() {
@@ -383,14 +218,7 @@ Slice Session::recorded() const {
 }
 
 Status Session::flush_recording() {
-  if (recorder_ == nullptr)
-    return make_status(StatusCode::kFailedPrecondition, "This cluster is not recorded.");
-  const auto flush = [this] {
-    recorder_->flush();
-    return recorder_->status();
-  };
-  const StatusOr<Status> status = driver_->call(flush);
-  return status.ok() ? *status : status.status();
+  return call_core(&SessionCore::flush_recording);
 }
 
 Status Session::recording_problem() {
@@ -401,14 +229,7 @@ Status Session::recording_problem() {
 }
 
 Status Session::stop_recording() {
-  if (recorder_ == nullptr)
-    return make_status(StatusCode::kFailedPrecondition, "This cluster is not recorded.");
-  const auto finish = [this] {
-    recorder_->finish();
-    return recorder_->status();
-  };
-  const StatusOr<Status> status = driver_->call(finish);
-  return status.ok() ? *status : status.status();
+  return call_core(&SessionCore::stop_recording);
 }
 
 }  // namespace wt::harness

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/journal/own_descriptors.h"
+#include "harness/system/own_descriptors.h"
 
 namespace wt::harness {
 namespace {

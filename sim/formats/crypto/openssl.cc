@@ -96,8 +96,9 @@ bool verify_signature(SignatureScheme scheme, Digest digest, std::string_view pu
                       std::string_view data, std::string_view signature) {
   const std::unique_ptr<BIO, decltype(&BIO_free)> source(
       BIO_new_mem_buf(public_key_pem.data(), static_cast<int>(public_key_pem.size())), &BIO_free);
-  const PublicKey key(source == nullptr ? nullptr : PEM_read_bio_PUBKEY(source.get(), nullptr, nullptr, nullptr),
-                      &EVP_PKEY_free);
+  const PublicKey key(
+      source == nullptr ? nullptr : PEM_read_bio_PUBKEY(source.get(), nullptr, nullptr, nullptr),
+      &EVP_PKEY_free);
   const bool is_valid = key != nullptr && is_signed_by(*key, scheme, digest, data, signature);
   ERR_clear_error();  // TLS runs on the same thread and would take these errors for its own.
   return is_valid;

@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "harness/journal/replay.h"
+#include "harness/system/memory_sink.h"
 #include "tests/echo/echo.h"
 
 using namespace wt;

@@ -1,4 +1,4 @@
-"""Who may include whom: layers downwards only, public headers stand alone."""
+"""Who may include whom: layers downwards only, a core that any host can run, public headers stand alone."""
 import re
 
 # A folder of sim/ may include folders of a smaller rank, and itself.
@@ -12,6 +12,23 @@ RANKS = {
 # Within a rank: nobody includes a neighbour, except these.
 NEIGHBOURS = {"clients": {"kafka", "pulsar", "registry"}, "kafka": {"registry"}, "pulsar": {"registry"},
               "ledgers": {"objects"}}
+
+# A folder of harness/ may include sim/, itself and the folders before it. The first list is the session core.
+HARNESS_CORE = ["journal", "simulation", "timeline", "report", "control", "core"]
+HARNESS = HARNESS_CORE + ["system", "gateway", "config", "session", "explore", "http", "api", "scenario", "campaign",
+                          "cli"]
+
+# What a single-threaded WebAssembly host does not have, and sim/ and the session core therefore do without.
+NOT_PORTABLE = {
+    "threads": re.compile(r"(thread|mutex|shared_mutex|condition_variable|future|semaphore|latch|barrier|stop_token|"
+                          r"execution|pthread\.h|threads\.h|semaphore\.h|boost/thread.*|absl/synchronization/.*)"),
+    "sockets": re.compile(r"(netdb\.h|ifaddrs\.h|poll\.h|(arpa|net|netinet|linux)/.*|"
+                          r"sys/(socket|un|uio|select|poll|epoll|eventfd)\.h)"),
+    "Asio": re.compile(r"(asio|boost/asio|boost/beast)[./].*"),
+    "OpenSSL": re.compile(r"openssl/.*"),
+}
+# The one file that another host replaces.
+OPENSSL_FILE = "sim/formats/crypto/openssl.cc"
 
 STD_CPP = set("""algorithm any array atomic barrier bit bitset cassert cctype cerrno cfenv cfloat charconv chrono
 cinttypes climits clocale cmath codecvt compare complex concepts condition_variable coroutine csetjmp csignal
@@ -56,6 +73,28 @@ def _check_sim(folder, name):
     return f"sim/{folder} lies below sim/{target[1]}; turn the dependency round or move the shared part down"
 
 
+def _check_harness(folder, name):
+    target = _layer(name)
+    if folder in HARNESS_CORE and name.startswith(("wavetank/", "include/")):
+        return "the session core does not know the public API; translate in harness/api"
+    if target is None or target[0] == "include":
+        return None
+    unknown = [one for one in (folder, target[1] if target[0] == "harness" else folder) if one not in HARNESS]
+    if unknown:
+        return f"harness/{unknown[0]} has no place among the layers; give it one in tests/source/rules/layers.py"
+    if target[0] == "sim" or HARNESS.index(target[1]) <= HARNESS.index(folder):
+        return None
+    return f"harness/{folder} lies below harness/{target[1]}; turn the dependency round or move the shared part down"
+
+
+def _check_portable(path, name):
+    for lacking, headers in NOT_PORTABLE.items():
+        if headers.fullmatch(name) and (path, lacking) != (OPENSSL_FILE, "OpenSSL"):
+            instead = "use sim/formats/crypto/crypto.h" if lacking == "OpenSSL" else "leave that to harness/core/host.h"
+            return f"sim/ and the session core must build without {lacking}; {instead}"
+    return None
+
+
 def _check_public(path, quote, name):
     if name in STD_CPP:
         if name in CPP20:
@@ -76,6 +115,11 @@ def check(source):
             message = _check_public(source.path, quote, name)
         elif layer[0] == "sim":
             message = _check_sim(layer[1], name)
+        else:
+            message = _check_harness(layer[1], name)
+        if layer[0] == "sim" or (layer[0] == "harness" and layer[1] in HARNESS_CORE):
+            if problem := _check_portable(source.path, name):
+                yield line, "portable", f"includes {name}: {problem}"
         if message:
             yield line, "layers", f"includes {name}: {message}"
         elif quote == '"' and name.startswith(("../", "./")):

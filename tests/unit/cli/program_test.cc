@@ -20,9 +20,9 @@
 
 #include "harness/cli/arguments.h"
 #include "harness/cli/demo_client.h"
-#include "harness/journal/file_sink.h"
 #include "harness/journal/reader.h"
 #include "harness/journal/writer.h"
+#include "harness/system/file_sink.h"
 #include "sim/kernel/status.h"
 
 using namespace wt;

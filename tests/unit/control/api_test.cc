@@ -5,6 +5,7 @@
 #include <catch2/catch.hpp>
 
 #include "harness/control/routes.h"
+#include "harness/http/session_backend.h"
 
 using namespace wt;
 using namespace wt::harness;
@@ -16,10 +17,12 @@ namespace json = boost::json;
 // Answers from a script and keeps what it was asked.
 class ScriptedBackend final : public ControlBackend {
  public:
-  std::string execute(std::string request) override { return record("execute", std::move(request)); }
+  void execute(std::string request, std::function<void(std::string)> told) override {
+    told(record("execute", std::move(request)));
+  }
   std::string query(std::string request) override { return record("query", std::move(request)); }
-  std::string advance(DurationNs by_ns, bool silence_counts) override {
-    return record("advance", std::to_string(by_ns) + (silence_counts ? " counts" : " stands"));
+  void advance(DurationNs by_ns, bool silence_counts, std::function<void(std::string)> told) override {
+    told(record("advance", std::to_string(by_ns) + (silence_counts ? " counts" : " stands")));
   }
   std::string end_advance() override { return record("end_advance", ""); }
   void wait_rule(const RuleWait& wait, std::function<void(std::string)> told) override {
@@ -253,6 +256,14 @@ TEST_CASE("a link is cut in both directions with one request") {
         json::parse(R"({"do":"block","from":"broker-1","to":"controller"})"));
   CHECK(json::parse(backend.requests[1]) ==
         json::parse(R"({"do":"block","from":"controller","to":"broker-1"})"));
+}
+
+TEST_CASE("the second direction of a link is left alone after an error in the first") {
+  ScriptedBackend backend;
+  backend.answer = R"({"error":{"code":"not_found","message":"There is no such node."}})";
+  const char* const body = R"({"action":"block","from":"nobody","to":"controller","both_ways":true})";
+  CHECK(serve({"POST", "/v1/network", body}, backend).status == 404);
+  CHECK(backend.requests.size() == 1);
 }
 
 TEST_CASE("errors have the status that belongs to their code") {

@@ -17,16 +17,16 @@ namespace {
 
 class SlowBackend final : public ControlBackend {
  public:
-  std::string execute(std::string) override {
+  void execute(std::string, std::function<void(std::string)> told) override {
     ++begun;
     while (hold) std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    return R"({"ok":true,"executed":true})";
+    told(R"({"ok":true,"executed":true})");
   }
   std::string query(std::string) override {
     if (broken) throw std::runtime_error("on purpose");
     return R"({"ok":true,"queried":true})";
   }
-  std::string advance(DurationNs, bool) override { return R"({"ok":true})"; }
+  void advance(DurationNs, bool, std::function<void(std::string)> told) override { told(R"({"ok":true})"); }
   std::string end_advance() override { return R"({"ok":true})"; }
   void wait_rule(const RuleWait& wait, std::function<void(std::string)> told) override {
     const std::lock_guard lock(mutex);

@@ -4,8 +4,8 @@
 #include <cstdio>
 #include <filesystem>
 
-#include "harness/journal/file_sink.h"
 #include "harness/journal/trace_window.h"
+#include "harness/system/file_sink.h"
 #include "tests/unit/gateway/checks.h"
 
 using namespace wt;

@@ -5,6 +5,7 @@
 
 #include "harness/gateway/driver.h"
 #include "harness/journal/replay.h"
+#include "harness/system/memory_sink.h"
 #include "tests/echo/echo.h"
 #include "tests/unit/gateway/client.h"
 

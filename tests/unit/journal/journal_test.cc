@@ -4,6 +4,7 @@
 #include "harness/journal/payloads.h"
 #include "harness/journal/reader.h"
 #include "harness/journal/writer.h"
+#include "harness/system/memory_sink.h"
 
 using namespace wt;
 using namespace wt::harness;

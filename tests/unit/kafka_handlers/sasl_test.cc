@@ -334,8 +334,7 @@ TEST_CASE("Users that a client adds can log in with SCRAM") {
   carol.mechanism = controller::kScramSha512;
   carol.iterations = 8192;
   carol.salt = Slice::copy_of(std::string_view("salt"));
-  carol.salted_password =
-      Slice::copy_of(crypto::pbkdf2(crypto::Digest::sha512, "secret", "salt", 8192));
+  carol.salted_password = Slice::copy_of(crypto::pbkdf2(crypto::Digest::sha512, "secret", "salt", 8192));
   auto& keyless = request.upsertions.emplace_back();
   keyless.name = "keyless";
   keyless.mechanism = controller::kScramSha256;

@@ -1,10 +1,8 @@
-#include "harness/session/waiting_report.h"
+#include "harness/core/waiting_report.h"
 
-#include "harness/session/session.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/transactions.h"
-#include "sim/formats/text/utf8.h"
 
 namespace wt::harness {
 namespace {
@@ -123,15 +121,6 @@ std::string waiting_report(cluster::Cluster& cluster) {
   out += "  " + std::to_string(connections) +
          (connections == 1 ? " client connection is" : " client connections are") + " open\n";
   return out;
-}
-
-std::string Session::waiting_report() {
-  StatusOr<std::string> report = driver_->call([this] {
-    std::string out = harness::waiting_report(simulated_.cluster());
-    if (options_.clock == ClockMode::frozen) out += "  the clock is frozen: only advance() moves it\n";
-    return as_utf8(std::move(out));
-  });
-  return report.ok() ? std::move(*report) : std::string(message_of(report.status()));
 }
 
 }  // namespace wt::harness

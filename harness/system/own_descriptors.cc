@@ -1,4 +1,4 @@
-#include "harness/journal/own_descriptors.h"
+#include "harness/system/own_descriptors.h"
 
 #include <pthread.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "harness/gateway/wall_clock.h"
+#include "harness/core/wall_clock.h"
 
 #include <time.h>
 

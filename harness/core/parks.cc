@@ -1,4 +1,4 @@
-#include "harness/gateway/parks.h"
+#include "harness/core/parks.h"
 
 #include <algorithm>
 

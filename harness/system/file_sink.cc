@@ -1,4 +1,4 @@
-#include "harness/journal/file_sink.h"
+#include "harness/system/file_sink.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -11,7 +11,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "harness/journal/own_descriptors.h"
+#include "harness/system/own_descriptors.h"
 
 namespace wt::harness {
 namespace {
