@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/kernel/finding.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::broker {
@@ -10,6 +11,13 @@ namespace {
 constexpr std::size_t kReadChunk_bytes = std::size_t{1} << 20;
 constexpr std::size_t kContentLimit_bytes = std::size_t{64} << 20;
 constexpr DurationNs kReadRetry_ns = 50 * kMillisecond_ns;
+
+WriteOutcome outcome_of(Refusal refusal) {
+  if (refusal == Refusal::none) return WriteOutcome::written;
+  const bool may_be_in_log =
+      refusal == Refusal::storage_unknown || refusal == Refusal::not_enough_replicas_after_append;
+  return may_be_in_log ? WriteOutcome::unknown : WriteOutcome::rejected;
+}
 
 }  // namespace
 
@@ -52,10 +60,27 @@ std::int64_t ReplayedLog::readable_end() const {
   return partition_->replicas() == nullptr ? partition_->log_end_offset() : partition_->high_watermark();
 }
 
-Task<ProduceResult> ReplayedLog::append(const Slice& batch, const AdmissionOptions& options) {
-  ProduceResult result = co_await partition_->produce(batch, options);
-  if (result.refusal == Refusal::replication_timed_out) result.refusal = Refusal::storage_unknown;
+Task<WriteResult> ReplayedLog::write(const Slice& batch, AdmissionOptions options) {
+  options.all_in_sync = true;
+  const ProduceResult produced = co_await partition_->produce(batch, options);
+  WriteResult result;
+  result.refusal =
+      produced.refusal == Refusal::replication_timed_out ? Refusal::storage_unknown : produced.refusal;
+  result.outcome = outcome_of(result.refusal);
+  result.base_offset = produced.base_offset;
+  if (result.outcome == WriteOutcome::unknown) {
+    ++unknown_writes_;
+    if (ready()) state_ = State::recovering;
+  }
   co_return result;
+}
+
+Task<bool> ReplayedLog::recover() {
+  WT_INVARIANT(unknown_writes_ > 0, "coordinator.recovery", "a recovery has no write of unknown outcome");
+  co_await partition_->settled();
+  const bool known = co_await catch_up();
+  if (--unknown_writes_ == 0 && known) state_ = State::ready;
+  co_return known;
 }
 
 Task<bool> ReplayedLog::load() {
@@ -69,20 +94,6 @@ bool ReplayedLog::skip_own(std::int64_t base_offset, std::int64_t count) {
   if (applied_ != base_offset) return false;
   applied_ += count;
   return true;
-}
-
-void ReplayedLog::begin_recovery() {
-  if (ready()) state_ = State::recovering;
-}
-
-Task<bool> ReplayedLog::settle() {
-  co_await partition_->settled();
-  const bool known = co_await catch_up();
-  co_return known;
-}
-
-void ReplayedLog::end_recovery() {
-  if (state_ == State::recovering) state_ = State::ready;
 }
 
 Task<bool> ReplayedLog::catch_up() {

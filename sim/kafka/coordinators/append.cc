@@ -38,4 +38,9 @@ ErrorCode error_of_append(broker::Refusal refusal) {
   }
 }
 
+ErrorCode error_of_state(const broker::ReplayedLog& log) noexcept {
+  if (log.ready()) return ErrorCode::kNone;
+  return log.stopped() ? ErrorCode::kNotCoordinator : ErrorCode::kCoordinatorLoadInProgress;
+}
+
 }  // namespace wt::kafka

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "sim/broker/partition.h"
+#include "sim/broker/replayed_log.h"
 #include "sim/formats/records/batch_builder.h"
 #include "sim/kafka/coordinators/record_codec.h"
 #include "sim/kafka/wire/error_code.h"
@@ -16,5 +16,8 @@ StatusOr<Slice> encode_batch(const RecordCodec& codec, const std::vector<Coordin
 
 // What a client of the coordinator is told when the log refuses its records.
 ErrorCode error_of_append(broker::Refusal refusal);
+
+// Returns the error for a request that reaches the coordinator now, or kNone if the log is ready.
+ErrorCode error_of_state(const broker::ReplayedLog& log) noexcept;
 
 }  // namespace wt::kafka

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/kafka/coordinators/append.h"
 #include "sim/kafka/groups/offsets.h"
 #include "sim/kafka/groups/offsets_only_group.h"
 #include "sim/kafka/groups/settings.h"
@@ -78,7 +79,7 @@ Task<void> GroupShard::load([[maybe_unused]] std::shared_ptr<GroupShard> self) {
     module->loaded(*this, outcome);
     co_await commit(call, outcome);
     if (stopped()) co_return;
-    if (outcome_unknown_) {
+    if (recovering()) {
       begin_recovery(std::move(lane), {}, std::move(outcome));
       co_return;
     }
@@ -87,7 +88,6 @@ Task<void> GroupShard::load([[maybe_unused]] std::shared_ptr<GroupShard> self) {
 
 // Nobody enters until it is known what the log holds.
 void GroupShard::begin_recovery(Lane::Guard lane, std::string_view group, Outcome rest) {
-  log_.begin_recovery();
   auto kept = std::make_shared<Outcome>(std::move(rest));
   process_.spawn(recover(std::move(lane), std::string(group), std::move(kept), shared_from_this()));
 }
@@ -97,15 +97,14 @@ Task<void> GroupShard::recover([[maybe_unused]] Lane::Guard lane, std::string gr
                                [[maybe_unused]] std::shared_ptr<GroupShard> self) {
   GroupCall call;
   call.group = group;
-  while (outcome_unknown_) {
-    const bool known = co_await log_.settle();
+  while (recovering()) {
+    const bool known = co_await log_.recover();
     if (!known) co_return;
-    outcome_unknown_ = false;
     follow_up(call.group, *rest);
     co_await commit(call, *rest);
-    if (stopped()) co_return;
   }
-  log_.end_recovery();
+  if (stopped()) co_return;
+  schedule_cleanup();
   process_.trace("group.shard.recovered"_label, index(), log_.applied_offset());
 }
 
@@ -117,20 +116,6 @@ void GroupShard::on_stopped() {
   for (const auto& [id, group] : groups_) group->close(ErrorCode::kNotCoordinator, outcome);
   deliver(outcome);
   for (const auto& [ticket, waiter] : waiters_) waiter->finish(ErrorCode::kNotCoordinator, {});
-}
-
-ErrorCode GroupShard::refusal() const noexcept {
-  switch (state()) {
-    case State::ready:
-      return ErrorCode::kNone;
-    case State::stopped:
-      return ErrorCode::kNotCoordinator;
-    case State::opening:
-    case State::loading:
-    case State::recovering:
-      return ErrorCode::kCoordinatorLoadInProgress;
-  }
-  return ErrorCode::kNotCoordinator;
 }
 
 // --- requests ---
@@ -151,7 +136,7 @@ struct GroupShard::OwnCall {
 
 Task<GroupAnswer> GroupShard::run(const GroupCall& call, const GroupOperation& operation) {
   GroupAnswer answer;
-  answer.code = refusal();
+  answer.code = error_of_state(log_);
   if (!answer.ok()) co_return answer;
   Waiter waiter(*this);
   // Apart from the wait, which may end while the operation hangs.
@@ -172,7 +157,7 @@ Task<void> GroupShard::perform([[maybe_unused]] std::shared_ptr<GroupShard> self
   Outcome outcome;
   (*operation)(*this, ticket, outcome);
   co_await commit(own->call, outcome);
-  if (outcome_unknown_ && !stopped()) begin_recovery(std::move(lane), own->call.group, std::move(outcome));
+  if (recovering()) begin_recovery(std::move(lane), own->call.group, std::move(outcome));
 }
 
 void GroupShard::refuse(Ticket ticket, ErrorCode code) {
@@ -304,7 +289,7 @@ Task<void> GroupShard::clean_up(std::shared_ptr<const DeletedTopics> topics,
     for (std::size_t i = first; i < last; ++i) part.records.push_back(std::move(all.records[i]));
     co_await commit(call, part);
     if (stopped()) co_return;
-    if (outcome_unknown_) {
+    if (recovering()) {
       begin_recovery(std::move(lane), {}, Outcome());
       break;
     }
@@ -369,7 +354,7 @@ Task<void> GroupShard::expire(std::uint64_t number, [[maybe_unused]] std::shared
   Outcome outcome;
   group->on_timer(timer, outcome);
   co_await commit(call, outcome);
-  if (outcome_unknown_ && !stopped()) begin_recovery(std::move(lane), call.group, std::move(outcome));
+  if (recovering()) begin_recovery(std::move(lane), call.group, std::move(outcome));
 }
 
 }  // namespace wt::kafka

@@ -116,8 +116,8 @@ class GroupShard final : public GroupHost,
   };
   using Timers = std::map<GroupTimer, ArmedTimer>;
 
-  // What a request gets that comes now; kNone when it may enter.
-  ErrorCode refusal() const noexcept;
+  // Whether the outcome of the last write is unknown. Whoever holds the lane must then call begin_recovery().
+  bool recovering() const noexcept { return state() == State::recovering; }
   Task<void> load(std::shared_ptr<GroupShard> self);
   // After an append of unknown outcome. `rest` is what the group wants to write after all.
   void begin_recovery(Lane::Guard lane, std::string_view group, Outcome rest);
@@ -127,7 +127,7 @@ class GroupShard final : public GroupHost,
   Task<void> perform(std::shared_ptr<GroupShard> self, std::shared_ptr<const OwnCall> own,
                      const GroupOperation* operation, Ticket ticket);
   // --- steps of an operation, in the lane; defined in shard_append.cc ---
-  // Afterwards see stopped() and outcome_unknown_.
+  // Afterwards see stopped() and recovering().
   Task<void> commit(const GroupCall& call, Outcome& outcome);
   Task<ErrorCode> write(const GroupCall& call, Outcome& outcome);
   // The records were replayed.
@@ -164,7 +164,6 @@ class GroupShard final : public GroupHost,
 
   Lane lane_;
   RecordPlace place_;
-  bool outcome_unknown_ = false;  // of the last append
   Groups groups_;
   HashOrder listed_{HashOrder::Table::timeline};  // their ids
   OffsetStore offsets_;

@@ -31,9 +31,9 @@ Task<void> GroupShard::commit(const GroupCall& call, Outcome& outcome) {
     const ErrorCode code = co_await write(call, outcome);
     if (stopped()) break;
     if (code == ErrorCode::kNone) continue;
-    if (!outcome_unknown_) outcome.after = nullptr;
+    if (!recovering()) outcome.after = nullptr;
     give_up(call, round < kMostFollowUps ? code : ErrorCode::kUnknownServerError, outcome);
-    if (outcome_unknown_ || round >= kMostFollowUps) break;
+    if (recovering() || round >= kMostFollowUps) break;
   }
   if (stopped()) {
     refuse_all(outcome, ErrorCode::kNotCoordinator);
@@ -81,17 +81,12 @@ Task<ErrorCode> GroupShard::append(const GroupCall& call, const std::vector<Grou
   broker::AdmissionOptions admission;
   admission.origin = formats::AppendOrigin::kCoordinator;
   admission.client_id = call.client_id;
-  admission.all_in_sync = true;
   admission.replication_timeout_ns = settings.timeout_ns;
-  if (options.transactional) admission.origin = formats::AppendOrigin::kCoordinator;
   admission.guard = call.guard;
   const std::int64_t now_ms = to_ms(process_.now());
-  const broker::ProduceResult result = co_await log_.append(*batch, admission);
+  const broker::WriteResult result = co_await log_.write(*batch, admission);
   process_.trace("group.records.appended"_label, hash_text(call.group), result.base_offset, result.refusal);
-  if (result.refusal != broker::Refusal::none) {
-    outcome_unknown_ = result.refusal == broker::Refusal::storage_unknown;
-    co_return error_of_append(result.refusal);
-  }
+  if (result.outcome != broker::WriteOutcome::written) co_return error_of_append(result.refusal);
   const FaultSite appended = site("group.records.appended"_point, call);
   co_await broker_.rules().at(process_, appended);
   // Durable, but the next coordinator answers for it.

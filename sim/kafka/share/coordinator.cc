@@ -80,10 +80,7 @@ class ShareShard final : public broker::LogFollower, public std::enable_shared_f
   void on_stopped() override {}
 
  private:
-  ErrorCode refusal() const noexcept {
-    if (log_.ready()) return ErrorCode::kNone;
-    return log_.stopped() ? ErrorCode::kNotCoordinator : ErrorCode::kCoordinatorLoadInProgress;
-  }
+  ErrorCode refusal() const noexcept { return error_of_state(log_); }
   Task<void> run_alone(std::shared_ptr<ShareStateCall> call, std::shared_ptr<ShareShard> self);
   Task<void> load(std::shared_ptr<ShareShard> self);
   Task<void> recover(std::shared_ptr<ShareShard> self);
@@ -105,8 +102,7 @@ Task<void> ShareShard::load([[maybe_unused]] std::shared_ptr<ShareShard> self) {
 }
 
 Task<void> ShareShard::recover([[maybe_unused]] std::shared_ptr<ShareShard> self) {
-  const bool known = co_await log_.settle();
-  if (known) log_.end_recovery();
+  co_await log_.recover();
 }
 
 void ShareShard::on_record(const formats::RecordView& record, const broker::RecordPlace&) {
@@ -140,22 +136,17 @@ Task<ErrorCode> ShareShard::append(const ShareStateKey& key, const std::vector<C
   const StatusOr<Slice> batch = encode_batch(codec_, records, to_ms(broker_.process().now()), options);
   if (!batch.ok()) co_return ErrorCode::kUnknownServerError;
   broker::AdmissionOptions admission;
-  admission.all_in_sync = true;
   admission.replication_timeout_ns = settings_.timeout_ns;
-  const broker::ProduceResult result = co_await log_.append(*batch, admission);
+  const broker::WriteResult result = co_await log_.write(*batch, admission);
   broker_.process().trace("share.state.appended"_label, hash_text(key.group_id), result.base_offset,
                           result.refusal);
-  if (result.refusal == broker::Refusal::none) {
+  if (result.outcome == broker::WriteOutcome::written) {
     co_await pass("share.state.appended"_point, key);
     co_await log_.catch_up();
     co_return refusal();
   }
-  const bool may_be_in_log = result.refusal == broker::Refusal::storage_unknown ||
-                             result.refusal == broker::Refusal::not_enough_replicas_after_append;
-  if (may_be_in_log && log_.ready()) {
-    log_.begin_recovery();
+  if (result.outcome == broker::WriteOutcome::unknown && !stopped())
     broker_.process().spawn(recover(shared_from_this()));
-  }
   co_return error_of_append(result.refusal);
 }
 

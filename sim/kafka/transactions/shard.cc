@@ -20,8 +20,7 @@ TransactionShard::~TransactionShard() {
 }
 
 ErrorCode TransactionShard::refusal() const noexcept {
-  if (log_.ready()) return ErrorCode::kNone;
-  return log_.stopped() ? ErrorCode::kNotCoordinator : ErrorCode::kCoordinatorLoadInProgress;
+  return error_of_state(log_);
 }
 
 const TransactionEntry* TransactionShard::find(std::string_view id) const {
@@ -134,18 +133,13 @@ Task<ErrorCode> TransactionShard::append(const TransactionCall& call,
   if (!batch.ok()) co_return ErrorCode::kUnknownServerError;
   broker::AdmissionOptions admission;
   admission.client_id = call.client_id;
-  admission.all_in_sync = true;
   admission.replication_timeout_ns = WriteSettings().timeout_ns;
-  const broker::ProduceResult result = co_await log_.append(*batch, admission);
-  if (result.refusal == broker::Refusal::storage_unknown && log_.ready()) {
-    log_.begin_recovery();
+  const broker::WriteResult result = co_await log_.write(*batch, admission);
+  if (result.outcome == broker::WriteOutcome::unknown && !stopped())
     process_.spawn(recover(shared_from_this()));
-  }
   process_.trace("transaction.appended"_label, hash_text(call.transactional_id), result.base_offset,
                  result.refusal);
-  const bool in_log = result.refusal == broker::Refusal::none ||
-                      result.refusal == broker::Refusal::not_enough_replicas_after_append;
-  if (in_log) {
+  if (result.outcome == broker::WriteOutcome::written) {
     co_await pass("txn.appended"_point, call);
     const bool known = co_await log_.catch_up();
     if (!known) co_return ErrorCode::kNotCoordinator;
@@ -181,10 +175,8 @@ Task<void> TransactionShard::load([[maybe_unused]] Self self) {
 }
 
 Task<void> TransactionShard::recover([[maybe_unused]] Self self) {
-  const bool known = co_await log_.settle();
-  if (!known) co_return;
-  log_.end_recovery();
-  on_ready();
+  co_await log_.recover();
+  if (log_.ready()) on_ready();
 }
 
 void TransactionShard::on_record(const formats::RecordView& record, const broker::RecordPlace& place) {

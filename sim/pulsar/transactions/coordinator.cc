@@ -163,12 +163,12 @@ Task<bool> Coordinator::write(std::uint64_t sequence, const Transaction* next, b
 // Whatever the result, the state agrees with the log afterwards, unless the coordinator has stopped.
 Task<bool> Coordinator::append(const Slice& batch) {
   if (!ready()) co_return false;
-  broker::AdmissionOptions admission;
-  admission.all_in_sync = true;
-  const broker::ProduceResult result = co_await log_.append(batch, admission);
-  if (result.refusal == broker::Refusal::storage_unknown) co_await log_.settle();
+  const broker::AdmissionOptions admission;
+  const broker::WriteResult result = co_await log_.write(batch, admission);
+  if (result.outcome == broker::WriteOutcome::unknown) co_await log_.recover();
   const bool known = co_await log_.catch_up();
-  co_return known&& result.refusal == broker::Refusal::none;
+  if (!known) co_return false;
+  co_return result.outcome == broker::WriteOutcome::written;
 }
 
 // --- reading ---

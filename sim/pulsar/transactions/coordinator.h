@@ -44,7 +44,8 @@ class Coordinator final : public broker::LogFollower, public std::enable_shared_
               std::shared_ptr<broker::Partition> partition);
   ~Coordinator() override { process_.cancel(timer_); }
   void start() { log_.start(); }
-  bool ready() const noexcept { return log_.ready(); }
+  // A write of unknown outcome keeps its lane until the log has recovered, so other transactions can go on.
+  bool ready() const noexcept { return log_.loaded(); }
   bool stopped() const noexcept { return log_.stopped(); }
   std::int32_t leader_epoch() const noexcept { return log_.leader_epoch(); }
 
