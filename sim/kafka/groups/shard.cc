@@ -11,6 +11,7 @@
 namespace wt::kafka {
 namespace {
 constexpr std::size_t kCleanupBatch = 500;  // tombstones that are written at once
+constexpr DurationNs kTimerRetry_ns = 500 * kMillisecond_ns;
 }  // namespace
 
 // A request that waits for its answer; on its frame.
@@ -352,8 +353,12 @@ Task<void> GroupShard::expire(std::uint64_t number, [[maybe_unused]] std::shared
   GroupCall call;
   call.group = timer.group;
   Outcome outcome;
+  // A classic group changes at once. The others change only by their records, so without a retry a dead
+  // member would stay for ever. If a recovery finds the records after all, their replay ends the timer.
+  const bool retries = group->kind() != GroupKind::classic;
   group->on_timer(timer, outcome);
-  co_await commit(call, outcome);
+  const bool written = co_await commit(call, outcome);
+  if (!written && retries) set_timer(timer, kTimerRetry_ns, TimerKind::protocol, 0);
   if (recovering()) begin_recovery(std::move(lane), call.group, std::move(outcome));
 }
 

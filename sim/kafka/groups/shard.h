@@ -127,8 +127,8 @@ class GroupShard final : public GroupHost,
   Task<void> perform(std::shared_ptr<GroupShard> self, std::shared_ptr<const OwnCall> own,
                      const GroupOperation* operation, Ticket ticket);
   // --- steps of an operation, in the lane; defined in shard_append.cc ---
-  // Afterwards see stopped() and recovering().
-  Task<void> commit(const GroupCall& call, Outcome& outcome);
+  // Returns whether the outcome's own records were written. Afterwards see stopped() and recovering().
+  Task<bool> commit(const GroupCall& call, Outcome& outcome);
   Task<ErrorCode> write(const GroupCall& call, Outcome& outcome);
   // The records were replayed.
   void follow_up(std::string_view group, Outcome& outcome);

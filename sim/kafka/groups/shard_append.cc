@@ -25,25 +25,28 @@ FaultSite GroupShard::site(const FaultPoint& point, const GroupCall& call) const
   return here;
 }
 
-Task<void> GroupShard::commit(const GroupCall& call, Outcome& outcome) {
+Task<bool> GroupShard::commit(const GroupCall& call, Outcome& outcome) {
+  bool written = true;
   // A group that could not write what it wanted may write something else instead.
   for (int round = 0; !outcome.records.empty(); ++round) {
     const ErrorCode code = co_await write(call, outcome);
     if (stopped()) break;
     if (code == ErrorCode::kNone) continue;
+    if (round == 0) written = false;
     if (!recovering()) outcome.after = nullptr;
     give_up(call, round < kMostFollowUps ? code : ErrorCode::kUnknownServerError, outcome);
     if (recovering() || round >= kMostFollowUps) break;
   }
   if (stopped()) {
     refuse_all(outcome, ErrorCode::kNotCoordinator);
-    co_return;
+    co_return false;
   }
   if (!outcome.answers.empty()) {
     const FaultSite before = site("group.answer.before"_point, call);
     co_await broker_.rules().at(process_, before);
   }
   deliver(outcome);
+  co_return written;
 }
 
 // Appends the records and replays them. Their answers are left to the caller.

@@ -1,20 +1,24 @@
 #include "sim/kafka/server/member_voices.h"
 
 #include "sim/kafka/groups/coordinator.h"
+#include "sim/kafka/groups/membership/group.h"
 #include "sim/kafka/server/controls.h"
 #include "sim/kafka/wire/frame.h"
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/consumer_groups.h"
 #include "sim/kafka/wire/messages/offsets.h"
 #include "sim/kafka/wire/messages/producers.h"
+#include "sim/kafka/wire/messages/share_groups.h"
 #include "sim/kafka/wire/messages/streams_groups.h"
 
 namespace wt::kafka {
 namespace {
 
-// OffsetCommit, JoinGroup, Heartbeat, SyncGroup, ConsumerGroupHeartbeat, StreamsGroupHeartbeat.
+// OffsetCommit, JoinGroup, Heartbeat, SyncGroup, ConsumerGroupHeartbeat, ShareGroupHeartbeat,
+// StreamsGroupHeartbeat.
 bool is_of_member(std::int16_t api_key) {
-  return api_key == 8 || api_key == 11 || api_key == 12 || api_key == 14 || api_key == 68 || api_key == 88;
+  return api_key == 8 || api_key == 11 || api_key == 12 || api_key == 14 || api_key == 68 || api_key == 76 ||
+         api_key == 88;
 }
 
 constexpr std::int16_t kInitProducerIdKey = 22;
@@ -51,6 +55,8 @@ void MemberVoices::heard(const Slice& frame) {
     add(sync->group_id, sync->member_id);
   } else if (const auto* consumer = request->body.get<ConsumerGroupHeartbeatRequest>()) {
     add(consumer->group_id, consumer->member_id);
+  } else if (const auto* share = request->body.get<ShareGroupHeartbeatRequest>()) {
+    add(share->group_id, share->member_id);
   } else if (const auto* streams = request->body.get<StreamsGroupHeartbeatRequest>()) {
     add(streams->group_id, streams->member_id);
   } else if (const auto* commit = request->body.get<OffsetCommitRequest>()) {
@@ -66,10 +72,10 @@ void MemberVoices::client_left(GroupCoordinator& groups) const {
     ErrorCode code = ErrorCode::kNone;
     const std::shared_ptr<GroupShard> shard = groups.shard_of(member.first, code);
     if (shard == nullptr || shard->find(member.first) == nullptr) continue;
-    const GroupSettings settings = shard->settings(member.first);
-    const bool is_streams = shard->find(member.first)->kind() == GroupKind::streams;
-    const std::int32_t after_ms = session_ms.value_or(is_streams ? settings.streams_session_timeout_ms
-                                                                 : settings.consumer_session_timeout_ms);
+    const auto* group = shard->find_as<HeartbeatGroup>(member.first);
+    const std::int32_t after_ms =
+        session_ms.value_or(group != nullptr ? group->session_timeout_ms()
+                                             : shard->settings(member.first).consumer_session_timeout_ms);
     GroupTimer unused;
     unused.group = member.first;
     unused.kind = GroupTimerKind::pending;

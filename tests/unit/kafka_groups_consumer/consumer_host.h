@@ -175,7 +175,7 @@ class ConsumerHost final : public GroupHost {
     if (group == nullptr && !record.value) return;
     if (group == nullptr) group = std::make_unique<ConsumerGroup>("g", *this);
     group->replay(record);
-    if (group->is_over()) group.reset();
+    if (!record.value && record.key.get<ConsumerGroupMetadataKey>() != nullptr) group.reset();
   }
 
   RecordCodec codec_;

@@ -91,8 +91,7 @@ MaybeRefused ConsumerGroup::join_member(const Caller& caller, const JoinGroupReq
   const OwnedTopics not_checked;
   const Sender sender{member_id, instance_id, kLeaveEpoch, !instance_id || is_unknown, true, not_checked};
   ConsumerMember before;
-  auto unknown = instance_id ? find_static(sender, before, outcome.records) : find_dynamic(sender, before);
-  if (unknown) return unknown;
+  if (auto unknown = find_member(sender, before, outcome.records)) return unknown;
   const auto subscription = parse_subscription(request.protocols.front().metadata);
   if (!subscription) return refused(ErrorCode::kInconsistentGroupProtocol);
   const OwnedTopics owned = to_owned(subscription->owned_partitions, host_.image());
@@ -109,7 +108,7 @@ MaybeRefused ConsumerGroup::join_member(const Caller& caller, const JoinGroupReq
   if (auto fenced = reconcile_member(update, owned)) return fenced;
 
   join_timers_.erase(member_id);
-  host_.cancel_timer(timer(GroupTimerKind::join, member_id));
+  cancel_timer(GroupTimerKind::join, member_id);
   start_timer(GroupTimerKind::session, member_id, request.session_timeout_ms);
   start_timer(GroupTimerKind::sync, member_id, request.rebalance_timeout_ms);
   fill_joined(update.after, response);
@@ -166,7 +165,7 @@ void ConsumerGroup::sync(Ticket ticket, const SyncGroupRequest& request, Outcome
     start_join_timer(*member);
     response.error_code = ErrorCode::kRebalanceInProgress;
   } else {
-    host_.cancel_timer(timer(GroupTimerKind::sync, member->member_id));
+    cancel_timer(GroupTimerKind::sync, member->member_id);
     start_timer(GroupTimerKind::session, member->member_id, member->classic->session_timeout_ms);
     response.protocol_type = request.protocol_type;
     response.protocol_name = request.protocol_name;

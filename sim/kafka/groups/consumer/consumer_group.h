@@ -18,50 +18,39 @@
 #include "sim/kafka/groups/consumer/reconcile.h"
 #include "sim/kafka/groups/consumer/subscriptions.h"
 #include "sim/kafka/groups/hash_order.h"
-#include "sim/kafka/groups/model/group.h"
+#include "sim/kafka/groups/membership/group.h"
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/consumer_groups.h"
 
 namespace wt::kafka {
 
 // Why a request is refused, in the broker's words.
-struct Refused {
-  ErrorCode code = ErrorCode::kNone;
-  std::string message;
-};
+using Refused = controller::Error;
 using MaybeRefused = std::optional<Refused>;
 
-class ConsumerGroup final : public Group {
+class ConsumerGroup final : public HeartbeatGroup {
  public:
-  ConsumerGroup(std::string id, GroupHost& host) : id_(std::move(id)), host_(host) {}
+  ConsumerGroup(std::string id, GroupHost& host) : HeartbeatGroup(std::move(id), host) {}
 
   // --- Group ---
-  const std::string& id() const override { return id_; }
   GroupKind kind() const override { return GroupKind::consumer; }
   std::string_view state_name() const override;
   std::string_view protocol_type() const override { return "consumer"; }
-  bool is_empty() const override { return members_.empty(); }
   std::vector<MemberView> member_views() const override;
-  ErrorCode check_commit(const Committer& committer) override;
   // A commit with an older member epoch holds for partitions that the member has had since that epoch.
   ErrorCode check_commit_partition(const Committer& committer, const Uuid& topic_id,
                                    std::int32_t partition) const override;
-  ErrorCode check_fetch(std::string_view member_id, std::int32_t member_epoch) const override;
   bool subscribes_to(std::string_view topic) const override {
     return subscriptions_.has_topic(std::string(topic));
   }
-  ErrorCode check_delete() const override;
   void delete_records(std::vector<GroupRecord>& records) const override;
   void on_timer(const GroupTimer& timer, Outcome& outcome) override;
   void on_append_failed(ErrorCode code, Outcome& failed) override;
-  void close(ErrorCode, Outcome&) override {}
   void on_restored() override { resolving_ = false; }
+  std::int32_t session_timeout_ms() const override { return host_.settings(id_).consumer_session_timeout_ms; }
 
-  // --- the log; a group whose last record is a tombstone of its epoch is over ---
+  // --- the log ---
   void replay(const GroupRecord& record);
-  bool is_over() const noexcept { return over_; }
-  // The log has been read: timers start.
-  void on_loaded();
 
   // --- requests ---
   void heartbeat(Ticket ticket, const Caller& caller, const ConsumerGroupHeartbeatRequest& request,
@@ -113,6 +102,14 @@ class ConsumerGroup final : public Group {
     TopicPartitions target = {};
   };
 
+  // --- HeartbeatGroup; defined in fencing.cc ---
+  std::size_t member_count() const override { return members_.size(); }
+  std::vector<std::string> member_ids() const override;
+  std::optional<Membership> membership(const std::string& member_id) const override;
+  const std::string* instance_owner(const std::string& instance_id) const override;
+  bool accepts_older_commits() const override { return host_.settings(id_).commit_with_older_epoch; }
+  void expel(const std::string& member_id, Outcome& outcome) override;
+
   // --- heartbeat; defined in heartbeat.cc ---
   MaybeRefused regular_heartbeat(const Caller& caller, const ConsumerGroupHeartbeatRequest& request,
                                  ConsumerGroupHeartbeatResponse& response, std::vector<GroupRecord>& records);
@@ -121,8 +118,7 @@ class ConsumerGroup final : public Group {
   MaybeRefused check_size(const std::string& member_id, const std::optional<std::string>& instance_id) const;
   // Finds the member that the heartbeat comes from, or makes one. Checks epochs unless the member speaks the
   // classic protocol.
-  MaybeRefused find_dynamic(const Sender& sender, ConsumerMember& found) const;
-  MaybeRefused find_static(const Sender& sender, ConsumerMember& found,
+  MaybeRefused find_member(const Sender& sender, ConsumerMember& found,
                            std::vector<GroupRecord>& records) const;
   const ConsumerMember* static_member(const std::string& instance_id) const;
   // A static member that comes back under another id.
@@ -153,7 +149,6 @@ class ConsumerGroup final : public Group {
   bool downgrades_replacing(const ConsumerMember* replaced) const;
   void downgrade(const MemberList& leaving, const ConsumerMember* joining, bool rebalance,
                  Outcome& outcome) const;
-  void fence_member(const std::string& member_id, Outcome& outcome);
   void on_regexes_due(Outcome& outcome);
   void see_topics();
 
@@ -170,13 +165,6 @@ class ConsumerGroup final : public Group {
   void release(const ConsumerMember& member);
   bool is_held(const Uuid& topic_id, std::int32_t number) const;
 
-  // --- timers ---
-  std::int32_t session_timeout_ms(const ConsumerMember& member) const;
-  GroupTimer timer(GroupTimerKind kind, const std::string& member_id = {}) const;
-  void start_timer(GroupTimerKind kind, const std::string& member_id, std::int32_t after_ms);
-  void start_join_timer(const ConsumerMember& member);
-  void cancel_timers(const std::string& member_id);
-
   // --- of members that speak the classic protocol; defined in classic_members.cc ---
   MaybeRefused join_member(const Caller& caller, const JoinGroupRequest& request, JoinGroupResponse& response,
                            Outcome& outcome);
@@ -186,9 +174,7 @@ class ConsumerGroup final : public Group {
                             std::int32_t generation, const ConsumerMember*& found) const;
   bool supports_protocols(const JoinGroupRequest& request) const;
   bool waits_for_others(const ConsumerMember& member) const;
-
-  const std::string id_;
-  GroupHost& host_;
+  void start_join_timer(const ConsumerMember& member);
 
   // --- from records ---
   std::int32_t epoch_ = 1;
@@ -199,7 +185,6 @@ class ConsumerGroup final : public Group {
   HashOrder listed_{HashOrder::Table::timeline};  // their ids, as a broker lists them
   std::map<std::string, TopicPartitions> targets_;
   bool has_old_metadata_ = false;  // a record of a broker before 4.1
-  bool over_ = false;
 
   // --- derived from members ---
   Subscriptions subscriptions_;
@@ -217,7 +202,6 @@ class ConsumerGroup final : public Group {
   std::int64_t topics_seen_at_ = -1;
   std::int64_t new_topics_at_ = -1;
   std::set<Uuid> topics_seen_;
-  std::map<std::string, std::int32_t> revocation_epochs_;  // of running rebalance timers
   std::set<std::string> join_timers_;
 };
 

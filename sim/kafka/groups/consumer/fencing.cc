@@ -1,6 +1,4 @@
 // ConsumerGroup: members that go, timers, and the resolution of regular expressions.
-#include <algorithm>
-
 #include "sim/kafka/groups/consumer/consumer_group.h"
 #include "sim/kafka/groups/consumer/regex.h"
 #include "sim/kafka/wire/messages/classic_groups.h"
@@ -41,31 +39,30 @@ void ConsumerGroup::fence(const MemberList& members, Outcome& outcome) {
   if (members.size() == members_.size()) {
     outcome.records.push_back(assignment_epoch_record(id_, epoch, 0));
   }
-  for (const ConsumerMember* member : members) cancel_timers(member->member_id);
 }
 
-void ConsumerGroup::fence_member(const std::string& member_id, Outcome& outcome) {
-  const auto member = members_.find(member_id);
-  if (member == members_.end()) return;
-  host_.trace("group.consumer.fenced"_label, id_, member_id, member->second.epoch);
-  fence({&member->second}, outcome);
+void ConsumerGroup::expel(const std::string& member_id, Outcome& outcome) {
+  const ConsumerMember& member = members_.at(member_id);
+  host_.trace("group.consumer.fenced"_label, id_, member_id, member.epoch);
+  fence({&member}, outcome);
+}
+
+std::vector<std::string> ConsumerGroup::member_ids() const {
+  return ids_of_members(members_);
+}
+
+std::optional<Membership> ConsumerGroup::membership(const std::string& member_id) const {
+  const auto found = members_.find(member_id);
+  if (found == members_.end()) return std::nullopt;
+  return found->second.membership();
+}
+
+const std::string* ConsumerGroup::instance_owner(const std::string& instance_id) const {
+  const auto found = static_members_.find(instance_id);
+  return found == static_members_.end() ? nullptr : &found->second;
 }
 
 // --- timers ---
-
-GroupTimer ConsumerGroup::timer(GroupTimerKind kind, const std::string& member_id) const {
-  GroupTimer timer;
-  timer.group = id_;
-  timer.kind = kind;
-  timer.member = member_id;
-  return timer;
-}
-
-void ConsumerGroup::start_timer(GroupTimerKind kind, const std::string& member_id, std::int32_t after_ms) {
-  // Its client had left, and the member is back.
-  if (kind == GroupTimerKind::session) host_.cancel_timer(timer(GroupTimerKind::pending, member_id));
-  host_.set_timer(timer(kind, member_id), from_ms(std::max(after_ms, 0)), TimerKind::silence);
-}
 
 // Runs on from the first time that the member was told to join again.
 void ConsumerGroup::start_join_timer(const ConsumerMember& member) {
@@ -73,53 +70,9 @@ void ConsumerGroup::start_join_timer(const ConsumerMember& member) {
   start_timer(GroupTimerKind::join, member.member_id, member.rebalance_timeout_ms);
 }
 
-void ConsumerGroup::cancel_timers(const std::string& member_id) {
-  for (const GroupTimerKind kind : {GroupTimerKind::session, GroupTimerKind::rebalance, GroupTimerKind::join,
-                                    GroupTimerKind::sync, GroupTimerKind::pending}) {
-    host_.cancel_timer(timer(kind, member_id));
-  }
-  revocation_epochs_.erase(member_id);
-  join_timers_.erase(member_id);
-}
-
-std::int32_t ConsumerGroup::session_timeout_ms(const ConsumerMember& member) const {
-  return member.classic ? member.classic->session_timeout_ms
-                        : host_.settings(id_).consumer_session_timeout_ms;
-}
-
-void ConsumerGroup::on_loaded() {
-  const std::int32_t session_ms = host_.settings(id_).consumer_session_timeout_ms;
-  for (const auto& [member_id, member] : members_) {
-    start_timer(GroupTimerKind::session, member_id, session_ms);
-    if (member.state != MemberState::unrevoked_partitions) continue;
-    revocation_epochs_[member_id] = member.epoch;
-    start_timer(GroupTimerKind::rebalance, member_id, member.rebalance_timeout_ms);
-  }
-}
-
 void ConsumerGroup::on_timer(const GroupTimer& timer, Outcome& outcome) {
-  switch (timer.kind) {
-    case GroupTimerKind::regex:
-      return on_regexes_due(outcome);
-    case GroupTimerKind::rebalance: {
-      const auto epoch = revocation_epochs_.find(timer.member);
-      const auto member = members_.find(timer.member);
-      if (epoch == revocation_epochs_.end() || member == members_.end()) return;
-      const bool stuck = member->second.epoch == epoch->second;
-      revocation_epochs_.erase(epoch);
-      if (stuck) fence_member(timer.member, outcome);
-      return;
-    }
-    case GroupTimerKind::join:
-      join_timers_.erase(timer.member);
-      return fence_member(timer.member, outcome);
-    case GroupTimerKind::session:
-    case GroupTimerKind::sync:
-    case GroupTimerKind::pending:
-      return fence_member(timer.member, outcome);
-    case GroupTimerKind::initial_delay:
-      return;
-  }
+  if (timer.kind == GroupTimerKind::regex) return on_regexes_due(outcome);
+  HeartbeatGroup::on_timer(timer, outcome);
 }
 
 // --- regular expressions ---
@@ -183,29 +136,6 @@ std::string_view ConsumerGroup::state_name() const {
   return "Stable";
 }
 
-ErrorCode ConsumerGroup::check_delete() const {
-  return members_.empty() ? ErrorCode::kNone : ErrorCode::kNonEmptyGroup;
-}
-
-ErrorCode ConsumerGroup::check_commit(const Committer& committer) {
-  if (committer.generation < 0 && members_.empty()) return ErrorCode::kNone;
-  const bool anonymous = committer.generation == -1 && committer.member_id.empty() && !committer.instance_id;
-  if (committer.transactional && anonymous) return ErrorCode::kNone;
-  const auto found = members_.find(committer.member_id);
-  if (found == members_.end()) return ErrorCode::kUnknownMemberId;
-  const ConsumerMember& member = found->second;
-  constexpr std::int16_t kFirstVersionWithEpochs = 9;
-  if (!committer.transactional && !member.uses_classic_protocol() &&
-      committer.api_version < kFirstVersionWithEpochs) {
-    return ErrorCode::kUnsupportedVersion;
-  }
-  const bool older_is_fine = host_.settings(id_).commit_with_older_epoch;
-  const bool fits =
-      older_is_fine ? committer.generation <= member.epoch : committer.generation == member.epoch;
-  if (fits) return ErrorCode::kNone;
-  return member.uses_classic_protocol() ? ErrorCode::kIllegalGeneration : ErrorCode::kStaleMemberEpoch;
-}
-
 ErrorCode ConsumerGroup::check_commit_partition(const Committer& committer, const Uuid& topic_id,
                                                 std::int32_t partition) const {
   const auto found = members_.find(committer.member_id);
@@ -218,14 +148,6 @@ ErrorCode ConsumerGroup::check_commit_partition(const Committer& committer, cons
     if (since != topic->second.end() && committer.generation >= since->second) return ErrorCode::kNone;
   }
   return member.uses_classic_protocol() ? ErrorCode::kIllegalGeneration : ErrorCode::kStaleMemberEpoch;
-}
-
-ErrorCode ConsumerGroup::check_fetch(std::string_view member_id, std::int32_t member_epoch) const {
-  if (member_id.empty() && member_epoch < 0) return ErrorCode::kNone;
-  const auto found = members_.find(std::string(member_id));
-  if (found == members_.end()) return ErrorCode::kUnknownMemberId;
-  if (found->second.epoch == member_epoch) return ErrorCode::kNone;
-  return found->second.uses_classic_protocol() ? ErrorCode::kIllegalGeneration : ErrorCode::kStaleMemberEpoch;
 }
 
 void ConsumerGroup::delete_records(std::vector<GroupRecord>& records) const {

@@ -10,6 +10,11 @@ Refused refused(ErrorCode code, std::string message) {
   return Refused{code, std::move(message)};
 }
 
+MaybeRefused if_refused(Refused verdict) {
+  if (verdict.ok()) return std::nullopt;
+  return verdict;
+}
+
 bool is_blank(std::string_view text) {
   return std::all_of(text.begin(), text.end(),
                      [](char character) { return character >= 0 && character <= ' '; });
@@ -26,23 +31,6 @@ bool owns_only(const OwnedTopics& owned, const EpochPartitions& assigned) {
     }
   }
   return true;
-}
-
-Refused wrong_epoch(std::string_view comparison, std::int32_t received, std::int32_t known) {
-  return refused(ErrorCode::kFencedMemberEpoch,
-                 "The consumer group member has a " + std::string(comparison) + " member epoch (" +
-                     std::to_string(received) + ") than the one known by the group coordinator (" +
-                     std::to_string(known) + "). The member must abandon all its partitions and rejoin.");
-}
-
-// A member may be one epoch behind when the answer that would have told it was lost.
-MaybeRefused check_epoch(const ConsumerMember& member, std::int32_t received, const OwnedTopics& owned,
-                         const GroupSettings& settings) {
-  const bool joins_freely = received == kJoinEpoch && settings.rejoin_with_epoch_zero;
-  if (joins_freely || received == member.epoch) return std::nullopt;
-  if (received > member.epoch) return wrong_epoch("greater", received, member.epoch);
-  if (received == member.previous_epoch && owns_only(owned, member.assigned)) return std::nullopt;
-  return wrong_epoch("smaller", received, member.epoch);
 }
 
 // A request that says everything, as members send it when they join or have lost an answer.
@@ -141,8 +129,7 @@ MaybeRefused ConsumerGroup::regular_heartbeat(const Caller& caller,
   const Sender sender{member_id, request.instance_id,     request.member_epoch, joins,
                       false,     request.topic_partitions};
   ConsumerMember before;
-  auto unknown = request.instance_id ? find_static(sender, before, records) : find_dynamic(sender, before);
-  if (unknown) return unknown;
+  if (auto unknown = find_member(sender, before, records)) return unknown;
 
   Update update{before, changed_by(before, caller, request), records};
   const bool names_changed = write_member(update);
@@ -157,7 +144,7 @@ MaybeRefused ConsumerGroup::regular_heartbeat(const Caller& caller,
   if (auto fenced = reconcile_member(update, request.topic_partitions)) return fenced;
 
   const ConsumerMember& member = update.after;
-  start_timer(GroupTimerKind::session, member_id, host_.settings(id_).consumer_session_timeout_ms);
+  restart_session(member_id);
   response.member_id = member.member_id;
   response.member_epoch = member.epoch;
   response.heartbeat_interval_ms = host_.settings(id_).consumer_heartbeat_interval_ms;
@@ -169,13 +156,8 @@ MaybeRefused ConsumerGroup::regular_heartbeat(const Caller& caller,
 
 MaybeRefused ConsumerGroup::check_size(const std::string& member_id,
                                        const std::optional<std::string>& instance_id) const {
-  const std::int32_t limit = host_.settings(id_).consumer_max_size;
   if (instance_id && static_members_.count(*instance_id) > 0) return std::nullopt;
-  if (static_cast<std::int64_t>(members_.size()) < limit || members_.count(member_id) > 0) {
-    return std::nullopt;
-  }
-  return refused(ErrorCode::kGroupMaxSizeReached, "The consumer group has reached its maximum capacity of " +
-                                                      std::to_string(limit) + " members.");
+  return if_refused(check_capacity(member_id, host_.settings(id_).consumer_max_size));
 }
 
 const ConsumerMember* ConsumerGroup::static_member(const std::string& instance_id) const {
@@ -183,43 +165,22 @@ const ConsumerMember* ConsumerGroup::static_member(const std::string& instance_i
   return found == static_members_.end() ? nullptr : &members_.at(found->second);
 }
 
-MaybeRefused ConsumerGroup::find_dynamic(const Sender& sender, ConsumerMember& found) const {
-  if (!sender.joins && members_.count(sender.member_id) == 0) {
-    return refused(ErrorCode::kUnknownMemberId,
-                   "Member " + sender.member_id + " is not a member of group " + id_ + ".");
+MaybeRefused ConsumerGroup::find_member(const Sender& sender, ConsumerMember& found,
+                                        std::vector<GroupRecord>& records) const {
+  if (!sender.joins) {
+    if (auto unknown = if_refused(check_member(sender.member_id, sender.instance_id))) return unknown;
   }
   found = known_or_new(sender.member_id);
-  return sender.classic ? std::nullopt : check_epoch(found, sender.epoch, sender.owned, host_.settings(id_));
-}
-
-MaybeRefused ConsumerGroup::find_static(const Sender& sender, ConsumerMember& found,
-                                        std::vector<GroupRecord>& records) const {
-  const std::string& instance_id = *sender.instance_id;
-  const ConsumerMember* known = static_member(instance_id);
-  if (sender.joins) {
-    if (known == nullptr) {
-      found = known_or_new(sender.member_id);
-      return std::nullopt;
-    }
-    if (!sender.classic && !known->uses_classic_protocol() && known->epoch != kStaticLeaveEpoch) {
-      return refused(ErrorCode::kUnreleasedInstanceId,
-                     "Static member " + sender.member_id + " with instance id " + instance_id +
-                         " cannot join the group because the instance id is owned by " + known->member_id +
-                         " member.");
-    }
-    found = replace_static(*known, sender.member_id, records);
+  if (sender.joins && sender.instance_id) {
+    const ConsumerMember* owner = static_member(*sender.instance_id);
+    if (owner == nullptr) return std::nullopt;
+    const Refused taken = check_released(owner->member_id, sender.member_id, *sender.instance_id);
+    if (!sender.classic && !taken.ok()) return taken;
+    found = replace_static(*owner, sender.member_id, records);
     return std::nullopt;
   }
-  if (known == nullptr) {
-    return refused(ErrorCode::kUnknownMemberId, "Instance id " + instance_id + " is unknown.");
-  }
-  if (known->member_id != sender.member_id) {
-    return refused(ErrorCode::kFencedInstanceId, "Static member " + sender.member_id + " with instance id " +
-                                                     instance_id + " was fenced by member " +
-                                                     known->member_id + ".");
-  }
-  found = *known;
-  return sender.classic ? std::nullopt : check_epoch(found, sender.epoch, sender.owned, host_.settings(id_));
+  if (sender.classic || (sender.joins && host_.settings(id_).rejoin_with_epoch_zero)) return std::nullopt;
+  return if_refused(check_epoch(found.membership(), sender.epoch, owns_only(sender.owned, found.assigned)));
 }
 
 ConsumerMember ConsumerGroup::replace_static(const ConsumerMember& old, const std::string& member_id,
@@ -237,13 +198,8 @@ ConsumerMember ConsumerGroup::replace_static(const ConsumerMember& old, const st
 
 MaybeRefused ConsumerGroup::leaving_heartbeat(const ConsumerGroupHeartbeatRequest& request,
                                               ConsumerGroupHeartbeatResponse& response, Outcome& outcome) {
-  ConsumerMember found;
-  // With an epoch that is right in any case: only who it is matters.
-  const Sender sender{request.member_id,       request.instance_id, kJoinEpoch, false, true,
-                      request.topic_partitions};
-  std::vector<GroupRecord> nothing;
-  auto unknown = request.instance_id ? find_static(sender, found, nothing) : find_dynamic(sender, found);
-  if (unknown) return unknown;
+  if (auto unknown = if_refused(check_member(request.member_id, request.instance_id))) return unknown;
+  ConsumerMember found = members_.at(request.member_id);
   response.member_id = request.member_id;
   response.member_epoch = request.member_epoch;
   if (!request.instance_id || request.member_epoch == kLeaveEpoch) {
@@ -256,6 +212,7 @@ MaybeRefused ConsumerGroup::leaving_heartbeat(const ConsumerGroupHeartbeatReques
   found.pending_revocation.clear();
   found.assigned = with_epoch(without_epochs(found.assigned), 0);
   outcome.records.push_back(current_assignment_record(id_, found));
+  time_revocation(found.member_id, found.membership());
   return std::nullopt;
 }
 

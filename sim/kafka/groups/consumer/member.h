@@ -10,6 +10,7 @@
 
 #include "sim/formats/uuid.h"
 #include "sim/kafka/groups/consumer/records.h"
+#include "sim/kafka/groups/membership/group.h"
 
 namespace wt::kafka {
 
@@ -20,10 +21,6 @@ using EpochPartitions = std::map<Uuid, std::map<std::int32_t, std::int32_t>>;
 
 EpochPartitions with_epoch(const TopicPartitions& partitions, std::int32_t epoch);
 TopicPartitions without_epochs(const EpochPartitions& partitions);
-
-inline constexpr std::int32_t kJoinEpoch = 0;
-inline constexpr std::int32_t kLeaveEpoch = -1;
-inline constexpr std::int32_t kStaticLeaveEpoch = -2;
 
 enum class MemberState : std::int8_t {
   stable = 0,
@@ -55,6 +52,10 @@ struct ConsumerMember {
   bool operator==(const ConsumerMember&) const = default;
 
   bool uses_classic_protocol() const noexcept { return classic.has_value(); }
+  Membership membership() const noexcept {
+    return {epoch, previous_epoch, state == MemberState::unrevoked_partitions, rebalance_timeout_ms,
+            uses_classic_protocol()};
+  }
   bool reconciled_to(std::int32_t assignment_epoch) const noexcept {
     return state == MemberState::stable && epoch == assignment_epoch;
   }

@@ -41,8 +41,7 @@ void ConsumerGroup::replay(const GroupRecord& record) {
 }
 
 void ConsumerGroup::replay_epoch(const ConsumerGroupMetadataValue* value) {
-  over_ = value == nullptr;
-  if (over_) return;
+  if (value == nullptr) return;
   epoch_ = value->epoch;
   metadata_hash_ = value->metadata_hash;
 }
@@ -107,7 +106,9 @@ void ConsumerGroup::set_member(ConsumerMember member) {
   if (member.instance_id) static_members_[*member.instance_id] = member.member_id;
   listed_.put(member.member_id);
   const ConsumerMember& stored = members_[member.member_id] = std::move(member);
-  if (is_new) start_timer(GroupTimerKind::session, stored.member_id, session_timeout_ms(stored));
+  if (!is_new) return;
+  start_timer(GroupTimerKind::session, stored.member_id,
+              stored.classic ? stored.classic->session_timeout_ms : session_timeout_ms());
 }
 
 void ConsumerGroup::erase_member(const std::string& member_id) {
@@ -121,7 +122,8 @@ void ConsumerGroup::erase_member(const std::string& member_id) {
     const auto holder = static_members_.find(*member.instance_id);
     if (holder != static_members_.end() && holder->second == member_id) static_members_.erase(holder);
   }
-  cancel_timers(member_id);
+  end_timers(member_id);
+  join_timers_.erase(member_id);
   listed_.erase(member_id);
   members_.erase(found);
 }
@@ -165,7 +167,7 @@ bool ConsumerGroup::same_state(const ConsumerGroup& other) const {
   return epoch_ == other.epoch_ && metadata_hash_ == other.metadata_hash_ &&
          assignment_epoch_ == other.assignment_epoch_ &&
          assignment_timestamp_ms_ == other.assignment_timestamp_ms_ && members_ == other.members_ &&
-         targets_ == other.targets_ && has_old_metadata_ == other.has_old_metadata_ && over_ == other.over_ &&
+         targets_ == other.targets_ && has_old_metadata_ == other.has_old_metadata_ &&
          subscriptions_ == other.subscriptions_ && static_members_ == other.static_members_ &&
          assignors_ == other.assignors_ && classic_protocols_ == other.classic_protocols_ &&
          classic_members_ == other.classic_members_ && holders_ == other.holders_;

@@ -70,7 +70,7 @@ MaybeRefused ConsumerGroup::update_regex(Update& update, RegexChange& change) {
 
 void ConsumerGroup::resolve_regexes() {
   resolving_ = true;
-  host_.set_timer(timer(GroupTimerKind::regex), 0, TimerKind::protocol);
+  host_.set_timer({id_, GroupTimerKind::regex, {}}, 0, TimerKind::protocol);
 }
 
 // Regular expressions are resolved beside the requests, all of the group at once: when one is new, when
@@ -203,11 +203,8 @@ void ConsumerGroup::update_target(Update& update) {
   if (!instance_id) update.target = target(update.after.member_id);
   if (holder != static_members_.end()) update.target = target(holder->second);
   if (assignment_epoch_ >= update.group_epoch) return;
-  const std::int64_t now_ms = to_ms(host_.now());
-  const std::int32_t interval_ms = host_.settings(id_).consumer_assignment_interval_ms;
-  const bool waits = assignment_timestamp_ms_ != 0 && interval_ms != 0 &&
-                     now_ms < saturating_add(assignment_timestamp_ms_, interval_ms);
-  if (waits) return;
+  if (!is_assignment_due(assignment_timestamp_ms_, host_.settings(id_).consumer_assignment_interval_ms))
+    return;
   const AssignorInput input = assignor_input(update);
   TargetAssignment result = assign(preferred_assignor(&update), input);
   check_target_assignment(id_, input, result);
@@ -218,7 +215,7 @@ void ConsumerGroup::update_target(Update& update) {
     if (had_target && next == member.target) continue;
     update.records.push_back(target_assignment_record(id_, member.member_id, next));
   }
-  update.records.push_back(assignment_epoch_record(id_, update.group_epoch, now_ms));
+  update.records.push_back(assignment_epoch_record(id_, update.group_epoch, to_ms(host_.now())));
   update.target_epoch = update.group_epoch;
   update.target = std::move(result[update.after.member_id]);
 }
@@ -251,14 +248,7 @@ MaybeRefused ConsumerGroup::reconcile_member(Update& update, const OwnedTopics& 
   const ConsumerMember& member = update.after;
   update.records.push_back(current_assignment_record(id_, member));
   host_.trace("group.consumer.member"_label, id_, member.member_id, member.epoch);
-  if (member.uses_classic_protocol()) return std::nullopt;
-  if (member.state == MemberState::unrevoked_partitions) {
-    revocation_epochs_[member.member_id] = member.epoch;
-    start_timer(GroupTimerKind::rebalance, member.member_id, member.rebalance_timeout_ms);
-  } else {
-    revocation_epochs_.erase(member.member_id);
-    host_.cancel_timer(timer(GroupTimerKind::rebalance, member.member_id));
-  }
+  time_revocation(member.member_id, member.membership());
   return std::nullopt;
 }
 

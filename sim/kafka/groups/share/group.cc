@@ -1,52 +1,20 @@
 #include "sim/kafka/groups/share/group.h"
 
 #include <algorithm>
-#include <memory>
 #include <set>
 
 #include "sim/controller/names.h"
+#include "sim/kafka/groups/membership/module.h"
 #include "sim/kafka/groups/share/settings.h"
 
 namespace wt::kafka {
-namespace {
-
-constexpr std::int32_t kLeavingEpoch = -1;
-
-ShareGroupHeartbeatResponse refused_heartbeat(ErrorCode code, std::string message) {
-  ShareGroupHeartbeatResponse response;
-  response.error_code = code;
-  response.error_message = std::move(message);
-  return response;
-}
-
-void replay_share_record(GroupShard& shard, const GroupRecord& record) {
-  // Every key begins with the group's id.
-  const auto& id =
-      schema::as<std::string>(schema::value_of(record.key.table().fields[0], record.key.object()));
-  auto* group = shard.find_as<ShareGroup>(id);
-  if (group == nullptr && (!record.value || shard.find(id) != nullptr)) return;
-  if (group == nullptr) group = &static_cast<ShareGroup&>(shard.put(std::make_unique<ShareGroup>(id, shard)));
-  if (!record.value && record.key.get<ShareGroupKey>() != nullptr) return shard.remove(id);
-  group->replay(record);
-}
-
-void restart_share_sessions(GroupShard& shard, Outcome&) {
-  for (const auto& [id, group] : shard.groups()) {
-    if (auto* share = dynamic_cast<ShareGroup*>(group.get())) share->restart_sessions();
-  }
-}
-
-}  // namespace
 
 const GroupModule& share_group_module() {
-  const auto type = [](const schema::Table& key, const schema::Table& value) {
-    return RecordType{key.versions.first, &key, &value};
-  };
-  static const GroupModule module{{type(ShareGroupKey::kTable, ShareGroupValue::kTable),
-                                   type(ShareMemberKey::kTable, ShareMemberValue::kTable),
-                                   type(ShareTopicKey::kTable, ShareTopicValue::kTable)},
-                                  &replay_share_record,
-                                  &restart_share_sessions};
+  static const GroupModule module{{group_record_type<ShareGroupKey, ShareGroupValue>(),
+                                   group_record_type<ShareMemberKey, ShareMemberValue>(),
+                                   group_record_type<ShareTopicKey, ShareTopicValue>()},
+                                  &replay_group_record<ShareGroup, ShareGroupKey>,
+                                  &start_loaded_groups<ShareGroup>};
   return module;
 }
 
@@ -56,7 +24,7 @@ void ShareGroup::replay(const GroupRecord& record) {
       members_[member->member_id] = *record.value.get<ShareMemberValue>();
     } else {
       members_.erase(member->member_id);
-      shard_.cancel_timer({id_, GroupTimerKind::session, member->member_id});
+      end_timers(member->member_id);
     }
   } else if (const auto* topic = record.key.get<ShareTopicKey>()) {
     if (record.value) {
@@ -80,14 +48,28 @@ std::int32_t ShareGroup::initialized(const Uuid& topic_id) const {
   return found == topics_.end() ? 0 : found->second;
 }
 
-void ShareGroup::restart_session(const std::string& member) const {
+std::int32_t ShareGroup::session_timeout_ms() const {
   const ShareSettings settings = share_settings(shard_.image(), shard_.broker().id(), shard_.options(), id_);
-  shard_.set_timer({id_, GroupTimerKind::session, member}, from_ms(settings.session_timeout_ms),
-                   TimerKind::silence, 0);
+  return settings.session_timeout_ms;
 }
 
-void ShareGroup::restart_sessions() {
-  for (const auto& [id, member] : members_) restart_session(id);
+std::vector<std::string> ShareGroup::member_ids() const {
+  return ids_of_members(members_);
+}
+
+std::optional<Membership> ShareGroup::membership(const std::string& member_id) const {
+  const auto found = members_.find(member_id);
+  if (found == members_.end()) return std::nullopt;
+  return Membership{found->second.epoch, found->second.previous_epoch};
+}
+
+controller::Error ShareGroup::check_sender(const ShareGroupHeartbeatRequest& request,
+                                           std::int32_t max_size) const {
+  if (request.member_epoch == kJoinEpoch) return check_capacity(request.member_id, max_size);
+  controller::Error error = check_member(request.member_id, std::nullopt);
+  if (!error.ok() || request.member_epoch == kLeaveEpoch) return error;
+  // Members share their partitions, so a heartbeat claims none.
+  return check_epoch(*membership(request.member_id), request.member_epoch, /*claims_only_assigned=*/true);
 }
 
 void ShareGroup::remove_member(const std::string& member, std::vector<GroupRecord>& records) const {
@@ -97,13 +79,8 @@ void ShareGroup::remove_member(const std::string& member, std::vector<GroupRecor
   records.push_back(group_record(ShareGroupKey{id_}, next));
 }
 
-void ShareGroup::on_timer(const GroupTimer& timer, Outcome& outcome) {
-  if (members_.contains(timer.member)) remove_member(timer.member, outcome.records);
-}
-
-// Only the removal of an expired member gets here, and its next expiry tries again.
-void ShareGroup::on_append_failed(ErrorCode, Outcome&) {
-  restart_sessions();
+void ShareGroup::expel(const std::string& member_id, Outcome& outcome) {
+  remove_member(member_id, outcome.records);
 }
 
 // Notes which subscribed topics need state, and returns a hash of these topics.
@@ -157,29 +134,20 @@ ShareGroupHeartbeatResponse ShareGroup::heartbeat(const Caller& caller,
                                                   std::vector<GroupRecord>& records,
                                                   InitializedTopics& wanted) const {
   const ShareSettings settings = share_settings(shard_.image(), shard_.broker().id(), shard_.options(), id_);
-  const auto known = members_.find(request.member_id);
-  const bool is_new = known == members_.end();
-  if (is_new && request.member_epoch != 0)
-    return refused_heartbeat(ErrorCode::kUnknownMemberId,
-                             "Member " + request.member_id + " is not a member of group " + id_ + ".");
-  if (is_new && std::ssize(members_) >= settings.max_size) {
-    return refused_heartbeat(ErrorCode::kGroupMaxSizeReached,
-                             "The share group has reached its maximum capacity of " +
-                                 std::to_string(settings.max_size) + " members.");
-  }
   ShareGroupHeartbeatResponse response;
-  response.member_id = request.member_id;
-  if (request.member_epoch == kLeavingEpoch) {
-    remove_member(request.member_id, records);
-    response.member_epoch = kLeavingEpoch;
+  if (controller::Error error = check_sender(request, settings.max_size); !error.ok()) {
+    response.error_code = error.code;
+    response.error_message = std::move(error.message);
     return response;
   }
-  const ShareMemberValue before = is_new ? ShareMemberValue() : known->second;
-  // A member that has missed a response still has the previous epoch.
-  if (request.member_epoch != 0 && request.member_epoch != before.epoch &&
-      request.member_epoch != before.previous_epoch)
-    return refused_heartbeat(ErrorCode::kFencedMemberEpoch,
-                             "The member's epoch is not the one that the group coordinator knows.");
+  response.member_id = request.member_id;
+  if (request.member_epoch == kLeaveEpoch) {
+    remove_member(request.member_id, records);
+    response.member_epoch = kLeaveEpoch;
+    return response;
+  }
+  const auto known = members_.find(request.member_id);
+  const ShareMemberValue before = known == members_.end() ? ShareMemberValue() : known->second;
 
   Members members = members_;
   ShareMemberValue& member = members[request.member_id];
@@ -199,11 +167,10 @@ ShareGroupHeartbeatResponse ShareGroup::heartbeat(const Caller& caller,
   const bool is_outdated = value_.assignment_epoch == value_.epoch && assigned != members;
   if (member.topics != before.topics || next.inputs_hash != value_.inputs_hash || is_outdated)
     next.epoch = next_epoch(next.epoch);
-  const std::int64_t now_ms = to_ms(shard_.now());
   if (next.assignment_epoch != next.epoch &&
-      (next.assigned_ms < 0 || now_ms - next.assigned_ms >= settings.assignment_interval_ms)) {
+      is_assignment_due(next.assigned_ms, settings.assignment_interval_ms)) {
     next.assignment_epoch = next.epoch;
-    next.assigned_ms = now_ms;
+    next.assigned_ms = to_ms(shard_.now());
     for (auto& [id, other] : members) other.target = std::move(assigned[id].target);
   }
   if (member.epoch != next.assignment_epoch) {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/kafka/groups/membership/group.h"
 #include "sim/kafka/groups/shard.h"
 #include "sim/kafka/groups/share/records.h"
 #include "sim/kafka/wire/messages/share_groups.h"
@@ -16,11 +17,10 @@ namespace wt::kafka {
 // How many partitions of each topic have state at the share coordinator.
 using InitializedTopics = std::map<Uuid, std::int32_t>;
 
-class ShareGroup final : public Group {
+class ShareGroup final : public HeartbeatGroup {
  public:
-  ShareGroup(std::string id, GroupShard& shard) : id_(std::move(id)), shard_(shard) {}
+  ShareGroup(std::string id, GroupShard& shard) : HeartbeatGroup(std::move(id), shard), shard_(shard) {}
 
-  const std::string& id() const override { return id_; }
   GroupKind kind() const override { return GroupKind::share; }
   std::string_view state_name() const override { return members_.empty() ? "Empty" : "Stable"; }
   std::string_view protocol_type() const override { return "share"; }
@@ -32,16 +32,10 @@ class ShareGroup final : public Group {
   bool subscribes_to(std::string_view) const override { return false; }
   ErrorCode check_offset_delete() const override { return ErrorCode::kGroupIdNotFound; }
   std::optional<OffsetExpiry> offset_expiry() const override { return std::nullopt; }
-  ErrorCode check_delete() const override {
-    return members_.empty() ? ErrorCode::kNone : ErrorCode::kNonEmptyGroup;
-  }
   void delete_records(std::vector<GroupRecord>& records) const override;
-  void on_timer(const GroupTimer& timer, Outcome& outcome) override;
-  void on_append_failed(ErrorCode code, Outcome& failed) override;
-  void close(ErrorCode, Outcome&) override {}
+  std::int32_t session_timeout_ms() const override;
 
   void replay(const GroupRecord& record);
-  void restart_sessions();
   // It may be called on a group that is not in the shard yet, which the records then create. `wanted`
   // receives the subscribed topics that have partitions without state, with their numbers of partitions.
   ShareGroupHeartbeatResponse heartbeat(const Caller& caller, const ShareGroupHeartbeatRequest& request,
@@ -52,14 +46,19 @@ class ShareGroup final : public Group {
 
  private:
   using Members = std::map<std::string, ShareMemberValue>;
-  void restart_session(const std::string& member) const;
+
+  std::size_t member_count() const override { return members_.size(); }
+  std::vector<std::string> member_ids() const override;
+  std::optional<Membership> membership(const std::string& member_id) const override;
+  void expel(const std::string& member_id, Outcome& outcome) override;
+
+  controller::Error check_sender(const ShareGroupHeartbeatRequest& request, std::int32_t max_size) const;
   void remove_member(const std::string& member, std::vector<GroupRecord>& records) const;
   std::int64_t review_topics(const Members& members, std::vector<GroupRecord>& records,
                              InitializedTopics& wanted) const;
   void assign(Members& members) const;
   std::int32_t initialized(const Uuid& topic_id) const;
 
-  const std::string id_;
   GroupShard& shard_;
   ShareGroupValue value_;
   Members members_;

@@ -63,10 +63,10 @@ Error check_streams_heartbeat(const Request& request, int release) {
   if (is_blank(request.group_id)) return invalid("GroupId can't be empty.");
   if (request.instance_id && is_blank(*request.instance_id)) return invalid("InstanceId can't be empty.");
   if (request.rack_id && is_blank(*request.rack_id)) return invalid("RackId can't be empty.");
-  if (request.member_epoch == kStreamsJoinEpoch) return check_join(request);
-  if (request.member_epoch == kStreamsStaticLeaveEpoch && !request.instance_id)
+  if (request.member_epoch == kJoinEpoch) return check_join(request);
+  if (request.member_epoch == kStaticLeaveEpoch && !request.instance_id)
     return invalid("InstanceId can't be null.");
-  if (request.member_epoch < kStreamsStaticLeaveEpoch) {
+  if (request.member_epoch < kStaticLeaveEpoch) {
     return invalid("MemberEpoch is " + std::to_string(request.member_epoch) +
                    ", but must be greater than or equal to -2.");
   }

@@ -1,58 +1,24 @@
-// StreamsGroup: its records, its timers and its offsets.
+// StreamsGroup: its records, its members, its timers and its offsets.
 #include "sim/kafka/groups/streams/group.h"
 
-#include <algorithm>
-#include <memory>
 #include <utility>
 
-#include "sim/kafka/groups/shard.h"
+#include "sim/kafka/groups/membership/module.h"
 #include "sim/kafka/groups/streams/assignor.h"
 
 namespace wt::kafka {
-namespace {
-
-constexpr std::int16_t kFirstCommitVersionWithEpochs = 9;
-constexpr std::int32_t kRetryExpiry_ms = 500;
-
-void replay_streams_record(GroupShard& shard, const GroupRecord& record) {
-  // Every key begins with the group's id.
-  const auto& id =
-      schema::as<std::string>(schema::value_of(record.key.table().fields[0], record.key.object()));
-  auto* group = shard.find_as<StreamsGroup>(id);
-  if (group == nullptr) {
-    // An empty group of another kind gives way, because it only stands for offsets that were replayed
-    // earlier.
-    const Group* other = shard.find(id);
-    if (!record.value || (other != nullptr && !other->is_empty())) return;
-    group = &static_cast<StreamsGroup&>(shard.put(std::make_unique<StreamsGroup>(id, shard)));
-  }
-  if (!record.value && record.key.get<StreamsGroupMetadataKey>() != nullptr) return shard.remove(id);
-  group->replay(record);
-}
-
-void start_streams_timers(GroupShard& shard, Outcome&) {
-  for (const auto& [id, group] : shard.groups()) {
-    if (auto* streams = dynamic_cast<StreamsGroup*>(group.get())) streams->start_timers();
-  }
-}
-
-template <class Key, class Value>
-RecordType record_type() {
-  return {Key::kTable.versions.first, &Key::kTable, &Value::kTable};
-}
-
-}  // namespace
 
 const GroupModule& streams_group_module() {
   static const GroupModule module{
-      {record_type<StreamsGroupMetadataKey, StreamsGroupMetadataValue>(),
-       record_type<StreamsGroupMemberMetadataKey, StreamsGroupMemberMetadataValue>(),
-       record_type<StreamsGroupTargetAssignmentMetadataKey, StreamsGroupTargetAssignmentMetadataValue>(),
-       record_type<StreamsGroupTargetAssignmentMemberKey, StreamsGroupTargetAssignmentMemberValue>(),
-       record_type<StreamsGroupCurrentMemberAssignmentKey, StreamsGroupCurrentMemberAssignmentValue>(),
-       record_type<StreamsGroupTopologyKey, StreamsGroupTopologyValue>()},
-      &replay_streams_record,
-      &start_streams_timers};
+      {group_record_type<StreamsGroupMetadataKey, StreamsGroupMetadataValue>(),
+       group_record_type<StreamsGroupMemberMetadataKey, StreamsGroupMemberMetadataValue>(),
+       group_record_type<StreamsGroupTargetAssignmentMetadataKey,
+                         StreamsGroupTargetAssignmentMetadataValue>(),
+       group_record_type<StreamsGroupTargetAssignmentMemberKey, StreamsGroupTargetAssignmentMemberValue>(),
+       group_record_type<StreamsGroupCurrentMemberAssignmentKey, StreamsGroupCurrentMemberAssignmentValue>(),
+       group_record_type<StreamsGroupTopologyKey, StreamsGroupTopologyValue>()},
+      &replay_group_record<StreamsGroup, StreamsGroupMetadataKey>,
+      &start_loaded_groups<StreamsGroup>};
   return module;
 }
 
@@ -65,10 +31,8 @@ void StreamsGroup::replay(const GroupRecord& record) {
     replay_member(member->member_id, value ? value.get<StreamsGroupMemberMetadataValue>() : nullptr);
   } else if (const auto* current = record.key.get<StreamsGroupCurrentMemberAssignmentKey>()) {
     if (!value && !members_.contains(current->member_id)) return;
-    CurrentTasks& tasks = members_[current->member_id].current;
-    tasks = value ? from_record(*value.get<StreamsGroupCurrentMemberAssignmentValue>()) : CurrentTasks();
-    if (tasks.state != StreamsMemberState::unrevoked_tasks)
-      host_.cancel_timer({id_, GroupTimerKind::rebalance, current->member_id});
+    members_[current->member_id].current =
+        value ? from_record(*value.get<StreamsGroupCurrentMemberAssignmentValue>()) : CurrentTasks();
   } else if (const auto* target = record.key.get<StreamsGroupTargetAssignmentMemberKey>()) {
     targets_.erase(target->member_id);
     if (!value) return;
@@ -93,9 +57,7 @@ void StreamsGroup::replay_member(const std::string& member_id, const StreamsGrou
   }
   members_.erase(member_id);
   task_offsets_.erase(member_id);
-  for (const GroupTimerKind timer_kind :
-       {GroupTimerKind::session, GroupTimerKind::rebalance, GroupTimerKind::pending})
-    host_.cancel_timer({id_, timer_kind, member_id});
+  end_timers(member_id);
   if (members_.empty()) shutdown_requester_.reset();
 }
 
@@ -160,23 +122,31 @@ void StreamsGroup::delete_records(std::vector<GroupRecord>& records) const {
   records.push_back(group_tombstone(StreamsGroupTopologyKey{id_}));
 }
 
-// --- timers ---
+// --- members ---
 
-void StreamsGroup::start_timer(GroupTimerKind timer_kind, const std::string& member_id,
-                               std::int32_t after_ms) {
-  // The pending timer runs for a member whose connection has closed, and this one is back.
-  if (timer_kind == GroupTimerKind::session) host_.cancel_timer({id_, GroupTimerKind::pending, member_id});
-  host_.set_timer({id_, timer_kind, member_id}, from_ms(std::max(after_ms, 0)), TimerKind::silence);
+std::vector<std::string> StreamsGroup::member_ids() const {
+  return ids_of_members(members_);
 }
 
-void StreamsGroup::start_timers() {
-  const std::int32_t session_ms = host_.settings(id_).streams_session_timeout_ms;
+std::optional<Membership> StreamsGroup::membership(const std::string& member_id) const {
+  const auto found = members_.find(member_id);
+  if (found == members_.end()) return std::nullopt;
+  return found->second.membership();
+}
+
+const std::string* StreamsGroup::instance_owner(const std::string& instance_id) const {
   for (const auto& [member_id, member] : members_) {
-    start_timer(GroupTimerKind::session, member_id, session_ms);
-    if (member.current.state == StreamsMemberState::unrevoked_tasks)
-      start_timer(GroupTimerKind::rebalance, member_id, member.metadata.rebalance_timeout_ms);
+    if (member.metadata.instance_id == instance_id) return &member_id;
   }
+  return nullptr;
 }
+
+void StreamsGroup::expel(const std::string& member_id, Outcome& outcome) {
+  host_.trace("group.streams.fenced"_label, id_, member_id, members_.at(member_id).current.epoch);
+  remove_member(member_id, outcome.records);
+}
+
+// --- timers ---
 
 void StreamsGroup::start_initial_delay() {
   const std::int32_t delay_ms = host_.settings(id_).streams_initial_rebalance_delay_ms;
@@ -186,9 +156,8 @@ void StreamsGroup::start_initial_delay() {
 }
 
 bool StreamsGroup::may_assign_now() const {
-  const std::int32_t interval_ms = host_.settings(id_).streams_assignment_interval_ms;
-  return assignment_.assignment_timestamp == 0 || interval_ms == 0 ||
-         to_ms(host_.now()) >= saturating_add(assignment_.assignment_timestamp, std::int64_t{interval_ms});
+  return is_assignment_due(assignment_.assignment_timestamp,
+                           host_.settings(id_).streams_assignment_interval_ms);
 }
 
 void StreamsGroup::assign_after_delay(std::vector<GroupRecord>& records) {
@@ -204,21 +173,8 @@ void StreamsGroup::assign_after_delay(std::vector<GroupRecord>& records) {
 }
 
 void StreamsGroup::on_timer(const GroupTimer& timer, Outcome& outcome) {
-  last_expired_ = timer;
   if (timer.kind == GroupTimerKind::initial_delay) return assign_after_delay(outcome.records);
-  const auto member = members_.find(timer.member);
-  if (member == members_.end()) return;
-  const CurrentTasks& current = member->second.current;
-  if (timer.kind == GroupTimerKind::rebalance && current.state != StreamsMemberState::unrevoked_tasks) return;
-  host_.trace("group.streams.fenced"_label, id_, timer.member, current.epoch);
-  remove_member(timer.member, outcome.records);
-}
-
-// Only the records of timers get here. The next heartbeat makes up for a lost assignment, but nothing else
-// would remove an expired member.
-void StreamsGroup::on_append_failed(ErrorCode, Outcome&) {
-  if (members_.contains(last_expired_.member))
-    host_.set_timer(last_expired_, from_ms(kRetryExpiry_ms), TimerKind::protocol);
+  HeartbeatGroup::on_timer(timer, outcome);
 }
 
 void StreamsGroup::note_creation_failure(const std::string& topic, std::string reason) {
@@ -227,18 +183,6 @@ void StreamsGroup::note_creation_failure(const std::string& topic, std::string r
 }
 
 // --- offsets ---
-
-ErrorCode StreamsGroup::check_commit(const Committer& committer) {
-  if (committer.generation < 0 && members_.empty()) return ErrorCode::kNone;
-  const bool anonymous = committer.generation == -1 && committer.member_id.empty() && !committer.instance_id;
-  if (committer.transactional && anonymous) return ErrorCode::kNone;
-  const auto member = members_.find(committer.member_id);
-  if (member == members_.end()) return ErrorCode::kUnknownMemberId;
-  if (!committer.transactional && committer.api_version < kFirstCommitVersionWithEpochs)
-    return ErrorCode::kUnsupportedVersion;
-  return committer.generation > member->second.current.epoch ? ErrorCode::kStaleMemberEpoch
-                                                             : ErrorCode::kNone;
-}
 
 // A commit with an older epoch holds for the tasks that the member has had without a break since that epoch.
 ErrorCode StreamsGroup::check_commit_partition(const Committer& committer, const Uuid& topic_id,
@@ -253,13 +197,6 @@ ErrorCode StreamsGroup::check_commit_partition(const Committer& committer, const
   const auto since = assigned_at.find({reader->second, partition});
   return since != assigned_at.end() && committer.generation >= since->second ? ErrorCode::kNone
                                                                              : ErrorCode::kStaleMemberEpoch;
-}
-
-ErrorCode StreamsGroup::check_fetch(std::string_view member_id, std::int32_t member_epoch) const {
-  if (member_id.empty() && member_epoch < 0) return ErrorCode::kNone;
-  const auto member = members_.find(std::string(member_id));
-  if (member == members_.end()) return ErrorCode::kUnknownMemberId;
-  return member->second.current.epoch == member_epoch ? ErrorCode::kNone : ErrorCode::kStaleMemberEpoch;
 }
 
 }  // namespace wt::kafka

@@ -12,15 +12,13 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/kafka/groups/model/group.h"
+#include "sim/kafka/groups/membership/group.h"
 #include "sim/kafka/groups/module.h"
 #include "sim/kafka/groups/streams/member.h"
 #include "sim/kafka/groups/streams/topology.h"
 
 namespace wt::kafka {
 
-inline constexpr std::int32_t kStreamsJoinEpoch = 0;
-inline constexpr std::int32_t kStreamsStaticLeaveEpoch = -2;
 // Kafka 4.4 added static members and task offsets, and ends an assignment with the group's last member.
 inline constexpr int kReleaseWithStaticStreamsMembers = 4;
 
@@ -30,34 +28,24 @@ struct StreamsHeartbeatResult {
   std::string creation_failures;  // It says why topics could not be created a moment ago.
 };
 
-class StreamsGroup final : public Group {
+class StreamsGroup final : public HeartbeatGroup {
  public:
-  StreamsGroup(std::string id, GroupHost& host) : id_(std::move(id)), host_(host) {}
+  StreamsGroup(std::string id, GroupHost& host) : HeartbeatGroup(std::move(id), host) {}
 
-  const std::string& id() const override { return id_; }
   GroupKind kind() const override { return GroupKind::streams; }
   std::string_view state_name() const override;
   std::string_view protocol_type() const override { return "streams"; }
-  bool is_empty() const override { return members_.empty(); }
   std::vector<MemberView> member_views() const override;
-  ErrorCode check_commit(const Committer& committer) override;
   ErrorCode check_commit_partition(const Committer& committer, const Uuid& topic_id,
                                    std::int32_t partition) const override;
-  ErrorCode check_fetch(std::string_view member_id, std::int32_t member_epoch) const override;
   bool subscribes_to(std::string_view topic) const override {
     return !members_.empty() && readers_.contains(topic);
   }
-  ErrorCode check_delete() const override {
-    return members_.empty() ? ErrorCode::kNone : ErrorCode::kNonEmptyGroup;
-  }
   void delete_records(std::vector<GroupRecord>& records) const override;
   void on_timer(const GroupTimer& timer, Outcome& outcome) override;
-  void on_append_failed(ErrorCode code, Outcome& failed) override;
-  void close(ErrorCode, Outcome&) override {}
+  std::int32_t session_timeout_ms() const override { return host_.settings(id_).streams_session_timeout_ms; }
 
   void replay(const GroupRecord& record);
-  // Starts the timers of all members, in a group that was loaded or has just been created.
-  void start_timers();
   void start_initial_delay();
 
   // The request must have passed check_streams_heartbeat. `release` is the minor number of Kafka 4.
@@ -80,6 +68,12 @@ class StreamsGroup final : public Group {
     TimeNs until_ns = 0;
   };
 
+  std::size_t member_count() const override { return members_.size(); }
+  std::vector<std::string> member_ids() const override;
+  std::optional<Membership> membership(const std::string& member_id) const override;
+  const std::string* instance_owner(const std::string& instance_id) const override;
+  void expel(const std::string& member_id, Outcome& outcome) override;
+
   StreamsTasks target_of(const std::string& member_id) const;
   // Returns the partitions of the topics that these tasks consume.
   std::vector<StreamsGroupHeartbeatResponse::TopicPartition> partitions_of(const StreamsTopology& topology,
@@ -92,11 +86,7 @@ class StreamsGroup final : public Group {
   void remove_member(const std::string& member_id, std::vector<GroupRecord>& records) const;
   void replay_member(const std::string& member_id, const StreamsGroupMemberMetadataValue* value);
   void replay_topology(const StreamsTopology* value);
-  void start_timer(GroupTimerKind timer_kind, const std::string& member_id, std::int32_t after_ms);
   void assign_after_delay(std::vector<GroupRecord>& records);
-
-  const std::string id_;
-  GroupHost& host_;
 
   // These members come from records.
   StreamsGroupMetadataValue metadata_{1, 0, -1, std::nullopt};
@@ -116,7 +106,6 @@ class StreamsGroup final : public Group {
   std::int32_t endpoint_epoch_ = 0;
   std::map<std::string, TaskOffsets> task_offsets_;
   std::map<std::string, CreationFailure> creation_failures_;
-  GroupTimer last_expired_;
 };
 
 // Returns what is wrong with a heartbeat regardless of its group.

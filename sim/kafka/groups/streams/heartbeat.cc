@@ -80,7 +80,7 @@ class StreamsGroup::Heartbeat {
   std::vector<GroupRecord> records;
 
  private:
-  bool joins() const { return request_.member_epoch == kStreamsJoinEpoch; }
+  bool joins() const { return request_.member_epoch == kJoinEpoch; }
   void add_status(StreamsStatusCode code, std::string detail) {
     result.response.status->push_back(streams_status(code, std::move(detail)));
   }
@@ -93,31 +93,11 @@ class StreamsGroup::Heartbeat {
       group_.shutdown_requester_ = request_.member_id;
   }
 
-  StreamsMembers::const_iterator static_member() const {
-    if (!request_.instance_id) return group_.members_.end();
-    return std::ranges::find_if(std::as_const(group_.members_), [this](const auto& member) {
-      return member.second.metadata.instance_id == request_.instance_id;
-    });
-  }
-
   // Finds a member that has joined before.
   Error identify() {
-    if (request_.instance_id) {
-      const auto owner = static_member();
-      if (owner == group_.members_.end())
-        return Error(ErrorCode::kUnknownMemberId, "Instance id " + *request_.instance_id + " is unknown.");
-      if (owner->first != request_.member_id) {
-        return Error(ErrorCode::kFencedInstanceId, "Static member " + request_.member_id +
-                                                       " with instance id " + *request_.instance_id +
-                                                       " was fenced by member " + owner->first + ".");
-      }
-    }
-    const auto known = group_.members_.find(request_.member_id);
-    if (known == group_.members_.end())
-      return Error(ErrorCode::kUnknownMemberId,
-                   "Member " + request_.member_id + " is not a member of group " + group_.id_ + ".");
-    before_ = known->second;
-    return {};
+    Error error = group_.check_member(request_.member_id, request_.instance_id);
+    if (error.ok()) before_ = group_.members_.at(request_.member_id);
+    return error;
   }
 
   Error leave() {
@@ -127,17 +107,17 @@ class StreamsGroup::Heartbeat {
     if (Error error = identify(); !error.ok()) return error;
     result.response.member_epoch = request_.member_epoch;
     group_.host_.trace("group.streams.left"_label, group_.id_, request_.member_id, before_.current.epoch);
-    if (request_.member_epoch != kStreamsStaticLeaveEpoch) {
+    if (request_.member_epoch != kStaticLeaveEpoch) {
       group_.remove_member(request_.member_id, records);
       return {};
     }
     // A static member keeps its tasks for its successor, until its session ends.
-    CurrentTasks away = before_.current;
-    away.epoch = kStreamsStaticLeaveEpoch;
-    away.revoking = {};
-    for (auto& [task, epoch] : away.assigned_at) epoch = 0;
-    write_current(away);
-    group_.host_.cancel_timer({group_.id_, GroupTimerKind::rebalance, request_.member_id});
+    StreamsMember away = before_;
+    away.current.epoch = kStaticLeaveEpoch;
+    away.current.revoking = {};
+    for (auto& [task, epoch] : away.current.assigned_at) epoch = 0;
+    write_current(away.current);
+    group_.time_revocation(request_.member_id, away.membership());
     return {};
   }
 
@@ -145,29 +125,25 @@ class StreamsGroup::Heartbeat {
     previous_id_ = request_.member_id;
     if (!joins()) {
       const Error error = identify();
-      return error.ok() ? check_epoch() : error;
+      return error.ok()
+                 ? group_.check_epoch(before_.membership(), request_.member_epoch, claims_only_assigned())
+                 : error;
     }
-    if (const auto owner = static_member(); owner != group_.members_.end())
-      return succeed(owner->first, owner->second);
+    const std::string* const owner =
+        request_.instance_id ? group_.instance_owner(*request_.instance_id) : nullptr;
+    if (owner != nullptr) return succeed(*owner, group_.members_.at(*owner));
     if (const auto known = group_.members_.find(request_.member_id); known != group_.members_.end()) {
       before_ = known->second;
-    } else if (std::ssize(group_.members_) >= settings_.streams_max_size) {
-      return Error(ErrorCode::kGroupMaxSizeReached, "The streams group has reached its maximum capacity of " +
-                                                        std::to_string(settings_.streams_max_size) +
-                                                        " members.");
     } else {
       before_.metadata.topology_epoch = -1;
     }
-    return {};
+    return group_.check_capacity(request_.member_id, settings_.streams_max_size);
   }
 
   // A static member comes back, usually under another member id, and takes over what it had.
   Error succeed(const std::string& old_id, const StreamsMember& old) {
-    if (old.current.epoch != kStreamsStaticLeaveEpoch) {
-      return Error(ErrorCode::kUnreleasedInstanceId,
-                   "Static member " + request_.member_id + " with instance id " + *request_.instance_id +
-                       " cannot join the group because the instance id is owned by " + old_id + " member.");
-    }
+    if (Error error = group_.check_released(old_id, request_.member_id, *request_.instance_id); !error.ok())
+      return error;
     previous_id_ = old_id;
     before_ = old;
     before_.current.epoch = before_.current.previous_epoch = 0;
@@ -182,20 +158,11 @@ class StreamsGroup::Heartbeat {
     return {};
   }
 
-  // A member that has missed a response has the previous epoch, which is fine unless it claims a lost task.
-  Error check_epoch() const {
-    const CurrentTasks& current = before_.current;
-    if (request_.member_epoch == current.epoch) return {};
-    const bool is_ahead = request_.member_epoch > current.epoch;
-    if (!is_ahead && request_.member_epoch == current.previous_epoch && owned_ &&
-        request_.warmup_tasks->empty() && std::ranges::includes(current.assigned.active, owned_->active) &&
-        std::ranges::includes(current.assigned.standby, owned_->standby))
-      return {};
-    return Error(ErrorCode::kFencedMemberEpoch,
-                 std::string("The streams group member has a ") + (is_ahead ? "greater" : "smaller") +
-                     " member epoch (" + std::to_string(request_.member_epoch) +
-                     ") than the one known by the group coordinator (" + std::to_string(current.epoch) +
-                     "). The member must abandon all its partitions and rejoin.");
+  bool claims_only_assigned() const {
+    const StreamsTasks& assigned = before_.current.assigned;
+    return owned_ && request_.warmup_tasks->empty() &&
+           std::ranges::includes(assigned.active, owned_->active) &&
+           std::ranges::includes(assigned.standby, owned_->standby);
   }
 
   Error update_member() {
@@ -323,11 +290,10 @@ class StreamsGroup::Heartbeat {
   void reconcile() {
     const auto [target_epoch, target] = update_target();
     after_.current = reconcile_tasks(after_, target_epoch, target, owned_, group_.members_);
-    group_.start_timer(GroupTimerKind::session, request_.member_id, settings_.streams_session_timeout_ms);
+    group_.restart_session(request_.member_id);
     if (after_.current == before_.current) return;
     write_current(after_.current);
-    if (after_.current.state == StreamsMemberState::unrevoked_tasks)
-      group_.start_timer(GroupTimerKind::rebalance, request_.member_id, after_.metadata.rebalance_timeout_ms);
+    group_.time_revocation(request_.member_id, after_.membership());
   }
 
   void respond() {
@@ -421,7 +387,7 @@ StreamsHeartbeatResult streams_group_heartbeat(GroupHost& host, Group* group, co
   if (auto* known = dynamic_cast<StreamsGroup*>(group))
     return known->heartbeat(caller, request, release, outcome.records);
   const std::string& id = request.group_id;
-  const bool joins = request.member_epoch == kStreamsJoinEpoch;
+  const bool joins = request.member_epoch == kJoinEpoch;
   if (group == nullptr && !joins) {
     const std::string missing = request.member_epoch < 0 ? "Group " : "Streams group ";
     return refused(Error(ErrorCode::kGroupIdNotFound, missing + id + " not found."));
@@ -438,7 +404,7 @@ StreamsHeartbeatResult streams_group_heartbeat(GroupHost& host, Group* group, co
   outcome.after = [](Group& created, Outcome&) {
     auto* streams = dynamic_cast<StreamsGroup*>(&created);
     if (streams == nullptr) return;
-    streams->start_timers();
+    streams->on_loaded();
     streams->start_initial_delay();
   };
   return result;

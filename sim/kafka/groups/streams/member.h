@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "sim/kafka/groups/membership/group.h"
 #include "sim/kafka/groups/streams/records.h"
 #include "sim/kafka/groups/streams/tasks.h"
 
@@ -35,6 +36,11 @@ struct CurrentTasks {
 struct StreamsMember {
   StreamsGroupMemberMetadataValue metadata;
   CurrentTasks current;
+
+  Membership membership() const noexcept {
+    return {current.epoch, current.previous_epoch, current.state == StreamsMemberState::unrevoked_tasks,
+            metadata.rebalance_timeout_ms};
+  }
 };
 using StreamsMembers = std::map<std::string, StreamsMember>;
 
