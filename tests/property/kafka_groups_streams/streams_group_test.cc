@@ -9,89 +9,13 @@
 #include <vector>
 
 #include "sim/kafka/groups/streams/assignor.h"
-#include "sim/kafka/groups/streams/group.h"
-#include "tests/unit/kafka_groups/group_sim.h"
+#include "tests/unit/kafka_groups_streams/application.h"
 
 namespace wt::kafka {
 namespace {
 
-using Request = StreamsGroupHeartbeatRequest;
-using Response = StreamsGroupHeartbeatResponse;
-
-// It behaves as a thread of Kafka Streams does: it owns what it was told last, and reports that.
-struct Thread {
-  std::string id;
-  std::string process;
-  std::int32_t epoch = 0;
-  StreamsTasks owned = {};
-};
-
-// The application repartitions "orders", which has two partitions, and keeps a store behind the repartition
-// topic.
-class Application : public test::GroupSim {
- public:
-  explicit Application(std::int32_t standby_replicas = 0) : GroupSim(options_with(standby_replicas)) {}
-
-  Request request_of(const Thread& thread) const {
-    Request request;
-    request.group_id = "app";
-    request.member_id = thread.id;
-    request.member_epoch = thread.epoch;
-    request.active_tasks = list_tasks<Request::TaskIds>(thread.owned.active);
-    request.standby_tasks = list_tasks<Request::TaskIds>(thread.owned.standby);
-    request.warmup_tasks.emplace();
-    if (thread.epoch != 0) return request;
-    request.process_id = thread.process;
-    request.rebalance_timeout_ms = 20'000;
-    std::vector<StreamsSubtopology>& parts = request.topology.emplace().subtopologies;
-    parts.push_back({"0", {"orders"}, {}, {}, {"app-repartition"}, {}, {}});
-    parts.push_back({"1", {}, {}, {{"app-changelog", 0, 0, {}}}, {}, {{"app-repartition", 3, 0, {}}}, {}});
-    return request;
-  }
-  Response send_heartbeat(const Request& request) {
-    return call<Response>(connection_to(coordinator_of("app")), 88, 1, request).value();
-  }
-  Response beat(Thread& thread) {
-    Response response = send_heartbeat(request_of(thread));
-    if (response.error_code == ErrorCode::kNone) {
-      thread.epoch = response.member_epoch;
-      if (response.active_tasks)
-        thread.owned = {read_tasks(*response.active_tasks), read_tasks(*response.standby_tasks)};
-    } else if (response.error_code == ErrorCode::kUnknownMemberId ||
-               response.error_code == ErrorCode::kFencedMemberEpoch) {
-      thread = {thread.id, thread.process};
-    }
-    return response;
-  }
-  void leave(Thread& thread) {
-    thread = {thread.id, thread.process, -1};
-    send_heartbeat(request_of(thread));
-    thread.epoch = 0;
-  }
-  void converge(std::vector<Thread>& threads) {
-    for (int round = 0; round < 6; ++round) {
-      for (Thread& thread : threads) beat(thread);
-      settle();
-    }
-  }
-  void crash_coordinator() {
-    const std::string broker = std::to_string(coordinator_of("app"));
-    do_command(R"({"do":"crash_broker","broker":)" + broker + "}");
-    settle();
-    do_command(R"({"do":"restart_broker","broker":)" + broker + "}");
-    settle();
-  }
-  const StreamsGroup& group() { return *shard_of("app")->find_as<StreamsGroup>("app"); }
-
- private:
-  static cluster::ClusterOptions options_with(std::int32_t standby_replicas) {
-    cluster::ClusterOptions options = test::group_cluster(2, 1);
-    options.group_configs["group.streams.initial.rebalance.delay.ms"] = 0;
-    options.group_configs["group.streams.assignment.interval.ms"] = 0;
-    options.group_configs["group.streams.num.standby.replicas"] = standby_replicas;
-    return options;
-  }
-};
+using Application = StreamsApplication;
+using Thread = StreamsThread;
 
 // No task is active twice, and no process has a task twice.
 void check_exclusive(const std::vector<Thread>& threads) {
@@ -183,50 +107,6 @@ TEST_CASE(
     RC_ASSERT(std::string(app.group().state_name()) == "Stable");
     RC_ASSERT(app.finding().empty());
   }));
-}
-
-TEST_CASE("a new coordinator has the streams group as it was, and the group view shows its tasks") {
-  Application app(1);
-  std::vector<Thread> threads = {{"a", "p"}, {"b", "q"}};
-  app.converge(threads);
-  REQUIRE(app.cluster.partition("app-changelog", 2));
-  const StreamsMembers before = app.group().members();
-  const std::int32_t first = app.coordinator_of("app");
-  app.crash_coordinator();
-  REQUIRE(app.coordinator_of("app") != first);
-  for (Thread& thread : threads) {
-    CHECK_FALSE(app.beat(thread).active_tasks);
-    CHECK(app.group().members().at(thread.id).current == before.at(thread.id).current);
-  }
-  app.leave(threads[1]);
-  app.beat(threads[0]);
-  app.beat(threads[0]);
-  app.beat(threads[0]);
-  const std::string view = app.commands.query(R"({"get":"group","group":"app"})");
-  CHECK_THAT(view, Catch::Contains(R"("kind":"streams")"));
-  CHECK_THAT(view, Catch::Contains(R"("active_tasks":["0_0","0_1","1_0","1_1","1_2"],"standby_tasks":[])"));
-  CHECK_THAT(view, Catch::Contains(R"({"topic":"app-repartition","partition":2})"));
-}
-
-TEST_CASE("a thread that is silent, or keeps a revoked task, is removed from its streams group") {
-  Application app;
-  std::vector<Thread> threads = {{"a", "p"}};
-  app.converge(threads);
-  const bool keeps_tasks = GENERATE(false, true);
-  Thread second{"b", "q"};
-  app.beat(second);
-  // The session lasts for 45 s and a revocation for 20 s.
-  const int rounds = keeps_tasks ? 2 : 5;
-  for (int round = 0; round < rounds; ++round) {
-    CHECK(app.group().members().contains("a"));
-    if (keeps_tasks) app.send_heartbeat(app.request_of(threads[0]));
-    app.beat(second);
-    CHECK(second.owned.active.empty());
-    app.run(11 * kSecond_ns);
-  }
-  CHECK(app.beat(threads[0]).error_code == ErrorCode::kUnknownMemberId);
-  app.beat(second);
-  CHECK(second.owned.active.size() == 5);
 }
 
 }  // namespace
