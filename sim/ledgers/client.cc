@@ -6,6 +6,7 @@
 
 #include "sim/faults/points.h"
 #include "sim/kernel/sync.h"
+#include "sim/ledgers/invariants.h"
 
 namespace wt::ledgers {
 
@@ -14,7 +15,7 @@ struct LedgerClient::Write {
 
   objects::PutRequest request;
   std::set<NodeId> tried;
-  std::int32_t acks = 0;
+  std::vector<NodeId> acks;
   std::int32_t running = 0;
   WaitQueue changed;
 };
@@ -26,6 +27,7 @@ LedgerClient::LedgerClient(Process& process, Calls& calls, const CallOptions& ba
   order_.reserve(count);
   for (std::uint32_t i = 0; i < count; ++i)
     order_.push_back(static_cast<NodeId>(options.first_bookie + (ledger - 1 + i) % count));
+  check_bookie_order(options_, order_);
 }
 
 CallOptions LedgerClient::call_to(NodeId bookie, const FaultPoint& point) const {
@@ -39,6 +41,7 @@ CallOptions LedgerClient::call_to(NodeId bookie, const FaultPoint& point) const 
 void LedgerClient::avoid(NodeId bookie) {
   std::erase(order_, bookie);
   order_.push_back(bookie);
+  check_bookie_order(options_, order_);
 }
 
 Task<Status> LedgerClient::put(std::string key, SliceList bytes, std::uint32_t checksum) {
@@ -50,9 +53,12 @@ Task<Status> LedgerClient::put(std::string key, SliceList bytes, std::uint32_t c
   for (std::int32_t copy = 0; copy < options_.write_quorum; ++copy)
     process_.spawn(write_copy(shared_from_this(), write));
   const std::int32_t needed = options_.ack_quorum;
-  while (write->acks < needed && write->acks + write->running >= needed) co_await write->changed.wait();
-  if (write->acks >= needed) co_return ok_status();
-  co_return make_status(StatusCode::kUnavailable, "too few bookies are available for the ack quorum");
+  while (std::ssize(write->acks) < needed && std::ssize(write->acks) + write->running >= needed)
+    co_await write->changed.wait();
+  if (std::ssize(write->acks) < needed)
+    co_return make_status(StatusCode::kUnavailable, "too few bookies are available for the ack quorum");
+  check_durable_entry(options_, write->acks);
+  co_return ok_status();
 }
 
 Task<void> LedgerClient::write_copy(std::shared_ptr<LedgerClient> client, std::shared_ptr<Write> write) {
@@ -66,7 +72,7 @@ Task<void> LedgerClient::write_copy(std::shared_ptr<LedgerClient> client, std::s
     auto message = std::make_unique<Message<objects::PutRequest>>(write->request);
     auto response = co_await typed_call(client->calls_, client->process_, call, std::move(message));
     if (response.ok()) {
-      ++write->acks;
+      write->acks.push_back(bookie);
       break;
     }
     client->avoid(bookie);

@@ -5,6 +5,7 @@
 
 #include "sim/faults/points.h"
 #include "sim/kafka/groups/model/group.h"
+#include "sim/kafka/share/invariants.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::kafka {
@@ -131,6 +132,7 @@ Task<ErrorCode> SharePartition::load(const ShareSettings& settings) {
 }
 
 Task<ErrorCode> SharePartition::commit(const ShareWindow& next) {
+  check_share_progress(window_, next);
   stored_.snapshot_epoch = next_epoch(stored_.snapshot_epoch);
   next.store(stored_);
   in_doubt_ = true;

@@ -24,6 +24,10 @@ using SharePartitionId = std::pair<Uuid, std::int32_t>;
 // The values are those of the protocol.
 enum class RecordState : std::int8_t { available = 0, acquired = 1, acknowledged = 2, archived = 4 };
 
+constexpr bool is_finished(RecordState state) noexcept {
+  return state == RecordState::acknowledged || state == RecordState::archived;
+}
+
 struct ShareStateKey {
   std::string group_id;
   Uuid topic_id;

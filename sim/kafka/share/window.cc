@@ -4,6 +4,7 @@
 #include <iterator>
 #include <limits>
 
+#include "sim/kafka/share/invariants.h"
 #include "sim/kernel/finding.h"
 
 namespace wt::kafka {
@@ -11,10 +12,6 @@ namespace {
 
 // A stored count above this was not written by a leader, and could overflow.
 constexpr std::int16_t kMaxDeliveryCount = 1'000;
-
-bool is_finished(RecordState state) {
-  return state == RecordState::acknowledged || state == RecordState::archived;
-}
 
 void unlock(ShareWindow::Run& run, std::int32_t delivery_limit) {
   run.state = run.delivery_count >= delivery_limit ? RecordState::archived : RecordState::available;
@@ -119,8 +116,10 @@ void ShareWindow::archive(std::int64_t first, std::int64_t last) {
   }
 }
 
+// Every change of the window ends here.
 void ShareWindow::drop_finished() {
   while (!runs_.empty() && is_finished(runs_.begin()->second.state)) runs_.erase(runs_.begin());
+  check_share_runs(runs_, end_);
 }
 
 void ShareWindow::trim(std::int64_t log_start_offset) {

@@ -7,6 +7,7 @@
 #include "sim/faults/points.h"
 #include "sim/formats/records/batch_builder.h"
 #include "sim/pulsar/topics/topic_name.h"
+#include "sim/pulsar/transactions/invariants.h"
 
 namespace wt::pulsar {
 namespace {
@@ -106,6 +107,7 @@ Task<std::optional<Refusal>> Coordinator::decide(EntryPtr entry, const TxnChange
   const Transaction* now = live(entry->id.sequence) == entry ? &entry->now : nullptr;
   const TxnPlan plan = plan_change(entry->id, now, wanted);
   if (!plan.next) co_return plan.refusal;
+  check_txn_change(entry->id, entry->now, *plan.next);
   const bool durable = co_await write(entry->id.sequence, &*plan.next, false);
   if (!durable) co_return no_coordinator(number_);
   co_return std::nullopt;

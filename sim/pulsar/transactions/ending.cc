@@ -3,6 +3,7 @@
 #include "sim/faults/points.h"
 #include "sim/pulsar/topics/topic_name.h"
 #include "sim/pulsar/transactions/coordinator.h"
+#include "sim/pulsar/transactions/invariants.h"
 #include "sim/pulsar/transactions/peer_requests.h"
 
 namespace wt::pulsar {
@@ -85,6 +86,7 @@ Task<bool> Coordinator::end_at(const Entry& entry, const Participant& participan
   about.topic = controller::kPulsarCoordinatorTopic;
   about.partition = log_.partition().identity().index;
   about.names = &names;
+  check_txn_ending(entry.id, entry.now);
   const bool commit = entry.now.status == TxnStatus::committing;
   auto request = std::make_unique<Message<EndOnParticipant>>(
       EndOnParticipant{entry.id, commit, participant, complete_before()});
@@ -96,6 +98,7 @@ Task<void> Coordinator::complete(EntryPtr entry, [[maybe_unused]] Self self) {
   const std::uint64_t sequence = entry->id.sequence;
   co_await pass("pulsar.txn.completing"_point, sequence, &entry->now);
   while (live(sequence) == entry) {
+    check_txn_completion(entry->id, entry->now, entry->unconfirmed.size());
     const bool durable = co_await write(sequence, nullptr, false);
     if (!durable && !stopped()) co_await wait_for_change();
   }

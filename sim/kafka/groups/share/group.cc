@@ -5,6 +5,7 @@
 
 #include "sim/controller/names.h"
 #include "sim/kafka/groups/membership/module.h"
+#include "sim/kafka/groups/share/invariants.h"
 #include "sim/kafka/groups/share/settings.h"
 
 namespace wt::kafka {
@@ -114,19 +115,21 @@ void ShareGroup::assign(Members& members) const {
     member.target.clear();
     for (const std::string& name : member.topics) subscribers[name].push_back(&member);
   }
+  InitializedTopics assignable;
   for (const auto& [name, all] : subscribers) {
     const controller::TopicState* topic = shard_.image().topic(controller::kafka_topic_name(name));
     const std::int32_t count = topic == nullptr ? 0 : initialized(topic->topic_id);
     if (count <= 0) continue;
+    const std::int32_t end = assignable[topic->topic_id] = std::min(count, topic->partition_count());
     const auto step = static_cast<std::int32_t>(all.size());
     std::int32_t rank = 0;
     for (ShareMemberValue* const member : all) {
       member->target.push_back({topic->topic_id, {}});
-      for (std::int32_t number = rank++ % count; number < std::min(count, topic->partition_count());
-           number += step)
+      for (std::int32_t number = rank++ % count; number < end; number += step)
         member->target.back().partitions.push_back(number);
     }
   }
+  check_share_targets(id_, members, assignable);
 }
 
 ShareGroupHeartbeatResponse ShareGroup::heartbeat(const Caller& caller,

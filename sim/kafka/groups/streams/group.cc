@@ -5,6 +5,7 @@
 
 #include "sim/kafka/groups/membership/module.h"
 #include "sim/kafka/groups/streams/assignor.h"
+#include "sim/kafka/groups/streams/invariants.h"
 
 namespace wt::kafka {
 
@@ -168,8 +169,10 @@ void StreamsGroup::assign_after_delay(std::vector<GroupRecord>& records) {
   std::map<std::string, StreamsCandidate> candidates;
   for (const auto& [member_id, member] : members_)
     candidates[member_id] = {member.metadata.process_id, target_of(member_id)};
-  write_targets(assign_tasks(candidates, configured_->tasks, host_.settings(id_).streams_standby_replicas),
-                metadata_.epoch, records);
+  const Targets targets =
+      assign_tasks(candidates, configured_->tasks, host_.settings(id_).streams_standby_replicas);
+  check_task_assignment(id_, candidates, configured_->tasks, targets);
+  write_targets(targets, metadata_.epoch, records);
 }
 
 void StreamsGroup::on_timer(const GroupTimer& timer, Outcome& outcome) {

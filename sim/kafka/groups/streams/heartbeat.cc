@@ -4,6 +4,7 @@
 
 #include "sim/kafka/groups/streams/assignor.h"
 #include "sim/kafka/groups/streams/group.h"
+#include "sim/kafka/groups/streams/invariants.h"
 
 namespace wt::kafka {
 namespace {
@@ -279,6 +280,7 @@ class StreamsGroup::Heartbeat {
     }
     candidates[request_.member_id] = {after_.metadata.process_id, group_.target_of(previous_id_)};
     const Targets targets = assign_tasks(candidates, configured().tasks, settings_.streams_standby_replicas);
+    check_task_assignment(group_.id_, candidates, configured().tasks, targets);
     const StreamsTasks& own = targets.at(request_.member_id);
     group_.write_targets(targets, group_epoch_, records);
     // The target that a successor has just inherited may differ from the one that its id had before.
@@ -292,6 +294,8 @@ class StreamsGroup::Heartbeat {
     after_.current = reconcile_tasks(after_, target_epoch, target, owned_, group_.members_);
     group_.restart_session(request_.member_id);
     if (after_.current == before_.current) return;
+    check_task_reconciliation(request_.member_id, before_.current, after_.current,
+                              {target_epoch, target, owned_, group_.members_});
     write_current(after_.current);
     group_.time_revocation(request_.member_id, after_.membership());
   }
