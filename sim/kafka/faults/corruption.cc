@@ -1,10 +1,12 @@
 #include "sim/kafka/faults/corruption.h"
 
+#include <cstdint>
 #include <string>
 
 #include "sim/broker/broker.h"
 #include "sim/faults/points.h"
 #include "sim/kafka/wire/messages/fetch.h"
+#include "sim/kafka/wire/messages/share_fetch.h"
 
 namespace wt::kafka {
 namespace {
@@ -19,25 +21,48 @@ SliceList with_wrong_checksum(const SliceList& records) {
   return SliceList{Slice::copy_of(bytes)};
 }
 
+// `group` is empty unless the records are for a share group.
+Task<void> pass_partition(RequestContext& context, const std::string& topic, std::int32_t partition,
+                          const std::string& group, SliceList& records) {
+  if (total_size(records) <= kChecksumOffset) co_return;
+  FaultSite site("kafka.fetch.read"_point);
+  site.broker = context.broker.id();
+  site.topic = topic;
+  site.partition = partition;
+  site.group = group;
+  site.client_id = context.client_id;
+  site.connection = context.connection.id;
+  const FaultDecision fault = co_await context.broker.rules().at(context.process, site);
+  if (fault.is(FaultAction::corrupt)) records = with_wrong_checksum(records);
+}
+
+Task<void> pass_fetch(RequestContext& context, FetchResponse& response) {
+  const std::string no_group;
+  for (auto& topic : response.responses) {
+    const std::string name = topic.topic.empty() ? context.broker.topic_name(topic.topic_id) : topic.topic;
+    for (auto& partition : topic.partitions) {
+      if (partition.records)
+        co_await pass_partition(context, name, partition.partition_index, no_group, *partition.records);
+    }
+  }
+}
+
+Task<void> pass_share_fetch(RequestContext& context, ShareFetchResponse& response) {
+  const std::string group = context.body<ShareFetchRequest>().group_id.value_or("");
+  for (auto& topic : response.responses) {
+    const std::string name = context.broker.topic_name(topic.topic_id);
+    for (auto& partition : topic.partitions)
+      co_await pass_partition(context, name, partition.partition_index, group, partition.records);
+  }
+}
+
 }  // namespace
 
 Task<void> pass_fetched_records(RequestContext& context, Reply& reply) {
-  auto* response = reply.body ? reply.body.get<FetchResponse>() : nullptr;
-  if (response == nullptr) co_return;
-  for (auto& topic : response->responses) {
-    const std::string name = topic.topic.empty() ? context.broker.topic_name(topic.topic_id) : topic.topic;
-    for (auto& partition : topic.partitions) {
-      if (!partition.records || total_size(*partition.records) <= kChecksumOffset) continue;
-      FaultSite site("kafka.fetch.read"_point);
-      site.broker = context.broker.id();
-      site.topic = name;
-      site.partition = partition.partition_index;
-      site.client_id = context.client_id;
-      site.connection = context.connection.id;
-      const FaultDecision fault = co_await context.broker.rules().at(context.process, site);
-      if (fault.is(FaultAction::corrupt)) partition.records = with_wrong_checksum(*partition.records);
-    }
-  }
+  if (!reply.body) co_return;
+  if (auto* const fetched = reply.body.get<FetchResponse>()) co_await pass_fetch(context, *fetched);
+  if (auto* const acquired = reply.body.get<ShareFetchResponse>())
+    co_await pass_share_fetch(context, *acquired);
 }
 
 }  // namespace wt::kafka

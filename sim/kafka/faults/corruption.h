@@ -1,4 +1,4 @@
-// The fault point `kafka.fetch.read`, at which a rule damages the records of a Fetch response.
+// The fault point `kafka.fetch.read`, at which a rule damages the records of a Fetch or ShareFetch response.
 #pragma once
 
 #include "sim/kafka/server/context.h"

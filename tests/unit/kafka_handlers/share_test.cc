@@ -377,6 +377,26 @@ TEST_CASE("a quota throttles a share fetch, which keeps its records", "[kafka_ha
   CHECK(response.responses.at(0).partitions.at(0).acquired_records.at(0).last_offset == 4);
 }
 
+TEST_CASE("a rule corrupts the batch that a share consumer gets, and not the log", "[kafka_handlers/share]") {
+  ShareRig rig;
+  Worker a(rig, "a");
+  a.fetch();
+  rig.produce(1);
+  rig.sim.do_command(R"({"do":"add_rule","point":"kafka.fetch.read","group":"other","action":"corrupt"})");
+  rig.sim.do_command(
+      R"({"do":"add_rule","point":"kafka.fetch.read","group":"g","topic":"jobs","action":"corrupt","count":1})");
+  const auto fetch_bytes = [&a] {
+    return std::string(flatten(a.send_fetch(100, 0).responses.at(0).partitions.at(0).records).text());
+  };
+  const std::string damaged = fetch_bytes();
+  REQUIRE(a.acknowledge(0, AcknowledgeType::release) == ErrorCode::kNone);
+  const std::string whole = fetch_bytes();
+  CHECK(damaged.substr(17, 4) != whole.substr(17, 4));
+  CHECK(damaged.substr(21) == whole.substr(21));
+  CHECK(rig.sim.cluster.rules().all().at(0).hits == 0);
+  CHECK(rig.sim.cluster.rules().all().at(1).hits == 1);
+}
+
 TEST_CASE("near the delivery limit a batch is delivered in smaller parts", "[kafka_handlers/share]") {
   ShareWindow window = window_at_zero();
   const std::vector<ShareWindow::LogBatch> log = {{0, 7, true}};
