@@ -162,7 +162,6 @@ bool ShareWindow::acquire_again(std::int64_t last, const Demand& demand, std::in
 
 void ShareWindow::acquire_new(std::span<const LogBatch> log, const Demand& demand, std::int64_t left,
                               std::vector<Range>& acquired) {
-  left = std::min(left, demand.max_locks - (end_ - start_offset()));
   Run* open = nullptr;  // the run that the next batch may extend
   for (const LogBatch& batch : log) {
     if (batch.last_offset < end_) continue;
@@ -183,9 +182,14 @@ void ShareWindow::acquire_new(std::span<const LogBatch> log, const Demand& deman
       open->lock = demand.lock;
       acquired.push_back({first, last, 1});
     }
-    acquired.back().last_offset = open->last_offset = open->batch_last = last;
+    acquired.back().last_offset = open->last_offset = last;
+    open->batch_last = batch.last_offset;
     end_ = last + 1;
     left -= last - first + 1;
+    if (last == batch.last_offset) continue;
+    // As in Kafka, the rest of a batch is in flight too, even where that exceeds the limit of locks.
+    grow(batch.last_offset, RecordState::available);
+    runs_.rbegin()->second.batch_first = open->batch_first;
   }
 }
 
@@ -202,8 +206,11 @@ std::vector<ShareWindow::Range> ShareWindow::acquire(std::int64_t from, std::spa
     from = batch.last_offset + 1;
   }
   drop_finished();
-  std::int64_t left = demand.max_records;
-  if (acquire_again(log.back().last_offset, demand, left, acquired)) acquire_new(log, demand, left, acquired);
+  // In Kafka, the room that the window has left also limits redeliveries, unless there is none at all.
+  const std::int64_t room = demand.max_locks - (end_ - start_offset());
+  std::int64_t left = room > 0 ? std::min(demand.max_records, room) : demand.max_records;
+  const bool takes_new = acquire_again(log.back().last_offset, demand, left, acquired);
+  if (takes_new && room > 0) acquire_new(log, demand, left, acquired);
   drop_finished();
   return acquired;
 }

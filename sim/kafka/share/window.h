@@ -1,5 +1,5 @@
-// The states of the records of one partition in one share group, from its start offset to the last record
-// that was delivered. It is a state machine without input or output.
+// The states of the records of one partition in one share group, from its start offset to the end of the last
+// batch from which a record was delivered. It is a state machine without input or output.
 #pragma once
 
 #include <cstdint>

@@ -134,6 +134,14 @@ ShareWindow window_at_zero() {
   return ShareWindow(state);
 }
 
+std::string acquire_ranges(ShareWindow& window, const std::vector<ShareWindow::LogBatch>& log,
+                           const ShareWindow::Demand& demand) {
+  std::string text;
+  for (const ShareWindow::Range& range : window.acquire(window.next_available(), log, demand))
+    text += std::to_string(range.first_offset) + "-" + std::to_string(range.last_offset) + " ";
+  return text;
+}
+
 }  // namespace
 
 TEST_CASE("members of a share group divide the partitions and are fenced by their epochs",
@@ -408,6 +416,45 @@ TEST_CASE("near the delivery limit a batch is delivered in smaller parts", "[kaf
     window.release(0, "a", 5);
   }
   CHECK(window.start_offset() == 1);
+}
+
+// The ranges in this and the next two cases are those of Kafka 4.4.0.
+TEST_CASE("a fetch with a record limit puts the rest of its batch in flight, beyond the limit of locks",
+          "[kafka_handlers/share]") {
+  ShareWindow window = window_at_zero();
+  const std::vector<ShareWindow::LogBatch> log = {{0, 239, true}, {240, 249, true}};
+  for (const std::string expected : {"0-79 ", "80-159 ", "160-239 ", ""})
+    CHECK(acquire_ranges(window, log, {80, true, 500, 100, 5, {"a", kNever_ns}}) == expected);
+}
+
+TEST_CASE("a fetch with a record limit halves the whole batch near the delivery limit",
+          "[kafka_handlers/share]") {
+  ShareWindow window = window_at_zero();
+  for (const std::string expected : {"0-7 ", "0-7 ", "0-7 ", "0-7 ", "0-0 "}) {
+    CHECK(acquire_ranges(window, {{0, 15, true}}, {8, true, 500, 100, 5, {"a", kNever_ns}}) == expected);
+    window.release(0, "a", 5);
+  }
+}
+
+TEST_CASE("the room below the limit of locks also limits redeliveries, unless there is none",
+          "[kafka_handlers/share]") {
+  ShareWindow window = window_at_zero();
+  ShareWindow::Demand demand{500, false, 30, 100, 5, {"a", kNever_ns}};
+  SECTION("near the limit") {
+    const std::vector<ShareWindow::LogBatch> log = {{0, 29, true}, {30, 59, true}, {60, 89, true}};
+    REQUIRE(acquire_ranges(window, log, demand) == "0-29 30-59 60-89 ");
+    window.release(0, "a", 5);
+    for (const std::string expected : {"0-29 ", "30-59 ", "60-89 "})
+      CHECK(acquire_ranges(window, log, demand) == expected);
+  }
+  SECTION("at the limit") {
+    demand.batch_size = 50;
+    const std::vector<ShareWindow::LogBatch> log = {{0, 49, true}, {50, 99, true}, {100, 149, true}};
+    REQUIRE(acquire_ranges(window, log, demand) == "0-49 50-99 ");
+    window.release(0, "a", 5);
+    CHECK(acquire_ranges(window, log, demand) == "0-49 50-99 ");
+    CHECK(acquire_ranges(window, log, demand).empty());
+  }
 }
 
 TEST_CASE("a share window behaves like a model of single records", "[kafka_handlers/share]") {
