@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 
 #include "sim/controller/names.h"
@@ -22,6 +23,8 @@ namespace {
 
 constexpr std::int32_t kAllGroupOperations = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
 constexpr std::size_t kMaxHeartbeatMemberId_bytes = 36;
+// Before Kafka 4.4, `share.auto.offset.reset` also applied to a partition that was added to a group's topic.
+constexpr int kReleaseThatReadsAddedPartitions = 4;
 
 using controller::Error;
 using ShareOperation = std::function<Error(const ShareGroup& group, std::vector<GroupRecord>& records)>;
@@ -93,9 +96,16 @@ std::vector<ShareStateCall> calls_for(ShareStateCall::Kind kind, const std::stri
   return calls;
 }
 
-// Creates the missing states, and then lets the group assign their partitions.
-Task<Error> initialize(RequestContext& context, const std::string& id, const InitializedTopics& wanted) {
-  const std::vector<ShareStateCall> calls = calls_for(ShareStateCall::Kind::create, id, wanted);
+// Creates the missing states, and then lets the group assign their partitions. A further partition of a topic
+// in `started` is read from offset 0, or else `latest` would skip what it got before the first fetch.
+Task<Error> initialize(RequestContext& context, const std::string& id, const InitializedTopics& wanted,
+                       const std::set<Uuid>& started) {
+  std::vector<ShareStateCall> calls = calls_for(ShareStateCall::Kind::create, id, wanted);
+  if (context.service.profile().minor >= kReleaseThatReadsAddedPartitions) {
+    for (ShareStateCall& call : calls) {
+      if (started.contains(call.key.topic_id)) call.state.start_offset = 0;
+    }
+  }
   const ErrorCode code = co_await context.service.shares().coordinator().ask_all(calls);
   if (code != ErrorCode::kNone) co_return Error(code);
   const ShareOperation operation = [&](const ShareGroup& group, std::vector<GroupRecord>& records) {
@@ -201,8 +211,12 @@ Task<Reply> handle_share_group_heartbeat(RequestContext& context) {
     co_return answer_with(std::move(response));
   }
   InitializedTopics wanted;
+  std::set<Uuid> started;
   const ShareOperation operation = [&](const ShareGroup& group, std::vector<GroupRecord>& records) {
     response = group.heartbeat(group_caller(context), request, records, wanted);
+    for (const auto& [topic_id, count] : wanted) {
+      if (group.has_started(topic_id)) started.insert(topic_id);
+    }
     return Error();
   };
   const bool joins = request.member_epoch == 0;
@@ -210,7 +224,7 @@ Task<Reply> handle_share_group_heartbeat(RequestContext& context) {
   if (error.ok() && !wanted.empty()) {
     // Kafka initializes in the background, and assigns the partitions with a later heartbeat. Without an
     // assignment interval, repeating the heartbeat here saves a new consumer those seconds.
-    const Error initialized = co_await initialize(context, request.group_id, wanted);
+    const Error initialized = co_await initialize(context, request.group_id, wanted, started);
     if (initialized.ok() && context.service.shares().settings(request.group_id).assignment_interval_ms == 0)
       error = co_await with_share_group(context, request.group_id, false, operation);
   }
@@ -279,6 +293,7 @@ Task<Reply> handle_alter_share_group_offsets(RequestContext& context) {
   std::vector<ShareStateCall> resets;
   const ShareOperation operation = [&](const ShareGroup& group, std::vector<GroupRecord>& records) {
     if (group.check_delete() != ErrorCode::kNone) return Error(ErrorCode::kNonEmptyGroup);
+    std::set<Uuid> starting;
     for (const auto& wanted : request.topics) {
       ErrorCode code = ErrorCode::kNone;
       const controller::TopicState* topic = readable_topic(context, wanted.topic_name, code);
@@ -290,12 +305,15 @@ Task<Reply> handle_alter_share_group_offsets(RequestContext& context) {
         if (topic != nullptr) code = exists ? ErrorCode::kNone : ErrorCode::kUnknownTopicOrPartition;
         response.responses.back().partitions.push_back({partition.partition_index, code, std::nullopt});
         if (!exists) continue;
+        if (!group.has_started(topic->topic_id)) starting.insert(topic->topic_id);
         resets.push_back({ShareStateCall::Kind::reset,
                           {request.group_id, topic->topic_id, partition.partition_index},
                           {}});
         resets.back().state.start_offset = std::max<std::int64_t>(-1, partition.start_offset);
       }
     }
+    for (const Uuid& topic_id : starting)
+      records.push_back(group_record(ShareTopicKey{request.group_id, topic_id}, ShareTopicValue{0, true}));
     return Error();
   };
   Error error = co_await with_share_group(context, request.group_id, true, operation);

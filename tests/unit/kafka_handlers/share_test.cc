@@ -12,6 +12,7 @@
 #include "sim/kafka/wire/messages/share_groups.h"
 #include "sim/kafka/wire/messages/share_offsets.h"
 #include "sim/kafka/wire/messages/share_state.h"
+#include "sim/kafka/wire/messages/topics.h"
 #include "sim/kernel/random.h"
 #include "tests/property/seeds.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
@@ -26,14 +27,15 @@ namespace {
 using Deliveries = std::vector<std::pair<std::int64_t, int>>;
 
 struct ShareRig {
-  static cluster::ClusterOptions options() {
+  static cluster::ClusterOptions options(const std::string& profile) {
     cluster::ClusterOptions made;
+    made.profile = profile;
     made.group_configs["offsets.topic.num.partitions"] = 1;
     made.group_configs["group.consumer.assignment.interval.ms"] = 0;
     made.static_configs["share.coordinator.state.topic.num.partitions"] = "1";
     return made;
   }
-  explicit ShareRig(int partitions = 1) {
+  explicit ShareRig(int partitions = 1, const std::string& profile = "kafka-4.4") : sim(options(profile)) {
     sim.create_topic("jobs", partitions);
     topic_id = sim.cluster.image()->topic("jobs")->topic_id;
     auto first = sim.connect(1);
@@ -50,10 +52,11 @@ struct ShareRig {
     if (epoch == 0) request.subscribed_topic_names = std::vector<std::string>{"jobs"};
     return at_coordinator<ShareGroupHeartbeatResponse>(76, 1, request);
   }
-  void produce(int count) {
-    auto connection = sim.connect(sim.leader("jobs"));
-    for (int i = 0; i < count; ++i)
-      sim.call<ProduceResponse>(connection, 0, 9, sim.produce_request("jobs", sim.batch("job")));
+  void produce(int count, std::int32_t partition = 0) {
+    auto connection = sim.connect(sim.leader("jobs", partition));
+    ProduceRequest request = sim.produce_request("jobs", sim.batch("job"));
+    request.topic_data.at(0).partition_data.at(0).index = partition;
+    for (int i = 0; i < count; ++i) sim.call<ProduceResponse>(connection, 0, 9, request);
   }
   template <class Response, class Body>
   auto at_share_coordinator(std::int16_t key, const Body& request) {
@@ -62,14 +65,17 @@ struct ShareRig {
   }
   std::int64_t start_offset() { return sim.cluster.group("g").value().offsets.at(0).offset; }
 
-  KafkaSim sim{options()};
+  KafkaSim sim;
   Uuid topic_id;
 };
 
-// It joins the group and opens a session at the leader of partition 0.
+// It joins the group and opens a session at the leader of one partition.
 struct Worker {
-  Worker(ShareRig& its_rig, std::string its_id)
-      : rig(its_rig), id(std::move(its_id)), connection(rig.sim.connect(rig.sim.leader("jobs"))) {
+  Worker(ShareRig& its_rig, std::string its_id, std::int32_t its_partition = 0)
+      : rig(its_rig),
+        id(std::move(its_id)),
+        partition(its_partition),
+        connection(rig.sim.connect(rig.sim.leader("jobs", partition))) {
     REQUIRE(rig.heartbeat(id, 0).error_code == ErrorCode::kNone);
   }
   ShareFetchResponse send_fetch(std::int32_t max_records, std::int32_t max_wait_ms) {
@@ -82,7 +88,7 @@ struct Worker {
     request.min_bytes = min_bytes;
     request.max_bytes = max_bytes;
     request.batch_size = batch_size;
-    request.topics.push_back({rig.topic_id, {{0, {}}}});
+    request.topics.push_back({rig.topic_id, {{partition, {}}}});
     return rig.sim.call<ShareFetchResponse>(connection, 78, 2, request).value();
   }
   Deliveries fetch(std::int32_t max_records = 100, std::int32_t max_wait_ms = 0) {
@@ -104,7 +110,8 @@ struct Worker {
     request.member_id = id;
     request.share_session_epoch = epoch++;
     request.is_renew_ack = type == AcknowledgeType::renew;
-    request.topics.push_back({rig.topic_id, {{0, {{offset, offset, {static_cast<std::int8_t>(type)}}}}}});
+    request.topics.push_back(
+        {rig.topic_id, {{partition, {{offset, offset, {static_cast<std::int8_t>(type)}}}}}});
     return rig.sim.call<ShareAcknowledgeResponse>(connection, 79, 2, request)
         .value()
         .responses.at(0)
@@ -114,6 +121,7 @@ struct Worker {
 
   ShareRig& rig;
   std::string id;
+  std::int32_t partition;
   KafkaSim::Connection connection;
   std::int32_t epoch = 0;
   std::int32_t min_bytes = 0;
@@ -270,6 +278,29 @@ TEST_CASE("an administrator resets the offsets of a share group without members"
   rig.heartbeat("b", -1);
   rig.at_coordinator<DeleteShareGroupOffsetsResponse>(92, 0, DeleteShareGroupOffsetsRequest{"g", {{"jobs"}}});
   CHECK(rig.sim.cluster.group("g").value().offsets.empty());
+}
+
+TEST_CASE("from Kafka 4.4 on, a share group reads an added partition from its start",
+          "[kafka_handlers/share]") {
+  const std::string profile = GENERATE("kafka-4.3", "kafka-4.4");
+  const std::string known_by = GENERATE("heartbeat", "administrator", "nobody");
+  CAPTURE(profile, known_by);
+  ShareRig rig(1, profile);
+  if (known_by == "heartbeat") REQUIRE(rig.heartbeat("a", 0).error_code == ErrorCode::kNone);
+  if (known_by == "administrator") {
+    const AlterShareGroupOffsetsRequest reset{"g", {{"jobs", {{0, 0}}}}};
+    REQUIRE(rig.at_coordinator<AlterShareGroupOffsetsResponse>(91, 0, reset).error_code == ErrorCode::kNone);
+  }
+  const CreatePartitionsRequest grow{{{"jobs", 2, std::nullopt}}, 1'000, false};
+  REQUIRE(rig.at_coordinator<CreatePartitionsResponse>(37, 3, grow).results.at(0).error_code ==
+          ErrorCode::kNone);
+  rig.sim.run(kSecond_ns);
+  rig.produce(2, 1);
+  Worker b(rig, "b", 1);
+  const bool from_start = profile == "kafka-4.4" && known_by != "nobody";
+  CHECK(b.fetch() == (from_start ? Deliveries{{0, 1}, {1, 1}} : Deliveries()));
+  rig.produce(1, 1);
+  CHECK(b.fetch() == Deliveries{{2, 1}});
 }
 
 TEST_CASE("an acknowledgement waits for the next share coordinator", "[kafka_handlers/share]") {

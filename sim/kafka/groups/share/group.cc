@@ -28,8 +28,11 @@ void ShareGroup::replay(const GroupRecord& record) {
       end_timers(member->member_id);
     }
   } else if (const auto* topic = record.key.get<ShareTopicKey>()) {
+    altered_.erase(topic->topic_id);
     if (record.value) {
-      topics_[topic->topic_id] = record.value.get<ShareTopicValue>()->initialized;
+      const ShareTopicValue& value = *record.value.get<ShareTopicValue>();
+      topics_[topic->topic_id] = value.initialized;
+      if (value.is_altered) altered_.insert(topic->topic_id);
     } else {
       topics_.erase(topic->topic_id);
     }

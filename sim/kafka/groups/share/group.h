@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -43,6 +44,10 @@ class ShareGroup final : public HeartbeatGroup {
   ShareGroupDescribeResponse::DescribedGroup describe() const;
 
   const InitializedTopics& topics() const noexcept { return topics_; }
+  // Whether some partition of the topic has been initialized, by a heartbeat or by an administrator.
+  bool has_started(const Uuid& topic_id) const {
+    return initialized(topic_id) > 0 || altered_.contains(topic_id);
+  }
 
  private:
   using Members = std::map<std::string, ShareMemberValue>;
@@ -63,6 +68,7 @@ class ShareGroup final : public HeartbeatGroup {
   ShareGroupValue value_;
   Members members_;
   InitializedTopics topics_;
+  std::set<Uuid> altered_;
 };
 
 const GroupModule& share_group_module();

@@ -25,7 +25,7 @@ WT_MESSAGE(ShareMemberValue, 0, 0, 0,
     WT_FIELD(target));
 
 WT_MESSAGE(ShareTopicKey, 1002, 1002, kNeverFlexible, WT_FIELD(group_id), WT_FIELD(topic_id));
-WT_MESSAGE(ShareTopicValue, 0, 0, 0, WT_FIELD(initialized));
+WT_MESSAGE(ShareTopicValue, 0, 0, 0, WT_FIELD(initialized), WT_FIELD(is_altered).tagged_as(0));
 // clang-format on
 
 }  // namespace wt::kafka

@@ -58,6 +58,7 @@ struct ShareTopicKey {
 };
 struct ShareTopicValue {
   std::int32_t initialized = 0;  // The partitions below this number have state and can be assigned.
+  bool is_altered = false;       // An administrator has set offsets before any partition was initialized.
   WT_HAS_TABLE;
 };
 
