@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/gateway/subject_name.h"
 #include "harness/journal/text_file.h"
 
 namespace wt::harness {
@@ -229,14 +230,7 @@ bool TlsEngine::established() const {
 
 std::string TlsEngine::peer_subject() const {
   const X509* const certificate = SSL_get0_peer_certificate(ssl_);
-  if (certificate == nullptr) return "";
-  const std::unique_ptr<BIO, decltype(&BIO_free)> text(BIO_new(BIO_s_mem()), &BIO_free);
-  // Java leaves characters outside ASCII as they are.
-  X509_NAME_print_ex(text.get(), X509_get_subject_name(certificate), 0,
-                     XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB);
-  char* data = nullptr;
-  const long size_bytes = BIO_get_mem_data(text.get(), &data);
-  return size_bytes <= 0 ? std::string() : std::string(data, static_cast<std::size_t>(size_bytes));
+  return certificate == nullptr ? "" : java_subject_name(*X509_get_subject_name(certificate));
 }
 
 TlsEngine::End TlsEngine::failed(std::string why) {
