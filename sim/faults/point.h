@@ -97,7 +97,7 @@ struct FaultPoint {
         hash(hash_text(point_name)),
         also(own_actions),
         path(path_of(point_name)),
-        log(needed_log) {}
+        log(point_name.starts_with("pulsar.") ? NeededLog::shared : needed_log) {}
   constexpr FaultPoint(std::string_view point_name, FaultActions own_actions, std::string_view where,
                        NeededControllers needed_controllers)
       : FaultPoint(point_name, own_actions, where) {

@@ -121,6 +121,15 @@ TEST_CASE("a number or an id of controllers that cannot be is refused with the r
              Contains("needs a quorum"));
 }
 
+TEST_CASE("a rule at one of Pulsar's points warns that it cannot act on the replicated log") {
+  cluster::ClusterOptions options;
+  options.replicated = GENERATE(false, true);
+  KafkaSim sim(options);
+  const std::string added =
+      sim.do_command(R"({"do":"add_rule","point":"pulsar.publish.*","action":"crash"})");
+  CHECK((added.find("needs --log-kind shared") != std::string::npos) == options.replicated);
+}
+
 TEST_CASE("a reset brings back every controller") {
   KafkaSim sim(with_controllers(3));
   sim.do_command(R"({"do":"crash_controller","controller":3001})");
