@@ -13,16 +13,23 @@ constexpr std::int16_t kSaslAuthenticateKey = 36;
 // Between two times that a client begins anew.
 constexpr DurationNs kLeastAgain_ns = kSecond_ns;
 
+// A client reauthenticates by its own clock, so this pause must also end while the cluster's is frozen.
+Task<void> keep_for_pause(Process* process, std::shared_ptr<const bool> flag) {
+  co_await process->sleep(kLeastAgain_ns, TimerKind::park);
+  flag.reset();
+}
+
 }  // namespace
 
-bool SaslSession::begins_again(TimeNs now_ns) {
-  if (expires_ns_ == kNever_ns) return false;
-  if (began_again_ns_ && now_ns - *began_again_ns_ < kLeastAgain_ns) return false;
-  began_again_ns_ = now_ns;
+bool SaslSession::begins_again(Process& process) {
+  if (expires_ns_ == kNever_ns || !too_soon_.expired()) return false;
+  auto flag = std::make_shared<const bool>(true);
+  too_soon_ = flag;
+  process.spawn(keep_for_pause(&process, std::move(flag)));
   return true;
 }
 
-SaslSession::Admission SaslSession::admit(std::int16_t api_key, TimeNs now_ns) {
+SaslSession::Admission SaslSession::admit(std::int16_t api_key, Process& process) {
   switch (state_) {
     case State::versions_or_handshake:
       if (api_key == kApiVersionsKey || api_key == kSaslHandshakeKey) return Admission::pass;
@@ -36,12 +43,12 @@ SaslSession::Admission SaslSession::admit(std::int16_t api_key, TimeNs now_ns) {
     case State::other_mechanism:
       break;
     case State::complete:
-      if (api_key == kSaslHandshakeKey && begins_again(now_ns)) {
+      if (api_key == kSaslHandshakeKey && begins_again(process)) {
         again_ = true;
         state_ = State::handshake;
         return Admission::pass;
       }
-      return now_ns > expires_ns_ ? Admission::expired : Admission::pass;
+      return process.now() > expires_ns_ ? Admission::expired : Admission::pass;
   }
   return Admission::unauthenticated;
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sim/kafka/security/sasl/mechanism.h"
+#include "sim/kernel/process.h"
 #include "sim/kernel/time.h"
 
 namespace wt::kafka {
@@ -43,7 +44,7 @@ class SaslSession {
     expired,          // … because the session's time is over
   };
   // Asked once for every request, before its handler. A handshake on a session with an end begins anew.
-  Admission admit(std::int16_t api_key, TimeNs now_ns);
+  Admission admit(std::int16_t api_key, Process& process);
 
   bool complete() const noexcept { return state_ == State::complete; }
   bool again() const noexcept { return again_; }  // this is not the first time
@@ -78,7 +79,7 @@ class SaslSession {
     other_mechanism,  // than the first time: whatever comes, the connection ends
     complete,
   };
-  bool begins_again(TimeNs now_ns);
+  bool begins_again(Process& process);
 
   const SaslSettings& settings_;
   State state_ = State::versions_or_handshake;
@@ -88,7 +89,7 @@ class SaslSession {
   std::string user_;
   std::string role_;
   TimeNs expires_ns_ = kNever_ns;
-  std::optional<TimeNs> began_again_ns_;
+  std::weak_ptr<const bool> too_soon_;  // A task owns this flag for as long as a reauthentication is refused.
 };
 
 }  // namespace wt::kafka

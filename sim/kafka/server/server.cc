@@ -193,7 +193,7 @@ SaslSession::Admission KafkaServer::admission(const ConnectionState& connection,
                                               const RequestPrefix& prefix) {
   using Admission = SaslSession::Admission;
   if (!connection.sasl) return Admission::pass;
-  const Admission admission = connection.sasl->admit(prefix.api_key, process_.now());
+  const Admission admission = connection.sasl->admit(prefix.api_key, process_);
   const std::int64_t call = call_of(prefix.api_key, prefix.api_version);
   if (admission == Admission::unauthenticated)
     refuse(connection, "kafka.refused.unauthenticated"_label, call);

@@ -239,6 +239,13 @@ TEST_CASE("A session with a lifetime is renewed on the same connection") {
     sim.run(kSecond_ns);
     log_in(client, 600'000);
   }
+  SECTION("and again when a frozen clock has released the pause") {
+    log_in(client, 600'000);
+    for (const Kernel::Parked& timer : sim.cluster.kernel().parked())
+      sim.cluster.kernel().expire_park(timer.id);
+    sim.cluster.kernel().run_ready();
+    log_in(client, 600'000);
+  }
   SECTION("and then lives longer") {
     sim.run(6 * kMinute_ns);
     log_in(client, 600'000);
