@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/controller/cidr.h"
+
 namespace wt::controller {
 namespace {
 
@@ -19,7 +21,8 @@ bool covers(const AclEntry& entry, AclOperation wanted) {
 
 bool applies(const AclEntry& entry, const AclQuestion& question) {
   return (entry.principal == question.principal || entry.principal == "User:*") &&
-         (entry.host == question.host || entry.host == kWildcard) && covers(entry, question.operation);
+         covers(entry, question.operation) &&
+         (entry.host == kWildcard || entry.host == question.host || cidr_contains(entry.host, question.host));
 }
 
 bool matches(const AclFilter& filter, const AclResource& resource) {

@@ -2,13 +2,27 @@
 #include <string>
 
 #include "sim/controller/acl_requests.h"
+#include "sim/controller/cidr.h"
 
 namespace wt::controller {
 namespace {
 
 constexpr std::size_t kMaxAcls = 200'000;
+constexpr std::int16_t kFirstMetadataVersionWithCidr = 32;  // 4.4-IV1
 
-Error check(const Acl& acl) {
+Error check_host(const MetadataImage& image, const std::string& host) {
+  if (host.empty()) return Error(ErrorCode::kInvalidRequest, "Host pattern cannot be null or empty");
+  if (host.find('/') == std::string::npos) return {};
+  const auto version = image.features().find("metadata.version");
+  if (version == image.features().end() || version->second < kFirstMetadataVersionWithCidr) {
+    return Error(ErrorCode::kUnsupportedVersion,
+                 "CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.");
+  }
+  if (is_valid_cidr(host)) return {};
+  return Error(ErrorCode::kInvalidRequest, "Invalid CIDR notation '" + host + "'");
+}
+
+Error check(const MetadataImage& image, const Acl& acl) {
   const auto invalid = [](const std::string& message) { return Error(ErrorCode::kInvalidRequest, message); };
   if (acl.resource.type == AclResourceType::cluster && acl.resource.name != kClusterResourceName)
     return invalid("The only valid name for the CLUSTER resource is kafka-cluster");
@@ -17,7 +31,7 @@ Error check(const Acl& acl) {
     return invalid("Could not parse principal from `" + acl.entry.principal +
                    "` (no colon is present separating the principal type from the principal name)");
   }
-  return {};
+  return check_host(image, acl.entry.host);
 }
 
 }  // namespace
@@ -25,7 +39,7 @@ Error check(const Acl& acl) {
 CreateAcls::Response plan(Planner& planner, const CreateAcls& request) {
   CreateAcls::Response response;
   for (const Acl& acl : request.acls) {
-    Error& error = response.errors.emplace_back(check(acl));
+    Error& error = response.errors.emplace_back(check(planner.image(), acl));
     if (!error.ok() || planner.image().acls().contains(acl)) continue;
     if (planner.image().acls().size() >= kMaxAcls) {
       error = Error(ErrorCode::kPolicyViolation, "A cluster holds at most 200000 ACLs.");

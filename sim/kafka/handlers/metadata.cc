@@ -4,6 +4,7 @@
 #include "sim/broker/broker.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/handlers/handlers.h"
+#include "sim/kafka/quotas/throttle.h"
 #include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kernel/kernel.h"
@@ -143,6 +144,7 @@ void MetadataRun::create(const std::string& name) {
   };
   if (!context_.service.begin_creation(name)) return;
   const ServiceOptions& options = context_.service.options();
+  if (!admit_automatic_creation(context_, options.num_partitions)) return context_.service.end_creation(name);
   context_.process.spawn(Creation::run(&context_.broker, &context_.service, name, options.num_partitions,
                                        options.default_replication_factor));
 }

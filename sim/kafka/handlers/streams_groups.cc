@@ -13,6 +13,7 @@
 #include "sim/kafka/groups/streams/group.h"
 #include "sim/kafka/handlers/group_call.h"
 #include "sim/kafka/handlers/handlers.h"
+#include "sim/kafka/quotas/throttle.h"
 #include "sim/kafka/security/authorizer.h"
 #include "sim/kafka/server/answer_room.h"
 #include "sim/kernel/kernel.h"
@@ -119,6 +120,10 @@ void start_creation(RequestContext& context, const std::string& group_id,
   auto request = std::make_shared<controller::CreateTopics>();
   for (const StreamsInternalTopic& topic : topics) {
     if (!context.service.begin_creation(topic.name)) continue;
+    if (!admit_automatic_creation(context, topic.partitions)) {
+      context.service.end_creation(topic.name);
+      continue;
+    }
     controller::CreateTopics::Topic& wanted = request->topics.emplace_back();
     wanted.name = topic.name;
     wanted.partitions = topic.partitions;

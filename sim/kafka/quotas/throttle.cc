@@ -153,6 +153,15 @@ TopicSet changed_topics(const AnyMessage& body) {
   return changed;
 }
 
+std::optional<Quota> mutation_quota(const RequestContext& context) {
+  if (context.service.controls() == nullptr) return std::nullopt;
+  return quota_of(context, "controller_mutation_rate");
+}
+
+void take_tokens(std::int64_t& tokens, std::int64_t partitions) {
+  tokens = std::max(-kMaxTokens, tokens - partitions * kTokensPerPartition);
+}
+
 // A bucket starts full and holds what the rate yields in all windows.
 std::int64_t& tokens_of(const RequestContext& context, const Quota& quota) {
   std::shared_ptr<MutationQuotas>& quotas = context.service.controls()->mutation_quotas;
@@ -186,7 +195,7 @@ Task<Reply> run_mutations(Handler handler, RequestContext& context, const Quota&
   const TopicSet changed = changed_topics(reply.body);
   std::int64_t& left = tokens_of(context, quota);
   for (const auto& [topic, partitions] : mutations.partitions_by_topic) {
-    if (changed.contains(topic)) left = std::max(-kMaxTokens, left - partitions * kTokensPerPartition);
+    if (changed.contains(topic)) take_tokens(left, partitions);
   }
   if (left < 0 && (!mutations.strict || !refused.empty()))
     throttle_client(context, reply, (quota.rate - 1 - left) / quota.rate);
@@ -252,8 +261,7 @@ Task<Reply> run_within_quotas(RequestContext& context) {
   const Handler handler = find_handler(context.request.api->key);
   const Mutations mutations = mutations_of(context);
   std::optional<Quota> quota;
-  if (!mutations.partitions_by_topic.empty() && context.service.controls() != nullptr)
-    quota = quota_of(context, "controller_mutation_rate");
+  if (!mutations.partitions_by_topic.empty()) quota = mutation_quota(context);
   if (quota) {
     Reply reply = co_await run_mutations(handler, context, *quota, mutations);
     co_return reply;
@@ -262,6 +270,15 @@ Task<Reply> run_within_quotas(RequestContext& context) {
   RequestContext within = with_request(context, limited != nullptr ? *limited : context.request);
   Reply reply = co_await handler(within);
   co_return reply;
+}
+
+bool admit_automatic_creation(const RequestContext& context, std::int64_t partitions) {
+  const std::optional<Quota> quota = mutation_quota(context);
+  if (!quota) return true;
+  std::int64_t& tokens = tokens_of(context, *quota);
+  if (tokens < 0) return false;
+  take_tokens(tokens, partitions);
+  return true;
 }
 
 void throttle_client(const RequestContext& context, Reply& reply, std::int64_t time_ms) {

@@ -45,6 +45,11 @@ class MutationQuotas {
 // partition mutations.
 Task<Reply> run_within_quotas(RequestContext& context);
 
+// Charges `controller_mutation_rate` for a topic that the broker is about to create for the client, and
+// returns false while the client's bucket is in debt. The client is not throttled, since it has not asked the
+// controller.
+bool admit_automatic_creation(const RequestContext& context, std::int64_t partitions);
+
 // Puts the throttle time into the response, if it has such a field, and mutes the connection for that long.
 void throttle_client(const RequestContext& context, Reply& reply, std::int64_t time_ms);
 

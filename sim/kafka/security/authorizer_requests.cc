@@ -8,6 +8,7 @@
 
 #include "sim/broker/broker.h"
 #include "sim/controller/names.h"
+#include "sim/formats/records/batch_header.h"
 #include "sim/kafka/faults/request_names.h"
 #include "sim/kafka/security/authorizer.h"
 #include "sim/kafka/security/token_roles.h"
@@ -17,6 +18,7 @@
 #include "sim/kafka/wire/messages/consumer_groups.h"
 #include "sim/kafka/wire/messages/group_admin.h"
 #include "sim/kafka/wire/messages/metadata.h"
+#include "sim/kafka/wire/messages/produce.h"
 #include "sim/kafka/wire/messages/share_groups.h"
 
 namespace wt::kafka {
@@ -98,6 +100,18 @@ constexpr Needs kNeeds[] = {
     {"RemoveRaftVoter", Op::alter},
 };
 
+bool has_transactional_records(const ProduceRequest& request) {
+  const auto is_transactional = [](const auto& partition) {
+    if (!partition.records) return false;
+    const Slice records = flatten(*partition.records);
+    const auto header = formats::parse_batch_header({records.data(), records.size()});
+    return header.ok() && header->transactional();
+  };
+  return std::ranges::any_of(request.topic_data, [&is_transactional](const auto& topic) {
+    return std::ranges::any_of(topic.partition_data, is_transactional);
+  });
+}
+
 Needs needs_of(const Authorizer& authorizer, const RequestContext& context, const FaultNames& names) {
   const std::string_view api = context.request.api->name;
   const Needs* const row = std::ranges::find(kNeeds, api, &Needs::api);
@@ -114,10 +128,14 @@ Needs needs_of(const Authorizer& authorizer, const RequestContext& context, cons
       !(sync->protocol_type && sync->protocol_name))
     return {};
   Needs needs = *row;
-  if (!names.transactional_ids.empty()) return needs;
-  if (api == "Produce" || api == "InitProducerId") needs.transaction = kNone;
-  if (api == "InitProducerId" && !authorizer.allows_on_some_topic(Op::write))
-    needs.cluster = Op::idempotent_write;
+  const bool names_transaction = !names.transactional_ids.empty();
+  if (const auto* produce = context.request.body.get<ProduceRequest>();
+      produce != nullptr && !(names_transaction && has_transactional_records(*produce)))
+    needs.transaction = kNone;
+  if (api == "InitProducerId" && !names_transaction) {
+    needs.transaction = kNone;
+    if (!authorizer.allows_on_some_topic(Op::write)) needs.cluster = Op::idempotent_write;
+  }
   return needs;
 }
 
@@ -187,13 +205,11 @@ Task<Reply> run_and_add(Handler handler, RequestContext& context, std::unique_pt
 
 template <class Body, class Response>
 Task<Reply> alter_allowed_configs(const Authorizer& authorizer, Handler handler, RequestContext& context) {
-  constexpr std::int8_t kBrokerLogger = 8;
   Body body = context.body<Body>();
   decltype(Response::responses) denied;
   std::erase_if(body.resources, [&](const auto& resource) {
-    const Op operation = resource.resource_type == kBrokerLogger ? Op::cluster_action : Op::alter_configs;
     const ErrorCode code =
-        config_denial(authorizer, operation, resource.resource_type, resource.resource_name);
+        config_denial(authorizer, Op::alter_configs, resource.resource_type, resource.resource_name);
     if (code != ErrorCode::kNone)
       denied.push_back({code, denial_message(code), resource.resource_type, resource.resource_name});
     return code != ErrorCode::kNone;

@@ -165,27 +165,36 @@ class Filter {
     }
   }
   void apply(DescribeGroupsResponse& response) const { filter_groups(response.groups); }
-  void apply(ShareGroupDescribeResponse& response) const { filter_groups(response.groups); }
+  template <class Assignment>
+  bool has_denied_topic(const Assignment& assignment) const {
+    return std::ranges::any_of(assignment.topic_partitions,
+                               [this](const auto& topic) { return denies(Type::topic, topic.topic_name); });
+  }
+  void apply(ShareGroupDescribeResponse& response) const {
+    filter_groups(response.groups);
+    const auto is_denied = [this](const auto& member) { return has_denied_topic(member.assignment); };
+    for (auto& group : response.groups) {
+      if (std::ranges::any_of(group.members, is_denied)) refuse_for_topics(group);
+    }
+  }
   void apply(StreamsGroupDescribeResponse& response) const {
     filter_groups(response.groups);
-    const auto has_denied_topic = [this](const auto& subtopology) {
+    const auto is_denied = [this](const auto& subtopology) {
       return std::ranges::any_of(topics_named_by(subtopology),
                                  [this](const std::string& topic) { return denies(Type::topic, topic); });
     };
     for (auto& group : response.groups) {
-      if (group.topology && std::ranges::any_of(*group.topology->subtopologies, has_denied_topic))
+      if (group.topology && std::ranges::any_of(*group.topology->subtopologies, is_denied))
         refuse_for_topics(group);
     }
   }
   void apply(ConsumerGroupDescribeResponse& response) const {
     filter_groups(response.groups);
-    const auto is_denied = [this](const auto& topic) { return denies(Type::topic, topic.topic_name); };
-    const auto has_denied_topic = [&is_denied](const auto& member) {
-      return std::ranges::any_of(member.assignment.topic_partitions, is_denied) ||
-             std::ranges::any_of(member.target_assignment.topic_partitions, is_denied);
+    const auto is_denied = [this](const auto& member) {
+      return has_denied_topic(member.assignment) || has_denied_topic(member.target_assignment);
     };
     for (auto& group : response.groups) {
-      if (std::ranges::any_of(group.members, has_denied_topic)) refuse_for_topics(group);
+      if (std::ranges::any_of(group.members, is_denied)) refuse_for_topics(group);
     }
   }
   void apply(DescribeShareGroupOffsetsResponse& response) const {

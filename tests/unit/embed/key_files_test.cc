@@ -187,7 +187,8 @@ std::string jwk_member(const TestKey& key, const char* parameter, int size_bytes
 }
 
 std::string token_signed_by(const TestKey& key, const std::string& header) {
-  const std::string content = in_base64url(header) + "." + in_base64url(R"({"sub":"ann","exp":4000000000})");
+  const std::string content =
+      in_base64url(header) + "." + in_base64url(R"({"sub":"ann","iat":0,"exp":4000000000})");
   const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> context(EVP_MD_CTX_new(), &EVP_MD_CTX_free);
   std::vector<unsigned char> bytes(512);
   std::size_t size = bytes.size();

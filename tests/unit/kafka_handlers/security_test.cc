@@ -13,6 +13,7 @@
 #include "sim/kafka/wire/messages/coordinator.h"
 #include "sim/kafka/wire/messages/group_admin.h"
 #include "sim/kafka/wire/messages/producers.h"
+#include "sim/kafka/wire/messages/share_groups.h"
 #include "sim/kafka/wire/messages/streams_groups.h"
 #include "sim/kafka/wire/messages/topics.h"
 #include "tests/unit/kafka_handlers/sasl_client.h"
@@ -71,10 +72,10 @@ struct AclRig {
   }
   ErrorCode add(AclResourceType type, const std::string& name, AclOperation operation,
                 AclPattern pattern = AclPattern::literal, AclPermission permission = AclPermission::allow,
-                const std::string& principal = "User:bob") {
+                const std::string& principal = "User:bob", const std::string& host = "*") {
     CreateAclsRequest request;
     request.creations.push_back({static_cast<std::int8_t>(type), name, static_cast<std::int8_t>(pattern),
-                                 principal, "*", static_cast<std::int8_t>(operation),
+                                 principal, host, static_cast<std::int8_t>(operation),
                                  static_cast<std::int8_t>(permission)});
     return sim.call<CreateAclsResponse>(alice.connection(), 30, 3, request).value().results.at(0).error_code;
   }
@@ -216,6 +217,84 @@ TEST_CASE("an ACL with a host applies only to clients from that address", "[kafk
   CHECK(rig.write("orders") == ErrorCode::kTopicAuthorizationFailed);
 }
 
+TEST_CASE("an ACL with a CIDR range applies to the clients in it", "[kafka_handlers/security]") {
+  const auto [range, has_client] = GENERATE(table<std::string, bool>({{"127.0.0.0/8", true},
+                                                                      {"127.0.0.1/32", true},
+                                                                      {"127.0.0.5/8", true},
+                                                                      {"0.0.0.0/0", true},
+                                                                      {"127.0.0.2/31", false},
+                                                                      {"128.0.0.0/1", false},
+                                                                      {"2001:db8::/32", false}}));
+  INFO(range);
+  AclRig rig;
+  const auto add = [&rig](const char* topic, AclPermission permission, const std::string& host) {
+    return rig.add(AclResourceType::topic, topic, AclOperation::write, AclPattern::literal, permission,
+                   "User:bob", host);
+  };
+  REQUIRE(add("orders", AclPermission::allow, range) == ErrorCode::kNone);
+  REQUIRE(add("other", AclPermission::allow, "*") == ErrorCode::kNone);
+  REQUIRE(add("other", AclPermission::deny, range) == ErrorCode::kNone);
+  CHECK((rig.write("orders") == ErrorCode::kNone) == has_client);
+  CHECK((rig.write("other") == ErrorCode::kTopicAuthorizationFailed) == has_client);
+  for (const char* bad : {"", "10.0.0.0/33", "10.0.0/8", "256.0.0.0/8", "10.0.0.0/", "10.0.0.0/+8", "a/8",
+                          "10.0.0.0/8/8", "::1/129", "1::2::3/64", "1:2/64"})
+    CHECK(add("orders", AclPermission::deny, bad) == ErrorCode::kInvalidRequest);
+}
+
+TEST_CASE("a log level is changed with AlterConfigs on the cluster", "[kafka_handlers/security]") {
+  const AclOperation granted = GENERATE(AclOperation::alter_configs, AclOperation::cluster_action);
+  AclRig rig;
+  rig.add(AclResourceType::cluster, "kafka-cluster", granted);
+  IncrementalAlterConfigsRequest alter;
+  alter.resources.push_back({8, "1", {{"root", 0, "WARN"}}});
+  CHECK(rig.as_bob<IncrementalAlterConfigsResponse>(44, 1, alter).responses.at(0).error_code ==
+        (granted == AclOperation::alter_configs ? ErrorCode::kNone : ErrorCode::kClusterAuthorizationFailed));
+}
+
+TEST_CASE("only transactional records need the transactional id that their Produce names",
+          "[kafka_handlers/security]") {
+  AclRig rig;
+  rig.add(AclResourceType::topic, "orders", AclOperation::write);
+  const auto write = [&rig](const formats::BatchOptions& options) {
+    ProduceRequest request = rig.sim.produce_request("orders", rig.sim.batch("x", options));
+    request.transactional_id = "theirs";
+    return rig.as_bob<ProduceResponse>(0, 9, request).responses.at(0).partition_responses.at(0).error_code;
+  };
+  CHECK(write({}) == ErrorCode::kNone);
+  formats::BatchOptions transactional;
+  transactional.producer_id = 7;
+  transactional.producer_epoch = 0;
+  transactional.base_sequence = 0;
+  transactional.transactional = true;
+  CHECK(write(transactional) == ErrorCode::kTransactionalIdAuthorizationFailed);
+}
+
+TEST_CASE("a share group is described only to a client that may describe its topics",
+          "[kafka_handlers/security]") {
+  AclRig rig;
+  rig.add(AclResourceType::group, "workers", AclOperation::describe);
+  REQUIRE(rig.sim.call<FindCoordinatorResponse>(rig.alice.connection(), 10, 4,
+                                                FindCoordinatorRequest{"", 0, {"workers"}}));
+  ShareGroupHeartbeatRequest heartbeat;
+  heartbeat.group_id = "workers";
+  heartbeat.member_id = "m";
+  heartbeat.subscribed_topic_names = {"orders"};
+  for (int round = 0; round < 4; ++round) {
+    rig.sim.run(2 * kSecond_ns);
+    heartbeat.member_epoch =
+        rig.sim.call<ShareGroupHeartbeatResponse>(rig.alice.connection(), 76, 1, heartbeat)
+            .value()
+            .member_epoch;
+  }
+  const auto describe = [&rig] {
+    return rig.as_bob<ShareGroupDescribeResponse>(77, 1, ShareGroupDescribeRequest{{"workers"}}).groups.at(0);
+  };
+  CHECK(describe().error_code == ErrorCode::kTopicAuthorizationFailed);
+  CHECK(describe().members.empty());
+  rig.add(AclResourceType::topic, "orders", AclOperation::describe);
+  CHECK(describe().members.at(0).assignment.topic_partitions.at(0).topic_name == "orders");
+}
+
 TEST_CASE("a denied FindCoordinator creates no internal topic", "[kafka_handlers/security]") {
   AclRig rig;
   FindCoordinatorRequest request;
@@ -331,6 +410,42 @@ TEST_CASE("a bearer token needs the key's signature and the expected claims", "[
   CHECK_FALSE(sasl::validate_bearer(token, "key", {"sub", {}, "j"}, 0));
 }
 
+TEST_CASE("the claims of a bearer token have the types of RFC 7519", "[kafka_handlers/security]") {
+  const auto is_valid = [](const std::string& claims, std::int64_t now_s, sasl::TokenIssuer issuer) {
+    return sasl::validate_bearer(sign_token(claims, "key"), "key", {"sub", {}, ""}, now_s * 1000, issuer)
+        .has_value();
+  };
+  const sasl::TokenIssuer identity_provider = sasl::TokenIssuer::identity_provider;
+  CHECK(is_valid(R"({"sub":"5","exp":100.5})", 0, sasl::TokenIssuer::test));
+  for (const char* claims :
+       {R"({"sub":5,"exp":100})", R"({"sub":["a"],"exp":100})", R"({"sub":" ","exp":100})",
+        R"({"sub":"a","exp":"100"})", R"({"sub":"a","exp":100,"iat":"0"})"})
+    CHECK_FALSE(is_valid(claims, 0, sasl::TokenIssuer::test));
+  CHECK_FALSE(is_valid(R"({"sub":"a","exp":100})", 0, identity_provider));
+  const std::string provided = R"({"sub":"a","iat":0,"nbf":50,"exp":100})";
+  CHECK_FALSE(is_valid(provided, 19, identity_provider));
+  CHECK(is_valid(provided, 20, identity_provider));
+  CHECK(is_valid(provided, 129, identity_provider));
+  CHECK_FALSE(is_valid(provided, 130, identity_provider));
+}
+
+TEST_CASE("an OAUTHBEARER extension has a key of letters and a value", "[kafka_handlers/security]") {
+  cluster::ClusterOptions options = test::sasl_cluster();
+  options.security.mechanisms = {"OAUTHBEARER"};
+  KafkaSim sim(options);
+  const std::string token = sign_token(R"({"sub":"carol","exp":8000000000})", sasl::kDefaultTokenSecret);
+  const auto log_in_with = [&](const std::string& extension) {
+    SaslClient client(sim);
+    client.handshake("OAUTHBEARER");
+    return client.authenticate("n,,\001auth=Bearer " + token + "\001" + extension + "\001\001")
+        .value()
+        .error_code;
+  };
+  CHECK(log_in_with("logicalCluster=a b") == ErrorCode::kNone);
+  for (const char* extension : {"logical_cluster=a", "=a", "key=", "key=\x7f"})
+    CHECK(log_in_with(extension) == ErrorCode::kSaslAuthenticationFailed);
+}
+
 TEST_CASE("byte quotas throttle producers and consumers", "[kafka_handlers/security]") {
   KafkaSim sim(configured({}, {}));
   sim.create_topic("bulk");
@@ -367,6 +482,26 @@ TEST_CASE("controller_mutation_rate refuses topics while its bucket is in debt",
   const CreateTopicsResponse old = create(sim, client, "third", 1, 5);
   CHECK(old.topics.at(0).error_code == ErrorCode::kNone);
   CHECK(old.throttle_time_ms == 4000);
+}
+
+TEST_CASE("controller_mutation_rate also limits the topics that Metadata creates",
+          "[kafka_handlers/security]") {
+  KafkaSim sim(configured({}, {}));
+  set_quota(sim, "test", "controller_mutation_rate", 0.1);
+  auto client = sim.connect(1);
+  const auto is_created = [&](const std::string& name) {
+    MetadataRequest request;
+    request.topics.emplace().emplace_back().name = name;
+    request.allow_auto_topic_creation = true;
+    CHECK(sim.call<MetadataResponse>(client, 3, 9, request).value().throttle_time_ms == 0);
+    sim.run(100 * kMillisecond_ns);
+    return sim.cluster.image()->topic(name) != nullptr;
+  };
+  CHECK(is_created("first"));
+  CHECK(is_created("second"));
+  CHECK_FALSE(is_created("third"));
+  sim.run(10 * kSecond_ns);
+  CHECK(is_created("third"));
 }
 
 TEST_CASE("a topic with an invalid name costs no mutation quota", "[kafka_handlers/security]") {

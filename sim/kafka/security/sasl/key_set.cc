@@ -19,7 +19,9 @@ std::optional<Bearer> validate_with_key_set(std::string_view token, std::string_
     json_text::Object key = json_text::read_object(listed).value_or(json_text::Object());
     // An empty key would let unsigned tokens in.
     if (key["pem"].empty() || (!wanted.empty() && key["kid"] != wanted)) continue;
-    if (std::optional<Bearer> bearer = validate_bearer(token, key["pem"], settings, now_ms)) return bearer;
+    if (std::optional<Bearer> bearer =
+            validate_bearer(token, key["pem"], settings, now_ms, TokenIssuer::identity_provider))
+      return bearer;
   }
   return std::nullopt;
 }

@@ -1,10 +1,12 @@
 #include "sim/kafka/security/sasl/oauth.h"
 
 #include <algorithm>
+#include <boost/json.hpp>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "sim/formats/text/base64.h"
 #include "sim/formats/token/token.h"
 
 namespace wt::kafka::sasl {
@@ -13,11 +15,23 @@ namespace {
 constexpr std::string_view kSeparator = "\x01";
 constexpr std::string_view kInvalidToken = R"({"status":"invalid_token"})";
 constexpr std::int64_t kLatestExpiry_s = 9'000'000'000;  // A later time does not fit into nanoseconds.
+constexpr std::int64_t kClockSkew_ms = 30'000;
 
 struct InitialResponse {
   std::string_view act_as;
   std::string_view token;
 };
+
+// RFC 7628, section 3.1, allows only letters in a key. Kafka also wants a value that is not empty.
+bool is_well_formed(std::string_view pair) {
+  const std::size_t equals = pair.find('=');
+  if (equals == 0 || equals == std::string_view::npos || equals + 1 == pair.size()) return false;
+  const auto is_of_value = [](char character) {
+    return absl::ascii_isprint(character) || character == '\t' || character == '\r' || character == '\n';
+  };
+  return std::ranges::all_of(pair.substr(0, equals), absl::ascii_isalpha) &&
+         std::ranges::all_of(pair.substr(equals + 1), is_of_value);
+}
 
 // The message is "n,[a=NAME]," and a separator, pairs KEY=VALUE with a separator each, and a last separator.
 std::optional<InitialResponse> parse(std::string_view message) {
@@ -32,7 +46,7 @@ std::optional<InitialResponse> parse(std::string_view message) {
   while (message != kSeparator) {
     const std::size_t end = message.find(kSeparator);
     const std::string_view pair = message.substr(0, end);
-    if (end == std::string_view::npos || pair.find('=') == std::string_view::npos) return std::nullopt;
+    if (end == std::string_view::npos || !is_well_formed(pair)) return std::nullopt;
     // The other pairs are extensions, which a broker ignores unless a validator of its own knows them.
     if (pair.starts_with("auth=") && absl::AsciiStrToLower(std::string(pair.substr(5, 7))) == "bearer ")
       response.token = pair.substr(12);
@@ -48,19 +62,43 @@ bool is_for(const std::string& claim, const std::vector<std::string>& audiences)
   return audiences.empty() || std::ranges::find_first_of(named, audiences) != named.end();
 }
 
+// claims_of_token() gives every claim as text, in which 5 and "5" are the same.
+bool claims_have_their_types(std::string_view token, const std::string& subject_claim) {
+  const std::size_t start = token.find('.') + 1;
+  const auto bytes = base64_decode(token.substr(start, token.find('.', start) - start), Base64Alphabet::kUrl);
+  if (!bytes) return false;
+  boost::system::error_code error;
+  const boost::json::value body = boost::json::parse(std::string(bytes->begin(), bytes->end()), error);
+  if (!body.is_object()) return false;
+  return std::ranges::all_of(body.get_object(), [&subject_claim](const boost::json::key_value_pair& claim) {
+    if (claim.key() == subject_claim) return claim.value().is_string();
+    const bool is_time = claim.key() == "exp" || claim.key() == "iat" || claim.key() == "nbf";
+    return !is_time || claim.value().is_number() || claim.value().is_null();
+  });
+}
+
+std::int64_t time_ms_of(const std::string& claim) {
+  return std::clamp<std::int64_t>(json_text::to_number(claim).value_or(0), 0, kLatestExpiry_s) * 1000;
+}
+
 }  // namespace
 
 std::optional<Bearer> validate_bearer(std::string_view token, std::string_view key,
-                                      const OAuthSettings& settings, std::int64_t now_ms) {
+                                      const OAuthSettings& settings, std::int64_t now_ms,
+                                      TokenIssuer issuer) {
   absl::StatusOr<json_text::Object> verified = claims_of_token(token, key);
   if (!verified.ok() && key.empty()) verified = claims_of_token(token, kDefaultTokenSecret);
-  if (!verified.ok()) return std::nullopt;
+  if (!verified.ok() || !claims_have_their_types(token, settings.subject_claim)) return std::nullopt;
   json_text::Object& claims = *verified;
   Bearer bearer;
   bearer.principal = claims[settings.subject_claim];
-  bearer.expires_ms =
-      std::clamp<std::int64_t>(json_text::to_number(claims["exp"]).value_or(0), 0, kLatestExpiry_s) * 1000;
-  if (bearer.principal.empty() || *bearer.expires_ms <= now_ms) return std::nullopt;
+  bearer.expires_ms = time_ms_of(claims["exp"]);
+  if (absl::StripAsciiWhitespace(bearer.principal).empty()) return std::nullopt;
+  const bool is_provided = issuer == TokenIssuer::identity_provider;
+  const std::int64_t skew_ms = is_provided ? kClockSkew_ms : 0;
+  if (*bearer.expires_ms + skew_ms <= now_ms) return std::nullopt;
+  if (is_provided && (!claims.contains("iat") || time_ms_of(claims["nbf"]) - skew_ms > now_ms))
+    return std::nullopt;
   if (!settings.issuer.empty() && claims["iss"] != settings.issuer) return std::nullopt;
   if (!is_for(claims["aud"], settings.audiences)) return std::nullopt;
   return bearer;
