@@ -68,7 +68,7 @@ Task<void> Barrier::run() {
     const Status connected = co_await connect();
     reason_ = std::string(message_of(connected));
     if (connected.ok()) break;
-    co_await process_.sleep(kRetry_ns);
+    co_await process_.back_off(kRetry_ns);
   }
   co_await at("activation.connected"_point);
   step_ = "registering";
@@ -130,7 +130,7 @@ Task<bool> Barrier::verify() {
     auto stored = co_await typed_call(calls_, process_, call, std::move(message));
     if (!has_responded(stored)) {
       reason_ = "The activation record cannot be read.";
-      co_await process_.sleep(kRetry_ns);
+      co_await process_.back_off(kRetry_ns);
       continue;
     }
     reason_.clear();
@@ -146,7 +146,7 @@ Task<bool> Barrier::verify() {
       co_return true;
     }
     process_.spawn(await_activation());
-    co_await woken_.wait_until(saturating_add(process_.now(), kPoll_ns));
+    co_await woken_.wait_until(saturating_add(process_.now(), kPoll_ns), TimerKind::watchdog);
   }
 }
 

@@ -226,7 +226,7 @@ Task<void> Broker::remove_stream(std::shared_ptr<const stream::OpenRequest> requ
   for (int attempt = 0; attempt < kRemoveAttempts; ++attempt) {
     const Status removed = co_await storage_->remove(*request);
     if (removed.ok()) co_return;
-    co_await process_.sleep(kRemoveRetry_ns);
+    co_await process_.back_off(kRemoveRetry_ns);
   }
 }
 

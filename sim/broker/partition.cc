@@ -190,7 +190,7 @@ Task<void> Partition::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<
     }
     // What is lost does not come back by itself.
     const DurationNs pause_ns = opened.code() == StatusCode::kDataLoss ? kDamagedRetry_ns : kOpenRetry_ns;
-    co_await process_.sleep(pause_ns);
+    co_await process_.back_off(pause_ns);
   }
   const FaultSite replayed = site("open.tail.replayed"_point, {});
   co_await rules_.at(process_, replayed);

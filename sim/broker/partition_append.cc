@@ -402,7 +402,7 @@ Task<void> Partition::settle_append([[maybe_unused]] Lane::Guard lane,
     const AppendResult settled = co_await log_->settle();
     if (!leads(epoch)) co_return;
     if (settled.outcome == AppendOutcome::unknown) {
-      co_await process_.sleep(kSettleRetry_ns);
+      co_await process_.back_off(kSettleRetry_ns);
       continue;
     }
     if (settled.outcome == AppendOutcome::fenced) role_ = Role::fenced;

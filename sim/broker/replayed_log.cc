@@ -108,7 +108,7 @@ Task<bool> ReplayedLog::catch_up() {
       applied_ = std::max(applied_, partition_->log_start_offset());  // trimmed meanwhile
     }
     if (!read.ok() || read->entries.empty()) {
-      co_await process_.sleep(kReadRetry_ns);
+      co_await process_.back_off(kReadRetry_ns);
       continue;
     }
     for (const formats::Entry& entry : read->entries) replay(entry);

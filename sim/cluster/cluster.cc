@@ -401,7 +401,7 @@ Task<void> ask(Process& process, Calls& calls, NodeId from, const Controllers& t
       (*done)(std::move(answer));
       co_return;
     }
-    co_await process.sleep(kOperatorRetry_ns);
+    co_await process.back_off(kOperatorRetry_ns);
   }
 }
 
@@ -483,7 +483,7 @@ bool Cluster::settled() const {
   const controller::ImagePtr known = image();
   if (controller() == nullptr || !controller()->active()) return false;
   for (const BrokerSlot& broker : brokers_) {
-    if (!alive(broker) || broker.paused) continue;
+    if (!alive(broker) || broker.paused || broker.broker->follower().unregistered()) continue;
     if (!broker.broker->follower().ready() || !broker.listening) return false;
     if (broker.broker->image().end_offset() != known->end_offset()) return false;
   }

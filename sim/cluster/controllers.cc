@@ -288,6 +288,24 @@ void Controllers::resume_all() {
   for (const Slot& one : slots_) resume(one.id);
 }
 
+bool Controllers::rejoin_quorum(std::int32_t id) {
+  using controller::quorum::Role;
+  if (!is_quorum() || status(slot(id)) != BrokerStatus::running) return false;
+  const controller::quorum::Voter& voter = slot(id).member->voter();
+  if (voter.role() == Role::leader) return false;
+  std::vector<const controller::quorum::Voter*> leaders;
+  for (const Slot& one : slots_) {
+    if (status(one) == BrokerStatus::running && one.member->voter().role() == Role::leader)
+      leaders.push_back(&one.member->voter());
+  }
+  // A deposed leader learns of the new epoch from the request for its vote.
+  if (leaders.size() == 1 && voter.role() == Role::follower && voter.epoch() == leaders[0]->epoch() &&
+      leaders[0]->followers().at(id).waiting)
+    return false;
+  slot(id).member->campaign();
+  return true;
+}
+
 void Controllers::broker_died(std::int32_t broker) {
   if (controller::Controller* const active = current()) {
     active->broker_died(broker);

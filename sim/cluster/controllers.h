@@ -64,6 +64,9 @@ class Controllers {
   // Starts the controllers that are down, or restarts the latest active one if none is.
   void restart_any();
   void resume_all();
+  // Has a standby look for the leader, or stand for election, without waiting for its timeout. It does
+  // nothing and returns false if the controller leads, or waits for a response of the only leader.
+  bool rejoin_quorum(std::int32_t id);
 
   // The death of a broker's process was noticed at once.
   void broker_died(std::int32_t broker);

@@ -75,9 +75,9 @@ std::size_t StorageServices::expected_brokers() const {
 void StorageServices::start_activator(Process& process, controller::Controller& controller,
                                       const stream::StorageOptions& options) {
   if (!has_barrier(cluster_.options())) return;
-  auto& started =
-      process.emplace<controller::Activator>(process, cluster_.calls(), cluster_.rules(), controller, options,
-                                             [this] { return expected_brokers(); });
+  auto& started = process.emplace<controller::Activator>(
+      process, cluster_.calls(), cluster_.rules(), controller, options, [this] { return expected_brokers(); },
+      cluster_.options().broker_session_timeout_ns);
   controller.set_activator(&started);
   started.start();
 }

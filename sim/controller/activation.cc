@@ -103,17 +103,30 @@ std::string capability_differences(const BrokerProfile& found, const BrokerProfi
 }
 
 Activator::Activator(Process& process, Calls& calls, FaultRules& rules, const Controller& controller,
-                     stream::StorageOptions storage, std::function<std::size_t()> expected)
+                     stream::StorageOptions storage, std::function<std::size_t()> expected,
+                     DurationNs patience_ns)
     : process_(process),
       calls_(calls),
       rules_(rules),
       controller_(controller),
       storage_(std::move(storage)),
       expected_(std::move(expected)),
+      patience_ns_(patience_ns),
+      joined_ns_(process.now()),
       changed_(process) {}
 
 void Activator::start() {
   process_.spawn(run());
+}
+
+void Activator::members_changed() {
+  const std::size_t count = controller_.live().size();
+  if (count > std::exchange(live_count_, count)) joined_ns_ = process_.now();
+  changed_.notify_all();
+}
+
+bool Activator::is_patient() const {
+  return process_.now() - joined_ns_ < patience_ns_;
 }
 
 bool Activator::take_call(CallId id, const MessageBody& request) {
@@ -123,6 +136,8 @@ bool Activator::take_call(CallId id, const MessageBody& request) {
     release(id);
   } else {
     waiting_[call->value.broker] = id;
+    // Waiting brokers ask again regularly, so the end of the wait needs no timer.
+    if (!is_patient()) changed_.notify_all();
   }
   return true;
 }
@@ -143,7 +158,7 @@ std::string Activator::obstacle() const {
     if (differences.empty()) continue;
     text += (text.empty() ? "Broker " : " Broker ") + std::to_string(id) + " differs: " + differences + ".";
   }
-  const std::size_t needed = std::max<std::size_t>(1, expected_());
+  const std::size_t needed = std::max<std::size_t>(1, is_patient() ? expected_() : 0);
   if (!text.empty() || live.size() >= needed) return text;
   return std::to_string(live.size()) + " of " + std::to_string(needed) + " brokers have registered.";
 }
@@ -232,7 +247,7 @@ Task<void> Activator::run() {
   for (;;) {
     const Status tried = co_await try_to_activate();
     if (tried.ok()) break;
-    if (tried.code() != StatusCode::kAborted) co_await process_.sleep(kRetry_ns);
+    if (tried.code() != StatusCode::kAborted) co_await process_.back_off(kRetry_ns);
   }
   active_ = true;
   for (const auto& [broker, call] : waiting_) release(call);

@@ -46,12 +46,13 @@ struct AwaitActivation {
 
 class Activator final : public ProcessPart {
  public:
-  // `expected` returns how many brokers must have registered before the cluster is activated.
+  // `expected` returns how many brokers to wait for. The wait ends `patience_ns` after the latest one came,
+  // because a controller cannot tell a broker that is cut off from a dead one.
   Activator(Process& process, Calls& calls, FaultRules& rules, const Controller& controller,
-            stream::StorageOptions storage, std::function<std::size_t()> expected);
+            stream::StorageOptions storage, std::function<std::size_t()> expected, DurationNs patience_ns);
 
   void start();
-  void members_changed() { changed_.notify_all(); }
+  void members_changed();
   // Returns false for any request but AwaitActivation.
   bool take_call(CallId id, const MessageBody& request);
   // Returns why the live brokers cannot be activated, or an empty string if nothing is in the way.
@@ -61,6 +62,7 @@ class Activator final : public ProcessPart {
   Task<void> run();
   Task<Status> try_to_activate();
   Task<StatusOr<std::int64_t>> write(const Activation& record, std::int64_t version);
+  bool is_patient() const;
   Activation snapshot() const;
   bool proof_holds(const Activation& record) const;
   CallOptions call_at(const FaultPoint& point) const;
@@ -72,6 +74,9 @@ class Activator final : public ProcessPart {
   const Controller& controller_;
   stream::StorageOptions storage_;
   std::function<std::size_t()> expected_;
+  DurationNs patience_ns_;
+  std::size_t live_count_ = 0;
+  TimeNs joined_ns_;  // The latest broker joined the live ones at this time.
   bool active_ = false;
   std::map<BrokerId, CallId> waiting_;
   WaitQueue changed_;

@@ -34,7 +34,7 @@ Task<void> Controller::claim() {
       epoch_ = answer->epoch;
       co_return;
     }
-    co_await process_.sleep(options_.log_retry_backoff_ns);
+    co_await process_.back_off(options_.log_retry_backoff_ns);
   }
 }
 
@@ -52,7 +52,7 @@ Task<void> Controller::read_log() {
       recent_ = std::move(answer->recent);
       co_return;
     }
-    co_await process_.sleep(options_.log_retry_backoff_ns);
+    co_await process_.back_off(options_.log_retry_backoff_ns);
   }
 }
 
@@ -103,7 +103,7 @@ Task<AppendRecords::Outcome> Controller::append(const BatchPtr& batch, const Ima
     auto answer = co_await typed_call(calls_, process_, call, std::move(message));
     if (!answer.ok()) {
       process_.trace("controller.append.retry"_label, batch->base_offset);
-      co_await process_.sleep(options_.log_retry_backoff_ns);
+      co_await process_.back_off(options_.log_retry_backoff_ns);
       continue;
     }
     if (answer->outcome != AppendRecords::Outcome::wrong_offset) co_return answer->outcome;

@@ -51,12 +51,12 @@ Task<bool> Controller::append_to_quorum(const BatchPtr& batch, const ImagePtr& i
   while (fault.is(FaultAction::refuse) || fault.is(FaultAction::lose_request)) {
     const DurationNs wait_ns =
         fault.is(FaultAction::refuse) ? options_.log_retry_backoff_ns : options_.log_timeout_ns;
-    co_await process_.sleep(wait_ns);
+    co_await process_.back_off(wait_ns);
     if (!quorum_->leads(epoch_)) co_return false;
     fault = co_await rules_.at(process_, site);
   }
   const bool committed = co_await quorum_->append(epoch_, batch, image);
-  if (fault.is(FaultAction::lose_answer)) co_await process_.sleep(options_.log_timeout_ns);
+  if (fault.is(FaultAction::lose_answer)) co_await process_.back_off(options_.log_timeout_ns);
   co_return committed;
 }
 

@@ -1,6 +1,7 @@
 #include "sim/controller/elections.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -10,6 +11,8 @@
 
 namespace wt::controller {
 namespace {
+
+constexpr const char* kElrFeature = "eligible.leader.replicas.version";
 
 bool is_among(const std::vector<BrokerId>& list, BrokerId broker) {
   return std::find(list.begin(), list.end(), broker) != list.end();
@@ -148,7 +151,11 @@ bool allows_unclean(const MetadataImage& image, const TopicState& topic) {
 }
 
 bool has_elr(const MetadataImage& image) {
-  return image.features().contains("eligible.leader.replicas.version");
+  return image.features().contains(kElrFeature);
+}
+
+bool has_elr_since(const MetadataImage& image, MetadataOffset offset) {
+  return has_elr(image) && image.enabled_at(kElrFeature) < offset;
 }
 
 void change_replicated(Planner& planner, const Uuid& topic_id, std::int32_t number, PartitionState wanted,
@@ -162,15 +169,27 @@ void elect_missing_leaders(Planner& planner) {
   });
 }
 
+// As in Kafka, any change of the minimum counts, and that of a broker counts for all topics.
 void drop_outdated_elrs(Planner& planner) {
-  const bool may_matter = std::ranges::any_of(planner.records(), [](const Record& record) {
+  std::set<std::string> topics;
+  bool of_all_topics = false;
+  for (const Record& record : planner.records()) {
+    if (std::holds_alternative<FeatureLevelRecord>(record) && !has_elr(planner.image())) of_all_topics = true;
     const auto* const config = std::get_if<ConfigRecord>(&record);
-    return (config != nullptr && config->key == config::topic::kMinInsyncReplicas.name) ||
-           std::holds_alternative<FeatureLevelRecord>(record);
-  });
-  if (!may_matter) return;
+    if (config == nullptr || config->key != config::topic::kMinInsyncReplicas.name) continue;
+    if (config->type == ConfigResourceType::topic) {
+      topics.insert(config->resource);
+    } else {
+      of_all_topics = true;
+    }
+  }
+  if (!of_all_topics && topics.empty()) return;
   for_each_partition(planner, [&](const Uuid& topic_id, std::int32_t number, const PartitionState& state) {
-    if (!state.elr.empty()) change_replicated(planner, topic_id, number, state);
+    if (state.elr.empty() || !(of_all_topics || topics.contains(planner.image().topic(topic_id)->name)))
+      return;
+    PartitionState wanted = state;
+    wanted.elr.clear();
+    change_replicated(planner, topic_id, number, std::move(wanted));
   });
 }
 

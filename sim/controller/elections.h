@@ -10,6 +10,8 @@ namespace wt::controller {
 bool allows_unclean(const MetadataImage& image, const TopicState& topic);
 // Whether the cluster keeps eligible leader replicas (ELR).
 bool has_elr(const MetadataImage& image);
+// Whether it has kept them without interruption since an image that ended at `offset`.
+bool has_elr_since(const MetadataImage& image, MetadataOffset offset);
 
 // Whether a replica that may lack committed records can become the leader.
 enum class Unclean : std::uint8_t { as_configured, allowed };
@@ -20,7 +22,7 @@ void change_replicated(Planner& planner, const Uuid& topic_id, std::int32_t numb
                        Unclean unclean = Unclean::as_configured);
 // Elects a leader for every partition that has none and can have one.
 void elect_missing_leaders(Planner& planner);
-// Empties the ELRs that the planned changes of configs or features have made unsafe.
+// Empties the ELRs after the planned changes of min.insync.replicas, or after the feature was disabled.
 void drop_outdated_elrs(Planner& planner);
 // A broker that may have lost data leaves every ISR and every ELR.
 void distrust(Planner& planner, BrokerId broker);

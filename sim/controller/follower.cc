@@ -11,6 +11,8 @@
 namespace wt::controller {
 namespace {
 
+constexpr DurationNs kCatchUp_ns = 500 * kMillisecond_ns;
+
 Uuid new_incarnation(Process& process) {
   RandomStream& random = process.random("broker.incarnation"_label);
   const std::uint64_t high = random.next();
@@ -144,11 +146,18 @@ Task<void> MetadataFollower::until_offset(MetadataOffset offset) {
   while (image_->end_offset() < offset) co_await changed_.wait();
 }
 
+Task<void> MetadataFollower::catch_up_briefly(MetadataOffset offset) {
+  const TimeNs deadline_ns = saturating_add(process_.now(), kCatchUp_ns);
+  bool in_time = true;
+  while (in_time && image_->end_offset() < offset)
+    in_time = co_await changed_.wait_until(deadline_ns, TimerKind::park);
+}
+
 Task<void> MetadataFollower::shut_down() {
   if (want_fence_) co_return;  // A broker that has never led has nothing to hand over.
   want_shut_down_ = true;
   want_beat();
-  while (!may_shut_down_) co_await changed_.wait();
+  while (!may_shut_down_ && !unregistered_) co_await changed_.wait();
 }
 
 // --- membership ---
@@ -156,7 +165,7 @@ Task<void> MetadataFollower::shut_down() {
 Task<void> MetadataFollower::register_and_beat(std::uint64_t generation) {
   DurationNs backoff_ns = options_.retry_backoff_ns;
   bool standing = false;  // registered with the controller that answers now
-  while (generation == generation_) {
+  while (generation == generation_ && !unregistered_) {
     bool answered = false;
     beat_wanted_ = false;
     if (!standing) {
@@ -174,7 +183,8 @@ Task<void> MetadataFollower::register_and_beat(std::uint64_t generation) {
     if (answered && beat_wanted_) continue;
     backoff_ns = answered ? options_.retry_backoff_ns : next_backoff(backoff_ns);
     const DurationNs pause_ns = answered ? options_.heartbeat_interval_ns : backoff_ns;
-    co_await beat_soon_.wait_until(saturating_add(process_.now(), pause_ns));
+    const TimerKind kind = answered ? TimerKind::protocol : TimerKind::backoff;
+    co_await beat_soon_.wait_until(saturating_add(process_.now(), pause_ns), kind);
   }
 }
 
@@ -188,12 +198,20 @@ Task<bool> MetadataFollower::register_once(std::uint64_t generation) {
   request.features = options_.features;
   request.profile = options_.profile;
   request.previous_broker_epoch = options_.previous_broker_epoch;
+  request.is_renewal = has_registered_;
   CallOptions call = call_options(options_.call_timeout_ns);
   call.point = &"controller.registration"_point;
   auto answer = co_await call_active(call, request);
   if (generation != generation_ || !answer.ok()) co_return false;
   registration_error_ = answer->error.message;
+  if (answer->error.code == ErrorCode::kBrokerIdNotRegistered) {
+    unregistered_ = true;
+    broker_epoch_ = -1;
+    set_fenced(true);
+    changed_.notify_all();
+  }
   if (!answer->error.ok()) co_return false;
+  has_registered_ = true;
   broker_epoch_ = answer->broker_epoch;
   controller_epoch_ = std::max(controller_epoch_, answer->controller_epoch);
   process_.trace("broker.registered"_label, options_.broker, broker_epoch_);
@@ -243,7 +261,7 @@ Task<void> MetadataFollower::fetch(std::uint64_t generation) {
     auto answer = co_await call_active(call, request);
     if (generation != generation_) co_return;
     if (!answer.ok()) {
-      co_await reconnected_.wait_until(saturating_add(process_.now(), backoff_ns));
+      co_await reconnected_.wait_until(saturating_add(process_.now(), backoff_ns), TimerKind::backoff);
       backoff_ns = next_backoff(backoff_ns);
       continue;
     }

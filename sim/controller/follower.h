@@ -2,7 +2,7 @@
 //
 // It registers with the controller, sends heartbeats, follows the metadata log with long polls,
 // applies every batch to the broker's own image and tells listeners. It registers again when the controller
-// answers STALE_BROKER_EPOCH or has started anew.
+// answers STALE_BROKER_EPOCH or has started anew. After UnregisterBroker, only a new process can register.
 //
 // A new process catches up silently: nobody here sees any metadata before the registration of this process is
 // in it. Listeners are then told once, from nothing to all of it, and so they act on what is, not on what has
@@ -70,6 +70,8 @@ class MetadataFollower final : public ProcessPart {
   std::int64_t broker_epoch() const noexcept { return broker_epoch_; }
   const Uuid& incarnation() const noexcept { return incarnation_; }
   bool registered() const noexcept { return broker_epoch_ >= 0; }
+  // Whether this process has learned that an operator has removed its registration.
+  bool unregistered() const noexcept { return unregistered_; }
   // As the controller said last.
   bool fenced() const noexcept { return fenced_; }
   // Registered, unfenced: this broker may lead.
@@ -83,6 +85,9 @@ class MetadataFollower final : public ProcessPart {
   // Waits until ready, or for an image that ends at `offset` or later.
   Task<void> until_ready();
   Task<void> until_offset(MetadataOffset offset);
+  // Waits like until_offset(), but only briefly, so that a broker with stale metadata still passes the
+  // controller's response on to its client.
+  Task<void> catch_up_briefly(MetadataOffset offset);
 
   // Controlled shutdown: leaders move away; returns when the controller lets the broker go.
   Task<void> shut_down();
@@ -110,7 +115,7 @@ class MetadataFollower final : public ProcessPart {
       if (answer.ok() || answer.status().code() != StatusCode::kUnavailable) co_return answer;
       look_elsewhere(call.to, answer.status());
       if (saturating_add(process_.now(), backoff_ns) >= deadline_ns) co_return answer;
-      co_await reconnected_.wait_until(process_.now() + backoff_ns);
+      co_await reconnected_.wait_until(process_.now() + backoff_ns, TimerKind::backoff);
     }
   }
 
@@ -148,6 +153,8 @@ class MetadataFollower final : public ProcessPart {
   bool caught_up_ = false;  // from then on they see everything
   std::int64_t broker_epoch_ = -1;
   std::int64_t controller_epoch_ = 0;
+  bool has_registered_ = false;
+  bool unregistered_ = false;
   bool fenced_ = true;
   bool want_shut_down_ = false;
   bool want_fence_ = false;

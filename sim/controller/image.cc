@@ -299,7 +299,9 @@ void MetadataImage::on(const ConfigRecord& record) {
 void MetadataImage::on(const FeatureLevelRecord& record) {
   if (record.level == 0) {
     features_.change().erase(record.name);
+    enabled_at_.change().erase(record.name);
   } else {
+    enabled_at_.change().try_emplace(record.name, end_offset_);
     features_.change()[record.name] = record.level;
   }
 }

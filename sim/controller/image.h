@@ -165,6 +165,8 @@ class MetadataImage {
 
   // --- the rest ---
   const std::map<std::string, std::int16_t>& features() const noexcept { return *features_; }
+  // Returns the offset of the record that enabled the feature, which must be enabled.
+  MetadataOffset enabled_at(const std::string& feature) const { return enabled_at_->at(feature); }
   std::int64_t next_producer_id() const noexcept { return next_producer_id_; }
   // Null before the brokers have agreed.
 
@@ -203,6 +205,7 @@ class MetadataImage {
   CowPtr<std::map<BrokerId, BrokerState>> brokers_;
   CowMap<ConfigResource, CowPtr<ConfigMap>> configs_;
   CowPtr<std::map<std::string, std::int16_t>> features_;
+  CowPtr<std::map<std::string, MetadataOffset>> enabled_at_;
   CowPtr<ScramMap> scram_;
   AclSet acls_;
   CowPtr<std::map<QuotaEntity, Quotas>> quotas_;

@@ -60,6 +60,11 @@ RegisterBroker::Response plan(Planner& planner, const RegisterBroker& request, b
     return response;
   }
   const BrokerState* existing = planner.image().broker(request.broker);
+  if (existing == nullptr && request.is_renewal) {
+    response.error =
+        Error(ErrorCode::kBrokerIdNotRegistered, "The broker was unregistered and must be restarted.");
+    return response;
+  }
   if (existing != nullptr) {
     const bool other_process = existing->incarnation != request.incarnation;
     if (has_session && other_process && !existing->shutting_down) {
@@ -77,6 +82,9 @@ RegisterBroker::Response plan(Planner& planner, const RegisterBroker& request, b
     const bool may_have_lost_data = other_process && request.previous_broker_epoch != existing->broker_epoch;
     fence(planner, request.broker);
     if (planner.options().replicated && may_have_lost_data) distrust(planner, request.broker);
+  } else if (planner.options().replicated) {
+    // A broker that was unregistered without the ELR can still be the last member of an ISR.
+    distrust(planner, request.broker);
   }
   RegisterBrokerRecord record;
   record.broker = request.broker;

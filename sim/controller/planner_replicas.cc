@@ -1,7 +1,7 @@
 // Reassignments: which brokers are replicas of a partition.
 //
-// As in Kafka one goes through two changes: the coming replicas join the list, and once every replica of the
-// target is in sync the leaving ones go. With one data copy a live broker is in sync at once, so that only a
+// As in Kafka one goes through two changes: the coming replicas join the list, and once they are in sync
+// the leaving ones go. With one data copy a live broker is in sync at once, so that only a
 // dead one makes a reassignment wait. With a replicated log it waits until the leader reports the new ISR.
 #include <algorithm>
 
@@ -82,7 +82,10 @@ void finish_reassignment(Planner& planner, const Uuid& topic_id, std::int32_t nu
   ReplicaLists done;
   done.replicas = without(partition.replicas, partition.removing);
   done.isr = without(partition.isr, partition.removing);
-  if (!has_all(done.isr, done.replicas)) return;
+  // A lower replication factor waits for all remaining replicas, or the ISR could shrink for no reason.
+  const Brokers added = without(partition.adding, partition.removing);
+  const bool shrinks = partition.adding.size() < partition.removing.size();
+  if (done.isr.empty() || !has_all(done.isr, shrinks ? done.replicas : added)) return;
   change_replicas(planner, topic_id, number, done);
 }
 

@@ -34,6 +34,7 @@ struct RegisterBroker {
   CowPtr<std::map<std::string, FeatureRange>> features;
   CowPtr<BrokerProfile> profile;
   std::int64_t previous_broker_epoch = -1;  // of the previous process, if that one has shut down cleanly
+  bool is_renewal = false;                  // This process has been registered before.
 };
 
 struct BrokerHeartbeat {

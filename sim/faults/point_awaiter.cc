@@ -108,9 +108,9 @@ void FaultRules::PointAwaiter::await_suspend(std::coroutine_handle<> frame) {
     linked_ = true;
     rules_.rules_.at(decision_.rule).held.push_back(this);
     if (decision_.action == FaultAction::pause_client && decision_.delay_ns > 0)
-      resume_after(decision_.delay_ns, TimerKind::protocol);
+      resume_after(decision_.delay_ns, TimerKind::backoff);
   } else if (!is_executed(decision_.action)) {
-    resume_after(decision_.delay_ns, TimerKind::protocol);
+    resume_after(decision_.delay_ns, TimerKind::backoff);
   } else if (process_.alive() && is_for_coordinator(decision_.action)) {
     resume_after(kCoordinatorHeadStart_ns, TimerKind::park);
   } else if (process_.alive()) {

@@ -393,6 +393,7 @@ FaultDecision FaultRules::decide(const FaultSite& site) {
     }
     FaultDecision decision = decision_of(id, rule, armed.hits++);
     if (used_up(rule, armed.hits)) disarm(armed);
+    has_throttled_ = has_throttled_ || decision.action == FaultAction::throttle;
     kernel_.record(0, "fault.hit"_label, id, site.point->hash, static_cast<std::uint64_t>(decision.action));
     if (decision.action != FaultAction::observe) return decision;
     if (observed.rule == 0) observed = std::move(decision);

@@ -153,6 +153,8 @@ class FaultRules {
   void remove_all();
   // Lets go what the rule holds now, or of it the `count` that wait longest; false for an unknown id.
   bool release(RuleId id, std::size_t count = std::numeric_limits<std::size_t>::max());
+  // Whether a rule has throttled a client since the last call. Such a throttle outlives its rule.
+  bool take_throttled() noexcept { return std::exchange(has_throttled_, false); }
   // Whether a rule can still act on that path. If not, no point there does anything, and nobody needs to find
   // out what a site is.
   bool armed(FaultPath path) const noexcept { return armed_[static_cast<std::size_t>(path)] > 0; }
@@ -206,6 +208,7 @@ class FaultRules {
   std::map<RuleId, Armed> rules_;
   std::array<std::size_t, kFaultPaths> armed_ = {};  // how many of them
   RuleId next_id_ = 1;
+  bool has_throttled_ = false;
   Executor executor_;
   Listener listener_;
 };

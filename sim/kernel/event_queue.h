@@ -17,6 +17,9 @@ enum class TimerKind : std::uint8_t {
   protocol,  // transaction, retention, lock, …: virtual clock only
   silence,   // session, idle connection, …: an outside client's silence; stands still during a jump
   park,      // somebody outside waits for this answer: fetch wait, time-out of a request
+  // These two run like `protocol` timers, but a reset of the cluster may run them early.
+  backoff,   // The pause before a retry, or a delay of a rule or a link.
+  watchdog,  // A check whether something has failed, which does no harm when nothing has.
 };
 
 struct EventId {
@@ -64,6 +67,7 @@ class EventSlab {
   bool waits(std::uint32_t slot, std::uint64_t sequence, EventState state) const noexcept {
     return nodes_[slot].sequence == sequence && nodes_[slot].state == state;
   }
+  std::uint32_t slot_count() const noexcept { return static_cast<std::uint32_t>(nodes_.size()); }
   std::size_t live() const noexcept { return nodes_.size() - free_.size(); }
 
  private:

@@ -419,12 +419,27 @@ bool Kernel::expire_park(std::uint64_t id) {
   if (!slab_.waits(slot, id, EventState::timed)) return false;
   record(node.process, "kernel.park_expired"_label, id);
   parked_.erase(found);
+  make_ready(slot);
+  return true;
+}
+
+std::size_t Kernel::expire_all(TimerKind kind) {
+  std::map<std::pair<TimeNs, std::uint64_t>, std::uint32_t> slots;
+  for (std::uint32_t slot = 0; slot < slab_.slot_count(); ++slot) {
+    const EventNode& node = slab_[slot];
+    if (node.state == EventState::timed && node.kind == kind) slots[{node.due_ns, node.sequence}] = slot;
+  }
+  for (const auto& [order, slot] : slots) make_ready(slot);
+  return slots.size();
+}
+
+void Kernel::make_ready(std::uint32_t slot) {
+  EventNode& node = slab_[slot];
   node.kind = TimerKind::protocol;
   node.state = EventState::ready;
   node.due_ns = now_ns_;
-  ready_.push_back({slot, id});
+  ready_.push_back({slot, node.sequence});
   timed_.on_removed();
-  return true;
 }
 
 // --- random, trace, findings ---

@@ -131,6 +131,9 @@ class Kernel {
   std::size_t parked_count() const noexcept { return parked_.size(); }
   // Runs a park timer early, as an event of now; false when it is not pending any more.
   bool expire_park(std::uint64_t id);
+  // Makes all timers of kind `backoff` or `watchdog` events of now, in the order in which they were due, and
+  // returns their number.
+  std::size_t expire_all(TimerKind kind);
 
   // --- random, trace, findings ---
   RandomStream& random(Label name);
@@ -162,6 +165,7 @@ class Kernel {
   TimeNs silent_top_due() const noexcept;
   EventHeap* due_heap(TimeNs limit_ns);
   void drop_dead_ready();
+  void make_ready(std::uint32_t slot);
   TimeNs silence_now() const noexcept { return now_ns_ - silence_shift_ns_; }
   void advance_clock(TimeNs to_ns);
   // Whoever serves sockets asks several times for each request, and mostly in vain.

@@ -75,6 +75,9 @@ Process::SleepAwaiter Process::sleep(DurationNs duration_ns, TimerKind kind, std
 Process::SleepAwaiter Process::sleep_until(TimeNs due_ns, TimerKind kind, std::uint64_t park_tag) {
   return SleepAwaiter(*this, due_ns, kind, park_tag, false);
 }
+Process::SleepAwaiter Process::back_off(DurationNs duration_ns) {
+  return sleep(duration_ns, TimerKind::backoff);
+}
 Process::SleepAwaiter Process::yield() {
   return SleepAwaiter(*this, now(), TimerKind::protocol, 0, true);
 }

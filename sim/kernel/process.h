@@ -90,6 +90,8 @@ class Process {
   SleepAwaiter sleep(DurationNs duration_ns, TimerKind kind = TimerKind::protocol,
                      std::uint64_t park_tag = 0);
   SleepAwaiter sleep_until(TimeNs due_ns, TimerKind kind = TimerKind::protocol, std::uint64_t park_tag = 0);
+  // Pauses after a failure and before the next attempt.
+  SleepAwaiter back_off(DurationNs duration_ns);
   // Lets everything else that is ready run first.
   SleepAwaiter yield();
 

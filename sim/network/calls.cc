@@ -49,8 +49,12 @@ void Calls::stop_serving(NodeId node) {
 // Waits for the answer to one call, or for its time-out.
 class Calls::AnswerAwaiter {
  public:
-  AnswerAwaiter(Calls& calls, Process& process, CallId id, DurationNs timeout_ns)
-      : calls_(calls), process_(process), id_(id), timeout_ns_(timeout_ns) {}
+  AnswerAwaiter(Calls& calls, Process& process, CallId id, NodeId to, DurationNs timeout_ns)
+      : calls_(calls),
+        process_(process),
+        id_(id),
+        to_(to),
+        deadline_ns_(saturating_add(process.now(), timeout_ns)) {}
   AnswerAwaiter(const AnswerAwaiter&) = delete;
   AnswerAwaiter& operator=(const AnswerAwaiter&) = delete;
   ~AnswerAwaiter() {
@@ -61,8 +65,7 @@ class Calls::AnswerAwaiter {
   bool await_ready() const noexcept { return false; }
   void await_suspend(std::coroutine_handle<> frame) {
     frame_ = frame;
-    timer_ = process_.schedule_at(saturating_add(process_.now(), timeout_ns_), TimerKind::protocol,
-                                  &AnswerAwaiter::on_timeout, this);
+    start_timer();
   }
   StatusOr<BodyPtr> await_resume() { return std::move(answer_); }
 
@@ -76,8 +79,19 @@ class Calls::AnswerAwaiter {
   }
 
  private:
+  void start_timer() {
+    timer_ = process_.schedule_at(deadline_ns_, TimerKind::watchdog, &AnswerAwaiter::on_timeout, this);
+  }
+  // Whether a process works on the request, or the request or its answer may be on a link.
+  bool can_be_answered() const {
+    const Pending& pending = *calls_.pending_.find(id_);
+    return calls_.kernel_.process(pending.reached) != nullptr ||
+           calls_.links_.has_parcels(pending.from, to_) || calls_.links_.has_parcels(to_, pending.from);
+  }
   static void on_timeout(void* awaiter, std::uint64_t) {
     auto& self = *static_cast<AnswerAwaiter*>(awaiter);
+    // A timer that runs early ends only a call that is lost.
+    if (self.process_.now() < self.deadline_ns_ && self.can_be_answered()) return self.start_timer();
     self.timer_ = {};
     self.answer_ = make_status(StatusCode::kDeadlineExceeded, "no answer in time");
     self.calls_.pending_.erase(self.id_);
@@ -87,7 +101,8 @@ class Calls::AnswerAwaiter {
   Calls& calls_;
   Process& process_;
   CallId id_;
-  DurationNs timeout_ns_;
+  NodeId to_;
+  TimeNs deadline_ns_;
   std::coroutine_handle<> frame_;
   EventId timer_;
   EventId wake_;
@@ -118,7 +133,7 @@ Task<StatusOr<BodyPtr>> Calls::call(Process& caller, const CallOptions& options,
   }
 
   const CallId id = next_call_++;
-  AnswerAwaiter answer(*this, caller, id, options.timeout_ns);
+  AnswerAwaiter answer(*this, caller, id, options.to, options.timeout_ns);
   Pending waiting;
   waiting.from = options.from;
   waiting.awaiter = &answer;

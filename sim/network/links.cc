@@ -39,7 +39,10 @@ void Links::set_latency(NodeId from, NodeId to, const LinkLatency& latency) {
 }
 
 void Links::reset_latencies() {
-  for (auto& known : links_) known.second.has_latency = false;
+  for (auto& [key, path] : links_) {
+    path.has_latency = false;
+    path.last_due_ns = 0;
+  }
 }
 
 void Links::block(NodeId from, NodeId to) {
@@ -127,6 +130,11 @@ bool Links::is_blocked(NodeId from, NodeId to) const {
   return state != nullptr && state->blocked;
 }
 
+bool Links::has_parcels(NodeId from, NodeId to) const {
+  const Link* state = find(from, to);
+  return state != nullptr && !state->queue.empty();
+}
+
 bool Links::clear(NodeId from, NodeId to) const {
   const Link* state = find(from, to);
   if (state == nullptr) return default_latency_.is_zero();
@@ -202,7 +210,7 @@ void Links::schedule_arrival(TimeNs due_ns, std::uint64_t id) {
   if (due_ns <= kernel_.now()) {
     kernel_.schedule_now(0, &Links::arrive_event, this, id);
   } else {
-    kernel_.schedule_at(0, due_ns, TimerKind::protocol, &Links::arrive_event, this, id);
+    kernel_.schedule_at(0, due_ns, TimerKind::backoff, &Links::arrive_event, this, id);
   }
 }
 

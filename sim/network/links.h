@@ -45,7 +45,7 @@ class Links {
   Process* process_at(NodeId node) const;
 
   void set_latency(NodeId from, NodeId to, const LinkLatency& latency);
-  // Gives every link the default latency again.
+  // Gives every link the default latency again. New parcels no longer inherit the delay of earlier ones.
   void reset_latencies();
 
   // One direction; call twice for both. A blocked link drops parcels that cannot wait (calls), whether
@@ -75,6 +75,7 @@ class Links {
   bool discard(std::uint64_t parcel);
 
   bool is_blocked(NodeId from, NodeId to) const;
+  bool has_parcels(NodeId from, NodeId to) const;
   // No latency, nothing in flight, nothing in the way: what is sent now may arrive at once.
   bool clear(NodeId from, NodeId to) const;
 

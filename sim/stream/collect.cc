@@ -70,7 +70,7 @@ Task<void> Stream::collect(std::shared_ptr<Stream> stream) {
     const DurationNs backoff_ns = self.context_.limits.recovery_backoff_ns
                                   << std::min(failures, kMaxBackoffShift);
     ++failures;
-    co_await self.process().sleep(backoff_ns);
+    co_await self.process().back_off(backoff_ns);
   }
   self.collecting_ = false;
 }

@@ -105,7 +105,7 @@ Task<void> Stream::keep_offloading(std::shared_ptr<Stream> stream) {
     }
     const DurationNs backoff_ns = self.context_.limits.recovery_backoff_ns << failures;
     failures = std::min(failures + 1, kMaxBackoffShift);
-    co_await self.process().sleep(backoff_ns);
+    co_await self.process().back_off(backoff_ns);
   }
   self.offloading_ = false;
   self.collect_soon();

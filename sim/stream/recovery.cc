@@ -98,8 +98,8 @@ Task<void> Stream::recover(std::shared_ptr<Stream> stream, std::shared_ptr<Attem
       self.unsuspend();
       co_return;
     }
-    co_await self.process().sleep(self.context_.limits.recovery_backoff_ns
-                                  << std::min(tries, kMaxBackoffShift));
+    co_await self.process().back_off(self.context_.limits.recovery_backoff_ns
+                                     << std::min(tries, kMaxBackoffShift));
   }
   self.process().trace("append.recovery.resolved"_label, self.head_.stream, attempt->commit.start,
                        is_committed ? 1 : 0);
@@ -136,8 +136,8 @@ Task<void> Stream::complete(std::shared_ptr<Stream> stream, std::shared_ptr<Atte
     if (self.head_.profile == Profile::kBookkeeperWalAsyncObject) self.offload_soon();
     if (indexed.ok()) break;
     if (attempt->phase == AttemptPhase::done) co_return;
-    co_await self.process().sleep(self.context_.limits.recovery_backoff_ns
-                                  << std::min(tries, kMaxBackoffShift));
+    co_await self.process().back_off(self.context_.limits.recovery_backoff_ns
+                                     << std::min(tries, kMaxBackoffShift));
   }
   self.finish(*attempt, AppendOutcome::kKnownCommitted, ok_status());
 }

@@ -59,7 +59,7 @@ Task<void> Fetcher::run(std::uint64_t generation) {
     if (!response.ok()) {
       // The leader may have sent records that never arrived.
       needs_full_ = true;
-      co_await process.sleep(kReplicaFetchBackoff_ns);
+      co_await process.back_off(kReplicaFetchBackoff_ns);
       if (needs_full_) send_soon();
       continue;
     }
@@ -106,7 +106,7 @@ Task<ReplicaFetch::Response> FetchSessions::answer(const ReplicaFetch& request) 
   if (response.needs_full) co_return response;
   if (request.broker_epoch < session.broker_epoch) {
     // The sender is dead, or it is about to register again and then starts a new session.
-    co_await process.sleep(kReplicaFetchBackoff_ns);
+    co_await process.back_off(kReplicaFetchBackoff_ns);
     response.needs_full = true;
     co_return response;
   }

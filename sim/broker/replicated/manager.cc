@@ -59,7 +59,15 @@ void ReplicaManager::on_metadata(const controller::ImagePtr& before, const contr
     // These logs were deleted or reassigned while the broker was down.
     std::erase_if(disk_.logs, [this](const auto& log) { return !replicas_.contains(log.first); });
   }
+  const std::int64_t previous_epoch = disk_.broker_epoch;
   if (broker_.follower().registered()) disk_.broker_epoch = broker_.follower().broker_epoch();
+  if (before->end_offset() > 0 && disk_.broker_epoch != previous_epoch) {
+    // After a new registration, only a fetch with the new broker epoch lets a follower into the ISR.
+    for (const auto& [key, own] : replicas_) {
+      const controller::PartitionState* const state = now->partition(key.first, key.second);
+      if (state != nullptr && state->leader != broker_.id()) follow(key, state->leader);
+    }
+  }
   controller::for_each_topic_with_new_settings(*before, *now, [this](const controller::TopicState& topic) {
     auto one = replicas_.lower_bound({topic.topic_id, 0});
     for (; one != replicas_.end() && one->first.first == topic.topic_id; ++one) one->second->configure(topic);
@@ -84,7 +92,7 @@ void ReplicaManager::watch_lag(const PartitionKey& key) {
 // The timer only runs while somebody may be behind, so that an idle cluster skips time quickly.
 Task<void> ReplicaManager::check_lag() {
   while (!lagging_.empty()) {
-    co_await broker_.process().sleep(std::max(options_.max_lag_ns / 2, kMillisecond_ns));
+    co_await broker_.process().sleep(std::max(options_.max_lag_ns / 2, kMillisecond_ns), TimerKind::watchdog);
     std::erase_if(lagging_, [this](const PartitionKey& key) { return !replica(key)->check_lag(); });
   }
   checks_lag_ = false;
@@ -127,7 +135,7 @@ Task<void> ReplicaManager::send_proposals() {
         replica(key)->on_proposal_rejected(request.proposals[i].partition_epoch);
       }
     }
-    if (!response.ok()) co_await broker_.process().sleep(kProposalRetry_ns);
+    if (!response.ok()) co_await broker_.process().back_off(kProposalRetry_ns);
   }
   sends_proposals_ = false;
 }

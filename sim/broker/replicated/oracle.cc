@@ -50,6 +50,7 @@ void Oracle::on_leader(Process& process, const PartitionKey& key, const Partitio
   Lineage& lineage = lineages_[key];
   if (leader.leader_epoch() < lineage.leader_epoch) return on_former_leader(process, lineage, key, leader);
   if (leader.leader_epoch() > lineage.leader_epoch) on_new_leader(process, lineage, key, leader, image);
+  lineage.metadata_offset = image.end_offset();
   lineage.end = leader.log_end_offset();
   lineage.committed_end = std::max(lineage.committed_end, leader.high_watermark());
   while (!lineage.acknowledged.empty() && lineage.acknowledged.front().second <= lineage.committed_end)
@@ -65,7 +66,8 @@ void Oracle::on_new_leader(Process& process, Lineage& lineage, const PartitionKe
     lineage.excused_epoch = leader.leader_epoch();
     lineage.excuse = state.unclean_election == controller::Election::unclean ? LossCause::unclean_election
                                                                              : LossCause::last_known_leader;
-  } else if (!controller::has_elr(image) && disks_.at(leader.identity().broker).has_lost_data) {
+  } else if (!controller::has_elr_since(image, lineage.metadata_offset) &&
+             disks_.at(leader.identity().broker).has_lost_data) {
     lineage.excused_epoch = leader.leader_epoch();
     lineage.excuse = LossCause::lost_disk;
   }

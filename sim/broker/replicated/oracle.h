@@ -1,7 +1,8 @@
 // Watches the replicated logs from outside the brokers, notes every loss, and checks that Kafka permits it.
 //
 //   cluster.acknowledged   Committed records are lost only in an unclean election or in the election of the
-//                          last known leader, or, without the ELR, when the last replica has lost its data.
+//                          last known leader, or when the last replica has lost its data and the ELR
+//                          was disabled at some time since the previous leader.
 //   replica.complete       Every member of the ISR has all committed records.
 //   replica.matching       A follower appends only to a log that agrees with its leader's.
 //
@@ -67,6 +68,7 @@ class Oracle {
   // The log of the newest leader.
   struct Lineage {
     std::int32_t leader_epoch = -1;
+    controller::MetadataOffset metadata_offset = 0;  // The leader's image ended here when it was last seen.
     EpochCache epochs;
     std::int64_t end = 0;
     std::int64_t committed_end = 0;

@@ -38,7 +38,7 @@ Task<void> Replica::apply(std::shared_ptr<const FetchedPartition> fetched,
   const FaultSite site = partition_.site("replica.fetch"_point, {});
   const FaultDecision fault = co_await partition_.rules_.at(process(), site);
   if (fault.is(FaultAction::refuse)) {
-    co_await process().sleep(kReplicaFetchBackoff_ns);
+    co_await process().back_off(kReplicaFetchBackoff_ns);
   } else if (fetched->entries.empty()) {
     co_await truncate(*fetched);
   } else {

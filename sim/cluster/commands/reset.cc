@@ -6,13 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "sim/broker/shared_log.h"
 #include "sim/cluster/commands/command.h"
 #include "sim/cluster/commands/open_transactions.h"
-#include "sim/cluster/controllers.h"
-#include "sim/cluster/replication.h"
-#include "sim/cluster/storage_services.h"
+#include "sim/cluster/recovery.h"
 #include "sim/controller/names.h"
+#include "sim/kafka/groups/options.h"
 #include "sim/pulsar/topics/clearing.h"
 
 namespace wt::cluster::commands {
@@ -21,20 +19,11 @@ namespace {
 constexpr DurationNs kPollInterval_ns = 10 * kMillisecond_ns;
 // This is less than a caller waits, and more than a broker's session lasts by default.
 constexpr DurationNs kPatience_ns = 25 * kSecond_ns;
-
-void restore_links(Cluster& cluster) {
-  Links& links = cluster.links();
-  links.reset_latencies();
-  // The default latency applies between nodes of the cluster, and not to its clients.
-  std::vector<NodeId> servers;
-  for (const std::int32_t id : cluster.broker_ids()) servers.push_back(cluster.broker_node(id));
-  if (cluster.options().registry) servers.push_back(cluster.registry_node());
-  for (const NodeId server : servers) {
-    links.set_latency(cluster.outside_node(), server, {});
-    links.set_latency(server, cluster.outside_node(), {});
-  }
-  links.heal();
-}
+// After so many polls without any time passing, the clock is frozen and waiting does not help.
+constexpr int kFrozenPolls = 100;
+constexpr int kRounds = 40;
+// Clients that keep working, or a retry that can never succeed, keep a cluster from coming to rest.
+constexpr int kRoundsToRest = 12;
 
 // Returns the partitions that have a leader whose log is not open.
 std::vector<PartitionView> closed_partitions(const Cluster& cluster) {
@@ -50,37 +39,6 @@ std::vector<PartitionView> closed_partitions(const Cluster& cluster) {
   return closed;
 }
 
-// A broker that has found damage waits longer for its next attempt than a reset may take, and with a frozen
-// clock it waits for ever. A new process opens the log at once. Former leaders can be waiting too.
-void restart_brokers_that_found_damage(Cluster& cluster) {
-  const auto found_damage = [](const auto& entry) {
-    const auto* const log = dynamic_cast<const broker::SharedLog*>(&entry.second->log());
-    return log != nullptr && log->open_error().code() == StatusCode::kDataLoss;
-  };
-  for (const std::int32_t id : cluster.broker_ids()) {
-    const broker::Broker* const running = cluster.broker(id);
-    if (running != nullptr && std::ranges::any_of(running->partitions(), found_damage)) cluster.restart(id);
-  }
-}
-
-void restore_processes(Cluster& cluster) {
-  cluster.storage().heal();
-  for (std::size_t i = 0; i < cluster.storage().bookies().size(); ++i) cluster.storage().restart_bookie(i);
-  cluster.controllers().resume_all();
-  if (cluster.controllers().any(BrokerStatus::down)) cluster.restart_controller();
-  if (cluster.registry_status() == BrokerStatus::paused) cluster.resume_registry();
-  if (cluster.options().registry && cluster.registry_status() == BrokerStatus::down)
-    cluster.restart_registry();
-  for (const std::int32_t id : cluster.broker_ids()) {
-    cluster.open_port(id);
-    if (Replication* const replication = cluster.replication())
-      replication->disk(id).capacity_bytes = broker::replicated::kDefaultDisk_bytes;
-    if (cluster.status(id) == BrokerStatus::paused) cluster.resume(id);
-    if (cluster.status(id) == BrokerStatus::down || cluster.storage().runs_with_overrides(id))
-      cluster.restart(id);
-  }
-}
-
 // A partition is cleared once, so that a client that keeps writing cannot delay the end for ever.
 struct Clearing {
   std::string topic;
@@ -93,7 +51,8 @@ struct Clearing {
 Task<void> clear(Process& leader, pulsar::Topics* topics, std::shared_ptr<broker::Partition> partition,
                  std::shared_ptr<Clearing> clearing) {
   broker::Refusal refusal = co_await abort_hanging_transactions(leader, partition, clearing->end_offset);
-  if (refusal == broker::Refusal::none) refusal = co_await pulsar::clear_partition(topics, partition);
+  if (refusal == broker::Refusal::none && !controller::is_internal_topic(clearing->topic))
+    refusal = co_await pulsar::clear_partition(topics, partition);
   clearing->done = refusal == broker::Refusal::none;
   clearing->process = 0;
 }
@@ -107,7 +66,7 @@ class Reset {
   bool step() {
     // A broker that was shutting down goes away only later.
     restore_processes(cluster_);
-    if (!cluster_.settled()) return false;
+    if (!has_recovered(cluster_)) return false;
     if (!transactions_) {
       if (!are_coordinators_ready(cluster_)) return false;
       transactions_.emplace(cluster_);
@@ -137,10 +96,13 @@ class Reset {
  private:
   void list_partitions() {
     cluster_.image()->for_each_topic([this](const controller::TopicState& topic) {
-      if (controller::is_internal_topic(topic.name)) return;
+      const bool is_internal = controller::is_internal_topic(topic.name);
+      if (is_internal && topic.name != kafka::kOffsetsTopic) return;
       for (std::int32_t index = 0; index < topic.partition_count(); ++index) {
-        const std::int64_t end_offset = cluster_.partition(topic.name, index)->leo;
-        open_.push_back(std::make_shared<Clearing>(Clearing{topic.name, index, end_offset}));
+        const PartitionView view = *cluster_.partition(topic.name, index);
+        // The offsets topic keeps its records, but a transaction that hangs there would block consumers.
+        if (is_internal && view.lso == view.leo) continue;
+        open_.push_back(std::make_shared<Clearing>(Clearing{topic.name, index, view.leo}));
       }
     });
   }
@@ -149,7 +111,9 @@ class Reset {
   bool is_done(const std::shared_ptr<Clearing>& clearing) {
     const std::optional<PartitionView> view = cluster_.partition(clearing->topic, clearing->partition);
     // An empty log that once had records can still have a compacted copy.
-    if (clearing->done || !view || (view->writable && view->hw == 0)) return true;
+    if (clearing->done || !view || (view->writable && view->leo == 0)) return true;
+    // Only records below the high watermark can be deleted.
+    if (view->hw < std::min(clearing->end_offset, view->leo)) return false;
     if (!view->writable || cluster_.kernel().process(clearing->process) != nullptr) return false;
     broker::Broker& leader = *cluster_.broker(view->leader);
     clearing->process = leader.process().id();
@@ -167,8 +131,10 @@ class Reset {
 Task<void> finish_later(Process& process, std::shared_ptr<Reset> work,
                         std::shared_ptr<const Pending<Nothing>> pending) {
   bool done = false;
-  while (!done && !work->is_late()) {
-    co_await process.sleep(kPollInterval_ns);
+  for (int frozen_polls = 0; !done && !work->is_late() && frozen_polls < kFrozenPolls;) {
+    const TimeNs before_ns = process.now();
+    co_await process.sleep(kPollInterval_ns, TimerKind::park);
+    frozen_polls = process.now() == before_ns ? frozen_polls + 1 : 0;
     done = work->step();
   }
   pending->finish(done ? Result<Nothing>(Nothing()) : work->failure());
@@ -179,14 +145,18 @@ Result<Nothing> reset(const Context& context, const Nothing&) {
   for (const char* const name : {"remove_rules", "reset_api_versions", "clear_requests"})
     find(Command::Kind::change, name)->run(context, {});
   restore_links(context.cluster);
-  restart_brokers_that_found_damage(context.cluster);
+  restore_processes(context.cluster);
+  end_throttles(context.cluster);
   const auto work = std::make_shared<Reset>(context);
-  // Without latency the processes start, the transactions end, the records are deleted and the result is
-  // seen, all at this instant.
-  for (int round = 0; round < 4; ++round) {
-    if (work->step()) return run_ready(context);
-    run_ready(context);
+  // No time passes here, because the clock can be frozen. What the faults have held back must end before the
+  // records are deleted, or it would write into the next test.
+  bool done = false;
+  for (int round = 0; round < kRounds; ++round) {
+    if (!hasten_recovery(context.cluster) && round < kRoundsToRest) continue;
+    if (done) break;
+    done = work->step();
   }
+  if (done) return run_ready(context);
   const auto pending = std::make_shared<const Pending<Nothing>>(context);
   Process& process = context.cluster.kernel().create_process("reset");
   process.spawn(finish_later(process, work, pending));

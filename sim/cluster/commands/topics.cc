@@ -158,11 +158,20 @@ struct ClearTopicRequest {
 
 struct ClearPart : LeaderPart {
   pulsar::Topics* pulsar_topics = nullptr;
+  Process* leader = nullptr;
+  bool has_uncommitted = false;  // Such records lie above the high watermark, where nothing can be deleted.
 };
 using ClearTasks = PartitionTasks<ClearPart>;
 
 Task<void> clear_part(std::shared_ptr<ClearTasks> tasks, std::size_t at) {
+  constexpr int kPolls = 50;
+  constexpr DurationNs kPollInterval_ns = 20 * kMillisecond_ns;
   ClearPart& part = tasks->parts[at];
+  const broker::Partition& log = *part.partition;
+  const std::int64_t end = log.log_end_offset();
+  for (int poll = 0; poll < kPolls && log.high_watermark() < end; ++poll)
+    co_await part.leader->sleep(kPollInterval_ns, TimerKind::park);
+  part.has_uncommitted = log.high_watermark() < end;
   const broker::Refusal refusal = co_await pulsar::clear_partition(part.pulsar_topics, part.partition);
   if (refusal != broker::Refusal::none)
     tasks->error = "The records were not deleted: " + std::string(error_name(kafka::error_of(refusal))) + ".";
@@ -178,12 +187,19 @@ Result<Nothing> clear_topic(const Context& context, const ClearTopicRequest& req
   const auto tasks = std::make_shared<ClearTasks>();
   for (std::int32_t index = 0; index < partitions; ++index) tasks->parts.push_back({{index}});
   if (const std::optional<Failure> failure = tasks->find_leaders(context.cluster, topic)) return *failure;
-  for (ClearPart& part : tasks->parts)
+  for (ClearPart& part : tasks->parts) {
     part.pulsar_topics = context.cluster.pulsar_topics(part.partition->identity().broker);
+    part.leader = &context.cluster.broker(part.partition->identity().broker)->process();
+  }
   if (!tasks->parts.front().partition->settings().segments.deletable)
     return invalid("The topic '" + topic + "' cannot be cleared, because its cleanup.policy lacks 'delete'.");
-  const auto respond = [](const ClearTasks& ended) {
-    return ended.error.empty() ? Result<Nothing>(Nothing()) : invalid(ended.error);
+  const auto respond = [](const ClearTasks& ended) -> Result<Nothing> {
+    if (!ended.error.empty()) return invalid(ended.error);
+    const auto left = std::ranges::find_if(ended.parts, &ClearPart::has_uncommitted);
+    if (left == ended.parts.end()) return Nothing();
+    return Failure{"unavailable",
+                   "The records above the high watermark of " + left->partition->identity().name() +
+                       " were not deleted. End the fault that holds them back, or call `reset`."};
   };
   return run_tasks<Nothing>(context, tasks, &clear_part, respond,
                             "the deletion, so the records may or may not have been deleted");

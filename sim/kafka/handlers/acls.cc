@@ -144,7 +144,7 @@ Task<Reply> handle_create_acls(RequestContext& context) {
   controller::MetadataFollower& follower = context.broker.follower();
   auto result = co_await follower.ask(wanted, kControllerTimeout_ns);
   if (!result.ok()) co_return refuse_creations(context, ErrorCode::kRequestTimedOut, std::nullopt);
-  co_await follower.until_offset(result->end_offset);
+  co_await follower.catch_up_briefly(result->end_offset);
   std::size_t next = 0;
   for (auto& creation : response.results) {
     if (creation.error_code != ErrorCode::kNone) continue;
@@ -176,7 +176,7 @@ Task<Reply> handle_delete_acls(RequestContext& context) {
   controller::MetadataFollower& follower = context.broker.follower();
   auto result = co_await follower.ask(wanted, kControllerTimeout_ns);
   if (!result.ok()) co_return refuse_deletions(context, ErrorCode::kRequestTimedOut, std::nullopt);
-  co_await follower.until_offset(result->end_offset);
+  co_await follower.catch_up_briefly(result->end_offset);
   std::size_t next = 0;
   for (auto& filter_result : response.filter_results) {
     if (filter_result.error_code != ErrorCode::kNone) continue;

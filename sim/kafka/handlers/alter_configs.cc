@@ -130,7 +130,7 @@ Task<Reply> handle_incremental_alter_configs(RequestContext& context) {
   controller::MetadataFollower& follower = context.broker.follower();
   auto answer = co_await follower.ask(wanted, kAlterTimeout_ns);
   if (!answer.ok()) co_return answer_with(std::move(response));
-  co_await follower.until_offset(answer->end_offset);
+  co_await follower.catch_up_briefly(answer->end_offset);
   auto from = answer->results.begin();
   for (auto& result : response.responses) {
     if (result.resource_type == kBrokerLogger) continue;
@@ -147,7 +147,7 @@ Task<Reply> handle_alter_configs(RequestContext& context) {
   controller::MetadataFollower& follower = context.broker.follower();
   auto answer = co_await follower.ask(wanted, kAlterTimeout_ns);
   if (!answer.ok()) co_return error_reply(context, ErrorCode::kRequestTimedOut);
-  co_await follower.until_offset(answer->end_offset);
+  co_await follower.catch_up_briefly(answer->end_offset);
   AlterConfigsResponse response;
   for (const auto& from : answer->results) {
     auto& result = response.responses.emplace_back();

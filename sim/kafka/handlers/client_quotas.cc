@@ -161,7 +161,7 @@ Task<Reply> handle_alter_client_quotas(RequestContext& context) {
   controller::MetadataFollower& follower = context.broker.follower();
   auto answer = co_await follower.ask(wanted, kAlterTimeout_ns);
   if (!answer.ok()) co_return error_reply(context, ErrorCode::kRequestTimedOut);
-  co_await follower.until_offset(answer->end_offset);
+  co_await follower.catch_up_briefly(answer->end_offset);
   AlterClientQuotasResponse response;
   for (const auto& from : answer->results) {
     auto& result = response.entries.emplace_back();

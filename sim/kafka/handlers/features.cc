@@ -31,7 +31,7 @@ Task<Reply> handle_update_features(RequestContext& context) {
   controller::MetadataFollower& follower = context.broker.follower();
   auto answer = co_await follower.ask(wanted, from_ms(std::max(1, request.timeout_ms)));
   if (!answer.ok()) co_return error_reply(context, ErrorCode::kRequestTimedOut);
-  co_await follower.until_offset(answer->end_offset);
+  co_await follower.catch_up_briefly(answer->end_offset);
   UpdateFeaturesResponse response;
   response.error_code = answer->error.code;
   response.error_message = message_of_error(answer->error);

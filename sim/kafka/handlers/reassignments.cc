@@ -54,7 +54,7 @@ Task<Reply> handle_alter_partition_reassignments(RequestContext& context) {
   controller::MetadataFollower& follower = context.broker.follower();
   auto answer = co_await follower.ask(wanted, from_ms(std::max(1, request.timeout_ms)));
   if (!answer.ok()) co_return error_reply(context, ErrorCode::kRequestTimedOut);
-  co_await follower.until_offset(answer->end_offset);
+  co_await follower.catch_up_briefly(answer->end_offset);
   AlterPartitionReassignmentsResponse response;
   if (!request.topics.empty()) response.error_message.reset();
   response.allow_replication_factor_change = request.allow_replication_factor_change;

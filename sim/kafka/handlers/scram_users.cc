@@ -93,7 +93,7 @@ Task<Reply> handle_alter_user_scram_credentials(RequestContext& context) {
   auto answer = co_await follower.ask(wanted, kAlterTimeout_ns);
   if (!answer.ok()) co_return error_reply(context, ErrorCode::kRequestTimedOut);
   // What this broker has told as done, it knows itself.
-  co_await follower.until_offset(answer->end_offset);
+  co_await follower.catch_up_briefly(answer->end_offset);
   AlterUserScramCredentialsResponse response;
   for (const auto& from : answer->results) {
     auto& result = response.results.emplace_back();

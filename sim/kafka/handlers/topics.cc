@@ -113,8 +113,7 @@ Task<Reply> handle_create_topics(RequestContext& context) {
   controller::MetadataFollower& follower = context.broker.follower();
   auto answer = co_await follower.ask(wanted, from_ms(request.timeout_ms));
   if (!answer.ok()) co_return answer_with(refuse_all(request, ErrorCode::kRequestTimedOut));
-  // What this broker has told as done, it knows itself.
-  co_await follower.until_offset(answer->end_offset);
+  co_await follower.catch_up_briefly(answer->end_offset);
   CreateTopicsResponse response;
   for (const auto& result : answer->results)
     response.topics.push_back(to_result(context.broker.image(), result, context.service.profile().minor));
@@ -136,7 +135,7 @@ Task<Reply> handle_delete_topics(RequestContext& context) {
     }
     co_return answer_with(std::move(response));
   }
-  co_await follower.until_offset(answer->end_offset);
+  co_await follower.catch_up_briefly(answer->end_offset);
   for (const auto& from : answer->results) {
     auto& result = response.responses.emplace_back();
     result.name = from.name;
@@ -165,7 +164,7 @@ Task<Reply> handle_create_partitions(RequestContext& context) {
     }
     co_return answer_with(std::move(response));
   }
-  co_await follower.until_offset(answer->end_offset);
+  co_await follower.catch_up_briefly(answer->end_offset);
   for (const auto& from : answer->results) {
     auto& result = response.results.emplace_back();
     result.name = from.name;

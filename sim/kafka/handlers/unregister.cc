@@ -18,7 +18,7 @@ Task<Reply> handle_unregister_broker(RequestContext& context) {
   controller::MetadataFollower& follower = context.broker.follower();
   auto answer = co_await follower.ask(wanted, kTimeout_ns);
   if (!answer.ok()) co_return error_reply(context, ErrorCode::kRequestTimedOut);
-  co_await follower.until_offset(answer->end_offset);
+  co_await follower.catch_up_briefly(answer->end_offset);
   UnregisterBrokerResponse response;
   response.error_code = answer->error.code;
   if (!answer->error.ok()) response.error_message = message_of_error(answer->error);

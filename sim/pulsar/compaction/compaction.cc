@@ -170,7 +170,7 @@ Task<std::int64_t> Compaction::read_log(TopicPtr topic, std::shared_ptr<Subscrip
     const std::int64_t clean_end = partition->clean_end_offset();
     const StatusOr<broker::LogRead> read = co_await partition->read(from, limits);
     if (is_transient(read.status())) {
-      co_await process_.sleep(kRetry_ns);
+      co_await process_.back_off(kRetry_ns);
       continue;
     }
     if (clean_end != partition->clean_end_offset() || from < partition->ordinals().start) continue;
@@ -200,7 +200,7 @@ Task<bool> Compaction::store(TopicPtr topic, std::shared_ptr<Subscription> holde
     if (put.ok()) {
       ++part;
     } else if (is_transient(put.status())) {
-      co_await process_.sleep(kRetry_ns);
+      co_await process_.back_off(kRetry_ns);
     } else {
       co_return false;
     }
@@ -245,13 +245,13 @@ Task<Compaction::CopyPtr> Compaction::copy() {
     if (status.ok()) {
       loaded_ = fresh;
     } else if (is_transient(status)) {
-      co_await process_.sleep(kRetry_ns);
+      co_await process_.back_off(kRetry_ns);
     } else if (active() == name) {
       // Either a later owner has erased the copy, or it is damaged. The log is no substitute, because keys
       // that it no longer has would be missing without a word.
       process_.trace("pulsar.compacted.unreadable"_label, process_.traced(topic->name()), name.horizon);
       co_await topic->check_ownership();
-      co_await process_.sleep(kSecond_ns);
+      co_await process_.back_off(kSecond_ns);
     }
   }
   co_return nullptr;

@@ -129,14 +129,14 @@ Task<StatusOr<SchemaStore::Snapshot>> SchemaStore::load(std::string owner, TimeN
   while (process_.now() < deadline_ns) {
     const StatusOr<metadata::ListResponse> keys = co_await client_.list(prefix, "", kKeysPerTopic);
     if (!keys.ok()) {
-      co_await process_.sleep(kStoreRetry_ns);
+      co_await process_.back_off(kStoreRetry_ns);
       continue;
     }
     Snapshot snapshot = read(owner, *keys);
     const std::string topic_id = topic_id_of(broker_.image(), owner);
     if (snapshot.head.topic_id == topic_id) co_return snapshot;
     if (broker_.image().end_offset() < snapshot.head.metadata_offset) {
-      co_await process_.sleep(kStoreRetry_ns);
+      co_await process_.back_off(kStoreRetry_ns);
       continue;
     }
     Operations operations;
@@ -195,7 +195,7 @@ Task<Status> SchemaStore::write(Operations operations, TimeNs deadline_ns) {
     if (written.ok() || code == StatusCode::kAborted) co_return written.status();
     may_have_landed = may_have_landed || code == StatusCode::kDeadlineExceeded;
     if (process_.now() >= deadline_ns) co_return store_unavailable();
-    co_await process_.sleep(kStoreRetry_ns);
+    co_await process_.back_off(kStoreRetry_ns);
   }
 }
 

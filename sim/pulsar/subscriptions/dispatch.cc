@@ -59,7 +59,7 @@ Task<void> Subscription::step_over() {
     const std::int64_t mark = cursor_->acks().mark();
     const broker::LogReadLimits limits = limits_of(1);
     const StatusOr<broker::LogRead> read = co_await partition_->read(mark, limits);
-    if (is_unavailable(read)) co_await process_.sleep(kRetry_ns);
+    if (is_unavailable(read)) co_await process_.back_off(kRetry_ns);
     if (is_unavailable(read) || closed_ || !consumers_.empty() || cursor_->acks().mark() != mark) continue;
     if (!read.ok() || read->entries.empty()) co_return;
     const formats::Entry& entry = read->entries.front();
@@ -109,7 +109,7 @@ Task<void> Subscription::take_due() {
     if (closed_ || rewinds != rewinds_) co_return;
     if (is_unavailable(read)) {
       delayed_.add(to_ms(process_.now()), ordinal);
-      co_await process_.sleep(kRetry_ns);
+      co_await process_.back_off(kRetry_ns);
       continue;
     }
     if (!read.ok() || read->entries.empty()) continue;  // retention has taken it
@@ -195,7 +195,7 @@ Task<bool> Subscription::read_and_send() {
       co_return true;
     }
     if (is_unavailable(result)) {
-      co_await process_.sleep(kRetry_ns);
+      co_await process_.back_off(kRetry_ns);
       co_return !closed_;
     }
     read = std::move(*result);

@@ -26,7 +26,7 @@ Task<std::optional<formats::Entry>> read_one(Process& process, std::shared_ptr<b
     if (read.ok() && !read->entries.empty()) co_return std::move(read->entries.front());
     const StatusCode code = read.status().code();
     if (code != StatusCode::kUnavailable && code != StatusCode::kDeadlineExceeded) co_return std::nullopt;
-    co_await process.sleep(kRetry_ns);
+    co_await process.back_off(kRetry_ns);
   }
 }
 

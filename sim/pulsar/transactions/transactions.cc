@@ -62,7 +62,7 @@ Task<bool> Transactions::until_created() {
   const TimeNs deadline_ns = saturating_add(process_.now(), kCreationTimeout_ns);
   while (topic_.state() == nullptr && process_.now() < deadline_ns) {
     topic_.create();
-    co_await changed_.wait_until(process_.now() + kSecond_ns);
+    co_await changed_.wait_until(process_.now() + kSecond_ns, TimerKind::watchdog);
   }
   co_return topic_.state() != nullptr;
 }

@@ -2,23 +2,15 @@
 #include <catch2/catch.hpp>
 #include <string>
 
-#include "sim/cluster/json_fields.h"
 #include "tests/unit/kafka_transactions/transaction_sim.h"
 #include "tests/unit/pulsar_transactions/transaction_sim.h"
 
 namespace wt::cluster {
 namespace {
 
-// Without latency and without dead brokers no time may pass, because the clock can be frozen.
-void reset_cluster(test::KafkaSim& sim, bool may_take_time) {
-  std::string response = sim.do_command(R"({"do":"reset"})");
-  const json::object fields = parse_object(response).value();
-  if (may_take_time && fields.contains("pending")) {
-    sim.run(10 * kSecond_ns);
-    response =
-        sim.commands.query(R"({"get":"operation","id":)" + json::serialize(fields.at("pending")) + "}");
-  }
-  REQUIRE(response == R"({"ok":true})");
+// No time may pass, because the clock can be frozen.
+void reset_cluster(test::KafkaSim& sim) {
+  REQUIRE(sim.do_command(R"({"do":"reset"})") == R"({"ok":true})");
 }
 
 void crash_all(test::KafkaSim& sim) {
@@ -44,7 +36,7 @@ TEST_CASE("a reset aborts an open Kafka transaction with its offsets") {
   REQUIRE(sim.commit_offset("x", producer, 5) == kafka::ErrorCode::kNone);
   if (crashes) crash_all(sim);
 
-  reset_cluster(sim, crashes || options.replicated);
+  reset_cluster(sim);
 
   check_is_empty(sim, "t");
   CHECK(find_transaction(sim.cluster, "x").value().state == "CompleteAbort");
@@ -62,10 +54,30 @@ TEST_CASE("a reset aborts a hanging Kafka transaction, which no coordinator know
       R"({"do":"set_configs","type":"broker","configs":{"transaction.partition.verification.enable":false}})");
   REQUIRE(sim.produce("x", producer, 0) == kafka::ErrorCode::kNone);
   REQUIRE(sim.last_stable() == 0);
-  reset_cluster(sim, false);
+  reset_cluster(sim);
   check_is_empty(sim, "t");
   REQUIRE(sim.produce("", {}, 0) == kafka::ErrorCode::kNone);
   CHECK(sim.last_stable() == 3);
+}
+
+TEST_CASE("a reset aborts the offsets of a hanging Kafka transaction, and keeps the committed ones") {
+  test::TransactionSim sim;
+  const kafka::ProducerIdentity producer = sim.init("x").producer;
+  REQUIRE(sim.commit_offset("x", producer, 5) == kafka::ErrorCode::kNone);
+  REQUIRE(sim.end("x", producer, true).code == kafka::ErrorCode::kNone);
+  sim.do_command(
+      R"({"do":"set_configs","type":"broker","configs":{"transaction.partition.verification.enable":false}})");
+  kafka::TxnOffsetCommitRequest request;
+  request.transactional_id = "x";
+  request.group_id = "g";
+  request.producer_id = producer.id;
+  request.producer_epoch = producer.epoch;
+  request.topics.emplace_back().name = "t";
+  request.topics[0].partitions.emplace_back().committed_offset = 9;
+  sim.call<kafka::TxnOffsetCommitResponse>(sim.connection_to(sim.find_coordinator("g", 0)), 28, 3, request);
+  REQUIRE(sim.stable_offset().first == kafka::ErrorCode::kUnstableOffsetCommit);
+  reset_cluster(sim);
+  CHECK(sim.stable_offset() == std::pair(kafka::ErrorCode::kNone, std::int64_t{5}));
 }
 
 TEST_CASE("a reset aborts an open Pulsar transaction, and one that no coordinator knows") {
@@ -78,7 +90,7 @@ TEST_CASE("a reset aborts an open Pulsar transaction, and one that no coordinato
   REQUIRE(sim.write("orders", "stray", pulsar::TxnId{id.coordinator, id.sequence + 100}));
   if (crashes) crash_all(sim);
 
-  reset_cluster(sim, crashes);
+  reset_cluster(sim);
 
   check_is_empty(sim, "orders");
   CHECK(sim.state_of(id) == "ABORTED");

@@ -212,6 +212,21 @@ TEST_CASE("a park timer can be expired early and only once") {
   CHECK(log.lines.size() == 1);
 }
 
+TEST_CASE("the timers of one kind can be expired early, in the order in which they were due") {
+  Kernel kernel({});
+  Process& process = kernel.create_process("p");
+  Log log;
+  process.spawn(wait_kind(process, log, "late", 2 * kSecond_ns, TimerKind::backoff));
+  process.spawn(wait_kind(process, log, "other", kSecond_ns, TimerKind::protocol));
+  process.spawn(wait_kind(process, log, "early", kSecond_ns, TimerKind::backoff));
+  kernel.run_ready();
+  CHECK(kernel.expire_all(TimerKind::backoff) == 2);
+  kernel.run_ready();
+  CHECK(log.lines == std::vector<std::string>{"early", "late"});
+  kernel.run_until(kernel.now() + kMinute_ns);
+  CHECK(log.lines == std::vector<std::string>{"early", "late", "other"});
+}
+
 TEST_CASE("over a million events at one instant is a finding") {
   Kernel kernel({.max_events_at_once = 1000});
   Process& process = kernel.create_process("p");

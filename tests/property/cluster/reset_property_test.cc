@@ -1,0 +1,224 @@
+// After any faults, a reset gives a cluster that responds like a new one, without any time passing.
+#include <array>
+#include <catch2/catch.hpp>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "sim/faults/points.h"
+#include "sim/kernel/hash.h"
+#include "sim/kernel/random.h"
+#include "tests/property/seeds.h"
+#include "tests/unit/kafka_transactions/transaction_sim.h"
+
+namespace wt::reset_property {
+namespace {
+
+using absl::StrCat;
+using Lines = std::vector<std::string>;
+
+constexpr std::int32_t kPartitions = 3;
+constexpr std::array<DurationNs, 6> kPauses_ns = {
+    0, kMillisecond_ns, 300 * kMillisecond_ns, 2500 * kMillisecond_ns, 10 * kSecond_ns, 40 * kSecond_ns};
+
+cluster::ClusterOptions drawn_options(std::uint64_t seed) {
+  RandomStream random(mix64(seed));
+  cluster::ClusterOptions options;
+  options.seed = seed;
+  options.replicated = random.below(2) == 0;
+  options.controllers = random.below(2) == 0 ? 1 : 3;
+  options.crash_by_session = random.below(3) == 0;
+  if (random.below(4) == 0) options.link_latency.base_ns = 200 * kMicrosecond_ns;
+  if (!options.replicated && random.below(3) == 0) {
+    options.bookies = 3;
+    options.storage_profile = "BOOKKEEPER_WAL_ONLY";
+  }
+  options.static_configs["auto.leader.rebalance.enable"] = "false";
+  options.group_configs["offsets.topic.num.partitions"] = 2;
+  options.group_configs["transaction.state.log.num.partitions"] = 2;
+  return options;
+}
+
+// A cluster in which a transaction with records and offsets is open.
+class SharedCluster : public test::TransactionSim {
+ public:
+  explicit SharedCluster(const cluster::ClusterOptions& options)
+      : TransactionSim(options), random_(mix64(options.seed + 1)) {
+    run(kSecond_ns);
+    find_coordinator("g", 0);
+    run(kSecond_ns);
+    producer_ = init("x").producer;
+    REQUIRE(add("x", producer_) == ErrorCode::kNone);
+    REQUIRE(produce("x", producer_, 0) == ErrorCode::kNone);
+    REQUIRE(commit_offset("x", producer_, 1) == ErrorCode::kNone);
+  }
+
+  // Injects a fault, and starts some work without waiting for it.
+  void disturb() {
+    act(drawn_fault());
+    for (std::uint64_t left = random_.below(4); left > 0; --left) start_work();
+    run(kPauses_ns.at(random_.below(kPauses_ns.size())));
+  }
+
+  // Returns the responses of a fixed workload, without ids, epochs and offsets.
+  Lines respond_to_workload() {
+    Lines lines;
+    const auto note = [&](const char* request, ErrorCode code) {
+      lines.push_back(StrCat(request, " ", static_cast<int>(code)));
+      run(cluster.options().link_latency.base_ns * 100);
+    };
+    for (std::int32_t index = 0; index < kPartitions; ++index) note("Produce", produce("", {}, 0, index));
+    const Begun begun = init("x");
+    note("InitProducerId", begun.code);
+    note("AddPartitionsToTxn", add("x", begun.producer, 1));
+    note("Produce", produce("x", begun.producer, 0, 1));
+    note("TxnOffsetCommit", commit_offset("x", begun.producer, 7));
+    note("EndTxn", end("x", begun.producer, true).code);
+    const auto [code, offset] = stable_offset();
+    note("OffsetFetch", code);
+    lines.push_back(StrCat("committed ", offset));
+    create_topic("next");
+    run(cluster.options().link_latency.base_ns * 100);
+    lines.push_back(
+        StrCat("created ", cluster.partition("next", 0).value_or(cluster::PartitionView()).writable));
+    return lines;
+  }
+
+  Lines partitions() {
+    Lines lines;
+    for (std::int32_t index = 0; index < kPartitions; ++index) {
+      const cluster::PartitionView view = cluster.partition("t", index).value();
+      lines.push_back(StrCat("records ", view.leo - view.log_start, ", unstable ", view.leo - view.lso,
+                             ", in sync ", view.isr.size()));
+    }
+    return lines;
+  }
+
+  const std::string& plan() const { return plan_; }
+
+ private:
+  using ErrorCode = kafka::ErrorCode;
+
+  std::string one_of(const Lines& choices) { return choices.at(random_.below(choices.size())); }
+  // A command may be rejected, such as one for a bookie in a cluster that has none.
+  void act(const std::string& command) {
+    absl::StrAppend(&plan_, to_ms(cluster.kernel().now() - kDefaultEpoch_ns), " ms: ", command, "\n");
+    try_command(StrCat(R"({"do":)", command, "}"));
+  }
+
+  std::string drawn_rule() {
+    const cluster::ClusterOptions& options = cluster.options();
+    for (;;) {
+      const FaultPoint& point = kFaultPoints.at(random_.below(kFaultPoints.size()));
+      const bool is_passed = point.exists_with(options.replicated) &&
+                             point.exists_with_controllers(options.controllers > 1) &&
+                             !point.name.starts_with("pulsar.") && !point.name.starts_with("registry.") &&
+                             !point.name.starts_with("share.") && !point.name.starts_with("clean.");
+      if (!is_passed) continue;
+      const std::vector<std::string_view> actions = fault_actions_at(point);
+      const std::string action(random_.below(3) == 0 ? "delay" : actions.at(random_.below(actions.size())));
+      std::string rule =
+          StrCat(R"("add_rule","point":")", std::string(point.name), R"(","action":")", action, "\"");
+      if (action == "delay") rule += R"(,"delay_us":600000000)";
+      if (action.starts_with("answer")) rule += R"(,"error_code":7)";
+      if (action == "crash_broker") rule += R"(,"target_broker":2)";
+      // Unlimited crashes and moves can chase each other for ever at one instant.
+      if (action.starts_with("crash") || action == "move_leader") rule += R"(,"count":3)";
+      return rule;
+    }
+  }
+
+  std::string drawn_link() {
+    const Lines senders = {"broker-1", "broker-2", "broker-3", "controller", "controllers"};
+    const Lines others = {"metadata-store", "object-store", "metadata-log", "bookie-1"};
+    std::string from = one_of(senders);
+    std::string to = one_of(random_.below(3) == 0 ? others : senders);
+    if (random_.below(2) == 0) std::swap(from, to);
+    return StrCat(R"(,"from":")", from, R"(","to":")", to, "\"");
+  }
+
+  std::string drawn_fault() {
+    const std::uint64_t kind = random_.below(12);
+    if (kind < 4) return drawn_rule();
+    if (kind < 7) {
+      const std::string name =
+          one_of({R"("block")", R"("block")", R"("clog")", R"("set_latency","base_us":90000000)"});
+      return name + drawn_link();
+    }
+    if (kind < 10) {
+      const std::string name = one_of({R"("crash_broker")", R"("stop_broker")", R"("pause_broker")",
+                                       R"("restart_broker")", R"("close_port")", R"("power_off")",
+                                       R"("wipe_disk")", R"("set_disk_bytes","size_bytes":1)"});
+      return StrCat(name, R"(,"broker":)", 1 + random_.below(3));
+    }
+    return one_of({R"("crash_controller")", R"("pause_controller")", R"("restart_controller")", R"("heal")",
+                   R"("remove_rules")", R"("crash_bookie","bookie":1)",
+                   R"("damage","topic":"t","partition":0,"what":"binding_lost")",
+                   R"("elect_leader","topic":"t","unclean":true)"});
+  }
+
+  void start_work() {
+    const std::uint64_t kind = random_.below(8);
+    if (kind == 0)
+      return act(StrCat(R"("move_leader","topic":"t","partition":)", random_.below(kPartitions)));
+    if (kind == 1) return act(R"("write_records","topic":"t","records":[{"value":"old"}])");
+    kafka::ProduceRequest write = produce_request("t", batch("old"), kind % 2 == 0 ? 1 : -1);
+    write.topic_data[0].partition_data[0].index = static_cast<std::int32_t>(random_.below(kPartitions));
+    kafka::EndTxnRequest commit;
+    commit.transactional_id = "x";
+    commit.producer_id = producer_.id;
+    commit.producer_epoch = producer_.epoch;
+    commit.committed = true;
+    plan_ += kind == 2 ? "EndTxn\n" : "Produce\n";
+    // Every broker gets the request, because a stale one may take itself for the leader.
+    for (const std::int32_t broker : cluster.broker_ids()) {
+      Connection connection = connect(broker);
+      if (connection.closed) continue;
+      if (kind == 2) {
+        send(connection, 26, test::kClassicEnd, commit);
+      } else {
+        send(connection, 0, test::kClassicProduce, write);
+      }
+    }
+    run(0);
+  }
+
+  RandomStream random_;
+  kafka::ProducerIdentity producer_;
+  std::string plan_;
+};
+
+const Lines kResponses = {
+    "Produce 0", "Produce 0",         "Produce 0", "InitProducerId 0", "AddPartitionsToTxn 0",
+    "Produce 0", "TxnOffsetCommit 0", "EndTxn 0",  "OffsetFetch 0",    "committed 7",
+    "created 1"};
+const Lines kPartitionsAfterwards = {"records 1, unstable 0, in sync 3", "records 3, unstable 0, in sync 3",
+                                     "records 1, unstable 0, in sync 3"};
+
+TEST_CASE("after random faults and a reset, a cluster responds like one that has had none") {
+  for (const std::uint64_t seed : test::drawn_seeds(300)) {
+    SharedCluster sim(drawn_options(seed));
+    // Every tenth cluster has no fault.
+    for (std::uint64_t left = seed % 10; left > 0; --left) sim.disturb();
+    INFO("seed " << seed << "\n" << cluster::to_json(sim.cluster.options()) << "\n" << sim.plan());
+    REQUIRE(sim.finding().empty());
+    const TimeNs start_ns = sim.cluster.kernel().now();
+
+    REQUIRE(sim.try_command(R"({"do":"reset"})") == R"({"ok":true})");
+
+    REQUIRE(sim.cluster.kernel().now() == start_ns);
+    REQUIRE(sim.respond_to_workload() == kResponses);
+    REQUIRE(sim.cluster.kernel().now() - start_ns <= sim.cluster.options().link_latency.base_ns * 2000);
+    REQUIRE(sim.partitions() == kPartitionsAfterwards);
+    // Nothing of the faults strikes later either.
+    const controller::MetadataOffset metadata_end = sim.cluster.image()->end_offset();
+    sim.run(40 * kSecond_ns);
+    REQUIRE(sim.partitions() == kPartitionsAfterwards);
+    REQUIRE(sim.cluster.image()->end_offset() == metadata_end);
+    REQUIRE(sim.finding().empty());
+  }
+}
+
+}  // namespace
+}  // namespace wt::reset_property
