@@ -228,8 +228,8 @@ void add_cluster(CLI::App& app, ServeFlags& flags) {
 
   app.option_defaults()->group("Pulsar");
   add_value(app, "--pulsar-schema-rules", "NAME", flags.pulsar_schema_rules,
-            "Whose schema defaults apply while no compatibility strategy is set: streamnative or apache")
-      ->check(CLI::IsMember({"streamnative", "apache"}))
+            "Whose rules Pulsar's schemas follow: streamnative, apache or documented")
+      ->check(CLI::IsMember({"streamnative", "apache", "documented"}))
       ->capture_default_str();
   app.add_flag("--strict-entry-format", flags.strict_entry_format,
                "Reject Pulsar producers on topics with the entry format kafka");
@@ -351,6 +351,7 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   cluster.strict = flags.strict;
   cluster.strict_entry_format = flags.strict_entry_format;
   cluster.apache_schema_rules = flags.pulsar_schema_rules == "apache";
+  cluster.documented_schema_rules = flags.pulsar_schema_rules == "documented";
   out.session.registry_port = flags.registry_port;
   cluster.crash_by_session = flags.crash_by_session;
   cluster.replicated = flags.log_kind == "replicated";

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/formats/records/batch_cleaner.h"
+#include "sim/formats/records/kafka_view.h"
 #include "sim/formats/records/record.h"
 
 namespace wt::broker {
@@ -14,18 +15,30 @@ std::string_view text_of(std::span<const std::uint8_t> bytes) {
   return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
-// Calls `use(key, offset)` for the records with a key.
+// Calls `use(key, offset)` for the records with a key, as Kafka consumers see them.
 template <class Use>
 void for_each_key(const formats::Entry& entry, const Use& use) {
-  const auto header = formats::parse_batch_header(entry.payload.bytes());
-  if (entry.header.kind != formats::PayloadKind::kKafkaBatch || !header.ok()) return;
-  const auto records = formats::BatchRecords::open(entry.payload, *header, kContentLimit_bytes);
+  const bool is_pulsar = entry.header.kind == formats::PayloadKind::kPulsarEntry;
+  const Slice batch = is_pulsar ? formats::kafka_batch_of_pulsar_entry(entry) : entry.payload;
+  const auto header = formats::parse_batch_header(batch.bytes());
+  if (!header.ok() || header->control()) return;
+  const auto records = formats::BatchRecords::open(batch, *header, kContentLimit_bytes);
   if (!records.ok()) return;
   formats::RecordReader reader(*header, records->bytes());
   formats::RecordView record;
   while (reader.next(record)) {
     if (record.key) use(text_of(*record.key), entry.header.base_offset + record.offset_delta);
   }
+}
+
+void note_offsets(const formats::Entry& entry, LookupMap<std::string, std::int64_t>& last_offsets) {
+  for_each_key(entry, [&last_offsets](std::string_view key, std::int64_t offset) {
+    if (std::int64_t* last = last_offsets.find(key)) {
+      *last = offset;
+    } else {
+      last_offsets.insert(std::string(key), offset);
+    }
+  });
 }
 
 }  // namespace
@@ -76,6 +89,7 @@ bool Cleaning::Transactions::ends_nothing(const formats::Entry& marker, std::vec
 
 Cleaning::Cleaning(const DerivedState& state, const Range& range)
     : range_(range),
+      transactions_(state.transactions()),
       indexed_(state.transactions().aborted(range.clean_end, range.end)),
       cleaned_(state.transactions().aborted(0, range.end)) {
   state.producers().for_each([this](std::int64_t id, const ProducerEntry& producer) {
@@ -87,20 +101,24 @@ Cleaning::Cleaning(const DerivedState& state, const Range& range)
 }
 
 void Cleaning::index(const formats::Entry& entry) {
-  if (entry.header.kind == formats::PayloadKind::kPulsarEntry) return;
-  if (entry.header.control) {
-    indexed_.ends_nothing(entry, nullptr);
-    return;
-  }
   // What was aborted must not beat an older value.
-  if (indexed_.is_aborted(entry.header)) return;
-  for_each_key(entry, [this](std::string_view key, std::int64_t offset) {
-    if (std::int64_t* last = last_offsets_.find(key)) {
-      *last = offset;
-    } else {
-      last_offsets_.insert(std::string(key), offset);
-    }
-  });
+  if (entry.header.kind == formats::PayloadKind::kPulsarEntry) {
+    if (!transactions_.is_aborted(entry.header)) note_offsets(entry, last_pulsar_offsets_);
+  } else if (entry.header.control) {
+    indexed_.ends_nothing(entry, nullptr);
+  } else if (!indexed_.is_aborted(entry.header)) {
+    note_offsets(entry, last_offsets_);
+  }
+}
+
+bool Cleaning::is_past_horizon(const formats::Entry& entry) const {
+  const std::optional<std::int64_t> horizon_ms = formats::delete_horizon_of(entry);
+  return horizon_ms && *horizon_ms <= range_.now_ms;
+}
+
+bool Cleaning::depends_on_subscriptions(const formats::Entry& entry) const {
+  if (entry.header.kind != formats::PayloadKind::kKafkaBatch || entry.header.control) return false;
+  return !last_pulsar_offsets_.empty() || is_past_horizon(entry);
 }
 
 bool Cleaning::is_last_of_producer(const formats::EntryHeader& batch) const {
@@ -113,12 +131,22 @@ bool Cleaning::is_last_of_producer(const formats::EntryHeader& batch) const {
 bool Cleaning::stays(const formats::RecordView& record, std::int64_t offset, bool tombstones_stay) const {
   if (!record.key) return false;
   const std::int64_t* last = last_offsets_.find(text_of(*record.key));
-  return (last == nullptr || offset >= *last) && (record.value || tombstones_stay);
+  if (last != nullptr && offset < *last) return false;
+  if (offset >= held_from_) return true;
+  if (!record.value) return tombstones_stay || pulsar_keys_.find(text_of(*record.key)) != nullptr;
+  const std::int64_t* last_of_pulsar = last_pulsar_offsets_.find(text_of(*record.key));
+  return last_of_pulsar == nullptr || offset > *last_of_pulsar;
 }
 
 std::optional<formats::Entry> Cleaning::clean(const formats::Entry& entry) {
   std::optional<formats::Entry> left = entry;
-  if (entry.header.kind == formats::PayloadKind::kKafkaBatch) left = clean_kafka_batch(entry);
+  if (entry.header.kind == formats::PayloadKind::kKafkaBatch) {
+    left = clean_kafka_batch(entry);
+  } else {
+    // Aborted messages count too, because read_uncommitted consumers get them.
+    for_each_key(entry,
+                 [this](std::string_view key, std::int64_t) { pulsar_keys_.insert(std::string(key), true); });
+  }
   if (!left) return left;
   const auto size_bytes = static_cast<std::int64_t>(left->payload.size());
   result_.entries.add(left->header, static_cast<std::int64_t>(formats::kafka_size_bytes(*left)));
@@ -128,14 +156,13 @@ std::optional<formats::Entry> Cleaning::clean(const formats::Entry& entry) {
 
 std::optional<formats::Entry> Cleaning::clean_kafka_batch(const formats::Entry& entry) {
   const formats::EntryHeader& header = entry.header;
-  const std::optional<std::int64_t> horizon_ms = formats::delete_horizon_of(entry);
-  const bool is_past_horizon = horizon_ms && *horizon_ms <= range_.now_ms;
+  const bool is_expired = is_past_horizon(entry);
   const bool is_over =
       header.control ? cleaned_.ends_nothing(entry, &result_.aborted) : cleaned_.is_aborted(header);
-  const bool all_go = is_over && (!header.control || is_past_horizon);
+  const bool all_go = is_over && (!header.control || is_expired);
   const auto keeps = [&](const formats::RecordView& record) {
     if (all_go || header.control) return !all_go;
-    return stays(record, header.base_offset + record.offset_delta, !is_past_horizon);
+    return stays(record, header.base_offset + record.offset_delta, !is_expired);
   };
   formats::BatchCleaning rules{keeps};
   rules.keeps_empty = is_last_of_producer(header) || header.next_offset() == range_.end;

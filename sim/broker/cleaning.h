@@ -6,12 +6,19 @@
 //   - a tombstone stays until its delete horizon, which its batch gets when it is cleaned first;
 //   - a marker stays as long as there are records of its transaction, and then until its delete horizon;
 //   - the last batch of every producer stays for its sequence and epoch, if need be without records, and so
-//   does
-//     the one that ends the range.
-// Offsets never change. Pulsar entries, markers included, all stay.
+//     does the one that ends the range.
+// Offsets never change.
+//
+// Pulsar entries all stay, because Pulsar's clients know them by other keys and need their ids. They count
+// under the keys that Kafka consumers see:
+//   - a tombstone stays as long as an earlier Pulsar message has its key, which would otherwise come back;
+//   - a committed Pulsar message replaces the earlier values of Kafka records;
+//   - a tombstone, or a value that only a Pulsar message replaces, stays until every durable subscription has
+//     passed it, because to those no later record says the same.
 #pragma once
 
 #include <cstdint>
+#include <limits>
 #include <map>
 #include <optional>
 #include <set>
@@ -31,10 +38,14 @@ class Cleaning {
     std::int64_t now_ms = 0;
     std::int64_t delete_retention_ms = 0;
   };
-  // `state` is that of the log now.
+  // `state` is that of the log now, and must outlive the cleaning.
   Cleaning(const DerivedState& state, const Range& range);
 
   void index(const formats::Entry& entry);
+  // Whether what is left of the entry may depend on the subscriptions. Asking for them costs a call.
+  bool depends_on_subscriptions(const formats::Entry& entry) const;
+  // Some durable subscription has yet to pass the entries from this offset on.
+  void hold_from(std::int64_t offset) { held_from_ = offset; }
   // What is left of the entry.
   std::optional<formats::Entry> clean(const formats::Entry& entry);
   // Once, behind the last entry.
@@ -66,14 +77,19 @@ class Cleaning {
   };
 
   std::optional<formats::Entry> clean_kafka_batch(const formats::Entry& entry);
+  bool is_past_horizon(const formats::Entry& entry) const;
   bool is_last_of_producer(const formats::EntryHeader& batch) const;
   bool stays(const formats::RecordView& record, std::int64_t offset, bool tombstones_stay) const;
 
   const Range range_;
+  const TransactionIndex& transactions_;
   Transactions indexed_;
   Transactions cleaned_;
   LookupMap<std::string, std::int64_t>
       last_offsets_;  // by key; smaller than the records that it is made from
+  LookupMap<std::string, std::int64_t> last_pulsar_offsets_;  // It has the indexed Pulsar messages by key.
+  LookupMap<std::string, bool> pulsar_keys_;  // These are the keys of the Pulsar messages cleaned so far.
+  std::int64_t held_from_ = std::numeric_limits<std::int64_t>::max();
   std::map<std::int64_t, LastBatch> producers_;
   CompactedState result_;
 };

@@ -29,6 +29,7 @@ struct Partition::CleaningRun {
   std::int64_t log_start = 0;
   std::int64_t end = 0;
   std::size_t worked_bytes = 0;  // since the last pause
+  bool knows_subscriptions = false;
   Cleaning cleaning;
 };
 
@@ -100,6 +101,12 @@ Task<bool> Partition::copy(CleaningRun& run) {
     const std::vector<formats::Entry> entries = co_await read_on(run, position);
     if (entries.empty()) co_return false;
     for (const formats::Entry& entry : entries) {
+      if (!run.knows_subscriptions && run.cleaning.depends_on_subscriptions(entry)) {
+        const StatusOr<std::int64_t> held = co_await log_->held_from();
+        if (!held.ok() || !leads(run.epoch)) co_return false;
+        run.cleaning.hold_from(*held);
+        run.knows_subscriptions = true;
+      }
       std::optional<formats::Entry> stays = run.cleaning.clean(entry);
       if (!stays) continue;
       left_bytes += stays->payload.size();

@@ -208,8 +208,9 @@ void PulsarConsumer::learn_schema(Link& link, const pulsar::CommandGetSchemaResp
     const StatusOr<pulsar::ParsedSchema> reader = pulsar::parse_schema(*common_.schema);
     const StatusOr<pulsar::ParsedSchema> writer = pulsar::parse_schema(*response.schema);
     // The broker has accepted both, so only AUTO_CONSUME does not parse. It reads with the writer's schema.
-    readable = reader.ok() && writer.ok() ? check_readable(*reader, *writer, pulsar::ProtobufCheck::as_avro)
-                                          : ok_status();
+    readable = reader.ok() && writer.ok()
+                   ? check_readable(*reader, *writer, pulsar::SchemaRules::streamnative)
+                   : ok_status();
   }
   readability_[*version] =
       make_status(readable.code(), "The consumer cannot read a message of schema version " +

@@ -22,6 +22,7 @@ constexpr OptionRow kRows[] = {
     option<&O::strict>("strict"),
     option<&O::strict_entry_format>("strict_entry_format"),
     option<&O::apache_schema_rules>("apache_schema_rules"),
+    option<&O::documented_schema_rules>("documented_schema_rules"),
     option<&O::schema_auto_update>("schema_auto_update").in_file("isAllowAutoUpdateSchemaEnabled"),
     option<&O::schema_validation_enforced>("schema_validation_enforced")
         .in_file("isSchemaValidationEnforced"),

@@ -110,6 +110,8 @@ Status validate(const ClusterOptions& options) {
   if (Status valid = validate_features(options); !valid.ok()) return valid;
   if (Status valid = validate_schema_strategy(options.schema_compatibility_strategy); !valid.ok())
     return valid;
+  if (options.apache_schema_rules && options.documented_schema_rules)
+    return bad("'apache_schema_rules' and 'documented_schema_rules' exclude each other.");
   if (options.default_partitions < 1) return bad("The default number of partitions must be positive.");
   if (options.replicated && options.pulsar) {
     return bad(

@@ -39,6 +39,8 @@ struct ClusterOptions {
   // Pulsar's schemas follow the defaults of Apache Pulsar, where a changed Protobuf or KeyValue schema may
   // pass without a compatibility strategy.
   bool apache_schema_rules = false;
+  // Pulsar's schemas follow StreamNative's documentation even where a real broker does otherwise.
+  bool documented_schema_rules = false;
   // These are the broker's settings for Pulsar's schemas, which namespaces and topics override. An empty
   // strategy is not set; any other one is a name such as "FULL_TRANSITIVE".
   std::string schema_compatibility_strategy;

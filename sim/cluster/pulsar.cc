@@ -39,7 +39,8 @@ void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   policy.strategy = pulsar::strategy_from_name(options_.schema_compatibility_strategy);
   policy.auto_update = options_.schema_auto_update;
   policy.validation_enforced = options_.schema_validation_enforced;
-  policy.apache_rules = options_.apache_schema_rules;
+  if (options_.apache_schema_rules) policy.rules = pulsar::SchemaRules::apache;
+  if (options_.documented_schema_rules) policy.rules = pulsar::SchemaRules::documented;
   auto& schemas =
       process.emplace<pulsar::SchemaStore>(process, calls_, topics.metadata, *slot.broker, policy);
   auto& listener = process.emplace<pulsar::PulsarServer>(process, loaded, schemas, server);

@@ -8,6 +8,7 @@
 #include "sim/controller/policies.h"
 #include "sim/kafka/handlers/partition_errors.h"
 #include "sim/pulsar/topics/clearing.h"
+#include "sim/pulsar/topics/topic_properties.h"
 
 namespace wt::cluster::commands {
 namespace {
@@ -100,7 +101,10 @@ Result<CreatedTopic> create_topic(const Context& context, const CreateTopicReque
     topic.partitions = -1;
   }
   for (const auto& [key, value] : request.configs.entries) topic.configs.push_back({key, value.text()});
-  for (const auto& [key, value] : request.properties.entries) topic.properties[key] = value.text();
+  for (const auto& [key, value] : request.properties.entries) {
+    if (pulsar::is_internal_property(key)) return invalid("The topic property '" + key + "' is reserved.");
+    topic.properties[key] = value.text();
+  }
   if (request.deduplication)
     topic.properties[std::string(controller::kPolicyProperty) + "deduplicationEnabled"] = "true";
   const Pending<CreatedTopic> pending(context);

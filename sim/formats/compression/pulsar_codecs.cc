@@ -126,8 +126,9 @@ std::optional<Bytes> content_of(PulsarCodec codec, const Slice& compressed, std:
 }  // namespace
 
 absl::StatusOr<Slice> decompress_pulsar(PulsarCodec codec, const Slice& compressed,
-                                        std::uint32_t uncompressed_size) {
+                                        std::optional<std::uint32_t> declared_size) {
   if (codec == PulsarCodec::none) return compressed;
+  const std::uint32_t uncompressed_size = declared_size.value_or(0);
   if (uncompressed_size > kLimit_bytes) return absl::ResourceExhaustedError("the content is too large");
   const std::optional<Bytes> content = content_of(codec, compressed, uncompressed_size);
   if (!content || (uncompressed_size != 0 && content->size() != uncompressed_size))

@@ -40,7 +40,7 @@ struct MessageMetadata {
   std::vector<PulsarProperty> properties;
   std::optional<std::string> partition_key;
   PulsarCodec compression = PulsarCodec::none;
-  std::uint32_t uncompressed_size = 0;
+  std::optional<std::uint32_t> uncompressed_size;     // Some clients leave it out unless they compress.
   std::optional<std::int32_t> num_messages_in_batch;  // set, even to 1: the payload is a batch
   std::uint64_t event_time = 0;                       // 0: none
   std::vector<EncryptionKey> encryption_keys;
@@ -110,6 +110,6 @@ void append_batched_message(ByteWriter& out, const SingleMessageMetadata& metada
 
 // Pulsar's codecs are not Kafka's: bare LZ4 and Snappy blocks of a known size, and ZLIB.
 absl::StatusOr<Slice> decompress_pulsar(PulsarCodec codec, const Slice& compressed,
-                                        std::uint32_t uncompressed_size);
+                                        std::optional<std::uint32_t> declared_size);
 
 }  // namespace wt::formats

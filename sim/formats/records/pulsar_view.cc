@@ -76,7 +76,7 @@ class Projection {
       describe(record, metadata);
       metadata.sequence_id = sequence_of(record);
       const Slice value = record.value ? Slice::copy_of(*record.value) : Slice();
-      metadata.uncompressed_size = static_cast<std::uint32_t>(value.size());
+      if (!value.empty()) metadata.uncompressed_size = static_cast<std::uint32_t>(value.size());
       out.push_back(finish(metadata, value, place, record.offset_delta));
     }
   }

@@ -252,8 +252,8 @@ TopicStats Admin::stats_of(const Topic& topic) {
   stats.owner = http_address(image(), broker().id()).value_or("");
   stats.created_ms = created_ms;
   if (const auto* traffic = kafka_traffic(topic)) {
-    const std::string producer = broker().cluster_id() + "-" + std::to_string(broker().id()) + "-" +
-                                 std::to_string(topic.origin().ledger);
+    // The names that Pulsar's producers are given have a broker epoch in the middle, which is never 0.
+    const std::string producer = cluster_name() + "-0-" + std::to_string(topic.origin().ledger);
     add_kafka_clients(*traffic, producer, process_.now(), stats);
   }
   return stats;

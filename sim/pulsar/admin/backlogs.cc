@@ -5,7 +5,7 @@
 #include "sim/formats/json/json_writer.h"
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/compaction/compaction.h"
-#include "sim/pulsar/topics/positions.h"
+#include "sim/pulsar/topics/stored_entries.h"
 #include "sim/pulsar/topics/topic_list.h"
 
 namespace wt::pulsar {
@@ -33,9 +33,9 @@ Task<http::Response> truncate_topic(Admin& admin, const Call& call) {
   const TopicPtr& topic = std::get<TopicPtr>(opened);
   const std::int64_t end = topic->start_ordinal(InitialPosition::latest);
   const std::int64_t end_offset = topic->shared_partition()->high_watermark();
-  // The compacted copy outlives the log, and only this subscription's properties name it.
+  // The compacted copy outlives the log, and only this subscription names it.
   if (const std::shared_ptr<Subscription> holder = topic->find(std::string(kCompactionSubscription))) {
-    holder->cursor().set_properties({});
+    holder->cursor().set_copy(std::nullopt);
     holder->cursor().save();
   }
   const auto subscriptions = topic->subscriptions();
@@ -94,6 +94,22 @@ Task<http::Response> expire_to_id(Admin& admin, const Call& call) {
   co_return durable ? done() : moved_away();
 }
 
+struct BacklogAnalysis {
+  std::int64_t entries = 0;
+  std::int64_t messages = 0;
+  std::int64_t markers = 0;
+  std::int64_t first = -1;
+  std::int64_t last = -1;
+
+  // As on a real broker, aborted messages count, and a partly acknowledged batch counts in full.
+  void add(const StoredEntry& entry) {
+    last = entry.view.ordinal;
+    if (first < 0) first = last;
+    ++(entry.is_marker ? markers : entries);
+    if (!entry.is_marker) messages += entry.view.message_count;
+  }
+};
+
 Task<http::Response> analyze_backlog(Admin& admin, const Call& call) {
   const auto opened = co_await admin.topic_of(call, false);
   if (const http::Response* refusal = std::get_if<http::Response>(&opened)) co_return *refusal;
@@ -102,34 +118,34 @@ Task<http::Response> analyze_backlog(Admin& admin, const Call& call) {
   if (subscription == nullptr) co_return no_subscription(call);
   const AckState acks = subscription->cursor().acks();
   std::int64_t ordinal = std::max(acks.mark(), ordinal_in(*topic, call.request.body).value_or(0));
-  std::int64_t entries = 0;
-  std::int64_t messages = 0;
-  std::int64_t first = -1;
-  std::int64_t last = -1;
+  BacklogAnalysis analysis;
   bool is_aborted = false;
   const std::int64_t most = admin.topics().settings().number("subscriptionBacklogScanMaxEntries");
   while (!is_aborted) {
-    const std::optional<formats::PulsarView> view =
-        co_await view_at(admin.process(), topic->shared_partition(), ordinal);
-    if (!view) break;
-    ordinal = view->ordinal + 1;
-    if (acks.is_acked(view->ordinal)) continue;
-    // As on a real broker, a partly acknowledged batch counts in full.
-    messages += view->message_count;
-    last = view->ordinal;
-    if (entries++ == 0) first = last;
-    is_aborted = entries >= most;
+    const std::vector<StoredEntry> found =
+        co_await stored_from(admin.process(), topic->shared_partition(), ordinal);
+    if (found.empty()) break;
+    ordinal = found.back().view.ordinal + 1;
+    for (const StoredEntry& entry : found) {
+      if (is_aborted || acks.is_acked(entry.view.ordinal)) continue;
+      analysis.add(entry);
+      is_aborted = analysis.entries + analysis.markers >= most;
+    }
   }
+  const auto [entries, messages, markers, first, last] = analysis;
   if (subscription->is_closed()) co_return moved_away();
   JsonWriter out;
-  out.begin_object().member("entries", entries).member("messages", messages);
+  out.begin_object()
+      .member("entries", entries)
+      .member("messages", messages)
+      .member("markerMessages", markers);
   // There are no entry filters, so everything is accepted.
   out.member("filterAcceptedEntries", entries).member("filterAcceptedMessages", messages);
   out.raw(
       R"("filterRejectedEntries":0,"filterRescheduledEntries":0,"filterRejectedMessages":0,"filterRescheduledMessages":0)");
   out.member("aborted", is_aborted);
   const std::string ledger = std::to_string(topic->origin().ledger) + ":";
-  if (entries > 0) {
+  if (first >= 0) {
     out.member("firstMessageId", ledger + std::to_string(first));
     out.member("lastMessageId", ledger + std::to_string(last));
   }

@@ -68,12 +68,10 @@ Taken take(Admin& admin, const PolicyRow& row, std::string_view name, const std:
   return taken;
 }
 
-// Returns the value that holds for a policy about schemas, which also depends on the brokers' options.
+// Returns the value that holds for a switch about schemas, which also depends on the brokers' options.
 // Returns nothing for other policies.
 std::optional<std::string> applied_to_schemas(const SchemaPolicy& policy, std::string_view name) {
   JsonWriter out;
-  if (name == "schemaCompatibilityStrategy")
-    return out.value(strategy_name(policy.effective_strategy())).take();
   if (name == "schemaValidationEnforced") return out.value(policy.validation_enforced).take();
   if (name == "isAllowAutoUpdateSchema") return out.value(policy.auto_update).take();
   return std::nullopt;
@@ -288,6 +286,18 @@ Task<http::Response> write_of_topic(Admin& admin, const Call& call, std::string_
   co_return done();
 }
 
+// The default depends on the type of the topic's schema. Without a schema, it is that of AVRO.
+Task<http::Response> applied_strategy(Admin& admin, std::string topic) {
+  const SchemaPolicy policy = admin.schemas().policy(topic);
+  SchemaType type = SchemaType::avro;
+  if (!policy.strategy) {
+    const StatusOr<SchemaVersions> versions = co_await admin.schemas().versions(topic);
+    if (!versions.ok()) co_return refuse(503, message_of(versions.status()));
+    if (!versions->empty()) type = versions->back()->parsed.type;
+  }
+  co_return json_reply(JsonWriter().value(strategy_name(policy.strategy_for(type))).take());
+}
+
 Task<http::Response> get_of_topic(Admin& admin, const Call& call) {
   const controller::TopicState* topic = topic_at(admin, call);
   if (topic == nullptr) co_return refuse(404, "Topic " + call.topic() + " not found");
@@ -297,6 +307,10 @@ Task<http::Response> get_of_topic(Admin& admin, const Call& call) {
   }
   const PolicyRow* row = find_topic_policy(call["p"]);
   if (row == nullptr) co_return no_such_path();
+  if (call.flag("applied") && call["p"] == "schemaCompatibilityStrategy") {
+    http::Response response = co_await applied_strategy(admin, topic->name);
+    co_return response;
+  }
   if (call.flag("applied")) {
     const std::string value =
         applied_to_schemas(admin.schemas().policy(topic->name), call["p"])

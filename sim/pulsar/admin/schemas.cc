@@ -116,7 +116,7 @@ Task<http::Response> test_compatibility(Admin& admin, const Call& call) {
   const Status verdict = check_evolution(*parsed, *versions, policy);
   if (!verdict.ok()) co_return refuse(500, message_of(verdict));
   JsonWriter out;
-  out.begin_object().member("schemaCompatibilityStrategy", strategy_name(policy.effective_strategy()));
+  out.begin_object().member("schemaCompatibilityStrategy", strategy_name(policy.strategy_for(parsed->type)));
   out.member("compatibility", true).end_object();
   http::Response response = json_reply(out.take());
   response.status = 202;

@@ -4,6 +4,7 @@
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/admin/backlogs.h"
 #include "sim/pulsar/topics/positions.h"
+#include "sim/pulsar/topics/stored_entries.h"
 
 namespace wt::pulsar {
 namespace {
@@ -86,9 +87,8 @@ Task<http::Response> create_subscription(Admin& admin, const Call& call) {
   const std::string_view problem = subscription_name_problem(name);
   if (!problem.empty()) co_return refuse(412, std::string(problem));
   if (topic->find(name) != nullptr) co_return refuse(409, "Subscription already exists for topic");
-  const std::int64_t most = topic->limits().subscriptions;
-  if (most > 0 && std::ssize(topic->subscriptions()) >= most)
-    co_return refuse(405, "Exceed the maximum number of subscriptions of the topic: " + topic->name());
+  if (const std::optional<Refusal> full = topic->refuse_further_subscription())
+    co_return refuse(405, full->message);
   std::int64_t mark = topic->start_ordinal(InitialPosition::latest);
   std::vector<KeyValue> properties;
   if (given) {
@@ -243,12 +243,12 @@ Task<http::Response> reset_to_id(Admin& admin, const Call& call) {
   const bool is_named = id->ledger_id == opened.topic->origin().ledger &&
                         std::cmp_equal(id->entry_id, ordinal) &&
                         ordinal < opened.topic->start_ordinal(InitialPosition::latest);
-  std::optional<formats::PulsarView> view;
+  std::optional<StoredEntry> named;
   if (is_named && id->batch_index >= 0)
-    view = co_await view_at(admin.process(), opened.topic->shared_partition(), ordinal);
-  if (view && view->ordinal == ordinal) {
+    named = co_await stored_at(admin.process(), opened.topic->shared_partition(), ordinal);
+  if (named) {
     const std::int32_t first = id->batch_index + (is_excluded ? 1 : 0);
-    if (first > 0) left = full_ack_set(view->message_count);
+    if (first > 0) left = full_ack_set(named->view.message_count);
     leave_out_first(left, first);
   } else if (is_named && is_excluded) {
     ++ordinal;

@@ -4,6 +4,7 @@
 #include "sim/formats/json/json_writer.h"
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/policies/policies.h"
+#include "sim/pulsar/topics/topic_properties.h"
 
 namespace wt::pulsar {
 namespace {
@@ -18,9 +19,7 @@ using Properties = std::map<std::string, std::string>;
 
 // What is nobody's business but the cluster's.
 bool is_hidden(std::string_view key) {
-  if (key == controller::kCreatedProperty) return true;
-  return key == controller::kSingleProperty || key.starts_with(controller::kPolicyProperty) ||
-         key == kTopicUuid;
+  return is_internal_property(key) || key == kTopicUuid;
 }
 
 std::string describe_properties(const controller::TopicState& topic) {

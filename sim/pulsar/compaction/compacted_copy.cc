@@ -5,9 +5,7 @@
 #include <limits>
 #include <utility>
 
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
 #include "sim/formats/crc32c.h"
@@ -21,22 +19,9 @@ constexpr std::int64_t kNeverDeleted = std::numeric_limits<std::int64_t>::max() 
 
 }  // namespace
 
-std::string CopyName::text() const {
-  return absl::StrCat(leader_epoch, " ", run, " ", parts, " ", horizon);
-}
-
-std::optional<CopyName> CopyName::parse(std::string_view text) {
-  const std::vector<std::string> words = absl::StrSplit(std::string(text), ' ');
-  CopyName name;
-  const bool is_valid = words.size() == 4 && absl::SimpleAtoi(words[0], &name.leader_epoch) &&
-                        absl::SimpleAtoi(words[1], &name.run) && absl::SimpleAtoi(words[2], &name.parts) &&
-                        absl::SimpleAtoi(words[3], &name.horizon) && name.horizon >= 0;
-  return is_valid ? std::optional(name) : std::nullopt;
-}
-
-std::string CopyName::object_key(std::string_view prefix, std::uint32_t part) const {
-  return absl::StrCat(std::string(prefix), absl::Hex(leader_epoch, absl::kZeroPad8),
-                      absl::Hex(run, absl::kZeroPad8), absl::Hex(part, absl::kZeroPad8));
+std::string copy_object_key(std::string_view prefix, const CopyName& name, std::uint32_t part) {
+  return absl::StrCat(std::string(prefix), absl::Hex(name.leader_epoch, absl::kZeroPad8),
+                      absl::Hex(name.run, absl::kZeroPad8), absl::Hex(part, absl::kZeroPad8));
 }
 
 std::span<const formats::PulsarView> CompactedCopy::from(std::int64_t ordinal) const {

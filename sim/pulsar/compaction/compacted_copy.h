@@ -11,21 +11,11 @@
 
 #include "sim/formats/records/pulsar_view.h"
 #include "sim/formats/slice.h"
+#include "sim/pulsar/cursors/cursor_record.h"
 
 namespace wt::pulsar {
 
-// Identifies a stored copy. Later copies have greater object keys.
-struct CopyName {
-  std::int32_t leader_epoch = 0;
-  std::uint32_t run = 0;
-  std::uint32_t parts = 0;
-  std::int64_t horizon = 0;  // the first ordinal that the copy does not cover
-
-  std::string text() const;
-  static std::optional<CopyName> parse(std::string_view text);
-  std::string object_key(std::string_view prefix, std::uint32_t part) const;
-  friend bool operator==(const CopyName&, const CopyName&) = default;
-};
+std::string copy_object_key(std::string_view prefix, const CopyName& name, std::uint32_t part);
 
 struct CompactedCopy {
   CopyName name;

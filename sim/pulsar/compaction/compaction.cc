@@ -1,7 +1,6 @@
 #include "sim/pulsar/compaction/compaction.h"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "sim/faults/points.h"
@@ -14,7 +13,6 @@
 namespace wt::pulsar {
 namespace {
 
-constexpr const char* kCopyProperty = "compacted-copy";
 constexpr DurationNs kRetry_ns = 100 * kMillisecond_ns;
 constexpr std::size_t kRead_bytes = std::size_t{1} << 20;
 constexpr std::int32_t kErasedAtOnce = 1000;
@@ -37,11 +35,10 @@ std::optional<CopyName> Compaction::active() const {
   if (topic == nullptr) return std::nullopt;
   const std::shared_ptr<Subscription> holder = topic->find(std::string(kCompactionSubscription));
   if (holder == nullptr) return std::nullopt;
-  const auto found = holder->cursor().properties().find(kCopyProperty);
-  if (found == holder->cursor().properties().end()) return std::nullopt;
-  // Administrators can write any property.
-  const std::optional<CopyName> name = CopyName::parse(found->second);
-  return name && name->horizon <= topic->shared_partition()->ordinals().end ? name : std::nullopt;
+  const std::optional<CopyName>& name = holder->cursor().copy();
+  // DeleteRecords has removed messages that the copy lacks, and these may have replaced or deleted any key.
+  if (name && name->horizon_offset < topic->shared_partition()->log_start_offset()) return std::nullopt;
+  return name;
 }
 
 std::int64_t Compaction::horizon() const {
@@ -78,7 +75,8 @@ void Compaction::apply_threshold() {
 Task<void> Compaction::check_threshold() {
   const TopicPtr topic = topic_.lock();
   if (topic == nullptr || !topic->is_open() || topic->limits().compaction_threshold_bytes <= 0) co_return;
-  const std::int64_t mark = subscription_of(*topic)->cursor().acks().mark();
+  std::int64_t mark = subscription_of(*topic)->cursor().acks().mark();
+  if (const std::optional<CopyName> name = active()) mark = name->horizon;
   const std::int64_t backlog_bytes = co_await bytes_behind(process_, topic->shared_partition(), mark);
   if (backlog_bytes > topic->limits().compaction_threshold_bytes) start();
 }
@@ -121,41 +119,40 @@ Task<bool> Compaction::compact(TopicPtr topic) {
   if (before == nullptr) co_return false;
   Survivors survivors(topic->limits().compaction_keeps_keyless);
   for (const formats::PulsarView& view : before->views) survivors.add(view);
-  const std::int64_t end = co_await read_log(topic, holder, before->name.horizon, &survivors);
-  if (end < 0 || holder->is_closed()) co_return false;
-  if (end == before->name.horizon) co_return true;
+  Horizon end{before->name.horizon, before->name.horizon_offset};
+  const bool is_read = co_await read_log(topic, holder, &end, &survivors);
+  if (!is_read || holder->is_closed()) co_return false;
+  if (end.ordinal == before->name.horizon) co_return true;
 
   counts_.removals = survivors.removals();
   const std::vector<Slice> parts = encode_parts(survivors.finish());
-  last_run_ = std::max(last_run_, before->name.run) + 1;
-  const CopyName name{topic->open_epoch(), last_run_, static_cast<std::uint32_t>(parts.size()), end};
+  last_run_ = std::max(last_run_, holder->cursor().copy().value_or(CopyName()).run) + 1;
+  const CopyName name{topic->open_epoch(), last_run_, static_cast<std::uint32_t>(parts.size()), end.ordinal,
+                      end.offset};
   const bool is_stored = co_await store(topic, holder, name, parts);
   if (!is_stored) co_return false;
   const FaultSite copied = site("pulsar.compaction.copied"_point, *topic);
   co_await rules_.at(process_, copied);
   if (holder->is_closed()) co_return false;
 
-  std::map<std::string, std::string> properties = holder->cursor().properties();
-  properties[kCopyProperty] = name.text();
-  holder->cursor().set_properties(std::move(properties));
-  holder->pass(end);
+  holder->cursor().set_copy(name);
+  holder->pass(end.ordinal);
   holder->cursor().save();
   const bool is_active = co_await holder->cursor().saved();
   if (!is_active) {
     co_await topic->check_ownership();
     co_return false;
   }
-  process_.trace("pulsar.compacted"_label, process_.traced(topic->name()), end, parts.size());
+  process_.trace("pulsar.compacted"_label, process_.traced(topic->name()), end.ordinal, parts.size());
   const FaultSite activated = site("pulsar.compaction.activated"_point, *topic);
   co_await rules_.at(process_, activated);
   co_await erase_before(topic, name);
   co_return true;
 }
 
-// Returns the ordinal behind the last entry that it read, or -1 if it fails. It stops before an open
-// transaction.
-Task<std::int64_t> Compaction::read_log(TopicPtr topic, std::shared_ptr<Subscription> holder,
-                                        std::int64_t from, Survivors* survivors) {
+// Moves the horizon behind the last entry that it reads. It stops before an open transaction.
+Task<bool> Compaction::read_log(TopicPtr topic, std::shared_ptr<Subscription> holder, Horizon* horizon,
+                                Survivors* survivors) {
   const std::shared_ptr<broker::Partition> partition = topic->shared_partition();
   broker::LogReadLimits limits;
   limits.by_ordinal = true;
@@ -164,8 +161,14 @@ Task<std::int64_t> Compaction::read_log(TopicPtr topic, std::shared_ptr<Subscrip
   limits.first_may_overflow = true;
   Views views(partition);
   while (!holder->is_closed()) {
-    from = std::max(from, partition->ordinals().start);
-    if (from >= partition->ordinals().end) co_return from;
+    if (horizon->offset < partition->log_start_offset()) {
+      // What was deleted unread may have replaced any of the survivors so far.
+      *survivors = Survivors(topic->limits().compaction_keeps_keyless);
+      horizon->offset = partition->log_start_offset();
+    }
+    horizon->ordinal = std::max(horizon->ordinal, partition->ordinals().start);
+    const std::int64_t from = horizon->ordinal;
+    if (from >= partition->ordinals().end) co_return true;
     // Kafka's cleaner forgets the aborted transactions whose records it has removed.
     const std::int64_t clean_end = partition->clean_end_offset();
     const StatusOr<broker::LogRead> read = co_await partition->read(from, limits);
@@ -174,8 +177,8 @@ Task<std::int64_t> Compaction::read_log(TopicPtr topic, std::shared_ptr<Subscrip
       continue;
     }
     if (clean_end != partition->clean_end_offset() || from < partition->ordinals().start) continue;
-    if (!read.ok()) co_return -1;
-    if (read->entries.empty()) co_return from;
+    if (!read.ok()) co_return false;
+    if (read->entries.empty()) co_return true;
     for (const formats::Entry& entry : read->entries) {
       const std::shared_ptr<const EntryViews> shown = views.of(entry);
       for (const formats::PulsarView& view : shown->views) {
@@ -183,17 +186,17 @@ Task<std::int64_t> Compaction::read_log(TopicPtr topic, std::shared_ptr<Subscrip
         survivors->add(view);
         counts_.read_bytes += static_cast<std::int64_t>(view.payload.size());
       }
-      from = entry.header.next_ordinal();
+      *horizon = {entry.header.next_ordinal(), entry.header.next_offset()};
     }
   }
-  co_return -1;
+  co_return false;
 }
 
 Task<bool> Compaction::store(TopicPtr topic, std::shared_ptr<Subscription> holder, const CopyName& name,
                              const std::vector<Slice>& parts) {
   for (std::uint32_t part = 0; part < parts.size();) {
     if (holder->is_closed()) co_return false;
-    const std::string key = name.object_key(prefix(*topic), part);
+    const std::string key = copy_object_key(prefix(*topic), name, part);
     const SliceList bytes(1, parts[part]);
     const std::uint32_t checksum = formats::crc32c(parts[part].bytes());
     const StatusOr<objects::PutResponse> put = co_await objects_.put(key, bytes, checksum);
@@ -212,7 +215,7 @@ Task<bool> Compaction::store(TopicPtr topic, std::shared_ptr<Subscription> holde
 // failure leaves behind goes after the next run.
 Task<void> Compaction::erase_before(TopicPtr topic, const CopyName& name) {
   const std::string first = prefix(*topic);
-  const std::string end = name.object_key(first, 0);
+  const std::string end = copy_object_key(first, name, 0);
   for (bool more = true; more;) {
     const StatusOr<objects::DeleteRangeResponse> erased =
         co_await objects_.erase_range(first, end, kErasedAtOnce);
@@ -224,7 +227,7 @@ Task<void> Compaction::erase_before(TopicPtr topic, const CopyName& name) {
 
 Task<Status> Compaction::load(TopicPtr topic, std::shared_ptr<CompactedCopy> into) {
   for (std::uint32_t part = 0; part < into->name.parts; ++part) {
-    const std::string key = into->name.object_key(prefix(*topic), part);
+    const std::string key = copy_object_key(prefix(*topic), into->name, part);
     const StatusOr<objects::GetResponse> stored = co_await objects_.get(key);
     if (!stored.ok()) co_return stored.status();
     const Slice bytes = flatten(stored->bytes);

@@ -64,14 +64,20 @@ class Compaction : public std::enable_shared_from_this<Compaction> {
  private:
   using TopicPtr = std::shared_ptr<Topic>;
 
+  // A place in the log, in both coordinates.
+  struct Horizon {
+    std::int64_t ordinal = 0;
+    std::int64_t offset = 0;
+  };
+
   std::optional<CopyName> active() const;
   std::string prefix(const Topic& topic) const;
   FaultSite site(const FaultPoint& point, const Topic& topic) const;
   static std::shared_ptr<Subscription> subscription_of(Topic& topic);
   Task<void> run(std::shared_ptr<Compaction> self, TopicPtr topic);
   Task<bool> compact(TopicPtr topic);
-  Task<std::int64_t> read_log(TopicPtr topic, std::shared_ptr<Subscription> holder, std::int64_t from,
-                              Survivors* survivors);
+  Task<bool> read_log(TopicPtr topic, std::shared_ptr<Subscription> holder, Horizon* horizon,
+                      Survivors* survivors);
   Task<bool> store(TopicPtr topic, std::shared_ptr<Subscription> holder, const CopyName& name,
                    const std::vector<Slice>& parts);
   Task<void> erase_before(TopicPtr topic, const CopyName& name);

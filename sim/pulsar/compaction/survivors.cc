@@ -24,12 +24,10 @@ std::optional<std::vector<formats::BatchedMessage>> messages_of(const formats::P
   return std::move(*messages);
 }
 
-// Compression and encryption make even an empty value take some bytes.
+// Compression and encryption make even an empty value take some bytes, so a declared size counts first.
 bool is_tombstone(const formats::PulsarPayload& message) {
-  const formats::MessageMetadata& metadata = message.metadata;
-  const bool is_encoded =
-      metadata.compression != formats::PulsarCodec::none || !metadata.encryption_keys.empty();
-  return metadata.null_value || (is_encoded ? metadata.uncompressed_size == 0 : message.payload.empty());
+  const std::optional<std::uint32_t>& declared_size = message.metadata.uncompressed_size;
+  return message.metadata.null_value || (declared_size ? *declared_size == 0 : message.payload.empty());
 }
 
 // The batch must be readable.
@@ -103,7 +101,7 @@ void Survivors::add(const formats::PulsarView& view) {
                            before->second.chunks_of == metadata.uuid;
     if (!continues && (before != latest_.end() || is_tombstone(*stored))) ++removals_;
     if (!continues) remove_key(key);
-    if (is_tombstone(*stored)) return;
+    if (is_tombstone(*stored) && !has_unreadable_) return;
     keep(key, view, 0);
     latest_[key].chunks_of = metadata.uuid;
     return;
@@ -112,6 +110,7 @@ void Survivors::add(const formats::PulsarView& view) {
   if (stored.ok()) messages = messages_of(*stored);
   if (!messages) {
     kept_[view.ordinal].view = view;
+    has_unreadable_ = true;
     return;
   }
   for (std::size_t slot = 0; slot < messages->size(); ++slot) {
@@ -124,7 +123,8 @@ void Survivors::add(const formats::PulsarView& view) {
     const bool deletes = message.metadata.null_value || message.payload.empty();
     if (deletes || latest_.contains(*message.metadata.partition_key)) ++removals_;
     remove_key(*message.metadata.partition_key);
-    if (!deletes) keep(*message.metadata.partition_key, view, static_cast<std::int32_t>(slot));
+    if (!deletes || has_unreadable_)
+      keep(*message.metadata.partition_key, view, static_cast<std::int32_t>(slot));
   }
 }
 

@@ -1,5 +1,6 @@
 // Decides which messages survive Pulsar's compaction: the last one of each partition key, unless its value is
-// empty. Messages without a key are removed by default, and a batch that cannot be read stays whole.
+// empty. Messages without a key are removed by default, and a batch that cannot be read stays whole. The
+// tombstones behind such a batch stay too, because it may have their keys.
 #pragma once
 
 #include <cstddef>
@@ -42,6 +43,7 @@ class Survivors {
   void add_keyless(const formats::PulsarView& view, std::int32_t slot);
 
   bool keeps_keyless_;
+  bool has_unreadable_ = false;
   std::int64_t removals_ = 0;
   std::map<std::int64_t, Kept> kept_;
   std::map<std::string, Latest> latest_;

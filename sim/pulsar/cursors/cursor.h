@@ -71,6 +71,8 @@ class Cursor : public std::enable_shared_from_this<Cursor> {
   void set_properties(std::map<std::string, std::string> properties) {
     record_.properties = std::move(properties);
   }
+  const std::optional<CopyName>& copy() const noexcept { return record_.copy; }
+  void set_copy(const std::optional<CopyName>& copy) { record_.copy = copy; }
   // Somebody did something with the subscription. Kept with the next save().
   void touch();
   std::int64_t last_active_ms() const noexcept { return record_.last_active_ms; }

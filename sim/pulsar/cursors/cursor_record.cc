@@ -8,6 +8,7 @@ namespace {
 
 // It precedes pending acknowledgements, and differs from the first byte of an encoded AckState.
 constexpr std::uint8_t kPendingTag = 0xff;
+constexpr std::int64_t kNoOffset = -1;
 
 void put_text(ByteWriter& out, std::string_view text) {
   out.u32(static_cast<std::uint32_t>(text.size()));
@@ -23,6 +24,13 @@ std::string take_text(ByteReader& in) {
 Slice CursorRecord::encode(std::size_t most_ranges) const {
   ByteWriter out;
   out.i64(acks.mark());
+  out.i64(copy ? copy->horizon_offset : kNoOffset);
+  if (copy) {
+    out.i32(copy->leader_epoch);
+    out.u32(copy->run);
+    out.u32(copy->parts);
+    out.i64(copy->horizon);
+  }
   out.i32(leader_epoch);
   out.u64(write);
   out.i64(last_active_ms);
@@ -43,6 +51,14 @@ absl::StatusOr<CursorRecord> CursorRecord::decode(const Slice& bytes) {
   ByteReader in(bytes.bytes());
   CursorRecord record;
   in.i64();
+  if (const std::int64_t held_offset = in.i64(); held_offset != kNoOffset) {
+    CopyName& copy = record.copy.emplace();
+    copy.horizon_offset = held_offset;
+    copy.leader_epoch = in.i32();
+    copy.run = in.u32();
+    copy.parts = in.u32();
+    copy.horizon = in.i64();
+  }
   record.leader_epoch = in.i32();
   record.write = in.u64();
   record.last_active_ms = in.i64();

@@ -132,7 +132,7 @@ Task<std::optional<Refusal>> Connection::subscribe(TopicPtr topic,
   std::optional<Refusal> early = topic->refuse_consumer(*command);
   if (!early) early = topic->admit_consumer(*command, weak_from_this());
   const bool is_auto_consume = command->schema && command->schema->type == SchemaType::auto_consume;
-  if (!early && command->schema && !is_auto_consume) early = co_await admit_consumer_schema(topic, command);
+  if (!early && !is_auto_consume) early = co_await admit_consumer_schema(topic, command);
   if (early) co_return std::move(*early);
   std::shared_ptr<Subscription> subscription = topic->find(command->subscription);
   if (subscription == nullptr) {

@@ -93,6 +93,8 @@ Task<void> Connection::open_producer([[maybe_unused]] std::shared_ptr<Connection
         refusal = co_await kept->refuse_producer(command);  // Other producers may have come meanwhile.
       }
     }
+    if (!refusal)
+      refusal = kept->refuse_initial_subscription(command->initial_subscription_name.value_or(""));
     if (!refusal) {
       const bool ready = co_await prepare_subscription(kept, command);
       if (!ready) refusal = Refusal{ServerError::service_not_ready, "The topic has moved to another broker"};

@@ -63,7 +63,8 @@ Task<Connection::VersionOrRefusal> Connection::admit_producer_schema(TopicPtr to
   request.owner = schema_owner(server_.broker().image(), topic->name()).value_or("");
   if (schema == nullptr) {
     Status admitted;
-    if (enforces_schemas(*topic)) admitted = co_await server_.schemas().admit_without_schema(request.owner);
+    if (enforces_schemas(*topic))
+      admitted = co_await server_.schemas().admit_without_schema(request.owner, request.source);
     if (!admitted.ok()) co_return schema_refusal(admitted);
     co_return Slice();
   }
@@ -80,6 +81,13 @@ Task<std::optional<Refusal>> Connection::admit_consumer_schema(
   SchemaRequest request;
   request.source = SchemaRequest::Source::consumer;
   request.owner = schema_owner(server_.broker().image(), topic->name()).value_or("");
+  if (!command->schema) {
+    Status admitted;
+    if (server_.schemas().policy(request.owner).enforces_on_consumers())
+      admitted = co_await server_.schemas().admit_without_schema(request.owner, request.source);
+    if (!admitted.ok()) co_return schema_refusal(admitted);
+    co_return std::nullopt;
+  }
   request.schema = *command->schema;
   request.topic = topic;
   request.client_name = command->consumer_name.value_or("");

@@ -37,28 +37,20 @@ const SchemaVersion* find_same(const ParsedSchema& schema, const SchemaVersions&
   return nullptr;
 }
 
-// Unless a strategy is set, the default for these types is ALWAYS_INCOMPATIBLE. Apache Pulsar has FULL.
-bool is_frozen_by_default(SchemaType type, const SchemaPolicy& policy) {
-  return !policy.strategy && !policy.apache_rules &&
-         (type == SchemaType::protobuf || type == SchemaType::protobuf_native ||
-          type == SchemaType::key_value);
-}
-
 Status check_against(const ParsedSchema& schema, const SchemaVersion& version, const Demands& demands,
                      const SchemaPolicy& policy) {
-  const ProtobufCheck protobuf = policy.apache_rules ? ProtobufCheck::none : ProtobufCheck::as_avro;
   const auto explain = [&](const Status& status, const std::string& direction) {
     return make_status(status.code(), "Under the strategy " +
-                                          std::string(strategy_name(policy.effective_strategy())) + ", " +
-                                          direction + ". " + std::string(message_of(status)));
+                                          std::string(strategy_name(policy.strategy_for(schema.type))) +
+                                          ", " + direction + ". " + std::string(message_of(status)));
   };
   const std::string name = "version " + std::to_string(version.record.version);
   if (demands.reads_versions) {
-    const Status status = check_readable(schema, version.parsed, protobuf);
+    const Status status = check_readable(schema, version.parsed, policy.rules);
     if (!status.ok()) return explain(status, "the schema must read data written with " + name);
   }
   if (demands.is_read_by_versions) {
-    const Status status = check_readable(version.parsed, schema, protobuf);
+    const Status status = check_readable(version.parsed, schema, policy.rules);
     if (!status.ok()) return explain(status, name + " must read data written with the schema");
   }
   return ok_status();
@@ -79,7 +71,10 @@ Status check_versions(const ParsedSchema& schema, const SchemaVersions& versions
   const auto is_unchanged = [&schema](const auto& version) {
     return has_same_definition(schema, version->parsed);
   };
-  if (is_frozen_by_default(schema.type, policy) && std::ranges::none_of(versions, is_unchanged))
+  // As a default, ALWAYS_INCOMPATIBLE only forbids changes. Otherwise no consumer could have such a schema.
+  const bool is_frozen =
+      !policy.strategy && policy.strategy_for(schema.type) == Strategy::always_incompatible;
+  if (is_frozen && std::ranges::none_of(versions, is_unchanged))
     return rejection("A schema of the type " + type +
                      " cannot change until a compatibility strategy is set.");
   // The external registry decides how an EXTERNAL schema evolves.
@@ -97,7 +92,7 @@ Status check_versions(const ParsedSchema& schema, const SchemaVersions& versions
 Status check_evolution(const ParsedSchema& schema, const SchemaVersions& versions,
                        const SchemaPolicy& policy) {
   if (versions.empty() || policy.strategy == Strategy::always_compatible) return ok_status();
-  const Demands demands = demands_of(policy.effective_strategy());
+  const Demands demands = demands_of(policy.strategy_for(schema.type));
   if (!demands.is_transitive && is_same_schema(schema, versions.back()->parsed)) return ok_status();
   return check_versions(schema, versions, demands, policy);
 }
@@ -117,7 +112,7 @@ StatusOr<std::optional<std::int64_t>> admit_writer(const ParsedSchema& schema, c
 
 // This does not mirror the check of a producer: under FORWARD too, a consumer must read the latest version.
 Status admit_reader(const ParsedSchema& schema, const SchemaVersions& versions, const SchemaPolicy& policy) {
-  const Strategy strategy = policy.effective_strategy();
+  const Strategy strategy = policy.strategy_for(schema.type);
   if (strategy == Strategy::always_compatible) return ok_status();
   if (versions.empty()) {
     return rejection(

@@ -57,8 +57,10 @@ Status parse_protobuf_native(ParsedSchema& parsed) {
   const auto bytes = base64_decode(files->text(), Base64Alphabet::kStandard);
   if (!bytes) return invalid("The member 'fileDescriptorSet' is not base64.");
   parsed.root_message = root_message->text();
-  const Slice descriptors = Slice::copy_of(*bytes);
-  Status status = registry::check_descriptor_set(descriptors.text(), root_file->text(), parsed.root_message);
+  parsed.root_file = root_file->text();
+  parsed.descriptor_set = Slice::copy_of(*bytes);
+  const Slice& descriptors = parsed.descriptor_set;
+  Status status = registry::check_descriptor_set(descriptors.text(), parsed.root_file, parsed.root_message);
   if (!status.ok()) return status;
   StatusOr<EncodedFiles> encoded = protobuf::decode<EncodedFiles>(descriptors);
   if (!encoded.ok()) return encoded.status();
@@ -109,8 +111,7 @@ Status parse_into(const Schema& schema, int depth, ParsedSchema& parsed) {
   }
 }
 
-Status check_avro(const avro::Definition& reader, const avro::Definition& writer) {
-  const StatusOr<std::vector<registry::Incompatibility>> found = avro::resolve_for_pulsar(reader, writer);
+Status verdict_of(const StatusOr<std::vector<registry::Incompatibility>>& found) {
   if (!found.ok() || found->empty()) return found.status();
   std::string reasons;
   for (std::size_t i = 0; i < std::min(found->size(), kMaxReasons); ++i)
@@ -152,22 +153,36 @@ bool has_same_definition(const ParsedSchema& left, const ParsedSchema& right) {
   return !left.avro || avro::is_equal(*left.avro, *right.avro);
 }
 
-Status check_readable(const ParsedSchema& reader, const ParsedSchema& writer, ProtobufCheck protobuf) {
+Status check_readable(const ParsedSchema& reader, const ParsedSchema& writer, SchemaRules rules) {
   if (reader.type != writer.type) {
     return make_status(StatusCode::kFailedPrecondition,
                        "SCHEMA_TYPE_MISMATCH: The type " + std::string(schema_type_name(reader.type)) +
                            " cannot read the type " + std::string(schema_type_name(writer.type)) + ".");
   }
   if (reader.data == writer.data) return ok_status();
-  if (reader.type == SchemaType::protobuf && protobuf == ProtobufCheck::none) return ok_status();
-  if (reader.avro) return check_avro(*reader.avro, *writer.avro);
+  if (reader.type == SchemaType::protobuf && rules == SchemaRules::apache) return ok_status();
+  if (reader.avro) {
+    return verdict_of(rules == SchemaRules::documented
+                          ? avro::resolve_for_registry(*reader.avro, *writer.avro)
+                          : avro::resolve_for_pulsar(*reader.avro, *writer.avro));
+  }
   if (reader.root_message != writer.root_message) {
     return make_status(StatusCode::kFailedPrecondition,
                        "ROOT_MESSAGE_MISMATCH: The root message " + avro::in_quotes(reader.root_message) +
                            " cannot read the root message " + avro::in_quotes(writer.root_message) + ".");
   }
+  if (rules == SchemaRules::documented && reader.type == SchemaType::protobuf_native) {
+    return verdict_of(registry::compare_root_messages(
+        {reader.descriptor_set.text(), reader.root_file, reader.root_message},
+        {writer.descriptor_set.text(), writer.root_file, writer.root_message}));
+  }
+  if (rules == SchemaRules::documented && reader.type == SchemaType::key_value &&
+      !has_same_definition(reader, writer)) {
+    return make_status(StatusCode::kFailedPrecondition,
+                       "TYPE_CANNOT_EVOLVE: A KEY_VALUE schema cannot change.");
+  }
   for (std::size_t i = 0; i < reader.parts.size(); ++i) {
-    const Status status = check_readable(reader.parts[i], writer.parts[i], protobuf);
+    const Status status = check_readable(reader.parts[i], writer.parts[i], rules);
     if (!status.ok()) return in_part(i, status);
   }
   return ok_status();

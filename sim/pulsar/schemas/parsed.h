@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/kernel/status.h"
+#include "sim/pulsar/schemas/rules.h"
 #include "sim/pulsar/wire/common.h"
 #include "sim/registry/avro/definition.h"
 
@@ -16,8 +17,10 @@ struct ParsedSchema {
   SchemaType type = SchemaType::none;
   Slice data;
   std::optional<registry::avro::Definition>
-      avro;                              // AVRO, JSON and PROTOBUF are all defined in Avro's notation.
-  std::string root_message;              // PROTOBUF_NATIVE has one.
+      avro;                  // AVRO, JSON and PROTOBUF are all defined in Avro's notation.
+  std::string root_message;  // PROTOBUF_NATIVE has one.
+  std::string root_file;     // It declares the root message.
+  Slice descriptor_set;
   std::vector<std::string> proto_files;  // These are its encoded file descriptors, sorted.
   std::vector<ParsedSchema> parts;       // KEY_VALUE has the key's schema and the value's.
 };
@@ -32,11 +35,8 @@ bool is_same_schema(const ParsedSchema& left, const ParsedSchema& right);
 // lists the files of a PROTOBUF_NATIVE schema in a random order.
 bool has_same_definition(const ParsedSchema& left, const ParsedSchema& right);
 
-// Apache Pulsar has no checker for the type PROTOBUF by default.
-enum class ProtobufCheck : std::uint8_t { none, as_avro };
-
 // Succeeds if `reader` can read what was written with `writer`. Otherwise the status is FailedPrecondition
 // with sentences that name the field and the rule, or ResourceExhausted.
-Status check_readable(const ParsedSchema& reader, const ParsedSchema& writer, ProtobufCheck protobuf);
+Status check_readable(const ParsedSchema& reader, const ParsedSchema& writer, SchemaRules rules);
 
 }  // namespace wt::pulsar

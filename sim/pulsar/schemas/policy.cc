@@ -47,6 +47,11 @@ std::optional<Strategy> strategy_from_name(std::string_view name) {
   return find_strategy(kStrategyNames, name);
 }
 
+Strategy SchemaPolicy::strategy_for(SchemaType type) const {
+  const bool evolves = rules == SchemaRules::apache || type == SchemaType::avro || type == SchemaType::json;
+  return strategy.value_or(evolves ? Strategy::full : Strategy::always_incompatible);
+}
+
 SchemaPolicy namespace_schema_policy(const controller::MetadataImage& image, std::string_view name_space,
                                      const SchemaPolicy& of_brokers) {
   const std::string resource = controller::namespace_resource(name_space);

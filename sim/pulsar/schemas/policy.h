@@ -6,6 +6,8 @@
 #include <string_view>
 
 #include "sim/controller/image.h"
+#include "sim/pulsar/schemas/rules.h"
+#include "sim/pulsar/wire/common.h"
 
 namespace wt::pulsar {
 
@@ -30,9 +32,11 @@ struct SchemaPolicy {
   std::optional<Strategy> strategy;
   bool auto_update = true;           // A client may register a new version.
   bool validation_enforced = false;  // A producer without a schema is rejected if the topic has one.
-  bool apache_rules = false;         // See `ClusterOptions::apache_schema_rules`.
+  SchemaRules rules = SchemaRules::streamnative;
 
-  Strategy effective_strategy() const { return strategy.value_or(Strategy::full); }
+  // Returns the strategy for schemas of this type. It is both what the checks apply and what the API reports.
+  Strategy strategy_for(SchemaType type) const;
+  bool enforces_on_consumers() const { return validation_enforced && rules == SchemaRules::documented; }
 };
 
 // Lays a namespace's policies and the dynamic settings over `of_brokers`. `name_space` is "tenant/namespace".

@@ -6,6 +6,7 @@
 #include "sim/faults/points.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/schemas/types.h"
+#include "sim/pulsar/topics/stored_entries.h"
 #include "sim/pulsar/topics/topic_name.h"
 
 namespace wt::pulsar {
@@ -233,6 +234,14 @@ Task<StatusOr<std::optional<std::int64_t>>> SchemaStore::try_until_decided(const
     if (std::ranges::any_of(snapshot->versions,
                             [&uncertain](const auto& one) { return one->stored == uncertain; }))
       break;
+    // Kafka's producers register no schema here, and an EXTERNAL consumer finds theirs in the registry.
+    if (request.source == Source::consumer && parsed.type == SchemaType::external &&
+        snapshot->versions.empty() && request.topic->producers().empty() && !is_unused(*request.topic)) {
+      const std::optional<bool> has_raw =
+          co_await has_pulsar_entries(process_, request.topic->shared_partition());
+      if (!has_raw) co_return make_status(StatusCode::kUnavailable, "The topic's log cannot be read now.");
+      if (!*has_raw && request.topic->is_kept()) co_return std::optional(kNoVersion);
+    }
     const StatusOr<std::optional<std::int64_t>> decision = decide(request, parsed, snapshot->versions);
     if (!decision.ok() || decision->has_value()) co_return decision;
     co_await pass("pulsar.schema.checked"_point, request);
@@ -270,13 +279,14 @@ Task<StatusOr<std::optional<std::int64_t>>> SchemaStore::admit(const SchemaReque
   co_return outcome;
 }
 
-Task<Status> SchemaStore::admit_without_schema(std::string owner) {
+Task<Status> SchemaStore::admit_without_schema(std::string owner, Source source) {
   const StatusOr<SchemaVersions> known = co_await versions(owner);
   if (!known.ok() || known->empty()) co_return known.status();
   Status rejected =
       make_status(StatusCode::kFailedPrecondition,
-                  "The topic has a schema and validation is enforced, so a producer needs a schema.");
-  trace_rejection(owner, Source::producer, rejected);
+                  std::string("The topic has a schema and validation is enforced, so a ") +
+                      (source == Source::consumer ? "consumer" : "producer") + " needs a schema.");
+  trace_rejection(owner, source, rejected);
   co_return rejected;
 }
 

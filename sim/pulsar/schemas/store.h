@@ -55,8 +55,8 @@ class SchemaStore final : public ProcessPart, public controller::MetadataListene
   // Checks the schema and stores it if it is new. Returns its version, or nothing for a consumer that
   // registers none. An invalid schema has the status InvalidArgument; for the others, see admission.h.
   Task<StatusOr<std::optional<std::int64_t>>> admit(const SchemaRequest& request);
-  // Rejects a producer without a schema if the topic has one. Call it only if validation is enforced.
-  Task<Status> admit_without_schema(std::string owner);
+  // Rejects a client without a schema if the topic has one. Call it only if validation is enforced on it.
+  Task<Status> admit_without_schema(std::string owner, SchemaRequest::Source source);
 
   // An ordinary deletion takes a version number and returns it. After a forced one, which returns -1, the
   // numbers begin at 0 again.

@@ -83,21 +83,6 @@ Task<std::optional<formats::PulsarPlace>> last_message(Process& process,
   co_return std::nullopt;
 }
 
-Task<std::optional<formats::PulsarView>> view_at(Process& process,
-                                                 std::shared_ptr<broker::Partition> partition,
-                                                 std::int64_t ordinal) {
-  while (ordinal < partition->ordinals().end) {
-    const std::optional<formats::Entry> entry = co_await read_one(process, partition, ordinal, Among::shown);
-    if (!entry) co_return std::nullopt;
-    const std::shared_ptr<const EntryViews> shown = Views(partition).of(*entry);
-    for (const formats::PulsarView& view : shown->views) {
-      if (view.ordinal >= ordinal) co_return view;
-    }
-    ordinal = entry->header.next_ordinal();
-  }
-  co_return std::nullopt;
-}
-
 Task<std::int64_t> first_published(Process& process, std::shared_ptr<broker::Partition> partition,
                                    std::uint64_t publish_time_ms) {
   return first_at(process, std::move(partition), publish_time_ms, &publish_time_of);

@@ -12,10 +12,6 @@ namespace wt::pulsar {
 // stepped over.
 Task<std::optional<formats::PulsarPlace>> last_message(Process& process,
                                                        std::shared_ptr<broker::Partition> partition);
-// The first message at or behind the ordinal that shows something; nothing when there is none yet.
-Task<std::optional<formats::PulsarView>> view_at(Process& process,
-                                                 std::shared_ptr<broker::Partition> partition,
-                                                 std::int64_t ordinal);
 // The first ordinal whose entry was published at or after the time, or the end. As in reality this halves the
 // log, and so relies on times that grow.
 Task<std::int64_t> first_published(Process& process, std::shared_ptr<broker::Partition> partition,

@@ -266,17 +266,27 @@ std::optional<Refusal> Topic::refuse_consumer(const CommandSubscribe& command) c
     return Refusal{ServerError::not_allowed,
                    "Topic[{" + name_ + "}] doesn't support " + std::string(type) + " sub type!"};
   }
-  if (is_new && limits_.subscriptions > 0 &&
-      static_cast<std::int64_t>(subscriptions_.size()) >= limits_.subscriptions) {
-    return Refusal{ServerError::not_allowed,
-                   "Exceed the maximum number of subscriptions of the topic: " + name_};
-  }
+  if (std::optional<Refusal> full = is_new ? refuse_further_subscription() : std::nullopt) return full;
   std::int64_t consumers = 0;
   for (const auto& [name, subscription] : subscriptions_)
     consumers += static_cast<std::int64_t>(subscription->consumers().size());
   if (limits_.consumers > 0 && consumers >= limits_.consumers)
     return Refusal{ServerError::consumer_busy, "Topic reached max consumers limit"};
   return std::nullopt;
+}
+
+std::optional<Refusal> Topic::refuse_further_subscription() const {
+  if (limits_.subscriptions <= 0 || std::ssize(subscriptions_) < limits_.subscriptions) return std::nullopt;
+  return Refusal{ServerError::not_allowed,
+                 "Exceed the maximum number of subscriptions of the topic: " + name_};
+}
+
+std::optional<Refusal> Topic::refuse_initial_subscription(const std::string& name) const {
+  if (name.empty() || !is_kept() || find(name) != nullptr) return std::nullopt;
+  if (limits_.creates_subscriptions) return refuse_further_subscription();
+  return Refusal{
+      ServerError::not_allowed,
+      "The initial subscription cannot be created, because automatic subscription creation is off"};
 }
 
 // --- subscriptions ---

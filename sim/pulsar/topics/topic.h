@@ -140,6 +140,10 @@ class Topic final : public broker::PartitionListener, public std::enable_shared_
   // --- subscriptions ---
   // Why there cannot be one more consumer, or a new subscription; nothing when there can.
   std::optional<Refusal> refuse_consumer(const CommandSubscribe& command) const;
+  // Returns why a producer cannot have this subscription created. An empty name asks for none.
+  std::optional<Refusal> refuse_initial_subscription(const std::string& name) const;
+  // Returns why there cannot be one more subscription.
+  std::optional<Refusal> refuse_further_subscription() const;
   // Makes the checks that happen once for each SUBSCRIBE, and counts it towards the subscribe rate.
   std::optional<Refusal> admit_consumer(const CommandSubscribe& command,
                                         const std::weak_ptr<ClientLink>& link);

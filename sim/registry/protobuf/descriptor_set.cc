@@ -1,6 +1,5 @@
 #include "sim/registry/protobuf/descriptor_set.h"
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -11,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/registry/protobuf/compatibility.h"
 #include "sim/registry/protobuf/descriptor.h"
 #include "sim/registry/protobuf/descriptor_fields.h"
 #include "sim/registry/protobuf/limits.h"
@@ -77,11 +77,39 @@ Status check_field_numbers(const proto::Declarations& declarations) {
   return ok_status();
 }
 
-bool declares(const proto::Declarations& declarations, std::string_view full_name) {
-  return std::any_of(declarations.messages.begin(), declarations.messages.end(),
-                     [&](const proto::Message& message) {
-                       return message.full_name == full_name || declares(message.nested, full_name);
-                     });
+const proto::Message* find_declared(const proto::Declarations& declarations, std::string_view full_name) {
+  for (const proto::Message& message : declarations.messages) {
+    if (message.full_name == full_name) return &message;
+    if (const proto::Message* nested = find_declared(message.nested, full_name)) return nested;
+  }
+  return nullptr;
+}
+
+// The files point into each other, so they must stay in `files`.
+Status resolve_needed_files(std::string_view bytes, std::string_view root_file,
+                            std::deque<proto::File>& files) {
+  StatusOr<std::deque<proto::File>> read = read_needed_files(bytes, root_file);
+  if (!read.ok()) return read.status();
+  files = std::move(*read);
+  proto::Resolver resolver;
+  for (proto::File& file : files) resolver.declare(file);
+  for (proto::File& file : files) resolver.resolve(file);
+  return resolver.status();
+}
+
+Status missing_root(std::string_view root_file, std::string_view root_message) {
+  return invalid_set("has no message " + printable(root_message) + " in the file " + printable(root_file));
+}
+
+// Returns a file that declares nothing but the root message. It points into `files`.
+StatusOr<proto::File> isolate_root(const RootMessage& root, std::deque<proto::File>& files) {
+  if (Status status = resolve_needed_files(root.descriptor_set, root.file, files); !status.ok())
+    return status;
+  const proto::Message* message = find_declared(files.front().declarations, root.full_name);
+  if (message == nullptr) return missing_root(root.file, root.full_name);
+  proto::File isolated;
+  isolated.declarations.messages.push_back(*message);
+  return isolated;
 }
 
 }  // namespace
@@ -92,17 +120,28 @@ Status check_descriptor_set(std::string_view bytes, std::string_view root_file,
     return make_status(StatusCode::kResourceExhausted, "The FileDescriptorSet is longer than " +
                                                            std::to_string(proto::kMaxText_bytes) + " bytes.");
   }
-  StatusOr<std::deque<proto::File>> files = read_needed_files(bytes, root_file);
-  if (!files.ok()) return files.status();
-  proto::Resolver resolver;
-  for (proto::File& file : *files) resolver.declare(file);
-  for (proto::File& file : *files) resolver.resolve(file);
-  if (!resolver.status().ok()) return resolver.status();
-  for (const proto::File& file : *files) {
+  std::deque<proto::File> files;
+  if (Status status = resolve_needed_files(bytes, root_file, files); !status.ok()) return status;
+  for (const proto::File& file : files) {
     if (Status status = check_field_numbers(file.declarations); !status.ok()) return status;
   }
-  if (declares(files->front().declarations, root_message)) return ok_status();
-  return invalid_set("has no message " + printable(root_message) + " in the file " + printable(root_file));
+  if (find_declared(files.front().declarations, root_message) != nullptr) return ok_status();
+  return missing_root(root_file, root_message);
+}
+
+StatusOr<std::vector<Incompatibility>> compare_root_messages(const RootMessage& reader,
+                                                             const RootMessage& writer) {
+  std::deque<proto::File> reader_files;
+  std::deque<proto::File> writer_files;
+  const StatusOr<proto::File> read = isolate_root(reader, reader_files);
+  if (!read.ok()) return read.status();
+  const StatusOr<proto::File> written = isolate_root(writer, writer_files);
+  if (!written.ok()) return written.status();
+  StatusOr<std::vector<Incompatibility>> found = proto::find_incompatibilities(*read, *written);
+  // The registry's records name their message, whereas here only a field can lead to a nested one.
+  if (found.ok())
+    std::erase_if(*found, [](const Incompatibility& one) { return one.rule == "MESSAGE_REMOVED"; });
+  return found;
 }
 
 }  // namespace wt::registry

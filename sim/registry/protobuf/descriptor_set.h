@@ -1,9 +1,11 @@
-// Validates the FileDescriptorSet in a Pulsar schema of the type PROTOBUF_NATIVE.
+// Validates and compares the FileDescriptorSet in a Pulsar schema of the type PROTOBUF_NATIVE.
 #pragma once
 
 #include <string_view>
+#include <vector>
 
 #include "sim/kernel/status.h"
+#include "sim/registry/schema.h"
 
 namespace wt::registry {
 
@@ -13,5 +15,17 @@ namespace wt::registry {
 // client.
 Status check_descriptor_set(std::string_view bytes, std::string_view root_file,
                             std::string_view root_message);
+
+// These are the arguments of a successful check_descriptor_set().
+struct RootMessage {
+  std::string_view descriptor_set;
+  std::string_view file;
+  std::string_view full_name;
+};
+
+// Returns why the reader's root message, with the messages that it uses, cannot read the writer's by
+// Protobuf's field rules. Both must have the same full name.
+StatusOr<std::vector<Incompatibility>> compare_root_messages(const RootMessage& reader,
+                                                             const RootMessage& writer);
 
 }  // namespace wt::registry

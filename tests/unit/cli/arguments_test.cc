@@ -217,6 +217,8 @@ TEST_CASE("the flags of serve configure schemas") {
   CHECK(session.cluster.schema_validation_enforced);
   CHECK_FALSE(session.cluster.schema_auto_update);
   CHECK(parse({"serve", "--set", "schemaCompatibilityStrategy=SIDEWAYS"}).exit_code == kExitUsage);
+  CHECK(
+      parse({"serve", "--pulsar-schema-rules", "documented"}).serve.session.cluster.documented_schema_rules);
   CHECK(parse({"serve", "--pulsar-schema-rules", "other"}).exit_code == kExitUsage);
 }
 

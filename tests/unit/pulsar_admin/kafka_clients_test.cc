@@ -64,7 +64,7 @@ TEST_CASE("Kafka's clients are one producer and a subscription of their own, as 
   auto reader = sim.reader();
   auto other_reader = sim.reader();
   const std::string stats = sim.stats();
-  CHECK(count(stats, R"("producerName":")" + sim.cluster.options().cluster_id + "-") == 1);
+  CHECK(count(stats, R"("producerName":"standalone-0-)") == 1);
   CHECK(has(stats, "\"" + kSubscription + "\":{"));
   CHECK(count(stats, R"("consumerName":"__KSN__internal_consumer_/127.0.0.1:)") == 2);
   CHECK(sim.ask("DELETE " + kTopics + "one").status == 412);

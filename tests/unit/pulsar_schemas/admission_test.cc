@@ -205,6 +205,71 @@ TEST_CASE("a definition that is only written differently is no change, even with
                      "pairs") == kAdmitted);
 }
 
+TEST_CASE("the applied strategy is the default of the topic's schema type") {
+  cluster::ClusterOptions options;
+  options.apache_schema_rules = GENERATE(false, true);
+  SchemaSim sim(options);
+  const std::tuple<std::string, Schema, bool> topics[] = {{"avro", record_with("a"), true},
+                                                          {"json", record_with("a", "JSON"), true},
+                                                          {"proto", record_with("a", "PROTOBUF"), false},
+                                                          {"native", protobuf_native("A"), false},
+                                                          {"number", schema_of("INT32"), false}};
+  for (const auto& [topic, schema, evolves] : topics) {
+    CHECK(sim.producer(schema, topic) == 0);
+    CHECK(sim.ask("GET persistent/public/default/" + topic + "/schemaCompatibilityStrategy?applied=true")
+              .body == (evolves || options.apache_schema_rules ? R"("FULL")" : R"("ALWAYS_INCOMPATIBLE")"));
+  }
+}
+
+TEST_CASE("an EXTERNAL consumer may read a topic that only Kafka has written to") {
+  SchemaSim sim;
+  REQUIRE(sim.ask("PUT persistent/public/default/t").status == 204);
+  auto writer = sim.connect(sim.leader("t"));
+  REQUIRE(sim.call<kafka::ProduceResponse>(writer, 0, 9, sim.produce_request("t", sim.batch("framed"))));
+  CHECK(sim.consumer(schema_of("EXTERNAL")) == kAdmitted);
+  CHECK(sim.consumer(schema_of("EXTERNAL")) == kAdmitted);
+  CHECK(sim.consumer(schema_of("STRING")) == kRejected);
+  CHECK(sim.stored_keys().empty());
+
+  auto raw = sim.client(sim.leader("t"));
+  REQUIRE(sim.produce_to(raw, "t"));
+  REQUIRE(sim.publish(raw, "bytes", 1));
+  sim.cluster.streams().external_reset(raw.id);
+  sim.run(kSecond_ns);
+  CHECK(sim.consumer(schema_of("EXTERNAL")) == kRejected);
+}
+
+TEST_CASE("the documented rules reject what the documentation rules out and a real broker accepts") {
+  cluster::ClusterOptions options;
+  options.documented_schema_rules = GENERATE(false, true);
+  options.schema_compatibility_strategy = "FULL";
+  options.schema_validation_enforced = true;
+  SchemaSim sim(options);
+  // The message A has the field 1 as int32, as string, and as int64 beside a field of a new nested type.
+  const Schema number = protobuf_native("A", "ChMKAWYiDgoBQRIJCgFuGAEgASgF");
+  const Schema text = protobuf_native("A", "ChMKAWYiDgoBQRIJCgFuGAEgASgJ");
+  const Schema wider = protobuf_native("A", "CikKAWYiJAoBQRIJCgFuGAEgASgDEg8KAWIYAiABKAsyBC5BLkIaAwoBQg==");
+  const auto colours = [](const std::string& symbols) {
+    return schema_of("AVRO", R"({"type":"enum","name":"Colour","symbols":[)" + symbols + "]}");
+  };
+  const std::tuple<std::string, Schema, Schema> changes[] = {
+      {"TYPE_CANNOT_EVOLVE", key_value(record_with("a"), record_with("a")),
+       key_value(record_with("a"), record_with("aB"))},
+      {"FIELD_SCALAR_KIND_CHANGED", number, text},
+      {"MISSING_ENUM_SYMBOLS", colours(R"("RED")"), colours(R"("RED","BLUE")")}};
+  for (const auto& [rule, first, second] : changes) {
+    CHECK(sim.producer(first, rule) == 0);
+    CHECK(sim.consumer(first, rule) == kAdmitted);
+    CHECK(sim.producer(second, rule) == (options.documented_schema_rules ? kRejected : 1));
+    if (options.documented_schema_rules) CHECK_THAT(sim.reason, Contains(rule));
+  }
+  CHECK(sim.consumer(std::nullopt) == kAdmitted);
+  CHECK(sim.producer(number) == 0);
+  CHECK(sim.producer(wider) == 1);
+  CHECK(sim.consumer(std::nullopt) == (options.documented_schema_rules ? kRejected : kAdmitted));
+  CHECK(sim.consumer(schema_of("AUTO_CONSUME")) == kAdmitted);
+}
+
 TEST_CASE("a topic takes a limited number of versions") {
   auto version = std::make_shared<pulsar::SchemaVersion>();
   version->parsed = pulsar::parse_schema(record_with("a")).value();
