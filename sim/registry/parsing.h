@@ -12,24 +12,20 @@ namespace wt::registry {
 struct Candidate {
   Definition definition;
   SchemaPtr parsed;
-};
-
-struct CandidateOptions {
-  bool normalize = false;
-  bool allow_deleted_references = false;
+  // A look-up and an import ignore this error, which a deleted reference or `Schema::check_as_new` gives.
+  Status error_as_new;
 };
 
 // A reference to version -1 becomes one to the latest version. The errors are `invalid_schema` and
 // `schema_too_large`.
 StatusOr<Candidate> make_candidate(const Subjects& subjects, std::string_view context, Definition submitted,
-                                   const CandidateOptions& options);
+                                   bool normalize);
 
-// Parses a schema of `context` when it is first needed, and keeps the result in `stored`.
+// Returns the candidate's error as a new schema, unless the configuration turns that validation off.
+Status check_as_new(const Candidate& candidate, const Config& config);
+
+// Returns a schema of `context` from the cache, or parses it.
 StatusOr<SchemaPtr> parsed_schema(const Subjects& subjects, std::string_view context,
                                   const StoredSchema& stored);
-
-// Avro schemas with equal keys differ only in the order of their properties, and in whether they spell a
-// named type out or refer to it. The registry finds one by the other. The key is empty for the other formats.
-std::string equivalence_key(const Schema& schema, const Definition& definition);
 
 }  // namespace wt::registry

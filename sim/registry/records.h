@@ -78,6 +78,7 @@ struct Version {
 struct Config {
   std::optional<Level> level;
   std::optional<bool> normalize;
+  std::optional<bool> validate_new_schemas;
   std::optional<std::string> alias;  // It is never inherited.
   std::optional<std::string> compatibility_group;
   std::optional<Metadata> default_metadata;

@@ -7,6 +7,7 @@
 
 #include "sim/registry/compatibility.h"
 #include "sim/registry/errors.h"
+#include "sim/registry/identity.h"
 #include "sim/registry/limits.h"
 #include "sim/registry/names.h"
 
@@ -30,16 +31,27 @@ const Definition* latest_definition(const Subjects& subjects, const std::string&
   return latest == nullptr ? nullptr : &subjects.schema_of(subject, *latest).definition;
 }
 
-// Returns the version that makes the registration unnecessary, or 0.
-std::int32_t existing_version(const Subjects& subjects, const std::string& subject,
-                              const Candidate& candidate, const Submission& submission) {
-  const std::int32_t number =
-      submission.version > 0 ? submission.version : find_version(subjects, subject, candidate, false);
-  const Version* version = subjects.version(subject, number);
-  if (version == nullptr || version->deleted || (submission.id > 0 && submission.id != version->id)) return 0;
-  if (submission.version > 0 && subjects.schema_of(subject, *version).definition != candidate.definition)
-    return 0;
-  return number;
+// Returns the version that has the schema with the metadata that the client sent, or 0. Only an import may
+// repeat a version's number.
+std::int32_t version_as_submitted(const Subjects& subjects, const std::string& subject,
+                                  const Candidate& candidate, const Submission& submission) {
+  if (submission.version > 0 && submission.id <= 0) return 0;
+  const std::int32_t only = submission.version < 0 ? subjects.latest(subject) : submission.version;
+  return find_version(subjects, subject, candidate, {.id = submission.id, .version = only});
+}
+
+Metadata metadata_of_next_version(const Subjects& subjects, const std::string& subject,
+                                  const Submission& submission) {
+  Metadata metadata = effective_metadata(subjects, subject, submission);
+  if (submission.version != 0 || metadata.properties.contains(kVersionProperty))
+    metadata.properties[kVersionProperty] = std::to_string(std::int64_t{subjects.latest(subject, true)} + 1);
+  return metadata;
+}
+
+Registration existing_registration(const Subjects& subjects, const std::string& subject,
+                                   std::int32_t number) {
+  const Version& version = *subjects.version(subject, number);
+  return Registration{version.id, number, subjects.schema_of(subject, version).definition, {}};
 }
 
 Status check_mode(const Subjects& subjects, const std::string& subject, const Submission& submission) {
@@ -116,10 +128,10 @@ std::vector<Change> changes_of(const Subjects& subjects, const std::string& subj
   }
   changes.emplace_back(VersionChange{subject, registration.version,
                                      Version{registration.id, subjects.next_sequence(), now_ms, false}});
-  const Subjects::Versions* versions = subjects.versions(subject);
-  if (known == nullptr || versions == nullptr) return changes;
+  if (known == nullptr || subjects.versions(subject) == nullptr) return changes;
   // The new version takes the place of soft-deleted ones with the same schema, unless a reference needs them.
-  for (const auto& [number, old] : *versions) {
+  for (const std::int32_t number : subjects.index(subject).find(known->guid)) {
+    const Version& old = *subjects.version(subject, number);
     if (old.deleted && old.id == registration.id && number < registration.version &&
         subjects.referrers(subject, number).empty())
       changes.emplace_back(VersionChange{subject, number, std::nullopt});
@@ -156,69 +168,53 @@ Metadata effective_metadata(const Subjects& subjects, const std::string& subject
   return result;
 }
 
-std::int32_t find_version(const Subjects& subjects, const std::string& subject, const Candidate& candidate,
-                          bool include_deleted) {
-  const Subjects::Versions* versions = subjects.versions(subject);
-  if (versions == nullptr) return 0;
-  const auto latest_with = [&](const auto& matches) {
-    for (auto each = versions->rbegin(); each != versions->rend(); ++each) {
-      if ((include_deleted || !each->second.deleted) && matches(subjects.schema_of(subject, each->second)))
-        return each->first;
-    }
-    return 0;
-  };
-  const Definition& wanted = candidate.definition;
-  const std::int32_t equal =
-      latest_with([&](const StoredSchema& stored) { return stored.definition == wanted; });
-  if (equal != 0) return equal;
-  const std::string key = equivalence_key(*candidate.parsed, wanted);
-  if (key.empty()) return 0;
-  return latest_with([&](const StoredSchema& stored) {
-    const Definition& old = stored.definition;
-    if (old.type != wanted.type || old.metadata != wanted.metadata) return false;
-    if (!wanted.references.empty() && old.references != wanted.references) return false;
-    if (stored.equivalence_key.empty()) {
-      const StatusOr<SchemaPtr> parsed = parsed_schema(subjects, context_of(subject), stored);
-      if (parsed.ok()) stored.equivalence_key = equivalence_key(**parsed, old);
-    }
-    return stored.equivalence_key == key;
-  });
+StatusOr<std::int32_t> look_up(const Subjects& subjects, const std::string& subject,
+                               const Submission& submission, bool include_deleted) {
+  StatusOr<Candidate> candidate =
+      make_candidate(subjects, context_of(subject), submission.definition, submission.normalize);
+  if (!candidate.ok()) return candidate.status();
+  const VersionFilter filter = {.include_deleted = include_deleted};
+  const std::int32_t number = find_version(subjects, subject, *candidate, filter);
+  if (number != 0 || subjects.latest(subject) == 0) return number;
+  candidate->definition.metadata = effective_metadata(subjects, subject, submission);
+  return find_version(subjects, subject, *candidate, filter);
 }
 
+// The steps are in the order of Confluent's registry, which decides the response if two things are wrong.
 StatusOr<Registration> plan_registration(const Subjects& subjects, const std::string& subject,
                                          Submission submission, std::int64_t now_ms) {
   // A request without a schema changes only the metadata of the latest version.
-  const Definition* latest = latest_definition(subjects, subject);
-  if (submission.definition.text.empty() && latest != nullptr) {
+  const bool has_schema = !submission.definition.text.empty();
+  if (const Definition* latest = latest_definition(subjects, subject); !has_schema && latest != nullptr) {
     submission.definition.type = latest->type;
     submission.definition.text = latest->text;
     submission.definition.references = latest->references;
   }
-  StatusOr<Candidate> candidate = make_candidate(subjects, context_of(subject), submission.definition,
-                                                 {.normalize = submission.normalize});
+  StatusOr<Candidate> candidate =
+      make_candidate(subjects, context_of(subject), submission.definition, submission.normalize);
   if (!candidate.ok()) return candidate.status();
-
-  std::int32_t existing = existing_version(subjects, subject, *candidate, submission);
-  // An import stores its schema as it is.
-  if (existing == 0 && submission.id <= 0) {
-    Metadata metadata = effective_metadata(subjects, subject, submission);
-    if (metadata != candidate->definition.metadata) {
-      candidate->definition.metadata = std::move(metadata);
-      existing = existing_version(subjects, subject, *candidate, submission);
-    }
-  }
-  if (existing != 0) {
-    const Version& version = *subjects.version(subject, existing);
-    return Registration{version.id, existing, subjects.schema_of(subject, version).definition, {}};
+  const Config config = subjects.config(subject);
+  if (has_schema && !config.default_metadata && !config.override_metadata) {
+    const std::int32_t existing = version_as_submitted(subjects, subject, *candidate, submission);
+    if (existing != 0) return existing_registration(subjects, subject, existing);
   }
 
   if (Status allowed = check_mode(subjects, subject, submission); !allowed.ok()) return allowed;
-  const StatusOr<std::int32_t> number = choose_version(subjects, subject, submission);
-  if (!number.ok()) return number.status();
-  if (submission.id <= 0) {
+  const bool is_import = submission.id > 0;
+  if (!is_import) {
+    if (Status valid = check_as_new(*candidate, config); !valid.ok()) return valid;
+    candidate->definition.metadata = metadata_of_next_version(subjects, subject, submission);
+  }
+  if (submission.version == 0) {
+    const std::int32_t existing = find_version(subjects, subject, *candidate, {.id = submission.id});
+    if (existing != 0) return existing_registration(subjects, subject, existing);
+  }
+  if (!is_import) {
     if (Status compatible = check_compatible(subjects, subject, *candidate); !compatible.ok())
       return compatible;
   }
+  const StatusOr<std::int32_t> number = choose_version(subjects, subject, submission);
+  if (!number.ok()) return number.status();
   const StatusOr<std::int32_t> id =
       choose_id(subjects, context_of(subject), candidate->definition, submission.id);
   if (!id.ok()) return id.status();

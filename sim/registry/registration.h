@@ -15,8 +15,9 @@ struct Submission {
   Definition definition;
   bool has_metadata = false;  // Without metadata of its own, a schema inherits that of the latest version.
   bool normalize = false;
-  std::int32_t id = 0;       // Only an import names an id.
-  std::int32_t version = 0;  // 0 means the next one.
+  std::int32_t id = 0;  // Only an import names an id.
+  // With 0, any version that has the schema will do. With a negative number, only the latest one will.
+  std::int32_t version = 0;
 };
 
 struct Registration {
@@ -33,9 +34,10 @@ StatusOr<Registration> plan_registration(const Subjects& subjects, const std::st
 Metadata effective_metadata(const Subjects& subjects, const std::string& subject,
                             const Submission& submission);
 
-// Returns the number of the latest version that has the candidate's schema or an equivalent one, or 0.
-std::int32_t find_version(const Subjects& subjects, const std::string& subject, const Candidate& candidate,
-                          bool include_deleted);
+// Returns the number of the version that has the submitted schema, with its own metadata or else with the
+// effective one. It is 0 if there is none.
+StatusOr<std::int32_t> look_up(const Subjects& subjects, const std::string& subject,
+                               const Submission& submission, bool include_deleted);
 
 // The versions must exist. A permanent deletion erases each schema with the last version that has it, and the
 // subject's configuration and mode with its last version.

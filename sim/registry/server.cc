@@ -50,6 +50,8 @@ std::string other_settings(const Config& config) {
   std::string text;
   const auto add = [&text](const std::string& part) { text += (text.empty() ? "" : ", ") + part; };
   if (config.normalize) add(*config.normalize ? "normalize true" : "normalize false");
+  if (config.validate_new_schemas)
+    add(*config.validate_new_schemas ? "validate new schemas true" : "validate new schemas false");
   if (config.alias) add("alias " + *config.alias);
   if (config.compatibility_group) add("compatibility group " + *config.compatibility_group);
   if (config.default_metadata) add("default metadata");
@@ -152,12 +154,12 @@ void Server::trace(const Outcome& outcome, const std::string& subject) {
       process_.trace("registry.mode"_label, scope, name);
     }
   }
-  for (const std::string& field : outcome.ignored) {
+  for (const Ignored& ignored : outcome.ignored) {
     const TraceValue scope = process_.traced(subject);
-    const TraceValue name = process_.traced(field);
+    const TraceValue name = process_.traced(ignored.name);
     process_.trace("registry.ignored"_label, scope, name);
-    warn(process_.kernel(), "registry." + field,
-         "The schema registry's field '" + field + "' has no effect.");
+    warn(process_.kernel(), "registry." + ignored.name,
+         "The schema registry's " + std::string(ignored.kind) + " '" + ignored.name + "' has no effect.");
   }
 }
 

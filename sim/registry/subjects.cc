@@ -60,6 +60,7 @@ void Subjects::on(const SchemaChange& change) {
     StoredSchema& stored = schemas_[id];
     stored.definition = *change.value;
     stored.guid = guid_of(stored.definition);
+    stored.serial = ++last_serial_;
     by_guid_[stored.guid].insert(id);
     for (const Reference& reference : stored.definition.references)
       referrers_[{qualify(reference.subject, change.context), reference.version}].insert(id);
@@ -72,15 +73,18 @@ void Subjects::on(const SchemaChange& change) {
   for (const Reference& reference : stored.definition.references)
     unlist(referrers_, std::pair(qualify(reference.subject, change.context), reference.version), id);
   size_bytes_ -= stored_size_bytes(stored.definition);
+  cache_.erase(stored.serial);
   schemas_.erase(found);
 }
 
 void Subjects::on(const VersionChange& change) {
   const std::string context(context_of(change.subject));
   Versions& all = subjects_[change.subject];
+  VersionIndex& its_index = indexes_[change.subject];
   if (const auto old = all.find(change.version); old != all.end()) {
     schemas_.at({context, old->second.id}).uses.erase(old->second.sequence);
     all.erase(old);
+    its_index.erase_version(change.version);
     --version_count_;
   }
   if (change.value) {
@@ -88,13 +92,16 @@ void Subjects::on(const VersionChange& change) {
     WT_INVARIANT(stored != schemas_.end(), "registry.version", "a version has a schema that does not exist");
     stored->second.uses[change.value->sequence] = SubjectVersion{change.subject, change.version};
     all[change.version] = *change.value;
+    its_index.add_version(change.version, stored->second.guid);
     ++version_count_;
     next_sequence_ = std::max(next_sequence_, change.value->sequence + 1);
     return;
   }
   WT_INVARIANT(referrers(change.subject, change.version).empty(), "registry.reference",
                "a version is erased while a schema refers to it");
-  if (all.empty()) subjects_.erase(change.subject);
+  if (!all.empty()) return;
+  subjects_.erase(change.subject);
+  indexes_.erase(change.subject);
 }
 
 void Subjects::on(const ConfigChange& change) {
@@ -168,6 +175,7 @@ Config Subjects::config(std::string_view scope) const {
   if (const Config* parent = own_config(context_of(scope))) {
     inherit(result.level, parent->level);
     inherit(result.normalize, parent->normalize);
+    inherit(result.validate_new_schemas, parent->validate_new_schemas);
     inherit(result.compatibility_group, parent->compatibility_group);
     inherit(result.default_metadata, parent->default_metadata);
     inherit(result.override_metadata, parent->override_metadata);

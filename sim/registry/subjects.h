@@ -14,6 +14,8 @@
 #include <vector>
 
 #include "sim/registry/records.h"
+#include "sim/registry/schema_cache.h"
+#include "sim/registry/version_index.h"
 
 namespace wt::registry {
 
@@ -30,10 +32,8 @@ struct StoredSchema {
   // These are the versions that have this schema, soft-deleted ones too, by `Version::sequence`.
   std::map<std::int64_t, SubjectVersion> uses;
 
-  // These are caches (parsing.h). With them, a transitive check parses no schema a second time.
-  mutable SchemaPtr parsed;
-  mutable std::size_t reference_depth = 0;
-  mutable std::string equivalence_key;
+  std::int64_t serial = 0;       // No other schema of any context has had it.
+  mutable std::string identity;  // It is empty until identity.cc needs it.
 };
 
 class Subjects {
@@ -62,6 +62,7 @@ class Subjects {
   const ByName<Versions>& subjects() const { return subjects_; }
   // The default context is here only once it has had a schema.
   const ByName<Context>& contexts() const { return contexts_; }
+  const ByName<Mode>& modes() const { return modes_; }
   std::int32_t max_id(std::string_view context) const;
   std::vector<SchemaId> ids_with_guid(std::string_view guid) const;
   // Returns the schemas that have a reference to the version.
@@ -75,6 +76,10 @@ class Subjects {
   // These are what the limits of the registry apply to.
   std::size_t record_count() const;
   std::size_t size_bytes() const { return size_bytes_; }
+
+  // Reading fills these two, but they never change a response. The subject must have a version.
+  SchemaCache& cache() const { return cache_; }
+  VersionIndex& index(const std::string& subject) const { return indexes_.at(subject); }
 
  private:
   void on(const ContextChange& change);
@@ -91,6 +96,9 @@ class Subjects {
 
   ByName<std::set<SchemaId>> by_guid_;
   std::map<std::pair<std::string, std::int32_t>, std::set<SchemaId>> referrers_;
+  mutable ByName<VersionIndex> indexes_;
+  mutable SchemaCache cache_;
+  std::int64_t last_serial_ = 0;
   std::int64_t next_sequence_ = 1;
   std::size_t version_count_ = 0;
   std::size_t size_bytes_ = 0;

@@ -67,8 +67,10 @@ bool is_valid_default(const Definition& definition, std::span<const Progress> pr
                       const JsonValue& value, Budget& budget) {
   const Budget::Level level(budget);
   if (budget.is_exhausted()) return false;
-  if (progress[id] != Progress::complete) return progress[id] == Progress::only_named && value.is_object();
+  if (!progress.empty() && progress[id] != Progress::complete)
+    return progress[id] == Progress::only_named && value.is_object();
   const Type& type = definition[id];
+  if (type.origin != nullptr) return is_valid_default(*type.origin, {}, type.origin_id, value, budget);
   const auto is_valid_element = [&](const JsonValue& element) {
     return is_valid_default(definition, progress, type.children.front(), element, budget);
   };

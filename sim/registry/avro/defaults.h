@@ -18,7 +18,8 @@ enum class Progress : std::uint8_t { only_named, open, complete };
 // result is a number, or one of the strings "NaN", "Infinity" and "-Infinity".
 std::optional<JsonValue> read_floating_default(std::string_view text);
 
-// Tells whether `value` may be the default of a field of the type `id`. `progress` has an item for each type.
+// Tells whether `value` may be the default of a field of the type `id`. `progress` has an item for each type,
+// or none if all are complete.
 bool is_valid_default(const Definition& definition, std::span<const Progress> progress, TypeId id,
                       const JsonValue& value, Budget& budget);
 

@@ -52,6 +52,37 @@ std::string Type::branch_name() const {
   return is_named() ? name.full() : std::string(kind_name(kind));
 }
 
+Type imported_type(const Definition& definition, TypeId id) {
+  const Type& original = definition[id];
+  Type type;
+  type.kind = original.kind;
+  type.name = original.name;
+  type.origin = original.origin != nullptr ? original.origin : &definition;
+  type.origin_id = original.origin != nullptr ? original.origin_id : id;
+  return type;
+}
+
+// A copied type adds the types that it contains at the end, where the loop reaches them without recursion.
+Definition with_imports_copied(Definition definition) {
+  for (std::size_t id = 0; id < definition.types.size(); ++id) {
+    const Definition* origin = definition.types[id].origin;
+    if (origin == nullptr) continue;
+    const auto import_part = [&definition, origin](TypeId& part) {
+      const auto next = static_cast<TypeId>(definition.types.size());
+      const Type& original = (*origin)[part];
+      const TypeId own =
+          original.is_named() ? definition.named.try_emplace(original.name.full(), next).first->second : next;
+      if (own == next) definition.types.push_back(imported_type(*origin, part));
+      part = own;
+    };
+    Type copy = (*origin)[definition.types[id].origin_id];
+    for (TypeId& child : copy.children) import_part(child);
+    for (Field& field : copy.fields) import_part(field.type);
+    definition.types[id] = std::move(copy);
+  }
+  return definition;
+}
+
 std::string describe(const Definition& definition, TypeId id) {
   constexpr std::size_t kMaxBranchesShown = 8;
   const Type& type = definition[id];

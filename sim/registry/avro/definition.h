@@ -59,6 +59,8 @@ struct Field {
   JsonValue properties;  // It holds the attributes that Avro does not define, and is null without any.
 };
 
+struct Definition;
+
 struct Type {
   Kind kind = Kind::null;
   JsonValue properties;  // It holds the attributes that Avro does not define, and is null without any.
@@ -68,8 +70,10 @@ struct Type {
   Name name;
   std::vector<Name> aliases;
   std::optional<std::string> doc;
-  bool is_imported = false;  // A referenced schema defines the type.
-  bool is_error = false;     // The record was declared with the keyword "error".
+  // If a referenced schema defines the type, this one has only its kind and name, and stands for that one.
+  const Definition* origin = nullptr;
+  TypeId origin_id = 0;
+  bool is_error = false;  // The record was declared with the keyword "error".
   std::vector<Field> fields;
   std::vector<std::string> symbols;
   Positions positions;  // It finds a field or a symbol by its name.
@@ -88,9 +92,17 @@ struct Definition {
   std::vector<Type> types;
   std::map<std::string, TypeId, std::less<>> named;  // The keys are full names.
   TypeId root = 0;
+  // The registry tolerates a mistake in a default, an alias or a namespace, and names that are not ASCII,
+  // unless the schema is new. This is the first such mistake.
+  Status error_as_new;
 
   const Type& operator[](TypeId id) const { return types[id]; }
 };
+
+// Returns a type that stands for the type `id` of `definition`, which must outlive it.
+Type imported_type(const Definition& definition, TypeId id);
+// Replaces the imported types with copies of their origins. Comparing needs a definition without imports.
+Definition with_imports_copied(Definition definition);
 
 // Returns a short description for a message, such as "int", "record shop.Order" or "union [null, string]".
 std::string describe(const Definition& definition, TypeId id);

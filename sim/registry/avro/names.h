@@ -9,8 +9,8 @@
 
 namespace wt::registry::avro {
 
-// The two servers differ in two rules. Only Pulsar allows '$' in names, which Java's nested classes have. And
-// only Pulsar lets a type with a namespace refer to an enclosing record without one.
+// Only Pulsar allows '$' in names, which Java's nested classes have. Only Pulsar lets a type with a namespace
+// refer to an enclosing record without one. And only the registry has `Definition::error_as_new`.
 enum class Dialect : std::uint8_t { registry, pulsar };
 
 // Tells whether `name` may name a field, a symbol, a type or a part of a namespace.

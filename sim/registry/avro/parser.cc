@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/kernel/lookup_map.h"
 #include "sim/registry/avro/budget.h"
 #include "sim/registry/avro/defaults.h"
 #include "sim/registry/schema.h"
@@ -40,6 +41,15 @@ JsonValue properties_of(const JsonValue& object, std::span<const std::string_vie
   return properties;
 }
 
+bool is_ascii(std::string_view text) {
+  return std::ranges::all_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x80; });
+}
+
+std::string name_rule(std::string_view name, std::string_view what) {
+  return "the " + std::string(what) + " " + in_quotes(name) +
+         " must begin with a letter or '_' and contain only letters, digits and '_'";
+}
+
 // The first error is kept in `error_`, and every function returns nothing or false after it. The depth of the
 // recursion is limited by that of the JSON tree.
 class Parser {
@@ -51,8 +61,7 @@ class Parser {
 
  private:
   TypeId add(Type type, Progress progress = Progress::complete);
-  TypeId copy_type(const Definition& other, TypeId id);
-  Type copy_with_own_ids(const Definition& other, TypeId id);
+  std::optional<TypeId> find_named(const std::string& full_name);
 
   std::optional<TypeId> parse_type(const JsonValue& schema, const std::string& space);
   std::optional<TypeId> parse_reference(const std::string& name, const std::string& space);
@@ -71,9 +80,13 @@ class Parser {
 
   bool check_name(std::string_view name, std::string_view what);
   bool charge_name(std::size_t size_bytes);
+  bool check_ascii(std::string_view name, std::string_view what);
+  Status error_of(const std::string& problem) const;
   bool reject(const std::string& problem);
+  bool reject_as_new(const std::string& problem);
 
   Dialect dialect_;
+  LookupMap<std::string_view, std::pair<const Definition*, TypeId>> importable_;
   Definition made_;
   std::vector<Progress> progress_;  // It has an item for each type.
   Budget budget_;
@@ -81,11 +94,21 @@ class Parser {
   Status error_;
 };
 
-bool Parser::reject(const std::string& problem) {
+Status Parser::error_of(const std::string& problem) const {
   const std::string place = place_.empty() ? "" : " in the field " + in_quotes(place_);
-  if (error_.ok())
-    error_ = make_status(StatusCode::kInvalidArgument, "Invalid Avro schema" + place + ": " + problem + ".");
+  return make_status(StatusCode::kInvalidArgument, "Invalid Avro schema" + place + ": " + problem + ".");
+}
+
+bool Parser::reject(const std::string& problem) {
+  if (error_.ok()) error_ = error_of(problem);
   return false;
+}
+
+// Pulsar rejects these mistakes in every schema.
+bool Parser::reject_as_new(const std::string& problem) {
+  if (dialect_ == Dialect::pulsar) return reject(problem);
+  if (made_.error_as_new.ok()) made_.error_as_new = error_of(problem);
+  return true;
 }
 
 bool Parser::charge_name(std::size_t size_bytes) {
@@ -97,9 +120,13 @@ bool Parser::charge_name(std::size_t size_bytes) {
 
 bool Parser::check_name(std::string_view name, std::string_view what) {
   if (!charge_name(name.size())) return false;
-  return is_valid_name(name, dialect_) ||
-         reject("the " + std::string(what) + " " + in_quotes(name) +
-                " must begin with a letter or '_' and contain only letters, digits and '_'");
+  return is_valid_name(name, dialect_) ? check_ascii(name, what) : reject(name_rule(name, what));
+}
+
+bool Parser::check_ascii(std::string_view name, std::string_view what) {
+  return dialect_ == Dialect::pulsar || is_ascii(name) ||
+         reject_as_new("the " + std::string(what) + " " + in_quotes(name) +
+                       " has a letter that is not ASCII");
 }
 
 TypeId Parser::add(Type type, Progress progress) {
@@ -112,36 +139,20 @@ TypeId Parser::add(Type type, Progress progress) {
 
 // --- imports ---
 
-// Named types get their ids first, so that copying never recurses from one into another.
 void Parser::import_types(const Definition& other) {
   if (!budget_.spend(other.named.size())) return;
-  std::vector<std::pair<TypeId, TypeId>> copies;
+  made_.error_as_new.Update(other.error_as_new);
   for (const auto& [name, id] : other.named) {
-    if (made_.named.contains(name)) continue;
-    Type stub;
-    stub.kind = other[id].kind;
-    stub.name = other[id].name;
-    const TypeId own_id = add(std::move(stub));
-    copies.emplace_back(id, own_id);
-  }
-  for (const auto& [id, own_id] : copies) {
-    Type copy = copy_with_own_ids(other, id);
-    copy.is_imported = true;
-    made_.types[own_id] = std::move(copy);
+    if (other[id].origin == nullptr) importable_.insert(name, {&other, id});
   }
 }
 
-Type Parser::copy_with_own_ids(const Definition& other, TypeId id) {
-  Type copy = other[id];
-  budget_.spend(1 + copy.positions.size());
-  for (TypeId& child : copy.children) child = copy_type(other, child);
-  for (Field& field : copy.fields) field.type = copy_type(other, field.type);
-  return copy;
-}
-
-TypeId Parser::copy_type(const Definition& other, TypeId id) {
-  if (other[id].is_named()) return made_.named.at(other[id].name.full());
-  return add(copy_with_own_ids(other, id));
+// A type is imported when it is first named, and not copied, so a chain of references costs linear memory.
+std::optional<TypeId> Parser::find_named(const std::string& full_name) {
+  if (const auto own = made_.named.find(full_name); own != made_.named.end()) return own->second;
+  const auto* origin = importable_.find(std::string_view(full_name));
+  if (origin == nullptr) return std::nullopt;
+  return add(imported_type(*origin->first, origin->second));
 }
 
 // --- types ---
@@ -192,17 +203,16 @@ std::optional<TypeId> Parser::parse_reference(const std::string& name, const std
   if (name.starts_with('.')) stub.name.simple = name;  // Avro finds no type under such a name.
   const std::string full_name = stub.name.full();
   if (!charge_name(full_name.size())) return std::nullopt;
-  auto found = made_.named.find(full_name);
-  if (found == made_.named.end()) {
-    found = made_.named.find(name);
-    if (dialect_ == Dialect::registry && found != made_.named.end() &&
-        progress_[found->second] == Progress::open) {
+  std::optional<TypeId> found = find_named(full_name);
+  if (!found) {
+    found = find_named(name);
+    if (dialect_ == Dialect::registry && found && progress_[*found] == Progress::open) {
       reject("the record " + in_quotes(name) + " needs a namespace to be used inside the namespace " +
              in_quotes(space));
       return std::nullopt;
     }
   }
-  if (found != made_.named.end()) return found->second;
+  if (found) return found;
   stub.doc = place_;  // If no definition follows, the message names this field.
   return add(std::move(stub), Progress::only_named);
 }
@@ -256,14 +266,15 @@ std::optional<TypeId> Parser::parse_named(const JsonValue& schema, Kind kind, co
 
 // An enum or a fixed may be defined again in the same way, but a record may not.
 std::optional<TypeId> Parser::define(Type type) {
-  const auto known = made_.named.find(type.name.full());
-  if (known == made_.named.end()) return add(std::move(type), Progress::open);
-  const TypeId id = known->second;
+  const std::optional<TypeId> known = find_named(type.name.full());
+  if (!known) return add(std::move(type), Progress::open);
+  const TypeId id = *known;
+  const Type& first = made_[id].origin == nullptr ? made_[id] : (*made_[id].origin)[made_[id].origin_id];
   if (progress_[id] == Progress::only_named) {
     made_.types[id] = std::move(type);
     progress_[id] = Progress::open;
-  } else if (type.kind == Kind::record || !has_equal_attributes(type, made_[id])) {
-    reject("the type " + in_quotes(known->first) + " is defined twice");
+  } else if (type.kind == Kind::record || !has_equal_attributes(type, first)) {
+    reject("the type " + in_quotes(type.name.full()) + " is defined twice");
     return std::nullopt;
   }
   return id;
@@ -274,9 +285,11 @@ bool Parser::read_name(const JsonValue& schema, const std::string& space, Type& 
   if (!name) return reject("every " + std::string(kind_name(type.kind)) + " needs a name");
   type.name = qualify(*name, text_of(schema, "namespace").value_or(space));
   if (!charge_name(type.name.full().size()) || !check_name(type.name.simple, "type name")) return false;
-  if (!is_valid_namespace(type.name.space, dialect_))
-    return reject("the namespace " + in_quotes(type.name.space) +
-                  " must consist of names and dots between them");
+  if (!is_valid_namespace(type.name.space, dialect_) &&
+      !reject_as_new("the namespace " + in_quotes(type.name.space) +
+                     " must consist of names and dots between them"))
+    return false;
+  if (!check_ascii(type.name.space, "namespace")) return false;
   if (primitive_kind(type.name.full()))
     return reject("the name " + in_quotes(*name) + " belongs to a primitive type");
   std::vector<std::string> aliases;
@@ -284,7 +297,10 @@ bool Parser::read_name(const JsonValue& schema, const std::string& space, Type& 
   std::set<std::string> seen;
   for (const std::string& written : aliases) {
     Name alias = qualify(written, type.name.space);
-    if (!charge_name(alias.full().size()) || !check_name(alias.simple, "alias")) return false;
+    if (!charge_name(alias.full().size())) return false;
+    if (!is_valid_name(alias.simple, dialect_) && !reject_as_new(name_rule(alias.simple, "alias")))
+      return false;
+    if (!check_ascii(alias.simple, "alias")) return false;
     if (seen.insert(alias.full()).second) type.aliases.push_back(std::move(alias));
   }
   return true;
@@ -381,16 +397,16 @@ bool Parser::read_default(const JsonValue& object, Field& field) {
   const JsonValue* given = object.find("default");
   if (given == nullptr) return true;
   const Kind kind = made_[field.type].kind;
-  if (given->is_string() && (kind == Kind::float32 || kind == Kind::float64)) {
-    field.default_value = read_floating_default(given->text());
-  } else if (is_valid_default(made_, progress_, field.type, *given, budget_)) {
-    field.default_value = *given;
-  }
-  if (field.default_value) return true;
-  const std::string subject = "the default " + in_quotes(print_json(*given));
-  if (progress_[field.type] != Progress::complete)
-    return reject(subject + " comes before the definition of its type is complete");
-  return reject(subject + " does not fit the type " + describe(made_, field.type));
+  const bool is_floating_text = given->is_string() && (kind == Kind::float32 || kind == Kind::float64);
+  field.default_value = is_floating_text ? read_floating_default(given->text()) : *given;
+  if (is_floating_text ? field.default_value.has_value()
+                       : is_valid_default(made_, progress_, field.type, *given, budget_))
+    return true;
+  const std::string problem =
+      "the default " + in_quotes(print_json(*given)) +
+      (progress_[field.type] == Progress::complete ? " does not fit the type " + describe(made_, field.type)
+                                                   : " comes before the definition of its type is complete");
+  return is_floating_text ? reject(problem) : reject_as_new(problem);
 }
 
 }  // namespace

@@ -10,9 +10,9 @@
 
 namespace wt::registry::avro {
 
-// The text may use the named types of `imports`. If several of them define a name, the first one counts. The
-// status is InvalidArgument for a text that is not a valid schema, and ResourceExhausted for one beyond a
-// limit.
+// The text may use the named types of `imports`, which must outlive the result. If several of them define a
+// name, the first one counts. The status is InvalidArgument for a text that is not a valid schema, and
+// ResourceExhausted for one beyond a limit.
 StatusOr<Definition> parse_definition(std::string_view text, Dialect dialect,
                                       std::span<const Definition* const> imports = {});
 

@@ -63,7 +63,7 @@ class Printer {
   void print_value(std::string_view key, const JsonValue& value) {
     print_key(key);
     if (depth_ + depth_of(value) > kMaxJsonDepth) is_too_deep_ = true;
-    out_ += print_json(value, {.numbers = JsonNumbers::java_double, .sort_keys = form_ == Form::normalized});
+    out_ += print_json(value, {.numbers = JsonNumbers::java_double, .sort_keys = form_ != Form::stored});
   }
   void print_list(std::string_view key, const std::vector<std::string>& texts) {
     print_key(key);
@@ -128,7 +128,7 @@ const std::string& Printer::space_to_print(const Name& name, const std::string& 
 
 void Printer::print_named(TypeId id, const std::string& enclosing_space) {
   const Type& type = definition_[id];
-  if (printed_space_[id] || (type.is_imported && form_ != Form::resolved)) {
+  if (printed_space_[id] || type.origin != nullptr) {
     const std::string known_space = printed_space_[id].value_or(type.name.space);
     out_ += quote_json(relative_name(known_space, type.name.simple, enclosing_space));
     return;
@@ -157,7 +157,7 @@ void Printer::print_named(TypeId id, const std::string& enclosing_space) {
 
 void Printer::print_aliases(const Type& type, const std::string& space) {
   std::vector<Name> aliases = type.aliases;
-  if (form_ == Form::normalized) std::ranges::stable_sort(aliases, {}, &Name::full);
+  if (form_ != Form::stored) std::ranges::stable_sort(aliases, {}, &Name::full);
   std::vector<std::string> names;
   std::set<std::string> seen;
   for (const Name& alias : aliases) {
@@ -181,7 +181,7 @@ void Printer::print_field(const Field& field, const std::string& space) {
   }
   if (!field.order.empty()) print_text("order", field.order);
   std::vector<std::string> aliases = field.aliases;
-  if (form_ == Form::normalized) std::ranges::stable_sort(aliases);
+  if (form_ != Form::stored) std::ranges::stable_sort(aliases);
   if (!aliases.empty()) print_list("aliases", aliases);
   print_properties(field.properties);
   close('}');
@@ -190,12 +190,13 @@ void Printer::print_field(const Field& field, const std::string& space) {
 // Confluent's normalization reads the default of a union as a value of the first branch, and drops a number
 // or a string that is none.
 void Printer::print_normalized_default(const Type& type, const JsonValue& value) {
-  const Kind kind = type.kind == Kind::union_of ? definition_[type.children.front()].kind : type.kind;
+  const bool has_branches = type.kind == Kind::union_of && !type.children.empty();
+  const Kind kind = has_branches ? definition_[type.children.front()].kind : type.kind;
   const bool is_floating = kind == Kind::float32 || kind == Kind::float64;
   const bool is_integral = kind == Kind::int32 || kind == Kind::int64;
   const bool is_textual =
       kind == Kind::string || kind == Kind::bytes || kind == Kind::enumeration || kind == Kind::fixed;
-  if (value.is_string() && !is_textual && type.kind == Kind::union_of) return;
+  if (value.is_string() && !is_textual && (has_branches || !is_floating)) return;
   if (value.is_number() && !is_floating && !(is_integral && value.is_integer())) return;
   print_value("default", is_floating && value.to_int64() ? JsonValue::number(value.text() + ".0") : value);
 }
@@ -203,7 +204,7 @@ void Printer::print_normalized_default(const Type& type, const JsonValue& value)
 void Printer::print_properties(const JsonValue& properties) {
   std::vector<const JsonMember*> members;
   for (const JsonMember& member : properties.members()) members.push_back(&member);
-  if (form_ == Form::normalized) std::ranges::stable_sort(members, {}, &JsonMember::key);
+  if (form_ != Form::stored) std::ranges::stable_sort(members, {}, &JsonMember::key);
   for (const JsonMember* member : members) print_value(member->key, member->value);
 }
 

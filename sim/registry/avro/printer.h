@@ -10,9 +10,9 @@
 namespace wt::registry::avro {
 
 enum class Form : std::uint8_t {
-  stored,      // Imported types appear by name.
-  normalized,  // In addition, properties, aliases and the keys of defaults are sorted.
-  resolved,    // Imported types are defined where they are first used.
+  stored,      // Imported types appear by name, as in all forms.
+  sorted,      // Properties, aliases and the keys of defaults are sorted.
+  normalized,  // In addition, defaults and namespaces change as in Confluent's normalization.
 };
 
 // The status is ResourceExhausted if the text would be nested too deeply to be parsed again. That can happen

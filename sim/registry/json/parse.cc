@@ -144,6 +144,8 @@ Status json_limit_error(const std::string& subject, std::size_t limit, const std
 StatusOr<JsonValue> parse_json(std::string_view text, const JsonParseOptions& options) {
   if (text.size() > options.max_size_bytes)
     return json_limit_error("The JSON text", options.max_size_bytes, "bytes");
+  if (text.starts_with(kByteOrderMark))
+    return json_syntax_error(text, 0, "an invisible byte order mark (U+FEFF)");
   boost::json::parse_options settings;
   settings.allow_comments = options.allow_comments;
   settings.max_depth = options.max_depth;

@@ -76,10 +76,12 @@ class Comparison {
   void check_added_property(const Node& writer, const Node& reader, const std::string& name);
   void check_removed_property(const Node& writer, const Node& reader, const std::string& name);
   void compare_dependencies(const Node& writer, const Node& reader);
-  std::optional<NodeId> schema_for_undeclared(const Node& object, const std::string& name);
+  std::optional<NodeId> schema_for_undeclared(const Graph& graph, const Node& object,
+                                              const std::string& name);
   void compare_arrays(const Node& writer, const Node& reader);
   void compare_tuple_item(const Node& writer, const Node& reader, std::size_t index);
   void compare_additional(const Node& writer, const Node& reader);
+  void compare_unevaluated(const Node& writer, const Node& reader);
 
   const Graph* writer_graph_;
   const Graph* reader_graph_;

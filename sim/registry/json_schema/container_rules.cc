@@ -11,8 +11,18 @@ namespace {
 // Besides its instructions, a compiled pattern costs this much, so that their number and memory have a limit.
 constexpr std::size_t kStepsPerPattern = 2000;
 
-bool is_open_object(const Node& object) {
-  return object.additional.is_open() && object.pattern_properties.empty();
+// Returns what an object or an array allows besides the properties or items that it declares. As in
+// Confluent's registry, the declarations in combinations and references beside it do not count.
+Additional undeclared(const Graph& graph, const Node& node) {
+  if (!node.additional.is_open() || !node.unevaluated) return node.additional;
+  const NodeKind kind = graph[*node.unevaluated].kind;
+  if (kind == NodeKind::anything || kind == NodeKind::nothing)
+    return {kind == NodeKind::anything, std::nullopt};
+  return {true, node.unevaluated};
+}
+
+bool is_open_object(const Graph& graph, const Node& object) {
+  return undeclared(graph, object).is_open() && object.pattern_properties.empty();
 }
 
 std::string property_step(const std::string& name) {
@@ -40,6 +50,7 @@ void Comparison::compare_objects(const Node& writer, const Node& reader) {
   }
   compare_dependencies(writer, reader);
   compare_additional(writer, reader);
+  compare_unevaluated(writer, reader);
 }
 
 void Comparison::check_added_property(const Node& writer, const Node& reader, const std::string& name) {
@@ -48,7 +59,7 @@ void Comparison::check_added_property(const Node& writer, const Node& reader, co
   const bool has_default = read(schema).has_default;
   const std::string step = property_step(name);
   const std::string addition = "only the reader declares the property " + in_quotes(name);
-  if (is_open_object(writer)) {
+  if (is_open_object(*writer_graph_, writer)) {
     if (read(schema).kind == NodeKind::anything) return;
     std::string rule = is_required ? "REQUIRED_PROPERTY" : "OPTIONAL_PROPERTY";
     if (is_required && has_default) rule += "_WITH_DEFAULT";
@@ -57,12 +68,10 @@ void Comparison::check_added_property(const Node& writer, const Node& reader, co
                       ", and the writer allows any value under that name, as its \"additionalProperties\" is "
                       "not false");
   }
-  if (const std::optional<NodeId> before = schema_for_undeclared(writer, name);
+  if (const std::optional<NodeId> before = schema_for_undeclared(*writer_graph_, writer, name);
       before && !require({*before, schema}, step)) {
     refuse("PROPERTY_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL", step,
-           addition +
-               ", and it refuses values that the writer's \"patternProperties\" or \"additionalProperties\" "
-               "allows");
+           addition + ", and it refuses values that the writer allows for undeclared properties");
   }
   if (is_required && !has_default) {
     refuse("REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL", step,
@@ -71,23 +80,22 @@ void Comparison::check_added_property(const Node& writer, const Node& reader, co
 }
 
 void Comparison::check_removed_property(const Node& writer, const Node& reader, const std::string& name) {
-  if (is_open_object(reader)) return;
+  if (is_open_object(*reader_graph_, reader)) return;
   const NodeId schema = writer.properties.at(name);
   const std::string step = property_step(name);
   const std::string removal = "only the writer declares the property " + in_quotes(name);
-  if (const std::optional<NodeId> after = schema_for_undeclared(reader, name)) {
+  if (const std::optional<NodeId> after = schema_for_undeclared(*reader_graph_, reader, name)) {
     if (require({schema, *after}, step)) return;
     refuse("PROPERTY_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL", step,
-           removal +
-               ", and the reader's \"patternProperties\" or \"additionalProperties\" does not accept its "
-               "values");
+           removal + ", and the reader's schema for undeclared properties does not accept its values");
   } else if (written(schema).kind != NodeKind::nothing) {
     refuse("PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL", step,
            removal + ", and the reader's content model is not open to it");
   }
 }
 
-std::optional<NodeId> Comparison::schema_for_undeclared(const Node& object, const std::string& name) {
+std::optional<NodeId> Comparison::schema_for_undeclared(const Graph& graph, const Node& object,
+                                                        const std::string& name) {
   for (const PatternProperty& property : object.pattern_properties) {
     if (!spend(1 + property.pattern.size() / 64)) break;
     const auto [entry, is_new] = patterns_.try_emplace(property.pattern, property.pattern);
@@ -101,7 +109,7 @@ std::optional<NodeId> Comparison::schema_for_undeclared(const Node& object, cons
       return property.schema;
     }
   }
-  return object.additional.schema;
+  return undeclared(graph, object).schema;
 }
 
 void Comparison::compare_dependencies(const Node& writer, const Node& reader) {
@@ -142,24 +150,27 @@ void Comparison::compare_arrays(const Node& writer, const Node& reader) {
     compare_tuple_item(writer, reader, index);
   }
   compare_additional(writer, reader);
+  compare_unevaluated(writer, reader);
 }
 
 void Comparison::compare_tuple_item(const Node& writer, const Node& reader, std::size_t index) {
   const std::string step = "/items/" + std::to_string(index);
   if (index >= writer.tuple.size()) {
-    if (writer.additional.is_open() && read(reader.tuple[index]).kind != NodeKind::anything) {
+    const Additional before = undeclared(*writer_graph_, writer);
+    if (before.is_open() && read(reader.tuple[index]).kind != NodeKind::anything) {
       refuse("ITEM_ADDED_TO_OPEN_CONTENT_MODEL", step,
              "only the reader declares this item, and the writer allows any value there");
-    } else if (writer.additional.schema && !require({*writer.additional.schema, reader.tuple[index]}, step)) {
+    } else if (before.schema && !require({*before.schema, reader.tuple[index]}, step)) {
       refuse("ITEM_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL", step,
              "only the reader declares this item, and it refuses values that the writer allows for "
              "additional items");
     }
   } else if (index >= reader.tuple.size()) {
-    if (!reader.additional.allowed && written(writer.tuple[index]).kind != NodeKind::nothing) {
+    const Additional after = undeclared(*reader_graph_, reader);
+    if (!after.allowed && written(writer.tuple[index]).kind != NodeKind::nothing) {
       refuse("ITEM_REMOVED_FROM_CLOSED_CONTENT_MODEL", step,
              "only the writer declares this item, and the reader allows no additional items");
-    } else if (reader.additional.schema && !require({writer.tuple[index], *reader.additional.schema}, step)) {
+    } else if (after.schema && !require({writer.tuple[index], *after.schema}, step)) {
       refuse("ITEM_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL", step,
              "only the writer declares this item, and the reader's schema for additional items does not "
              "accept its values");
@@ -182,6 +193,28 @@ void Comparison::compare_additional(const Node& writer, const Node& reader) {
     refuse(rule + "_NARROWED", step, allowance + " with any value, but the reader has a schema for them");
   } else {
     require({*writer.additional.schema, *reader.additional.schema}, step);
+  }
+}
+
+// Unlike in `compare_additional`, an absent keyword differs from `true`, as it does in Confluent's registry.
+void Comparison::compare_unevaluated(const Node& writer, const Node& reader) {
+  if (!reader.unevaluated) return;
+  const bool is_object = writer.kind == NodeKind::object;
+  const std::string rule = is_object ? "UNEVALUATED_PROPERTIES" : "UNEVALUATED_ITEMS";
+  const std::string keyword = is_object ? "unevaluatedProperties" : "unevaluatedItems";
+  const NodeKind after = read(*reader.unevaluated).kind;
+  if (!writer.unevaluated) {
+    return refuse(rule + (after == NodeKind::nothing ? "_REMOVED" : "_NARROWED"), "/" + keyword,
+                  "only the reader has \"" + keyword + "\"");
+  }
+  const NodeKind before = written(*writer.unevaluated).kind;
+  if (before == NodeKind::nothing || after == NodeKind::anything) return;
+  if (after == NodeKind::nothing) {
+    refuse(rule + "_REMOVED", "/" + keyword, "the writer allows some values, and the reader allows none");
+  } else if (before == NodeKind::anything) {
+    refuse(rule + "_NARROWED", "/" + keyword, "the writer allows any value, but the reader has a schema");
+  } else {
+    require({*writer.unevaluated, *reader.unevaluated}, "/" + keyword);
   }
 }
 

@@ -73,7 +73,8 @@ struct PatternProperty {
 struct Node {
   NodeKind kind = NodeKind::anything;
   bool has_default = false;
-  std::size_t steps = 1;  // This is the cost of comparing the node, without the nodes below it.
+  bool is_connect_bytes = false;  // Kafka Connect marks its decimals so, whichever JSON type they have.
+  std::size_t steps = 1;          // This is the cost of comparing the node, without the nodes below it.
 
   std::vector<Bound> bounds;
   bool is_integer = false;
@@ -92,6 +93,7 @@ struct Node {
   std::vector<NodeId> tuple;
 
   Additional additional;
+  std::optional<NodeId> unevaluated;  // This is the schema of "unevaluatedProperties" or "unevaluatedItems".
 
   std::map<std::string, NodeId> properties;
   std::vector<PatternProperty> pattern_properties;

@@ -1,15 +1,12 @@
 #include "sim/registry/json_schema/json_schema.h"
 
-#include <deque>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "sim/registry/json/value.h"
 #include "sim/registry/json_schema/comparison.h"
-#include "sim/registry/json_schema/limits.h"
 #include "sim/registry/json_schema/loader.h"
 #include "sim/registry/json_schema/text.h"
 
@@ -18,24 +15,25 @@ namespace {
 
 class JsonSchema final : public Schema {
  public:
+  using Schema::Schema;
+
   static StatusOr<SchemaPtr> parse(std::string_view source, std::span<const ResolvedReference> references) {
+    for (const ResolvedReference& reference : references) {
+      if (reference.schema->type() == SchemaType::json) continue;
+      return make_status(StatusCode::kInvalidArgument,
+                         "The reference " + in_quotes(reference.name) + " is not a JSON Schema.");
+    }
     const JsonParseOptions options = {.max_size_bytes = kMaxSchema_bytes};
     StatusOr<JsonValue> root = parse_json(source, options);
     if (!root.ok()) return root.status();
-    const auto schema = std::make_shared<JsonSchema>();
+    const auto schema = std::make_shared<JsonSchema>(references);
     schema->text_ = print_json(*root, {.numbers = JsonNumbers::java_big_decimal});
     // Printing can make a number longer, and the stored text must be within the limits when it is loaded
     // again.
     if (schema->text_ != source) root = parse_json(schema->text_, options);
     if (!root.ok()) return root.status();
     schema->root_ = *std::move(root);
-    schema->references_.assign(references.begin(), references.end());
-
-    const StatusOr<std::vector<Document>> documents = schema->collect_documents();
-    if (!documents.ok()) return documents.status();
-    StatusOr<Graph> graph = load_graph(*documents);
-    if (!graph.ok()) return graph.status();
-    schema->graph_ = *std::move(graph);
+    if (Status valid = schema->check(); !valid.ok()) return valid;
     return SchemaPtr(schema);
   }
 
@@ -47,39 +45,62 @@ class JsonSchema final : public Schema {
   StatusOr<std::vector<Incompatibility>> check_reads(const Schema& writer) const override {
     if (writer.type() != type())
       return make_status(StatusCode::kInvalidArgument, "The schemas have different types.");
-    return Comparison::run(static_cast<const JsonSchema&>(writer).graph_, graph_);
+    const StatusOr<GraphPtr> written = static_cast<const JsonSchema&>(writer).graph();
+    if (!written.ok()) return written.status();
+    const StatusOr<GraphPtr> read = graph();
+    if (!read.ok()) return read.status();
+    return Comparison::run(**written, **read);
+  }
+
+  std::size_t memory_bytes() const override {
+    std::size_t size_bytes = Schema::memory_bytes() + (graph_ == nullptr ? 0 : graph_->size() * sizeof(Node));
+    for (const std::string& target : checked_targets_) size_bytes += sizeof(std::string) + target.size();
+    return size_bytes;
   }
 
  private:
-  // Returns this schema and all that it imports, directly or not. Of two imports of one name, the nearer
-  // counts.
-  StatusOr<std::vector<Document>> collect_documents() const {
-    std::vector<Document> documents = {{"", &root_}};
-    std::set<std::string_view> names;
-    std::size_t total_bytes = text_.size();
-    for (std::deque<const JsonSchema*> queue = {this}; !queue.empty(); queue.pop_front()) {
-      for (const ResolvedReference& reference : queue.front()->references_) {
-        if (!names.insert(reference.name).second) continue;
-        if (reference.schema->type() != type()) {
-          return make_status(StatusCode::kInvalidArgument,
-                             "The reference " + in_quotes(reference.name) + " is not a JSON Schema.");
-        }
-        const auto& imported = static_cast<const JsonSchema&>(*reference.schema);
-        total_bytes += imported.text_.size();
-        if (total_bytes > kMaxTotalText_bytes) {
-          return limit_exceeded("The schema with its references", kMaxTotalText_bytes, "bytes");
-        }
-        documents.push_back({reference.name, &imported.root_});
-        queue.push_back(&imported);
-      }
+  using GraphPtr = std::shared_ptr<const Graph>;
+
+  static const JsonSchema& imported(const ResolvedReference* reference) {
+    return static_cast<const JsonSchema&>(*reference->schema);
+  }
+
+  std::vector<Document> documents(const std::vector<const ResolvedReference*>& imports) const {
+    std::vector<Document> all = {{"", &root_}};
+    for (const ResolvedReference* reference : imports)
+      all.push_back({reference->name, &imported(reference).root_});
+    return all;
+  }
+
+  StatusOr<GraphPtr> graph() const {
+    if (graph_ != nullptr) return graph_;
+    StatusOr<Graph> loaded = load_graph(documents(reachable_references(references())));
+    if (!loaded.ok()) return loaded.status();
+    return std::make_shared<const Graph>(*std::move(loaded));
+  }
+
+  Status check() {
+    if (references().empty()) {
+      const StatusOr<GraphPtr> loaded = graph();
+      if (loaded.ok()) graph_ = *loaded;
+      return loaded.status();
     }
-    return documents;
+    const std::vector<const ResolvedReference*> imports = reachable_references(references());
+    TargetSet checked;
+    for (const ResolvedReference* reference : imports) {
+      for (const std::string& target : imported(reference).checked_targets_) checked.insert(target, true);
+    }
+    StatusOr<std::vector<std::string>> targets = check_documents(documents(imports), checked);
+    if (!targets.ok()) return targets.status();
+    checked_targets_ = *std::move(targets);
+    return ok_status();
   }
 
   std::string text_;
   JsonValue root_;
-  std::vector<ResolvedReference> references_;
-  Graph graph_;
+  // A schema with references keeps no graph, because each link of a chain would hold all before it.
+  GraphPtr graph_;
+  std::vector<std::string> checked_targets_;
 };
 
 }  // namespace

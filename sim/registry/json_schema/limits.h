@@ -9,9 +9,8 @@
 
 namespace wt::registry::json_schema {
 
-// These limits cover a schema together with the schemas that it refers to.
+// These limits cover a schema together with the parts of other schemas that are loaded with it.
 inline constexpr std::size_t kMaxSubschemas = 100'000;
-inline constexpr std::size_t kMaxTotalText_bytes = 8 * 1024 * 1024;
 inline constexpr std::size_t kMaxPatterns_bytes = 64 * 1024;  // Equal patterns count once.
 inline constexpr std::size_t kMaxUri_bytes = 2048;
 // A branch of a combination is read once for each combination around it.

@@ -5,8 +5,8 @@
 #include <deque>
 #include <utility>
 
+#include "sim/registry/json_schema/java_pattern.h"
 #include "sim/registry/json_schema/limits.h"
-#include "sim/registry/json_schema/pattern.h"
 #include "sim/registry/json_schema/text.h"
 
 namespace wt::registry::json_schema {
@@ -25,6 +25,10 @@ constexpr std::array<BoundKeyword, 10> kBoundKeywords = {{
     {NodeKind::object, "maxProperties", "MAX_PROPERTIES", true},
 }};
 
+// These two do not imply a type.
+constexpr BoundKeyword kMinContains = {NodeKind::array, "minContains", "MIN_CONTAINS", false};
+constexpr BoundKeyword kMaxContains = {NodeKind::array, "maxContains", "MAX_CONTAINS", true};
+
 // A keyword that constrains the values of one type, and the drafts that have it.
 struct TypedKeyword {
   NodeKind kind;
@@ -33,7 +37,7 @@ struct TypedKeyword {
   Draft last = Draft::v2020_12;
 };
 
-constexpr std::array<TypedKeyword, 15> kTypedKeywords = {{
+constexpr std::array<TypedKeyword, 17> kTypedKeywords = {{
     {NodeKind::number, "multipleOf"},
     {NodeKind::string, "pattern"},
     {NodeKind::array, "items"},
@@ -41,6 +45,8 @@ constexpr std::array<TypedKeyword, 15> kTypedKeywords = {{
     {NodeKind::array, "prefixItems", Draft::v2019_09},
     {NodeKind::array, "uniqueItems"},
     {NodeKind::array, "contains", Draft::v6},
+    {NodeKind::array, "unevaluatedItems", Draft::v2019_09},
+    {NodeKind::object, "unevaluatedProperties", Draft::v2019_09},
     {NodeKind::object, "properties"},
     {NodeKind::object, "required"},
     {NodeKind::object, "patternProperties"},
@@ -90,7 +96,11 @@ std::size_t steps_to_compare(const Node& node) {
 // Subschemas wait in a queue until they are loaded, so that a long chain of references needs no stack.
 class GraphLoader {
  public:
-  explicit GraphLoader(std::span<const Document> documents) : resolver_(documents) {}
+  // With `checked`, the graph lacks those targets.
+  explicit GraphLoader(std::span<const Document> documents, const TargetSet* checked = nullptr)
+      : resolver_(documents), checked_(checked) {}
+
+  std::vector<std::string> take_targets() { return std::move(targets_); }
 
   StatusOr<Graph> load() {
     node_at(0);
@@ -98,6 +108,8 @@ class GraphLoader {
       here_ = queue_.front();
       Node node = load_schema();
       node.has_default = schema().find("default") != nullptr;
+      const JsonValue* connect_type = schema().find("connect.type");
+      node.is_connect_bytes = connect_type != nullptr && connect_type->text() == "bytes";
       node.steps = steps_to_compare(node);
       graph_[nodes_by_location_.at(here_)] = std::move(node);
     }
@@ -186,8 +198,9 @@ class GraphLoader {
     patterns_bytes_ += pattern.size();
     if (patterns_bytes_ > kMaxPatterns_bytes) {
       status_ = limit_exceeded("The total length of the schema's patterns", kMaxPatterns_bytes, "bytes");
-    } else if (is_malformed_pattern(pattern)) {
-      fail(location, in_quotes(pattern) + " is not a regular expression");
+    } else if (const std::string_view mistake = mistake_in_java_pattern(pattern); !mistake.empty()) {
+      fail(location,
+           in_quotes(pattern) + " is not a regular expression in Java's syntax: " + std::string(mistake));
     }
   }
 
@@ -219,8 +232,10 @@ class GraphLoader {
   Node load_reference(LocationId location) {
     const std::string& uri = expect(location, JsonValue::Kind::string, "a string").text();
     Node node = node_of(NodeKind::reference);
-    if (const std::optional<LocationId> target = resolver_.resolve(here_, uri)) {
-      node.target = node_at(*target);
+    if (draft() <= Draft::v7 && !is_valid_uri(uri)) {
+      fail(location, in_quotes(uri) + " has a character that a URI must percent-encode");
+    } else if (const std::optional<LocationId> target = resolver_.resolve(here_, uri)) {
+      if (needs_loading(*target)) node.target = node_at(*target);
     } else if (draft_from_uri(uri)) {
       // A meta-schema needs no import. It never changes, so its contents do not matter for a comparison.
       node.target = add(node_of(NodeKind::object));
@@ -228,6 +243,18 @@ class GraphLoader {
       fail(location, in_quotes(uri) + " is neither a part of the schema nor one of its references");
     }
     return node;
+  }
+
+  bool needs_loading(LocationId target) {
+    const LocationId root = resolver_.root_of(target);
+    if (checked_ == nullptr || root == 0 || root == resolver_.root_of(here_)) return true;
+    if (nodes_by_location_.contains(target)) return true;
+    // A document without "$schema" has the draft of the schema that is being loaded.
+    std::string name =
+        std::to_string(static_cast<int>(resolver_.draft_at(target))) + resolver_.describe(target);
+    if (checked_->find(std::string_view(name)) != nullptr) return false;
+    targets_.push_back(std::move(name));
+    return true;
   }
 
   void load_untyped_parts(std::vector<Node>& parts) {
@@ -337,7 +364,14 @@ class GraphLoader {
     }
     if (!location) return;
     const Decimal value = number_at(*location);
-    if (bound.kind != NodeKind::number && !value.to_int64()) fail(*location, "the value must be an integer");
+    if (bound.kind != NodeKind::number) {
+      const std::optional<std::int64_t> count = value.to_int64();
+      if (!count) {
+        fail(*location, "the value must be an integer");
+      } else if (draft() <= Draft::v7 && !std::in_range<std::int32_t>(*count)) {
+        fail(*location, "the value must be a signed 32-bit integer");
+      }
+    }
     node.bounds.push_back({&bound, value});
   }
 
@@ -363,14 +397,31 @@ class GraphLoader {
                               : Additional{true, node_at(*location)};
   }
 
+  // Confluent's registry compares the two bounds in all drafts. In those that define them, they need
+  // "contains", which then implies a lower bound of 1.
+  void load_contains(Node& node) {
+    const bool has_contains = check_subschemas({"contains"});
+    if (draft() >= Draft::v2019_09 && !has_contains) return;
+    for (const BoundKeyword* bound : {&kMinContains, &kMaxContains}) {
+      const JsonValue* given = schema().find(bound->name);
+      std::optional<Decimal> value = given == nullptr ? std::nullopt : given->to_decimal();
+      if (!value && !bound->is_upper && draft() >= Draft::v2019_09) value = Decimal::parse("1");
+      if (value) node.bounds.push_back({bound, *value});
+    }
+  }
+
   void load_array(Node& node) {
     if (const auto location = keyword("uniqueItems")) {
       node.unique_items = expect(*location, JsonValue::Kind::boolean, "a boolean").is_true();
     }
-    check_subschemas({"contains"});
+    load_contains(node);
+    if (const auto location = keyword("unevaluatedItems")) node.unevaluated = node_at(*location);
     std::optional<LocationId> tuple = keyword("prefixItems");
-    node.additional = load_additional(tuple ? "items" : "additionalItems");
-    if (const auto items = keyword("items"); items && !tuple) {
+    const std::optional<LocationId> items = keyword("items");
+    const bool items_are_additional =
+        tuple || (items && draft() >= Draft::v2019_09 && resolver_.value_at(*items).is_boolean());
+    node.additional = load_additional(items_are_additional ? "items" : "additionalItems");
+    if (items && !items_are_additional) {
       if (resolver_.value_at(*items).is_array() && draft() < Draft::v2020_12) {
         tuple = items;
       } else {
@@ -389,6 +440,7 @@ class GraphLoader {
     }
     if (const auto location = keyword("required")) node.required = strings_at(*location);
     node.additional = load_additional("additionalProperties");
+    if (const auto location = keyword("unevaluatedProperties")) node.unevaluated = node_at(*location);
     check_subschemas({"propertyNames"});
     for (const auto& [name, location] : members_of("dependencies")) {
       if (resolver_.value_at(location).is_array()) {
@@ -406,6 +458,8 @@ class GraphLoader {
   }
 
   Resolver resolver_;
+  const TargetSet* checked_;
+  std::vector<std::string> targets_;
   Graph graph_;
   std::map<LocationId, NodeId> nodes_by_location_;
   std::deque<LocationId> queue_;
@@ -420,6 +474,13 @@ class GraphLoader {
 
 StatusOr<Graph> load_graph(std::span<const Document> documents) {
   return GraphLoader(documents).load();
+}
+
+StatusOr<std::vector<std::string>> check_documents(std::span<const Document> documents,
+                                                   const TargetSet& checked) {
+  GraphLoader loader(documents, &checked);
+  if (const StatusOr<Graph> graph = loader.load(); !graph.ok()) return graph.status();
+  return loader.take_targets();
 }
 
 }  // namespace wt::registry::json_schema

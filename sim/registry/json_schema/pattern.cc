@@ -8,8 +8,6 @@
 namespace wt::registry::json_schema {
 namespace {
 
-constexpr std::int64_t kSyntaxCheckMemory_bytes =
-    1024;  // This is too little to compile, which saves the time.
 constexpr std::int64_t kMatchMemory_bytes = 2 * 1024 * 1024;
 
 // ECMAScript writes a code point as \u00e9, where RE2 expects \x{00e9}.
@@ -28,23 +26,16 @@ std::string in_re2_syntax(std::string_view pattern) {
   return result;
 }
 
-std::shared_ptr<const RE2> compile_pattern(std::string_view pattern, std::int64_t memory_bytes) {
+std::shared_ptr<const RE2> compile_pattern(std::string_view pattern) {
   RE2::Options options;
   options.set_log_errors(false);
-  options.set_max_mem(memory_bytes);
+  options.set_max_mem(kMatchMemory_bytes);
   return std::make_shared<const RE2>(in_re2_syntax(pattern), options);
 }
 
 }  // namespace
 
-bool is_malformed_pattern(std::string_view pattern) {
-  const RE2::ErrorCode code = compile_pattern(pattern, kSyntaxCheckMemory_bytes)->error_code();
-  return code == RE2::ErrorMissingBracket || code == RE2::ErrorMissingParen ||
-         code == RE2::ErrorUnexpectedParen || code == RE2::ErrorTrailingBackslash ||
-         code == RE2::ErrorRepeatArgument;
-}
-
-Pattern::Pattern(std::string_view pattern) : regex_(compile_pattern(pattern, kMatchMemory_bytes)) {}
+Pattern::Pattern(std::string_view pattern) : regex_(compile_pattern(pattern)) {}
 
 bool Pattern::is_supported() const {
   return regex_->ok();

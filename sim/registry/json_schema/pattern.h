@@ -14,9 +14,6 @@ class RE2;
 
 namespace wt::registry::json_schema {
 
-// Tells whether `pattern` has a mistake that every dialect refuses, such as a bracket that is not closed.
-bool is_malformed_pattern(std::string_view pattern);
-
 class Pattern {
  public:
   explicit Pattern(std::string_view pattern);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "absl/strings/ascii.h"
 #include "sim/registry/json_schema/limits.h"
 #include "sim/registry/json_schema/text.h"
 
@@ -113,7 +114,8 @@ bool holds_named_schemas(std::string_view keyword) {
 
 std::optional<Draft> draft_from_uri(std::string_view uri) {
   const std::string_view address = without_fragment(uri.substr(scheme_size(uri)));
-  if (address == "//json-schema.org/draft-04/schema") return Draft::v4;
+  if (address == "//json-schema.org/draft-04/schema" || address == "//json-schema.org/schema")
+    return Draft::v4;
   if (address == "//json-schema.org/draft-06/schema") return Draft::v6;
   if (address == "//json-schema.org/draft-07/schema") return Draft::v7;
   if (address == "//json-schema.org/draft/2019-09/schema") return Draft::v2019_09;
@@ -121,7 +123,19 @@ std::optional<Draft> draft_from_uri(std::string_view uri) {
   return std::nullopt;
 }
 
-Resolver::Resolver(std::span<const Document> documents) : document_count_(documents.size()) {
+bool is_valid_uri(std::string_view uri) {
+  const auto is_hex_at = [uri](std::size_t at) {
+    return at < uri.size() && absl::ascii_isxdigit(static_cast<unsigned char>(uri[at]));
+  };
+  for (std::size_t at = 0; at < uri.size(); ++at) {
+    if (absl::ascii_iscntrl(static_cast<unsigned char>(uri[at]))) return false;
+    if (uri[at] == '%' && !(is_hex_at(at + 1) && is_hex_at(at + 2))) return false;
+  }
+  return uri.find_first_of(" \"<>\\^`{|}") == std::string_view::npos && uri.find('#') == uri.rfind('#');
+}
+
+Resolver::Resolver(std::span<const Document> documents)
+    : document_count_(documents.size()), is_indexed_(documents.size()) {
   for (const Document& document : documents) {
     const auto root = static_cast<LocationId>(locations_.size());
     const Draft inherited = root == 0 ? Draft::v7 : draft_at(0);
@@ -133,6 +147,13 @@ Resolver::Resolver(std::span<const Document> documents) : document_count_(docume
     resources_.emplace(name, root);
     apply_id(root, uri);
   }
+  for (LocationId root = 0; root < document_count_; ++root)
+    resources_.try_emplace(locations_[root].uri, root);
+}
+
+LocationId Resolver::root_of(LocationId location) const {
+  while (location >= document_count_) location = locations_[location].parent;
+  return location;
 }
 
 std::string Resolver::describe(LocationId location) const {
@@ -209,24 +230,31 @@ void Resolver::index_children(LocationId location) {
   }
 }
 
-void Resolver::build_index() {
-  if (std::exchange(is_indexed_, true)) return;
-  for (LocationId root = 0; root < document_count_; ++root) index_schemas(root);
+void Resolver::index_document(LocationId root) {
+  if (is_indexed_[root]) return;
+  is_indexed_[root] = true;
+  index_schemas(root);
 }
 
 std::optional<LocationId> Resolver::find_resource(LocationId from, std::string_view uri) {
-  build_index();
-  // The name of an import need not be a URI that fits the importer's "$id", so it is also tried as written.
-  for (const std::string& name :
-       {join_uri(locations_[locations_[from].resource].uri, uri), std::string(uri)}) {
-    if (const auto found = resources_.find(name); found != resources_.end()) return found->second;
-  }
-  return std::nullopt;
+  const std::string joined = join_uri(locations_[locations_[from].resource].uri, uri);
+  if (const auto found = resources_.find(joined); found != resources_.end()) return found->second;
+  index_document(root_of(from));
+  const auto find = [&]() -> std::optional<LocationId> {
+    // The name of an import need not be a URI that fits the importer's "$id", so it is also tried as written.
+    for (const std::string& name : {joined, std::string(uri)}) {
+      if (const auto found = resources_.find(name); found != resources_.end()) return found->second;
+    }
+    return std::nullopt;
+  };
+  if (const std::optional<LocationId> found = find()) return found;
+  for (LocationId root = 0; root < document_count_; ++root) index_document(root);
+  return find();
 }
 
 std::optional<LocationId> Resolver::find_fragment(LocationId resource, const std::string& fragment) {
   if (!fragment.empty() && fragment.front() != '/') {
-    build_index();
+    index_document(root_of(resource));
     const auto found = anchors_.find({resource, fragment});
     return found == anchors_.end() ? std::nullopt : std::optional(found->second);
   }
@@ -236,6 +264,10 @@ std::optional<LocationId> Resolver::find_fragment(LocationId resource, const std
     location = child(*location, unescaped_token(rest.substr(1, end - 1)));
     rest.remove_prefix(end);
   }
+  // Confluent's registry also offers the "definitions" at the top of a document under "$defs".
+  constexpr std::string_view kDefs = "/$defs/";
+  if (!location && resource < document_count_ && fragment.starts_with(kDefs))
+    return find_fragment(resource, "/definitions/" + fragment.substr(kDefs.size()));
   return location;
 }
 
@@ -248,8 +280,7 @@ std::optional<LocationId> Resolver::resolve(LocationId from, std::string_view re
   if (const std::optional<LocationId> found = find_fragment(locations_[from].resource, fragment))
     return found;
   // Some generators give every subschema an "$id" and still write pointers from the document's root.
-  while (from >= document_count_) from = locations_[from].parent;
-  return find_fragment(from, fragment);
+  return find_fragment(root_of(from), fragment);
 }
 
 }  // namespace wt::registry::json_schema

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "sim/kernel/status.h"
 #include "sim/registry/json/value.h"
@@ -20,6 +21,9 @@ enum class Draft : std::uint8_t { v4, v6, v7, v2019_09, v2020_12 };
 
 // Returns the draft whose meta-schema has this URI.
 std::optional<Draft> draft_from_uri(std::string_view uri);
+
+// Tells whether java.net.URI takes the text. Confluent's registry demands that of a "$ref" up to draft 7.
+bool is_valid_uri(std::string_view uri);
 
 struct Document {
   std::string_view name;  // This is the name under which it is imported.
@@ -35,6 +39,8 @@ class Resolver {
 
   const JsonValue& value_at(LocationId location) const { return *locations_[location].value; }
   Draft draft_at(LocationId location) const { return locations_[location].draft; }
+  // Returns the location of the root of the document that contains `location`.
+  LocationId root_of(LocationId location) const;
   // Returns the document's name and a JSON Pointer, for messages.
   std::string describe(LocationId location) const;
 
@@ -61,15 +67,16 @@ class Resolver {
   std::string checked_uri(std::string uri);
   void index_schemas(LocationId location);
   void index_children(LocationId location);
-  void build_index();
+  void index_document(LocationId root);
   std::optional<LocationId> find_resource(LocationId from, std::string_view uri);
   std::optional<LocationId> find_fragment(LocationId resource, const std::string& fragment);
 
   std::deque<Location> locations_;  // The roots of the documents come first.
   std::size_t document_count_;
   std::map<std::pair<LocationId, std::string>, LocationId> children_;
-  // Most schemas use JSON Pointers only, so the identifiers are collected when one is first needed.
-  bool is_indexed_ = false;
+  // Most schemas use only JSON Pointers and the names of imports, so the identifiers inside a document are
+  // collected when one is first needed.
+  std::vector<bool> is_indexed_;
   std::map<std::string, LocationId> resources_;
   std::map<std::pair<LocationId, std::string>, LocationId> anchors_;
   Status status_;

@@ -105,6 +105,7 @@ void Comparison::compare_different_kinds(Pair pair) {
   const Node& writer = written(pair.writer);
   const Node& reader = read(pair.reader);
   if (writer.kind == NodeKind::nothing || reader.kind == NodeKind::anything) return;
+  if (writer.is_connect_bytes && reader.is_connect_bytes) return;
   std::vector<NodeId> writers = {pair.writer};
   std::vector<NodeId> readers = {pair.reader};
   if (reader.kind == NodeKind::combination &&

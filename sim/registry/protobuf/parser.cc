@@ -112,15 +112,25 @@ class FileParser {
     in_.expect("{");
     while (in_.continues_until("}")) {
       if (in_.accept(";")) continue;
-      fields.push_back(parse_field(place));
+      Field field = parse_field(place);
+      if (place == Place::extend && begins_group(field)) {
+        // Confluent's registry accepts a group in an extension, and leaves it out of the stored text.
+        parse_field_block(Place::group);
+        continue;
+      }
       in_.expect(";");
+      fields.push_back(std::move(field));
     }
     return fields;
   }
 
+  bool begins_group(const Field& head) const {
+    return head.type.written == "group" && head.map_key.empty() && in_.at("{");
+  }
+
   void parse_field_or_group(Place place, std::vector<Field>& fields, std::vector<Group>& groups) {
     Field field = parse_field(place);
-    if (field.type.written == "group" && field.map_key.empty() && in_.at("{")) {
+    if (begins_group(field)) {
       groups.push_back({std::move(field), parse_field_block(Place::group)});
       return;
     }

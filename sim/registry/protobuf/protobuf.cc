@@ -1,10 +1,8 @@
 #include "sim/registry/protobuf/protobuf.h"
 
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -54,14 +52,18 @@ StatusOr<proto::File> file_from_either_form(std::string_view text) {
 class ProtobufSchema final : public Schema {
  public:
   ProtobufSchema(proto::File file, std::span<const ResolvedReference> references)
-      : file_(std::move(file)), references_(references.begin(), references.end()) {}
+      : Schema(references), file_(std::move(file)) {}
 
   // Resolves and prints the file. This is apart from the constructor because it can fail.
   Status complete(std::string_view source) {
     proto::Resolver resolver;
     resolver.declare(file_);
-    add_references(resolver);
+    names_bytes_ = resolver.work_bytes();
+    for (const ResolvedReference* reference : reachable_references(references()))
+      resolver.add_reference(static_cast<const ProtobufSchema&>(*reference->schema).file_);
+    const std::size_t before_bytes = resolver.work_bytes();
     resolver.resolve(file_);
+    names_bytes_ += resolver.work_bytes() - before_bytes;
     if (!resolver.status().ok()) return resolver.status();
     StatusOr<std::string> stored = proto::print_file(file_);
     if (!stored.ok()) return stored.status();
@@ -92,21 +94,11 @@ class ProtobufSchema final : public Schema {
     return proto::find_incompatibilities(file_, static_cast<const ProtobufSchema&>(writer).file_);
   }
 
- private:
-  // Adds each file once, however many paths lead to it. If two have one name, the nearer one counts.
-  void add_references(proto::Resolver& resolver) const {
-    std::set<std::string_view> names;
-    for (std::deque<const ProtobufSchema*> pending = {this}; !pending.empty(); pending.pop_front()) {
-      for (const ResolvedReference& reference : pending.front()->references_) {
-        if (!names.insert(reference.name).second) continue;
-        pending.push_back(static_cast<const ProtobufSchema*>(reference.schema.get()));
-        resolver.add_reference(pending.back()->file_);
-      }
-    }
-  }
+  std::size_t memory_bytes() const override { return Schema::memory_bytes() + names_bytes_; }
 
+ private:
   proto::File file_;
-  std::vector<ResolvedReference> references_;  // These keep alive the trees that `file_` points into.
+  std::size_t names_bytes_ = 0;  // Full names repeat their package, so they can be longer than the text.
   std::string text_;
   std::string normalized_text_;
 };

@@ -28,6 +28,8 @@ class Resolver {
 
   // Returns the first error of any call.
   const Status& status() const { return status_; }
+  // Returns the total length of the names that the resolver has handled.
+  std::size_t work_bytes() const { return work_bytes_; }
 
  private:
   enum class Use : std::uint8_t { repeated_field, other_field, message_only };

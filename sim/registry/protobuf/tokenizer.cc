@@ -5,12 +5,12 @@
 #include <optional>
 #include <utility>
 
+#include "sim/registry/json/value.h"
 #include "sim/registry/protobuf/literals.h"
 
 namespace wt::registry::proto {
 namespace {
 
-constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 constexpr std::size_t kMaxQuotedToken_bytes = 40;
 
 bool has_hex_prefix(std::string_view number) {
@@ -20,7 +20,7 @@ bool has_hex_prefix(std::string_view number) {
 }  // namespace
 
 Tokenizer::Tokenizer(std::string_view text) : text_(text) {
-  if (text_.starts_with(kByteOrderMark)) text_.remove_prefix(kByteOrderMark.size());
+  if (text_.starts_with(kByteOrderMark)) fail("the text begins with an invisible byte order mark (U+FEFF)");
   advance();
 }
 

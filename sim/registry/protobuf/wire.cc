@@ -8,6 +8,8 @@ namespace {
 constexpr std::uint32_t kWireVarint = 0;
 constexpr std::uint32_t kWireFixed64 = 1;
 constexpr std::uint32_t kWireDelimited = 2;
+constexpr std::uint32_t kWireGroupStart = 3;
+constexpr std::uint32_t kWireGroupEnd = 4;
 constexpr std::uint32_t kWireFixed32 = 5;
 
 std::optional<std::uint64_t> take_varint(std::string_view& rest) {
@@ -25,11 +27,20 @@ std::optional<std::uint64_t> take_varint(std::string_view& rest) {
 
 std::optional<WireMessage> WireMessage::read(std::string_view bytes) {
   WireMessage message;
+  std::vector<std::uint64_t> open_groups;
   while (!bytes.empty()) {
     const std::uint64_t key = take_varint(bytes).value_or(0);
     const std::uint64_t number = key >> 3;
     const std::uint64_t type = key & 7;
     if (number == 0) return std::nullopt;
+    if (type == kWireGroupStart) {
+      open_groups.push_back(number);
+      continue;
+    }
+    if (type == kWireGroupEnd && !open_groups.empty() && open_groups.back() == number) {
+      open_groups.pop_back();
+      continue;
+    }
     if (type == kWireFixed64 || type == kWireFixed32) {
       const std::size_t size_bytes = type == kWireFixed64 ? 8 : 4;
       if (size_bytes > bytes.size()) return std::nullopt;
@@ -45,7 +56,9 @@ std::optional<WireMessage> WireMessage::read(std::string_view bytes) {
     } else {
       return std::nullopt;
     }
+    if (!open_groups.empty()) message.entries_.pop_back();
   }
+  if (!open_groups.empty()) return std::nullopt;
   return message;
 }
 

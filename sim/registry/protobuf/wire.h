@@ -18,7 +18,7 @@ namespace wt::registry::proto {
 // One level of an encoded message. It points into the bytes that it was read from.
 class WireMessage {
  public:
-  // Returns nothing if the bytes are malformed. Fields of fixed width are skipped.
+  // Returns nothing if the bytes are malformed. Fields of fixed width and groups are skipped.
   static std::optional<WireMessage> read(std::string_view bytes);
 
   // These return the last value of a field, as Protobuf does for one that is not repeated.

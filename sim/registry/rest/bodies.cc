@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "sim/registry/errors.h"
 #include "sim/registry/names.h"
@@ -116,11 +117,11 @@ bool asks_for_something(const JsonValue& value) {
   return value.is_true() || !value.text().empty() || !value.items().empty();
 }
 
-void note_ignored(const JsonValue& body, std::initializer_list<std::string_view> names,
-                  std::vector<std::string>& ignored) {
+void note_ignored(const Exchange& exchange, const JsonValue& body,
+                  std::initializer_list<std::string_view> names) {
   for (const std::string_view name : names) {
     const JsonValue* value = body.find(name);
-    if (value != nullptr && asks_for_something(*value)) ignored.emplace_back(name);
+    if (value != nullptr && asks_for_something(*value)) exchange.ignore({"field", std::string(name)});
   }
 }
 
@@ -147,9 +148,27 @@ void update(std::optional<std::string>& field, std::optional<std::string> given)
   if (given) field = given->empty() ? std::nullopt : std::move(given);
 }
 
+bool wants_stored_text(const Exchange& exchange) {
+  const std::string_view format = exchange.parameter("format");
+  return format.empty() || format == "default";
+}
+
+std::string in_wanted_format(const Exchange& exchange, const Schema& parsed, const Definition& definition) {
+  std::optional<std::string> text = parsed.formatted_text(exchange.parameter("format"));
+  if (text) return std::move(*text);
+  exchange.ignore({"parameter", "format"});
+  return definition.text;
+}
+
+bool wants_qualified_references(const Exchange& exchange) {
+  const std::string_view format = exchange.parameter("referenceFormat");
+  if (!format.empty() && format != "qualified") exchange.ignore({"parameter", "referenceFormat"});
+  return format == "qualified";
+}
+
 }  // namespace
 
-StatusOr<Submission> read_submission(const Exchange& exchange, std::vector<std::string>& ignored) {
+StatusOr<Submission> read_submission(const Exchange& exchange) {
   const StatusOr<JsonValue> body = read_body(exchange);
   if (!body.ok()) return body.status();
   BodyReader reader;
@@ -171,11 +190,11 @@ StatusOr<Submission> read_submission(const Exchange& exchange, std::vector<std::
                    "Invalid schema type '" + type_text + "'. The types are AVRO, JSON and PROTOBUF.");
   }
   submission.definition.type = *type;
-  note_ignored(*body, {"ruleSet", "schemaTagsToAdd", "schemaTagsToRemove", "propagateSchemaTags"}, ignored);
+  note_ignored(exchange, *body, {"ruleSet", "schemaTagsToAdd", "schemaTagsToRemove", "propagateSchemaTags"});
   return submission;
 }
 
-StatusOr<Config> read_config(const Exchange& exchange, Config config, std::vector<std::string>& ignored) {
+StatusOr<Config> read_config(const Exchange& exchange, Config config) {
   const StatusOr<JsonValue> body = read_body(exchange);
   if (!body.ok()) return body.status();
   BodyReader reader;
@@ -189,6 +208,8 @@ StatusOr<Config> read_config(const Exchange& exchange, Config config, std::vecto
     }
   }
   if (const std::optional<bool> normalize = reader.boolean(*body, "normalize")) config.normalize = normalize;
+  if (const std::optional<bool> validate = reader.boolean(*body, "validateNewSchemas"))
+    config.validate_new_schemas = validate;
   update(config.alias, reader.text(*body, "alias"));
   update(config.compatibility_group, reader.text(*body, "compatibilityGroup"));
   if (auto metadata = reader.metadata(*body, "defaultMetadata"))
@@ -196,10 +217,11 @@ StatusOr<Config> read_config(const Exchange& exchange, Config config, std::vecto
   if (auto metadata = reader.metadata(*body, "overrideMetadata"))
     config.override_metadata = std::move(metadata);
   if (!reader.status().ok()) return reader.status();
-  note_ignored(*body,
+  note_ignored(exchange, *body,
                {"validateFields", "validateRules", "compatibilityPolicy", "aliasForDeks", "defaultRuleSet",
-                "overrideRuleSet"},
-               ignored);
+                "overrideRuleSet"});
+  // A response to GET has the level under this name, so people send it back.
+  if (body->find("compatibility") == nullptr) note_ignored(exchange, *body, {"compatibilityLevel"});
   return config;
 }
 
@@ -217,21 +239,30 @@ StatusOr<Mode> read_mode(const Exchange& exchange) {
 
 StatusOr<std::string> formatted_text(const Exchange& exchange, std::string_view context,
                                      const StoredSchema& stored) {
-  const std::string_view format = exchange.parameter("format");
-  if (format.empty()) return stored.definition.text;
+  if (wants_stored_text(exchange)) return stored.definition.text;
   const StatusOr<SchemaPtr> parsed = parsed_schema(exchange.subjects, context, stored);
   if (!parsed.ok()) return parsed.status();
-  return (*parsed)->formatted_text(format).value_or(stored.definition.text);
+  return in_wanted_format(exchange, **parsed, stored.definition);
 }
 
-void add_definition(JsonValue& object, const Definition& definition, std::string_view text) {
+StatusOr<std::string> formatted_text(const Exchange& exchange, std::string_view context,
+                                     const Definition& definition) {
+  if (wants_stored_text(exchange)) return definition.text;
+  const StatusOr<Candidate> candidate = make_candidate(exchange.subjects, context, definition, false);
+  if (!candidate.ok()) return candidate.status();
+  return in_wanted_format(exchange, *candidate->parsed, definition);
+}
+
+void add_definition(JsonValue& object, const Definition& definition, std::string_view text,
+                    std::string_view context) {
   object.set("schemaType", JsonValue::string(type_name(definition.type)));
   if (!definition.references.empty()) {
     JsonValue references = JsonValue::array();
     for (const Reference& reference : definition.references) {
+      const std::string subject = context.empty() ? reference.subject : qualify(reference.subject, context);
       references.push_back(JsonValue::object()
                                .set("name", JsonValue::string(reference.name))
-                               .set("subject", JsonValue::string(reference.subject))
+                               .set("subject", JsonValue::string(subject))
                                .set("version", JsonValue::integer(reference.version)));
     }
     object.set("references", std::move(references));
@@ -250,7 +281,8 @@ StatusOr<JsonValue> version_json(const Exchange& exchange, const std::string& su
   object.set("version", JsonValue::integer(number));
   object.set("id", JsonValue::integer(version.id));
   object.set("guid", JsonValue::string(stored.guid));
-  add_definition(object, stored.definition, *text);
+  add_definition(object, stored.definition, *text,
+                 wants_qualified_references(exchange) ? context_of(subject) : std::string_view());
   object.set("ts", JsonValue::integer(version.registered_ms));
   object.set("deleted", JsonValue::boolean(version.deleted));
   return object;
@@ -260,6 +292,8 @@ JsonValue config_json(const Config& config, std::string_view level_key) {
   JsonValue object = JsonValue::object();
   if (config.alias) object.set("alias", JsonValue::string(*config.alias));
   if (config.normalize) object.set("normalize", JsonValue::boolean(*config.normalize));
+  if (config.validate_new_schemas)
+    object.set("validateNewSchemas", JsonValue::boolean(*config.validate_new_schemas));
   if (config.level) object.set(level_key, JsonValue::string(level_name(*config.level)));
   if (config.compatibility_group)
     object.set("compatibilityGroup", JsonValue::string(*config.compatibility_group));

@@ -4,25 +4,29 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "sim/registry/registration.h"
 #include "sim/registry/rest/handlers.h"
 
 namespace wt::registry {
 
-// The readers add the known fields that have no effect to `ignored`.
-StatusOr<Submission> read_submission(const Exchange& exchange, std::vector<std::string>& ignored);
+// The readers warn about the known fields that have no effect.
+StatusOr<Submission> read_submission(const Exchange& exchange);
 // Returns `config` with the fields that the request sets.
-StatusOr<Config> read_config(const Exchange& exchange, Config config, std::vector<std::string>& ignored);
+StatusOr<Config> read_config(const Exchange& exchange, Config config);
 StatusOr<Mode> read_mode(const Exchange& exchange);
 
 // Returns the schema's text in the form that the parameter `format` names, or else as it is stored.
 StatusOr<std::string> formatted_text(const Exchange& exchange, std::string_view context,
                                      const StoredSchema& stored);
+// This does the same for a schema that need not be stored yet.
+StatusOr<std::string> formatted_text(const Exchange& exchange, std::string_view context,
+                                     const Definition& definition);
 
-// Adds the type, references, metadata and text of a schema to `object`.
-void add_definition(JsonValue& object, const Definition& definition, std::string_view text);
+// Adds the type, references, metadata and text of a schema to `object`. The subjects of its references are
+// qualified with `context`, if one is given.
+void add_definition(JsonValue& object, const Definition& definition, std::string_view text,
+                    std::string_view context = {});
 // Describes a version, which must exist.
 StatusOr<JsonValue> version_json(const Exchange& exchange, const std::string& subject, std::int32_t number);
 // Responses to GET and DELETE call the level "compatibilityLevel", and those to PUT call it "compatibility".

@@ -10,6 +10,10 @@
 
 namespace wt::registry {
 
+void Exchange::ignore(Ignored part) const {
+  if (std::find(ignored.begin(), ignored.end(), part) == ignored.end()) ignored.push_back(std::move(part));
+}
+
 bool Exchange::flag(std::string_view name) const {
   constexpr std::string_view kTrue = "true";
   constexpr char kLowerCaseBit = 0x20;

@@ -17,7 +17,10 @@ struct Exchange {
   const Subjects& subjects;
   const RestCall& call;
   const Environment& environment;
+  std::vector<Ignored>& ignored;
 
+  // Makes the response warn about this part of the request, once.
+  void ignore(Ignored part) const;
   // Tells whether the query parameter is "true", in any case.
   bool flag(std::string_view name) const;
   std::string_view parameter(std::string_view name) const { return call.request->parameter(name); }
@@ -26,6 +29,7 @@ struct Exchange {
   bool lists(bool deleted) const;
 };
 
+// parameters.cc lists the query parameters of each handler.
 using Handler = StatusOr<Outcome> (*)(const Exchange& exchange);
 
 // A JSON array that keeps only the items that the parameters `offset` and `limit` ask for.
@@ -68,6 +72,7 @@ StatusOr<Outcome> look_up_schema(const Exchange& exchange);
 StatusOr<Outcome> test_compatibility(const Exchange& exchange);
 StatusOr<Outcome> delete_subject(const Exchange& exchange);
 StatusOr<Outcome> delete_version(const Exchange& exchange);
+StatusOr<Outcome> list_associations(const Exchange& exchange);
 
 // These are in schemas.cc.
 StatusOr<Outcome> list_schemas(const Exchange& exchange);

@@ -10,6 +10,7 @@
 #include "sim/registry/limits.h"
 #include "sim/registry/names.h"
 #include "sim/registry/rest/handlers.h"
+#include "sim/registry/rest/parameters.h"
 
 namespace wt::registry {
 
@@ -43,19 +44,13 @@ StatusOr<Outcome> get_server_version(const Exchange& /*exchange*/) {
                      .set("commitId", JsonValue::string("wavetank")));
 }
 
-// Serializers ask for a topic's associations before they fall back on its name. There is no route that
-// creates one.
-StatusOr<Outcome> list_associations(const Exchange& /*exchange*/) {
-  return respond(JsonValue::array());
-}
-
 constexpr Route kRoutes[] = {
     {"GET", "", get_root},
     {"GET", "v1/metadata/id", get_cluster_ids},
     {"GET", "v1/metadata/version", get_server_version},
-    {"GET", "associations/resources/{}", list_associations},
-    {"GET", "associations/resources/{}/{}", list_associations},
-    {"GET", "associations/subjects/{}", list_associations},
+    {"GET", "associations/resources/{}", handlers::list_associations},
+    {"GET", "associations/resources/{}/{}", handlers::list_associations},
+    {"GET", "associations/subjects/{}", handlers::list_associations},
 
     {"GET", "subjects", handlers::list_subjects},
     {"POST", "subjects/{subject}", handlers::look_up_schema},
@@ -222,8 +217,10 @@ StatusOr<Outcome> handle(const Subjects& subjects, RestCall call, const Environm
   const Config* own = subjects.own_config(call.subject);
   if (own != nullptr && own->alias && call.route->path.find("{subject}") != std::string_view::npos)
     call.subject = qualify(*own->alias, context_of(call.subject));
-  StatusOr<Outcome> outcome = call.route->handler(Exchange{subjects, call, environment});
+  std::vector<Ignored> ignored = ignored_parameters(call.route->handler, *call.request);
+  StatusOr<Outcome> outcome = call.route->handler(Exchange{subjects, call, environment, ignored});
   if (!outcome.ok()) return outcome;
+  outcome->ignored = std::move(ignored);
   if (Status fits = check_capacity(subjects, call, outcome->changes); !fits.ok()) return fits;
   return outcome;
 }
@@ -233,9 +230,10 @@ http::Response response_of(const Outcome& outcome, std::string_view media_type) 
   response.status = outcome.status;
   response.body = as_utf8(outcome.body);
   if (!response.body.empty()) response.content_type = media_type;
-  for (const std::string& field : outcome.ignored) {
+  for (const Ignored& ignored : outcome.ignored) {
     std::string& warning = response.headers["Warning"];
-    warning += std::string(warning.empty() ? "" : ", ") + "299 - \"The field " + field + " has no effect.\"";
+    warning += std::string(warning.empty() ? "" : ", ") + "299 - \"The " + std::string(ignored.kind) + " " +
+               ignored.name + " has no effect.\"";
   }
   return response;
 }

@@ -33,11 +33,19 @@ struct Environment {
   std::int64_t now_ms = 0;
 };
 
+// A part of a request that was accepted, but has no effect.
+struct Ignored {
+  std::string_view kind;  // It is "field" or "parameter".
+  std::string name;
+
+  bool operator==(const Ignored&) const = default;
+};
+
 struct Outcome {
   int status = 200;
   std::string body;
-  std::vector<Change> changes;       // They must be durable before the response is sent.
-  std::vector<std::string> ignored;  // These fields of the request were accepted, but have no effect.
+  std::vector<Change> changes;  // They must be durable before the response is sent.
+  std::vector<Ignored> ignored;
 };
 
 // The errors of both functions carry a code of errors.h.

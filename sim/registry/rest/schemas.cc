@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/registry/errors.h"
+#include "sim/registry/limits.h"
 #include "sim/registry/names.h"
 #include "sim/registry/rest/bodies.h"
 
@@ -66,6 +67,7 @@ StatusOr<JsonValue> version_json_without(const Exchange& exchange, const Subject
 
 StatusOr<Outcome> list_schemas(const Exchange& exchange) {
   Page page(exchange);
+  std::size_t listed_bytes = 0;
   for (const std::string& subject : subjects_with_prefix(exchange, "")) {
     const std::int32_t latest = exchange.subjects.latest(subject, exchange.flag("deleted"));
     for (const auto& [number, version] : *exchange.subjects.versions(subject)) {
@@ -74,6 +76,12 @@ StatusOr<Outcome> list_schemas(const Exchange& exchange) {
       if (!wanted || !page.wants_next()) continue;
       StatusOr<JsonValue> item = version_json(exchange, subject, number);
       if (!item.ok()) return item.status();
+      listed_bytes += print_json(*item).size();
+      if (listed_bytes > kMaxListed_bytes) {
+        return failure(Error::not_permitted,
+                       "The list would have more than " + std::to_string(kMaxListed_bytes) +
+                           " bytes. Ask for a part of it with the parameters 'offset' and 'limit'.");
+      }
       page.add(std::move(*item));
     }
   }

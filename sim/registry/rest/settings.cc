@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/registry/errors.h"
+#include "sim/registry/limits.h"
 #include "sim/registry/names.h"
 #include "sim/registry/rest/bodies.h"
 
@@ -38,13 +39,10 @@ StatusOr<Outcome> put_config(const Exchange& exchange) {
   const std::string& scope = exchange.call.subject;
   if (Status valid = check_name(scope); !valid.ok()) return valid;
   const Config* old = exchange.subjects.own_config(scope);
-  std::vector<std::string> ignored;
-  const StatusOr<Config> config = read_config(exchange, old == nullptr ? Config() : *old, ignored);
+  const StatusOr<Config> config = read_config(exchange, old == nullptr ? Config() : *old);
   if (!config.ok()) return config.status();
   if (Status writable = check_writable(exchange.subjects, scope); !writable.ok()) return writable;
-  Outcome outcome = respond(config_json(*config, "compatibility"), {ConfigChange{scope, *config}});
-  outcome.ignored = std::move(ignored);
-  return outcome;
+  return respond(config_json(*config, "compatibility"), {ConfigChange{scope, *config}});
 }
 
 StatusOr<Outcome> delete_config(const Exchange& exchange) {
@@ -78,8 +76,22 @@ StatusOr<Outcome> put_mode(const Exchange& exchange) {
 
 StatusOr<Outcome> delete_mode(const Exchange& exchange) {
   const std::string& scope = exchange.call.subject;
-  if (exchange.subjects.own_mode(scope) == nullptr && !scope.empty()) return subject_not_found(scope);
-  return respond(mode_json(exchange.subjects.mode(scope)), {ModeChange{scope, std::nullopt}});
+  const bool recursive = exchange.flag("recursive");
+  if (exchange.subjects.own_mode(scope) == nullptr && !scope.empty() && !recursive)
+    return subject_not_found(scope);
+  if (Status valid = check_name(scope); !valid.ok()) return valid;
+  std::vector<Change> changes = {ModeChange{scope, std::nullopt}};
+  if (recursive) {
+    for (const auto& [name, mode] : exchange.subjects.modes()) {
+      if (name != scope && context_of(name) == scope) changes.emplace_back(ModeChange{name, std::nullopt});
+    }
+  }
+  if (changes.size() >= kMaxWriteOperations) {
+    return failure(Error::not_permitted, "One request can delete at most " +
+                                             std::to_string(kMaxWriteOperations - 1) +
+                                             " modes. Delete the modes of some subjects first.");
+  }
+  return respond(mode_json(exchange.subjects.mode(scope)), std::move(changes));
 }
 
 StatusOr<Outcome> list_contexts(const Exchange& exchange) {

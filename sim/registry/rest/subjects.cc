@@ -1,4 +1,4 @@
-// The routes under /subjects and /compatibility.
+// The routes under /subjects, /compatibility and /associations.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -86,7 +86,9 @@ std::map<std::string, std::string> wanted_properties(std::string_view target) {
   return properties;
 }
 
-StatusOr<Reasons> check_submission(const Exchange& exchange, const Submission& submission) {
+StatusOr<Reasons> check_submission(const Exchange& exchange) {
+  const StatusOr<Submission> submission = read_submission(exchange);
+  if (!submission.ok()) return submission.status();
   const Subjects& subjects = exchange.subjects;
   const std::string& subject = exchange.call.subject;
   std::int32_t number = 0;
@@ -98,10 +100,11 @@ StatusOr<Reasons> check_submission(const Exchange& exchange, const Submission& s
     if (*wanted != kLatest && (version == nullptr || version->deleted))
       return version_not_found(subject, exchange.call.argument);
   }
-  StatusOr<Candidate> candidate = make_candidate(subjects, context_of(subject), submission.definition,
-                                                 {.normalize = submission.normalize});
+  StatusOr<Candidate> candidate =
+      make_candidate(subjects, context_of(subject), submission->definition, submission->normalize);
   if (!candidate.ok()) return candidate.status();
-  candidate->definition.metadata = effective_metadata(subjects, subject, submission);
+  if (Status valid = check_as_new(*candidate, subjects.config(subject)); !valid.ok()) return valid;
+  candidate->definition.metadata = effective_metadata(subjects, subject, *submission);
   return number == 0 ? check_subject(subjects, subject, *candidate)
                      : check_version(subjects, subject, *candidate, number);
 }
@@ -120,8 +123,10 @@ StatusOr<Outcome> list_versions(const Exchange& exchange) {
   const std::string& subject = exchange.call.subject;
   if (exchange.subjects.latest(subject, exchange.lists(true)) == 0) return subject_not_found(subject);
   Page page(exchange);
+  const bool as_negative = exchange.flag("deletedAsNegative");
   for (const auto& [number, version] : *exchange.subjects.versions(subject)) {
-    if (exchange.lists(version.deleted)) page.offer(JsonValue::integer(number));
+    if (as_negative || exchange.lists(version.deleted))
+      page.offer(JsonValue::integer(as_negative && version.deleted ? -number : number));
   }
   return page.outcome();
 }
@@ -165,7 +170,7 @@ StatusOr<Outcome> list_referrers(const Exchange& exchange) {
   if (!number.ok()) return number.status();
   Page page(exchange);
   for (const auto& [context, id] : exchange.subjects.referrers(exchange.call.subject, *number)) {
-    if (is_in_use(exchange.subjects, *exchange.subjects.schema(id, context)))
+    if (exchange.flag("deleted") || is_in_use(exchange.subjects, *exchange.subjects.schema(id, context)))
       page.offer(JsonValue::integer(id));
   }
   return page.outcome();
@@ -176,42 +181,32 @@ StatusOr<Outcome> register_schema(const Exchange& exchange) {
   if (Status valid = check_name(subject); !valid.ok()) return valid;
   if (local_name(subject).empty())
     return failure(Error::invalid_subject, "The path names a context, but a schema belongs to a subject.");
-  std::vector<std::string> ignored;
-  StatusOr<Submission> submission = read_submission(exchange, ignored);
+  StatusOr<Submission> submission = read_submission(exchange);
   if (!submission.ok()) return submission.status();
   StatusOr<Registration> registration =
       plan_registration(exchange.subjects, subject, std::move(*submission), exchange.environment.now_ms);
   if (!registration.ok()) return registration.status();
-  StoredSchema stored;
-  stored.definition = std::move(registration->definition);
-  const StatusOr<std::string> text = formatted_text(exchange, context_of(subject), stored);
+  const Definition& definition = registration->definition;
+  const StatusOr<std::string> text = formatted_text(exchange, context_of(subject), definition);
   if (!text.ok()) return text.status();
   JsonValue body = JsonValue::object();
   body.set("id", JsonValue::integer(registration->id));
   body.set("version", JsonValue::integer(registration->version));
-  body.set("guid", JsonValue::string(guid_of(stored.definition)));
-  add_definition(body, stored.definition, *text);
-  Outcome outcome = respond(body, std::move(registration->changes));
-  outcome.ignored = std::move(ignored);
-  return outcome;
+  body.set("guid", JsonValue::string(guid_of(definition)));
+  add_definition(body, definition, *text);
+  return respond(body, std::move(registration->changes));
 }
 
 StatusOr<Outcome> look_up_schema(const Exchange& exchange) {
-  // A look-up stores nothing, so it has no reason to warn about fields without an effect.
-  std::vector<std::string> ignored;
-  const StatusOr<Submission> submission = read_submission(exchange, ignored);
+  const StatusOr<Submission> submission = read_submission(exchange);
   if (!submission.ok()) return submission.status();
   const bool include_deleted = exchange.flag("deleted");
   Status first_error;
   for (const std::string& subject : subjects_to_try(exchange)) {
     if (exchange.subjects.latest(subject, include_deleted) == 0) continue;
-    const StatusOr<Candidate> candidate =
-        make_candidate(exchange.subjects, context_of(subject), submission->definition,
-                       {.normalize = submission->normalize, .allow_deleted_references = true});
-    first_error.Update(candidate.status());
-    if (!candidate.ok()) continue;
-    const std::int32_t number = find_version(exchange.subjects, subject, *candidate, include_deleted);
-    if (number != 0) return respond_with_version(exchange, subject, number);
+    const StatusOr<std::int32_t> number = look_up(exchange.subjects, subject, *submission, include_deleted);
+    first_error.Update(number.status());
+    if (number.ok() && *number != 0) return respond_with_version(exchange, subject, *number);
   }
   const std::string& subject = exchange.call.subject;
   if (exchange.subjects.latest(subject, include_deleted) == 0) return subject_not_found(subject);
@@ -220,10 +215,9 @@ StatusOr<Outcome> look_up_schema(const Exchange& exchange) {
 }
 
 StatusOr<Outcome> test_compatibility(const Exchange& exchange) {
-  std::vector<std::string> ignored;
-  const StatusOr<Submission> submission = read_submission(exchange, ignored);
-  if (!submission.ok()) return submission.status();
-  const StatusOr<Reasons> reasons = check_submission(exchange, *submission);
+  StatusOr<Reasons> reasons = check_submission(exchange);
+  if (exchange.flag("verbose") && error_of(reasons.status()) == Error::invalid_schema)
+    reasons = Reasons{std::string(message_of(reasons.status()))};
   if (!reasons.ok()) return reasons.status();
   JsonValue body = JsonValue::object();
   body.set("is_compatible", JsonValue::boolean(reasons->empty()));
@@ -277,6 +271,12 @@ StatusOr<Outcome> delete_version(const Exchange& exchange) {
   StatusOr<std::vector<Change>> changes = plan_deletion(exchange.subjects, subject, {*number}, permanent);
   if (!changes.ok()) return changes.status();
   return respond(JsonValue::integer(*number), std::move(*changes));
+}
+
+// Serializers ask for a topic's associations before they fall back on its name. There is no route that
+// creates one.
+StatusOr<Outcome> list_associations(const Exchange& /*exchange*/) {
+  return respond(JsonValue::array());
 }
 
 }  // namespace wt::registry::handlers

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""Checks that move_leaders, report and judge need at most 15 times the CPU time and memory for ten times the input."""
+"""Checks that each measured operation needs at most 15 times the CPU time and memory for ten times the input."""
 from __future__ import annotations
 
 import argparse
+import http.client
 import json
 import os
 import socket
@@ -11,11 +12,15 @@ import subprocess
 import sys
 import tempfile
 import urllib.request
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 
 LIMIT = 15
+# The schema registry takes no more than this.
+MAX_VERSIONS = 5000
+MAX_CHAIN = 100
 Cost = tuple[float, float]  # CPU seconds and MiB
 
 
@@ -41,13 +46,17 @@ def cpu_seconds(pid: int) -> float:
     return sum(int(path.read_text().split()[0]) for path in Path(f"/proc/{pid}/task").glob("*/schedstat")) / 1e9
 
 
+def peak_mib(pid: int) -> float:
+    peak = next(line for line in Path(f"/proc/{pid}/status").read_text().splitlines() if "VmHWM" in line)
+    return int(peak.split()[1]) / 1024
+
+
 def move_leaders(program: str, _: Path, size: int) -> Cost:
     with serving(program, "--clock", "frozen", "--topic", f"orders:{size}") as (pid, addresses):
         before = cpu_seconds(pid)
         with urllib.request.urlopen(addresses["control"] + "/v1/leaders/move", data=b"{}") as response:
             assert json.load(response)["moved"] == size
-        peak = next(line for line in Path(f"/proc/{pid}/status").read_text().splitlines() if "VmHWM" in line)
-        return cpu_seconds(pid) - before, int(peak.split()[1]) / 1024
+        return cpu_seconds(pid) - before, peak_mib(pid)
 
 
 def report(program: str, folder: Path, size: int) -> Cost:
@@ -72,18 +81,63 @@ def judge(program: str, folder: Path, size: int) -> Cost:
     return cost_of(program, "judge", str(history))
 
 
+def schema_text(kind: str, name: str, doc: str, fields: int, imported: str | None) -> str:
+    names = [f"field{number}" for number in range(fields)]
+    if kind == "AVRO":
+        members: list[object] = [{"name": each, "type": "string"} for each in names]
+        members += [{"name": "inner", "type": ["null", imported], "default": None}] if imported else []
+        return json.dumps({"type": "record", "name": name, "doc": doc, "fields": members})
+    if kind == "JSON":
+        properties = {each: {"type": "string"} for each in names} | ({"inner": {"$ref": imported}} if imported else {})
+        return json.dumps({"type": "object", "title": name, "description": doc, "properties": properties})
+    head = f'syntax = "proto3"; option go_package = "{doc}";' + (f'import "{imported}";' if imported else "")
+    body = "".join(f"string {each} = {number};" for number, each in enumerate(names, 2))
+    return f"{head} message {name} {{ {body} {f'{imported} inner = 1;' if imported else ''} }}"
+
+
+def cost_of_registering(program: str, requests: list[tuple[str, dict[str, object]]]) -> Cost:
+    with serving(program) as (pid, addresses):
+        connection = http.client.HTTPConnection(addresses["registry"].removeprefix("http://"))
+        before = cpu_seconds(pid)
+        for number, (subject, body) in enumerate(requests, 1):
+            connection.request("POST", f"/subjects/{subject}/versions", json.dumps(body).encode())
+            response = json.load(connection.getresponse())
+            assert response.get("id") == number, response
+        return cpu_seconds(pid) - before, peak_mib(pid)
+
+
+def schema_versions(kind: str, program: str, _: Path, size: int) -> Cost:
+    texts = [schema_text(kind, "Order", f"v{number}", 10, None) for number in range(min(size // 2, MAX_VERSIONS))]
+    return cost_of_registering(program, [("orders", {"schemaType": kind, "schema": text}) for text in texts])
+
+
+def schema_chain(kind: str, program: str, _: Path, size: int) -> Cost:
+    requests: list[tuple[str, dict[str, object]]] = []
+    imported = None
+    for number in range(min(max(size // 100, 1), MAX_CHAIN)):
+        name = f"Link{number}"
+        references = [{"name": imported, "subject": imported, "version": 1}] if imported else []
+        requests.append((name, {"schemaType": kind, "schema": schema_text(kind, name, "", 50, imported),
+                                "references": references}))
+        imported = name
+    return cost_of_registering(program, requests)
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True, help="the folder of the wavetank program")
     parser.add_argument("--size", type=int, default=1000, help="the usual number of partitions")
     options = parser.parse_args()
     program = os.path.join(options.bin, "wavetank")
+    measures: dict[str, Callable[[str, Path, int], Cost]] = {each.__name__: each for each in (move_leaders, report, judge)}
+    measures |= {f"{each.__name__} {kind}": partial(each, kind)
+                 for each in (schema_versions, schema_chain) for kind in ("AVRO", "JSON", "PROTOBUF")}
     worst = 0.0
     with tempfile.TemporaryDirectory() as folder:
-        for measure in (move_leaders, report, judge):
+        for name, measure in measures.items():
             usual, large = (measure(program, Path(folder), size) for size in (options.size, 10 * options.size))
             cpu, memory = large[0] / usual[0], large[1] / usual[1]
-            print(f"{measure.__name__:13} {usual[0]:7.3f} s to {large[0]:7.3f} s ({cpu:4.1f} times), "
+            print(f"{name:24} {usual[0]:7.3f} s to {large[0]:7.3f} s ({cpu:4.1f} times), "
                   f"{usual[1]:4.0f} MiB to {large[1]:4.0f} MiB ({memory:4.1f} times)", flush=True)
             worst = max(worst, cpu, memory)
     return int(worst > LIMIT)

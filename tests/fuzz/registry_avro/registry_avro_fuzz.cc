@@ -49,8 +49,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t leng
 
   const auto one = avro::parse_definition(first_text, avro::Dialect::pulsar);
   const auto other = avro::parse_definition(second_text, avro::Dialect::pulsar);
-  require(one.ok());
-  if (!other.ok()) return 0;
+  require(one.ok() || !first->check_as_new().ok());
+  if (!one.ok() || !other.ok()) return 0;
   require(avro::is_equal(*one, *other) == avro::is_equal(*other, *one));
   check_outcome(avro::resolve_for_pulsar(*one, *other));
   check_outcome(avro::resolve_for_pulsar(*other, *one));

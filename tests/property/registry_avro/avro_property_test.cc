@@ -116,6 +116,7 @@ TEST_CASE("printing an Avro schema keeps its meaning and is idempotent") {
   CHECK(rc::check([] {
     const std::string text = Evolution().record(3).after;
     const SchemaPtr schema = parse_avro(text, {}).value();
+    RC_ASSERT(schema->check_as_new().ok());
     const avro::Definition original = avro::parse_definition(text, avro::Dialect::registry).value();
     for (const std::string& printed : {schema->text(), schema->normalized_text()}) {
       RC_ASSERT(avro::is_equal(original, avro::parse_definition(printed, avro::Dialect::registry).value()));

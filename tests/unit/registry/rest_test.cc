@@ -1,5 +1,6 @@
 // The REST API. Statuses, codes, ids and guids are those of Confluent Schema Registry 8.3.1.
 #include <catch2/catch.hpp>
+#include <memory>
 #include <string>
 
 #include "sim/registry/limits.h"
@@ -298,12 +299,58 @@ TEST_CASE("a transitive check parses no stored schema a second time") {
   REQUIRE(rest.send("PUT /config", level("FULL_TRANSITIVE")).code() == 200);
   REQUIRE(rest.add("a", kOnlyA).id() == 1);
   REQUIRE(rest.add("a", kOptionalB).id() == 2);
-  const SchemaPtr kept = rest.subjects().schema(1)->parsed;
+  const std::int64_t serial = rest.subjects().schema(1)->serial;
+  const SchemaPtr kept = rest.subjects().cache().find(serial);
   REQUIRE(kept != nullptr);
   REQUIRE(
       rest.add("a", avro_record(R"({"name":"a","type":"int"},{"name":"c","type":"int","default":0})")).id() ==
       3);
-  CHECK(rest.subjects().schema(1)->parsed == kept);
+  CHECK(rest.subjects().cache().find(serial) == kept);
+  REQUIRE(rest.send("DELETE /subjects/a").code() == 200);
+  REQUIRE(rest.send("DELETE /subjects/a?permanent=true").code() == 200);
+  CHECK(rest.subjects().cache().size_bytes() == 0);
+}
+
+// The schema takes a sixth of the cache, by its estimate.
+std::string large_record(const std::string& name) {
+  const std::string doc(kMaxCached_bytes / 6 / 40, 'x');
+  return avro_record(R"({"name":"a","type":"int","doc":")" + doc + "\"}", name);
+}
+
+TEST_CASE("the cache of parsed schemas has a limit, and an evicted schema is parsed again") {
+  RestDriver rest;
+  REQUIRE(rest.add("addr", kAddress).id() == 1);
+  REQUIRE(rest.add("user", kUser, address_reference(1)).id() == 2);
+  const std::string resolved = rest.send("GET /schemas/ids/2?format=resolved").body();
+  const std::weak_ptr<const Schema> address = rest.subjects().cache().find(rest.subjects().schema(1)->serial);
+  REQUIRE_FALSE(address.expired());
+  for (int number = 0; number < 9; ++number) {
+    REQUIRE(rest.add("large", large_record("n" + std::to_string(number) + ".R")).code() == 200);
+    CHECK(rest.subjects().cache().size_bytes() <= kMaxCached_bytes);
+  }
+  CHECK(address.expired());
+  CHECK(rest.send("GET /schemas/ids/2?format=resolved").body() == resolved);
+}
+
+TEST_CASE("the referenced schemas of one schema, and a list of schemas, have limits") {
+  RestDriver rest;
+  const std::string large = R"({"title":")" + std::string(1'000'000, 'x');
+  std::string references;
+  const auto add_referrer = [&] {
+    return rest.add("referrer", "{}", R"(,"schemaType":"JSON","references":[)" + references.substr(1) + "]");
+  };
+  for (int number = 1; number <= 9; ++number) {
+    const std::string name = "s" + std::to_string(number);
+    REQUIRE(rest.add(name, large + name + "\"}", R"(,"schemaType":"JSON")").code() == 200);
+    references += R"(,{"name":")" + name + R"(","subject":")" + name + R"(","version":1})";
+    if (number == 8) CHECK(add_referrer().code() == 200);
+  }
+  CHECK_THAT(add_referrer().field("message"), Contains("more than 8388608 bytes"));
+
+  for (int number = 10; number <= 34; ++number)
+    REQUIRE(rest.add("s" + std::to_string(number), large + "s1\"}", R"(,"schemaType":"JSON")").code() == 200);
+  CHECK(rest.send("GET /schemas").code() == 42205);
+  CHECK(rest.send("GET /schemas?offset=33&limit=2").response.status == 200);
 }
 
 }  // namespace

@@ -25,11 +25,13 @@ SchemaPtr accepted(const std::string& text, const std::vector<ResolvedReference>
   const StatusOr<SchemaPtr> schema = parse_avro(text, references);
   INFO(message_of(schema.status()));
   REQUIRE(schema.ok());
+  REQUIRE((*schema)->check_as_new().ok());
   return *schema;
 }
 
 std::string rejection(const std::string& text, StatusCode code = StatusCode::kInvalidArgument) {
-  const Status status = parse_avro(text, {}).status();
+  const StatusOr<SchemaPtr> schema = parse_avro(text, {});
+  const Status status = schema.ok() ? (*schema)->check_as_new() : schema.status();
   CHECK(status.code() == code);
   return std::string(message_of(status));
 }
@@ -88,7 +90,48 @@ TEST_CASE("an invalid Avro schema is rejected with the field that is wrong") {
              Contains("defined twice"));
   CHECK_THAT(with(field("a", R"("R")", R"(,"default":{})")), Contains("before the definition"));
   CHECK_THAT(with(field("a€", R"("int")")), Contains("must begin with a letter"));
-  CHECK(parse_avro(record("R", field("größe", R"("int")")), {}).ok());
+  CHECK_THAT(with(field("größe", R"("int")")), Contains("not ASCII"));
+}
+
+TEST_CASE("the registry tolerates some Avro mistakes unless the schema is new, and Pulsar does not") {
+  const auto fixed = [](const std::string& more) { return R"({"type":"fixed","size":1,)" + more + "}"; };
+  const std::vector<std::pair<std::string, bool>> texts_and_pulsar_verdicts = {
+      {record("R", field("a", R"("string")", R"(,"default":null)")), false},
+      {record("R", field("a", "[]", R"(,"default":1)")), false},
+      {fixed(R"("name":"F","namespace":"a-b")"), false},
+      {fixed(R"("name":"F","aliases":["a-b"])"), false},
+      {record("R", field("größe", R"("int")")), true},
+      {fixed(R"("name":"Größe")"), true},
+      {fixed(R"("name":"F","namespace":"größe")"), true},
+      {fixed(R"("name":"F","aliases":["Größe"])"), true},
+      {R"({"type":"enum","name":"E","symbols":["GRÜN"]})", true},
+  };
+  for (const auto& [text, suits_pulsar] : texts_and_pulsar_verdicts) {
+    INFO(text);
+    const SchemaPtr old = parse_avro(text, {}).value();
+    CHECK_FALSE(old->check_as_new().ok());
+    CHECK(parse_avro(old->normalized_text(), {}).ok());
+    const std::vector<ResolvedReference> references = {{"old", old}};
+    CHECK_FALSE(parse_avro(R"("int")", references).value()->check_as_new().ok());
+    CHECK(avro::parse_definition(text, avro::Dialect::pulsar).ok() == suits_pulsar);
+  }
+  CHECK_FALSE(parse_avro(record("R", field("a-b", R"("int")")), {}).ok());
+  CHECK_FALSE(parse_avro(record("R", field("a", R"("float")", R"(,"default":"x")")), {}).ok());
+}
+
+TEST_CASE("defaults and repeated definitions are checked against imported Avro types") {
+  const SchemaPtr city = accepted(record("City", field("size", kEnum)));
+  const SchemaPtr address = accepted(record("Address", field("city", R"("City")")), {{"City", city}});
+  const std::vector<ResolvedReference> references = {{"Address", address}};
+  const auto is_valid = [&references](const std::string& fields) {
+    const StatusOr<SchemaPtr> schema = parse_avro(record("User", fields), references);
+    return schema.ok() && (*schema)->check_as_new().ok();
+  };
+  CHECK(is_valid(field("home", R"("Address")", R"(,"default":{"city":{"size":"A"}})")));
+  CHECK_FALSE(is_valid(field("home", R"("Address")", R"(,"default":{"city":{"size":1}})")));
+  CHECK(is_valid(field("e", kEnum)));
+  CHECK_FALSE(is_valid(field("e", R"({"type":"enum","name":"E","symbols":["B"]})")));
+  CHECK_FALSE(is_valid(field("city", record("City", ""))));
 }
 
 TEST_CASE("an Avro type may be used before its definition") {

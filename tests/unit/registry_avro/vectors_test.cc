@@ -18,6 +18,7 @@ namespace {
 // A schema as each of the two servers takes it.
 struct Parsed {
   explicit Parsed(const JsonValue& text) : for_registry(parse_avro(text.text(), {}).value_or(nullptr)) {
+    if (for_registry != nullptr && !for_registry->check_as_new().ok()) for_registry = nullptr;
     StatusOr<avro::Definition> definition = avro::parse_definition(text.text(), avro::Dialect::pulsar);
     if (definition.ok() && (*definition)[definition->root].kind != avro::Kind::union_of)
       for_pulsar = std::move(*definition);

@@ -90,6 +90,13 @@ TEST_CASE("an invalid JSON Schema is refused with the place of its mistake") {
       {"{'enum':'a'}", "At #/enum, "},
       {"{'anyOf':[{},{'title':1}]}", "At #/anyOf/1/title, "},
       {"{'if':{'type':1}}", "At #/if/type, "},
+      {"\xEF\xBB\xBF{}", "byte order mark"},
+      {"{'maxLength':4294967295}", "At #/maxLength, "},
+      {"{'$ref':'#/definitions/a<b>','definitions':{'a<b>':{}}}", "percent-encode"},
+      {"{'$ref':'#/definitions/5%','definitions':{'5%':{}}}", "percent-encode"},
+      {"{'$ref':'#/definitions/a','$defs':{'a':{}}}", "is neither"},
+      {"{" + kDraft2020 + ",'unevaluatedItems':5}", "At #/unevaluatedItems, "},
+      {"{'pattern':'^/users/{id}$'}", "must be escaped"},
       {"{'pattern':'[a'}", "not a regular expression"},
       {"{'patternProperties':{'(':{}}}", "not a regular expression"},
       {"{'$ref':'#/definitions/a'}", "At #/$ref, "},
@@ -103,6 +110,9 @@ TEST_CASE("an invalid JSON Schema is refused with the place of its mistake") {
     CHECK_THAT(std::string(message_of(status)), Contains(message));
   }
   CHECK(try_parse("true").ok());
+  CHECK(try_parse("{'maxLength':2147483647}").ok());
+  CHECK(try_parse("{" + kDraft2020 + ",'maxLength':4294967295,'$ref':'#/$defs/<','$defs':{'<':{}}}").ok());
+  CHECK(try_parse("{'$schema':'http://json-schema.org/schema#','minimum':0,'exclusiveMinimum':true}").ok());
   CHECK(try_parse("{'pattern':'^(?!x)\\\\u00e9+$','unknown':5}").ok());
   CHECK(try_parse("{'$ref':'http://json-schema.org/draft-07/schema#'}").ok());
 }
@@ -137,6 +147,69 @@ TEST_CASE("JSON Schema rules that the recorded pairs lack") {
   CHECK(rules_of("{'enum':[{'a':1,'b':2}]}", "{'enum':[{'b':2.0,'a':1}]}").empty());
 }
 
+std::string newer_rules_of(const std::string& writer, const std::string& reader) {
+  return rules_of("{" + kDraft2020 + "," + writer + "}", "{" + kDraft2020 + "," + reader + "}");
+}
+
+TEST_CASE("unevaluatedProperties closes an object, or gives a schema for its other properties") {
+  const std::string a = "'properties':{'a':{'type':'string'}}";
+  const std::string ab = "'properties':{'a':{'type':'string'},'b':{'type':'integer'}}";
+  const auto others = [](const std::string& schema) { return ",'unevaluatedProperties':" + schema; };
+  const std::string closed = others("false");
+  const std::string numbers = others("{'type':'number'}");
+  CHECK(newer_rules_of(ab + closed, a + closed) == "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL");
+  CHECK(newer_rules_of(a + closed, ab + closed).empty());
+  CHECK(newer_rules_of(a, a + closed) == "UNEVALUATED_PROPERTIES_REMOVED");
+  CHECK(newer_rules_of(a + numbers, a + closed) == "UNEVALUATED_PROPERTIES_REMOVED");
+  CHECK(newer_rules_of(a + closed, a).empty());
+  CHECK(newer_rules_of(a + closed, a + numbers).empty());
+  CHECK(newer_rules_of(a, a + others("true")) == "UNEVALUATED_PROPERTIES_NARROWED");
+  CHECK(newer_rules_of(a + others("true"), a + numbers) == "UNEVALUATED_PROPERTIES_NARROWED");
+  CHECK(newer_rules_of(a + numbers, a + others("{'type':'integer'}")) == "TYPE_NARROWED");
+  CHECK(newer_rules_of(ab + numbers, a + numbers).empty());
+  CHECK_THAT(newer_rules_of(a + numbers, ab + numbers), Contains("PROPERTY_ADDED_NOT_COVERED"));
+  CHECK(rules_of("{" + a + "}", "{" + a + closed + "}").empty());  // Draft 7 lacks the keyword.
+}
+
+TEST_CASE("the keywords for arrays of drafts 2019-09 and 2020-12 are compared") {
+  const std::string one = "'prefixItems':[{'type':'string'}]";
+  const std::string two = "'prefixItems':[{'type':'string'},{'type':'string'}]";
+  const std::string closed = ",'unevaluatedItems':false";
+  CHECK(newer_rules_of(two + closed, one + closed) == "ITEM_REMOVED_FROM_CLOSED_CONTENT_MODEL");
+  CHECK(newer_rules_of(one + closed, two + closed).empty());
+  CHECK(newer_rules_of(one, one + closed) == "UNEVALUATED_ITEMS_REMOVED");
+  CHECK(newer_rules_of("'type':'array'", "'items':true").empty());
+  CHECK(newer_rules_of("'type':'array'", "'items':false") == "ADDITIONAL_ITEMS_REMOVED");
+
+  const std::string contains = "'contains':{}";
+  CHECK(newer_rules_of("'type':'array'", contains) == "MIN_CONTAINS_ADDED");
+  CHECK(newer_rules_of(contains, contains + ",'minContains':1").empty());
+  CHECK(newer_rules_of(contains, contains + ",'minContains':2") == "MIN_CONTAINS_INCREASED");
+  CHECK(newer_rules_of(contains, contains + ",'maxContains':2") == "MAX_CONTAINS_ADDED");
+  CHECK(newer_rules_of(contains + ",'maxContains':3", contains + ",'maxContains':2") ==
+        "MAX_CONTAINS_DECREASED");
+  CHECK(newer_rules_of(contains + ",'minContains':2,'maxContains':3", contains).empty());
+  CHECK(newer_rules_of("'type':'array'", "'type':'array','minContains':2").empty());
+  CHECK(rules_of("{'type':'array'}", "{'contains':{}}").empty());
+}
+
+TEST_CASE("Kafka Connect's bytes may change their JSON type") {
+  const std::string number = "{'type':'number','connect.type':'bytes'}";
+  CHECK(rules_of("{'type':'string','connect.type':'bytes'}", number).empty());
+  CHECK(rules_of("{'type':'string'}", number) == "TYPE_CHANGED");
+  CHECK(rules_of("{'type':'string','connect.type':'int8'}", number) == "TYPE_CHANGED");
+}
+
+TEST_CASE("a part of an import is checked when a JSON Schema first reaches it") {
+  const SchemaPtr base = schema_of("{'definitions':{'good':{},'bad':{'type':'nope'}}}");
+  const SchemaPtr middle =
+      schema_of("{'$ref':'base#/definitions/good','definitions':{'unused':{'$ref':'base#/definitions/bad'}}}",
+                {{"base", base}});
+  CHECK(try_parse("{'$ref':'middle'}", {{"middle", middle}}).ok());
+  const Status status = try_parse("{'$ref':'middle#/definitions/unused'}", {{"middle", middle}}).status();
+  CHECK_THAT(std::string(message_of(status)), Contains("At base#/definitions/bad/type"));
+}
+
 TEST_CASE("branches of JSON Schemas are paired by a maximum matching") {
   // The first choice for the integer is the only one for the number, so it has to be revised.
   CHECK(rules_of("{'anyOf':[{'type':'integer'},{'type':'number'}]}",
@@ -157,6 +230,8 @@ TEST_CASE("a pattern that RE2 lacks matters only when a property must be matched
 TEST_CASE("a JSON Schema's reference may be a pointer, an anchor or an identifier") {
   for (const char* text : {
            "{'$ref':'#/definitions/a~1b%20c','definitions':{'a/b c':{'type':'string'}}}",
+           "{'$ref':'#/$defs/a','definitions':{'a':{'type':'string'}}}",
+           "{'$ref':'#/$defs/a','definitions':{'a':{'type':'null'}},'$defs':{'a':{'type':'string'}}}",
            "{'$ref':'#/x/1','x':[{},{'type':'string'}]}",
            "{'$ref':'#s','definitions':{'a':{'$id':'#s','type':'string'}}}",
            "{'$ref':'#s','$defs':{'enum':{'$anchor':'s','type':'string'}}}",
@@ -258,11 +333,6 @@ TEST_CASE("a JSON Schema beyond a limit is refused with that limit") {
   check_limit(
       try_parse("{'pattern':'" + std::string(json_schema::kMaxPatterns_bytes + 1, 'a') + "'}").status(),
       "patterns");
-
-  const SchemaPtr large = schema_of("{'title':'" + std::string(1'000'000, 'a') + "'}");
-  Imports imports;
-  for (int index = 0; index < 9; ++index) imports.push_back({std::to_string(index), large});
-  check_limit(try_parse("{}", imports).status(), "with its references");
 
   const SchemaPtr deep =
       schema_of(chain(json_schema::kMaxComparisonDepth, "{'items':{'$ref':'#/d/%'}}", "null"));

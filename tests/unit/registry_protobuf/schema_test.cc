@@ -1,5 +1,6 @@
 // Tests what the recorded vectors leave out: errors, references, options, limits and descriptor sets.
 #include <google/protobuf/text_format.h>
+#include <google/protobuf/unknown_field_set.h>
 
 #include <catch2/catch.hpp>
 #include <string>
@@ -267,6 +268,30 @@ TEST_CASE("a FileDescriptorSet must hold the root file, its imports and the root
   CHECK_THAT(error_of(check("root.proto", "p.M")), Contains("The type .B of p.M.b"));
   set.mutable_file()->RemoveLast();
   CHECK_THAT(error_of(check("root.proto", "p.M")), Contains("does not hold the file 'base.proto'"));
+}
+
+TEST_CASE("Protobuf text must not begin with a byte order mark") {
+  CHECK_THAT(refusal_of("\xEF\xBB\xBF" + proto3("message M {}")), Contains("byte order mark"));
+}
+
+TEST_CASE("a group in an extension is accepted, and left out of the stored text") {
+  const auto with = [](const std::string& group) {
+    return "message M { extensions 100 to 199; } extend M { " + group + " optional int32 b = 102; }";
+  };
+  CHECK(parsed(with("optional group Gift = 100 { optional string note = 101; }"))->text() ==
+        parsed(with(""))->text());
+}
+
+TEST_CASE("a descriptor may have a custom option that is encoded as a group") {
+  pb::FileDescriptorProto file = from_text_format("message_type { name: 'M' }");
+  const std::string plain = parsed(to_base64(file))->text();
+  pb::UnknownFieldSet* group =
+      file.mutable_message_type(0)->mutable_options()->mutable_unknown_fields()->AddGroup(7595468);
+  group->AddGroup(1)->AddLengthDelimited(2, "x");
+  group->AddVarint(3, 1);  // Outside the group, this would be the option `deprecated`.
+  CHECK(parsed(to_base64(file))->text() == plain);
+  CHECK_THAT(refusal_of("Cw=="), Contains("well-formed"));  // This group has no end.
+  CHECK_THAT(refusal_of("CxQ="), Contains("well-formed"));  // This one has the end of another.
 }
 
 }  // namespace
