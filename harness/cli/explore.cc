@@ -29,7 +29,7 @@ using explore::VerdictKind;
 
 int stop_exploring(int exit_code, std::string_view message) {
   std::fflush(stdout);
-  std::fprintf(stderr, "wavetank: %.*s\n", static_cast<int>(message.size()), message.data());
+  std::fprintf(stderr, "wavetank: %s\n", printable_lines(message).c_str());
   return exit_code;
 }
 
@@ -150,7 +150,7 @@ int explore_command(const ExploreArguments& arguments) {
            static_cast<std::uint64_t>(arguments.shard);
   });
   if (arguments.list) {
-    for (const Trial& trial : *trials) print_text(arguments, "fault     " + trial.name + "\n");
+    for (const Trial& trial : *trials) print_text(arguments, "fault     " + printable(trial.name) + "\n");
     return 0;
   }
   explore::Sweep sweep(*std::move(trials), arguments.repeats);

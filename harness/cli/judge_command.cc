@@ -77,13 +77,14 @@ int judge(const JudgeArguments& arguments) {
   const bool is_file = arguments.file != "-";
   std::ifstream file;
   if (const Status opened = is_file ? open_text_file(arguments.file, file) : ok_status(); !opened.ok()) {
-    std::fprintf(stderr, "wavetank: cannot read '%s': %s\n", arguments.file.c_str(),
+    std::fprintf(stderr, "wavetank: cannot read '%s': %s\n", printable(arguments.file).c_str(),
                  std::string(message_of(opened)).c_str());
     return kExitDamaged;
   }
   const StatusOr<scenario::WrittenHistory> written = scenario::read_history(is_file ? file : std::cin);
   if (!written.ok()) {
-    std::fprintf(stderr, "%s:%s\n", arguments.file.c_str(), printable(message_of(written.status())).c_str());
+    std::fprintf(stderr, "%s:%s\n", printable(arguments.file).c_str(),
+                 printable(message_of(written.status())).c_str());
     return kExitDamaged;
   }
   const std::vector<clients::Anomaly> anomalies = scenario::anomalies_of(*written);

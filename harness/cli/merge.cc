@@ -256,11 +256,11 @@ int merge_parts(const FuzzArguments& arguments) {
       std::printf("%s\n", json::serialize(finding).c_str());
       continue;
     }
-    const std::string text = "FOUND  " + text_of(finding, "check") + " (" + text_of(finding, "kind") +
-                             "), in " + std::to_string(number_of(finding, "times")) +
-                             " runs, first with: " + text_of(finding, "first") + "\n  " +
-                             text_of(finding, "problem") + "\n  " + way_back(finding);
-    std::printf("%s\n", printable_lines(text).c_str());
+    const std::string title = text_of(finding, "check") + " (" + text_of(finding, "kind") + "), in " +
+                              std::to_string(number_of(finding, "times")) +
+                              " runs, first with: " + text_of(finding, "first");
+    std::printf("FOUND  %s\n  %s\n  %s\n", printable(title).c_str(),
+                printable_lines(text_of(finding, "problem")).c_str(), printable(way_back(finding)).c_str());
   }
   const std::vector<std::string> missing = merger.missing();
   if (arguments.json) {

@@ -35,7 +35,7 @@ bool read_file(const std::string& path, std::vector<File>& out) {
   if (text.ok()) {
     out.push_back({path, std::move(*text)});
   } else {
-    std::fprintf(stderr, "wavetank: cannot read '%s': %s\n", path.c_str(),
+    std::fprintf(stderr, "wavetank: cannot read '%s': %s\n", printable(path).c_str(),
                  std::string(message_of(text.status())).c_str());
   }
   return text.ok();
@@ -56,11 +56,12 @@ std::vector<File> read_files(const std::vector<std::string>& paths) {
       if (at->path().extension() == ".textproto") inside.push_back(at->path().string());
     }
     if (problem) {
-      std::fprintf(stderr, "wavetank: cannot read all of '%s': %s\n", path.c_str(),
+      std::fprintf(stderr, "wavetank: cannot read all of '%s': %s\n", printable(path).c_str(),
                    problem.message().c_str());
       return {};
     }
-    if (inside.empty()) std::fprintf(stderr, "wavetank: there is no *.textproto in '%s'\n", path.c_str());
+    if (inside.empty())
+      std::fprintf(stderr, "wavetank: there is no *.textproto in '%s'\n", printable(path).c_str());
     std::sort(inside.begin(), inside.end());
     all.insert(all.end(), inside.begin(), inside.end());
   }
@@ -88,7 +89,7 @@ bool replace_file(const std::string& path, const std::string& text) {
 
 // "FILE:12:3: what is wrong there"
 void complain(const File& file, const Status& status) {
-  std::fprintf(stderr, "%s:%s\n", file.path.c_str(), printable_lines(message_of(status)).c_str());
+  std::fprintf(stderr, "%s:%s\n", printable(file.path).c_str(), printable_lines(message_of(status)).c_str());
 }
 
 int exit_code_of(Played::End end) {
@@ -118,12 +119,12 @@ void tell_story(const Played& played) {
 
 void report(const RunArguments& arguments, const File& file, const scenario::Scenario& played_one,
             const Played& played, int code) {
-  const std::string place = file.path + (played.line > 0 ? ":" + std::to_string(played.line) : "");
+  const std::string place = printable(file.path) + (played.line > 0 ? ":" + std::to_string(played.line) : "");
   const std::string title = printable(played_one.name.empty() ? file.path : played_one.name);
   // With sockets, the session has printed each one when it was raised.
   if (!arguments.sockets) {
     for (const std::string& warning : played.warnings)
-      std::fprintf(stderr, "%s: warning: %s\n", file.path.c_str(), warning.c_str());
+      std::fprintf(stderr, "%s: warning: %s\n", printable(file.path).c_str(), warning.c_str());
   }
   if (arguments.json) {
     json::object out;
@@ -168,7 +169,7 @@ void report_damaged(const File& file, const Status& status) {
 }
 
 int failed(const Status& status, int code) {
-  std::fprintf(stderr, "wavetank: %s\n", std::string(message_of(status)).c_str());
+  std::fprintf(stderr, "wavetank: %s\n", printable_lines(message_of(status)).c_str());
   return code;
 }
 
@@ -317,11 +318,11 @@ int format(const FormatArguments& arguments) {
       complain(file, text.status());
       code = kExitDamaged;
     } else if (*text != file.text && arguments.check) {
-      std::printf("%s is not in the usual form\n", file.path.c_str());
+      std::printf("%s is not in the usual form\n", printable(file.path).c_str());
       if (code == 0) code = kExitMissed;
     } else if (*text != file.text) {
       if (replace_file(file.path, *text)) continue;
-      std::fprintf(stderr, "wavetank: cannot write '%s'\n", file.path.c_str());
+      std::fprintf(stderr, "wavetank: cannot write '%s'\n", printable(file.path).c_str());
       code = kExitDamaged;
     }
   }

@@ -125,7 +125,7 @@ wavetank::ExploreResult explore_function(const Test& test, const wavetank::Explo
   result.faults_planned = sweep.planned();
   result.faults_tried = sweep.outcomes().size();
   result.report = printable_lines(introduction + results_text(summary));
-  for (const std::string& path : unwritten) result.report += "Cannot write '" + path + "'.\n";
+  for (const std::string& path : unwritten) result.report += "Cannot write '" + printable(path) + "'.\n";
   for (const Finding& finding : summary.findings) {
     if (!counts(finding)) continue;
     const Outcome& example = finding.example;

@@ -1,12 +1,12 @@
 #include "harness/explore/record_identity.h"
 
-#include <absl/strings/escaping.h>
 #include <absl/strings/str_split.h>
 
 #include <algorithm>
 #include <map>
 
 #include "harness/explore/json_access.h"
+#include "harness/timeline/text.h"
 
 namespace wt::harness::explore {
 namespace {
@@ -84,9 +84,7 @@ std::string RecordIdentity::quote(const WrittenRecord& record) const {
   if (counts_only()) return "a record";
   constexpr std::size_t kMost_bytes = 60;
   const auto shown = [](const std::string& text) {
-    const bool printable = std::all_of(text.begin(), text.end(), [](char c) { return c >= ' ' && c <= '~'; });
-    const std::string start = text.substr(0, kMost_bytes);
-    return "'" + (printable ? start : absl::CHexEscape(start)) + (text.size() > kMost_bytes ? "...'" : "'");
+    return "'" + printable(shortened(text, kMost_bytes)) + "'";
   };
   std::string value = record.value.value_or("");
   if (const json::value parsed = parse_or_null(value); parsed.is_object()) {

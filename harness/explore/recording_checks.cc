@@ -26,7 +26,7 @@ StatusOr<RecordingCheck> check_recording(const std::string& path, const RoleOver
   for (const auto& [label, anomaly] : {std::pair("ABORTED-READ  ", find_aborted_read(*history, roles, true)),
                                        std::pair("FOREIGN-COMMIT  ", find_foreign_commit(*history, roles))}) {
     if (!anomaly) continue;
-    check.text += label + anomaly->sentence + "\n";
+    check.text += label + printable(anomaly->sentence) + "\n";
     check.has_anomaly = true;
   }
   if (summary.warnings.empty() && !check.has_anomaly) check.text += "There are no warnings.\n";
@@ -54,9 +54,9 @@ std::string warnings_paragraph(Session& session) {
   if (!history.ok()) return "";
   std::string text;
   for (const std::string& warning : find_warnings(*history, infer_roles(*history)))
-    text += "  " + warning + "\n";
+    text += "  " + printable(warning) + "\n";
   if (!complete) text += "  Only the beginning of the run was checked, because its recording is partial.\n";
-  return text.empty() ? "" : printable_lines("\nWarnings about the clients:\n" + text);
+  return text.empty() ? "" : "\nWarnings about the clients:\n" + text;
 }
 
 }  // namespace wt::harness::explore

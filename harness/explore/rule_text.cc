@@ -7,6 +7,8 @@
 
 #include <utility>
 
+#include "harness/timeline/text.h"
+
 namespace wt::harness::explore {
 namespace {
 
@@ -28,6 +30,10 @@ std::string duration_text(std::int64_t ms, const std::string& language) {
   if (language == "cpp") return "std::chrono::milliseconds(" + number + ")";
   if (language == "java") return "Duration.ofMillis(" + number + ")";
   return language == "go" ? number + " * time.Millisecond" : number;
+}
+
+std::string literal_of(const json::value& value) {
+  return value.is_string() ? string_literal(text_of(value)) : json::serialize(value);
 }
 
 }  // namespace
@@ -54,9 +60,9 @@ std::string rule_text(const json::value& rule, const std::string& language) {
   const auto call = [&](const std::string& method, const std::string& argument) {
     text += "." + method_name(method, language) + "(" + argument + ")";
   };
-  call("on", json::serialize(member(rule, "point")));
+  call("on", literal_of(member(rule, "point")));
   for (const char* filter : {"api", "command", "topic", "group", "transactional_id", "client_id", "nth"}) {
-    if (!member(rule, filter).is_null()) call(filter, json::serialize(member(rule, filter)));
+    if (!member(rule, filter).is_null()) call(filter, literal_of(member(rule, filter)));
   }
   if (flag_at(rule, "restart")) call("restart", "");
   const std::string action = text_at(rule, "action");
@@ -65,7 +71,7 @@ std::string rule_text(const json::value& rule, const std::string& language) {
     call(action, duration_text(delay_ms, language));
   } else {
     if (delay_ms > 0) call("after", duration_text(delay_ms, language));
-    call(action, action == "answer" ? json::serialize(member(rule, "error")) : "");
+    call(action, action == "answer" ? literal_of(member(rule, "error")) : "");
   }
   return language == "python" || language == "go" ? text : text + ";";
 }

@@ -1,12 +1,11 @@
 // The summary as text for people and as a JUnit report.
 #include <absl/strings/ascii.h>
-#include <absl/strings/str_replace.h>
 
 #include <algorithm>
 
 #include "harness/explore/rule_text.h"
 #include "harness/explore/summary.h"
-#include "sim/formats/text/utf8.h"
+#include "harness/timeline/text.h"
 
 namespace wt::harness::explore {
 namespace {
@@ -19,19 +18,19 @@ std::string faults_in_words(std::size_t count) {
 
 std::string labelled(std::string label, const std::string& text) {
   label.resize(std::max<std::size_t>(label.size() + 2, 10), ' ');
-  return label + text + "\n";
+  return label + printable(text) + "\n";
 }
 
 std::string only_option(const std::string& fault, const std::string& language) {
-  if (language == "cpp") return "options.only = {" + json::serialize(json::value(as_utf8(fault))) + "}";
-  return "--only '" + absl::StrReplaceAll(fault, {{"'", "'\\''"}}) + "'";
+  if (language == "cpp") return "options.only = {" + string_literal(fault) + "}";
+  return "--only " + shell_quoted(fault);
 }
 
 std::string finding_text(const Finding& finding, const std::string& language) {
   const Outcome& example = finding.example;
   const std::string name = verdict_name(example.verdict.kind);
   std::string text = labelled(counts(finding) ? absl::AsciiStrToUpper(name) : name, example.verdict.sentence);
-  const auto add = [&text](const std::string& line) { text += kIndent + line + "\n"; };
+  const auto add = [&text](const std::string& line) { text += kIndent + printable(line) + "\n"; };
   std::string facts = "Caused by " + faults_in_words(finding.faults.size()) + ". ";
   if (finding.repeats > 0)
     facts += "It recurred in " + std::to_string(finding.recurrences) + " of " +
@@ -79,12 +78,6 @@ std::string notes_text(const std::vector<Outcome>& outcomes, const std::string& 
   return text;
 }
 
-std::string xml(const std::string& text) {
-  std::string clean = as_utf8(text);
-  std::erase_if(clean, [](char c) { return c >= 0 && c < ' ' && c != '\n' && c != '\t'; });
-  return absl::StrReplaceAll(clean, {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}, {"\"", "&quot;"}});
-}
-
 }  // namespace
 
 std::string progress_text(const Sweep& sweep, std::optional<std::int64_t> left_s) {
@@ -97,7 +90,7 @@ std::string progress_text(const Sweep& sweep, std::optional<std::int64_t> left_s
 
 std::string introduction_text(const Summary& summary) {
   std::string text;
-  for (const std::string& role : summary.roles) text += role + "\n";
+  for (const std::string& role : summary.roles) text += printable(role) + "\n";
   for (const std::string& warning : summary.warnings) text += labelled("warning", warning);
   for (const std::string& limit : summary.limits) text += labelled("limit", limit);
   return text;
@@ -136,12 +129,12 @@ std::string junit_text(const Summary& summary) {
     const auto finding = std::find_if(
         summary.findings.begin(), summary.findings.end(),
         [&](const Finding& one) { return counts(one) && have_same_cause(one.example.verdict, verdict); });
-    const std::string message = xml(verdict_name(verdict.kind) + ": " + verdict.sentence);
-    cases += R"(  <testcase classname="wavetank.explore" name=")" + xml(outcome.fault) + "\">";
+    const std::string message = xml_escaped(verdict_name(verdict.kind) + ": " + verdict.sentence);
+    cases += R"(  <testcase classname="wavetank.explore" name=")" + xml_escaped(outcome.fault) + "\">";
     if (finding != summary.findings.end()) {
       ++failures;
-      cases += "<failure message=\"" + message + "\">" + xml(finding_text(*finding, summary.language)) +
-               "</failure>";
+      cases += "<failure message=\"" + message + "\">" +
+               xml_escaped(finding_text(*finding, summary.language)) + "</failure>";
     } else if (is_failure(verdict.kind) || verdict.kind == VerdictKind::missed ||
                verdict.kind == VerdictKind::not_judged) {
       ++skipped;
@@ -149,10 +142,10 @@ std::string junit_text(const Summary& summary) {
     }
     cases += "</testcase>\n";
   }
-  return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"" + xml(summary.command) +
+  return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"" + xml_escaped(summary.command) +
          "\" tests=\"" + std::to_string(summary.outcomes.size()) + "\" failures=\"" +
          std::to_string(failures) + "\" skipped=\"" + std::to_string(skipped) + "\">\n" + cases +
-         "  <system-out>" + xml(introduction_text(summary) + results_text(summary)) +
+         "  <system-out>" + xml_escaped(introduction_text(summary) + results_text(summary)) +
          "</system-out>\n</testsuite>\n";
 }
 

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <vector>
 
+#include "harness/timeline/command_names.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness {
@@ -41,7 +42,24 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"move_leader", "move the leader of {topic}[-{partition}][ to broker {to}]"},
     {"move_leaders", "move all leaders[ of {topic}]"},
     {"move_coordinator", "move the coordinator of {type} {key}[ to broker {to}]"},
-    {"add_rule", "add a rule[ to {action}] at {point}"},
+    {"clear_topic", "delete all records of {topic}"},
+    {"crash_controller", "crash controller[ {controller}]"},
+    {"restart_controller", "restart controller[ {controller}]"},
+    {"pause_controller", "pause controller[ {controller}]"},
+    {"resume_controller", "resume controller[ {controller}]"},
+    {"crash_bookie", "crash bookie {bookie}"},
+    {"restart_bookie", "restart bookie {bookie}"},
+    {"checkpoint", "write a checkpoint of {topic}[-{partition}]"},
+    {"damage", "damage {topic}[-{partition}] with {what}"},
+    {"power_off", "cut the power of broker {broker}"},
+    {"wipe_disk", "wipe the disk of broker {broker}"},
+    {"set_disk_bytes", "set the disk size of broker {broker}[ to {size_bytes} bytes]"},
+    {"elect_leader", "elect a leader of {topic}[-{partition}]"},
+    {"set_round_trip", "set the round trip[ of broker {broker}][ to {delay_ms} ms][ to {ms} ms]"},
+    {"reset_connection", "reset connection {connection}"},
+    {"set_api_versions", "limit {api}[ from v{min}][ up to v{max}]"},
+    {"reset_api_versions", "offer all versions[ of {api}]"},
+    {"add_rule", "add a rule[ to {action}][ with {error}] at {point}[ for {api}][ for {command}][, {when}]"},
     {"remove_rule", "remove rule {rule}"},
     {"release_rule", "release what rule {rule} holds"},
     {"remove_rules", "remove all rules"},
@@ -55,7 +73,8 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"add_client",
      "start[ producer {name}{kafka_producer}][ consumer {name}{kafka_consumer}][ admin client "
      "{name}{kafka_admin}]"
-     "[ Pulsar producer {name}{pulsar_producer}][ Pulsar consumer {name}{pulsar_consumer}]"},
+     "[ Pulsar producer {name}{pulsar_producer}][ Pulsar consumer {name}{pulsar_consumer}]"
+     "[ share consumer {name}{kafka_share_consumer}]"},
     {"remove_client", "crashes"},
     {"pause_client", "is paused"},
     {"resume_client", "resumes"},
@@ -75,7 +94,7 @@ constexpr auto kPhrases = std::to_array<Phrase>({
      "sends {api}[ v{version}][ to broker {broker}][ to the leader of {topic}[-{partition}]]"
      "[ to the coordinator of {group}][ to the coordinator of {transaction}][{body}]"},
     {"delete_records", "deletes the records of {topic}[-{partition}][ before offset {offset}]"},
-    {"run_program", "runs {operations}"},
+    {"run_program", "runs {operations}[ every {every_ms} ms]"},
     {"registry_request", "send[ {method}] {path} to the registry"},
     {"advance", "advance the clock by {ms} ms"},
     {"judge", "remove all faults, let the clients finish, and check their history"},
@@ -83,6 +102,9 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"topic", "check topic {topic}"},
     {"group", "check group {group}"},
     {"subscription", "check subscription {subscription} to {topic}"},
+    {"subscriptions", "check the subscriptions to {topic}"},
+    {"share_group", "check share group {share_group}"},
+    {"partition_storage", "check the storage of {topic}[-{partition}]"},
     {"rule", "check rule {rule}"},
     {"transaction", "check transaction {transaction}"},
     {"coordinator", "check the coordinator of {type} {key}"},
@@ -115,7 +137,11 @@ std::string joined(const std::vector<std::string>& parts) {
 }
 
 std::string field_text(std::string_view name, const value& content) {
-  return in_words(name) + " " + (is_secret(name) ? "(hidden)" : text_of(content));
+  if (is_secret(name)) return in_words(name) + " (hidden)";
+  if (content.is_bool()) return in_words(name) + (content.get_bool() ? "" : ": no");
+  if (name.ends_with("_ms"))
+    return in_words(name.substr(0, name.size() - 3)) + " " + text_of(content) + " ms";
+  return in_words(name) + " " + text_of(content);
 }
 
 std::string text_of(const value& from) {
@@ -254,7 +280,9 @@ std::string outcome_text(const object& response, const object* of_interest) {
 
 }  // namespace
 
-CommandPhrase describe_command(const object& call) {
+CommandPhrase describe_command(const object& given) {
+  const std::optional<object> named = with_names(given);
+  const object& call = named ? *named : given;
   cluster::Fields fields(call);
   const bool is_query = !call.contains("do");
   const std::string command = fields.text(is_query ? "get" : "do", "");

@@ -18,8 +18,8 @@ struct CommandPhrase {
   std::string who;   // the simulated client that acts, or kTestActor
   std::string what;  // "sends a to orders-0", "crash broker 2"
 };
-// `call` is {"do":…} or {"get":…}.
-CommandPhrase describe_command(const cluster::json::object& call);
+// The call is {"do":…} or {"get":…}.
+CommandPhrase describe_command(const cluster::json::object& given);
 
 // "offset 0", "PRODUCER_FENCED" or "rejected: There is no broker 7."; empty if there is nothing to add. Of
 // any other response the fields are shown that `of_interest` has.

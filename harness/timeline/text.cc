@@ -1,5 +1,7 @@
 #include "harness/timeline/text.h"
 
+#include <absl/strings/str_replace.h>
+
 #include <algorithm>
 #include <array>
 #include <cstdio>
@@ -19,19 +21,33 @@ std::uint32_t code_point_of(std::string_view character) {
 
 bool needs_escape(std::uint32_t point) {
   const bool is_control = point < 0x20 || (point >= 0x7F && point <= 0x9F);
-  return is_control || (point >= 0x2028 && point <= 0x202E) || (point >= 0x2066 && point <= 0x2069);
+  const bool is_illegal_in_xml = point == 0xFFFE || point == 0xFFFF;
+  return is_control || is_illegal_in_xml || (point >= 0x2028 && point <= 0x202E) ||
+         (point >= 0x2066 && point <= 0x2069);
 }
 
-std::string escape_of(std::uint32_t value, bool is_one_byte) {
-  if (value == '\n') return "\\n";
-  if (value == '\r') return "\\r";
-  if (value == '\t') return "\\t";
+// These forms differ in how they write a character that needs an escape.
+enum class Form : std::uint8_t { line, lines, shell, literal };
+
+std::string hex_escape(const char* format, std::uint32_t value) {
   std::array<char, 16> text{};
-  std::snprintf(text.data(), text.size(), is_one_byte ? "\\x%02x" : "\\u%04x", value);
+  std::snprintf(text.data(), text.size(), format, value);
   return text.data();
 }
 
-std::string escaped(std::string_view text, bool keeps_line_feeds) {
+std::string escape_of(std::string_view character, Form form) {
+  if (character == "\n") return form == Form::lines ? "\n" : "\\n";
+  if (character == "\r") return "\\r";
+  if (character == "\t") return "\\t";
+  // What a shell makes of \u depends on its locale.
+  if (form == Form::literal || (form != Form::shell && character.size() > 1))
+    return hex_escape("\\u%04x", code_point_of(character));
+  std::string out;
+  for (const char byte : character) out += hex_escape("\\x%02x", static_cast<std::uint8_t>(byte));
+  return out;
+}
+
+std::string escaped(std::string_view text, Form form) {
   // Nearly every text is plain ASCII, and the timeline of a busy cluster sees millions of them.
   if (std::ranges::all_of(text, [](char byte) { return byte >= ' ' && byte <= '~'; }))
     return std::string(text);
@@ -40,9 +56,8 @@ std::string escaped(std::string_view text, bool keeps_line_feeds) {
   while (!text.empty()) {
     const std::size_t length = utf8_length(text);
     const std::string_view character = text.substr(0, std::max<std::size_t>(length, 1));
-    const std::uint32_t point = code_point_of(character);
-    if (length == 0 || (needs_escape(point) && !(keeps_line_feeds && point == '\n'))) {
-      out += escape_of(point, character.size() == 1);
+    if (length == 0 || needs_escape(code_point_of(character))) {
+      out += escape_of(character, form);
     } else {
       out += character;
     }
@@ -54,11 +69,27 @@ std::string escaped(std::string_view text, bool keeps_line_feeds) {
 }  // namespace
 
 std::string printable(std::string_view text) {
-  return escaped(text, false);
+  return escaped(text, Form::line);
 }
 
 std::string printable_lines(std::string_view text) {
-  return escaped(text, true);
+  return escaped(text, Form::lines);
+}
+
+std::string xml_escaped(std::string_view text) {
+  return absl::StrReplaceAll(printable_lines(text),
+                             {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}, {"\"", "&quot;"}});
+}
+
+std::string shell_quoted(std::string_view text) {
+  const std::string word(text);
+  if (printable(word) == word) return "'" + absl::StrReplaceAll(word, {{"'", R"('\'')"}}) + "'";
+  return "$'" + escaped(absl::StrReplaceAll(word, {{"\\", "\\\\"}, {"'", "\\'"}}), Form::shell) + "'";
+}
+
+std::string string_literal(std::string_view text) {
+  const std::string valid = as_utf8(std::string(text));
+  return "\"" + escaped(absl::StrReplaceAll(valid, {{"\\", "\\\\"}, {"\"", "\\\""}}), Form::literal) + "\"";
 }
 
 std::string shortened(std::string text, std::size_t most_bytes) {

@@ -1,4 +1,6 @@
-// Small pieces of the timeline's sentences.
+// Small pieces of the timeline's sentences, and the one escaping function for each kind of output. All of
+// them leave accents and other scripts as they are. The HTML pages need none, because they receive their
+// texts as JSON and add them as text nodes.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +17,13 @@ namespace wt::harness {
 std::string printable(std::string_view text);
 // The same for a message of several lines: it keeps the line feeds.
 std::string printable_lines(std::string_view text);
+// Returns printable_lines() for the content of an XML element or of an attribute in double quotes.
+std::string xml_escaped(std::string_view text);
+// Returns one word for a shell. A text that is not printable gets the form $'…'.
+std::string shell_quoted(std::string_view text);
+// Returns a string literal that means the same in C++, Go, Java, JavaScript, JSON and Python. A byte that is
+// not UTF-8 becomes U+FFFD, because these languages share no escape for it.
+std::string string_literal(std::string_view text);
 
 // Cuts a longer text at a character boundary and marks the cut with an ellipsis.
 std::string shortened(std::string text, std::size_t most_bytes);
