@@ -265,9 +265,11 @@ TEST_CASE("acknowledging outside a Pulsar transaction gives a warning") {
   ClientRequest& end = history.requests.emplace_back();
   end.pid = kService;
   end.api = "END_TXN";
+  for (ClientRequest& request : history.requests)
+    request.in_pulsar_transaction = request.pid == kService && request.writes();
   CHECK_THAT(find_warnings(history, infer_roles(history)).at(0),
              Catch::Contains("acknowledges orders outside them"));
-  for (ClientRequest& request : history.requests) request.in_pulsar_transaction = request.commits();
+  for (ClientRequest& request : history.requests) request.in_pulsar_transaction |= request.commits();
   CHECK(find_warnings(history, infer_roles(history)).empty());
 }
 
