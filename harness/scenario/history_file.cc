@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <optional>
 #include <set>
 #include <tuple>
+#include <utility>
 
 #include "harness/journal/build_info.h"
 #include "harness/journal/text_file.h"
@@ -134,7 +136,8 @@ class Reader {
                 " before: another client needs another name.");
   }
 
-  using Sending = std::tuple<std::uint32_t, std::string, std::string>;  // client, topic, value
+  using Sending = std::tuple<std::uint32_t, std::string, std::string>;   // client, topic, value
+  using SendsByKey = std::map<std::optional<std::string>, std::size_t>;  // the latest write of each
   static Sending sending(std::uint32_t who, Fields& fields) {
     std::string topic = fields.text("topic");
     return {who, std::move(topic), fields.text("value")};
@@ -144,26 +147,39 @@ class Reader {
     write.client = std::get<0>(sending);
     write.place = {std::get<1>(sending), kAnywhere};
     write.value = std::get<2>(sending);
+    write.tombstone = deletes_;
     return write;
   }
   void send(Fields& fields) {
     const Sending what = sending(client(fields), fields);
-    under_way_[what] = out_.history.writes.size();
     History::Write& write = add(what);
     write.begun = line_;
     if (fields.has("key")) write.key = fields.text("key");
+    under_way_[what][write.key] = out_.history.writes.size() - 1;
     if (fields.has("partition")) write.place.second = partition(fields);
     if (fields.has("transaction")) write.transaction = transaction(write.client, fields.text("transaction"));
   }
-  void answer(Fields& fields, bool good) {
-    const Sending what = sending(client(fields), fields);
+  // Several sends of one value may be under way, such as tombstones, and then the key tells them apart.
+  History::Write& answered_write(const Sending& what, Fields& fields) {
     const auto found = under_way_.find(what);
     // When it began nobody knows if nobody has said so.
-    History::Write& write = found == under_way_.end() ? add(what) : out_.history.writes[found->second];
-    under_way_.erase(what);
+    if (found == under_way_.end()) return add(what);
+    SendsByKey& sends = found->second;
+    auto send = fields.has("key") ? sends.find(fields.text("key")) : sends.end();
+    if (send == sends.end() && sends.size() == 1) send = sends.begin();
+    if (send == sends.end()) {
+      ++unmatched_answers_;
+      return add(what);
+    }
+    History::Write& write = out_.history.writes[send->second];
+    sends.erase(send);
+    if (sends.empty()) under_way_.erase(found);
+    return write;
+  }
+  void answer(Fields& fields, bool good) {
+    History::Write& write = answered_write(sending(client(fields), fields), fields);
     repeat_send(fields, write);
-    // What deletes a key goes itself one day.
-    if (!good || !deletes_) write.fate = good ? Fate::done : Fate::refused;
+    write.fate = good ? Fate::done : Fate::refused;
     write.ended = line_;
     if (good || fields.has("partition")) write.place.second = partition(fields);
     if (!good) return;
@@ -288,9 +304,12 @@ class Reader {
       out_.audit.emptied[{name, topic}] = line_;
       return;
     }
-    auto& read = out_.audit.drained[fields.text("group")];
-    for (auto end = ends_.lower_bound({topic, 0}); end != ends_.end() && end->first.first == topic; ++end)
-      read[end->first] = end->second;
+    const std::string group = fields.text("group");
+    auto& read = out_.audit.drained[group];
+    for (auto end = ends_.lower_bound({topic, 0}); end != ends_.end() && end->first.first == topic; ++end) {
+      if (std::exchange(read[end->first], end->second) != end->second)
+        out_.audit.progress.push_back({group, end->first, end->second, line_});
+    }
   }
 
   // A record without a response may be in any partition. That matters only where its value was seen and, in a
@@ -298,7 +317,7 @@ class Reader {
   void spread() {
     using Partitions = std::map<std::pair<std::string_view, std::string_view>, std::set<std::int32_t>>;
     std::vector<History::Write>& all = out_.history.writes;
-    out_.sends = all.size();
+    out_.sends = all.size() - unmatched_answers_;
     if (std::ranges::none_of(all, [](const auto& write) { return write.place.second == kAnywhere; })) return;
     Partitions by_value;
     Partitions by_key;
@@ -340,7 +359,8 @@ class Reader {
   std::map<std::pair<std::uint32_t, std::string>, std::string> told_;  // of clients, by field
   std::map<History::Place, std::int64_t> ends_;                        // behind all records told of until now
   std::map<std::string, std::uint32_t> numbers_;
-  std::map<Sending, std::size_t> under_way_;
+  std::map<Sending, SendsByKey> under_way_;
+  std::size_t unmatched_answers_ = 0;  // Each has a write besides that of its send.
   std::map<std::pair<std::uint32_t, std::string>, std::uint32_t> transactions_;
 };
 

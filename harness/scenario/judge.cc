@@ -9,6 +9,8 @@
 #include "harness/scenario/log_model.h"
 #include "harness/scenario/replica_checks.h"
 #include "harness/scenario/witness.h"
+#include "harness/session/waiting_report.h"
+#include "harness/timeline/command_phrases.h"
 #include "sim/clients/history_losses.h"
 #include "sim/clients/share_check.h"
 #include "sim/cluster/controllers.h"
@@ -29,6 +31,7 @@ using cluster::json::object;
 constexpr DurationNs kLook_ns = 100 * kMillisecond_ns;
 constexpr DurationNs kRarestLook_ns = 5 * kSecond_ns;
 constexpr DurationNs kPublishersKept_ns = 6 * kHour_ns;  // then a broker forgets a producer that is away
+constexpr std::int64_t kLongestAudit_ms = 3'600'000;     // The judge's patience usually ends first.
 constexpr const char* kAllReader = "audit of all records";
 constexpr const char* kCommittedReader = "audit of committed records";
 
@@ -41,6 +44,8 @@ class Ending {
         audit_(known),
         patience_ns_(patience_ns) {
     audit_.strangers = stage.has_outsiders();
+    using LogKind = clients::Audit::LogKind;
+    audit_.log_kind = cluster_.options().replicated ? LogKind::replicated : LogKind::shared;
   }
 
   Judgement run() {
@@ -68,17 +73,16 @@ class Ending {
     if (!drain_share_groups()) return stuck("group", "a share group does not get on");
     if (!drain_subscriptions()) return stuck("subscription", "a subscription keeps its backlog");
     note_deduplication();
-    audit_.compacted.merge(compacted_topics(cluster_));
+    note_cleaners(cluster_, history_.last, audit_);
     read_all(kAllReader, "read_uncommitted", audit_.all);
     read_all(kCommittedReader, "read_committed", audit_.committed);
     if (!problem_.empty()) return stuck("reader", problem_);
+    audit_.duration_ms = to_ms(cluster_.kernel().now() - cluster_.kernel().epoch());
     audit_.offsets_expire = offsets_expire();
     note_losses(cluster_, audit_);
     judgement_.anomalies = clients::check_history(history_, audit_);
-    if (!has_lost_committed_records()) {
-      for (clients::Anomaly& anomaly : clients::check_share_groups(history_, audit_))
-        judgement_.anomalies.push_back(std::move(anomaly));
-    }
+    for (clients::Anomaly& anomaly : clients::check_share_groups(history_, audit_))
+      judgement_.anomalies.push_back(std::move(anomaly));
     judgement_.of_storage = cluster_.options().replicated ? check_disks(cluster_, history_, audit_, ends_)
                                                           : check_storage(cluster_, history_, audit_, ends_);
   }
@@ -207,9 +211,11 @@ class Ending {
   }
   // Whether a group without members may have forgotten what it had committed.
   bool offsets_expire() const {
-    const std::int64_t minutes =
-        config::Resolver(cluster_.broker_file()).get(config::broker::kOffsetsRetentionMinutes);
-    return (cluster_.kernel().now() - cluster_.kernel().epoch()) / kMinute_ns >= minutes;
+    kafka::GroupCoordinatorOptions options;
+    const auto set = cluster_.options().group_configs.find("offsets.retention.minutes");
+    if (set != cluster_.options().group_configs.end())
+      kafka::find_group_config(set->first)->set(options, set->second);
+    return audit_.duration_ms >= options.retention_ms;
   }
 
   // Who reads together: members that are alive and have not left, and the topics that any of them wants.
@@ -299,7 +305,9 @@ class Ending {
       }
       if (!drained) continue;
       for (const auto& [place, end] : ends_) {
-        if (group.topics.count(place.first) != 0) audit_.drained[id][place] = end;
+        if (group.topics.count(place.first) == 0) continue;
+        audit_.drained[id][place] = end;
+        audit_.progress.push_back({id, place, end, history_.last + 1});
       }
     }
     return true;
@@ -406,18 +414,20 @@ class Ending {
     stage_.execute(
         object{{"do", "add_client"}, {"name", name}, {"kafka_consumer", object{{"isolation", isolation}}}});
     reader = name;
+    // A poll fetches every assigned partition, so one poll for each would take quadratic time.
     each_partition([&](const std::string& topic, std::int32_t number) {
-      object answer = ask(object{{"do", "poll"}, {"client", name}, {"topic", topic}, {"partition", number}});
-      if (const auto* pending = answer.if_contains("pending")) {
-        const auto operation = pending->to_number<std::uint64_t>();
-        if (!wait([&] { return stage_.answered(operation); }))
-          problem_ = "topic " + topic + " cannot be read";
-        answer = ask(object{{"get", "operation"}, {"id", operation}});
-      }
-      if (answer.contains("error"))
-        problem_ = "topic " + topic + " cannot be read: " + cluster::json::serialize(answer);
-      learn(topic, number);
+      stage_.execute(
+          object{{"do", "seek"}, {"client", name}, {"topic", topic}, {"partition", number}, {"offset", 0}});
     });
+    object answer = ask(object{{"do", "poll"}, {"client", name}, {"wait_ms", kLongestAudit_ms}});
+    if (const auto* pending = answer.if_contains("pending")) {
+      const auto operation = pending->to_number<std::uint64_t>();
+      if (!wait([&] { return stage_.answered(operation); })) problem_ = "the logs cannot be read";
+      answer = ask(object{{"get", "operation"}, {"id", operation}});
+    }
+    if (answer.contains("error")) problem_ = "the logs cannot be read: " + describe_outcome(answer);
+    if (problem_.empty())
+      each_partition([this](const std::string& topic, std::int32_t number) { learn(topic, number); });
   }
   void learn(const std::string& topic, std::int32_t number) {
     const std::int64_t log_start = cluster_.partition(topic, number)->log_start;

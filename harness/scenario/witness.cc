@@ -53,18 +53,21 @@ bool compacts(const object& call) {
   return policy && policy->find("compact") != std::string::npos;
 }
 
-std::set<std::string> compacted_topics(const cluster::Cluster& cluster) {
-  std::set<std::string> out;
+void note_cleaners(const cluster::Cluster& cluster, History::Moment now, clients::Audit& audit) {
   const controller::ImagePtr image = cluster.image();
-  if (image == nullptr) return out;
+  if (image == nullptr) return;
   const std::vector<std::int32_t> brokers = cluster.broker_ids();
   image->for_each_topic([&](const controller::TopicState& topic) {
-    if (std::any_of(brokers.begin(), brokers.end(), [&](std::int32_t broker) {
-          return broker::partition_settings(*image, topic, broker).compacted;
-        }))
-      out.insert(topic.name);
+    clients::Audit::Cleaner& cleaner = audit.cleaners[topic.name];
+    for (const std::int32_t broker : brokers) {
+      const broker::PartitionSettings settings = broker::partition_settings(*image, topic, broker);
+      if (settings.compacted) audit.compacted.insert(topic.name);
+      const std::int64_t retention_ms = settings.cleaning.delete_retention_ms;
+      cleaner.delete_retention_ms =
+          std::min(cleaner.delete_retention_ms.value_or(retention_ms), retention_ms);
+    }
+    if (!audit.compacted.contains(topic.name)) cleaner.idle_until = now;
   });
-  return out;
 }
 
 void Witness::see(const Step& step, const cluster::Cluster& cluster) {
@@ -76,7 +79,7 @@ void Witness::see(const Step& step, const cluster::Cluster& cluster) {
       (text_at(step.call, "action") == "drop_request" || step.call.contains("answers")))
     known_.commands_lost = true;
   // What it has taken away stays away when the policy changes.
-  if (step.word() == "set_configs") known_.compacted.merge(compacted_topics(cluster));
+  if (step.word() == "set_configs") note_cleaners(cluster, history_.last, known_);
   if (compacts(step.call)) known_.compacted.insert(topic_at(step.call, "name"));
 }
 
@@ -97,14 +100,14 @@ void Witness::see_written(const Step& step, History::Moment begun, const object*
     write.client = *outsider_;
     write.key = text_at(record, "key");
     write.value = text_at(record, "value").value_or("");
+    write.tombstone = !record.contains("value") && !record.contains("value_base64");
     write.begun = begun;
     write.ended = ++history_.last;
     if (places != nullptr) {
       const object& place = places->as_array().at(i).as_object();
       write.place = {topic, place.at("partition").to_number<std::int32_t>()};
       write.offset = place.at("offset").to_number<std::int64_t>();
-      // One without a value deletes its key, and then goes itself.
-      if (record.contains("value")) write.fate = Fate::done;
+      if (record.contains("value") || write.tombstone) write.fate = Fate::done;
       history_.writes.push_back(std::move(write));
       continue;
     }

@@ -9,8 +9,8 @@ namespace wt::harness::scenario {
 
 // Whether the configs in the call of a step have a topic compacted.
 bool compacts(const cluster::json::object& call);
-// Topics that keep the last record of a key only, because of their own configs or those of any broker.
-std::set<std::string> compacted_topics(const cluster::Cluster& cluster);
+// Adds to the audit what the present configs of the topics, and of any broker, permit the log cleaners.
+void note_cleaners(const cluster::Cluster& cluster, clients::History::Moment now, clients::Audit& audit);
 
 class Witness {
  public:

@@ -376,7 +376,8 @@ Task<Outcome> Actor::commit() {
 }
 
 void Actor::note_leap(const std::string& group, const TopicPartition& partition, std::int64_t offset) {
-  if (history_ != nullptr && !group.empty()) history_->leaps.push_back({group, partition, offset});
+  if (history_ != nullptr && !group.empty())
+    history_->leaps.push_back({group, partition, offset, history_->last});
 }
 
 Task<Outcome> Actor::poll(const Operation& operation) {

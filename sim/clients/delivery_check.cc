@@ -12,24 +12,30 @@ bool reads_compacted(const History::Client& client) {
   return client.subscription && client.subscription->compacted;
 }
 
+using Log = std::map<std::int64_t, std::string_view>;  // values by offset
+
+// What the history says of one partition besides its writes.
+struct Events {
+  std::vector<const Delivery*> deliveries;
+  std::vector<const History::Compaction*> compactions;
+};
+
 // One partition.
 class DeliveryJudge {
  public:
-  DeliveryJudge(const History& history, const Audit& audit, const History::Place& place,
-                const std::map<std::int64_t, std::string>& log, std::map<std::string, std::string>& found)
+  DeliveryJudge(const History& history, const Audit& audit, const WriteIndex& writes,
+                const Removals& removals, const History::Place& place, const Events& events, const Log& log,
+                std::map<std::string, std::string>& found)
       : history_(history),
         audit_(audit),
+        writes_(writes),
+        removals_(removals),
         place_(place),
+        events_(events),
         found_(found),
         where_(place.first + "-" + std::to_string(place.second)) {
     for (const auto& [offset, value] : log) offsets_.emplace(value, offset);
-    if (!std::ranges::any_of(history.clients, reads_compacted)) return;
-    for (const History::Write& write : history.writes) {
-      if (write.place != place) continue;
-      const auto [at, is_new] = writes_.emplace(write.value, &write);
-      if (!is_new) at->second = nullptr;
-    }
-    find_survivors(log);
+    if (std::ranges::any_of(history.clients, reads_compacted)) find_survivors(log);
   }
 
   void run() {
@@ -47,12 +53,11 @@ class DeliveryJudge {
     }
     for (const auto& [name, subscription] : subscriptions) {
       std::vector<const Delivery*> got;
-      for (const Delivery& one : history_.deliveries) {
-        if (one.place == place_ && history_.clients[one.client].subscription->name == name)
-          got.push_back(&one);
+      for (const Delivery* const one : events_.deliveries) {
+        if (history_.clients[one->client].subscription->name == name) got.push_back(one);
       }
       check_acknowledgements(got);
-      check_aborted_acknowledgements(name, got);
+      check_aborted_acknowledgements(subscription, got);
       check_compacted_reads(got);
       if (subscription.order != Order::none) check_order(subscription, got);
       if (subscription.from_start) check_completeness(subscription, got);
@@ -60,36 +65,43 @@ class DeliveryJudge {
   }
 
  private:
-  bool is_thinned() const {
-    return audit_.compacted.count(place_.first) != 0 || audit_.log_starts.count(place_) != 0;
-  }
+  bool may_be_removed(std::string_view value) const { return removals_.may_lose_a_copy(place_, value); }
   std::string has_got(const Delivery& one) const {
     return "'" + history_.clients[one.client].name + "' has got '" + one.value + "' of " + where_;
   }
 
-  // Returns null unless exactly one write has the value.
-  const History::Write* write_of(std::string_view value) const {
-    const auto found = writes_.find(value);
-    return found == writes_.end() ? nullptr : found->second;
-  }
+  const History::Write* write_of(std::string_view value) const { return writes_.only_write(place_, value); }
   Fate fate_of(std::uint32_t transaction) const {
     return transaction == 0 ? Fate::done : history_.transactions[transaction - 1].fate;
   }
 
-  // No compaction may remove the last message of a key. Whether it sees the keys of Kafka's records depends
-  // on the entry format, so those may replace a message and need not survive themselves.
-  void find_survivors(const std::map<std::int64_t, std::string>& log) {
-    std::set<std::string_view> keys;
+  // No compaction may remove a message before a later one with its key has been sent. Whether it sees the
+  // keys of Kafka's records depends on the entry format, so those may replace a message and need not survive.
+  void find_survivors(const Log& log) {
+    // Kafka's cleaner may have removed the record that replaced a message first.
+    const bool has_all_records = !audit_.compacted.contains(place_.first);
+    std::map<std::string_view, History::Moment> replaced;  // by key
     for (auto record = log.rbegin(); record != log.rend(); ++record) {
       const History::Write* const write = write_of(record->second);
       if (write == nullptr) return;  // Its key may be that of any earlier message.
-      const bool is_last = write->key && keys.insert(*write->key).second;
-      if (is_last && history_.clients[write->client].publishes && !write->value.empty())
-        survivors_.insert(write->value);
+      if (!write->key) continue;
+      History::Moment& after = replaced.try_emplace(*write->key, kEndOfRun).first->second;
+      if (history_.clients[write->client].publishes && !write->value.empty())
+        survives_until_.emplace(write->value, after);
+      after = has_all_records ? std::min(after, write->begun) : 0;
     }
   }
-  bool may_miss(const History::Subscription& subscription, std::string_view value) const {
-    return subscription.compacted && !survivors_.contains(value);
+  // Whether a compacted read may have passed over every copy of the message at that moment.
+  bool may_miss(const History::Subscription& subscription, std::string_view value, History::Moment at) const {
+    if (!subscription.compacted) return false;
+    const auto until = survives_until_.find(value);
+    if (until == survives_until_.end()) return true;
+    return until->second < (offsets_.count(value) == 1 ? at : kEndOfRun);
+  }
+  // Whether it may have passed over some copy.
+  bool may_miss_a_copy(const History::Subscription& subscription, std::string_view value,
+                       History::Moment at) const {
+    return may_miss(subscription, value, at) || (subscription.compacted && offsets_.count(value) != 1);
   }
 
   // An id means one message, and ids are in the order of Kafka's offsets.
@@ -102,18 +114,15 @@ class DeliveryJudge {
                                          std::to_string(id.first) + " of " + where_ + " is both '" + known +
                                          "' and '" + value + "'.");
     };
-    for (const History::Write& write : history_.writes) {
-      if (write.place == place_ && write.id.first >= 0) take(write.id, write.value);
+    for (const History::Write* const write : writes_.writes_in(place_)) {
+      if (write->id.first >= 0) take(write->id, write->value);
     }
-    for (const Delivery& one : history_.deliveries) {
-      if (one.place == place_) take(one.id, one.value);
-    }
+    for (const Delivery* const one : events_.deliveries) take(one->id, one->value);
     if (audit_.deduplicated.contains(place_.first) && !audit_.strangers) check_duplicates(values);
-    // What is there once may be the rest of several copies.
-    if (is_thinned()) return;
     auto before = offsets_.end();
     for (const auto& [id, value] : values) {
-      if (offsets_.count(value) != 1) continue;
+      // What is there once may be the rest of several copies.
+      if (offsets_.count(value) != 1 || may_be_removed(value)) continue;
       const auto here = offsets_.find(value);
       if (before != offsets_.end() && here->second <= before->second) {
         found_.emplace("inconsistent", "In " + where_ + " '" + value + "' lies behind '" +
@@ -126,11 +135,9 @@ class DeliveryJudge {
 
   void check_duplicates(const std::map<History::MessageId, std::string>& values) {
     std::map<std::string_view, int> unmet;  // how often each was sent, and has not been seen yet
-    for (const History::Write& write : history_.writes) {
-      if (write.place == place_) ++unmet[write.value];
-    }
-    for (const History::Write& write : history_.writes) {
-      if (write.place == place_ && !history_.clients[write.client].publishes) unmet.erase(write.value);
+    for (const History::Write* const write : writes_.writes_in(place_)) ++unmet[write->value];
+    for (const History::Write* const write : writes_.writes_in(place_)) {
+      if (!history_.clients[write->client].publishes) unmet.erase(write->value);
     }
     for (const auto& [id, value] : values) {
       const auto left = unmet.find(value);
@@ -153,8 +160,10 @@ class DeliveryJudge {
   }
 
   // An acknowledgement outside a transaction may cover the rest of its batch, so whole entries are judged.
-  void check_aborted_acknowledgements(const std::string& name, const std::vector<const Delivery*>& got) {
-    if (!audit_.acknowledged.contains({name, place_}) || is_thinned()) return;
+  void check_aborted_acknowledgements(const History::Subscription& subscription,
+                                      const std::vector<const Delivery*>& got) {
+    const std::string& name = subscription.name;
+    if (!audit_.acknowledged.contains({name, place_})) return;
     const auto is_aborted = [this](std::uint32_t transaction) {
       return fate_of(transaction) == Fate::refused;
     };
@@ -165,11 +174,10 @@ class DeliveryJudge {
       acknowledged.insert(one->id.first);
       if (one->cumulative) covered = std::max(covered, one->id.first);
     }
-    const bool may_skip = std::ranges::any_of(history_.clients, reads_compacted);
     for (const Delivery* const one : got) {
       if (one->acknowledged_in.empty() || one->id.first <= covered || acknowledged.contains(one->id.first))
         continue;
-      if (may_skip && (!survivors_.contains(one->value) || offsets_.count(one->value) != 1)) continue;
+      if (may_be_removed(one->value) || may_miss_a_copy(subscription, one->value, kEndOfRun)) continue;
       found_.emplace("aborted-ack", has_got(*one) +
                                         ". Only aborted transactions have acknowledged it, and '" + name +
                                         "' has no backlog.");
@@ -179,12 +187,12 @@ class DeliveryJudge {
   // A consumer that subscribes after a compaction gets no message that a later one below the horizon
   // replaces. A message that was deleted before the compaction replaces nothing.
   void check_compacted_reads(const std::vector<const Delivery*>& got) {
-    if (is_thinned()) return;
-    for (const History::Compaction& compaction : history_.compactions) {
-      if (compaction.place != place_) continue;
+    for (const History::Compaction* const finished : events_.compactions) {
+      const History::Compaction& compaction = *finished;
       std::map<std::string_view, History::MessageId> last;  // by key
-      for (const auto& [value, write] : writes_) {
-        if (write == nullptr || !write->key || fate_of(write->transaction) != Fate::done) continue;
+      for (const History::Write* const write : writes_.writes_in(place_)) {
+        if (!write->key || fate_of(write->transaction) != Fate::done) continue;
+        if (write_of(write->value) == nullptr || may_be_removed(write->value)) continue;
         if (write->id.first < 0 || write->id.first >= compaction.horizon) continue;
         History::MessageId& known = last[*write->key];
         known = std::max(known, write->id);
@@ -206,17 +214,17 @@ class DeliveryJudge {
   void check_order(const History::Subscription& subscription, const std::vector<const Delivery*>& got) {
     std::set<History::MessageId> seen;
     std::map<std::string, const Delivery*> furthest;  // by key
-    if (is_thinned()) return;  // what waits in the queue of one consumer may be gone for the next
     const bool by_key = subscription.order == Order::by_key;
     for (const Delivery* const one : got) {
       if (!seen.insert(one->id).second || (by_key && !one->key)) continue;
-      // A former owner may still have an older copy, in which it has survived.
-      if (may_miss(subscription, one->value) || (subscription.compacted && offsets_.count(one->value) != 1))
-        continue;
       const Delivery*& before = furthest[by_key ? *one->key : std::string()];
       if (before == nullptr || before->id < one->id) {
         before = one;
-      } else {
+        continue;
+      }
+      // What waits in the queue of one consumer may be gone for the next, and a former owner may still have
+      // an older compacted copy, in which the message has survived.
+      if (!may_be_removed(one->value) && !may_miss_a_copy(subscription, one->value, before->seen)) {
         found_.emplace("overtaken", has_got(*before) + " before any consumer of '" + subscription.name +
                                         "' had got '" + one->value + "', which lies before it.");
       }
@@ -232,10 +240,11 @@ class DeliveryJudge {
       }
     }
     const auto emptied = audit_.emptied.find({name, place_.first});
-    if (emptied == audit_.emptied.end() || is_thinned()) return owed;
-    for (const History::Write& write : history_.writes) {
-      const bool is_there = write.place == place_ && write.fate == Fate::done && write.transaction == 0;
-      if (is_there && write.ended < emptied->second) owed.push_back(write.value);
+    if (emptied == audit_.emptied.end()) return owed;
+    for (const History::Write* const write : writes_.writes_in(place_)) {
+      const bool is_there = write->fate == Fate::done && write->transaction == 0;
+      if (is_there && write->ended < emptied->second && !removals_.may_be_missing(*write))
+        owed.push_back(write->value);
     }
     return owed;
   }
@@ -244,9 +253,17 @@ class DeliveryJudge {
                           const std::vector<const Delivery*>& got) {
     const std::string& name = subscription.name;
     std::set<std::string_view> seen;
-    for (const Delivery* const one : got) seen.insert(one->value);
+    std::map<History::MessageId, History::Moment> reached;  // when it first got further than ever before
+    for (const Delivery* const one : got) {
+      seen.insert(one->value);
+      if (reached.empty() || reached.rbegin()->first < one->id) reached.emplace(one->id, one->seen);
+    }
     for (const std::string_view value : owed_by(name)) {
-      if (seen.contains(value) || may_miss(subscription, value)) continue;
+      if (seen.contains(value)) continue;
+      const History::Write* const write = write_of(value);
+      const auto passed =
+          write == nullptr || write->id.first < 0 ? reached.end() : reached.upper_bound(write->id);
+      if (may_miss(subscription, value, passed == reached.end() ? kEndOfRun : passed->second)) continue;
       found_.emplace("undelivered", "The subscription '" + name +
                                         "' has no backlog, and none of its consumers has got '" +
                                         std::string(value) + "' of " + where_ + ".");
@@ -255,31 +272,36 @@ class DeliveryJudge {
 
   const History& history_;
   const Audit& audit_;
+  const WriteIndex& writes_;
+  const Removals& removals_;
   const History::Place& place_;
+  const Events& events_;
   std::map<std::string, std::string>& found_;  // the first sentence of each kind
   const std::string where_;
   std::multimap<std::string_view, std::int64_t> offsets_;  // by value
-  // These two are filled only if a consumer reads compacted.
-  std::map<std::string_view, const History::Write*> writes_;  // by value
-  std::set<std::string_view> survivors_;
+  // By value. It is filled only if a consumer reads compacted.
+  std::map<std::string_view, History::Moment> survives_until_;
 };
 
 }  // namespace
 
-std::vector<Anomaly> check_deliveries(
-    const History& history, const Audit& audit,
-    const std::map<History::Place, std::map<std::int64_t, std::string>>& committed) {
-  std::set<History::Place> places;
-  for (const Delivery& one : history.deliveries) places.insert(one.place);
-  for (const auto& [which, end] : audit.acknowledged) places.insert(which.second);
+std::vector<Anomaly> check_deliveries(const History& history, const Audit& audit, const WriteIndex& writes,
+                                      const Removals& removals,
+                                      const std::map<History::Place, Log>& committed) {
+  std::map<History::Place, Events> places;
+  for (const Delivery& one : history.deliveries) places[one.place].deliveries.push_back(&one);
+  for (const History::Compaction& one : history.compactions) places[one.place].compactions.push_back(&one);
+  for (const auto& [which, end] : audit.acknowledged) places.try_emplace(which.second);
   for (const History::Write& write : history.writes) {
-    if (write.id.first >= 0 || !audit.emptied.empty()) places.insert(write.place);
+    if (write.id.first >= 0 || !audit.emptied.empty()) places.try_emplace(write.place);
   }
-  const std::map<std::int64_t, std::string> empty;
+  const Log empty;
   std::map<std::string, std::string> found;
-  for (const History::Place& place : places) {
+  for (const auto& [place, events] : places) {
     const auto log = committed.find(place);
-    DeliveryJudge(history, audit, place, log == committed.end() ? empty : log->second, found).run();
+    DeliveryJudge(history, audit, writes, removals, place, events,
+                  log == committed.end() ? empty : log->second, found)
+        .run();
   }
   std::vector<Anomaly> out;
   out.reserve(found.size());

@@ -61,6 +61,7 @@ struct History {
     Moment ended = 0;
     MessageId id = {-1, 0};  // that a Pulsar producer was told
     bool only_read = false;  // its producer got no answer: fate, offset and end are a reader's
+    bool tombstone = false;  // It has no value, which readers report as an empty one.
   };
   struct Read {
     std::uint32_t client = 0;
@@ -108,6 +109,7 @@ struct History {
     std::string group;
     Place place;
     std::int64_t offset = 0;
+    Moment after = 0;  // It explains nothing that happened up to this moment.
   };
   // How far a member of a group has read a partition, as it told the group.
   struct Commit {

@@ -1,6 +1,7 @@
 #include "sim/clients/history_check.h"
 
 #include <algorithm>
+#include <iterator>
 #include <limits>
 #include <map>
 #include <tuple>
@@ -8,22 +9,53 @@
 
 #include "sim/clients/delivery_check.h"
 #include "sim/clients/history_losses.h"
+#include "sim/clients/history_removals.h"
 
 namespace wt::clients {
 namespace {
 
 using Place = History::Place;
-using Log = std::map<std::int64_t, std::string>;  // values by offset
-
-constexpr std::int64_t kAnyOffset = std::numeric_limits<std::int64_t>::max();  // it may be the last one
+using Moment = History::Moment;
+using Log = std::map<std::int64_t, std::string_view>;  // values by offset
+using GroupPlace = std::pair<std::string_view, Place>;
 
 std::string text_of(const Place& place) {
   return place.first + "-" + std::to_string(place.second);
 }
 
+std::string in_quotes(std::string_view value) {
+  return "'" + std::string(value) + "'";
+}
+
+// Keeps the earliest moment for each offset, and finds the earliest one among all higher offsets.
+class FirstMoments {
+ public:
+  void add(std::int64_t offset, Moment at) {
+    if (first_above(offset - 1) <= at) return;
+    auto entry = moments_.insert_or_assign(offset, at).first;
+    while (entry != moments_.begin() && std::prev(entry)->second >= at) moments_.erase(std::prev(entry));
+  }
+  Moment first_above(std::int64_t offset) const {
+    const auto entry = moments_.upper_bound(offset);
+    return entry == moments_.end() ? kEndOfRun : entry->second;
+  }
+
+ private:
+  std::map<std::int64_t, Moment> moments_;  // They rise with the offsets.
+};
+
+// What a reader of the whole log has found.
+struct Audited {
+  std::map<Place, Log> logs;
+  std::set<std::pair<Place, std::string_view>> values;
+  // This adds the records that were compacted away in the end, which earlier readers still had to get.
+  std::map<Place, Log> due;
+};
+
 class Judge {
  public:
-  Judge(const History& history, const Audit& audit) : history_(history), audit_(audit) {}
+  Judge(const History& history, const Audit& audit)
+      : history_(history), audit_(audit), writes_(history, audit), removals_(history, audit, writes_) {}
 
   std::vector<Anomaly> run() {
     collect();
@@ -36,7 +68,7 @@ class Judge {
     check_readers();
     check_groups();
     check_commits();
-    for (Anomaly& one : check_deliveries(history_, audit_, committed_log_))
+    for (Anomaly& one : check_deliveries(history_, audit_, writes_, removals_, committed_.logs))
       complain(one.kind.c_str(), std::move(one.what));
     return std::move(found_);
   }
@@ -49,42 +81,40 @@ class Judge {
   }
   std::string name(std::uint32_t client) const { return "'" + history_.clients[client].name + "'"; }
 
+  bool has_reader_of_all() const { return writes_.reader_of_all() >= 0; }
+  bool has_reader_of_committed() const { return writes_.reader_of_committed() >= 0; }
+
   void collect() {
-    for (const History::Write& write : history_.writes) ++sent_[{write.place, write.value}];
-    for (std::size_t i = 0; i < history_.writes.size(); ++i) {
-      const History::Write& write = history_.writes[i];
-      if (sent_[{write.place, write.value}] == 1) writes_[{write.place, write.value}] = i;
+    if (has_reader_of_all()) all_ = audited_by(writes_.reader_of_all());
+    if (has_reader_of_committed()) committed_ = audited_by(writes_.reader_of_committed());
+  }
+  Audited audited_by(std::int64_t reader) const {
+    Audited audited;
+    std::set<Place> compacted;
+    for (const History::Read& read : history_.reads) {
+      if (audit_.compacted.contains(read.place.first)) compacted.insert(read.place);
+      if (read.client != reader) continue;
+      audited.logs[read.place][read.offset] = read.value;
+      audited.values.emplace(read.place, read.value);
     }
     for (const History::Write& write : history_.writes) {
-      if (audit_.compacted.count(write.place.first) == 0 || fate_of(write) == Fate::refused) continue;
-      // Of those whose beginning nobody has told the key is not known either: it may be any.
-      if (!write.key && write.begun != 0) continue;
-      Newest& newest = newest_[{write.place, write.key}];
-      newest.offset = std::max(newest.offset, write.offset < 0 ? kAnyOffset : write.offset);
-      ++newest.writes;
+      if (audit_.compacted.contains(write.place.first)) compacted.insert(write.place);
     }
-    for (std::uint32_t i = 0; i < history_.clients.size(); ++i) {
-      const std::string& called = history_.clients[i].name;
-      if (!called.empty() && called == audit_.all) all_ = static_cast<std::int64_t>(i);
-      if (!called.empty() && called == audit_.committed) committed_ = static_cast<std::int64_t>(i);
+    audited.due = audited.logs;
+    for (const Place& place : compacted) {
+      for (const auto& [offset, record] : removals_.records_in(place)) {
+        // A record that is missing without an excuse is lost, which is no reader's fault.
+        if (record.write != nullptr && is_committed(*record.write) &&
+            removals_.may_be_gone(place, offset, kEndOfRun))
+          audited.due[place].emplace(offset, record.value);
+      }
     }
-    for (const History::Read& read : history_.reads) {
-      if (read.client == all_) all_log_[read.place][read.offset] = read.value;
-      if (read.client == committed_) committed_log_[read.place][read.offset] = read.value;
-      // A copy that came late lies behind the offset that its producer was told.
-      const History::Write* const write = newest_.empty() ? nullptr : write_of(read.place, read.value);
-      if (write == nullptr || is_kept_once(*write)) continue;
-      if (const auto newest = newest_.find({read.place, write->key}); newest != newest_.end())
-        newest->second.offset = std::max(newest->second.offset, read.offset);
-    }
+    return audited;
   }
-  const History::Write* write_of(const Place& place, const std::string& value) const {
-    const auto found = writes_.find({place, value});
-    return found == writes_.end() ? nullptr : &history_.writes[found->second];
-  }
-  bool is_kept_once(const History::Write& write) const {
-    const History::Client& client = history_.clients[write.client];
-    return client.publishes ? audit_.deduplicated.count(write.place.first) != 0 : client.once;
+  // The record of the write is known to have been appended.
+  bool is_committed(const History::Write& write) const {
+    return write.fate != Fate::refused &&
+           (write.transaction == 0 || history_.transactions[write.transaction - 1].fate == Fate::done);
   }
 
   // All who say what lies at an offset say the same, and a record lies at one offset.
@@ -94,7 +124,8 @@ class Judge {
       const auto [at, is_new] = logs[place].emplace(offset, value);
       if (!is_new && at->second != value) {
         complain("inconsistent", "At offset " + std::to_string(offset) + " of " + text_of(place) +
-                                     " there are '" + at->second + "' and '" + value + "'.");
+                                     " there are " + in_quotes(at->second) + " and " + in_quotes(value) +
+                                     ".");
       }
     };
     for (const History::Write& write : history_.writes) {
@@ -102,78 +133,47 @@ class Judge {
     }
     for (const History::Read& read : history_.reads) take(read.place, read.offset, read.value);
     for (const auto& [place, log] : logs) {
-      std::map<std::string_view, std::int64_t> seen;
+      std::map<std::string_view, std::pair<std::int64_t, std::size_t>>
+          seen;  // the first offset, and how often
       for (const auto& [offset, value] : log) {
-        const History::Write* const write = write_of(place, value);
-        if (write == nullptr || !is_kept_once(*write)) continue;
-        const auto [first, is_new] = seen.emplace(value, offset);
-        if (is_new) continue;
-        complain("duplicate", "'" + value + "' of " + name(write->client) + " is in " + text_of(place) +
-                                  " at offset " + std::to_string(first->second) + " and again at " +
-                                  std::to_string(offset) + ".");
+        const WriteIndex::Sends* const sends = writes_.sends_of(place, value);
+        if (sends == nullptr || !sends->all_kept_once) continue;
+        auto& [first, times] = seen.try_emplace(value, offset, 0).first->second;
+        if (++times <= sends->count) continue;
+        complain("duplicate", in_quotes(value) + " of " + name(sends->first->client) + " is in " +
+                                  text_of(place) + " at offset " + std::to_string(first) + " and again at " +
+                                  std::to_string(offset) +
+                                  (sends->count == 1 ? "." : ", more often than it was sent."));
       }
     }
   }
 
-  bool is_there(const std::map<Place, Log>& logs, const History::Write& write) const {
-    const auto log = logs.find(write.place);
-    if (log == logs.end()) return false;
-    if (write.offset >= 0) return log->second.count(write.offset) != 0;
-    return std::any_of(log->second.begin(), log->second.end(),
-                       [&](const auto& entry) { return entry.second == write.value; });
-  }
-  // Another record may have taken its place, or it may have been let go.
-  bool may_be_gone(const History::Write& write) const {
-    const auto log_start = audit_.log_starts.find(write.place);
-    if (log_start != audit_.log_starts.end() && std::max<std::int64_t>(write.offset, 0) < log_start->second)
-      return true;
-    return may_be_compacted(write);
-  }
-  bool may_be_compacted(const History::Write& write) const {
-    if (audit_.compacted.count(write.place.first) == 0) return false;
-    // A cleaner drops records without a key.
-    return audit_.strangers || !write.key || has_newer(write, write.key) || has_newer(write, std::nullopt);
-  }
-  // Each replica compacts by itself, so the last leader may still hold a record that a former one had
-  // removed.
-  bool is_due_to_readers(const Place& place, const Log::value_type& record) const {
-    const History::Write* const write = write_of(place, record.second);
-    if (write == nullptr) return !audit_.compacted.contains(place.first);
-    History::Write stored = *write;
-    stored.offset = record.first;  // A retry may have stored a second copy.
-    return !may_be_compacted(stored);
-  }
-  bool has_newer(const History::Write& write, const std::optional<std::string>& key) const {
-    const auto found = newest_.find({write.place, key});
-    if (found == newest_.end()) return false;
-    if (write.offset >= 0) return found->second.offset > write.offset;
-    const std::size_t itself = key == write.key && fate_of(write) != Fate::refused ? 1 : 0;
-    return found->second.writes > itself;
-  }
-  Fate fate_of(const History::Write& write) const {
-    if (write.transaction == 0 || write.fate == Fate::refused) return write.fate;
-    const Fate whole = history_.transactions[write.transaction - 1].fate;
-    return whole == Fate::done ? write.fate : whole;
+  static bool is_there(const Audited& audited, const History::Write& write) {
+    if (write.offset < 0) return audited.values.contains({write.place, write.value});
+    const auto log = audited.logs.find(write.place);
+    return log != audited.logs.end() && log->second.contains(write.offset);
   }
 
   void check_writes() {
     for (const History::Write& write : history_.writes) {
       // Who reads everything sees what was committed, too.
-      const std::map<Place, Log>& logs = committed_ < 0 ? all_log_ : committed_log_;
-      if ((committed_ < 0 && all_ < 0) || fate_of(write) != Fate::done || is_there(logs, write)) continue;
-      if (may_be_gone(write)) continue;
-      complain("lost", "'" + write.value + "' of " + name(write.client) +
-                           (write.only_read ? " was read" : " was acknowledged") +
+      const Audited& audited = has_reader_of_committed() ? committed_ : all_;
+      if (!has_reader_of_committed() && !has_reader_of_all()) break;
+      if (writes_.fate_of(write) != Fate::done || is_there(audited, write) || removals_.may_be_missing(write))
+        continue;
+      complain("lost", (write.tombstone ? "A tombstone" : in_quotes(write.value)) + " of " +
+                           name(write.client) + (write.only_read ? " was read" : " was acknowledged") +
                            (write.transaction == 0 ? "" : " and committed") + " and is not in " +
                            text_of(write.place) + ".");
     }
-    for (const History::Read& read : history_.reads) check_seen(read, "offset", read.offset);
-    for (const History::Delivery& one : history_.deliveries) check_seen(one, "entry", one.id.first);
+    for (const History::Read& read : history_.reads)
+      check_seen(read, writes_.write_at(read.place, read.offset, read.value), "offset", read.offset);
+    for (const History::Delivery& one : history_.deliveries)
+      check_seen(one, writes_.only_write(one.place, one.value), "entry", one.id.first);
   }
   template <class Seen>
-  void check_seen(const Seen& read, const char* unit, std::int64_t position) {
-    const History::Write* const write = write_of(read.place, read.value);
-    if (write == nullptr && !audit_.strangers && sent_.count({read.place, read.value}) == 0) {
+  void check_seen(const Seen& read, const History::Write* write, const char* unit, std::int64_t position) {
+    if (write == nullptr && !audit_.strangers && writes_.sends_of(read.place, read.value) == nullptr) {
       complain("unsent", name(read.client) + " has read '" + read.value + "' at " + unit + " " +
                              std::to_string(position) + " of " + text_of(read.place) +
                              ", which nobody has sent there.");
@@ -199,10 +199,10 @@ class Judge {
     };
     std::map<std::uint32_t, Parts> parts;
     for (const History::Write& write : history_.writes) {
-      if (committed_ < 0 || write.transaction == 0 || write.fate != Fate::done) continue;
-      if (is_there(committed_log_, write)) {
+      if (!has_reader_of_committed() || write.transaction == 0 || write.fate != Fate::done) continue;
+      if (is_there(committed_, write)) {
         parts[write.transaction].there = &write;
-      } else if (!may_be_gone(write)) {
+      } else if (!removals_.may_be_missing(write)) {
         parts[write.transaction].missing = &write;
       }
     }
@@ -248,7 +248,7 @@ class Judge {
     }
   }
 
-  // What lies between two records that a reader got one after the other must not be there at the end either.
+  // What lies between two records that a reader got one after the other must have been removed by then.
   void check_readers() {
     std::map<std::tuple<std::uint32_t, std::uint64_t, Place>, std::int64_t> positions;
     for (const History::Read& read : history_.reads) {
@@ -261,38 +261,62 @@ class Judge {
                                   text_of(read.place) + " after " + std::to_string(before) + ".");
         continue;
       }
-      const bool of_committed = all_ < 0 || history_.clients[read.client].read_committed;
-      const std::map<Place, Log>& logs = of_committed ? committed_log_ : all_log_;
+      const bool of_committed = !has_reader_of_all() || history_.clients[read.client].read_committed;
+      const std::map<Place, Log>& logs = of_committed ? committed_.due : all_.due;
       const auto log = logs.find(read.place);
       if (log == logs.end()) continue;
       const auto end = log->second.lower_bound(read.offset);
       const auto next = std::find_if(log->second.upper_bound(before), end, [&](const auto& record) {
-        return is_due_to_readers(read.place, record);
+        return !removals_.may_be_gone(read.place, record.first, read.seen);
       });
       if (next == end) continue;
       complain("skipped", name(read.client) + " has read offsets " + std::to_string(before) + " and " +
-                              std::to_string(read.offset) + " of " + text_of(read.place) + " and never '" +
-                              next->second + "' at " + std::to_string(next->first) + ".");
+                              std::to_string(read.offset) + " of " + text_of(read.place) + " and never " +
+                              in_quotes(next->second) + " at " + std::to_string(next->first) + ".");
     }
   }
 
-  void check_groups() {
-    if (audit_.strangers) return;
-    std::map<std::pair<std::string, Place>, std::set<std::int64_t>> seen;
-    for (const History::Read& read : history_.reads)
-      seen[{history_.clients[read.client].group, read.place}].insert(read.offset);
-    std::map<std::pair<std::string, Place>, std::int64_t> begins;
-    for (const History::Leap& leap : history_.leaps) {
-      std::int64_t& begin = begins[{leap.group, leap.place}];
-      begin = std::max(begin, leap.offset);
+  // What a group has done in one partition.
+  struct GroupReads {
+    std::set<std::int64_t> seen;
+    FirstMoments reached;  // by the offset that it has read or committed
+    FirstMoments leapt;    // by the offset to which it was told to go
+  };
+  std::map<GroupPlace, GroupReads> reads_of_groups() const {
+    std::map<GroupPlace, GroupReads> groups;
+    for (const History::Read& read : history_.reads) {
+      const std::string& name = history_.clients[read.client].group;
+      if (name.empty()) continue;
+      GroupReads& group = groups[{name, read.place}];
+      group.seen.insert(read.offset);
+      group.reached.add(read.offset, read.seen);
     }
-    for (const auto& [group, ends] : audit_.drained) {
+    for (const History::Commit& commit : history_.commits) {
+      if (commit.fate == Fate::done)
+        groups[{history_.clients[commit.client].group, commit.place}].reached.add(commit.offset,
+                                                                                  commit.begun);
+    }
+    for (const Audit::Progress& one : audit_.progress)
+      groups[{one.group, one.place}].reached.add(one.offset, one.at);
+    for (const History::Leap& leap : history_.leaps)
+      groups[{leap.group, leap.place}].leapt.add(leap.offset, leap.after);
+    return groups;
+  }
+
+  void check_groups() {
+    if (audit_.strangers || audit_.drained.empty()) return;
+    std::map<GroupPlace, GroupReads> groups = reads_of_groups();
+    for (const auto& [id, ends] : audit_.drained) {
       for (const auto& [place, end] : ends) {
-        const Log& log = committed_log_[place];
-        for (auto at = log.lower_bound(begins[{group, place}]); at != log.end() && at->first < end; ++at) {
-          if (seen[{group, place}].count(at->first) != 0 || !is_due_to_readers(place, *at)) continue;
-          complain("unseen", "No member of the group '" + group + "' has got '" + at->second +
-                                 "' at offset " + std::to_string(at->first) + " of " + text_of(place) + ".");
+        const GroupReads& group = groups[{id, place}];
+        for (const auto& [offset, value] : committed_.due[place]) {
+          if (offset >= end) break;
+          const Moment passed = group.reached.first_above(offset);
+          if (group.seen.contains(offset) || group.leapt.first_above(offset) < passed ||
+              removals_.may_be_gone(place, offset, passed))
+            continue;
+          complain("unseen", "No member of the group '" + id + "' has got " + in_quotes(value) +
+                                 " at offset " + std::to_string(offset) + " of " + text_of(place) + ".");
         }
       }
     }
@@ -305,13 +329,15 @@ class Judge {
     std::map<std::pair<std::string, Place>, std::vector<const History::Commit*>> commits;
     for (const History::Commit& commit : history_.commits)
       commits[{history_.clients[commit.client].group, commit.place}].push_back(&commit);
-    for (const History::Leap& leap : history_.leaps) commits.erase({leap.group, leap.place});
+    for (const History::Leap& leap : history_.leaps) {
+      std::erase_if(commits[{leap.group, leap.place}],
+                    [&leap](const History::Commit* commit) { return commit->begun > leap.after; });
+    }
     for (const auto& [where, all] : commits) {
       std::vector<const History::Commit*> ended;                     // in that order
       std::int64_t late = std::numeric_limits<std::int64_t>::max();  // the group may be set back to here
       for (const History::Commit* const commit : all) {
         if (commit->fate == Fate::done) ended.push_back(commit);
-        if (commit->fate == Fate::unknown || commit->comes_late) late = std::min(late, commit->offset);
       }
       std::stable_sort(ended.begin(), ended.end(),
                        [](const auto* one, const auto* other) { return one->ended < other->ended; });
@@ -321,8 +347,10 @@ class Judge {
         for (; next != ended.end() && (*next)->ended < commit->begun; ++next) {
           if (furthest == nullptr || (*next)->offset > furthest->offset) furthest = *next;
         }
+        const bool may_be_set_back = late <= commit->offset;
+        if (commit->fate == Fate::unknown || commit->comes_late) late = std::min(late, commit->offset);
         if (commit->fate != Fate::done || furthest == nullptr || commit->offset >= furthest->offset) continue;
-        if (late <= commit->offset) continue;
+        if (may_be_set_back) continue;
         complain("rewound", name(commit->client) + " has set the group '" + where.first +
                                 "' back to offset " + std::to_string(commit->offset) + " of " +
                                 text_of(where.second) + " after " + name(furthest->client) +
@@ -331,22 +359,13 @@ class Judge {
     }
   }
 
-  // Of a key in a compacted log: its last record, as far as anybody knows.
-  struct Newest {
-    std::int64_t offset = -1;
-    std::size_t writes = 0;
-  };
-
   const History& history_;
   const Audit& audit_;
+  const WriteIndex writes_;
+  const Removals removals_;
   std::vector<Anomaly> found_;
-  std::map<std::pair<Place, std::string>, int> sent_;
-  std::map<std::pair<Place, std::string>, std::size_t> writes_;  // those that were sent once
-  std::map<std::pair<Place, std::optional<std::string>>, Newest> newest_;
-  std::int64_t all_ = -1;  // the readers of the audit
-  std::int64_t committed_ = -1;
-  std::map<Place, Log> all_log_;
-  std::map<Place, Log> committed_log_;
+  Audited all_;
+  Audited committed_;
 };
 
 // What somebody has read was written, and what he has read as committed was committed, whatever answer was
@@ -365,8 +384,10 @@ void settle_by_reads(History& history, const Audit& audit) {
       if (whole == Fate::unknown && history.clients[read.client].read_committed) whole = Fate::done;
       continue;
     }
-    // In a compacted log a later copy of it may take the place of other records.
-    if (write->fate != Fate::unknown || audit.compacted.contains(read.place.first)) continue;
+    // A later copy of it may have replaced other records before a loss took it.
+    const bool may_have_lost_a_copy =
+        audit.compacted.contains(read.place.first) && audit.incomplete.contains(read.place);
+    if (write->fate != Fate::unknown || may_have_lost_a_copy) continue;
     write->fate = Fate::done;
     write->offset = read.offset;
     write->ended = read.seen;

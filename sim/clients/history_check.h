@@ -24,10 +24,11 @@
 //   aborted-ack    a message left the backlog although only aborted transactions had acknowledged it
 //   uncompacted    a compacted read got a message that a finished compaction should have removed
 //
-// Values that were sent more than once to a partition say nothing.
+// A record that is skipped or missing is excused only as history_removals.h describes.
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -75,6 +76,28 @@ struct Audit {
   bool commands_lost = false;  // a rule may have dropped what Pulsar's clients say once only, such as permits
   bool offsets_expire = false;  // the run took longer than groups without members keep what was committed
   bool strangers = false;       // others have written too, and members of groups may be others
+
+  // A group had moved past all records before this offset at this moment.
+  struct Progress {
+    std::string group;
+    History::Place place;
+    std::int64_t offset = 0;
+    History::Moment at = 0;
+  };
+  std::vector<Progress> progress;
+
+  // A history of real clients may come from any cluster, so its log kind is unknown.
+  enum class LogKind : std::uint8_t { unknown, shared, replicated };
+  LogKind log_kind = LogKind::unknown;
+  // What the configs of a topic have permitted its cleaner. Without an entry, that is everything.
+  struct Cleaner {
+    History::Moment idle_until = 0;  // The topic was not compacted before this moment.
+    std::optional<std::int64_t> delete_retention_ms = std::nullopt;  // The lowest value of the run.
+  };
+  std::map<std::string, Cleaner> cleaners;
+  std::int64_t duration_ms = 0;  // of the run
+  // The history lacks some records of these partitions, because excuse_losses() has taken them out.
+  std::set<History::Place> incomplete;
 };
 
 // At most one anomaly of each kind, in a fixed order.

@@ -9,6 +9,7 @@
 
 #include "sim/controller/names.h"
 #include "sim/kafka/groups/coordinator.h"
+#include "sim/kafka/share/state.h"
 #include "sim/kafka/transactions/settings.h"
 
 namespace wt::clients {
@@ -103,9 +104,11 @@ std::string partition_list(const std::set<Place>& places) {
 LossEffects effects_of_losses(const History& history, const Audit& audit) {
   LossEffects effects;
   bool any = false;
+  bool lost_share_state = false;
   for (const auto& [place, ranges] : audit.losses) {
     if (!loses_committed(ranges)) continue;
     any = true;
+    if (place.first == kafka::kShareStateTopic) lost_share_state = true;
     if (!controller::is_internal_topic(place.first)) effects.truncated.insert(place);
     if (audit.strangers && place.first == kafka::kTransactionsTopic) effects.all_undecided = true;
   }
@@ -119,6 +122,9 @@ LossEffects effects_of_losses(const History& history, const Audit& audit) {
     if (lost_group) effects.groups.insert(client.group);
     if (lost_transactions) forgotten_producers.insert(i);
     if (lost_group || lost_transactions) effects.stalled_clients.insert(client.name);
+    if (client.share && !client.share->group.empty() &&
+        (lost_share_state || has_lost_state(audit, kafka::kOffsetsTopic, client.share->group)))
+      effects.share_groups.insert(client.share->group);
   }
   for (const History::Write& write : history.writes) {
     if (write.transaction == 0) continue;
@@ -155,6 +161,10 @@ std::vector<std::string> describe_effects(const LossEffects& effects) {
     out.push_back("The offsets and the progress of groups are not judged for " + name_list(effects.groups) +
                   ", because their coordinator's log lost committed records.");
   }
+  if (!effects.share_groups.empty()) {
+    out.push_back("The deliveries of share groups are not judged for " + name_list(effects.share_groups) +
+                  ", because a coordinator's log lost committed records.");
+  }
   return out;
 }
 
@@ -178,6 +188,10 @@ void excuse_losses(History& history, Audit& audit) {
   std::erase_if(history.reads, [&is_lost](const History::Read& read) { return is_lost(read, true); });
   forget_transactions(history, audit, effects);
   forget_groups(history, audit, effects);
+  audit.incomplete = effects.truncated;
+  for (const History::Write& write : history.writes) {
+    if (effects.may_hang(write.place)) audit.incomplete.insert(write.place);
+  }
   // A read that stands alone is compared with no other read of its client. Where a transaction of an unknown
   // producer may hang, nobody can tell which records a reader of committed records had to get.
   std::uint64_t session = std::numeric_limits<std::uint64_t>::max();

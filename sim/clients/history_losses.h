@@ -18,6 +18,7 @@ struct LossEffects {
   std::set<History::Place> undecided;
   bool all_undecided = false;    // Producers that the history does not know may have lost their transactions.
   std::set<std::string> groups;  // Their coordinator's log has lost committed records.
+  std::set<std::string> share_groups;     // A log with their members or their delivery state has.
   std::set<std::string> stalled_clients;  // These may wait forever.
 
   bool may_hang(const History::Place& place) const { return all_undecided || undecided.contains(place); }

@@ -4,6 +4,8 @@
 #include <map>
 #include <string>
 
+#include "sim/clients/history_losses.h"
+
 namespace wt::clients {
 namespace {
 
@@ -31,14 +33,17 @@ void check_redelivery(const History& history, const Acquisitions& all, Found& fo
   }
 }
 
-void check_group(const History& history, const Audit& audit, const std::string& id,
-                 const Audit::ShareGroup& group, Found& found) {
+void check_group(const History& history, const Audit& audit, const LossEffects& effects,
+                 const std::string& id, const Audit::ShareGroup& group, Found& found) {
+  const auto is_judged = [&](const History::Place& place) {
+    return !audit.deleted.contains(place.first) && !effects.truncated.contains(place);
+  };
   const auto is_member = [&id](const History::Client& client) {
     return client.share && client.share->group == id;
   };
   std::map<History::Place, std::map<std::int64_t, Acquisitions>> records;
   for (const History::Acquisition& one : history.acquisitions) {
-    if (is_member(history.clients[one.client]) && !audit.deleted.contains(one.place.first))
+    if (is_member(history.clients[one.client]) && is_judged(one.place))
       records[one.place][one.offset].push_back(&one);
   }
   for (const auto& [place, by_offset] : records) {
@@ -51,7 +56,7 @@ void check_group(const History& history, const Audit& audit, const std::string& 
   for (const History::Read& read : history.reads) {
     const auto start = group.start_offsets.find(read.place);
     if (history.clients[read.client].name != audit.committed || start == group.start_offsets.end() ||
-        read.offset >= start->second || audit.deleted.contains(read.place.first))
+        read.offset >= start->second || !is_judged(read.place))
       continue;
     const std::map<std::int64_t, Acquisitions>& by_offset = records[read.place];
     if (!from_start && (by_offset.empty() || read.offset < by_offset.begin()->first)) continue;
@@ -77,7 +82,10 @@ std::vector<Anomaly> check_share_groups(const History& history, const Audit& aud
   };
   if (audit.strangers || std::ranges::any_of(history.clients, interferes)) return {};
   Found found;
-  for (const auto& [id, group] : audit.share_groups) check_group(history, audit, id, group, found);
+  const LossEffects effects = effects_of_losses(history, audit);
+  for (const auto& [id, group] : audit.share_groups) {
+    if (!effects.share_groups.contains(id)) check_group(history, audit, effects, id, group, found);
+  }
   std::vector<Anomaly> anomalies;
   anomalies.reserve(found.size());
   for (const auto& [kind, what] : found) anomalies.push_back({kind, what});

@@ -147,6 +147,40 @@ TEST_CASE("a record without a value deletes its key") {
   CHECK(judged(compacted + sent("a", 0, R"(,"key":"l")") + deleted + kAudit) == "lost ");
 }
 
+TEST_CASE("tombstones are told apart by their keys and offsets") {
+  const auto tombstone = [](const std::string& event, const std::string& client, const std::string& more) {
+    return R"({"event":")" + event + R"(","client":")" + client + R"(","topic":"orders","value":null,)" +
+           more + "}\n";
+  };
+  const std::string sends = sent("a", 0, R"(,"key":"a")") + tombstone("send", "shop", R"("key":"k")") +
+                            tombstone("send", "shop", R"("key":"j")");
+  const std::string at_1 = R"("partition":0,"offset":1)";
+  const std::string at_2 = R"("partition":0,"offset":2)";
+  const std::string named = sends + tombstone("sent", "shop", at_1 + R"(,"key":"k")") +
+                            tombstone("sent", "shop", at_2) + sent("z", 3, R"(,"key":"z")") + kAudit +
+                            read("a", 0);
+  const std::string both = tombstone("read", "audit", at_1) + tombstone("read", "audit", at_2) + read("z", 3);
+  const std::string compacted = "{\"event\":\"topic\",\"topic\":\"orders\",\"compacted\":true}\n";
+  CHECK(judged(named + both).empty());
+  CHECK(judged(named + read("z", 3)) == "lost ");
+  CHECK(judged(compacted + named + read("z", 3)).empty());
+  CHECK(judged(compacted + named + both + read("a", 0, "m") + read("z", 3, "m")) == "skipped ");
+
+  std::istringstream unnamed(sends + tombstone("sent", "shop", at_1) + tombstone("sent", "shop", at_2));
+  CHECK(read_history(unnamed)->sends == 3);
+}
+
+TEST_CASE("a group without lag has passed its records when the history says so") {
+  const std::string first =
+      "{\"event\":\"topic\",\"topic\":\"orders\",\"compacted\":true}\n"
+      "{\"event\":\"client\",\"client\":\"m\",\"group\":\"g\"}\n" +
+      kOnce + sent("a", 0, R"(,"key":"k")");
+  const std::string second = sent("b", 1, R"(,"key":"k")") + read("b", 1, "m");
+  const std::string drained = "{\"event\":\"drained\",\"group\":\"g\",\"topic\":\"orders\"}\n";
+  CHECK(judged(first + second + drained + kAudit + read("b", 1)).empty());
+  CHECK(judged(first + drained + second + drained + kAudit + read("b", 1)) == "unseen ");
+}
+
 TEST_CASE("a damaged history says where") {
   CHECK(judged("\n{\"event\":\"sent\"").starts_with("2: "));
   CHECK(judged("{\"event\":\"lost\"}") == "1: There is no event 'lost'.");

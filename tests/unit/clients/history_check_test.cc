@@ -151,6 +151,8 @@ TEST_CASE("what must never be seen is named") {
     story.history.writes.back().key = "a";
     for (const std::uint32_t reader : {kReader, kAll, kCommitted}) story.forget(reader, "a");
     for (const std::uint32_t reader : {kReader, kAll, kCommitted}) story.read(reader, "e", 4);
+    CHECK(story.kinds() == Kinds{"unseen"});  // The group had passed it before its successor was sent.
+    story.history.writes.back().begun = story.history.transactions[0].ending;
     CHECK(story.kinds().empty());
     story.history.transactions.push_back({Fate::refused, 0});
     story.history.writes.back().transaction = 2;
@@ -173,11 +175,35 @@ TEST_CASE("what must never be seen is named") {
   SECTION("a group that never got anything") {
     for (const char* value : {"a", "b", "c", "d"}) story.forget(kReader, value);
     CHECK(story.kinds() == Kinds{"unseen"});
+    story.audit.strangers = true;
+    CHECK(story.kinds().empty());
+    story.audit.strangers = false;
     story.audit.drained["g"][{"t", 0}] = 0;  // all of them came when it was not looked at any more
     CHECK(story.kinds().empty());
     story.audit.drained["g"][{"t", 0}] = 4;
     story.history.leaps.push_back({"g", {"t", 0}, 4});
     CHECK(story.kinds().empty());
+  }
+  SECTION("a record that a group had passed before it was told to go on behind it") {
+    story.forget(kReader, "a");
+    story.history.leaps.push_back({"g", {"t", 0}, 2, story.history.last});
+    CHECK(story.kinds() == Kinds{"unseen"});
+    story.history.leaps.back().after = story.history.writes.back().ended;
+    CHECK(story.kinds().empty());
+  }
+  SECTION("a value that is there more often than it was sent") {
+    story.write("a", 4);
+    story.read(kCommitted, "a", 4);
+    CHECK(story.kinds().empty());
+    story.read(kCommitted, "a", 5);
+    CHECK(story.kinds() == Kinds{"duplicate"});
+  }
+  SECTION("an aborted record with the value of another one") {
+    story.history.transactions.push_back({Fate::refused, 0});
+    story.write("a", 4, 2);
+    CHECK(story.kinds().empty());
+    story.read(kReader, "a", 4);
+    CHECK(story.kinds() == Kinds{"aborted-read"});
   }
   SECTION("a group that is set back by somebody who is no member any more") {
     const auto commit = [&story](std::int64_t offset) {
@@ -193,6 +219,19 @@ TEST_CASE("what must never be seen is named") {
     SECTION("unless an earlier request may have come late") {
       story.history.commits[0].comes_late = true;
       CHECK(story.kinds().empty());
+    }
+    SECTION("also if that request itself may have come late") {
+      story.history.commits[2].comes_late = true;
+      CHECK(story.kinds() == Kinds{"rewound"});
+    }
+    SECTION("also if a later request has an unknown outcome") {
+      commit(1);
+      story.history.commits.back().fate = Fate::unknown;
+      CHECK(story.kinds() == Kinds{"rewound"});
+    }
+    SECTION("also if somebody says afterwards where to go on") {
+      story.history.leaps.push_back({"g", {"t", 0}, 0, story.history.last});
+      CHECK(story.kinds() == Kinds{"rewound"});
     }
     SECTION("unless both were under way at once") {
       story.history.commits[2].begun = story.history.commits[1].begun;
@@ -282,6 +321,70 @@ TEST_CASE("a compacted read gets the last message of each key, and after a compa
   CHECK(kinds("db", 4) == Kinds{"overtaken"});
   CHECK(kinds("bcd", 4) == Kinds{"uncompacted"});
   CHECK(kinds("bcd", 3).empty());
+}
+
+TEST_CASE("a compacted read misses no message before its successor has been sent") {
+  PulsarStory story("");
+  story.history.clients[kWriter].publishes = true;
+  story.history.clients.back().subscription->compacted = true;
+  for (History::Write& write : story.history.writes) {
+    write.key = write.value == "a" || write.value == "c" ? "apple" : write.value;
+    write.id = {write.offset, 0};
+    if (write.value != "a")
+      story.history.deliveries.push_back({4, write.place, write.id, write.key, write.value, 1, 99});
+  }
+  CHECK(story.kinds().empty());
+  story.history.deliveries.front().seen = story.history.writes[1].ended;
+  CHECK(story.kinds() == Kinds{"undelivered"});
+}
+
+TEST_CASE("a trimmed or compacted log excuses only the messages that it may have lost") {
+  const auto kinds = [](PulsarStory story, bool removes_b) {
+    for (History::Write& write : story.history.writes) write.key = write.value;
+    story.audit.log_starts[{"t", 0}] = removes_b ? 2 : 1;
+    const Kinds trimmed = story.kinds();
+    story.audit.log_starts.clear();
+    story.audit.compacted = {"t"};
+    if (removes_b) story.history.writes[3].key = "b";
+    CHECK(story.kinds() == trimmed);
+    return trimmed;
+  };
+  const auto check_both_sides = [&kinds](const PulsarStory& story, const std::string& kind) {
+    CHECK(kinds(story, false) == Kinds{kind});
+    CHECK(kinds(story, true).empty());
+  };
+  check_both_sides(PulsarStory("acbd"), "overtaken");
+
+  PulsarStory swapped("abcd");
+  std::swap(swapped.history.deliveries[1].value, swapped.history.deliveries[2].value);
+  check_both_sides(swapped, "inconsistent");
+
+  PulsarStory aborted("abcd");
+  aborted.history.transactions.push_back({Fate::refused, 0});
+  aborted.history.deliveries[1].acknowledged_in = {2};
+  check_both_sides(aborted, "aborted-ack");
+
+  PulsarStory emptied("acd");
+  emptied.audit.acknowledged.clear();
+  emptied.audit.emptied[{"s", "t"}] = emptied.history.last;
+  check_both_sides(emptied, "undelivered");
+}
+
+TEST_CASE("a message that was trimmed before a compaction replaces nothing") {
+  PulsarStory story("abd");
+  story.audit.deduplicated = {"t"};
+  story.history.clients[kWriter].publishes = true;
+  story.history.clients.back().subscription->compacted = true;
+  for (History::Write& write : story.history.writes) {
+    write.key = write.offset < 2 ? "apple" : "pear";
+    write.id = {write.offset, 0};
+  }
+  for (History::Delivery& one : story.history.deliveries) one.by_owner = true;
+  story.history.compactions.push_back({{"t", 0}, 4, 1});
+  story.audit.log_starts[{"t", 0}] = 1;
+  CHECK(story.kinds() == Kinds{"uncompacted"});
+  story.audit.log_starts[{"t", 0}] = 2;
+  CHECK(story.kinds().empty());
 }
 
 TEST_CASE("both protocols see one order") {

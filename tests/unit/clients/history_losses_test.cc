@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/clients/history_losses.h"
+#include "sim/clients/share_check.h"
 
 namespace wt::clients {
 namespace {
@@ -86,6 +87,22 @@ TEST_CASE("a group's offsets may go back only after a loss in its coordinator's 
   CHECK(effects.stalled_clients == std::set<std::string>{"client"});
   REQUIRE(describe_effects(effects).size() == 1);
   CHECK_THAT(describe_effects(effects).front(), Catch::Contains("not judged for 'a'"));
+}
+
+TEST_CASE("a share group may abandon a record only after a loss in its state or in that partition") {
+  CoordinatedRun run;
+  run.history.clients[2].share = History::ShareMember{"a", true};
+  run.history.reads.push_back({1, 0, run.orders, 0, "job", 9});
+  run.audit.share_groups["a"] = {5, {{run.orders, 1}}};
+  for (const History::Place& other : {run.bills, {"__consumer_offsets", 0}, {"__transaction_state", 1}}) {
+    run.lose(other);
+    CHECK(check_share_groups(run.history, run.audit).size() == 1);
+  }
+  for (const History::Place& own : {run.orders, {"__consumer_offsets", 1}, {"__share_group_state", 0}}) {
+    run.lose(own);
+    CHECK(check_share_groups(run.history, run.audit).empty());
+    CHECK(describe_effects(effects_of_losses(run.history, run.audit)).size() == 1);
+  }
 }
 
 TEST_CASE("a transaction may hang only after a loss in its coordinator's log or in that partition") {
