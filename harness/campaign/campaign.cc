@@ -35,6 +35,7 @@ object run_trial(const Trial& trial, const Guide* guide, bool twice) {
   out["hash"] = std::to_string(played.hash);
   out["events"] = played.events;
   out["label"] = trial.label;
+  if (played.disrupted && !fails) out["disrupted"] = true;
   if (played.hash != hash_again) {
     out["kind"] = static_cast<int>(Kind::not_repeatable);
     out["check"] = "repeatable";
@@ -70,6 +71,7 @@ class Collector {
     // In any order: trials end as they do.
     report_.hash ^= fold64(mix64(number), hash);
     report_.progress.events += told.at("events").to_number<std::uint64_t>();
+    if (told.contains("disrupted")) ++report_.disrupted;
     if (told.contains("kind")) {
       const auto kind = static_cast<Kind>(told.at("kind").to_number<int>());
       add({kind, text(told, "check"), text(told, "problem"), text(told, "label"), number, 0, {}});

@@ -55,8 +55,9 @@ struct CampaignOptions {
 struct Report {
   Status played;  // an error says why some runs were not
   Progress progress;
-  std::uint64_t hash = 0;      // of all hashes: the same for the same trials
-  std::size_t situations = 0;  // that a guide has seen
+  std::uint64_t hash = 0;       // of all hashes: the same for the same trials
+  std::size_t situations = 0;   // that a guide has seen
+  std::uint64_t disrupted = 0;  // These runs have passed although their fault made a step fail.
   std::vector<Failure> failures;
 };
 
@@ -111,6 +112,8 @@ StatusOr<Sweep> sweep_of(const scenario::Scenario& workload, std::uint64_t passe
                          const Wanted& wanted = nullptr);
 // The workload with this fault, armed before its first client comes.
 Trial with_fault(const scenario::Scenario& workload, const Fault& fault);
+// The same for a workload that is not written to outlast every fault: its steps may fail or time out.
+Trial with_disruption(const scenario::Scenario& workload, const Fault& fault);
 
 // --- random plans ---
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "harness/campaign/quorum_plan.h"
+#include "harness/campaign/reductions.h"
+#include "harness/campaign/validity.h"
 #include "sim/kernel/hash.h"
 #include "sim/kernel/random.h"
 
@@ -27,24 +29,23 @@ std::size_t troubles_from(const Steps& steps) {
   return static_cast<std::size_t>(first - steps.begin());
 }
 
-// Here its topic may be missing, have fewer partitions, or be compacted: a program would try for ever.
-Step for_first_topic(Step step) {
-  if (step.word() != "run_program") return step;
-  for (auto& operation : step.call.at("operations").as_array()) {
-    operation.as_object().erase("partition");
-    if (auto* const topic = operation.as_object().if_contains("topic")) *topic = "topic-1";
-    if (operation.at("do") == "send") operation.as_object().emplace("key", "apple");
-  }
-  return step;
+// A classic member waits five minutes for a lost JoinGroup, which is longer than some judges wait.
+bool has_classic_member(const Steps& steps) {
+  return std::ranges::any_of(steps, [](const Step& step) {
+    const auto* const consumer = step.call.if_contains("kafka_consumer");
+    return consumer != nullptr && text_at(consumer->as_object(), "protocol") == "classic";
+  });
 }
 
 class Change {
  public:
-  Change(Scenario& plan, std::uint64_t seed)
-      : plan_(plan), random_(fold64(hash_text("campaign.change"), seed)) {}
+  Change(Scenario& plan, std::uint64_t seed, Guide::Generator generate)
+      : plan_(plan), generate_(generate), random_(fold64(hash_text("campaign.change"), seed)) {}
 
   void make() {
     for (std::uint64_t i = random_.below(4) + 1; i > 0; --i) change_one();
+    erase_flawed_steps(plan_);
+    if (has_classic_member(plan_.steps)) plan_.steps.back().within_ms.reset();
     // Everything that is left to chance comes otherwise, too.
     plan_.cluster["seed"] = random_.next() >> 1;
     plan_.options = *scenario::options_of(plan_.cluster);
@@ -73,16 +74,17 @@ class Change {
   }
   // Some troubles of another plan.
   void take_over(std::size_t at) {
-    const Scenario other = random_trial(random_.next() >> 1).scenario;
+    const Scenario other = generate_(random_.next() >> 1).scenario;
     const std::size_t from = troubles_from(other.steps);
     const std::size_t to = other.steps.size() - 1;
     if (from >= to) return;
     const std::size_t first = from + random_.below(to - from);
     const std::size_t last = std::min(to, first + 1 + random_.below(4));
-    for (std::size_t i = last; i > first; --i) insert(at, for_first_topic(other.steps[i - 1]));
+    for (std::size_t i = last; i > first; --i) insert(at, fitted(other.steps[i - 1], plan_));
   }
 
   Scenario& plan_;
+  Guide::Generator generate_;
   RandomStream random_;
 };
 
@@ -97,6 +99,10 @@ std::uint64_t what(const TraceRecord& record) {
 }
 
 }  // namespace
+
+void mutate(Scenario& plan, std::uint64_t seed, Guide::Generator generate) {
+  Change(plan, seed, generate).make();
+}
 
 void Coverage::on_record(const TraceRecord& record) {
   if (record.actor >= last_.size()) last_.resize(record.actor + 1);
@@ -134,8 +140,8 @@ Guide::Origin Guide::origin(std::uint64_t number) const {
 
 Trial Guide::trial(std::uint64_t number) const {
   const Origin from = origin(number);
-  Trial out = with_quorum(random_trial(from.seed), from.seed);
-  for (const std::uint64_t change : from.changes) Change(out.scenario, change).make();
+  Trial out = with_quorum(generate_(from.seed), from.seed);
+  for (const std::uint64_t change : from.changes) mutate(out.scenario, change, generate_);
   if (!from.changes.empty()) out.label += " with " + std::to_string(from.changes.size()) + " changes";
   return out;
 }

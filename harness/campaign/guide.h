@@ -32,11 +32,18 @@ class Coverage final : public TraceObserver {
   std::array<std::uint8_t, kPairs> times_{};
 };
 
+// Erases and repeats some faults and operations of a generated scenario, and takes over some from others. The
+// result has no flaw (validity.h).
+void mutate(scenario::Scenario& plan, std::uint64_t seed, Trial (*generate)(std::uint64_t seed));
+
 class Guide {
  public:
   static constexpr std::uint64_t kGeneration = 64;
 
-  explicit Guide(std::uint64_t first_seed) : first_seed_(first_seed) {}
+  using Generator = Trial (*)(std::uint64_t seed);
+
+  explicit Guide(std::uint64_t first_seed, Generator generate = &random_trial)
+      : first_seed_(first_seed), generate_(generate) {}
 
   // Those of a generation are known once all before it have been learnt from.
   Trial trial(std::uint64_t number) const;
@@ -55,6 +62,7 @@ class Guide {
   Origin origin(std::uint64_t number) const;
 
   std::uint64_t first_seed_;
+  Generator generate_;
   std::bitset<Coverage::kBits> seen_;
   std::vector<Origin> worthy_;            // those that showed something new
   std::vector<std::size_t> known_ = {0};  // how many of them there were at the begin of each generation

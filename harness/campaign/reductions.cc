@@ -7,8 +7,6 @@
 #include "harness/campaign/campaign.h"
 #include "sim/kernel/random.h"
 
-#include "harness/scenario/witness.h"
-
 namespace wt::harness::campaign {
 
 using cluster::json::array;
@@ -86,11 +84,6 @@ bool leave_out(value& from, const Path& path, std::size_t depth = 0) {
   if (!last) return leave_out(items[index], path, depth + 1);
   items.erase(items.begin() + static_cast<std::ptrdiff_t>(index));
   return true;
-}
-
-std::int64_t number_at(const object& call, const char* field, std::int64_t otherwise) {
-  const value* const found = call.if_contains(field);
-  return found != nullptr && found->is_int64() ? found->get_int64() : otherwise;
 }
 
 std::vector<Step>::iterator step_at(Scenario& story, std::size_t index) {
@@ -179,16 +172,9 @@ std::string text_at(const object& call, const char* field) {
   return found != nullptr && found->is_string() ? std::string(cluster::view(found->get_string())) : "";
 }
 
-bool lacks_key(Scenario story) {
-  std::set<std::string> compacted;
-  for (const Step& step : story.steps) {
-    if (scenario::compacts(step.call)) compacted.insert(text_at(step.call, "name"));
-  }
-  const std::vector<object*> all = calls_of(story);
-  return std::any_of(all.begin(), all.end(), [&compacted](const object* call) {
-    return text_at(*call, "do") == "send" && !call->contains("key") &&
-           compacted.contains(text_at(*call, "topic"));
-  });
+std::int64_t number_at(const object& call, const char* field, std::int64_t otherwise) {
+  const value* const found = call.if_contains(field);
+  return found != nullptr && found->is_int64() ? found->get_int64() : otherwise;
 }
 
 std::map<std::string, std::int64_t> places_used(Scenario story) {
@@ -199,18 +185,6 @@ std::map<std::string, std::int64_t> places_used(Scenario story) {
   }
   out.erase("");
   return out;
-}
-
-bool lacks_partition(const Scenario& story) {
-  for (const auto& [topic, needed] : places_used(story)) {
-    std::int64_t partitions = story.options.default_partitions;
-    for (const std::size_t i : places_of(story, "create_topic")) {
-      if (text_at(story.steps[i].call, "name") == topic)
-        partitions = number_at(story.steps[i].call, "partitions", partitions);
-    }
-    if (partitions < needed) return true;
-  }
-  return false;
 }
 
 Scenario calm(Scenario story) {

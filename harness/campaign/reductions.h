@@ -11,12 +11,9 @@ using Reduction = Candidates (*)(const scenario::Scenario& story);
 
 // Empty when there is no such text.
 std::string text_at(const cluster::json::object& call, const char* field);
+std::int64_t number_at(const cluster::json::object& call, const char* field, std::int64_t otherwise);
 // Topics that steps name, with how many partitions they need.
 std::map<std::string, std::int64_t> places_used(scenario::Scenario story);
-// Whether something without a key is sent to a compacted topic, which never takes it.
-bool lacks_key(scenario::Scenario story);
-// Whether one of those will never be there: a program would try for ever.
-bool lacks_partition(const scenario::Scenario& story);
 // The same story when nothing goes wrong.
 scenario::Scenario calm(scenario::Scenario story);
 

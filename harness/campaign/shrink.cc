@@ -5,6 +5,7 @@
 
 #include "harness/campaign/campaign.h"
 #include "harness/campaign/reductions.h"
+#include "harness/campaign/validity.h"
 
 namespace wt::harness::campaign {
 namespace {
@@ -120,12 +121,20 @@ class Shrinker {
     return known_[key] = check_of(scenario, wanted_);
   }
 
-  bool fails_alike(const Scenario& candidate) {
+  // A reduction must not add a flaw, or the failure could become that of a scenario that makes no sense.
+  bool make_valid(Scenario& candidate) const {
+    erase_flawed_steps(candidate, flaws_of(out_.scenario));
+    const auto can_be_read = [](const Scenario& one) {
+      return scenario::parse_scenario(scenario::to_text(one)).ok();
+    };
+    return can_be_read(candidate) || !can_be_read(out_.scenario);
+  }
+
+  bool fails_alike(Scenario& candidate) {
+    if (!make_valid(candidate)) return false;
     if (!needs_trouble_ && check_.starts_with("liveness.") && lacks_topic(candidate) &&
         !lacks_topic(out_.scenario))
       return false;
-    if (lacks_partition(candidate) && !lacks_partition(out_.scenario)) return false;
-    if (check_.starts_with("liveness.") && lacks_key(candidate) && !lacks_key(out_.scenario)) return false;
     const bool needs_judge =
         check_.starts_with("history.") || (check_.starts_with("liveness.") && check_ != "liveness.step");
     const auto judges = [](const Step& step) { return step.word() == "judge"; };

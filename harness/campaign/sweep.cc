@@ -258,4 +258,10 @@ Trial with_fault(const Scenario& workload, const Fault& fault) {
   return trial;
 }
 
+Trial with_disruption(const Scenario& workload, const Fault& fault) {
+  Trial trial = with_fault(workload, fault);
+  trial.scenario.steps[place_of_faults(workload)].may_disrupt = true;
+  return trial;
+}
+
 }  // namespace wt::harness::campaign

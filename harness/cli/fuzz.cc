@@ -17,6 +17,7 @@
 #include "harness/cli/fuzz_format.h"
 #include "harness/journal/build_info.h"
 #include "harness/journal/text_file.h"
+#include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -156,9 +157,11 @@ std::string keep(const Failure& failure, const campaign::Found& found, const Fuz
 std::string command_for(const Failure& failure, std::uint64_t all, const FuzzArguments& arguments) {
   const std::string number = std::to_string(number_of(failure, arguments));
   if (arguments.guided) return "";
-  if (!arguments.sweep) return "wavetank fuzz --seeds 1 --first " + number;
+  if (!arguments.sweep)
+    return "wavetank fuzz --seeds 1 --first " + number +
+           (arguments.log_kind == "shared" ? "" : " --log-kind " + arguments.log_kind);
   return "wavetank fuzz --sweep --passes " + std::to_string(arguments.passes) +
-         (arguments.workload.empty() ? "" : " --workload '" + arguments.workload + "'") + " --shard " +
+         (arguments.workload.empty() ? "" : " --workload " + shell_quoted(arguments.workload)) + " --shard " +
          number + "/" + std::to_string(all);
 }
 
@@ -189,8 +192,8 @@ void tell(const FuzzArguments& arguments, std::uint64_t all, const Failure& fail
   for (const scenario::StoryLine& line : found.story)
     std::printf("%12.3f  %s\n", static_cast<double>(line.at_ns) / 1e9, line.text.c_str());
   std::printf("  %s\n  %s\n", found.problem.c_str(),
-              path.empty() ? "The scenario could not be written." : path.c_str());
-  if (found.recorded) std::printf("  %s (for wavetank replay and report)\n", recording.c_str());
+              path.empty() ? "The scenario could not be written." : printable(path).c_str());
+  if (found.recorded) std::printf("  %s (for wavetank replay and report)\n", printable(recording).c_str());
 }
 
 StatusOr<scenario::Scenario> workload_of(const FuzzArguments& arguments) {
@@ -206,12 +209,15 @@ struct Runs {
   std::uint64_t count = 0;
 };
 
+campaign::Guide::Generator generator_of(const FuzzArguments& arguments) {
+  return arguments.log_kind == "replicated" ? &campaign::replicated_trial : &campaign::random_trial;
+}
+
 Runs random_runs(const FuzzArguments& arguments, const campaign::Guide& guide) {
   const std::uint64_t first = arguments.first_seed;
   if (arguments.guided)
     return {[&guide](std::uint64_t number) { return guide.trial(number); }, arguments.seeds};
-  const auto draw =
-      arguments.log_kind == "replicated" ? &campaign::replicated_trial : &campaign::random_trial;
+  const auto draw = generator_of(arguments);
   return {[first, draw](std::uint64_t number) {
             return campaign::with_quorum(draw(first + number), first + number);
           },
@@ -219,14 +225,13 @@ Runs random_runs(const FuzzArguments& arguments, const campaign::Guide& guide) {
 }
 
 // The runs of a workload, of which the first has no fault: what it shows is no fault's doing.
-Runs runs_of(scenario::Scenario workload, campaign::Sweep sweep) {
+Runs runs_of(scenario::Scenario workload, campaign::Sweep sweep, decltype(&campaign::with_fault) inject) {
   if (!sweep.problem.empty())
     std::fprintf(stderr, "the workload fails without any fault, so none is tried: %s\n",
                  sweep.problem.c_str());
   const std::uint64_t count = sweep.faults.size() + 1;
-  return {[workload = std::move(workload), faults = std::move(sweep.faults)](std::uint64_t number) {
-            return number == 0 ? campaign::Trial{"no fault", workload}
-                               : campaign::with_fault(workload, faults[number - 1]);
+  return {[workload = std::move(workload), faults = std::move(sweep.faults), inject](std::uint64_t number) {
+            return number == 0 ? campaign::Trial{"no fault", workload} : inject(workload, faults[number - 1]);
           },
           count};
 }
@@ -251,7 +256,9 @@ StatusOr<Runs> sweep_runs(const FuzzArguments& arguments, scenario::Scenario wor
   StatusOr<campaign::Sweep> sweep = campaign::sweep_of(workload, arguments.passes, wanted);
   if (!sweep.ok()) return sweep.status();
   std::vector<std::string> missed = sweep->unreached;
-  Runs runs = runs_of(std::move(workload), *std::move(sweep));
+  // The steps of the built-in workloads must succeed under every fault.
+  const auto inject = arguments.workload.empty() ? &campaign::with_fault : &campaign::with_disruption;
+  Runs runs = runs_of(std::move(workload), *std::move(sweep), inject);
   for (Supplement& supplement : arguments.workload.empty() ? supplements() : std::vector<Supplement>()) {
     StatusOr<campaign::Sweep> part = campaign::sweep_of(supplement.workload, arguments.passes, wanted);
     if (!part.ok()) return part.status();
@@ -261,7 +268,7 @@ StatusOr<Runs> sweep_runs(const FuzzArguments& arguments, scenario::Scenario wor
       });
     });
     for (const Fault& fault : part->faults) std::erase(missed, fault.point);
-    const Runs more = runs_of(std::move(supplement.workload), *std::move(part));
+    const Runs more = runs_of(std::move(supplement.workload), *std::move(part), inject);
     runs = {[runs, more, suffix = supplement.label_suffix](std::uint64_t number) {
               if (number < runs.count) return runs.trials(number);
               campaign::Trial trial = more.trials(number - runs.count);
@@ -303,6 +310,7 @@ void sum_up(const FuzzArguments& arguments, const campaign::Report& report, std:
     out["hash"] = std::to_string(report.hash);
     out["kinds"] = report.failures.size();
     if (arguments.guided) out["situations"] = report.situations;
+    if (report.disrupted > 0) out["disrupted"] = report.disrupted;
     out["format_version"] = kFuzzFormat;
     out["version"] = code_version();
     std::printf("%s\n", json::serialize(out).c_str());
@@ -314,6 +322,9 @@ void sum_up(const FuzzArguments& arguments, const campaign::Report& report, std:
       static_cast<unsigned long long>(report.progress.done), static_cast<unsigned long long>(planned),
       static_cast<unsigned long long>(arguments.twice_every), gone_s, rate, report.failures.size(),
       static_cast<unsigned long long>(report.hash));
+  if (report.disrupted > 0)
+    std::printf("In %s, the fault made a step fail or time out, so not every expectation was checked.\n",
+                counted(static_cast<std::int64_t>(report.disrupted), "run").c_str());
   if (arguments.guided) std::printf("%zu situations were seen\n", report.situations);
 }
 
@@ -336,12 +347,12 @@ int fuzz(const FuzzArguments& arguments) {
   ::signal(SIGTERM, take_signal);
   StatusOr<scenario::Scenario> workload = workload_of(arguments);
   if (!workload.ok()) {
-    std::fprintf(stderr, "%s:%s\n", arguments.workload.c_str(),
-                 std::string(message_of(workload.status())).c_str());
+    std::fprintf(stderr, "%s:%s\n", printable(arguments.workload).c_str(),
+                 printable_lines(message_of(workload.status())).c_str());
     return kExitDamaged;
   }
   Patience patience(arguments.time_s);
-  campaign::Guide guide(arguments.first_seed);
+  campaign::Guide guide(arguments.first_seed, generator_of(arguments));
   StatusOr<Runs> all =
       arguments.sweep ? sweep_runs(arguments, std::move(*workload), patience) : random_runs(arguments, guide);
   if (!all.ok()) return exit_code_without(all.status());

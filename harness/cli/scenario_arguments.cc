@@ -61,8 +61,7 @@ void add_fuzz(CLI::App& app, FuzzArguments& out) {
   fuzz_app.add_option("--log-kind", out.log_kind, "With --seeds, the log kind of the clusters")
       ->check(CLI::IsMember({"shared", "replicated"}))
       ->capture_default_str()
-      ->needs(seeds)
-      ->excludes(guided);
+      ->needs(seeds);
   fuzz_app
       .add_option_function<std::string>(
           "--shard",

@@ -46,6 +46,16 @@ std::string error_code_of(const object& answer) {
   return error == nullptr || !error->is_object() ? std::string() : text_at(error->get_object(), "code");
 }
 
+// Whether a poll has returned fewer records than the step expects, as it does while a fault hides them.
+bool is_short(const object& answer, const object& expected) {
+  const auto count_of = [](const object& from) -> std::int64_t {
+    if (const auto* const count = from.if_contains("count")) return count->to_number<std::int64_t>();
+    const auto* const records = from.if_contains("records");
+    return records != nullptr && records->is_array() ? std::ssize(records->get_array()) : 0;
+  };
+  return count_of(answer) < count_of(expected);
+}
+
 class Player {
  public:
   Player(const Scenario& scenario, Stage& stage, clients::History& history)
@@ -95,6 +105,7 @@ class Player {
     std::string name;  // of the step
     std::uint64_t number = 0;
     bool must_hit = false;
+    bool may_disrupt = false;
   };
   // A step whose answer nobody waited for.
   struct Background {
@@ -128,9 +139,42 @@ class Player {
   }
   void miss(const Step& step, const std::string& problem, const std::string& error_code = "") {
     if (step.may_fail || played_.end != Played::End::good) return;
+    if (is_derailed_ && step.word() != "judge") return;
     end(Played::End::missed, "expectation." + step.word() + (error_code.empty() ? "" : ".") + error_code,
         printable(problem));
     played_.line = step.line;
+  }
+
+  // Once a rule with `may_disrupt` has acted, the steps up to the next judge may fail. The hits of a rule go
+  // with it, so they are looked at before each step.
+  void note_disruption() {
+    const auto has_acted = [this](const Armed& rule) {
+      if (!rule.may_disrupt) return false;
+      const auto state = cluster_.rules().state(static_cast<RuleId>(rule.number));
+      return state && state->hits > 0;
+    };
+    if (std::ranges::none_of(rules_, has_acted)) return;
+    const auto is_judge = [](const Step& step) { return step.word() == "judge"; };
+    const auto judge = std::find_if(scenario_.steps.begin() + position_, scenario_.steps.end(), is_judge);
+    disrupted_end_ = judge - scenario_.steps.begin();
+  }
+  bool may_be_disrupted(const Step& step) {
+    note_disruption();
+    return &step - scenario_.steps.data() < disrupted_end_;
+  }
+  // The later steps build on a command that has failed, so nothing is expected of them.
+  bool excuse(const Step& step) {
+    if (step.may_fail || is_derailed_) return true;
+    if (!may_be_disrupted(step)) return false;
+    is_derailed_ = !step.looks() || step.word() == "operation";
+    played_.disrupted = true;
+    leave_out("A fault has disrupted the step '" + in_words(step) + "'" +
+              (is_derailed_ ? ", so the results of the later steps are not checked." : "."));
+    return true;
+  }
+  void leave_out(const std::string& sentence) {
+    timeline_->events().add(TimelineEvent::Kind::warning, "judge", sentence);
+    played_.not_judged.push_back(printable(sentence));
   }
 
   void check_warnings() {
@@ -151,6 +195,8 @@ class Player {
 
   void perform(const Step& step) {
     const std::string word = step.word();
+    position_ = &step - scenario_.steps.data();
+    note_disruption();
     line_ = timeline_->add_command(step.call);
     if (word == "advance") {
       cluster::Fields fields(step.call);
@@ -177,10 +223,7 @@ class Player {
     }
     Judgement judgement = judge(stage_, history_, witness_.known(),
                                 step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns);
-    for (const std::string& sentence : judgement.left_out) {
-      timeline_->events().add(TimelineEvent::Kind::warning, "judge", sentence);
-      played_.not_judged.push_back(printable(sentence));
-    }
+    for (const std::string& sentence : judgement.left_out) leave_out(sentence);
     if (!judgement.stuck.empty()) end(Played::End::stuck, judgement.check, judgement.stuck);
     if (cluster::Fields(step.call).flag("no_loss", false))
       forbid_losses(stage_.cluster(), judgement.anomalies);
@@ -250,9 +293,12 @@ class Player {
   }
 
   void arm(const Step& step, const cluster::json::value& rule) {
-    const std::string name = step.name.empty() ? "of line " + std::to_string(step.line) : step.name;
+    // A generated step has no line.
+    const std::string place =
+        step.line > 0 ? "of line " + std::to_string(step.line) : cluster::json::serialize(rule);
+    const std::string& name = step.name.empty() ? place : step.name;
     const bool acts = !step.call.contains("action") || step.call.at("action") != "observe";
-    rules_.push_back({name, rule.to_number<std::uint64_t>(), acts && !step.may_fail});
+    rules_.push_back({name, rule.to_number<std::uint64_t>(), acts && !step.may_fail, step.may_disrupt});
     timeline_->name_rule(rule.to_number<RuleId>(), name);
   }
 
@@ -273,7 +319,7 @@ class Player {
     if (!work.answer) stage_.wait([&] { return stage_.answered(work.operation); }, limit_of(step));
     if (cluster_.kernel().finding()) return;
     look_for_answer(work);
-    if (!work.answer && !step.may_fail)
+    if (!work.answer && !excuse(step))
       end(Played::End::stuck, "liveness.step", "There is no response: " + waiting_report(cluster_));
   }
   TimeNs limit_of(const Step& step) {
@@ -293,7 +339,7 @@ class Player {
     for (Background& work : background_) {
       if (std::exchange(work.judged, true)) continue;
       if (work.answer) expect(*work.step, work.line, *work.answer);
-      if (!work.answer && work.step->expect)
+      if (!work.answer && work.step->expect && !excuse(*work.step))
         miss(*work.step, "There is no response at the end of the scenario.");
     }
   }
@@ -325,7 +371,11 @@ class Player {
     if (cluster_.kernel().finding()) return;
     timeline_->set_outcome(line, outcome_in_words(answer, step), answer.contains("error"));
     const std::string problem = difference(answer, step.expect.value_or(object()));
-    if (!problem.empty()) miss(step, problem, error_code_of(answer));
+    if (problem.empty()) return;
+    // A wrong result counts under any fault. A failure, or a wait in vain, may be the fault's own effect.
+    const bool has_failed = answer.contains("error") || (step.looks() && step.within_ms) ||
+                            (step.word() == "poll" && step.expect && is_short(answer, *step.expect));
+    if (!has_failed || !excuse(step)) miss(step, problem, error_code_of(answer));
   }
 
   // A fault that never happened proves nothing.
@@ -335,7 +385,8 @@ class Player {
     if (!state) return;
     played_.hits[rule->name] = state->hits;
     played_.passes[rule->name] = state->passes;
-    if (state->hits > 0 || !rule->must_hit) return;
+    // Another fault may have kept the steps from ever reaching the point of the rule.
+    if (state->hits > 0 || !rule->must_hit || disrupted_end_ > 0) return;
     end(Played::End::missed, "rule",
         "The rule '" + printable(rule->name) + "' at " + state->rule.point + " was never hit; " +
             std::to_string(state->passes) + " passes matched its filters.");
@@ -350,7 +401,10 @@ class Player {
   clients::History& history_;
   Witness witness_;
   std::unique_ptr<Timeline> timeline_;
-  std::uint64_t line_ = 0;  // the event of the step under way
+  std::uint64_t line_ = 0;            // the event of the step under way
+  std::ptrdiff_t position_ = 0;       // of the step under way
+  std::ptrdiff_t disrupted_end_ = 0;  // The steps before this position may fail.
+  bool is_derailed_ = false;          // One of them has.
   Played played_;
   std::vector<Armed> rules_;
   std::vector<Background> background_;

@@ -27,8 +27,10 @@ struct Played {
   DurationNs duration_ns = 0;  // virtual
   std::vector<StoryLine> story;
   std::vector<std::string> warnings;
-  std::vector<std::string> not_judged;  // These sentences say which checks a permitted loss has prevented.
-  std::map<std::string, std::uint64_t> hits;    // of rules, by the names of their steps
+  // These sentences say which checks a permitted loss or a disruption has prevented.
+  std::vector<std::string> not_judged;
+  bool disrupted = false;                     // A step has failed after a rule with `may_disrupt` had acted.
+  std::map<std::string, std::uint64_t> hits;  // of rules, by the names of their steps
   std::map<std::string, std::uint64_t> passes;  // These matched the filters of those rules, hit or not.
   std::string last_events;                      // of a run that did not end well
 };

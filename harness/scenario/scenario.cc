@@ -75,6 +75,7 @@ std::string useless(const Step& step) {
     return "'" + word + "' has no result, so it cannot have an 'expect'.";
   if (step.background && (!answers || step.looks()))
     return "Only what changes something goes on in the background, and '" + word + "' does not.";
+  if (step.may_disrupt && word != "add_rule") return "Only 'add_rule' can have 'may_disrupt'.";
   return "";
 }
 
@@ -119,6 +120,7 @@ StatusOr<Scenario> parse_scenario(std::string_view text) {
     step.name = fields.text("name", "");
     step.background = fields.flag("background", false);
     step.may_fail = fields.flag("may_fail", false);
+    step.may_disrupt = fields.flag("may_disrupt", false);
     if (own.contains("within_ms")) step.within_ms = fields.number("within_ms", 0, 0);
     if (const object* expect = fields.object("expect")) step.expect = *expect;
     for (const std::string& name : empty_lists.at(i)) expect_empty(name, *step.expect);
@@ -141,6 +143,7 @@ std::string to_text(const Step& step) {
   if (step.within_ms) out += " within_ms: " + std::to_string(*step.within_ms);
   if (step.background) out += " background: true";
   if (step.may_fail) out += " may_fail: true";
+  if (step.may_disrupt) out += " may_disrupt: true";
   out += " " + to_text(step.call, *message_type("Step"));
   if (step.expect) out += " expect { " + to_text(*step.expect, *message_type("Expect")) + " }";
   return out + " }";

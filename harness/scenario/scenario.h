@@ -16,6 +16,7 @@ struct Step {
   std::optional<std::int64_t> within_ms;
   bool background = false;
   bool may_fail = false;
+  bool may_disrupt = false;
   cluster::json::object call;  // {"do":…} or {"get":…}
   std::optional<cluster::json::object> expect;
 

@@ -171,6 +171,78 @@ TEST_CASE("a log may be longer than any request") {
   CHECK(end.problem.empty());
 }
 
+TEST_CASE("the judge's work grows linearly with the number of partitions") {
+  const auto events = [](int partitions) {
+    const Played end = played("step { create_topic { name: 't' partitions: " + std::to_string(partitions) +
+                              " } } step { judge {} }");
+    REQUIRE(end.end == Played::End::good);
+    return end.events;
+  };
+  CHECK(events(120) < 4 * events(30));
+}
+
+TEST_CASE("a tombstone that a step has written is judged like any record, and may expire") {
+  for (const std::string retention_ms : {"100", "86400000"}) {
+    const Played end = played(R"(
+      step {
+        create_topic {
+          name: "prices"
+          configs { key: "cleanup.policy" value: "compact" }
+          configs { key: "segment.ms" value: "100" }
+          configs { key: "min.cleanable.dirty.ratio" value: "0.01" }
+          configs { key: "delete.retention.ms" value: ")" +
+                              retention_ms + R"(" }
+        }
+      }
+      step { write_records { topic: "prices" record { key: "k" value: "1" } record { key: "k" } } }
+      step { advance { ms: 1000 } }
+      step { write_records { topic: "prices" record { key: "j" value: "2" } } }
+      step { advance { ms: 60000 } }
+      step { write_records { topic: "prices" record { key: "i" value: "3" } } }
+      step { advance { ms: 60000 } }
+      step { set_configs { type: "topic" name: "prices" configs { key: "delete.retention.ms" value: "86400000" } } }
+      step { read_records { topic: "prices" } expect { )" +
+                              (retention_ms == "100" ? "" : "record { offset: 1 } ") +
+                              "record { offset: 2 } record { offset: 3 } } } step { judge {} }");
+    CHECK(end.problem.empty());
+  }
+}
+
+TEST_CASE("a rule that may disrupt excuses failures and waits until the judge, but no wrong result") {
+  const auto under = [](const std::string& mark, const std::string& fault, const std::string& steps) {
+    return played(kOrders + "step { add_client { name: 'r' kafka_consumer {} } }\n" + "step { " + mark +
+                  " add_rule { " + fault + " } }\n" + steps);
+  };
+  const std::string hold = "point: 'kafka.produce.received' action: 'hold'";
+  const std::string delay = "point: 'kafka.produce.received' action: 'delay' delay_ms: 1000";
+  const std::string send = "send { client: 'shop' topic: 'orders' value: 'd' }";
+  const std::string judge = "step { judge {} }";
+  const std::string four = "step { partition { topic: 'orders' } expect { leo: 4 } }";
+  const std::string in_background = "step { name: 'b' background: true " + send + " }";
+  const std::pair<std::string, std::string> disrupted[] = {
+      {hold, "step { " + send + " expect { base_offset: 3 } }" + four + judge},
+      {hold, "step { within_ms: 10 " + send + " }" + judge},
+      {delay, in_background + "step { within_ms: 10 partition { topic: 'orders' } expect { leo: 4 } }" +
+                  judge + four},
+      {delay, in_background + "step { poll { client: 'r' topic: 'orders' } expect { count: 4 } }" + judge},
+  };
+  for (const auto& [fault, steps] : disrupted) {
+    INFO(steps);
+    CHECK(under("", fault, steps).end != Played::End::good);
+    const Played end = under("may_disrupt: true", fault, steps);
+    CHECK(end.problem.empty());
+    CHECK(end.disrupted);
+    CHECK(end.not_judged.size() == 1);
+  }
+  const std::string fails = "step { crash_broker { broker: 9 } }";
+  for (const std::string& steps : {"step { " + send + " expect { base_offset: 9 } }", in_background + four,
+                                   fails, in_background + judge + fails}) {
+    INFO(steps);
+    CHECK(under("may_disrupt: true", delay, steps).check.starts_with("expectation."));
+  }
+  CHECK_FALSE(parse_scenario("step { may_disrupt: true heal {} }").ok());
+}
+
 TEST_CASE("the gravest of what is wrong is told") {
   // The rule is never hit, and the topic loses what retention must keep.
   const Played end = played(kOrders + R"(

@@ -2,7 +2,6 @@
 #include <catch2/catch.hpp>
 
 #include "harness/campaign/campaign.h"
-#include "harness/campaign/reductions.h"
 
 namespace wt::harness::campaign {
 
@@ -53,17 +52,6 @@ TEST_CASE("a story is made small within the runs that are allowed, and not into 
   CHECK(shrunk.runs <= 20);
   CHECK(shrunk.scenario.steps.size() == 5);
   CHECK(scenario::play(shrunk.scenario).check == "liveness.partition");
-}
-
-TEST_CASE("a program that has lost its key is stuck for a reason of its own") {
-  const auto lacks = [](const std::string& policy, const std::string& key) {
-    return lacks_key(*scenario::parse_scenario(
-        "step { create_topic { name: 't' configs { key: 'cleanup.policy' value: '" + policy + "' } } }" +
-        "step { run_program { client: 'p' operation { send { topic: 't' value: 'a' " + key + " } } } }"));
-  };
-  CHECK(lacks("compact", ""));
-  CHECK(!lacks("compact", "key: 'k'"));
-  CHECK(!lacks("delete", ""));
 }
 
 }  // namespace wt::harness::campaign

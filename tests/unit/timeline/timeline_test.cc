@@ -44,9 +44,59 @@ TEST_CASE("control characters and invalid bytes are shown as escapes") {
   CHECK(shortened("aöb", 2) == "a …");
 }
 
+TEST_CASE("each kind of output has its own escapes, and none of them touches accents or other scripts") {
+  CHECK(xml_escaped("Zoë 東京 <a b=\"&\">\x01\n\xef\xbf\xbf\xff") ==
+        "Zoë 東京 &lt;a b=&quot;&amp;&quot;&gt;\\x01\n\\uffff\\xff");
+  CHECK(shell_quoted(R"(Zoë's $HOME\n)") == R"('Zoë'\''s $HOME\n')");
+  CHECK(shell_quoted("Zoë's\n\\ \xe2\x80\xae") == R"($'Zoë\'s\n\\ \xe2\x80\xae')");
+  CHECK(string_literal("東京 \"\\\n\x7f\x1b\xe2\x80\xae") == R"("東京 \"\\\n\u007f\u001b\u202e")");
+  CHECK(string_literal("a\xff") == "\"a\xef\xbf\xbd\"");
+}
+
+TEST_CASE("a rule is described with names, whether a test or a recording has written it") {
+  const std::string rule = R"({"do":"add_rule","point":"kafka.request.received",)";
+  const std::string words =
+      "test|add a rule to answer with NOT_COORDINATOR at kafka.request.received for OffsetCommit, at pass 3";
+  CHECK(phrase(rule + R"("action":"answer","api_key":8,"error_code":16,"skip":2,"count":1})") == words);
+  CHECK(phrase(rule + R"("action":"answer","api":"OffsetCommit","error":"NOT_COORDINATOR","nth":3})") ==
+        words);
+  CHECK(phrase(rule + R"("action":"delay","delay_us":20000,"count":2,"every":5,"probability_ppm":5000})") ==
+        "test|add a rule to delay at kafka.request.received, 2 times, at 1 of 5 passes, with a chance of "
+        "0.5% (delay 20 ms)");
+  CHECK(
+      phrase(rule + R"("steps":[{"action":"answer","error_code":6,"delay_us":5000},{"action":"close"}]})") ==
+      "test|add a rule at kafka.request.received (answers NOT_LEADER_OR_FOLLOWER after 5 ms, close)");
+  CHECK(phrase(R"({"do":"add_rule","point":"pulsar.command.received","api_key":6,"error_code":60006})") ==
+        "test|add a rule with ServiceNotReady at pulsar.command.received for SEND");
+  CHECK(phrase(R"({"do":"add_rule","point":"registry.request","error_code":503,"api_key":99999})") ==
+        "test|add a rule with error 503 at registry.request (api key 99999)");
+  CHECK(phrase(R"({"do":"set_api_versions","api_key":1,"max":11})") == "test|limit Fetch up to v11");
+}
+
+TEST_CASE("every kind of client is started under its name") {
+  CHECK(
+      phrase(
+          R"({"do":"add_client","name":"w","kafka_share_consumer":{"group":"g","request_timeout_ms":5}})") ==
+      "test|start share consumer w (group g, request timeout 5 ms)");
+  CHECK(phrase(R"({"do":"add_client","name":"p","kafka_producer":{"idempotent":false}})") ==
+        "test|start producer p (idempotent: no)");
+}
+
+TEST_CASE("a rule that has neither a name nor a line is known by its number") {
+  scenario::Scenario generated = *scenario::parse_scenario(R"(
+    step { create_topic { name: "orders" } }
+    step { add_client { name: "shop" kafka_producer {} } }
+    step { add_rule { point: "kafka.produce.appended" action: "crash_leader" once: true } }
+    step { send { client: "shop" topic: "orders" value: "a" } })");
+  generated.steps[2].line = 0;
+  std::string text;
+  for (const scenario::StoryLine& line : scenario::play(generated).story) text += line.text + "\n";
+  CHECK_THAT(text, Contains("rule 1           kafka.produce.appended"));
+}
+
 TEST_CASE("a command without a phrase is described by its name and fields") {
   CHECK(phrase(R"({"do":"melt_disk","broker":2,"delay_us":5,"to":-1,"dirs":["a","b"]})") ==
-        "test|melt disk (broker 2, delay us 5, dirs a, b)");
+        "test|melt disk (broker 2, dirs a, b, delay 0.005 ms)");
   CHECK(phrase(R"({"do":"hum","client":"shop"})") == "shop|hum");
   CHECK(phrase(R"({"get":"weather"})") == "test|check weather");
   CHECK(phrase(R"({"do":"log_in","user":{"sasl_password":"hunter2"}})") ==
@@ -56,8 +106,7 @@ TEST_CASE("a command without a phrase is described by its name and fields") {
 TEST_CASE("a phrase leaves out what is absent and appends what it does not mention") {
   CHECK(phrase(R"({"do":"move_leader","topic":"orders","partition":0,"to":-1})") ==
         "test|move the leader of orders-0");
-  CHECK(phrase(R"({"do":"crash_broker","broker":2,"new_field":true})") ==
-        "test|crash broker 2 (new field true)");
+  CHECK(phrase(R"({"do":"crash_broker","broker":2,"new_field":true})") == "test|crash broker 2 (new field)");
   CHECK(phrase(R"({"do":"send","client":"shop","value":["a","b"],"partition":1})") ==
         "shop|sends a, b (partition 1)");
   CHECK(phrase(R"({"do":"abort_transaction","client":"shop"})") == "shop|aborts its transaction");

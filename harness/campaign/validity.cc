@@ -1,0 +1,167 @@
+#include "harness/campaign/validity.h"
+
+#include <absl/strings/numbers.h>
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <map>
+#include <vector>
+
+#include "harness/campaign/reductions.h"
+#include "harness/scenario/witness.h"
+#include "sim/controller/names.h"
+#include "sim/controller/requests.h"
+
+namespace wt::harness::campaign {
+namespace {
+
+using cluster::json::object;
+using cluster::json::value;
+using scenario::Scenario;
+using scenario::Step;
+using Flaws = std::set<std::string>;
+
+// Visits the call of a step and the operations of its program.
+template <class Call, class Visit>
+void for_each_call(Call& call, const Visit& visit) {
+  visit(call);
+  auto* const operations = call.if_contains("operations");
+  if (operations == nullptr) return;
+  for (auto& operation : operations->as_array()) visit(operation.as_object());
+}
+
+// What the steps of a scenario can refer to.
+class Inventory {
+ public:
+  struct Topic {
+    std::int64_t partitions = 1;
+    bool compacted = false;
+  };
+
+  explicit Inventory(const Scenario& scenario) : options_(scenario.options) {
+    for (const Step& step : scenario.steps) {
+      const std::string name = text_at(step.call, "name");
+      if (step.word() == "add_client") clients_.insert(name);
+      if (step.word() == "create_topic")
+        topics_.try_emplace(name, Topic{number_at(step.call, "partitions", options_.default_partitions)});
+      if (scenario::compacts(step.call) && topics_.contains(name)) topics_.at(name).compacted = true;
+    }
+  }
+
+  Flaws flaws_of(const Step& step) const {
+    Flaws flaws;
+    for_each_call(step.call, [&](const object& call) { check_partition(call, flaws); });
+    check_nodes(step.call, flaws);
+    check_fault(step, flaws);
+    return flaws;
+  }
+
+  void fit(object& call) const {
+    for (auto& field : call) {
+      if (field.key() == "topic") fit_topic(field.value());
+      if (field.value().is_object()) fit(field.value().get_object());
+      if (field.key() != "topics") continue;
+      cluster::json::array& topics = field.value().as_array();
+      for (value& name : topics) fit_topic(name);
+      const value* const end = std::unique(topics.begin(), topics.end());
+      topics.resize(static_cast<std::size_t>(end - topics.begin()));
+    }
+    const Topic topic = topic_of(call);
+    if (call.contains("partition")) call["partition"] = number_at(call, "partition", 0) % topic.partitions;
+    if (topic.compacted && text_at(call, "do") == "send") call.emplace("key", "apple");
+  }
+
+ private:
+  // A topic that no step creates is created by the first client that uses it.
+  Topic topic_of(const object& call) const {
+    const auto topic = topics_.find(text_at(call, "topic"));
+    return topic == topics_.end() ? Topic{options_.default_partitions} : topic->second;
+  }
+  void fit_topic(value& name) const {
+    const std::string given(cluster::view(name.as_string()));
+    if (!topics_.empty() && !topics_.contains(given) && !controller::is_internal_topic(given))
+      name = topics_.begin()->first;
+  }
+
+  // A program retries such an operation forever, and a consumer keeps a missing partition for all later
+  // polls.
+  void check_partition(const object& call, Flaws& flaws) const {
+    const std::string name = text_at(call, "topic");
+    if (name.empty()) return;
+    const Topic topic = topic_of(call);
+    const std::int64_t partition = number_at(call, "partition", 0);
+    if (partition >= topic.partitions) flaws.insert(absl::StrCat("missing partition ", name, "-", partition));
+    if (topic.compacted && text_at(call, "do") == "send" && !call.contains("key"))
+      flaws.insert("missing key in " + name);
+  }
+
+  void check_nodes(const object& call, Flaws& flaws) const {
+    std::vector<std::string> nodes = {text_at(call, "from"), text_at(call, "to")};
+    if (call.contains("client")) nodes.push_back("client-" + text_at(call, "client"));
+    for (const char* const kind : {"bookie", "broker", "controller"}) {
+      if (const std::int64_t id = number_at(call, kind, -1); id >= 0)
+        nodes.push_back(absl::StrCat(kind, "-", id));
+    }
+    if (const std::int64_t id = number_at(call, "to", -1); id >= 0)
+      nodes.push_back(absl::StrCat("broker-", id));
+    for (const std::string& node : nodes) {
+      if (!has_node(node)) flaws.insert("missing " + node);
+    }
+  }
+  bool has_node(const std::string& node) const {
+    const std::size_t dash = node.find('-');
+    if (dash == std::string::npos) return true;
+    const std::string kind = node.substr(0, dash);
+    const std::string name = node.substr(dash + 1);
+    if (kind == "client") return clients_.contains(name);
+    std::int64_t id = 0;
+    if (!absl::SimpleAtoi(name, &id)) return true;
+    if (kind == "bookie") return id <= options_.bookies;
+    // The filter `broker` of a rule may name a controller.
+    const bool is_controller = kind == "controller" || id >= controller::kFirstControllerId;
+    return is_controller ? id < controller::kFirstControllerId + options_.controllers
+                         : id <= options_.brokers;
+  }
+
+  void check_fault(const Step& step, Flaws& flaws) const {
+    const value* const loses_data = step.call.if_contains("lose_data");
+    if (loses_data != nullptr && *loses_data == true && options_.ack_quorum < 2)
+      flaws.insert("loss of the only copy of an entry");
+    // Before version 2 of transactions, a late EndTxn ends the next transaction, in Kafka too.
+    const auto version = options_.features.find("transaction.version");
+    if (version == options_.features.end() || version->second >= 2) return;
+    const std::string action = text_at(step.call, "action");
+    const std::string api = text_at(step.call, "api");
+    if (text_at(step.call, "point") == "kafka.request.received" && (action == "delay" || action == "hold") &&
+        (api.empty() || api == "EndTxn"))
+      flaws.insert("late EndTxn");
+  }
+
+  const cluster::ClusterOptions& options_;
+  std::map<std::string, Topic> topics_;
+  std::set<std::string> clients_;
+};
+
+}  // namespace
+
+Flaws flaws_of(const Scenario& scenario) {
+  const Inventory inventory(scenario);
+  Flaws flaws;
+  for (const Step& step : scenario.steps) flaws.merge(inventory.flaws_of(step));
+  return flaws;
+}
+
+void erase_flawed_steps(Scenario& scenario, const Flaws& tolerated) {
+  const Inventory inventory(scenario);
+  std::erase_if(scenario.steps, [&](const Step& step) {
+    return !std::ranges::includes(tolerated, inventory.flaws_of(step));
+  });
+}
+
+Step fitted(Step step, const Scenario& scenario) {
+  const Inventory inventory(scenario);
+  for_each_call(step.call, [&inventory](object& call) { inventory.fit(call); });
+  return step;
+}
+
+}  // namespace wt::harness::campaign

@@ -1,0 +1,124 @@
+// Mutating and shrinking keep a scenario valid, and a sweep blames no correct workload.
+#include "harness/campaign/validity.h"
+
+#include <catch2/catch.hpp>
+
+#include "harness/campaign/guide.h"
+#include "harness/campaign/quorum_plan.h"
+
+namespace wt::harness::campaign {
+namespace {
+
+using Flaws = std::set<std::string>;
+
+scenario::Scenario parsed(const std::string& text) {
+  const StatusOr<scenario::Scenario> scenario = scenario::parse_scenario(text);
+  INFO(message_of(scenario.status()));
+  REQUIRE(scenario.ok());
+  return *scenario;
+}
+
+constexpr const char* kBeginning = R"(
+  step { create_topic { name: "t" partitions: 2 configs { key: "cleanup.policy" value: "compact" } } }
+  step { add_client { name: "c" kafka_producer {} kafka_consumer {} } })";
+
+TEST_CASE("a step has a flaw only if its scenario lacks what it needs") {
+  struct Row {
+    std::string cluster;
+    std::string step;
+    std::string flaw;
+  };
+  const std::string late = "add_rule { point: 'kafka.request.received' action: 'hold' }";
+  const std::string old_transactions = "features { key: 'transaction.version' value: 1 }";
+  const Row rows[] = {
+      {"", "poll { client: 'c' topic: 't' partition: 1 }", ""},
+      {"", "poll { client: 'c' topic: 't' partition: 2 }", "missing partition t-2"},
+      {"", "run_program { client: 'c' operation { send { topic: 't' key: 'k' value: 'a' } } }", ""},
+      {"", "run_program { client: 'c' operation { send { topic: 't' value: 'a' } } }", "missing key in t"},
+      {"", "commit { client: 'd' }", "missing client-d"},
+      {"bookies: 2", "crash_bookie { bookie: 2 lose_data: true }", ""},
+      {"bookies: 2 ack_quorum: 1", "crash_bookie { bookie: 1 lose_data: true }",
+       "loss of the only copy of an entry"},
+      {"bookies: 2", "crash_bookie { bookie: 3 }", "missing bookie-3"},
+      {"", "block { from: 'client-c' to: 'object-store' }", ""},
+      {"", "block { from: 'broker-3' to: 'bookie-1' }", "missing bookie-1"},
+      {"brokers: 2", "move_leader { topic: 't' to: 3 }", "missing broker-3"},
+      {"controllers: 3", "pause_controller { controller: 3002 }", ""},
+      {"", "pause_controller { controller: 3002 }", "missing controller-3002"},
+      {"", late, ""},
+      {old_transactions, late, "late EndTxn"},
+  };
+  for (const Row& row : rows) {
+    INFO(row.step);
+    scenario::Scenario scenario =
+        parsed("cluster { " + row.cluster + " }" + kBeginning + "step { " + row.step + " }");
+    CHECK(flaws_of(scenario) == (row.flaw.empty() ? Flaws() : Flaws{row.flaw}));
+    erase_flawed_steps(scenario, {row.flaw});
+    CHECK(scenario.steps.size() == 3);
+    erase_flawed_steps(scenario);
+    CHECK(scenario.steps.size() == (row.flaw.empty() ? 3 : 2));
+  }
+}
+
+TEST_CASE("a step of another scenario is fitted to the topics of this one") {
+  const scenario::Scenario other = parsed("step { send { client: 'c' topic: 'u' partition: 3 value: 'a' } }");
+  CHECK(to_text(fitted(other.steps.front(), parsed(kBeginning))) ==
+        R"(step { send { client: "c" topic: "t" partition: 1 key: "apple" value: "a" } })");
+}
+
+TEST_CASE("generated scenarios and their mutations have no flaw and can be read again") {
+  for (const Guide::Generator generate : {&random_trial, &replicated_trial}) {
+    for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+      scenario::Scenario scenario = with_quorum(generate(seed), seed).scenario;
+      for (std::uint64_t change = 0; change < 4; ++change) {
+        INFO("seed " << seed << " with " << change << " changes");
+        REQUIRE(flaws_of(scenario) == Flaws());
+        mutate(scenario, seed * 4 + change, generate);
+      }
+      parsed(to_text(scenario));
+    }
+  }
+}
+
+TEST_CASE("shrinking does not turn a failure into that of a missing partition") {
+  // The poll waits forever because of the rule. It would also if the topic lost its second partition.
+  const scenario::Scenario scenario = parsed(R"(
+    step { create_topic { name: "t" partitions: 2 } }
+    step { add_client { name: "c" kafka_consumer {} } }
+    step { may_fail: true add_rule { point: "kafka.request.received" api: "Fetch" action: "hold" } }
+    step { within_ms: 2000 poll { client: "c" topic: "t" partition: 1 } })");
+  const Shrunk shrunk = shrink(scenario, "liveness.step", 60);
+  CHECK(flaws_of(shrunk.scenario).empty());
+  CHECK(scenario::play(parsed(to_text(shrunk.scenario))).check == "liveness.step");
+}
+
+TEST_CASE("a sweep over a correct workload finds nothing, and counts the runs that its fault has disrupted") {
+  const scenario::Scenario workload = parsed(R"(
+    cluster {
+      group_configs { key: "offsets.topic.num.partitions" value: 1 }
+      group_configs { key: "transaction.state.log.num.partitions" value: 1 }
+    }
+    step { create_topic { name: "orders" partitions: 1 } }
+    step { add_client { name: "shop" kafka_producer { transactional_id: "shop" } } }
+    step { add_client { name: "mail" kafka_consumer { group: "mail" topics: "orders" isolation: "read_committed" } } }
+    step { begin_transaction { client: "shop" } }
+    step { send { client: "shop" topic: "orders" value: "a" } expect { base_offset: 0 } }
+    step { commit_transaction { client: "shop" } }
+    step { poll { client: "mail" count: 1 } expect { record { value: "a" } } }
+    step { commit { client: "mail" } }
+    step { judge {} }
+    step { read_records { topic: "orders" } expect { record { value: "a" } } })");
+  const StatusOr<Sweep> sweep = sweep_of(workload, 1);
+  REQUIRE(sweep.ok());
+  CampaignOptions options;
+  options.count = sweep->faults.size();
+  options.twice_every = options.count + 1;
+  const Report report = run_campaign(
+      [&](std::uint64_t number) { return with_disruption(workload, sweep->faults[number]); }, options);
+  for (const Failure& failure : report.failures) FAIL_CHECK(failure.label << ": " << failure.problem);
+  CHECK(report.disrupted > 0);
+  CHECK(report.disrupted < options.count / 2);
+}
+
+}  // namespace
+}  // namespace wt::harness::campaign
