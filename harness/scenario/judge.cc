@@ -9,7 +9,6 @@
 #include "harness/scenario/log_model.h"
 #include "harness/scenario/replica_checks.h"
 #include "harness/scenario/witness.h"
-#include "harness/session/waiting_report.h"
 #include "harness/timeline/command_phrases.h"
 #include "sim/clients/history_losses.h"
 #include "sim/clients/share_check.h"
@@ -211,11 +210,9 @@ class Ending {
   }
   // Whether a group without members may have forgotten what it had committed.
   bool offsets_expire() const {
-    kafka::GroupCoordinatorOptions options;
-    const auto set = cluster_.options().group_configs.find("offsets.retention.minutes");
-    if (set != cluster_.options().group_configs.end())
-      kafka::find_group_config(set->first)->set(options, set->second);
-    return audit_.duration_ms >= options.retention_ms;
+    const std::int64_t minutes =
+        config::Resolver(cluster_.broker_file()).get(config::broker::kOffsetsRetentionMinutes);
+    return audit_.duration_ms / 60'000 >= minutes;
   }
 
   // Who reads together: members that are alive and have not left, and the topics that any of them wants.

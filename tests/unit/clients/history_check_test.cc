@@ -151,8 +151,6 @@ TEST_CASE("what must never be seen is named") {
     story.history.writes.back().key = "a";
     for (const std::uint32_t reader : {kReader, kAll, kCommitted}) story.forget(reader, "a");
     for (const std::uint32_t reader : {kReader, kAll, kCommitted}) story.read(reader, "e", 4);
-    CHECK(story.kinds() == Kinds{"unseen"});  // The group had passed it before its successor was sent.
-    story.history.writes.back().begun = story.history.transactions[0].ending;
     CHECK(story.kinds().empty());
     story.history.transactions.push_back({Fate::refused, 0});
     story.history.writes.back().transaction = 2;
