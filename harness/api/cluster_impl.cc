@@ -83,6 +83,7 @@ ClusterImpl::~ClusterImpl() {
   if (session_ == nullptr) return;
   if (session_->driver().in_forked_child()) {
     (void)display_.release();  // Its threads do not exist in the child.
+    (void)agent_.release();
     wt::harness::end_session(std::move(session_));
     return;
   }
@@ -96,6 +97,7 @@ ClusterImpl::~ClusterImpl() {
   } catch (...) {
     std::fputs("wavetank: a finding could not be read\n", stderr);
   }
+  agent_->wait_for_ending();
   session_->stop();
 }
 

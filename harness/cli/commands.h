@@ -25,7 +25,8 @@ int version();
 // False when there was a finding, whose report is printed. Signals must have been blocked by block_signals()
 // before any thread was started.
 void block_signals();
-bool wait_for_end(Session& session, const std::function<bool()>& over = nullptr);
+bool wait_for_end(Session& session, const std::function<bool()>& over = nullptr,
+                  const std::function<void()>& before_stop = nullptr);
 
 // The first line that `serve` prints.
 std::string ready_line(Session& session, const std::string& control_url);

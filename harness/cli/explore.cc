@@ -44,7 +44,8 @@ int exit_code_for(const Summary& summary) {
   for (const explore::Finding& finding : summary.findings) {
     if (explore::counts(finding)) kinds.insert(finding.example.verdict.kind);
   }
-  if (kinds.empty()) return 0;
+  if (kinds.empty() && summary.planned > 0 && summary.outcomes.empty()) return kExitNeverEnds;
+  if (kinds.empty()) return explore::is_conclusive(summary) ? 0 : kExitInconclusive;
   if (kinds.contains(VerdictKind::internal_error)) return kExitDied;
   if (*kinds.begin() < VerdictKind::stuck) return kExitUnsafe;
   return kinds.contains(VerdictKind::stuck) ? kExitStuck : kExitMissed;
@@ -143,7 +144,8 @@ int explore_command(const ExploreArguments& arguments) {
   if (trials->empty()) {
     return stop_exploring(kExitNoService,
                           "No request could be attributed to a service, so there is no fault to try. "
-                          "Name the service's clients with --target.");
+                          "Name the service's command with --service, or its clients with --target." +
+                              runs.quoted_service_output());
   }
   std::erase_if(*trials, [&](const Trial& trial) {
     return explore::shard_of(trial, static_cast<std::uint64_t>(arguments.shards)) !=
@@ -154,14 +156,12 @@ int explore_command(const ExploreArguments& arguments) {
     return 0;
   }
   explore::Sweep sweep(*std::move(trials), arguments.repeats);
-  const bool finished = runs.perform(sweep);
+  const bool finished = runs.perform(sweep, summary.language);
   explore::add_results(sweep, summary);
   keep_findings(arguments, summary);
   const int exit_code = print_results(arguments, summary);
   if (!finished) return stop_exploring(kExitInterrupted, "Interrupted.");
-  // An exploration that has tried nothing must not pass for one that has found nothing.
-  if (summary.planned > 0 && summary.outcomes.empty())
-    return stop_exploring(kExitNeverEnds, "No fault was tried: the runs without faults have used up --time.");
+  if (exit_code == kExitNeverEnds) return stop_exploring(exit_code, kNoTimeForFaults);
   return exit_code;
 }
 

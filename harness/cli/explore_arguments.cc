@@ -20,6 +20,7 @@ constexpr const char* kExploreExamples =
     "  wavetank explore --jobs 8 --time 120 --junit explore.xml -- go test -count=1 -run Ledger .\n"
     "  wavetank explore --only 'kill before Produce invoices by billing #1' -- pytest test_orders.py\n"
     "  wavetank explore --spare load-generator --target 'write:invoices' -- ./test.sh\n"
+    "  wavetank explore --service ./billing --check 'psql -Atc \"TABLE invoices\"' -- ./feed.sh\n"
     "  wavetank explore --shard 0/2 --json -- npm test > 0.json\n"
     "  wavetank explore --merge 0.json 1.json\n"
     "  wavetank explore --recording run.wtj\n"
@@ -29,10 +30,11 @@ constexpr const char* kExploreExamples =
     "the cluster in KAFKA_BOOTSTRAP_SERVERS and PULSAR_SERVICE_URL, or starts one with a Wavetank fixture.\n"
     "WAVETANK_EXPLORE_OPTIONS may hold further options.\n"
     "\n"
-    "Exit codes: 0 no finding; 1 the test fails under a fault; 2 wrong usage; 4 the test fails without\n"
-    "faults; 5 records are lost, duplicated or reordered, or wrongly read or committed; 6 the service is\n"
-    "stuck; 7 Wavetank itself failed; 8 the command never connects; 9 it never ends; 10 no service was\n"
-    "recognised; 127 it cannot be started; 130 interrupted.";
+    "Exit codes: 0 the service survived the faults that were tried; 1 the test fails under a fault; 2 wrong\n"
+    "usage; 4 the test or the check fails without faults; 5 records are lost, duplicated or reordered, or\n"
+    "wrongly read or committed, or the output of the check differs; 6 the service is stuck; 7 Wavetank\n"
+    "itself failed; 8 the command never connects; 9 it never ends; 10 no service was recognised; 11 the\n"
+    "result is inconclusive; 127 the command cannot be started; 130 interrupted.";
 
 void take_shard(const std::string& text, ExploreArguments& out) {
   const std::size_t slash = text.find('/');
@@ -91,6 +93,9 @@ void add_fault_options(CLI::App& app, ExploreArguments& out) {
   app.add_flag("--pairs", out.choices.pairs, "Also try pairs of faults, after the single ones")
       ->excludes(only);
   app.add_flag("--list", out.list, "Print the roles and the faults, and try none");
+  app.add_option("--service", out.choices.service,
+                 "Shell command of the service, which explore then starts, kills and restarts itself")
+      ->option_text("COMMAND");
   add_repeatable(
       app, "--spare", out.choices.overrides.spare, "PATTERN",
       "Assign matching clients to the test: a client id, process name, group, read:TOPIC or write:TOPIC.");
@@ -100,8 +105,12 @@ void add_fault_options(CLI::App& app, ExploreArguments& out) {
 
 void add_verdict_options(CLI::App& app, ExploreArguments& out) {
   app.option_defaults()->group("Verdicts");
+  app.add_option("--check", out.check,
+                 "Shell command that prints the service's effects outside topics. It runs once the input is "
+                 "consumed, and must print the same lines as without faults")
+      ->option_text("COMMAND");
   add_repeatable(app, "--allow", out.choices.policy.allow, "VERDICT[:TOPIC]",
-                 "Report this verdict as a note instead of a finding.");
+                 "Accept this verdict, also when the test fails.");
   add_repeatable(app, "--exactly-once", out.choices.policy.exactly_once, "TOPIC",
                  "Report duplicates in this topic as a finding even after a redelivery.");
   app.add_option("--repeats", out.repeats, "How often a fault is repeated to confirm a finding")
@@ -132,7 +141,8 @@ void add_run_options(CLI::App& app, ExploreArguments& out) {
   app.add_option("--jobs", out.jobs, "Number of parallel runs, which share the test's database and ports")
       ->check(CLI::Range(1, 256))
       ->capture_default_str();
-  app.add_option("--time", out.time_s, "Try no new fault after this many seconds")
+  app.add_option("--time", out.time_s,
+                 "Try no new fault after this many seconds, and end within a fifth more")
       ->option_text("SECONDS")
       ->check(CLI::Range(std::int64_t{1}, kYear_s));
   app.add_option(
@@ -179,8 +189,8 @@ void add_options(CLI::App& app, ExploreArguments& out) {
   add_cluster_options(app, out);
   add_run_options(app, out);
   add_output_options(app, out);
-  for (const char* name :
-       {"--jobs", "--time", "--timeout", "--repeats", "--shard", "--out", "--language", "--junit"})
+  for (const char* name : {"--jobs", "--time", "--timeout", "--repeats", "--shard", "--out", "--language",
+                           "--junit", "--service", "--check"})
     app.get_option(name)->take_last();
 }
 
@@ -226,6 +236,11 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
   for (const std::string& entry : out.choices.policy.allow) {
     if (const Status valid = explore::check_allowed(entry); !valid.ok())
       return wrong_usage("--allow: " + std::string(message_of(valid)));
+  }
+  for (const auto& [name, command] :
+       {std::pair("--service", &out.choices.service), std::pair("--check", &out.check)}) {
+    if (app.count(name) > 0 && absl::StripAsciiWhitespace(*command).empty())
+      return wrong_usage(std::string(name) + " needs a command.");
   }
   if (!out.test_name.empty()) out.out += "/" + folder_name(out.test_name);
   const bool runs_nothing = !out.merged.empty() || !out.recording.empty();

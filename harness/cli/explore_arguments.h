@@ -13,6 +13,7 @@ struct ExploreArguments {
   std::vector<std::string> command;
   std::vector<std::string> serve_options;  // for the cluster of each run
   explore::Choices choices;
+  std::string check;  // a shell command
   bool list = false;
   std::size_t jobs = 1;
   std::int64_t repeats = 2;
@@ -37,6 +38,7 @@ inline constexpr int kExitFailsWithoutFaults = 4;
 inline constexpr int kExitNeverConnects = 8;
 inline constexpr int kExitNeverEnds = 9;
 inline constexpr int kExitNoService = 10;
+inline constexpr int kExitInconclusive = 11;
 inline constexpr int kExitInterrupted = 130;
 
 // It holds further options, for an exploration that a test framework starts.

@@ -10,9 +10,11 @@
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
+#include <fstream>
+#include <set>
 
 #include "harness/cli/child.h"
-#include "harness/explore/agent.h"
+#include "harness/explore/run_folder.h"
 #include "harness/gateway/process_tree.h"
 
 namespace wt::harness::explore {
@@ -21,10 +23,12 @@ namespace {
 using How = RunEnd::How;
 
 constexpr DurationNs kPoll_ns = 100 * kMillisecond_ns;
+constexpr DurationNs kClosingPoll_ns = 20 * kMillisecond_ns;
 constexpr DurationNs kShortPoll_ns = 5 * kMillisecond_ns;
 constexpr DurationNs kClusterStart_ns = 2 * kMinute_ns;
-// After SIGTERM the user's processes get a moment to clean up, and the clusters get time to finish recording.
-constexpr DurationNs kProcessGrace_ns = 2 * kSecond_ns;
+constexpr DurationNs kLongestCheck_ns = kMinute_ns;
+constexpr std::size_t kMaxCheckOutput_bytes = std::size_t{16} << 20;
+// After SIGTERM the clusters get time to finish recording.
 constexpr DurationNs kClusterGrace_ns = 20 * kSecond_ns;
 
 TimeNs wall_now_ns() {
@@ -41,7 +45,7 @@ sigset_t awaited_signals() {
 // It returns early when a child ends, and returns false when this process is asked to end.
 bool pause_for(DurationNs duration_ns) {
   const sigset_t signals = awaited_signals();
-  const timespec limit{0, duration_ns};
+  const timespec limit{duration_ns / kSecond_ns, duration_ns % kSecond_ns};
   const int signal = ::sigtimedwait(&signals, nullptr, &limit);
   return signal < 0 || signal == SIGCHLD;
 }
@@ -69,20 +73,24 @@ void kill_descendants() {
   }
 }
 
-void end_descendants(const std::string& folder) {
+json::value ready_file(const std::string& folder, std::size_t cluster) {
+  return parse_or_null(read_file(cluster_folder(folder, cluster) + "/ready.json"));
+}
+
+bool is_running(int pid) {
+  const std::optional<ProcessState> state = state_of_process(pid);
+  return state && !state->ended;
+}
+
+void end_descendants(const RunSetup& setup) {
+  write_file(setup.folder + "/over", "");
   std::vector<int> clusters;
-  for (std::size_t number = 0; std::filesystem::exists(cluster_folder(folder, number)); ++number) {
-    const json::value ready = parse_or_null(read_file(cluster_folder(folder, number) + "/ready.json"));
-    clusters.push_back(static_cast<int>(number_at(ready, "pid")));
-  }
+  for (std::size_t number = 0; file_exists(cluster_folder(setup.folder, number)); ++number)
+    clusters.push_back(static_cast<int>(number_at(ready_file(setup.folder, number), "pid")));
   for (const int pid : descendants_of(::getpid())) ::kill(pid, SIGTERM);
-  const auto is_running = [](int pid) {
-    const std::optional<ProcessState> state = state_of_process(pid);
-    return state && !state->ended;
-  };
   for (const TimeNs start_ns = wall_now_ns(); collect_children(); pause_for(kPoll_ns)) {
     const bool recording = std::any_of(clusters.begin(), clusters.end(), is_running);
-    if (wall_now_ns() - start_ns > (recording ? kClusterGrace_ns : kProcessGrace_ns)) break;
+    if (wall_now_ns() - start_ns > (recording ? kClusterGrace_ns : setup.grace_ns)) break;
   }
   kill_descendants();
 }
@@ -91,23 +99,102 @@ RunEnd failure(How how, std::string_view message) {
   return {how, 0, 0, std::string(message)};
 }
 
-RunEnd watch(cli::Child& command, const RunSetup& setup) {
-  const TimeNs start_ns = wall_now_ns();
-  for (DurationNs look_ns = setup.first_look_ns;;) {
-    const DurationNs took_ns = wall_now_ns() - start_ns;
-    if (const std::optional<int> code = command.exit_code()) return {How::exited, *code, took_ns, ""};
-    if (took_ns > setup.timeout_ns) return {How::timed_out, 0, took_ns, ""};
-    if (setup.is_decided && took_ns >= look_ns) {
-      if (setup.is_decided()) return {How::decided, 0, took_ns, ""};
-      // A look replays the recording, so looking may take only a small share of the time.
-      const DurationNs cost_ns = wall_now_ns() - start_ns - took_ns;
-      look_ns = took_ns + std::max(kSecond_ns, 10 * cost_ns);
-    }
-    if (!pause_for(kPoll_ns)) return failure(How::interrupted, "");
-  }
-}
+// Watches the user's command, and concludes each cluster that the test is done with.
+class Watch {
+ public:
+  Watch(const RunSetup& setup, std::vector<std::string> variables)
+      : setup_(setup), variables_(std::move(variables)) {}
 
-RunEnd start_and_watch(const RunSetup& setup) {
+  RunEnd until_end(cli::Child& command) {
+    RunEnd end = wait_for(command);
+    const bool passed = end.how == How::exited && end.exit_code == 0;
+    for (std::size_t cluster = 0; file_exists(cluster_folder(setup_.folder, cluster)); ++cluster) {
+      if (interrupted_ || (!passed && !setup_.concludes_failed_test)) break;
+      const auto pid = static_cast<int>(number_at(ready_file(setup_.folder, cluster), "pid"));
+      conclude(cluster, end.how == How::exited && is_running(pid));
+    }
+    return interrupted_ ? failure(How::interrupted, "") : end;
+  }
+
+ private:
+  RunEnd wait_for(cli::Child& command) {
+    TimeNs start_ns = wall_now_ns();
+    for (DurationNs look_ns = setup_.first_look_ns; !interrupted_; pause(kClosingPoll_ns)) {
+      const DurationNs took_ns = wall_now_ns() - start_ns;
+      if (const std::optional<int> code = command.exit_code()) return {How::exited, *code, took_ns, ""};
+      if (took_ns > setup_.timeout_ns) return {How::timed_out, 0, took_ns, ""};
+      if (setup_.is_decided && took_ns >= look_ns) {
+        if (setup_.is_decided()) return {How::decided, 0, took_ns, ""};
+        // A look replays the recording, so looking may take only a small share of the time.
+        const DurationNs cost_ns = wall_now_ns() - start_ns - took_ns;
+        look_ns = took_ns + std::max(kSecond_ns / 4, 10 * cost_ns);
+      }
+      // The time that the test waits for explore does not count towards its timeout.
+      const TimeNs before_ns = wall_now_ns();
+      for (std::size_t cluster = 1; file_exists(cluster_folder(setup_.folder, cluster)); ++cluster) {
+        if (file_exists(cluster_folder(setup_.folder, cluster) + "/closing")) conclude(cluster, true);
+      }
+      start_ns += wall_now_ns() - before_ns;
+    }
+    return failure(How::interrupted, "");
+  }
+
+  void conclude(std::size_t cluster, bool may_wait) {
+    if (!concluded_.insert(cluster).second) return;
+    EndingHooks hooks{may_wait ? setup_.timeout_ns : 0,
+                      [this](DurationNs duration_ns) { return sleep(duration_ns); }, nullptr};
+    if (!setup_.check.empty()) hooks.check = [this, cluster] { return check(cluster); };
+    setup_.conclude(cluster, hooks);
+    const std::string ending = cluster_folder(setup_.folder, cluster) + "/ending.json";
+    if (!file_exists(ending)) write_file(ending, "{}");
+  }
+
+  CheckOutput check(std::size_t cluster) {
+    constexpr int kTimedOut = 124;  // as timeout(1) reports it
+    const std::string text = setup_.folder + "/check-output";
+    const std::string errors = setup_.folder + "/check-errors";
+    std::vector<std::string> variables = texts_at(ready_file(setup_.folder, cluster), "variables");
+    variables.insert(variables.end(), variables_.begin(), variables_.end());
+    StatusOr<cli::Child> child = cli::Child::start(
+        {"/bin/sh", "-c", R"(exec /bin/sh -c "$0" >"$1" 2>"$2")", setup_.check, text, errors}, variables);
+    if (!child.ok()) return {1, "", std::string(message_of(child.status()))};
+    std::ofstream(setup_.folder + "/checks", std::ios::app)
+        << json::serialize(json::object{{"event", "check"}, {"pid", std::abs(child->target())}}) << '\n';
+    const auto is_too_long = [](const std::string& path) {
+      std::error_code error;
+      const std::uintmax_t size_bytes = std::filesystem::file_size(path, error);
+      return !error && size_bytes > kMaxCheckOutput_bytes;
+    };
+    for (const TimeNs start_ns = wall_now_ns();
+         !child->exit_code() || is_too_long(text) || is_too_long(errors);) {
+      const bool floods = is_too_long(text) || is_too_long(errors);
+      if (!floods && wall_now_ns() - start_ns < kLongestCheck_ns && pause(kPoll_ns)) continue;
+      if (!child->exit_code()) ::kill(child->target(), SIGKILL);
+      return {kTimedOut, "",
+              floods ? "The check printed more than 16 MiB." : "The check did not end within 60 s."};
+    }
+    return {*child->exit_code(), read_file(text), read_file(errors)};
+  }
+
+  bool pause(DurationNs duration_ns) {
+    interrupted_ = interrupted_ || !pause_for(duration_ns);
+    return !interrupted_;
+  }
+
+  // Unlike pause(), it does not return early when a child ends.
+  bool sleep(DurationNs duration_ns) {
+    const TimeNs end_ns = wall_now_ns() + duration_ns;
+    while (duration_ns > 0 && pause(duration_ns)) duration_ns = end_ns - wall_now_ns();
+    return !interrupted_;
+  }
+
+  const RunSetup& setup_;
+  const std::vector<std::string> variables_;
+  std::set<std::size_t> concluded_;
+  bool interrupted_ = false;
+};
+
+RunEnd start_and_watch(const RunSetup& setup, const std::vector<std::string>& run_variables) {
   const std::string folder_variable = std::string(kRunFolderVariable) + "=" + setup.folder;
   std::error_code error;
   std::vector<std::string> serve = {std::filesystem::read_symlink("/proc/self/exe", error).string(), "serve",
@@ -116,19 +203,19 @@ RunEnd start_and_watch(const RunSetup& setup) {
   StatusOr<cli::Child> cluster = cli::Child::start(serve, {folder_variable});
   if (!cluster.ok()) return failure(How::no_cluster, message_of(cluster.status()));
   const std::string ready = cluster_folder(setup.folder, 0) + "/ready.json";
-  for (const TimeNs start_ns = wall_now_ns(); !std::filesystem::exists(ready);) {
+  for (const TimeNs start_ns = wall_now_ns(); !file_exists(ready);) {
     if (cluster->exit_code() || wall_now_ns() - start_ns > kClusterStart_ns)
       return failure(How::no_cluster, "The cluster did not start: " + output_of_run(setup.folder));
     if (!pause_for(kShortPoll_ns)) return failure(How::interrupted, "");
   }
-  std::vector<std::string> variables = texts_at(parse_or_null(read_file(ready)), "variables");
+  std::vector<std::string> variables = texts_at(ready_file(setup.folder, 0), "variables");
   variables.push_back(folder_variable);
-  variables.push_back("WAVETANK_RUN=" + std::to_string(setup.number));
+  variables.insert(variables.end(), run_variables.begin(), run_variables.end());
   ::dup2(STDERR_FILENO, STDOUT_FILENO);
   StatusOr<cli::Child> command = cli::Child::start(setup.command, variables);
   if (!command.ok()) return failure(How::no_command, message_of(command.status()));
   write_file(setup.folder + "/command", std::to_string(std::abs(command->target())));
-  return watch(*command, setup);
+  return Watch(setup, run_variables).until_end(*command);
 }
 
 }  // namespace
@@ -138,15 +225,22 @@ RunEnd perform_run(const RunSetup& setup) {
   // instead.
   ::setsid();
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+  const std::string user_folder = setup.folder + "/files";
+  std::error_code ignored;  // Writing the plan fails too.
+  std::filesystem::create_directories(user_folder, ignored);
+  const std::vector<std::string> variables = {"WAVETANK_RUN=" + std::to_string(setup.number),
+                                              "WAVETANK_RUN_DIR=" + user_folder};
   redirect(STDIN_FILENO, "/dev/null", O_RDONLY);
   redirect(STDOUT_FILENO, "/dev/null", O_WRONLY);
   redirect(STDERR_FILENO, setup.folder + "/output", O_WRONLY | O_CREAT | O_APPEND);
   json::object plan = setup.plan;
   plan["root"] = ::getpid();
+  plan["variables"] = to_array(variables);
+  plan["waits_for_ending"] = true;
   if (!write_file(setup.folder + "/plan.json", json::serialize(plan)))
     return failure(How::no_cluster, "Cannot write to '" + setup.folder + "'.");
-  RunEnd end = start_and_watch(setup);
-  end_descendants(setup.folder);
+  RunEnd end = start_and_watch(setup, variables);
+  end_descendants(setup);
   return end;
 }
 
@@ -163,9 +257,13 @@ RunPool::RunPool(bool ends_with_parent) : parent_(ends_with_parent ? ::getppid()
 }
 
 RunPool::~RunPool() {
-  for (const auto& [pid, id] : children_) ::kill(pid, SIGTERM);
+  interrupt_runs();
   while (!children_.empty()) wait();
   kill_descendants();
+}
+
+void RunPool::interrupt_runs() const {
+  for (const auto& [pid, id] : children_) ::kill(pid, SIGTERM);
 }
 
 bool RunPool::start(std::size_t id, const std::function<void()>& work) {

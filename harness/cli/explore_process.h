@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/explore/ending.h"
 #include "harness/explore/json_access.h"
 #include "sim/kernel/time.h"
 
@@ -15,10 +16,15 @@ namespace wt::harness::explore {
 struct RunSetup {
   std::vector<std::string> command;
   std::vector<std::string> serve_options;
-  std::string folder;  // It exists and is empty; agent.h lists what it will hold.
+  std::string check;   // a shell command
+  std::string folder;  // It does not exist yet; run_folder.h lists what it will hold.
   std::size_t number = 0;
   DurationNs timeout_ns = 0;
+  DurationNs grace_ns = 2 * kSecond_ns;  // for the user's processes to clean up after SIGTERM
   json::object plan;
+  // It is called once for each cluster, when the test closes it or has ended.
+  std::function<void(std::size_t cluster, const EndingHooks&)> conclude;
+  bool concludes_failed_test = true;
   // It is asked now and then, from `first_look_ns` on, whether the result is certain already.
   std::function<bool()> is_decided;
   DurationNs first_look_ns = 0;
@@ -51,6 +57,8 @@ class RunPool {
   ~RunPool();
 
   bool start(std::size_t id, const std::function<void()>& work);
+  // Asks every run to end, without waiting for it.
+  void interrupt_runs() const;
   // Returns the id of a run that has ended, or nothing after a moment.
   std::optional<std::size_t> wait();
   std::size_t running() const noexcept { return children_.size(); }

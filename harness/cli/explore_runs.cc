@@ -8,6 +8,7 @@
 #include <map>
 
 #include "harness/cli/arguments.h"
+#include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -15,7 +16,6 @@ namespace {
 namespace json = cluster::json;
 using explore::Outcome;
 using explore::RunEnd;
-using explore::VerdictKind;
 
 constexpr std::size_t kLearningRuns = 2;
 constexpr DurationNs kLearningTimeout_ns = 300 * kSecond_ns;
@@ -23,12 +23,23 @@ constexpr const char* kHowToConnect =
     "Its clients must use KAFKA_BOOTSTRAP_SERVERS or PULSAR_SERVICE_URL, or a fixture of this Wavetank "
     "release.";
 
-std::string quoted_output(const std::string& folder) {
+// Runs that are still going after this many tenths of --time are given up, which leaves time for the report.
+constexpr std::int64_t kLastTenth = 11;
+
+std::string quoted(const std::string& heading, const std::string& output) {
   constexpr std::size_t kLines = 25;
   std::string text;
-  for (const std::string& line : explore::last_lines(explore::output_of_run(folder), kLines))
-    text += "\n  | " + line;
-  return text.empty() ? "" : " Its last output:" + text;
+  for (const std::string& line : explore::last_lines(output, kLines)) text += "\n  | " + line;
+  return text.empty() ? "" : heading + text;
+}
+
+std::string quoted_output(const std::string& folder) {
+  return quoted(" Its last output:", explore::output_of_run(folder)) +
+         quoted("\nThe last output of the service:", explore::read_file(folder + "/service-output"));
+}
+
+void clear_progress() {
+  if (::isatty(STDERR_FILENO) != 0) std::fputs("\r\033[K", stderr);
 }
 
 }  // namespace
@@ -37,13 +48,23 @@ explore::RunSetup ExploreRuns::next_setup() {
   explore::RunSetup setup;
   setup.command = arguments_.command;
   setup.serve_options = arguments_.serve_options;
+  setup.check = arguments_.check;
+  if (arguments_.time_s > 0) setup.grace_ns = std::min(setup.grace_ns, arguments_.time_s * kSecond_ns / 25);
   setup.number = ++runs_;
   setup.folder = scratch_.folder_of(setup.number);
   setup.timeout_ns = runs_ <= kLearningRuns ? kLearningTimeout_ns : 120 * kSecond_ns + 5 * usual_ns_;
   if (arguments_.timeout_s > 0) setup.timeout_ns = arguments_.timeout_s * kSecond_ns;
-  std::error_code ignored;  // The run reports a folder that it cannot write to.
-  std::filesystem::create_directory(setup.folder, ignored);
   return setup;
+}
+
+bool ExploreRuns::is_past(std::int64_t tenths_of_time) const {
+  return arguments_.time_s > 0 &&
+         Clock::now() - began_ >= std::chrono::milliseconds(100 * tenths_of_time * arguments_.time_s);
+}
+
+std::string ExploreRuns::quoted_service_output() const {
+  return quoted(" The last output of the service:",
+                explore::read_file(scratch_.folder_of(1) + "/service-output"));
 }
 
 // --- without faults ---
@@ -52,7 +73,12 @@ std::optional<ExploreError> ExploreRuns::learn() {
   if (!scratch_.exists()) return ExploreError{kExitDied, "Cannot create a temporary folder."};
   while (runs_ < kLearningRuns || pool_.running() > 0) {
     if (runs_ < kLearningRuns && pool_.running() < arguments_.jobs) {
-      const explore::RunSetup setup = next_setup();
+      explore::RunSetup setup = next_setup();
+      setup.plan = explore::plan_without_faults(arguments_.choices);
+      setup.concludes_failed_test = false;
+      setup.conclude = [&](std::size_t cluster, const explore::EndingHooks& hooks) {
+        explore::conclude_without_faults(arguments_.choices, setup.folder, cluster, hooks);
+      };
       const auto work = [&setup] {
         const RunEnd end = explore::perform_run(setup);
         explore::write_file(setup.folder + "/end.json",
@@ -67,10 +93,15 @@ std::optional<ExploreError> ExploreRuns::learn() {
     const std::optional<std::size_t> run = pool_.wait();
     if (pool_.interrupted()) return ExploreError{kExitInterrupted, "Interrupted."};
     if (auto error = run ? check_learning_run(*run) : std::nullopt) return error;
+    if (!arguments_.list && is_past(10)) return ExploreError{kExitNeverEnds, kNoTimeForFaults};
   }
   StatusOr<explore::Exploration> learned =
       explore::Exploration::learn_from(scratch_.folder_of(1), scratch_.folder_of(2), arguments_.choices);
-  if (!learned.ok()) return ExploreError{kExitDied, std::string(message_of(learned.status()))};
+  if (!learned.ok()) {
+    const bool by_check = learned.status().code() == StatusCode::kFailedPrecondition;
+    return ExploreError{by_check ? kExitFailsWithoutFaults : kExitDied,
+                        printable_lines(std::string(message_of(learned.status())))};
+  }
   exploration_ = *std::move(learned);
   return std::nullopt;
 }
@@ -115,21 +146,37 @@ std::optional<ExploreError> ExploreRuns::check_learning_run(std::size_t run) {
 
 // --- with faults ---
 
-// This runs in the process of the run, so runs are also judged in parallel.
-Outcome ExploreRuns::try_faults(explore::RunSetup setup, const explore::Trial& trial,
-                                bool may_stop_early) const {
+explore::FinishedRun ExploreRuns::run_trial(explore::RunSetup setup, const explore::Trial& trial,
+                                            const explore::Job& job) const {
   setup.plan = exploration_.plan_of(trial);
   setup.first_look_ns = usual_ns_ + explore::kCertainAfter_ns;
-  if (may_stop_early) setup.is_decided = [&] { return exploration_.is_decided(trial, setup.folder); };
+  setup.is_decided = [&] { return exploration_.is_decided(trial, job, setup.folder, usual_ns_); };
+  setup.conclude = [&](std::size_t cluster, const explore::EndingHooks& hooks) {
+    exploration_.conclude(trial, setup.folder, cluster, hooks);
+  };
   const RunEnd end = explore::perform_run(setup);
-  const bool failed = end.how != RunEnd::How::exited || end.exit_code != 0;
-  Outcome outcome =
-      exploration_.judge_run(trial, setup.folder, {failed, explore::output_of_run(setup.folder)});
-  if (end.how == RunEnd::How::timed_out) outcome.test = "timed out";
-  if (end.how == RunEnd::How::decided) outcome.test = "was stopped early";
-  if (end.how >= RunEnd::How::interrupted)
-    outcome.verdict = {VerdictKind::not_judged, "", "The run did not take place. " + end.message, "", ""};
-  return outcome;
+  const bool stopped = end.how != RunEnd::How::exited;
+  explore::FinishedRun run{
+      setup.folder, {stopped || end.exit_code != 0, explore::output_of_run(setup.folder), stopped}, "", ""};
+  if (end.how == RunEnd::How::timed_out) run.test_words = "timed out";
+  if (end.how == RunEnd::How::decided) run.test_words = "was stopped early";
+  if (end.how >= RunEnd::How::interrupted) run.problem = "The run did not take place. " + end.message;
+  return run;
+}
+
+// The process of a run also judges it, so runs are judged in parallel.
+std::size_t ExploreRuns::start(const explore::Trial& trial, const explore::Job& job) {
+  const explore::RunSetup setup = next_setup();
+  // A harmless kill may have to follow, and like every run it needs a number of its own.
+  const explore::RunSetup spare = trial.kills() ? next_setup() : setup;
+  const auto work = [&] {
+    const auto run = [&](const explore::Trial& one) {
+      return run_trial(&one == &trial ? setup : spare, one, job);
+    };
+    const Outcome outcome = exploration_.try_trial(trial, run, scratch_.path());
+    explore::write_file(setup.folder + "/outcome.json", json::serialize(explore::outcome_to_json(outcome)));
+  };
+  return pool_.start(setup.number, work) ? setup.number : 0;
 }
 
 Outcome ExploreRuns::collect(std::size_t run, const explore::Trial& trial) const {
@@ -143,34 +190,33 @@ Outcome ExploreRuns::collect(std::size_t run, const explore::Trial& trial) const
   return outcome;
 }
 
-bool ExploreRuns::perform(explore::Sweep& sweep) {
-  const Clock::time_point start = Clock::now();
+bool ExploreRuns::perform(explore::Sweep& sweep, const std::string& language) {
+  const Clock::time_point begun = Clock::now();
   std::map<std::size_t, explore::Job> jobs;  // by run
   std::size_t finished = 0;
-  while (!pool_.interrupted()) {
-    if (arguments_.time_s > 0 && Clock::now() - began_ >= std::chrono::seconds(arguments_.time_s))
-      sweep.stop_trying();
+  const auto finish = [&](std::size_t run, const explore::Job& job) {
+    const Outcome outcome = collect(run, sweep.trial(job));
+    ++finished;
+    if (!sweep.finish(job, outcome)) return;
+    clear_progress();
+    std::fputs(printable_lines(explore::sighting_text(outcome, language)).c_str(), stderr);
+  };
+  while (!pool_.interrupted() && !is_past(kLastTenth)) {
+    if (is_past(10)) sweep.stop_trying();
     if (const std::optional<explore::Job> job =
             pool_.running() < arguments_.jobs ? sweep.next() : std::nullopt) {
-      const explore::RunSetup setup = next_setup();
-      const auto work = [&] {
-        const Outcome outcome = try_faults(setup, sweep.trial(*job), job->may_stop_early);
-        explore::write_file(setup.folder + "/outcome.json",
-                            json::serialize(explore::outcome_to_json(outcome)));
-      };
-      jobs[setup.number] = *job;
-      if (!pool_.start(setup.number, work)) sweep.finish(*job, collect(setup.number, sweep.trial(*job)));
+      const std::size_t run = start(sweep.trial(*job), *job);
+      jobs[run] = *job;
+      if (run == 0) finish(run, *job);
       continue;
     }
     if (pool_.running() == 0) break;
-    if (const std::optional<std::size_t> run = pool_.wait()) {
-      const explore::Job& job = jobs.at(*run);
-      sweep.finish(job, collect(*run, sweep.trial(job)));
-      ++finished;
-    }
-    show_progress(sweep, finished, start);
+    if (const std::optional<std::size_t> run = pool_.wait()) finish(*run, jobs.at(*run));
+    show_progress(sweep, finished, begun);
   }
-  if (::isatty(STDERR_FILENO) != 0) std::fputs("\r\033[K", stderr);
+  pool_.interrupt_runs();
+  sweep.abandon();
+  clear_progress();
   return !pool_.interrupted();
 }
 

@@ -18,14 +18,18 @@ struct ExploreError {
   std::string message;
 };
 
+inline constexpr const char* kNoTimeForFaults = "No fault was tried, because --time was used up.";
+
 class ExploreRuns {
  public:
   explicit ExploreRuns(const ExploreArguments& arguments)
       : arguments_(arguments), pool_(!arguments.test_name.empty()) {}
 
   std::optional<ExploreError> learn();
-  // Returns false when it was interrupted.
-  bool perform(explore::Sweep& sweep);
+  // Prints each kind of failure when it is first seen. Returns false when it was interrupted.
+  bool perform(explore::Sweep& sweep, const std::string& language);
+  // What a declared service has printed in the first run, as a sentence to append.
+  std::string quoted_service_output() const;
 
   const explore::Exploration& exploration() const noexcept { return exploration_; }
   DurationNs usual_duration_ns() const noexcept { return usual_ns_; }
@@ -35,8 +39,11 @@ class ExploreRuns {
 
   explore::RunSetup next_setup();
   std::optional<ExploreError> check_learning_run(std::size_t run);
-  explore::Outcome try_faults(explore::RunSetup setup, const explore::Trial& trial,
-                              bool may_stop_early) const;
+  bool is_past(std::int64_t tenths_of_time) const;
+  explore::FinishedRun run_trial(explore::RunSetup setup, const explore::Trial& trial,
+                                 const explore::Job& job) const;
+  // Returns the number of the run, or 0 when no process could be started.
+  std::size_t start(const explore::Trial& trial, const explore::Job& job);
   explore::Outcome collect(std::size_t run, const explore::Trial& trial) const;
   void show_progress(const explore::Sweep& sweep, std::size_t finished, Clock::time_point start);
 

@@ -193,7 +193,8 @@ void block_signals() {
   signal(SIGPIPE, SIG_IGN);
 }
 
-bool wait_for_end(Session& session, const std::function<bool()>& over) {
+bool wait_for_end(Session& session, const std::function<bool()>& over,
+                  const std::function<void()>& before_stop) {
   sigset_t signals = ending_signals();
   sigaddset(&signals, SIGCHLD);  // a command has ended: nobody waits for the next look
   Lookout lookout(session);
@@ -203,6 +204,7 @@ bool wait_for_end(Session& session, const std::function<bool()>& over) {
     if (got == SIGTERM || got == SIGINT || (over != nullptr && over())) break;
     lookout.look();  // and goes on after a finding, so that it can be looked at
   }
+  if (before_stop != nullptr) before_stop();
   session.stop();  // writes the end of the recording
   lookout.look_last();
   const Warnings& warnings = session.simulated().kernel().warnings();
@@ -230,12 +232,10 @@ std::string ready_line(Session& session, const std::string& control_url) {
   return json::serialize(out);
 }
 
-// Under the names that suites of several frameworks look for.
 std::vector<std::string> addresses_as_variables(const Session& session, const std::string& control_url) {
-  const std::string bootstrap = session.bootstrap();
-  return {"KAFKA_BOOTSTRAP_SERVERS=" + bootstrap, "SPRING_KAFKA_BOOTSTRAP_SERVERS=" + bootstrap,
-          "PULSAR_SERVICE_URL=" + session.pulsar_url(), "SCHEMA_REGISTRY_URL=" + session.registry_url(),
-          "WAVETANK_CONTROL=" + control_url};
+  std::vector<std::string> variables = explore::address_variables(session);
+  variables.push_back("WAVETANK_CONTROL=" + control_url);
+  return variables;
 }
 
 int serve(const ServeArguments& arguments) {
@@ -289,8 +289,8 @@ int serve(const ServeArguments& arguments) {
     if (arguments.follow) follower.look();
     return (parent != 0 && ::getppid() != parent) || (child && child->exit_code());
   };
-  const bool fine =
-      wait_for_end(session, over);  // the session has ended: calls of the control API wait no more
+  const bool fine = wait_for_end(session, over, [&agent] { agent.wait_for_ending(); });
+  // The session has ended, so calls of the control API wait no more.
   (*control)->stop();
   follower.look_last();
   const int code = child ? child->end() : 0;

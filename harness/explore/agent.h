@@ -1,17 +1,12 @@
 // The part of an exploration that runs beside each cluster, in `wavetank serve` or in the library.
-//
-// Every cluster that starts below an explored command finds the folder of the run in WAVETANK_EXPLORE,
-// whether explore or a fixture of the test has started it. The folder holds these files:
-//
-//   plan.json               the rules of this run, the kinds of their faults, and the number of the cluster
-//   that is to arm them command                 the process id of the user's command cluster-N/run.wtj the
-//   recording of the N-th cluster to start, counted from 0 cluster-N/processes     which process owns each
-//   connection and what happened to it, as JSON lines cluster-N/ready.json    the cluster's process id (0 in
-//   the library), and the variables that hold its addresses
+// run_folder.h describes the files through which it hears from explore.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <fstream>
+#include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -21,13 +16,15 @@
 #include "harness/session/session.h"
 
 namespace wt::harness {
+class LaunchWatch;
+struct ClientProcessOptions;
 struct ProcessEvent;
-}
+}  // namespace wt::harness
 
 namespace wt::harness::explore {
 
-inline constexpr const char* kRunFolderVariable = "WAVETANK_EXPLORE";
-std::string cluster_folder(const std::string& run_folder, std::size_t number);
+// The addresses of a cluster as NAME=VALUE, under the names that several frameworks look for.
+std::vector<std::string> address_variables(const Session& session);
 
 // Outside an exploration it only decides which processes the rules of this cluster may signal.
 class Agent {
@@ -46,21 +43,33 @@ class Agent {
   Status attach(Session& session, bool fixture, const std::vector<std::string>& variables);
   // The same for a cluster of the library, whose own process is the test.
   Status attach_embedded(Session& session);
+  // Call it before the session stops. It returns when explore has let the service finish and has run the
+  // check.
+  void wait_for_ending() const;
 
  private:
+  void join_run(Session& session, const std::vector<std::string>& variables, ClientProcessOptions& options);
+  void add_faults(Session& session, ClientProcessOptions& options);
+  void arm_late_rules(Session& session);
   void add_replication_fault(Session& session, FaultKind kind, const std::string& topic, std::uint32_t rule);
   void restart_crashed_broker(Session& session);
   bool is_host(int pid) const;
+  void describe(int pid);
   void log(const ProcessEvent& event, TimeNs time_ns);
 
   std::string run_folder_;  // empty outside an exploration
   std::string folder_;
   std::string recording_to_copy_;
+  json::value plan_;
   std::size_t number_ = 0;
+  std::atomic<bool> is_ready_ = false;
   bool embedded_ = false;
   std::ofstream log_;
+  std::unique_ptr<LaunchWatch> launches_;
   std::set<int> described_;
-  // After attach(), only the supervisor's thread uses these three.
+  // After attach(), only the supervisor's thread uses these four.
+  std::map<std::uint32_t, json::object>
+      late_rules_;  // Each is armed when the rule with that id holds a request.
   std::vector<ReplicationFault> replication_faults_;
   std::set<std::uint32_t> crash_rules_;
   std::optional<std::chrono::steady_clock::time_point> restart_at_;

@@ -6,6 +6,7 @@
 
 #include "harness/explore/checks.h"
 #include "harness/explore/plan.h"
+#include "harness/timeline/text.h"
 #include "sim/faults/rules.h"
 
 namespace wt::harness::explore {
@@ -75,14 +76,57 @@ struct Run {
   // Returns nothing when the test sends such a request too.
   std::optional<SiteUse> use_of(const Site& site) const {
     SiteUse use{site, 0, true};
+    use.can_rewind = site.api == "Fetch" && rewinds(site);
     for (const ClientRequest& request : history.requests) {
       if (!site.matches(request)) continue;
       if (!roles.is_service(request)) return std::nullopt;
+      const auto generations = roles.restartable.find(request.pid);
+      use.restartable = use.restartable && generations != roles.restartable.end();
+      if (use.restartable && (use.count == 0 || generations->second < use.generations))
+        use.generations = generations->second;
+      for (const Activity& activity : roles.activities) {
+        if (use.main_pid == 0 && activity.pid == request.pid) use.main_pid = activity.main_pid;
+      }
       ++use.count;
       use.wants_receipt = use.wants_receipt || request.wants_receipt;
-      use.restartable = use.restartable && roles.restartable.contains(request.pid);
     }
     return use;
+  }
+
+  template <class Predicate>
+  bool service_sends(const std::string& topic, const Predicate& predicate) const {
+    return std::any_of(history.requests.begin(), history.requests.end(), [&](const ClientRequest& request) {
+      return predicate(request) && std::count(request.topics.begin(), request.topics.end(), topic) > 0 &&
+             roles.is_service(request);
+    });
+  }
+
+  // A service that writes in transactions relies on never seeing a committed record again.
+  bool rewinds(const Site& fetch) const {
+    const auto is_transactional = [this](const ClientRequest& request) {
+      return request.api == "EndTxn" && roles.is_service(request);
+    };
+    // A client that also asks for the end of the log may reset its position to either.
+    const auto wants_other = [](const ClientRequest& request) {
+      return request.api == "ListOffsets" && !request.wants_earliest;
+    };
+    return service_sends(fetch.topic, [](const ClientRequest& request) { return request.wants_earliest; }) &&
+           !service_sends(fetch.topic, wants_other) &&
+           std::none_of(history.requests.begin(), history.requests.end(), is_transactional);
+  }
+
+  bool commits_while_working() const {
+    const auto by_service = [this](bool (ClientRequest::*kind)() const) {
+      return [this, kind](const ClientRequest& request) {
+        return (request.*kind)() && roles.is_service(request);
+      };
+    };
+    const std::vector<ClientRequest>& requests = history.requests;
+    const auto last_write =
+        std::find_if(requests.rbegin(), requests.rend(), by_service(&ClientRequest::writes));
+    const bool is_sink = last_write == requests.rend();
+    return std::any_of(requests.begin(), is_sink ? requests.end() : last_write.base(),
+                       by_service(&ClientRequest::commits));
   }
 };
 
@@ -104,8 +148,9 @@ void learn_sites(const Run& first, const Run& second, Baseline& baseline) {
     const std::optional<SiteUse> one = first.use_of(site);
     const std::optional<SiteUse> other = second.use_of(site);
     if (one && other && other->count > 0) {
-      baseline.sites.push_back({site, std::min(one->count, other->count),
-                                one->restartable && other->restartable, one->wants_receipt});
+      SiteUse& use = baseline.sites.emplace_back(*one);
+      use.count = std::min(one->count, other->count);
+      use.restartable = one->restartable && other->restartable;
     } else if ((!one || !other) && changes_state(site.api)) {
       baseline.limits.push_back(
           "No fault is aimed at " + site_name(site) +
@@ -124,58 +169,72 @@ void learn_output(const Activity& writer, const Run& first, const Run& second, B
                               " records.");
     return;
   }
-  ExpectedOutput& output = baseline.outputs[writer.topic];
-  output.identity = RecordIdentity(ones, others);
+  std::set<std::string> inputs;
+  for (const Activity& reader : first.roles.activities) {
+    if (writer.reacts && reader.service && !reader.writes && reader.main_pid == writer.main_pid &&
+        reader.topic != writer.topic)
+      inputs.insert(reader.topic);
+  }
+  std::size_t received = 0;
+  for (const std::string& input : inputs) received += baseline.inputs.at(input);
+  ExpectedOutput& output = baseline.outputs[writer.topic] =
+      expect_output(first.history, second.history, writer.topic, std::move(inputs));
+  output.one_per_input = received == ones.size();
   if (output.identity.counts_only())
     baseline.limits.push_back("Only the number of records in " + writer.topic +
                               " is judged, because all their fields vary.");
-  for (const WrittenRecord* record : ones) {
-    const std::string identity = output.identity.of(*record);
-    ++output.counts[identity];
-    output.quotes.try_emplace(identity, output.identity.quote(*record));
-    output.transactional = output.transactional || record->transactional;
-    output.idempotent = output.idempotent || record->idempotent;
-  }
-  output.orders = orders_by_key(ones, output.identity);
-  auto other_orders = orders_by_key(others, output.identity);
-  std::erase_if(output.orders, [&](const auto& order) { return other_orders[order.first] != order.second; });
-  for (const Activity& reader : first.roles.activities) {
-    if (writer.reacts && reader.service && !reader.writes && reader.pid == writer.pid &&
-        reader.topic != writer.topic)
-      output.inputs.insert(reader.topic);
-  }
+}
+
+void learn_input(const Activity& reader, const Run& first, const Run& second, Baseline& baseline) {
+  const std::string& topic = reader.topic;
+  baseline.inputs[topic] = std::min(input_progress(first.history, first.roles, topic).received,
+                                    input_progress(second.history, second.roles, topic).received);
+  const auto commits = [](const ClientRequest& request) { return request.commits(); };
+  if (first.service_sends(topic, commits) && second.service_sends(topic, commits))
+    baseline.committed_inputs.insert(topic);
+  if (first.service_sends(topic, [](const ClientRequest& request) { return request.api == "OffsetFetch"; }))
+    baseline.group_inputs.insert(topic);
 }
 
 void learn_limits(Baseline& baseline) {
-  std::set<std::string> unkillable;
-  bool reads = false;
-  for (const Activity& activity : baseline.roles.activities) {
-    if (!activity.service) continue;
-    reads = reads || !activity.writes;
-    if (!baseline.roles.restartable.contains(activity.pid))
-      unkillable.insert(activity.process.empty() ? "a process that the command did not start"
-                                                 : activity.process);
+  for (const auto& [process, obstacle] : baseline.roles.unkillable) {
+    baseline.limits.push_back("Kills and pauses are left out for " +
+                              (process.empty() ? "a process that the command did not start" : process) +
+                              ", because " + obstacle + ". See --service.");
   }
-  for (const std::string& process : unkillable) {
-    baseline.limits.push_back(
-        "Kills and pauses are left out for " + process +
-        ": they need a service that has a process of its own and is driven by its input.");
+  if (!baseline.inputs.empty() && baseline.outputs.empty() && !baseline.check) {
+    baseline.limits.emplace_back(
+        "The service writes no topic that can be compared, so only the test can notice a loss. See --check.");
   }
-  if (reads && baseline.outputs.empty())
-    baseline.limits.emplace_back(
-        "The service writes no topic that can be compared, so only the test can notice a loss.");
-  if (baseline.roles.guessed)
-    baseline.limits.emplace_back(
-        "The roles are a guess: the writer or the reader may be the service. See --spare and --target.");
+  if (baseline.check && baseline.check->text.empty())
+    baseline.limits.emplace_back("The check prints nothing without faults.");
+  for (const std::string& topic : baseline.group_inputs) {
+    if (baseline.committed_inputs.contains(topic)) continue;
+    baseline.limits.push_back("The service did not commit " + topic +
+                              " before the test ended, so no fault is aimed at its commits. If it commits "
+                              "automatically, lower auto.commit.interval.ms in the test.");
+  }
+  if (!baseline.roles.guess.empty()) {
+    baseline.limits.push_back("The roles are a guess: " + baseline.roles.guess +
+                              ". See --service, --spare and --target.");
+  }
   for (const auto& [topic, replication] : baseline.replication) {
     if (replication.replicas == 1 && baseline.outputs.contains(topic))
       baseline.limits.push_back("Lagging followers and unclean elections are left out for " + topic +
                                 ", which has only one replica.");
+    if (replication.replicas > 1 && !replication.allows_unclean_election && baseline.outputs.contains(topic))
+      baseline.limits.push_back("Unclean elections are left out for " + topic +
+                                ", which does not permit them.");
   }
   if (baseline.frozen_clock) {
     baseline.limits.push_back(std::string("Slow responses") +
                               (baseline.replication.empty() ? "" : " and the faults of replication") +
                               " are left out, because the clock is frozen.");
+  }
+  for (const std::string& command : baseline.roles.guessed_commands) {
+    constexpr std::size_t kMaxCommand_bytes = 120;
+    baseline.limits.push_back("The command for a restart is a guess from /proc: " +
+                              shortened(command, kMaxCommand_bytes) + ". See --service.");
   }
 }
 
@@ -221,32 +280,10 @@ void generalize_topics(const Baseline& baseline, History& history) {
   }
 }
 
-Records committed_records(const History& history, const std::string& topic) {
-  Records records;
-  for (const WrittenRecord& record : history.records) {
-    if (record.at.topic == topic && record.state == WriteState::committed) records.push_back(&record);
-  }
-  return records;
-}
-
-std::map<std::string, std::vector<std::string>> orders_by_key(const Records& records,
-                                                              const RecordIdentity& identity) {
-  std::map<std::string, std::vector<std::string>> orders;
-  std::map<std::string, std::set<std::int32_t>> partitions;
-  std::set<std::string> seen;
-  for (const WrittenRecord* record : records) {
-    if (record->key && !identity.has_stable_key()) continue;
-    const std::string key = record->key.value_or("");
-    partitions[key].insert(record->at.partition);
-    const auto [first, is_new] = seen.insert(identity.of(*record));
-    if (is_new) orders[key].push_back(*first);
-  }
-  std::erase_if(orders, [&](const auto& order) { return partitions[order.first].size() > 1; });
-  return orders;
-}
-
-Baseline learn(History first, History second, const RoleOverrides& overrides) {
+Baseline learn(History first, History second, const RoleOverrides& overrides,
+               std::optional<CheckOutput> check) {
   Baseline baseline;
+  baseline.check = std::move(check);
   baseline.frozen_clock = first.frozen_clock;
   learn_topic_names(first, second, baseline);
   const Run one(std::move(first), baseline, overrides);
@@ -254,15 +291,14 @@ Baseline learn(History first, History second, const RoleOverrides& overrides) {
   baseline.roles = one.roles;
   baseline.replication = one.history.replication;
   learn_sites(one, other, baseline);
+  for (const Activity& activity : one.roles.activities) {
+    if (activity.service && !activity.writes) learn_input(activity, one, other, baseline);
+  }
+  baseline.commits_late = !baseline.group_inputs.empty() && !one.commits_while_working();
   std::set<std::string> written;
   for (const Activity& activity : one.roles.activities) {
     if (activity.service && activity.writes && written.insert(activity.topic).second)
       learn_output(activity, one, other, baseline);
-    if (activity.service && !activity.writes) {
-      baseline.inputs[activity.topic] =
-          std::min(input_progress(one.history, one.roles, activity.topic).received,
-                   input_progress(other.history, other.roles, activity.topic).received);
-    }
     baseline.record_counts[activity.topic] =
         std::max(committed_records(one.history, activity.topic).size(),
                  committed_records(other.history, activity.topic).size());

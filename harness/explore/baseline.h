@@ -3,11 +3,13 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "harness/explore/record_identity.h"
+#include "harness/explore/command_output.h"
+#include "harness/explore/output_comparison.h"
 #include "harness/explore/roles.h"
 
 namespace wt::harness::explore {
@@ -31,18 +33,10 @@ struct SiteUse {
   std::uint64_t count = 0;   // the lower count of the two runs
   bool restartable = false;  // Its process can be killed and started again.
   bool wants_receipt = false;
-};
-
-// A topic that the service writes.
-struct ExpectedOutput {
-  RecordIdentity identity;
-  std::map<std::string, std::int64_t> counts;  // by identity
-  std::map<std::string, std::string> quotes;   // by identity
-  // The identities for each key, in order. Keys whose order differed between the runs are left out.
-  std::map<std::string, std::vector<std::string>> orders;
-  std::set<std::string> inputs;  // the topics that its writer reads
-  bool transactional = false;
-  bool idempotent = false;
+  int main_pid = 0;     // of its service in the first run
+  int generations = 0;  // from its process up to that one
+  // It is the Fetch of a consumer that starts at the earliest offset and commits outside transactions.
+  bool can_rewind = false;
 };
 
 struct Baseline {
@@ -50,6 +44,10 @@ struct Baseline {
   std::vector<SiteUse> sites;
   std::map<std::string, ExpectedOutput> outputs;
   std::map<std::string, std::size_t> inputs;  // how many different records the service received, by topic
+  std::set<std::string> committed_inputs;     // those of them that it commits or acknowledges
+  std::set<std::string> group_inputs;         // those of them that it reads as a member of a consumer group
+  bool commits_late = false;  // Such a member commits nothing while it works, as with automatic commits.
+  std::optional<CheckOutput> check;
   std::map<std::string, std::size_t> record_counts;  // the higher count of the two runs, for every topic
   std::vector<std::string> topic_patterns;  // for topics that have another name in each run: "orders-*"
   std::set<std::string> fixed_topics;
@@ -61,14 +59,10 @@ struct Baseline {
   std::vector<std::string> limits;  // what cannot be tried or judged, as sentences
 };
 
-Baseline learn(History first, History second, const RoleOverrides& overrides = {});
+Baseline learn(History first, History second, const RoleOverrides& overrides = {},
+               std::optional<CheckOutput> check = std::nullopt);
 
 // Replaces the names of topics that differ from run to run with their patterns.
 void generalize_topics(const Baseline& baseline, History& history);
-
-Records committed_records(const History& history, const std::string& topic);
-// The first occurrences of the identities under each key. A key that spans partitions has no order.
-std::map<std::string, std::vector<std::string>> orders_by_key(const Records& records,
-                                                              const RecordIdentity& identity);
 
 }  // namespace wt::harness::explore

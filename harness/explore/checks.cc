@@ -223,10 +223,13 @@ std::optional<Anomaly> find_foreign_commit(const History& history, const Roles& 
 
 InputProgress input_progress(const History& history, const Roles& roles, const std::string& topic) {
   std::map<std::int32_t, std::int64_t> committed;
+  std::size_t last_commit = 0;
   for (const OffsetCommit& commit : history.commits) {
-    if (commit.at.topic == topic && commit.state == WriteState::committed &&
-        roles.resembles_service(history.requests[commit.request], topic))
-      committed[commit.at.partition] = commit.at.offset;
+    if (commit.at.topic != topic || commit.state != WriteState::committed ||
+        !roles.resembles_service(history.requests[commit.request], topic))
+      continue;
+    committed[commit.at.partition] = commit.at.offset;
+    last_commit = commit.request;
   }
   const std::set<RecordPosition> aborted = aborted_positions(history);
   InputProgress progress;
@@ -237,7 +240,8 @@ InputProgress input_progress(const History& history, const Roles& roles, const s
         !roles.resembles_service(request, topic))
       continue;
     if (!received.insert(delivery.at).second) {
-      progress.redelivered = true;
+      if (!progress.redelivery_ns) progress.redelivery_ns = delivery.time_ns;
+      progress.read_after_commit |= request.api == "Fetch" && delivery.next_request > last_commit;
       continue;
     }
     progress.last_new_ns = delivery.time_ns;
@@ -246,8 +250,10 @@ InputProgress input_progress(const History& history, const Roles& roles, const s
       progress.uncommitted |= backlog == history.backlogs.end() || backlog->second > 0;
     } else if (request.shares()) {
       progress.uncommitted |= history.unfinished_shares.at(request.group).contains(delivery.at);
+    } else if (delivery.at.offset < committed[delivery.at.partition]) {
+      ++progress.committed;
     } else {
-      progress.uncommitted |= delivery.at.offset >= committed[delivery.at.partition];
+      progress.uncommitted = true;
     }
   }
   progress.received = received.size();

@@ -24,10 +24,12 @@ std::optional<Anomaly> find_foreign_commit(const History& history, const Roles& 
 
 // How far the service has come in a topic that it reads.
 struct InputProgress {
-  std::size_t received = 0;  // different records, without the aborted ones
-  bool redelivered = false;
-  bool uncommitted = false;  // It has received records that it has not committed or acknowledged.
-  TimeNs last_new_ns = 0;    // when it last received a record for the first time
+  std::size_t received = 0;             // different records, without the aborted ones
+  std::size_t committed = 0;            // those of them that a consumer group has committed
+  std::optional<TimeNs> redelivery_ns;  // when it first received a record again
+  bool read_after_commit = false;       // A consumer group has received a record again since its last commit.
+  bool uncommitted = false;             // It has received records that it has not committed or acknowledged.
+  TimeNs last_new_ns = 0;               // when it last received a record for the first time
 };
 InputProgress input_progress(const History& history, const Roles& roles, const std::string& topic);
 

@@ -1,33 +1,57 @@
 #include "harness/explore/exploration.h"
 
-#include <absl/strings/str_split.h>
-#include <stdlib.h>
+#include <absl/strings/str_join.h>
 
+#include <algorithm>
+#include <chrono>
 #include <filesystem>
 #include <map>
 #include <set>
 #include <utility>
 
-#include "harness/explore/agent.h"
-#include "harness/explore/history_reader.h"
+#include "harness/explore/progress.h"
 
 namespace wt::harness::explore {
 namespace {
 
 namespace fs = std::filesystem;
 
-// A run also stops early when a known stall of a client library has lasted this long.
-constexpr DurationNs kStalledAfter_ns = 10 * kSecond_ns;
+// A test whose service has done all its work, as far as the topics or the check can tell, should end soon.
+constexpr DurationNs kHangsAfter_ns = 10 * kSecond_ns;
+// Most tests reach a deadline of their own within this time.
+constexpr DurationNs kLongestDeadline_ns = 45 * kSecond_ns;
 
-StatusOr<History> history_of_cluster(const std::string& folder, std::size_t number) {
-  const StatusOr<JournalReader> journal =
-      JournalReader::open_file(cluster_folder(folder, number) + "/run.wtj");
-  if (!journal.ok()) return journal.status();
-  const json::value plan = parse_or_null(read_file(folder + "/plan.json"));
-  const bool is_target = number_at(plan, "cluster") == static_cast<std::int64_t>(number);
-  StatusOr<History> history = read_history(*journal, is_target ? items(member(plan, "rules")).size() : 0);
-  if (history.ok()) add_processes(read_file(cluster_folder(folder, number) + "/processes"), *history);
-  return history;
+// Before a fixture starts its cluster, a declared service has a moment with the one that explore has started.
+bool is_unused(const History& history, const std::string& folder, std::size_t number,
+               const Choices& choices) {
+  const bool is_last = !file_exists(cluster_folder(folder, number + 1));
+  if (!choices.service.empty() && is_last) return false;
+  return std::all_of(history.requests.begin(), history.requests.end(), [&](const ClientRequest& request) {
+    const auto process = history.processes.find(request.pid);
+    return process == history.processes.end() ? !choices.service.empty() : process->second.declared_main != 0;
+  });
+}
+
+// A recording stands still while no client sends anything.
+DurationNs age_of(const std::string& recording) {
+  std::error_code error;
+  const fs::file_time_type written = fs::last_write_time(recording, error);
+  return error ? 0 : std::chrono::nanoseconds(fs::file_time_type::clock::now() - written).count();
+}
+
+Status check_fitness(const CheckOutput& first, const CheckOutput& second) {
+  std::string problem =
+      "The output of the check differs between the two runs without faults. It must print only "
+      "what is the same in every run, and each run must start from the same state.";
+  std::vector<std::string> lines = differing_lines(first, second);
+  if (const CheckOutput& failed = first.exit_code != 0 ? first : second; failed.exit_code != 0) {
+    problem = "The check fails without faults, with exit code " + std::to_string(failed.exit_code) + ".";
+    lines = failure_excerpt(failed.text + failed.errors);
+  } else if (lines.empty()) {
+    return ok_status();
+  }
+  lines.insert(lines.begin(), problem);
+  return make_status(StatusCode::kFailedPrecondition, absl::StrJoin(lines, "\n  "));
 }
 
 json::array rules_of(const Trial& trial) {
@@ -41,15 +65,34 @@ json::array rules_of(const Trial& trial) {
 Status check_allowed(const std::string& entry) {
   const std::size_t colon = entry.find(':');
   const VerdictKind kind = verdict_from_name(entry.substr(0, colon)).value_or(VerdictKind::passed);
-  if (!is_failure(kind) || kind == VerdictKind::internal_error) {
-    return make_status(StatusCode::kInvalidArgument,
-                       "'" + entry +
-                           "' is none of lost, duplicate, reordered, aborted-read, foreign-commit, stuck and "
-                           "test-fails");
+  const std::set<VerdictKind> harmless = {VerdictKind::passed, VerdictKind::allowed, VerdictKind::own_kill,
+                                          VerdictKind::missed, VerdictKind::internal_error};
+  if (harmless.contains(kind)) {
+    return make_status(
+        StatusCode::kInvalidArgument,
+        "'" + entry +
+            "' is none of lost, duplicate, reordered, aborted-read, foreign-commit, check-differs, "
+            "stuck, test-fails, redelivered, surfaced, diverted, forced, not-judged, timed-out and "
+            "not-restarted");
   }
-  if (kind >= VerdictKind::stuck && colon != std::string::npos)
-    return make_status(StatusCode::kInvalidArgument, "stuck and test-fails take no topic");
+  const bool has_topic = kind == VerdictKind::redelivered || kind == VerdictKind::diverted ||
+                         (is_failure(kind) && kind < VerdictKind::check_differs);
+  if (!has_topic && colon != std::string::npos)
+    return make_status(StatusCode::kInvalidArgument, verdict_name(kind) + " takes no topic");
   return ok_status();
+}
+
+json::object plan_without_faults(const Choices& choices) {
+  std::error_code ignored;
+  return {{"service", choices.service}, {"folder", fs::current_path(ignored).string()}};
+}
+
+void conclude_without_faults(const Choices& choices, const std::string& folder, std::size_t cluster,
+                             const EndingHooks& hooks) {
+  if (!hooks.check && choices.service.empty()) return;
+  const StatusOr<History> history = history_of_cluster(folder, cluster);
+  if (history.ok() && !is_unused(*history, folder, cluster, choices))
+    conclude({folder, cluster, nullptr, {}, choices.overrides, !choices.service.empty()}, hooks);
 }
 
 StatusOr<Exploration> Exploration::learn_from(const std::string& first_folder,
@@ -58,7 +101,7 @@ StatusOr<Exploration> Exploration::learn_from(const std::string& first_folder,
   learned.choices_ = std::move(choices);
   for (std::size_t number = 0; fs::exists(cluster_folder(first_folder, number)); ++number) {
     StatusOr<History> first = history_of_cluster(first_folder, number);
-    if (first.ok() && first->requests.empty()) continue;
+    if (first.ok() && is_unused(*first, first_folder, number, learned.choices_)) continue;
     StatusOr<History> second = history_of_cluster(second_folder, number);
     for (const StatusOr<History>* history : {&first, &second}) {
       const std::string problem = history->ok() ? (*history)->violation + (*history)->problem
@@ -73,7 +116,14 @@ StatusOr<Exploration> Exploration::learn_from(const std::string& first_folder,
       if (process != first->processes.end() && seen.insert(request.pid).second)
         learned.command_lines_.push_back(process->second.arguments);
     }
-    learned.baselines_.push_back(learn(*std::move(first), *std::move(second), learned.choices_.overrides));
+    const std::optional<CheckOutput> check = read_ending(first_folder, number).check;
+    if (check) {
+      const Status fit =
+          check_fitness(*check, read_ending(second_folder, number).check.value_or(CheckOutput{}));
+      if (!fit.ok()) return fit;
+    }
+    learned.baselines_.push_back(
+        learn(*std::move(first), *std::move(second), learned.choices_.overrides, check));
     learned.cluster_numbers_.push_back(number);
   }
   return learned;
@@ -136,15 +186,20 @@ StatusOr<std::vector<Trial>> Exploration::trials() const {
 
 json::object Exploration::plan_of(const Trial& trial) const {
   bool supervise = true;
-  json::array kinds;
+  json::array faults;
   for (const PlannedFault& fault : trial.faults) {
     supervise = supervise && fault.restartable;
-    kinds.emplace_back(static_cast<std::int64_t>(fault.kind));
+    faults.emplace_back(json::object{{"kind", static_cast<std::int64_t>(fault.kind)},
+                                     {"rule", first_rule_of(fault)},
+                                     {"late_rule", rule_of(fault)},
+                                     {"generations", fault.generations}});
   }
-  return {{"cluster", cluster_numbers_[trial.cluster]},
-          {"rules", rules_of(trial)},
-          {"kinds", kinds},
-          {"supervise", supervise}};
+  json::object plan = plan_without_faults(choices_);
+  plan["cluster"] = cluster_numbers_[trial.cluster];
+  plan["service_cluster"] = cluster_numbers_.back();
+  plan["faults"] = std::move(faults);
+  plan["supervise"] = supervise;
+  return plan;
 }
 
 StatusOr<History> Exploration::history_of(const Trial& trial, const std::string& folder) const {
@@ -153,51 +208,90 @@ StatusOr<History> Exploration::history_of(const Trial& trial, const std::string&
   return history;
 }
 
-bool Exploration::is_decided(const Trial& trial, const std::string& folder) const {
+bool Exploration::is_decided(const Trial& trial, const Job& job, const std::string& folder,
+                             DurationNs usual_ns) const {
   const Baseline& baseline = baselines_[trial.cluster];
-  const StatusOr<History> history = history_of(trial, folder);
-  const DurationNs idle_ns = history.ok() ? idle_time(baseline, *history) : 0;
+  StatusOr<History> history = history_of(trial, folder);
+  if (!history.ok()) return false;
+  history->end_ns += age_of(cluster_folder(folder, cluster_numbers_[trial.cluster]) + "/run.wtj");
+  const DurationNs idle_ns = idle_time(baseline, *history);
   if (idle_ns < kCertainAfter_ns) return false;
-  const Verdict verdict = judge(baseline, trial, *history, {true, ""}, choices_.policy);
-  return verdict.kind == VerdictKind::lost ||
-         (verdict.kind == VerdictKind::forced && !verdict.cause.empty()) ||
-         (!verdict.known_defect.empty() && idle_ns >= kStalledAfter_ns);
+  // The test may pause as long as it does without faults.
+  if (idle_ns >= usual_ns + kLongestDeadline_ns) return true;
+  if (!job.may_stop_early) return false;
+  const Verdict verdict = judge(baseline, trial, *history, {true, "", true}, choices_.policy);
+  if (verdict.kind == VerdictKind::lost || verdict.kind == VerdictKind::not_restarted ||
+      !verdict.known_defect.empty())
+    return true;
+  const Progress progress = progress_of(baseline, trial, *history);
+  const bool is_complete = progress.awaited == AwaitedEffect::none && progress.unread.empty() &&
+                           !progress.output_is_missing && (!baseline.outputs.empty() || baseline.check);
+  return is_complete && !job.patient && idle_ns >= usual_ns + kHangsAfter_ns;
 }
 
-Outcome Exploration::judge_run(const Trial& trial, const std::string& folder, const TestResult& test) const {
+void Exploration::conclude(const Trial& trial, const std::string& folder, std::size_t cluster,
+                           const EndingHooks& hooks) const {
+  if (cluster != cluster_numbers_[trial.cluster]) return;
+  const bool has_service = !choices_.service.empty() && cluster == cluster_numbers_.back();
+  explore::conclude({folder, cluster, &baselines_[trial.cluster], trial, {}, has_service}, hooks);
+}
+
+Outcome Exploration::try_trial(const Trial& trial, const std::function<FinishedRun(const Trial&)>& run,
+                               const std::string& notes) const {
+  FinishedRun finished = run(trial);
+  Outcome outcome = judge_run(trial, finished);
+  const std::optional<Trial> control =
+      trial.kills() ? harmless_kill(baselines_[trial.cluster], trial) : std::nullopt;
+  if (!control || outcome.verdict.kind != VerdictKind::test_fails ||
+      !may_concern_process(finished.test.output))
+    return outcome;
+  const std::string note = notes + "/harmless-kill-" + std::to_string(control->faults[0].main_pid);
+  if (!file_exists(note)) {
+    const FinishedRun harmless = run(*control);
+    const Verdict verdict = judge_run(*control, harmless).verdict;
+    if (!harmless.problem.empty()) return judge_run(trial, harmless);
+    const bool fails =
+        verdict.kind == VerdictKind::test_fails && verdict.cause != verdict_name(VerdictKind::missed);
+    write_file(note, fails ? "fails: " + failure_signature(harmless.test.output) : "passes");
+  }
+  if (read_file(note) != "fails: " + failure_signature(finished.test.output)) return outcome;
+  finished.test.fails_at_any_kill = true;
+  return judge_run(trial, std::move(finished));
+}
+
+Outcome Exploration::judge_run(const Trial& trial, FinishedRun run) const {
+  constexpr std::size_t kServiceLines = 3;
+  const Baseline& baseline = baselines_[trial.cluster];
+  const std::size_t cluster = cluster_numbers_[trial.cluster];
   Outcome outcome;
   outcome.fault = trial.name;
   outcome.rules = rules_of(trial);
   for (const PlannedFault& fault : trial.faults) outcome.steps += steps_after_rule(fault);
-  outcome.test = test.failed ? "fails" : "passes";
-  outcome.verdict = {VerdictKind::not_judged, "", "The run left no recording of the cluster.", "", ""};
-  const StatusOr<History> history = history_of(trial, folder);
-  if (!history.ok()) return outcome;
-  outcome.verdict = judge(baselines_[trial.cluster], trial, *history, test, choices_.policy);
-  if (!is_failure(outcome.verdict.kind)) return outcome;
-  constexpr std::size_t kOutputLines = 8;
-  outcome.output = last_lines(test.output, kOutputLines);
-  outcome.timeline = timeline_around_fault(baselines_[trial.cluster], *history);
-  outcome.recording = cluster_folder(folder, cluster_numbers_[trial.cluster]) + "/run.wtj";
+  outcome.test = !run.test_words.empty() ? run.test_words : run.test.failed ? "fails" : "passes";
+  outcome.verdict = {VerdictKind::not_judged, "", run.problem, "", ""};
+  if (!run.problem.empty()) return outcome;
+  StatusOr<History> history = history_of(trial, run.folder);
+  if (!history.ok()) {
+    history = History();
+    history->problem = "the run left no recording of the cluster";
+  }
+  Ending ending = read_ending(run.folder, cluster);
+  run.test.end_ns = ending.test_end_ns;
+  run.test.waited = ending.waited;
+  run.test.check = std::move(ending.check);
+  outcome.verdict = judge(baseline, trial, *history, run.test, choices_.policy);
+  const VerdictKind kind = outcome.verdict.kind;
+  if (kind == VerdictKind::not_restarted) {
+    outcome.output = last_lines(read_file(run.folder + "/service-output"), kServiceLines);
+  } else if (run.test.failed && !run.test.stopped && kind != VerdictKind::allowed) {
+    outcome.output = failure_excerpt(run.test.output);
+  }
+  if (!is_failure(kind)) return outcome;
+  if (baseline.check && run.test.check)
+    outcome.differences = differing_lines(*baseline.check, *run.test.check);
+  outcome.timeline = timeline_around_fault(baseline, *history);
+  if (!history->requests.empty()) outcome.recording = cluster_folder(run.folder, cluster) + "/run.wtj";
   return outcome;
-}
-
-bool has_clients(const std::string& folder) {
-  for (std::size_t number = 0; fs::exists(cluster_folder(folder, number)); ++number) {
-    const StatusOr<History> history = history_of_cluster(folder, number);
-    if (history.ok() && !history->requests.empty()) return true;
-  }
-  return false;
-}
-
-std::vector<std::string> last_lines(const std::string& text, std::size_t count) {
-  constexpr std::size_t kMostLine_bytes = 200;
-  std::vector<std::string> lines = absl::StrSplit(text, '\n', absl::SkipWhitespace());
-  if (lines.size() > count) lines.erase(lines.begin(), lines.end() - static_cast<std::ptrdiff_t>(count));
-  for (std::string& line : lines) {
-    if (line.size() > kMostLine_bytes) line.replace(kMostLine_bytes, std::string::npos, "...");
-  }
-  return lines;
 }
 
 std::vector<std::string> keep_recordings(Summary& summary, const std::string& out) {
@@ -220,17 +314,6 @@ std::vector<std::string> keep_recordings(Summary& summary, const std::string& ou
     }
   }
   return unwritten;
-}
-
-Scratch::Scratch() {
-  std::error_code error;
-  path_ = fs::absolute(fs::temp_directory_path(error) / "wavetank-explore-XXXXXX", error).string();
-  if (::mkdtemp(path_.data()) == nullptr) path_.clear();
-}
-
-Scratch::~Scratch() {
-  std::error_code ignored;
-  if (exists()) fs::remove_all(path_, ignored);
 }
 
 }  // namespace wt::harness::explore

@@ -1,10 +1,13 @@
 // The steps of an exploration that do not depend on how its runs take place: `wavetank explore` starts a
-// command for each run, and wavetank::explore calls a function. agent.h describes the folder of a run.
+// command for each run, and wavetank::explore calls a function. run_folder.h describes the folder of a run.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
+#include "harness/explore/ending.h"
+#include "harness/explore/run_folder.h"
 #include "harness/explore/summary.h"
 
 namespace wt::harness::explore {
@@ -15,17 +18,31 @@ struct Choices {
   Policy policy;
   std::vector<std::string> only;
   bool pairs = false;
+  std::string service;  // a shell command
 };
 
 // Returns InvalidArgument unless the entry is VERDICT or VERDICT:TOPIC.
 Status check_allowed(const std::string& entry);
 
-// A run stops before the test's own deadline when records are lost and nothing has moved for this long.
+// A run stops before the test's own deadline when its verdict is certain and nothing has moved for this long.
 inline constexpr DurationNs kCertainAfter_ns = 4 * kSecond_ns;
+
+// The content of plan.json for a run without faults.
+json::object plan_without_faults(const Choices& choices);
+// Ends a cluster of such a run.
+void conclude_without_faults(const Choices& choices, const std::string& folder, std::size_t cluster,
+                             const EndingHooks& hooks);
+
+struct FinishedRun {
+  std::string folder;
+  TestResult test;
+  std::string test_words;  // for Outcome::test; empty: they follow from `test`
+  std::string problem;     // why the run did not take place
+};
 
 class Exploration {
  public:
-  // Reads the folders of two runs without faults.
+  // Reads the folders of two runs without faults. It returns FailedPrecondition when the check is unfit.
   static StatusOr<Exploration> learn_from(const std::string& first_folder, const std::string& second_folder,
                                           Choices choices);
 
@@ -38,13 +55,20 @@ class Exploration {
 
   // The content of plan.json.
   json::object plan_of(const Trial& trial) const;
-  // Whether waiting for the end of the run would change nothing.
-  bool is_decided(const Trial& trial, const std::string& folder) const;
-  Outcome judge_run(const Trial& trial, const std::string& folder, const TestResult& test) const;
+  // Whether waiting for the end of the test would change nothing.
+  bool is_decided(const Trial& trial, const Job& job, const std::string& folder, DurationNs usual_ns) const;
+  // Ends a cluster of the trial's run.
+  void conclude(const Trial& trial, const std::string& folder, std::size_t cluster,
+                const EndingHooks& hooks) const;
+  // It calls `run` for the trial, and once more if a harmless kill must show why the test fails. What that
+  // has shown is kept in the folder `notes`, which all runs share.
+  Outcome try_trial(const Trial& trial, const std::function<FinishedRun(const Trial&)>& run,
+                    const std::string& notes) const;
 
  private:
   Status check_names() const;
   StatusOr<History> history_of(const Trial& trial, const std::string& folder) const;
+  Outcome judge_run(const Trial& trial, FinishedRun run) const;
 
   Choices choices_;
   std::vector<Baseline> baselines_;
@@ -52,27 +76,8 @@ class Exploration {
   std::vector<std::vector<std::string>> command_lines_;
 };
 
-// Whether a client has sent a request to any cluster of the run.
-bool has_clients(const std::string& folder);
-std::vector<std::string> last_lines(const std::string& text, std::size_t count);
-
 // Copies the recording of each confirmed finding to the folder `out`, and forgets the others. It returns the
 // files that it could not write.
 std::vector<std::string> keep_recordings(Summary& summary, const std::string& out);
-
-// A temporary folder for the runs, which is removed with this object.
-class Scratch {
- public:
-  Scratch();
-  Scratch(const Scratch&) = delete;
-  Scratch& operator=(const Scratch&) = delete;
-  ~Scratch();
-
-  bool exists() const noexcept { return !path_.empty(); }
-  std::string folder_of(std::size_t run) const { return path_ + "/" + std::to_string(run); }
-
- private:
-  std::string path_;
-};
 
 }  // namespace wt::harness::explore

@@ -30,8 +30,10 @@ struct ClientRequest {
   bool hit = false;      // A fault rule acted on it.
   bool read_uncommitted = false;
   bool in_pulsar_transaction = false;
-  bool wants_receipt = false;  // It is an ACK whose client waits for a response.
-  bool resent = false;         // The same message has been sent in the same Pulsar transaction before.
+  bool wants_receipt = false;   // It is an ACK whose client waits for a response.
+  bool resent = false;          // The same message has been sent in the same Pulsar transaction before.
+  bool wants_earliest = false;  // It is a ListOffsets for the start of a log.
+  bool unordered = false;  // It reads through a Shared subscription or a share group, which keep no order.
 
   bool writes() const { return api == "Produce" || api == "SEND"; }
   // A member of a share group acknowledges with either request.
@@ -49,8 +51,9 @@ struct RecordPosition {
   friend auto operator<=>(const RecordPosition&, const RecordPosition&) = default;
 };
 
-// A lost write was acknowledged, and a later leader of a replicated log lacks it.
-enum class WriteState : std::uint8_t { committed, open, aborted, lost };
+// A lost write was acknowledged, and a later leader of a replicated log lacks it. A dropped one was sent with
+// acks=0 and never reached the log.
+enum class WriteState : std::uint8_t { committed, open, aborted, lost, dropped };
 
 struct WrittenRecord {
   RecordPosition at;
@@ -68,6 +71,9 @@ struct Delivery {
   std::optional<std::string> key;
   std::size_t request = 0;  // the Fetch, or the SUBSCRIBE of a Pulsar consumer
   TimeNs time_ns = 0;
+  // Only the requests from this index on can be a reaction to the record. Times cannot tell that, because a
+  // waiting Fetch gets its response at the instant of the Produce.
+  std::size_t next_request = 0;
 };
 
 // An offset that a coordinator accepted.
@@ -79,15 +85,18 @@ struct OffsetCommit {
 };
 
 struct ClientProcess {
-  std::vector<std::string> arguments;
-  std::vector<int> ancestors;
+  std::vector<std::string> arguments;  // as it was started
+  std::vector<int> ancestors;          // The parent comes first.
+  int origin = 0;            // It is a forked copy of this ancestor; 0: it has a command line of its own.
+  int declared_main = 0;     // It belongs to this process, which Wavetank started for --service.
+  bool listens = false;      // It has a listening TCP socket.
   bool is_host = false;      // It is the user's command, or it started the cluster.
   bool replacement = false;  // Wavetank started it in place of another process.
 };
 
 struct ProcessChange {
   TimeNs time_ns = 0;
-  std::string what;  // "killed", "paused", "resumed", "exited", "started" or "spared"
+  std::string what;  // "killed", "paused", "resumed", "exited", "started", "spared" or "unstartable"
   int pid = 0;
 };
 
@@ -123,7 +132,8 @@ struct History {
   std::set<std::string> blocked_topics;  // An open Pulsar transaction hides their later messages at the end.
   std::map<std::uint64_t, std::string> software;  // the client library's name and version, by connection
   std::map<int, ClientProcess> processes;
-  std::vector<ProcessChange> changes;
+  std::vector<ProcessChange> changes;                   // from the first fault on
+  std::set<std::uint64_t> open_connections;             // at the end
   std::map<std::string, TopicReplication> replication;  // It has the written topics of a replicated log.
   std::vector<LogLoss> losses;                          // It has only those that took an acknowledged record.
   std::vector<ClusterEvent> cluster_events;

@@ -1,5 +1,6 @@
 #include "harness/explore/history_reader.h"
 
+#include <algorithm>
 #include <set>
 #include <sstream>
 
@@ -27,12 +28,13 @@ class Taps final : public TraceObserver {
     if (record.label->name != std::string_view("fault.hit") || history_.requests.empty()) return;
     const auto action = static_cast<FaultAction>(record.c);
     if (action == FaultAction::observe) return;
-    const bool answered = record.b == "kafka.request.answered"_point.hash;
+    const bool answered =
+        record.b == "kafka.request.answered"_point.hash || record.b == "kafka.fetch.read"_point.hash;
     if (!answered && record.b != "kafka.request.received"_point.hash &&
         record.b != "pulsar.command.received"_point.hash)
       return;
     ClientRequest& request = answered ? history_.requests[kafka.last_handled()] : history_.requests.back();
-    request.hit = record.a <= planned_rules_;
+    request.hit = request.hit || record.a <= planned_rules_;
     const bool drops = action == FaultAction::kill_client || action == FaultAction::answer ||
                        action == FaultAction::close || action == FaultAction::crash;
     if (drops && !answered) request.handled = false;
@@ -71,7 +73,11 @@ StatusOr<History> read_history(const JournalReader& journal, std::size_t planned
     if (entry.kind == EntryKind::overflow) history.problem = "the recording has reached its size limit";
   }
   if (!history.violation.empty()) return history;
-  taps.kafka.finish();
+  for (const ClientRequest& request : history.requests) {
+    if (simulated.cluster().streams().exists(request.connection))
+      history.open_connections.insert(request.connection);
+  }
+  taps.kafka.finish(simulated);
   taps.pulsar.finish();
   return history;
 }
@@ -79,6 +85,10 @@ StatusOr<History> read_history(const JournalReader& journal, std::size_t planned
 void add_processes(const std::string& log, History& history) {
   std::map<std::uint64_t, int> owners;
   std::set<int> replacements;
+  std::set<int> declared;
+  std::set<int> checks;
+  const auto hit = std::find_if(history.requests.begin(), history.requests.end(),
+                                [](const ClientRequest& request) { return request.hit; });
   std::ptrdiff_t steps = 0;
   std::istringstream lines(log);
   for (std::string line; std::getline(lines, line);) {
@@ -91,20 +101,39 @@ void add_processes(const std::string& log, History& history) {
       ClientProcess& process = history.processes[pid];
       process.arguments = texts_at(event, "arguments");
       process.is_host = flag_at(event, "host");
+      process.origin = static_cast<int>(number_at(event, "origin"));
       for (const json::value& ancestor : items(member(event, "ancestors"))) {
         if (ancestor.is_int64()) process.ancestors.push_back(static_cast<int>(ancestor.get_int64()));
       }
+    } else if (what == "listens") {
+      history.processes[pid].listens = true;
+    } else if (what == "check") {
+      checks.insert(pid);
     } else if (what == "cluster") {
       // A step precedes the loss that it causes, also when both have the same time.
       history.cluster_events.insert(
           history.cluster_events.begin() + steps++,
           {number_at(event, "time_ns"), text_at(event, "text"), flag_at(event, "struck")});
     } else if (!what.empty()) {
+      if (flag_at(event, "declared")) declared.insert(pid);
+      // A declared service starts before any fault, and may fail until the test has prepared its tables.
+      if (hit == history.requests.end() || number_at(event, "time_ns") < hit->time_ns) continue;
       history.changes.push_back({number_at(event, "time_ns"), what, pid});
       if (what == "started") replacements.insert(pid);
     }
   }
-  for (auto& [pid, process] : history.processes) process.replacement = replacements.contains(pid);
+  for (auto& [pid, process] : history.processes) {
+    std::vector<int> lineage = process.ancestors;
+    lineage.push_back(pid);
+    for (const int relative : lineage) {
+      process.replacement = process.replacement || replacements.contains(relative);
+      if (declared.contains(relative)) process.declared_main = relative;
+      // The clients of --check belong to the test.
+      process.is_host = process.is_host || checks.contains(relative);
+    }
+    // The agent takes every child of the cluster for the command of `serve --`.
+    if (process.replacement || process.declared_main != 0) process.is_host = false;
+  }
   for (ClientRequest& request : history.requests) request.pid = owners[request.connection];
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/explore/stored_records.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/transactions.h"
 #include "sim/controller/elections.h"
@@ -9,6 +10,7 @@
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/kafka/wire/messages/classic_groups.h"
+#include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/offsets.h"
 #include "sim/kafka/wire/messages/transactions.h"
 
@@ -18,6 +20,7 @@ namespace {
 using kafka::ErrorCode;
 
 constexpr std::size_t kMostBatch_bytes = std::size_t{64} << 20;
+constexpr std::int64_t kEarliestTimestamp = -2;
 
 std::optional<std::string> copy_of(const std::optional<std::span<const std::uint8_t>>& bytes) {
   if (!bytes) return std::nullopt;
@@ -78,6 +81,12 @@ void KafkaTap::on_request(const kafka::SeenRequest& seen, const schema::AnyMessa
       for (const auto& partition : topic.partitions)
         fetch_offsets_[{seen.connection, name, partition.partition}] = partition.fetch_offset;
     }
+  } else if (const auto* list = body.get<kafka::ListOffsetsRequest>()) {
+    for (const auto& topic : list->topics) {
+      note_topic(request, topic.name);
+      for (const auto& partition : topic.partitions)
+        request.wants_earliest = request.wants_earliest || partition.timestamp == kEarliestTimestamp;
+    }
   } else if (const auto* commit = body.get<kafka::OffsetCommitRequest>()) {
     take_commit(*commit, pending);
   } else if (const auto* transactional = body.get<kafka::TxnOffsetCommitRequest>()) {
@@ -97,6 +106,7 @@ void KafkaTap::on_request(const kafka::SeenRequest& seen, const schema::AnyMessa
 
 void KafkaTap::take_produce(const kafka::ProduceRequest& produce, Pending& pending) {
   ClientRequest& request = history_.requests[pending.request];
+  pending.unacknowledged = produce.acks == 0;
   for (const auto& topic : produce.topic_data) {
     const std::string name = topic_name(topic.name, topic.topic_id);
     note_topic(request, name);
@@ -113,7 +123,7 @@ void KafkaTap::take_produce(const kafka::ProduceRequest& produce, Pending& pendi
                         record.idempotent = header.has_producer_id();
                         pending.producer = {header.producer_id, header.producer_epoch};
                       });
-      // With acks=0 no response tells the offsets, so the records count as appended at the known end.
+      // With acks=0 no response tells the offsets, so finish() looks the records up in the log.
       if (produce.acks == 0) add_records(pending, name, partition.index, log_ends_[{name, partition.index}]);
     }
   }
@@ -191,7 +201,11 @@ void KafkaTap::add_records(const Pending& pending, const std::string& topic, std
     if (sent.at.topic != topic || sent.at.partition != partition || base < 0) continue;
     // The broker gives a batch that an idempotent producer repeats the offsets of the first attempt.
     const RecordPosition at{topic, partition, base + sent.at.offset};
-    if (!written_.insert(at).second) continue;
+    if (pending.unacknowledged) {
+      unacknowledged_[topic].push_back(history_.records.size());
+    } else if (!written_.insert(at).second) {
+      continue;
+    }
     log_ends_[{topic, partition}] = at.offset + 1;
     if (sent.transactional) transaction_of(pending).records.push_back(history_.records.size());
     WrittenRecord& record = history_.records.emplace_back(sent);
@@ -235,8 +249,36 @@ void KafkaTap::add_deliveries(const kafka::FetchResponse& response, const Pendin
           partition.records, [&](const formats::BatchHeader& header, const formats::RecordView& view) {
             const RecordPosition at{name, partition.partition_index, header.base_offset + view.offset_delta};
             if (at.offset >= first)
-              history_.deliveries.push_back({at, copy_of(view.key), pending.request, time_ns});
+              history_.deliveries.push_back(
+                  {at, copy_of(view.key), pending.request, time_ns, history_.requests.size()});
           });
+    }
+  }
+}
+
+// A fault rule has marked the requests that it dropped. For a write that the broker itself rejected, the log
+// is the only witness, and only while no record has been deleted from it.
+void KafkaTap::find_dropped_writes(SimulatedCluster& simulated, const std::string& topic,
+                                   const std::vector<std::size_t>& writes) {
+  const StoredRecords stored = read_stored_records(simulated, topic);
+  std::map<std::int32_t, std::vector<const WrittenRecord*>> logs;
+  for (const WrittenRecord& record : stored.records) logs[record.at.partition].push_back(&record);
+  std::map<std::int32_t, std::ptrdiff_t> matched;  // how many records of each log precede the next write
+  for (const std::size_t index : writes) {
+    WrittenRecord& sent = history_.records[index];
+    if (!history_.requests[*sent.request].handled) sent.state = WriteState::dropped;
+    const std::vector<const WrittenRecord*>& log = logs[sent.at.partition];
+    const std::optional<cluster::PartitionView> view = cluster_.partition(topic, sent.at.partition);
+    if (sent.state != WriteState::committed || !stored.complete || !view || view->leo != std::ssize(log))
+      continue;
+    const auto found = std::find_if(
+        log.begin() + matched[sent.at.partition], log.end(),
+        [&sent](const WrittenRecord* one) { return one->key == sent.key && one->value == sent.value; });
+    if (found == log.end()) {
+      sent.state = WriteState::dropped;
+    } else {
+      sent.at = (*found)->at;
+      matched[sent.at.partition] = found - log.begin() + 1;
     }
   }
 }
@@ -294,8 +336,9 @@ void KafkaTap::end_transaction(ProducerEpoch producer, WriteState state) {
   for (const std::size_t commit : ended.mapped().commits) history_.commits[commit].state = state;
 }
 
-// Every abort that the producer did not ask for raises its epoch.
-void KafkaTap::finish() {
+void KafkaTap::finish(SimulatedCluster& simulated) {
+  for (const auto& [topic, writes] : unacknowledged_) find_dropped_writes(simulated, topic, writes);
+  // Every abort that the producer did not ask for raises its epoch.
   std::vector<ProducerEpoch> aborted;
   for (const auto& [producer, transaction] : transactions_) {
     const std::optional<cluster::TransactionView> now = cluster::find_transaction(cluster_, transaction.id);

@@ -9,6 +9,7 @@
 
 #include "harness/explore/history.h"
 #include "harness/explore/share_tap.h"
+#include "harness/simulation/simulated_cluster.h"
 #include "sim/cluster/cluster.h"
 #include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kafka/wire/messages/produce.h"
@@ -26,8 +27,9 @@ class KafkaTap final : public kafka::RequestWatcher {
   void on_loss();
   // The index of the request whose response was made last.
   std::size_t last_handled() const noexcept { return last_handled_; }
-  // Marks the writes of transactions that have ended without a commit as aborted.
-  void finish();
+  // Marks the writes of transactions that have ended without a commit as aborted, and those with acks=0 that
+  // are not in their log as dropped. The replay must be over.
+  void finish(SimulatedCluster& simulated);
 
  private:
   using ProducerEpoch = std::pair<std::int64_t, std::int16_t>;
@@ -39,7 +41,8 @@ class KafkaTap final : public kafka::RequestWatcher {
     std::map<std::pair<std::string, std::int32_t>, std::int64_t> offsets;
     std::string member_id;
     ProducerEpoch producer = {-1, -1};
-    bool commit = false;  // of an EndTxn
+    bool commit = false;          // of an EndTxn
+    bool unacknowledged = false;  // It is a Produce with acks=0.
   };
   struct OpenTransaction {
     std::string id;
@@ -61,6 +64,8 @@ class KafkaTap final : public kafka::RequestWatcher {
   template <class Response>
   void add_commits(const Response& response, const Pending& pending);
   void add_deliveries(const kafka::FetchResponse& response, const Pending& pending, TimeNs time_ns);
+  void find_dropped_writes(SimulatedCluster& simulated, const std::string& topic,
+                           const std::vector<std::size_t>& writes);
   OpenTransaction& transaction_of(const Pending& pending);
   void end_transaction(ProducerEpoch producer, WriteState state);
 
@@ -70,6 +75,7 @@ class KafkaTap final : public kafka::RequestWatcher {
   std::size_t last_handled_ = 0;
   std::map<std::uint64_t, Pending> pending_;  // by connection
   std::set<RecordPosition> written_;
+  std::map<std::string, std::vector<std::size_t>> unacknowledged_;  // the records with acks=0, by topic
   std::map<std::pair<std::string, std::int32_t>, std::int64_t> log_ends_;
   std::map<std::tuple<std::uint64_t, std::string, std::int32_t>, std::int64_t> fetch_offsets_;
   std::map<ProducerEpoch, OpenTransaction> transactions_;

@@ -1,11 +1,13 @@
 // wavetank::explore, whose runs take place in the calling process.
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <exception>
 #include <filesystem>
 #include <optional>
+#include <thread>
 
 #include "harness/explore/agent.h"
 #include "harness/explore/exploration.h"
@@ -34,6 +36,16 @@ void check_options(const wavetank::ExploreOptions& options) {
   }
 }
 
+TestResult guarded(const std::function<bool()>& passes) {
+  try {
+    return {!passes(), ""};
+  } catch (const std::exception& thrown) {
+    return {true, thrown.what()};
+  } catch (...) {
+    return {true, "It threw something that is not a std::exception."};
+  }
+}
+
 class FunctionRuns {
  public:
   FunctionRuns(const Test& test, const wavetank::ExploreOptions& options) : test_(test), options_(options) {
@@ -41,16 +53,25 @@ class FunctionRuns {
   }
 
   Exploration learn_test() {
+    const Choices choices{{options_.spare, options_.target},
+                          {options_.allow, options_.exactly_once},
+                          options_.only,
+                          options_.pairs,
+                          options_.service};
     while (runs_ < 2) {
-      const TestResult result = run({});
+      const TestResult result = run(plan_without_faults(choices), [&](const EndingHooks& hooks) {
+        conclude_without_faults(choices, folder(), 0, hooks);
+      });
       if (result.failed) give_up("The test fails without faults. " + result.output);
-      if (!has_clients(folder())) give_up("The test passed, but no client connected to its cluster.");
+      if (!has_clients(folder())) {
+        give_up("The test passed, but no client connected to its cluster. " +
+                read_file(folder() + "/service-output"));
+      }
     }
-    StatusOr<Exploration> learned = Exploration::learn_from(scratch_.folder_of(1), scratch_.folder_of(2),
-                                                            {{options_.spare, options_.target},
-                                                             {options_.allow, options_.exactly_once},
-                                                             options_.only,
-                                                             options_.pairs});
+    StatusOr<Exploration> learned =
+        Exploration::learn_from(scratch_.folder_of(1), scratch_.folder_of(2), choices);
+    if (learned.status().code() == StatusCode::kFailedPrecondition)
+      give_up(std::string(message_of(learned.status())));
     if (!learned.ok()) give_up(std::string(message_of(learned.status())), wavetank::ErrorCode::incomplete);
     return *std::move(learned);
   }
@@ -61,6 +82,8 @@ class FunctionRuns {
     for (;;) {
       const auto now = std::chrono::steady_clock::now();
       if (options_.time.count() > 0 && now - began_ >= options_.time) sweep.stop_trying();
+      if (options_.time.count() > 0 && now - began_ >= options_.time + options_.time / 10)
+        return sweep.abandon();
       const std::optional<Job> job = sweep.next();
       if (!job) return;
       if (options_.print_progress && now - told >= kProgressEvery) {
@@ -69,19 +92,27 @@ class FunctionRuns {
         const auto left = each * static_cast<std::int64_t>(sweep.runs_left() + 1);
         std::fprintf(stderr, "wavetank: %s\n", progress_text(sweep, left / std::chrono::seconds(1)).c_str());
       }
-      const TestResult result = run(exploration.plan_of(sweep.trial(*job)));
-      const Outcome outcome = exploration.judge_run(sweep.trial(*job), folder(), result);
+      const auto run_trial = [&](const Trial& trial) {
+        const TestResult result = run(exploration.plan_of(trial), [&](const EndingHooks& hooks) {
+          exploration.conclude(trial, folder(), 0, hooks);
+        });
+        return FinishedRun{folder(), result, "", ""};
+      };
+      const Outcome outcome = exploration.try_trial(sweep.trial(*job), run_trial, scratch_.path());
       std::error_code ignored;
       if (outcome.recording.empty()) std::filesystem::remove_all(folder(), ignored);
-      sweep.finish(*job, outcome);
+      if (sweep.finish(*job, outcome) && options_.print_progress)
+        std::fputs(printable_lines(sighting_text(outcome, "cpp")).c_str(), stderr);
     }
   }
 
  private:
   std::string folder() const { return scratch_.folder_of(runs_); }
 
-  TestResult run(json::object plan) {
+  TestResult run(json::object plan, const std::function<void(const EndingHooks&)>& end) {
+    constexpr DurationNs kLongestEnding_ns = 2 * kMinute_ns;
     ++runs_;
+    plan["variables"] = json::array{"WAVETANK_RUN=" + std::to_string(runs_)};
     plan["root"] = ::getpid();
     std::error_code ignored;
     std::filesystem::create_directory(folder(), ignored);
@@ -89,13 +120,25 @@ class FunctionRuns {
       give_up("Cannot write to '" + folder() + "'.", wavetank::ErrorCode::stopped);
     Agent::assign_next_cluster(folder());
     wavetank::Cluster tested(options_.cluster);
-    try {
-      return {!test_(tested), ""};
-    } catch (const std::exception& thrown) {
-      return {true, thrown.what()};
-    } catch (...) {
-      return {true, "It threw something that is not a std::exception."};
-    }
+    TestResult result = guarded([&] { return test_(tested); });
+    EndingHooks hooks{kLongestEnding_ns,
+                      [](DurationNs duration_ns) {
+                        std::this_thread::sleep_for(std::chrono::nanoseconds(duration_ns));
+                        return true;
+                      },
+                      nullptr};
+    if (options_.check) hooks.check = [&] { return check(tested); };
+    end(hooks);
+    return result;
+  }
+
+  CheckOutput check(wavetank::Cluster& tested) const {
+    std::string text;
+    const TestResult result = guarded([&] {
+      text = options_.check(tested);
+      return true;
+    });
+    return {result.failed ? 1 : 0, text, result.output};
   }
 
   const Test& test_;
@@ -124,6 +167,8 @@ wavetank::ExploreResult explore_function(const Test& test, const wavetank::Explo
   wavetank::ExploreResult result;
   result.faults_planned = sweep.planned();
   result.faults_tried = sweep.outcomes().size();
+  result.conclusive =
+      is_conclusive(summary) || std::any_of(summary.findings.begin(), summary.findings.end(), counts);
   result.report = printable_lines(introduction + results_text(summary));
   for (const std::string& path : unwritten) result.report += "Cannot write '" + printable(path) + "'.\n";
   for (const Finding& finding : summary.findings) {

@@ -1,27 +1,27 @@
 #include "harness/explore/oracle.h"
 
-#include <absl/strings/ascii.h>
-
 #include <algorithm>
 #include <array>
 
 #include "harness/explore/checks.h"
+#include "harness/explore/known_defects.h"
+#include "harness/explore/progress.h"
 
 namespace wt::harness::explore {
 namespace {
 
 using Kind = VerdictKind;
 
-constexpr std::array kVerdictNames = {"passed",         "missed",       "redelivered", "surfaced",
-                                      "diverted",       "allowed",      "forced",      "not-judged",
-                                      "lost",           "aborted-read", "reordered",   "duplicate",
-                                      "foreign-commit", "stuck",        "test-fails",  "internal-error"};
+constexpr std::array kVerdictNames = {"passed",        "redelivered", "surfaced",      "diverted",
+                                      "allowed",       "forced",      "own-kill",      "missed",
+                                      "not-judged",    "timed-out",   "not-restarted", "lost",
+                                      "aborted-read",  "reordered",   "duplicate",     "foreign-commit",
+                                      "check-differs", "stuck",       "test-fails",    "internal-error"};
 // A service that has made no progress for this long when its test fails counts as stuck.
 constexpr DurationNs kStuckAfter_ns = 3 * kSecond_ns;
 // A test that still reads a topic this long after the fault is waiting for a record.
 constexpr DurationNs kWaitingAfter_ns = 3 * kSecond_ns;
 constexpr DurationNs kLongRebalance_ns = 10 * kSecond_ns;
-constexpr DurationNs kTeardown_ns = 5 * kSecond_ns;
 
 // They are in the order of LogLoss::Cause.
 constexpr std::array kLossCauses = {
@@ -31,67 +31,76 @@ constexpr std::array kLossCauses = {
               "The leader had not flushed the record, and no other replica was in sync; more replicas "
               "prevent this.")};
 
-bool contains(const std::string& text, const char* part) {
-  return text.find(part) != std::string::npos;
-}
-
-// How the records of an output differ from those of the runs without faults.
-struct Difference {
-  std::int64_t missing = 0;
-  std::int64_t extra = 0;
-  std::int64_t unknown = 0;     // They may be missing records with a changed field.
-  std::int64_t superseded = 0;  // Missing records whose key has its last record nevertheless.
-  std::string first_missing;
-  std::string first_extra;
-
-  Difference(const ExpectedOutput& expected, const Records& records) {
-    std::map<std::string, std::int64_t> counts;
-    for (const WrittenRecord* record : records) {
-      const std::string identity = expected.identity.of(*record);
-      ++(expected.counts.contains(identity) ? counts[identity] : unknown);
-    }
-    for (const auto& [identity, count] : expected.counts) {
-      const std::int64_t surplus = counts[identity] - count;
-      if (surplus < 0 && missing == 0) first_missing = expected.quotes.at(identity);
-      if (surplus > 0 && extra == 0) first_extra = expected.quotes.at(identity);
-      (surplus < 0 ? missing : extra) += std::abs(surplus);
-    }
-    for (const auto& [key, order] : expected.orders) {
-      if (key.empty() || order.empty() || counts[order.back()] == 0) continue;
-      superseded +=
-          std::count_if(order.begin(), order.end(), [&](const std::string& one) { return counts[one] == 0; });
-    }
-  }
-};
-
-bool is_subsequence(const std::vector<std::string>& part, const std::vector<std::string>& whole) {
-  auto at = whole.begin();
-  return std::all_of(part.begin(), part.end(), [&](const std::string& one) {
-    at = std::find(at, whole.end(), one);
-    return at != whole.end();
-  });
+Verdict make(Kind kind, std::string sentence, std::string topic = "") {
+  return {kind, std::move(topic), std::move(sentence), "", ""};
 }
 
 class Judge {
  public:
   Judge(const Baseline& baseline, const Trial& trial, const History& history, const TestResult& test,
         const Policy& policy)
-      : baseline_(baseline), trial_(trial), history_(history), test_(test), policy_(policy) {
-    for (const auto& [topic, expected] : baseline.inputs) {
-      const InputProgress progress = input_progress(history, baseline.roles, topic);
-      if (progress.uncommitted || progress.received < expected) unfinished_inputs_.insert(topic);
-      // A broker crash can make the test's own producer write its input twice.
-      if (progress.received > expected && !baseline.outputs.contains(topic)) input_grew_ = true;
-      redelivered_ = redelivered_ || progress.redelivered;
-    }
+      : baseline_(baseline),
+        trial_(trial),
+        history_(history),
+        test_(test),
+        policy_(policy),
+        progress_(progress_of(baseline, trial, history)) {
     for (const ClientRequest& request : history.requests) {
       if (request.hit) hits_.push_back(&request);
     }
   }
 
-  // No setting protects a topic from an operator who forces an unclean election, so that is no finding.
+  // Only a finding, or a kind that the user has allowed by name, can be the verdict on a test that has
+  // failed.
   Verdict verdict() {
-    Verdict found = find_verdict();
+    const Verdict found = with_forced_election(find_verdict());
+    if (is_failure(found.kind) || found.kind == Kind::allowed) return found;
+    if (test_.stopped && found.kind != Kind::not_restarted)
+      return tolerated(make(Kind::timed_out, "The test did not end, and no topic shows why."));
+    if (!test_.failed || found.kind == Kind::not_restarted) return tolerated(found);
+    if (found.kind == Kind::passed) return unless_allowed(Kind::test_fails, "", unexplained_failure());
+    Verdict failure = unless_allowed(Kind::test_fails, found.topic, "The test fails. " + found.sentence);
+    if (is_allowed(found.kind, found.topic)) failure.kind = Kind::allowed;
+    failure.cause = verdict_name(found.kind);
+    return failure;
+  }
+
+ private:
+  // It returns what the run shows besides the result of the test.
+  Verdict find_verdict() {
+    if (!history_.violation.empty())
+      return make(Kind::internal_error, "Wavetank violated its own invariant " + history_.violation + ".");
+    if (!history_.problem.empty())
+      return make(Kind::not_judged, "The history is incomplete: " + history_.problem + ".");
+    if (changed("spared")) return make(Kind::not_judged, "The client's process could not be signalled.");
+    if (hits_.empty()) return make(Kind::missed, "The request that the fault was aimed at never came.");
+    if (progress_.awaited == AwaitedEffect::kill) return make(Kind::missed, "The run ended before the kill.");
+    if (is_replication_fault(trial_.faults.front().kind) &&
+        std::none_of(history_.cluster_events.begin(), history_.cluster_events.end(),
+                     [](const ClusterEvent& event) { return event.struck; }))
+      return make(Kind::missed, "The topic took no write, or the test ended, before the leader could fail.");
+    if (restart_failed()) {
+      return make(
+          Kind::not_restarted,
+          "The service could not be started again. If its command or folder is wrong, see --service.");
+    }
+    if (test_.failed && (changed("killed") || changed("started")) && !progress_.replacement_worked)
+      return make(Kind::not_judged, "The run ended before another instance of the service was at work.");
+    for (const auto& [topic, expected] : baseline_.outputs) compare(topic, expected);
+    if (const auto read = find_aborted_read(history_, baseline_.roles, true);
+        read && !baseline_.has_aborted_read)
+      add(Kind::aborted_read, read->topic, read->sentence);
+    if (const auto commit = find_foreign_commit(history_, baseline_.roles);
+        commit && !baseline_.has_foreign_commit)
+      add(Kind::foreign_commit, commit->topic, commit->sentence);
+    compare_check();
+    const auto by_gravity = [](const Verdict& a, const Verdict& b) { return a.kind < b.kind; };
+    if (!failures_.empty()) return *std::min_element(failures_.begin(), failures_.end(), by_gravity);
+    return test_.failed ? explain_failed_test() : judge_passed_test();
+  }
+
+  // No setting protects a topic from an operator who forces an unclean election.
+  Verdict with_forced_election(Verdict found) const {
     const auto is_forced = [this](const PlannedFault& fault) {
       return fault.kind == FaultKind::unclean_election &&
              !baseline_.replication.at(fault.site.topic).allows_unclean_election;
@@ -104,45 +113,10 @@ class Judge {
     return found;
   }
 
- private:
-  Verdict find_verdict() {
-    if (!history_.violation.empty())
-      return make(Kind::internal_error, "Wavetank violated its own invariant " + history_.violation + ".");
-    if (!history_.problem.empty())
-      return make(Kind::not_judged, "The history is incomplete: " + history_.problem + ".");
-    if (changed("spared")) return make(Kind::not_judged, "The client's process could not be signalled.");
-    if (hits_.empty()) return make(Kind::missed, "The request that the fault was aimed at never came.");
-    if (is_replication_fault(trial_.faults.front().kind) &&
-        std::none_of(history_.cluster_events.begin(), history_.cluster_events.end(),
-                     [](const ClusterEvent& event) { return event.struck; }))
-      return make(Kind::missed, "The topic took no write, or the test ended, before the leader could fail.");
-    if (test_.failed && (changed("killed") || crashed()) && !replacement_worked()) {
-      return make(Kind::not_judged,
-                  "The service's process ended, and the test failed before another instance was at work.");
-    }
-    for (const auto& [topic, expected] : baseline_.outputs) compare(topic, expected);
-    if (const auto read = find_aborted_read(history_, baseline_.roles, true);
-        read && !baseline_.has_aborted_read)
-      add(Kind::aborted_read, read->topic, read->sentence);
-    if (const auto commit = find_foreign_commit(history_, baseline_.roles);
-        commit && !baseline_.has_foreign_commit)
-      add(Kind::foreign_commit, commit->topic, commit->sentence);
-    const auto by_gravity = [](const Verdict& a, const Verdict& b) { return a.kind < b.kind; };
-    if (!failures_.empty()) return *std::min_element(failures_.begin(), failures_.end(), by_gravity);
-    if (test_.failed) return explain_failed_test();
-    if (!notes_.empty()) return notes_.front();
-    // Such a test has not seen what the service does with the input that is delivered again.
-    if ((changed("killed") || changed("paused")) && !unfinished_inputs_.empty() && !replacement_worked()) {
-      return make(Kind::not_judged,
-                  "The test ended before another instance took over the input that was left. Let it wait "
-                  "until all input is committed or acknowledged.");
-    }
-    return hits_.size() < trial_.faults.size() ? make(Kind::missed, "Only one of the two faults struck.")
-                                               : Verdict{};
-  }
-
-  static Verdict make(Kind kind, std::string sentence, std::string topic = "") {
-    return {kind, std::move(topic), std::move(sentence), "", ""};
+  // Such a run has shown nothing even when the user accepts it.
+  Verdict tolerated(Verdict found) const {
+    if (found.kind >= Kind::timed_out && is_allowed(found.kind, "")) found.kind = Kind::not_judged;
+    return found;
   }
 
   bool is_allowed(Kind kind, const std::string& topic) const {
@@ -166,61 +140,55 @@ class Judge {
     return std::any_of(hits_.front() + 1, history_.requests.data() + history_.requests.size(), predicate);
   }
 
-  bool has_fault(FaultKind kind) const {
-    return std::any_of(trial_.faults.begin(), trial_.faults.end(),
-                       [kind](const PlannedFault& fault) { return fault.kind == kind; });
-  }
-
-  bool has_broker_failure() const {
-    return std::any_of(trial_.faults.begin(), trial_.faults.end(), [](const PlannedFault& fault) {
-      return fault.kind == FaultKind::crash || is_replication_fault(fault.kind);
-    });
-  }
-
   const LogLoss* loss_in(const std::string& topic) const {
     const auto found = std::find_if(history_.losses.begin(), history_.losses.end(),
                                     [&topic](const LogLoss& loss) { return loss.topic == topic; });
     return found == history_.losses.end() ? nullptr : &*found;
   }
 
-  bool changed(const std::string& what) const {
-    return std::any_of(history_.changes.begin(), history_.changes.end(),
-                       [&](const ProcessChange& change) { return change.what == what; });
-  }
+  bool changed(const std::string& what) const { return has_change(history_, what); }
+  bool is_stalled() const { return idle_time(baseline_, history_) >= kStuckAfter_ns; }
 
-  // An exit long after the fault and shortly before the end is the test stopping its service.
-  bool crashed() const {
-    return std::any_of(history_.changes.begin(), history_.changes.end(), [this](const ProcessChange& change) {
-      const bool teardown = change.time_ns > hits_.front()->time_ns + kTeardown_ns &&
-                            change.time_ns > history_.end_ns - kTeardown_ns;
-      return change.what == "exited" && !teardown;
-    });
-  }
-
-  bool replacement_worked() const {
-    return any_request_after_hit([this](const ClientRequest& request) {
-      const auto process = history_.processes.find(request.pid);
-      return process != history_.processes.end() && process->second.replacement &&
-             (request.reads() || request.api == "JoinGroup" || request.api == "OffsetFetch");
-    });
+  bool restart_failed() const {
+    if (changed("unstartable")) return true;
+    const bool has_work = test_.failed || progress_.awaited == AwaitedEffect::takeover;
+    std::set<int> started;
+    for (const ProcessChange& change : history_.changes) {
+      if (change.what == "started") started.insert(change.pid);
+      if (change.what == "exited" && started.contains(change.pid))
+        return has_work && !progress_.replacement_worked;
+    }
+    return false;
   }
 
   // --- outputs ---
 
   void compare(const std::string& topic, const ExpectedOutput& expected) {
-    const Records records = committed_records(history_, topic);
-    const Difference difference(expected, records);
+    const Difference difference = compare_output(expected, committed_records(history_, topic));
     if (difference.missing > difference.unknown) judge_missing(topic, expected, difference);
     if (difference.extra > 0) judge_extra(topic, expected, difference);
-    if (difference.unknown > 0) return;
-    for (const auto& [key, order] : orders_by_key(records, expected.identity)) {
-      const auto usual = expected.orders.find(key);
-      if (usual == expected.orders.end() || is_subsequence(order, usual->second)) continue;
-      const auto early = std::mismatch(order.begin(), order.end(), usual->second.begin()).first;
-      return add(Kind::reordered, topic,
-                 topic + " has " + expected.quotes.at(*early) +
-                     " ahead of a record that precedes it without faults.");
+    if (!difference.first_early.empty())
+      add(Kind::reordered, topic,
+          topic + " has " + difference.first_early + " ahead of a record that precedes it without faults.");
+  }
+
+  // A service that has stalled has lost a record already if it has committed more than it has written.
+  void count_committed_inputs(const std::string& topic, const ExpectedOutput& expected,
+                              const Difference& difference) {
+    if (!expected.one_per_input || !(test_.failed || test_.waited) || !is_stalled() ||
+        !topic_with_more_records(topic).empty() || difference.superseded > 0)
+      return;
+    std::int64_t committed = 0;
+    std::int64_t written = difference.unknown - difference.missing;
+    for (const std::string& input : expected.inputs) {
+      committed += static_cast<std::int64_t>(input_progress(history_, baseline_.roles, input).committed);
+      written += static_cast<std::int64_t>(baseline_.inputs.at(input));
     }
+    if (committed <= written) return;
+    add(Kind::lost, topic,
+        topic + " has the output of only " + std::to_string(written) + " of the " +
+            std::to_string(committed) +
+            " input records that the service has committed, and the service makes no more progress.");
   }
 
   void judge_missing(const std::string& topic, const ExpectedOutput& expected, const Difference& difference) {
@@ -229,11 +197,14 @@ class Judge {
     // Input that the brokers have lost as well will not be delivered again.
     const bool waiting =
         std::any_of(expected.inputs.begin(), expected.inputs.end(), [&](const std::string& input) {
-          return unfinished_inputs_.contains(input) && (loss == nullptr || loss_in(input) == nullptr);
+          return progress_.unfinished.contains(input) && (loss == nullptr || loss_in(input) == nullptr);
         });
     if (waiting || history_.blocked_topics.contains(topic)) {
       // A test that counts records stops early when some of them are duplicates.
-      if (difference.missing > difference.extra + difference.unknown) unfinished_output_ = lack;
+      if (difference.missing >
+          difference.extra + difference.unknown + (test_.failed ? 0 : difference.superseded))
+        unfinished_output_ = lack;
+      if (waiting && loss == nullptr) count_committed_inputs(topic, expected, difference);
       return;
     }
     if (loss != nullptr) {
@@ -246,9 +217,10 @@ class Judge {
       return request.writes() && request.handled && request.error.empty() && uses(request, topic);
     });
     // A test that has passed may have stopped the service in the middle of its work.
-    if (!test_.failed && !went_on) return;
+    if (!test_.failed && !test_.waited && !went_on) return;
     // An aggregation may skip intermediate updates of a key.
     if (!test_.failed && !expected.inputs.empty() && difference.superseded == difference.missing) return;
+    if (progress_.awaited == AwaitedEffect::takeover && !went_on) return;
     if (!expected.inputs.empty())
       return add(Kind::lost, topic, lack + ", although the service has committed all its input.");
     // Without input, the service may have handed the error to its caller, and then nothing was promised.
@@ -256,19 +228,21 @@ class Judge {
       return request.reads() && uses(request, topic) &&
              request.time_ns > hits_.front()->time_ns + kWaitingAfter_ns;
     });
+    if (changed("killed") && (went_on || awaited || test_.waited))
+      return add(Kind::lost, topic, lack + ", and the service did not write it after its restart.");
     // The text of the error is known only for a refusal. For other faults each library has its own.
-    const bool told = test_.failed && !awaited && (test_names_error() || !has_fault(FaultKind::refused));
-    if (told)
-      add(Kind::surfaced, topic, lack + ", and the test failed without waiting for it, as after an error.");
+    const bool told = test_.failed && !awaited && (test_names_error() || !trial_.has(FaultKind::refused));
+    if (told) add(Kind::surfaced, topic, lack + ", and the test did not wait for it, as after an error.");
     if (went_on && !told) return add(Kind::lost, topic, lack + ", and the producer went on without it.");
-    if (awaited && has_fault(FaultKind::refused) && !test_names_error() && !has_own_process())
+    if (awaited && trial_.has(FaultKind::refused) && !test_names_error() && !has_own_process())
       return add(Kind::lost, topic, lack + ", and the test was left waiting for it.");
     unfinished_output_ = lack;
   }
 
   void judge_extra(const std::string& topic, const ExpectedOutput& expected, const Difference& difference) {
     const std::string twice = topic + " has " + difference.first_extra + " more often than without faults";
-    if (input_grew_) return add(Kind::redelivered, topic, twice + ", because its input was written twice.");
+    if (progress_.input_grew)
+      return add(Kind::redelivered, topic, twice + ", because its input was written twice.");
     const bool resent = any_request_after_hit(
         [&topic](const ClientRequest& request) { return request.resent && uses(request, topic); });
     if (expected.transactional && !resent)
@@ -281,7 +255,7 @@ class Judge {
                      ", because its producer sent it again within a transaction and the topic has no "
                      "deduplication.");
     }
-    if (redelivered_) return add(kind, topic, twice + ", after its input was delivered again.");
+    if (progress_.redelivery_ns) return add(kind, topic, twice + ", after its input was delivered again.");
     if (changed("started")) return add(kind, topic, twice + ", after the service was started again.");
     // A consumer that writes without transactions can only be at-least-once, so its readers expect
     // duplicates.
@@ -289,7 +263,7 @@ class Judge {
       return add(kind, topic, twice + ", because a producer without idempotence sent it again.");
     // In Pulsar, deduplication is a policy of the broker and is off by default, so the service is not to
     // blame.
-    if (hits_.front()->pulsar && !has_fault(FaultKind::slow))
+    if (hits_.front()->pulsar && !trial_.has(FaultKind::slow))
       return add(kind, topic,
                  twice + ", because its producer sent it again and the topic has no deduplication.");
     add(Kind::duplicate, topic,
@@ -327,55 +301,121 @@ class Judge {
            std::none_of(history_.requests.begin(), history_.requests.end(), is_test_there);
   }
 
-  // Each client library has its own words for UNKNOWN_SERVER_ERROR and NotAllowedError.
-  bool test_names_error() const {
-    const std::string output = absl::AsciiStrToLower(test_.output);
-    constexpr std::array kWords = {"unknown_server_error",
-                                   "unknownserver",
-                                   "unknownerror",
-                                   "notallowed",
-                                   "unknown broker error",
-                                   "experienced an unexpected error",
-                                   "unexpected (unknown?) server error"};
-    return test_.failed && std::any_of(kWords.begin(), kWords.end(),
-                                       [&](const char* word) { return contains(output, word); });
+  bool test_names_error() const { return test_.failed && names_refusal(test_.output); }
+
+  // --- effects outside topics ---
+
+  void compare_check() {
+    if (!baseline_.check || !test_.check || progress_.awaited != AwaitedEffect::none ||
+        !progress_.unread.empty())
+      return;
+    is_checked_ = differing_lines(*baseline_.check, *test_.check).empty();
+    // The test may have stopped the service in the middle of its work.
+    if (is_checked_ || (progress_.commit_is_due && !test_.waited && !test_.failed)) return;
+    if (progress_.commit_is_due && !known_defect(baseline_, trial_, history_).empty()) {
+      unfinished_output_ = "the output of the check is incomplete";
+      return;
+    }
+    add(Kind::check_differs, "",
+        std::string("The output of the check differs from that without faults") +
+            (progress_.redelivery_ns ? ", after input was delivered again." : "."));
+    is_checked_ = true;
   }
 
-  // --- a failed test, with nothing wrong on the wire ---
+  // --- nothing is wrong on the wire ---
+
+  Verdict stuck() const {
+    const std::string what =
+        unfinished_output_.empty() ? "input is left in " + *progress_.unfinished.begin() : unfinished_output_;
+    Verdict found = unless_allowed(Kind::stuck, "", "The service makes no more progress: " + what + ".");
+    found.known_defect = known_defect(baseline_, trial_, history_);
+    return found;
+  }
+
+  Verdict judge_passed_test() const {
+    if (progress_.awaited == AwaitedEffect::takeover)
+      return make(Kind::not_judged,
+                  "The run ended before another instance took over the work that was left.");
+    if (test_.waited && (!progress_.unread.empty() || !unfinished_output_.empty())) return stuck();
+    if (progress_.awaited == AwaitedEffect::redelivery) {
+      return make(Kind::not_judged,
+                  "The run ended before the input was delivered again. Let the test wait for that, or see "
+                  "--service.");
+    }
+    if (baseline_.check && !is_checked_)
+      return make(Kind::not_judged,
+                  "The service was stopped before it had finished the work that the check looks at.");
+    const TimeNs effect_ns = std::max(hits_.back()->time_ns, progress_.redelivery_ns.value_or(0));
+    if (baseline_.outputs.empty() && !baseline_.check && effect_ns > test_.end_ns) {
+      return make(Kind::not_judged,
+                  "The fault had its effect only after the test had ended, and nothing else looks at it. See "
+                  "--check.");
+    }
+    if (!notes_.empty()) return notes_.front();
+    return hits_.size() < trial_.faults.size() ? make(Kind::missed, "Only one of the two faults struck.")
+                                               : Verdict{};
+  }
 
   Verdict explain_failed_test() const {
-    const bool unfinished =
-        !unfinished_output_.empty() || (baseline_.outputs.empty() && !unfinished_inputs_.empty());
+    const bool unfinished = !unfinished_output_.empty() || (baseline_.outputs.empty() && has_input_left());
     const bool fatal =
-        has_fault(FaultKind::refused) || has_fault(FaultKind::evict) || has_fault(FaultKind::fence);
-    // Giving up is a correct reaction to these, and an orchestrator would then start the service again.
-    if (fatal && !trial_.faults.front().restartable && (unfinished || (notes_.empty() && !redelivered_)))
+        trial_.has(FaultKind::refused) || trial_.has(FaultKind::evict) || trial_.has(FaultKind::fence);
+    if (fatal && !trial_.faults.front().restartable && has_given_up())
       return make(Kind::surfaced,
                   "The service gave up at the injected error, and it cannot be started again here.");
     for (const auto& [input, count] : baseline_.inputs) {
       if (loss_in(input) != nullptr)
-        return make(Kind::not_judged,
-                    "The test fails, and the fault has also cost records of the input " + input + ".");
+        return make(Kind::not_judged, "The fault has also cost records of the input " + input + ".");
     }
-    if (unfinished && waited_for_rebalance()) {
-      return make(Kind::not_judged,
-                  "The test gave up while the group waited for a former member's session to expire.");
-    }
-    if (unfinished && idle_time(baseline_, history_) >= kStuckAfter_ns) {
-      const std::string what =
-          unfinished_output_.empty() ? "input is left in " + *unfinished_inputs_.begin() : unfinished_output_;
-      Verdict stuck = unless_allowed(Kind::stuck, "", "The service makes no more progress: " + what + ".");
-      stuck.known_defect = known_defect();
-      return stuck;
-    }
+    if (unfinished && waited_for_rebalance())
+      return make(Kind::not_judged, "The group was waiting for a former member's session to expire.");
+    if (unfinished && is_stalled()) return stuck();
     if (!notes_.empty()) return notes_.front();
     if (const auto read = find_aborted_read(history_, baseline_.roles, false))
-      return make(Kind::not_judged, "The test's own consumer " + read->sentence, read->topic);
-    if (has_broker_failure())
-      return make(Kind::not_judged, "The test fails after a broker crash, which also hit its own clients.");
-    return unless_allowed(Kind::test_fails, "",
-                          redelivered_ ? "The test fails after input was delivered again; no topic shows why."
-                                       : "The test fails, and no topic shows why.");
+      return make(Kind::not_judged, "Its own consumer " + read->sentence, read->topic);
+    if (!waited_for_lost_work()) return {};
+    const std::string& input = baseline_.inputs.begin()->first;
+    const std::string sentence = "The test waited in vain although the service has committed all of " +
+                                 input +
+                                 ". The work for a record that it had committed before the kill is probably "
+                                 "lost; this is a guess, which "
+                                 "--check can confirm.";
+    return make(
+        is_allowed(Kind::lost, input) || is_allowed(Kind::test_fails, "") ? Kind::allowed : Kind::lost,
+        sentence, input);
+  }
+
+  bool has_input_left() const {
+    return std::any_of(
+        progress_.unfinished.begin(), progress_.unfinished.end(), [this](const std::string& topic) {
+          return progress_.unread.contains(topic) || baseline_.committed_inputs.contains(topic);
+        });
+  }
+
+  // The service has passed the error on, or has stopped reading while the test went on.
+  bool has_given_up() const {
+    if (test_names_error()) return true;
+    const TimeNs recently_ns = std::min(test_.end_ns, history_.end_ns) - kStuckAfter_ns;
+    return !baseline_.inputs.empty() && hits_.back()->time_ns < recently_ns &&
+           !any_request_after_hit([&](const ClientRequest& request) {
+             return request.time_ns > recently_ns && !request.topics.empty() &&
+                    baseline_.roles.resembles_service(request, request.topics.front());
+           });
+  }
+
+  // After such a kill, either no record came again, or only those that the service had not declared done.
+  bool waited_for_lost_work() const {
+    const bool after_commit = trial_.faults.back().kind == FaultKind::kill_after && hits_.back()->commits();
+    return !test_.stopped && changed("killed") && baseline_.outputs.empty() && !baseline_.check &&
+           baseline_.inputs.size() == 1 && progress_.unfinished.empty() && is_stalled() &&
+           (after_commit || !progress_.redelivery_ns);
+  }
+
+  std::string unexplained_failure() const {
+    if (trial_.fails_broker())
+      return "The test fails after a broker crash, which may also have hit its own clients.";
+    return progress_.redelivery_ns ? "The test fails after input was delivered again; no topic shows why."
+                                   : "The test fails, and no topic shows why.";
   }
 
   // A client that rejoins under a new member id after such a fault has to wait until its old one expires.
@@ -392,40 +432,15 @@ class Judge {
     });
   }
 
-  // Each entry needs its own evidence on the wire, so that it cannot hide a bug of the service.
-  std::string known_defect() const {
-    const ClientRequest& hit = *hits_.back();
-    const auto software = history_.software.find(hit.connection);
-    if (software == history_.software.end()) return "";
-    if (!contains(software->second, "rdkafka") && !software->second.starts_with("confluent-kafka")) return "";
-    const auto never_again = [&](const char* api) {
-      return !any_request_after_hit([&](const ClientRequest& request) {
-        return request.pid == hit.pid && request.client_id == hit.client_id && request.api == api &&
-               std::any_of(request.topics.begin(), request.topics.end(),
-                           [this](const std::string& topic) { return baseline_.inputs.contains(topic); });
-      });
-    };
-    const bool disconnected = has_fault(FaultKind::retriable) || has_fault(FaultKind::lost_response);
-    if (hit.api == "OffsetFetch" && has_fault(FaultKind::retriable) && never_again("Fetch"))
-      return "librdkafka never fetches after NOT_COORDINATOR to its first OffsetFetch (its issue 5586)";
-    if (hit.api == "OffsetCommit" && (disconnected || has_broker_failure()) && never_again("OffsetCommit"))
-      return "librdkafka's synchronous commit sometimes does not return after it has lost its coordinator";
-    if (!hit.transactional_id.empty() && has_broker_failure() && never_again("TxnOffsetCommit"))
-      return "librdkafka's send_offsets_to_transaction sometimes does not return after the group's "
-             "coordinator crashed";
-    return "";
-  }
-
   const Baseline& baseline_;
   const Trial& trial_;
   const History& history_;
   const TestResult& test_;
   const Policy& policy_;
+  const Progress progress_;
   std::vector<const ClientRequest*> hits_;
-  std::set<std::string> unfinished_inputs_;
   std::string unfinished_output_;  // what is missing and may still come
-  bool redelivered_ = false;
-  bool input_grew_ = false;
+  bool is_checked_ = false;        // The output of the check has been compared with the expected one.
   std::vector<Verdict> failures_;
   std::vector<Verdict> notes_;
 };
@@ -444,21 +459,15 @@ std::optional<VerdictKind> verdict_from_name(const std::string& name) {
 
 Verdict judge(const Baseline& baseline, const Trial& trial, const History& history, const TestResult& test,
               const Policy& policy) {
-  return Judge(baseline, trial, history, test, policy).verdict();
-}
-
-DurationNs idle_time(const Baseline& baseline, const History& history) {
-  TimeNs last_ns = 0;
-  for (const auto& [topic, expected] : baseline.inputs)
-    last_ns = std::max(last_ns, input_progress(history, baseline.roles, topic).last_new_ns);
-  for (const WrittenRecord& record : history.records) {
-    if (record.request && record.state == WriteState::committed)
-      last_ns = std::max(last_ns, history.requests[*record.request].time_ns);
-  }
-  for (const ClientRequest& request : history.requests) {
-    if (request.hit || request.api == "SEND") last_ns = std::max(last_ns, request.time_ns);
-  }
-  return history.end_ns - last_ns;
+  if (!test.fails_at_any_kill) return Judge(baseline, trial, history, test, policy).verdict();
+  TestResult blind = test;
+  blind.failed = false;
+  blind.end_ns = 0;
+  const Verdict found = Judge(baseline, trial, history, blind, policy).verdict();
+  if (!is_survival(found.kind)) return found;
+  return make(Kind::own_kill,
+              "The test notices that its service was killed, also when the kill precedes all work. Only the "
+              "topics and --check have judged this run.");
 }
 
 }  // namespace wt::harness::explore

@@ -29,6 +29,7 @@ std::string line_of(const ProcessChange& change, const History& history) {
   const auto process = history.processes.find(change.pid);
   const std::string name =
       process == history.processes.end() ? "process" : process_name(process->second.arguments);
+  if (change.what == "unstartable") return line_at(change.time_ns, name, "cannot be started again");
   if (change.what == "exited") return line_at(change.time_ns, name, "has exited");
   return line_at(change.time_ns, name, change.what == "started" ? "is started again" : "is " + change.what);
 }
@@ -46,6 +47,7 @@ json::object outcome_to_json(const Outcome& outcome) {
   out["test"] = outcome.test;
   out["timeline"] = to_array(outcome.timeline);
   out["output"] = to_array(outcome.output);
+  out["differences"] = to_array(outcome.differences);
   out["rules"] = outcome.rules;
   out["steps"] = outcome.steps;
   out["recording"] = outcome.recording;
@@ -63,6 +65,7 @@ Outcome outcome_from_json(const json::value& value) {
   outcome.test = text_at(value, "test");
   outcome.timeline = texts_at(value, "timeline");
   outcome.output = texts_at(value, "output");
+  outcome.differences = texts_at(value, "differences");
   outcome.rules = items(member(value, "rules"));
   outcome.steps = text_at(value, "steps");
   outcome.recording = text_at(value, "recording");

@@ -11,9 +11,10 @@ namespace wt::harness::explore {
 struct Outcome {
   std::string fault;  // the name of the trial
   Verdict verdict;
-  std::string test;                   // "passes", "fails", "timed out" or "was stopped early"
-  std::vector<std::string> timeline;  // the few lines around the fault
-  std::vector<std::string> output;    // the last lines that the command printed
+  std::string test;                      // "passes", "fails", "timed out" or "was stopped early"
+  std::vector<std::string> timeline;     // the few lines around the fault
+  std::vector<std::string> output;       // the failed assertion, or the last lines of the command
+  std::vector<std::string> differences;  // between the outputs of --check
   json::array rules;
   std::string steps;      // what a test must do besides arming the rules
   std::string recording;  // its path

@@ -17,6 +17,8 @@ using enum FaultKind;
 // The delay of a retriable error lets other requests queue up behind the one that fails.
 constexpr int kRetriableDelay_ms = 200;
 constexpr int kSlowResponse_ms = 2500;
+// Clients commit automatically every 5 s by default.
+constexpr int kStall_ms = 6000;
 
 struct ApiFaults {
   std::string api;
@@ -29,8 +31,8 @@ const ApiFaults* faults_of(const std::string& api) {
   static const std::vector<ApiFaults> kTable = {
       {"Produce",
        "NOT_ENOUGH_REPLICAS",
-       {kill_before, kill_after, refused, slow, retriable, lost_response, crash, lagging_followers,
-        power_failure, unclean_election}},
+       {kill_before, kill_after, stall_and_kill, refused, slow, retriable, lost_response, crash,
+        lagging_followers, power_failure, unclean_election}},
       {"OffsetCommit",
        "NOT_COORDINATOR",
        {kill_before, kill_after, evict, zombie, retriable, lost_response, crash}},
@@ -48,7 +50,7 @@ const ApiFaults* faults_of(const std::string& api) {
        {kill_before, kill_after, retriable, lost_response, crash}},
       {"ShareFetch", "SHARE_SESSION_NOT_FOUND", {kill_before, kill_after, retriable, lost_response}},
       {"ShareGroupHeartbeat", "NOT_COORDINATOR", kBasic},
-      {"Fetch", "NOT_LEADER_OR_FOLLOWER", kBasic},
+      {"Fetch", "NOT_LEADER_OR_FOLLOWER", {deliver_twice, retriable, lost_response}},
       {"ListOffsets", "NOT_LEADER_OR_FOLLOWER", kBasic},
       {"Metadata", "", {lost_response}},
       {"FindCoordinator", "COORDINATOR_NOT_AVAILABLE", kBasic},
@@ -73,12 +75,14 @@ const ApiFaults* faults_of(const std::string& api) {
 }
 
 bool signals(FaultKind kind) {
-  return kind == kill_before || kind == kill_after || kind == zombie;
+  return kind == kill_before || kind == kill_after || kind == stall_and_kill || kind == zombie;
 }
 
 std::string kind_name(FaultKind kind) {
   constexpr std::array kNames = {"kill before",
                                  "kill after",
+                                 "stall and kill at",
+                                 "deliver twice at",
                                  "refuse",
                                  "evict before",
                                  "fence before",
@@ -95,7 +99,9 @@ std::string kind_name(FaultKind kind) {
 }
 
 bool is_possible(FaultKind kind, const SiteUse& use, const Baseline& baseline) {
+  if (kind == stall_and_kill && (!baseline.commits_late || baseline.frozen_clock)) return false;
   if (signals(kind)) return use.restartable;
+  if (kind == deliver_twice) return use.can_rewind;
   // A Pulsar broker ignores the ACK of a closed consumer, whose client would wait longer than most tests do.
   if (kind == evict && use.wants_receipt) return false;
   if (!is_replication_fault(kind)) return kind != slow || !baseline.frozen_clock;
@@ -130,10 +136,11 @@ std::vector<Candidate> candidates_of(const std::vector<Baseline>& baselines) {
       if (baselines.size() > 1) place += " in cluster " + std::to_string(cluster + 1);
       for (const FaultKind kind : faults_of(use.site.api)->kinds) {
         if (!is_possible(kind, use, baseline)) continue;
-        candidates.push_back({cluster,
-                              {kind, use.site, 1, use.restartable, !baseline.frozen_clock},
-                              use.count,
-                              kind_name(kind) + " " + place});
+        candidates.push_back(
+            {cluster,
+             {kind, use.site, 1, use.restartable, !baseline.frozen_clock, use.main_pid, use.generations},
+             use.count,
+             kind_name(kind) + " " + place});
       }
     }
   }
@@ -165,6 +172,21 @@ void add_pairs(const std::vector<Candidate>& candidates, std::vector<Trial>& tri
 
 }  // namespace
 
+bool Trial::has(FaultKind kind) const {
+  return std::any_of(faults.begin(), faults.end(),
+                     [kind](const PlannedFault& fault) { return fault.kind == kind; });
+}
+
+bool Trial::kills() const {
+  return has(kill_before) || has(kill_after) || has(stall_and_kill);
+}
+
+bool Trial::fails_broker() const {
+  return std::any_of(faults.begin(), faults.end(), [](const PlannedFault& fault) {
+    return fault.kind == crash || is_replication_fault(fault.kind);
+  });
+}
+
 bool has_faults(const std::string& api) {
   return faults_of(api) != nullptr;
 }
@@ -186,6 +208,10 @@ std::vector<Trial> plan_trials(const std::vector<Baseline>& baselines, bool pair
   const std::vector<Candidate> candidates = candidates_of(baselines);
   std::vector<Trial> trials;
   for (const Candidate& candidate : candidates) {
+    // Only an operator can force such an election, so it is tried only when --only names it.
+    if (candidate.fault.kind == unclean_election &&
+        !baselines[candidate.cluster].replication.at(candidate.fault.site.topic).allows_unclean_election)
+      continue;
     trials.push_back(candidate.at(1));
     // Some bugs need earlier requests to have succeeded and later ones to be in flight.
     if (changes_state(candidate.fault.site.api) && candidate.count > 1)
@@ -194,7 +220,8 @@ std::vector<Trial> plan_trials(const std::vector<Baseline>& baselines, bool pair
   const auto rank = [](const Trial& trial) {
     const PlannedFault& fault = trial.faults[0];
     const bool rarely_finds = fault.kind > zombie && !is_replication_fault(fault.kind);
-    return std::tuple(!changes_state(fault.site.api), rarely_finds, fault.nth > 1, fault.kind);
+    return std::tuple(!changes_state(fault.site.api) && fault.kind != deliver_twice, rarely_finds,
+                      fault.nth > 1, fault.kind);
   };
   std::stable_sort(trials.begin(), trials.end(),
                    [&](const Trial& a, const Trial& b) { return rank(a) < rank(b); });
@@ -219,6 +246,16 @@ StatusOr<Trial> find_trial(const std::vector<Baseline>& baselines, const std::st
     trial = trial ? pair_of(*trial, found->at(nth)) : found->at(nth);
   }
   return trial.value_or(Trial{});
+}
+
+std::optional<Trial> harmless_kill(const Baseline& baseline, const Trial& trial) {
+  // The sites are in the order of their first requests.
+  const auto first = std::find_if(baseline.sites.begin(), baseline.sites.end(), [&trial](const SiteUse& use) {
+    return use.restartable && use.main_pid == trial.faults.back().main_pid;
+  });
+  if (first == baseline.sites.end() || changes_state(first->site.api)) return std::nullopt;
+  const PlannedFault kill{kill_before, first->site, 1, true, true, first->main_pid, first->generations};
+  return Trial{trial.cluster, {kill}, kind_name(kill_before) + " " + site_name(first->site) + " #1"};
 }
 
 std::uint64_t shard_of(const Trial& trial, std::uint64_t shards) {
@@ -246,10 +283,12 @@ json::object rule_of(const PlannedFault& fault) {
         std::pair("transactional_id", &site.transactional_id), std::pair("client_id", &site.client_id)}) {
     if (!filter->empty()) rule[name] = *filter;
   }
-  rule["nth"] = static_cast<std::int64_t>(fault.nth);
+  rule["nth"] = fault.kind == deliver_twice ? 1 : static_cast<std::int64_t>(fault.nth);
   if (signals(fault.kind)) rule["restart"] = true;
   constexpr std::array kActions = {"kill_client",
                                    "kill_client_after",
+                                   "kill_client",
+                                   "answer",
                                    "answer",
                                    "expire_member",
                                    "abort_transaction",
@@ -264,14 +303,29 @@ json::object rule_of(const PlannedFault& fault) {
                                    "hold"};
   rule["action"] = kActions.at(static_cast<std::size_t>(fault.kind));
   if (fault.kind == slow) rule["delay_ms"] = kSlowResponse_ms;
-  if (fault.kind == retriable && fault.delays) rule["delay_ms"] = kRetriableDelay_ms;
+  if (fault.kind == stall_and_kill) rule["delay_ms"] = kStall_ms;
+  if (fault.kind == deliver_twice) rule["error"] = "OFFSET_OUT_OF_RANGE";
+  if ((fault.kind == retriable || fault.kind == deliver_twice) && fault.delays)
+    rule["delay_ms"] = kRetriableDelay_ms;
   if (fault.kind == retriable) rule["error"] = faults_of(site.api)->retriable_error;
   if (fault.kind == refused) rule["error"] = site.pulsar ? "NotAllowedError" : "UNKNOWN_SERVER_ERROR";
   return rule;
 }
 
+json::object first_rule_of(const PlannedFault& fault) {
+  json::object rule = rule_of(fault);
+  if (fault.kind != deliver_twice) return rule;
+  for (const char* field : {"api", "error", "delay_ms"}) rule.erase(field);
+  rule["point"] = "kafka.fetch.read";
+  rule["action"] = "hold";
+  rule["nth"] = static_cast<std::int64_t>(fault.nth);
+  return rule;
+}
+
 std::string steps_after_rule(const PlannedFault& fault) {
   const std::string& topic = fault.site.topic;
+  if (fault.kind == deliver_twice)
+    return "Arm the rule only after the service has received records of " + topic + ".";
   if (fault.kind == lagging_followers) {
     return "When it holds the request, add a rule that holds replica.fetch for " + topic +
            ". Release the request, call crash_broker for the leader, and remove the second rule.";

@@ -1,10 +1,8 @@
 #include "harness/explore/pulsar_tap.h"
 
-#include <absl/strings/escaping.h>
-
 #include <set>
 
-#include "harness/explore/json_access.h"
+#include "harness/explore/stored_records.h"
 #include "sim/cluster/subscriptions.h"
 #include "sim/controller/names.h"
 #include "sim/formats/schema/protobuf.h"
@@ -16,14 +14,6 @@ namespace wt::harness::explore {
 namespace {
 
 using pulsar::CommandType;
-
-std::optional<std::string> bytes_at(const json::value& record, const std::string& name) {
-  if (const json::value& text = member(record, name); text.is_string()) return text_of(text);
-  const json::value& encoded = member(record, name + "_base64");
-  std::string bytes;
-  if (encoded.is_string() && absl::Base64Unescape(text_of(encoded), &bytes)) return bytes;
-  return std::nullopt;
-}
 
 template <class Command>
 Command decoded(const pulsar::Frame& frame) {
@@ -78,6 +68,7 @@ void PulsarTap::on_command(std::uint64_t connection) {
     const auto command = decoded<pulsar::CommandSubscribe>(*frame);
     request.client_id = command.consumer_name.value_or("");
     request.group = command.subscription;
+    request.unordered = command.sub_type == pulsar::SubscriptionType::shared;
     link.consumers[command.consumer_id] = open(request, command.topic);
   } else if (type == CommandType::send) {
     const auto command = decoded<pulsar::CommandSend>(*frame);
@@ -123,24 +114,19 @@ void PulsarTap::on_outputs(std::vector<Output>& outputs) {
       delivery.at = {history_.requests[delivery.request].topics.front(), consumer->second.partition,
                      static_cast<std::int64_t>(message.message_id.entry_id)};
       delivery.time_ns = simulated_.kernel().now() - simulated_.kernel().epoch();
+      delivery.next_request = history_.requests.size();
     }
   }
 }
 
 void PulsarTap::add_messages(const std::string& topic) {
-  const json::value response = cluster::parse_answer(
-      simulated_.execute(json::serialize(json::object{{"do", "read_records"}, {"topic", topic}})));
-  const json::array& messages = items(member(response, "records"));
-  if (!member(response, "records").is_array() || !items(member(response, "more")).empty())
+  StoredRecords stored = read_stored_records(simulated_, topic);
+  if (!stored.complete)
     history_.problem = "the messages of the Pulsar topic " + topic + " could not all be read at the end";
   std::erase_if(history_.records, [&](const WrittenRecord& record) { return record.at.topic == topic; });
-  for (const json::value& message : messages) {
-    WrittenRecord& record = history_.records.emplace_back();
-    record.at = {topic, static_cast<std::int32_t>(number_at(message, "partition")),
-                 number_at(message, "offset")};
-    record.key = bytes_at(message, "key");
-    record.value = bytes_at(message, "value");
-    record.transactional = transactional_topics_.contains(topic);
+  for (WrittenRecord& message : stored.records) {
+    message.transactional = transactional_topics_.contains(topic);
+    history_.records.push_back(std::move(message));
   }
 }
 

@@ -11,7 +11,7 @@
 namespace wt::harness::explore {
 namespace {
 
-constexpr TimeNs kNever = std::numeric_limits<TimeNs>::max();
+constexpr std::size_t kNever = std::numeric_limits<std::size_t>::max();
 
 bool matches(const std::string& pattern, const std::string& text) {
   return !text.empty() && (pattern == text || ::fnmatch(pattern.c_str(), text.c_str(), 0) == 0);
@@ -35,48 +35,44 @@ bool sounds_like_test(const std::string& name) {
   return matches_any({"test*", "*[-_.]test*", "*check*", "*verif*", "*assert*", "*probe*"}, name);
 }
 
-// When a process first wrote to each topic and first received a record from each.
+// At which request a process first wrote to each topic and had first received a record from each.
 struct Flow {
-  std::map<std::string, TimeNs> first_write;
-  std::map<std::string, TimeNs> first_read;  // kNever: it reads the topic and has received nothing
-  TimeNs first_delivery_ns = kNever;
-  TimeNs first_request_ns = kNever;
+  std::map<std::string, std::size_t> first_write;
+  std::map<std::string, std::size_t> first_read;  // kNever: it reads the topic and has received nothing
+  std::size_t first_delivery = kNever;
+  std::size_t first_request = kNever;
   TimeNs last_request_ns = 0;
 
   // Whether the writes to the topic can be a reaction to something that the process has read.
-  bool derives(const std::string& topic) const { return first_write.at(topic) >= first_delivery_ns; }
+  bool derives(const std::string& topic) const { return first_write.at(topic) >= first_delivery; }
 };
 
+// From "processes" on, a pid stands for a main process together with its workers.
 class Inference {
  public:
   explicit Inference(const History& history) : history_(history) {
-    for (const ClientRequest& request : history.requests) add_request(request);
-    for (const Delivery& delivery : history.deliveries) {
-      Flow& flow = flows_[history.requests[delivery.request].pid];
-      TimeNs& first_ns = flow.first_read.try_emplace(delivery.at.topic, kNever).first->second;
-      first_ns = std::min(first_ns, delivery.time_ns);
-      flow.first_delivery_ns = std::min(flow.first_delivery_ns, delivery.time_ns);
-    }
-    drop_ungrouped_twins();
+    collect_flows();
+    if (find_workers()) collect_flows();
   }
 
   Roles infer(const RoleOverrides& overrides) {
+    const bool declared = std::any_of(history_.processes.begin(), history_.processes.end(),
+                                      [](const auto& one) { return one.second.declared_main != 0; });
     std::set<int> services;
     for (const auto& [pid, flow] : flows_) {
-      if (is_service_process(pid)) services.insert(pid);
+      if (declared ? is_declared(pid) : is_service_process(pid)) services.insert(pid);
     }
     for (Activity& activity : roles_.activities) {
-      activity.service = services.contains(activity.pid);
-      activity.reacts = activity.writes && flows_.at(activity.pid).derives(activity.topic);
+      activity.service = services.contains(activity.main_pid);
+      activity.reacts = activity.writes && flows_.at(activity.main_pid).derives(activity.topic);
+      if (activity.service && !declared && !transforms(activity.main_pid))
+        roles_.guess = activity.process + " writes nothing in reaction to a record that it reads";
     }
-    if (services.empty()) split_within_processes();
+    if (services.empty() && !declared) split_within_processes();
     apply(overrides.target, true);
     apply(overrides.spare, false);
-    for (const auto& [pid, flow] : flows_) {
-      const bool mixed = any([id = pid](const Activity& one) { return one.pid == id && !one.service; });
-      // What a process writes unprompted, it would write again, and the test may be calling it over HTTP.
-      const bool driven_by_input = !flow.first_read.empty() && (!feeds(pid) || transforms(pid));
-      if (!mixed && driven_by_input && !must_survive(pid)) roles_.restartable.insert(pid);
+    for (const Activity& activity : roles_.activities) {
+      if (activity.service) add_restartable(activity);
     }
     return std::move(roles_);
   }
@@ -87,14 +83,37 @@ class Inference {
     return std::any_of(roles_.activities.begin(), roles_.activities.end(), predicate);
   }
 
-  std::string name_of(int pid) const {
+  const ClientProcess& process(int pid) const {
+    static const ClientProcess kUnknown;
     const auto found = history_.processes.find(pid);
-    return found == history_.processes.end() ? "" : process_name(found->second.arguments);
+    return found == history_.processes.end() ? kUnknown : found->second;
   }
 
-  void add_request(const ClientRequest& request) {
-    Flow& flow = flows_[request.pid];
-    flow.first_request_ns = std::min(flow.first_request_ns, request.time_ns);
+  std::string name_of(int pid) const { return process_name(process(pid).arguments); }
+  int main_of(int pid) const { return mains_.contains(pid) ? mains_.at(pid) : pid; }
+
+  bool descends(int pid, int ancestor) const {
+    return std::count(process(pid).ancestors.begin(), process(pid).ancestors.end(), ancestor) > 0;
+  }
+
+  void collect_flows() {
+    flows_.clear();
+    seen_.clear();
+    roles_.activities.clear();
+    for (std::size_t index = 0; index < history_.requests.size(); ++index) add_request(index);
+    for (const Delivery& delivery : history_.deliveries) {
+      Flow& flow = flows_[main_of(history_.requests[delivery.request].pid)];
+      std::size_t& first = flow.first_read.try_emplace(delivery.at.topic, kNever).first->second;
+      first = std::min(first, delivery.next_request);
+      flow.first_delivery = std::min(flow.first_delivery, delivery.next_request);
+    }
+    drop_ungrouped_twins();
+  }
+
+  void add_request(std::size_t index) {
+    const ClientRequest& request = history_.requests[index];
+    Flow& flow = flows_[main_of(request.pid)];
+    flow.first_request = std::min(flow.first_request, index);
     flow.last_request_ns = request.time_ns;
     // These two tell which group reads a topic even when the group never commits.
     const bool joins = request.api == "SyncGroup" || request.api == "OffsetFetch";
@@ -103,12 +122,12 @@ class Inference {
     if (request.api == "TxnOffsetCommit") return;
     for (const std::string& topic : request.topics) {
       if (topic.starts_with("__")) continue;
-      if (request.writes()) flow.first_write.try_emplace(topic, request.time_ns);
+      if (request.writes()) flow.first_write.try_emplace(topic, index);
       if (!request.writes()) flow.first_read.try_emplace(topic, kNever);
       if (!seen_.emplace(request.pid, request.client_id, request.group, topic, request.writes()).second)
         continue;
-      roles_.activities.push_back({request.pid, name_of(request.pid), request.client_id, request.group,
-                                   request.transactional_id, topic, request.writes()});
+      roles_.activities.push_back({request.pid, main_of(request.pid), name_of(request.pid), request.client_id,
+                                   request.group, request.transactional_id, topic, request.writes()});
       roles_.activities.back().in_pulsar_transaction = request.in_pulsar_transaction;
     }
   }
@@ -125,16 +144,76 @@ class Inference {
     });
   }
 
+  // --- workers ---
+
+  bool is_known_test(int pid) const {
+    // A forked process has only inherited the command line of the test runner.
+    return !history_.processes.contains(pid) || process(pid).is_host ||
+           (process(pid).origin == 0 && runs_tests(process(pid).arguments));
+  }
+
+  // A test also starts clients, but it feeds them or reads what they write. A main process does neither.
+  bool may_have_workers(int pid) const {
+    if (is_known_test(pid) || sounds_like_test(name_of(pid))) return false;
+    const auto flow = flows_.find(pid);
+    if (flow == flows_.end()) return true;
+    return !flow->second.first_read.empty() && !feeds(pid) && !any([&](const Activity& other) {
+      return other.writes && descends(other.pid, pid) && flow->second.first_read.contains(other.topic);
+    });
+  }
+
+  // Returns whether any client belongs to another process.
+  bool find_workers() {
+    for (const auto& [pid, client] : history_.processes) {
+      int main = pid;
+      for (const int ancestor : client.ancestors) {
+        if (!flows_.contains(ancestor) && ancestor != process(main).origin) continue;
+        if (!may_have_workers(ancestor)) break;
+        main = ancestor;
+      }
+      if (client.declared_main != 0) main = client.declared_main;
+      if (main != pid && !client.is_host) mains_[pid] = main;
+    }
+    return !mains_.empty();
+  }
+
   // --- processes ---
+
+  bool is_declared(int pid) const {
+    return pid != 0 && std::any_of(history_.processes.begin(), history_.processes.end(),
+                                   [pid](const auto& one) { return one.second.declared_main == pid; });
+  }
 
   // Killing such a process would kill the test.
   bool must_survive(int pid) const {
-    const auto found = history_.processes.find(pid);
-    if (found == history_.processes.end() || found->second.is_host || runs_tests(found->second.arguments))
-      return true;
-    return std::any_of(history_.processes.begin(), history_.processes.end(), [pid](const auto& other) {
-      return std::count(other.second.ancestors.begin(), other.second.ancestors.end(), pid) > 0;
-    });
+    return is_known_test(pid) || std::any_of(flows_.begin(), flows_.end(),
+                                             [&](const auto& other) { return descends(other.first, pid); });
+  }
+
+  std::string obstacle_to_kills(int pid) const {
+    if (any([pid](const Activity& one) { return one.main_pid == pid && !one.service; }) ||
+        (!is_declared(pid) && must_survive(pid)))
+      return "it is not a separate process that the test has started";
+    if (is_declared(pid)) return "";
+    if (process(pid).origin != 0) return "the test has forked it, so it has no command line of its own";
+    const bool driven_by_input = !flows_.at(pid).first_read.empty() && (!feeds(pid) || transforms(pid));
+    const bool listens =
+        any([&](const Activity& one) { return one.main_pid == pid && process(one.pid).listens; });
+    return !driven_by_input && listens ? "it listens on a port, where a kill may break a call of the test"
+                                       : "";
+  }
+
+  void add_restartable(const Activity& activity) {
+    if (const std::string obstacle = obstacle_to_kills(activity.main_pid); !obstacle.empty()) {
+      roles_.unkillable.emplace(activity.process, obstacle);
+      return;
+    }
+    const std::vector<int>& ancestors = process(activity.pid).ancestors;
+    const auto main = std::find(ancestors.begin(), ancestors.end(), activity.main_pid);
+    roles_.restartable[activity.pid] =
+        main == ancestors.end() ? 0 : static_cast<int>(main - ancestors.begin()) + 1;
+    if (!is_declared(activity.main_pid))
+      roles_.guessed_commands.insert(absl::StrJoin(process(activity.main_pid).arguments, " "));
   }
 
   // It writes something before it has read anything, and a client reads what it wrote.
@@ -168,7 +247,7 @@ class Inference {
   }
 
   bool started_by_client(int pid) const {
-    const std::vector<int>& ancestors = history_.processes.at(pid).ancestors;
+    const std::vector<int>& ancestors = process(pid).ancestors;
     return std::any_of(ancestors.begin(), ancestors.end(),
                        [this](int ancestor) { return flows_.contains(ancestor); });
   }
@@ -179,7 +258,8 @@ class Inference {
     if (transforms(pid)) return true;
     // It only reads or only writes, like a sink, a source, or a tool that the test has started.
     const std::string name = name_of(pid);
-    if (sounds_like_test(name) || matches_any({"kcat", "kafkacat", "*console*", "*pulsarclienttool"}, name))
+    if ((process(pid).origin == 0 && sounds_like_test(name)) ||
+        matches_any({"kcat", "kafkacat", "*console*", "*pulsarclienttool"}, name))
       return false;
     const bool reads = !flow.first_read.empty();
     bool test_is_client = false;
@@ -198,7 +278,7 @@ class Inference {
       if (other.first == pid || other.first == 0 || sounds_like_test(name_of(other.first))) return true;
       return !transforms(other.first) &&
              flow.last_request_ns + (reads ? kPollGap_ns : 0) >= other.second.last_request_ns &&
-             (reads || flow.first_request_ns < other.second.first_request_ns);
+             (reads || flow.first_request < other.second.first_request);
     });
   }
 
@@ -207,10 +287,10 @@ class Inference {
   void split_within_processes() {
     std::set<std::string> outputs;
     for (const auto& [pid, flow] : flows_) {
-      for (const auto& [topic, time_ns] : flow.first_write) {
+      for (const auto& [topic, index] : flow.first_write) {
         // What a process reads before it first writes there is input too, as with a retry topic.
         const auto read = flow.first_read.find(topic);
-        if (flow.derives(topic) && (read == flow.first_read.end() || read->second >= time_ns))
+        if (flow.derives(topic) && (read == flow.first_read.end() || read->second > index))
           outputs.insert(topic);
       }
     }
@@ -219,7 +299,9 @@ class Inference {
         return its.first_write.contains(topic) && !its.derives(topic);
       });
     }
+    drop_further_inputs(outputs);
     if (outputs.empty()) return split_single_stage();
+    roles_.guess = "the service seems to run inside the test's process";
     const auto reads_input = [&](const Activity& one) { return !one.writes && !outputs.contains(one.topic); };
     for (Activity& activity : roles_.activities) {
       // A stream processor reads its intermediate topics in the same group as its input.
@@ -230,6 +312,18 @@ class Inference {
           activity.writes ? outputs.contains(activity.topic) : reads_input(activity) || in_service_group;
     }
     spare_clients_named_test();
+  }
+
+  // A client that has fed one topic may feed the next only after the service has begun to read.
+  void drop_further_inputs(std::set<std::string>& outputs) const {
+    std::set<std::string> of_others;
+    for (const Activity& writer : roles_.activities) {
+      const bool is_feeder = any([&](const Activity& other) {
+        return other.writes && !other.reacts && other.client_id == writer.client_id;
+      });
+      if (writer.writes && !is_feeder && outputs.contains(writer.topic)) of_others.insert(writer.topic);
+    }
+    if (!of_others.empty()) outputs = std::move(of_others);
   }
 
   void spare_clients_named_test() {
@@ -252,7 +346,7 @@ class Inference {
                                      [](const ClientRequest& request) { return request.commits(); });
     bool reader_is_service = !has_writer || (has_reader && commits);
     if (has_writer && has_reader && named(true) != named(false)) reader_is_service = named(true);
-    roles_.guessed = has_writer && has_reader && named(true) == named(false);
+    if (has_writer && has_reader) roles_.guess = "the writer or the reader may be the service";
     for (Activity& activity : roles_.activities) activity.service = activity.writes != reader_is_service;
     spare_clients_named_test();
   }
@@ -266,7 +360,7 @@ class Inference {
           if (!matches(pattern, name)) continue;
           activity.service = service;
           roles_.matched_overrides.insert(pattern);
-          roles_.guessed = false;
+          roles_.guess.clear();
         }
       }
     }
@@ -274,6 +368,7 @@ class Inference {
 
   const History& history_;
   Roles roles_;
+  std::map<int, int> mains_;  // the main process of each worker
   std::map<int, Flow> flows_;
   std::set<std::tuple<int, std::string, std::string, std::string, bool>> seen_;
 };

@@ -4,6 +4,7 @@
 // because a false alarm costs more than a missed bug.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -15,6 +16,7 @@ namespace wt::harness::explore {
 // One client that reads or writes one topic.
 struct Activity {
   int pid = 0;
+  int main_pid = 0;     // The main process of a service that has worker processes, and otherwise `pid`.
   std::string process;  // its name
   std::string client_id;
   std::string group;             // of a reader; empty when it has none
@@ -22,7 +24,7 @@ struct Activity {
   std::string topic;
   bool writes = false;
   bool service = false;
-  bool reacts = false;  // It began to write only after its process had received records.
+  bool reacts = false;  // It began to write only after its service had received records.
   bool in_pulsar_transaction = false;
 };
 
@@ -35,10 +37,14 @@ struct RoleOverrides {
 
 struct Roles {
   std::vector<Activity> activities;
-  // These processes hold nothing but the service and consume input, so they can be killed and started again.
-  std::set<int> restartable;
+  // The clients whose service can be killed and started again, each with the number of generations from it
+  // up to the service's main process.
+  std::map<int, int> restartable;
+  // The other processes of the service by name, each with the reason why it is never killed.
+  std::map<std::string, std::string> unkillable;
+  std::set<std::string> guessed_commands;  // A restart repeats these command lines, which /proc has shown.
   std::set<std::string> matched_overrides;
-  bool guessed = false;  // The traffic would also fit the opposite roles.
+  std::string guess;  // Why the roles are a guess. It is empty when the user or a reaction has shown them.
 
   // For a request of the run from which the roles were inferred.
   bool is_service(const ClientRequest& request) const;

@@ -45,6 +45,7 @@ std::string language_of(const std::vector<std::vector<std::string>>& command_lin
       {"yarn", "node"},  {"go", "go"},        {"*.test", "go"}};
   for (const std::vector<std::string>& arguments : command_lines) {
     if (arguments.empty()) continue;
+    if (arguments.size() > 1 && arguments[1].starts_with("-test.")) return "go";
     const std::string program = arguments[0].substr(arguments[0].rfind('/') + 1);
     for (const auto& [pattern, language] : kPrograms) {
       if (::fnmatch(pattern, program.c_str(), 0) == 0) return language;

@@ -48,6 +48,7 @@ std::string ShareTap::note_topic(ClientRequest& request, const Uuid& id) const {
 template <class Body>
 void ShareTap::take_request(const Body& body, ClientRequest& request) {
   request.group = body.group_id.value_or("");
+  request.unordered = true;
   Acknowledgements& all = pending_[request.connection];
   all.clear();
   for (const auto& topic : body.topics) {
@@ -108,7 +109,10 @@ void ShareTap::on_answer(std::size_t index, const schema::AnyMessage& body, Time
   for (const auto& topic : fetch->responses) {
     const std::string name = note_topic(request, topic.topic_id);
     for (const auto& partition : topic.partitions)
-      add_acquired(partition, {{name, partition.partition_index, 0}, std::nullopt, index, time_ns}, history_);
+      add_acquired(
+          partition,
+          {{name, partition.partition_index, 0}, std::nullopt, index, time_ns, history_.requests.size()},
+          history_);
   }
   for (std::size_t at = before; at < history_.deliveries.size(); ++at)
     history_.unfinished_shares[request.group].insert(history_.deliveries[at].at);

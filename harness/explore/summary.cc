@@ -2,12 +2,14 @@
 
 #include <algorithm>
 
+#include "harness/journal/build_info.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wt::harness::explore {
 namespace {
 
-constexpr std::int64_t kFormat = 1;
+// Version 2 has added verdicts, which a reader of version 1 would take for internal errors.
+constexpr int kFormat = 2;
 
 Status invalid(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
@@ -34,6 +36,16 @@ void add_finding(std::vector<Finding>& all, const Finding& finding) {
 
 bool counts(const Finding& finding) {
   return finding.confirmed && finding.example.verdict.known_defect.empty();
+}
+
+bool is_conclusive(const Summary& summary) {
+  bool survived = summary.planned == 0;
+  for (const Outcome& outcome : summary.outcomes) {
+    const VerdictKind kind = outcome.verdict.kind;
+    if (kind == VerdictKind::timed_out || kind == VerdictKind::not_restarted) return false;
+    survived = survived || is_survival(kind);
+  }
+  return survived;
 }
 
 void add_results(const Sweep& sweep, Summary& summary) {
@@ -78,7 +90,9 @@ StatusOr<Summary> summary_from_json(const json::value& value) {
   Summary summary;
   summary.shard = number_at(value, "shard");
   summary.shards = number_at(value, "shards");
-  if (number_at(value, "explore_format") != kFormat || summary.shard < 0 || summary.shard >= summary.shards)
+  const std::int64_t format = number_at(value, "explore_format");
+  if (format > kFormat) return invalid(newer_format_message("exploration result", format, kFormat));
+  if (format < 1 || summary.shard < 0 || summary.shard >= summary.shards)
     return invalid("it is not the output of 'wavetank explore --json'");
   summary.command = text_at(value, "command");
   summary.language = text_at(value, "language");

@@ -25,11 +25,17 @@ struct Summary {
 // Whether the finding makes the exploration fail: it is confirmed, and no library is known to cause it.
 bool counts(const Finding& finding);
 
+// Whether the absence of findings means something: the service has survived a fault, and no run has timed out
+// or failed to restart it. A shard without faults is conclusive too.
+bool is_conclusive(const Summary& summary);
+
 // Takes over what the sweep has found.
 void add_results(const Sweep& sweep, Summary& summary);
 
 // "13 of 44 faults tried, lost; about 72 s left"
 std::string progress_text(const Sweep& sweep, std::optional<std::int64_t> left_s);
+// A failure at its first sight. The first line begins with "seen", and the others are indented.
+std::string sighting_text(const Outcome& outcome, const std::string& language);
 // What is known after the runs without faults.
 std::string introduction_text(const Summary& summary);
 std::string results_text(const Summary& summary);

@@ -2,6 +2,7 @@
 #include <absl/strings/ascii.h>
 
 #include <algorithm>
+#include <array>
 
 #include "harness/explore/rule_text.h"
 #include "harness/explore/summary.h"
@@ -11,10 +12,6 @@ namespace wt::harness::explore {
 namespace {
 
 constexpr const char* kIndent = "    ";
-
-std::string faults_in_words(std::size_t count) {
-  return std::to_string(count) + (count == 1 ? " fault" : " faults");
-}
 
 std::string labelled(std::string label, const std::string& text) {
   label.resize(std::max<std::size_t>(label.size() + 2, 10), ' ');
@@ -26,25 +23,34 @@ std::string only_option(const std::string& fault, const std::string& language) {
   return "--only " + shell_quoted(fault);
 }
 
+std::string evidence_text(const Outcome& outcome) {
+  std::string text;
+  for (const std::string& line : outcome.differences) text += kIndent + printable(line) + "\n";
+  for (const std::string& line : outcome.output) text += kIndent + ("| " + printable(line)) + "\n";
+  return text;
+}
+
 std::string finding_text(const Finding& finding, const std::string& language) {
   const Outcome& example = finding.example;
   const std::string name = verdict_name(example.verdict.kind);
   std::string text = labelled(counts(finding) ? absl::AsciiStrToUpper(name) : name, example.verdict.sentence);
   const auto add = [&text](const std::string& line) { text += kIndent + printable(line) + "\n"; };
-  std::string facts = "Caused by " + faults_in_words(finding.faults.size()) + ". ";
+  std::string facts = "Caused by " + counted(std::ssize(finding.faults), "fault") + ". ";
   if (finding.repeats > 0)
     facts += "It recurred in " + std::to_string(finding.recurrences) + " of " +
              std::to_string(finding.repeats) + " repeats. ";
+  if (finding.repeats == 0 && example.verdict.known_defect.empty()) facts += "It was not repeated. ";
   add(facts + (example.test.empty() ? "" : "The test " + example.test + "."));
   if (!finding.confirmed) add("It is not confirmed and does not count.");
   if (!example.verdict.known_defect.empty())
     add("This is a known defect: " + example.verdict.known_defect + ".");
   if (counts(finding)) {
     std::for_each(example.timeline.begin(), example.timeline.end(), add);
-    if (example.verdict.kind >= VerdictKind::stuck) {
-      for (const std::string& line : example.output) add("| " + line);
-    }
+    text += evidence_text(example);
   }
+  if (example.verdict.kind == VerdictKind::test_fails && !example.verdict.cause.empty())
+    add("Accept:   --allow " + example.verdict.cause +
+        ", if the test demands more than the service promises");
   add("Repeat:   " + only_option(example.fault, language));
   if (!finding.confirmed) return text;
   for (const json::value& rule : example.rules) add("Rule:     " + rule_text(rule, language));
@@ -55,12 +61,12 @@ std::string finding_text(const Finding& finding, const std::string& language) {
 }
 
 std::string notes_text(const std::vector<Outcome>& outcomes, const std::string& language) {
-  std::vector<std::pair<const Outcome*, std::size_t>> notes;
+  std::vector<std::pair<const Outcome*, std::int64_t>> notes;
   for (const Outcome& outcome : outcomes) {
     const Verdict& verdict = outcome.verdict;
     if (verdict.kind == VerdictKind::passed || is_failure(verdict.kind)) continue;
     const auto same = std::find_if(notes.begin(), notes.end(), [&](const auto& note) {
-      return have_same_cause(note.first->verdict, verdict) &&
+      return have_same_cause(note.first->verdict, verdict) && note.first->test == outcome.test &&
              (verdict.kind != VerdictKind::not_judged || note.first->verdict.sentence == verdict.sentence);
     });
     if (same == notes.end()) {
@@ -71,11 +77,63 @@ std::string notes_text(const std::vector<Outcome>& outcomes, const std::string& 
   }
   std::string text;
   for (const auto& [first, count] : notes) {
-    text += labelled("note", verdict_name(first->verdict.kind) + ": " + first->verdict.sentence);
-    text += kIndent + faults_in_words(count) + ", such as " + only_option(first->fault, language) +
-            ". The test " + first->test + ".\n";
+    text += labelled(is_survival(first->verdict.kind) ? "note" : "unknown",
+                     verdict_name(first->verdict.kind) + ": " + first->verdict.sentence);
+    text += kIndent + counted(count, "fault") + ", such as " + only_option(first->fault, language) +
+            ". The test " + first->test + ".\n" + evidence_text(*first);
   }
   return text;
+}
+
+const Finding* counting_finding(const Summary& summary, const Verdict& verdict) {
+  const auto found = std::find_if(summary.findings.begin(), summary.findings.end(), [&](const Finding& one) {
+    return counts(one) && have_same_cause(one.example.verdict, verdict);
+  });
+  return found == summary.findings.end() ? nullptr : &*found;
+}
+
+std::int64_t untried_count(const Summary& summary) {
+  return std::max<std::int64_t>(0, summary.planned - std::ssize(summary.outcomes));
+}
+
+std::string last_line(const Summary& summary) {
+  enum Column : std::uint8_t {
+    passed,
+    noted,
+    failed,
+    unconfirmed,
+    defect,
+    timed_out,
+    not_restarted,
+    unchecked
+  };
+  constexpr std::array kWords = {"passed",
+                                 "with a note",
+                                 "failed",
+                                 "failed without recurring",
+                                 "met a known client defect",
+                                 "timed out",
+                                 "could not restart the service",
+                                 "checked nothing"};
+  const auto column_of = [&summary](const Verdict& verdict) {
+    if (is_survival(verdict.kind)) return verdict.kind == VerdictKind::passed ? passed : noted;
+    if (verdict.kind == VerdictKind::timed_out) return timed_out;
+    if (verdict.kind == VerdictKind::not_restarted) return not_restarted;
+    if (!is_failure(verdict.kind)) return unchecked;
+    if (!verdict.known_defect.empty()) return defect;
+    return counting_finding(summary, verdict) == nullptr ? unconfirmed : failed;
+  };
+  std::array<std::size_t, kWords.size()> tally{};
+  for (const Outcome& outcome : summary.outcomes) ++tally.at(column_of(outcome.verdict));
+  const std::int64_t untried = untried_count(summary);
+  std::string line = counted(std::ssize(summary.outcomes) + untried, "fault") + ": ";
+  for (std::size_t column = 0; column < tally.size(); ++column) {
+    if (column <= failed || tally.at(column) > 0)
+      line += std::to_string(tally.at(column)) + " " + kWords.at(column) + ", ";
+  }
+  const std::int64_t found = std::count_if(summary.findings.begin(), summary.findings.end(), counts);
+  line += std::to_string(untried) + " left untried. " + counted(found, "finding");
+  return line + (found > 0 || is_conclusive(summary) ? ".\n" : ", but the result is inconclusive.\n");
 }
 
 }  // namespace
@@ -88,6 +146,11 @@ std::string progress_text(const Sweep& sweep, std::optional<std::int64_t> left_s
   return left_s ? line + "; about " + std::to_string(std::max<std::int64_t>(1, *left_s)) + " s left" : line;
 }
 
+std::string sighting_text(const Outcome& outcome, const std::string& language) {
+  return labelled("seen", verdict_name(outcome.verdict.kind) + ": " + outcome.verdict.sentence) +
+         evidence_text(outcome) + kIndent + "Repeat:   " + only_option(outcome.fault, language) + "\n";
+}
+
 std::string introduction_text(const Summary& summary) {
   std::string text;
   for (const std::string& role : summary.roles) text += printable(role) + "\n";
@@ -97,56 +160,49 @@ std::string introduction_text(const Summary& summary) {
 }
 
 std::string results_text(const Summary& summary) {
-  std::size_t passed = 0;
-  std::size_t failed = 0;
-  for (const Outcome& outcome : summary.outcomes) {
-    passed += outcome.verdict.kind == VerdictKind::passed ? 1 : 0;
-    failed += is_failure(outcome.verdict.kind) ? 1 : 0;
-  }
   std::string text = notes_text(summary.outcomes, summary.language);
   for (const bool counting : {false, true}) {
     for (const Finding& finding : summary.findings) {
       if (counts(finding) == counting) text += "\n" + finding_text(finding, summary.language);
     }
   }
-  const auto found = std::count_if(summary.findings.begin(), summary.findings.end(), counts);
-  const std::size_t tried = summary.outcomes.size();
-  text += "\n" + faults_in_words(tried) + ": " + std::to_string(passed) + " passed, " +
-          std::to_string(tried - passed - failed) + " with a note, " + std::to_string(failed) + " failed. " +
-          std::to_string(found) + (found == 1 ? " finding.\n" : " findings.\n");
-  if (const std::int64_t left = summary.planned - static_cast<std::int64_t>(tried); left > 0)
-    text +=
-        "The exploration was cut short: " + faults_in_words(static_cast<std::size_t>(left)) + " not tried.\n";
-  return text;
+  return text + "\n" + last_line(summary);
 }
 
 std::string junit_text(const Summary& summary) {
   std::string cases;
   std::size_t failures = 0;
+  std::size_t errors = 0;
   std::size_t skipped = 0;
   for (const Outcome& outcome : summary.outcomes) {
     const Verdict& verdict = outcome.verdict;
-    const auto finding = std::find_if(
-        summary.findings.begin(), summary.findings.end(),
-        [&](const Finding& one) { return counts(one) && have_same_cause(one.example.verdict, verdict); });
+    const Finding* const finding = counting_finding(summary, verdict);
     const std::string message = xml_escaped(verdict_name(verdict.kind) + ": " + verdict.sentence);
     cases += R"(  <testcase classname="wavetank.explore" name=")" + xml_escaped(outcome.fault) + "\">";
-    if (finding != summary.findings.end()) {
+    if (finding != nullptr) {
       ++failures;
       cases += "<failure message=\"" + message + "\">" +
                xml_escaped(finding_text(*finding, summary.language)) + "</failure>";
-    } else if (is_failure(verdict.kind) || verdict.kind == VerdictKind::missed ||
-               verdict.kind == VerdictKind::not_judged) {
+    } else if (verdict.kind == VerdictKind::timed_out || verdict.kind == VerdictKind::not_restarted) {
+      ++errors;
+      cases += "<error message=\"" + message + "\"/>";
+    } else if (!is_survival(verdict.kind) || outcome.test != "passes") {
       ++skipped;
       cases += "<skipped message=\"" + message + "\"/>";
     }
     cases += "</testcase>\n";
   }
+  const std::int64_t untried = untried_count(summary);
+  if (untried > 0) {
+    ++skipped;
+    cases += R"(  <testcase classname="wavetank.explore" name="untried faults"><skipped message=")" +
+             counted(untried, "fault") + " left untried\"/></testcase>\n";
+  }
   return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"" + xml_escaped(summary.command) +
-         "\" tests=\"" + std::to_string(summary.outcomes.size()) + "\" failures=\"" +
-         std::to_string(failures) + "\" skipped=\"" + std::to_string(skipped) + "\">\n" + cases +
-         "  <system-out>" + xml_escaped(introduction_text(summary) + results_text(summary)) +
-         "</system-out>\n</testsuite>\n";
+         "\" tests=\"" + std::to_string(summary.outcomes.size() + (untried > 0 ? 1 : 0)) + "\" failures=\"" +
+         std::to_string(failures) + "\" errors=\"" + std::to_string(errors) + "\" skipped=\"" +
+         std::to_string(skipped) + "\">\n" + cases + "  <system-out>" +
+         xml_escaped(introduction_text(summary) + results_text(summary)) + "</system-out>\n</testsuite>\n";
 }
 
 }  // namespace wt::harness::explore

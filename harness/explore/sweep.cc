@@ -3,6 +3,7 @@
 #include <absl/strings/str_split.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace wt::harness::explore {
 namespace {
@@ -25,8 +26,9 @@ bool have_same_cause(const Verdict& one, const Verdict& other) {
 
 std::optional<Job> Sweep::next() {
   if (!queued_.empty()) {
-    const Job job = queued_.front();
+    Job job = queued_.front();
     queued_.pop_front();
+    job.patient = job.patient || !job.may_stop_early || deadline_ == Deadline::present;
     return job;
   }
   while (!stopped_ && next_ < trials_.size()) {
@@ -34,17 +36,24 @@ std::optional<Job> Sweep::next() {
     const std::vector<std::string> parts = absl::StrSplit(trials_[next_++].name, " + ");
     if (std::none_of(parts.begin(), parts.end(),
                      [this](const std::string& part) { return failed_.contains(part); }))
-      return Job{next_ - 1, std::nullopt, true};
+      return Job{next_ - 1, std::nullopt, true, deadline_ == Deadline::present};
     ++skipped_;
   }
   return std::nullopt;
 }
 
-void Sweep::finish(const Job& job, const Outcome& outcome) {
+bool Sweep::finish(const Job& job, const Outcome& outcome) {
   if (!job.finding) {
+    const VerdictKind kind = outcome.verdict.kind;
+    std::erase_if(outcomes_, [&outcome](const Outcome& earlier) {
+      return earlier.fault == outcome.fault && earlier.verdict.kind == VerdictKind::timed_out;
+    });
+    const bool is_new = std::none_of(outcomes_.begin(), outcomes_.end(),
+                                     [kind](const Outcome& earlier) { return earlier.verdict.kind == kind; });
     outcomes_.push_back(outcome);
-    if (is_failure(outcome.verdict.kind)) add_failure(job, outcome);
-    return;
+    follow_timeouts(job, outcome);
+    if (is_failure(kind)) return add_failure(job, outcome) && outcome.verdict.known_defect.empty();
+    return is_new && kind == VerdictKind::not_restarted;
   }
   Finding& finding = findings_[*job.finding];
   ++finding.repeats;
@@ -55,21 +64,46 @@ void Sweep::finish(const Job& job, const Outcome& outcome) {
   finding.confirmed = is_confirmed(finding, repeats_);
   --confirmations_[*job.finding].unfinished;
   confirm_next(*job.finding);
+  return false;
 }
 
-void Sweep::add_failure(const Job& job, const Outcome& outcome) {
+void Sweep::abandon() {
+  for (std::size_t index = 0; index < findings_.size(); ++index) {
+    if (confirmations_[index].unfinished > 0)
+      findings_[index].confirmed = is_confirmed(findings_[index], findings_[index].repeats);
+  }
+}
+
+void Sweep::follow_timeouts(const Job& job, const Outcome& outcome) {
+  const bool timed_out = outcome.verdict.kind == VerdictKind::timed_out;
+  if (job.patient && deadline_ == Deadline::probing) {
+    deadline_ = timed_out ? Deadline::absent : Deadline::present;
+  } else if (timed_out && !job.patient && deadline_ == Deadline::unknown && repeats_ > 0) {
+    deadline_ = Deadline::probing;
+    queued_.push_back({job.trial, std::nullopt, true, true});
+  } else if (timed_out && !job.patient) {
+    timed_out_.push_back(job.trial);
+  }
+  if (deadline_ != Deadline::present) return;
+  for (const std::size_t index : std::exchange(timed_out_, {}))
+    queued_.push_back({index, std::nullopt, true, true});
+}
+
+bool Sweep::add_failure(const Job& job, const Outcome& outcome) {
   failed_.insert(outcome.fault);
   const auto found = std::find_if(findings_.begin(), findings_.end(), [&](const Finding& finding) {
     return have_same_cause(finding.example.verdict, outcome.verdict);
   });
   const auto index = static_cast<std::size_t>(found - findings_.begin());
-  if (found == findings_.end()) {
+  const bool is_new = found == findings_.end();
+  if (is_new) {
     findings_.emplace_back();
     confirmations_.emplace_back();
   }
   findings_[index].faults.push_back(outcome.fault);
   confirmations_[index].candidates.emplace_back(job.trial, outcome);
   confirm_next(index);
+  return is_new;
 }
 
 void Sweep::confirm_next(std::size_t index) {

@@ -28,6 +28,9 @@ struct Job {
   std::optional<std::size_t> finding;  // that this run repeats
   // One repeat of each finding runs to the end, so that the report can tell what the test says.
   bool may_stop_early = true;
+  // The test gets time to reach a deadline of its own, even when the service is idle and has done all its
+  // work.
+  bool patient = false;
 };
 
 class Sweep {
@@ -36,9 +39,12 @@ class Sweep {
 
   // Repeats come first, so a finding is reported early. Returns nothing when no run can start now.
   std::optional<Job> next();
-  void finish(const Job& job, const Outcome& outcome);
+  // Returns whether the outcome is the first with its cause among those that make an exploration fail.
+  bool finish(const Job& job, const Outcome& outcome);
   // Only repeats are started from now on.
   void stop_trying() noexcept { stopped_ = true; }
+  // No run will finish any more. A failure counts unless its repeats so far speak against it.
+  void abandon();
 
   const Trial& trial(const Job& job) const { return trials_[job.trial]; }
   const std::vector<Outcome>& outcomes() const noexcept { return outcomes_; }  // without the repeats
@@ -52,7 +58,8 @@ class Sweep {
     std::int64_t unfinished = 0;                             // repeats of the current example
     int attempts = 0;
   };
-  void add_failure(const Job& job, const Outcome& outcome);
+  bool add_failure(const Job& job, const Outcome& outcome);
+  void follow_timeouts(const Job& job, const Outcome& outcome);
   void confirm_next(std::size_t index);
 
   const std::vector<Trial> trials_;
@@ -60,6 +67,10 @@ class Sweep {
   std::size_t next_ = 0;
   std::size_t skipped_ = 0;
   bool stopped_ = false;
+  // After a timeout, one patient run shows whether the test hangs or only has a long deadline.
+  enum class Deadline : std::uint8_t { unknown, probing, absent, present };
+  Deadline deadline_ = Deadline::unknown;
+  std::vector<std::size_t> timed_out_;  // the trials to run again if the test has a deadline
   std::deque<Job> queued_;
   std::vector<Outcome> outcomes_;
   std::vector<Finding> findings_;

@@ -27,9 +27,11 @@ constexpr std::chrono::milliseconds kPollInterval(50);
 constexpr std::chrono::milliseconds kTeardownGrace(1500);
 constexpr std::chrono::seconds kLongestTakeover(20);
 
-bool descends_from(int pid, int root) {
-  const std::vector<int> ancestors = ancestors_of(pid);
-  return std::find(ancestors.begin(), ancestors.end(), root) != ancestors.end();
+// The descendants are listed first, because they lose their ancestry when their parent dies.
+void kill_tree(int root) {
+  const std::vector<int> descendants = descendants_of(root);
+  ::kill(root, SIGKILL);
+  for (const int descendant : descendants) ::kill(descendant, SIGKILL);
 }
 
 // Shells and the JVM report a signal as an exit code of 128 plus its number.
@@ -62,6 +64,10 @@ std::int64_t sum_of_acknowledged(cluster::Cluster& cluster) {
 
 }  // namespace
 
+bool ClientProcesses::Peer::belongs_to(int process) const {
+  return pid == process || std::count(ancestors.begin(), ancestors.end(), process) > 0;
+}
+
 void ClientProcesses::install(Driver& driver, cluster::Cluster& cluster, ClientProcessOptions options) {
   if (options.root == 0) options.root = ::getpid();
   driver.set_plugin(std::make_shared<ClientProcesses>(driver, cluster, std::move(options)));
@@ -74,11 +80,11 @@ ClientProcesses::ClientProcesses(Driver& driver, cluster::Cluster& cluster, Clie
     switch (notice.kind) {
       case FaultNotice::Kind::hit:
         if (!options_.supervise) break;
-        supervise(signal_target(notice.connection));
+        supervise(main_process(signal_target(notice.connection), notice.rule));
         note_pulsar_openers();
         break;
       case FaultNotice::Kind::kill:
-        kill(notice.connection, notice.restart);
+        kill(notice.connection, notice.rule, notice.restart);
         break;
       case FaultNotice::Kind::pause:
         pause(notice.connection, notice.rule, notice.restart);
@@ -135,6 +141,7 @@ void ClientProcesses::find_owners() {
         const auto found = wanted.extract(inode);
         if (found.empty()) continue;
         peers_[found.mapped()].pid = pid;
+        peers_[found.mapped()].ancestors = ancestors_of(pid);
         emit(Event::connected, pid, found.mapped());
       }
     }
@@ -143,15 +150,31 @@ void ClientProcesses::find_owners() {
   if (!wanted.empty()) search(descendants_of(options_.root));
 }
 
+bool ClientProcesses::may_signal(int pid) const {
+  if (children_.contains(pid)) return true;
+  return pid != 0 && pid != ::getpid() && !descends_from(::getpid(), pid) &&
+         !(options_.is_spared && options_.is_spared(pid)) && descends_from(pid, options_.root);
+}
+
 // Returns 0 unless the process behind the connection may be signalled.
 int ClientProcesses::signal_target(ConnectionId connection) {
   find_owners();
   const auto peer = peers_.find(connection);
-  const int pid = peer == peers_.end() ? 0 : peer->second.pid;
-  if (pid == 0 || children_.contains(pid)) return pid;
-  const bool spared = pid == ::getpid() || descends_from(::getpid(), pid) ||
-                      (options_.is_spared && options_.is_spared(pid)) || !descends_from(pid, options_.root);
-  return spared ? 0 : pid;
+  return peer != peers_.end() && may_signal(peer->second.pid) ? peer->second.pid : 0;
+}
+
+// Returns the process whose start brings the client back, or 0 when that would start the test again.
+int ClientProcesses::main_process(int client, std::uint32_t rule) const {
+  if (client == 0) return 0;
+  std::vector<int> lineage = ancestors_of(client);
+  lineage.insert(lineage.begin(), client);
+  for (const int pid : lineage) {
+    if (children_.contains(pid)) return pid;
+  }
+  const auto known = options_.generations.find(rule);
+  const auto generations = static_cast<std::size_t>(known == options_.generations.end() ? 0 : known->second);
+  const int origin = generations < lineage.size() ? origin_of(lineage[generations]) : 0;
+  return may_signal(origin) ? origin : 0;
 }
 
 ClientProcesses::Supervised* ClientProcesses::supervise(int pid) {
@@ -161,7 +184,7 @@ ClientProcesses::Supervised* ClientProcesses::supervise(int pid) {
     }
   }
   const std::optional<ProcessState> state = state_of_process(pid);
-  std::optional<Launch> launch = launch_of(pid);
+  std::optional<Launch> launch = options_.launch_of(pid);
   if (!state || !launch || services_.size() >= kMostSupervised) return nullptr;
   Supervised& service = services_.emplace_back();
   service.launch = std::move(*launch);
@@ -170,12 +193,22 @@ ClientProcesses::Supervised* ClientProcesses::supervise(int pid) {
   return &service;
 }
 
-void ClientProcesses::kill(ConnectionId connection, bool restart) {
+void ClientProcesses::kill(ConnectionId connection, std::uint32_t rule, bool restart) {
   const int pid = signal_target(connection);
   emit(pid == 0 ? Event::spared : Event::killed, pid, connection);
   if (pid == 0) return warn_spared();
-  if (restart && supervise(pid) != nullptr) killed_.insert(pid);
-  ::kill(pid, SIGKILL);
+  const int main = restart ? main_process(pid, rule) : 0;
+  if (supervise(main) == nullptr) {
+    if (restart) warn_unstartable(pid);
+    ::kill(pid, SIGKILL);
+    return;
+  }
+  killed_.insert(main);
+  // Listing the descendants takes milliseconds, in which the clients must not finish their work.
+  for (const auto& [id, peer] : peers_) {
+    if (peer.belongs_to(main) && cluster_.streams().exists(id)) ::kill(peer.pid, SIGSTOP);
+  }
+  kill_tree(main);
 }
 
 void ClientProcesses::pause(ConnectionId connection, std::uint32_t rule, bool restart) {
@@ -185,8 +218,10 @@ void ClientProcesses::pause(ConnectionId connection, std::uint32_t rule, bool re
   if (!state) return warn_spared();
   ::kill(pid, SIGSTOP);
   paused_[connection] = {pid, state->start_ticks};
-  if (Supervised* const service = restart ? supervise(pid) : nullptr)
-    takeovers_.push_back({service, pid, rule});
+  if (!restart) return;
+  Supervised* const service = supervise(main_process(pid, rule));
+  if (service == nullptr) return warn_unstartable(pid);
+  takeovers_.push_back({service, pid, rule});
 }
 
 void ClientProcesses::resume(ConnectionId connection) {
@@ -216,6 +251,11 @@ void ClientProcesses::warn_spared() {
       stderr);
 }
 
+void ClientProcesses::warn_unstartable(int pid) {
+  emit(Event::unstartable, pid);
+  std::fputs("wavetank: a rule asks to restart a client that has no command line of its own\n", stderr);
+}
+
 // --- on the supervisor's thread ---
 
 // Returns false when the run has ended.
@@ -224,8 +264,8 @@ bool ClientProcesses::sleep(std::chrono::milliseconds duration) {
   return !finishing_.wait_for(lock, duration, [this] { return finished_; });
 }
 
-void ClientProcesses::post(Event kind, int pid) {
-  driver_.post([this, kind, pid] { emit(kind, pid); });
+void ClientProcesses::post(const ProcessEvent& event) {
+  if (options_.on_event) driver_.post([this, event] { options_.on_event(event); });
 }
 
 void ClientProcesses::run() {
@@ -238,14 +278,37 @@ void ClientProcesses::run() {
       takeovers.swap(takeovers_);
     }
     if (options_.on_poll) options_.on_poll();
+    follow_requests(services);
     for (const Takeover& takeover : takeovers) take_over(takeover);
     for (Supervised* service : services) check(*service);
   }
   const std::lock_guard lock(mutex_);
   for (const int child : std::exchange(children_, {})) {
-    for (const int descendant : descendants_of(child)) ::kill(descendant, SIGKILL);
-    ::kill(child, SIGKILL);
+    kill_tree(child);
     ::waitpid(child, nullptr, 0);
+  }
+}
+
+void ClientProcesses::follow_requests(const std::vector<Supervised*>& services) {
+  const bool wanted = options_.service && options_.wants_service();
+  if (wanted && declared_ == nullptr) {
+    {
+      const std::lock_guard lock(mutex_);
+      declared_ = &services_.emplace_back();
+      declared_->launch = *options_.service;
+    }
+    start_instance(*declared_);
+  }
+  // SIGKILL counts as a stop on purpose, so the service does not come back.
+  if (!wanted && declared_ != nullptr) {
+    for (const Instance& instance : declared_->instances) kill_tree(instance.pid);
+  }
+  if (!options_.wants_restart || !options_.wants_restart()) return;
+  for (Supervised* service : services) {
+    if (!service->instances.empty() || service->stopped == 0 || service->restarts++ >= kMostRestarts)
+      continue;
+    end_sessions(std::exchange(service->stopped, 0));
+    start_instance(*service);
   }
 }
 
@@ -256,18 +319,30 @@ void ClientProcesses::check(Supervised& service) {
     const bool collected = !state || state->start_ticks != instance.start_ticks;
     if (!collected && !state->ended) continue;
     bool killed = false;
+    bool connected = false;
     {
       const std::lock_guard lock(mutex_);
       std::erase_if(service.instances, [&](const Instance& other) { return other.pid == instance.pid; });
       if (children_.erase(instance.pid) > 0) ::waitpid(instance.pid, nullptr, 0);
       killed = killed_.erase(instance.pid) > 0;
+      connected = std::any_of(peers_.begin(), peers_.end(),
+                              [&](const auto& peer) { return peer.second.belongs_to(instance.pid); });
     }
-    if (!killed && (collected ? !sleep(kTeardownGrace) : was_stopped_on_purpose(state->wait_status)))
+    const auto is_teardown = [this] {
+      return !sleep(kTeardownGrace) || (options_.test_has_ended && options_.test_has_ended());
+    };
+    if (!killed && (collected ? is_teardown() : was_stopped_on_purpose(state->wait_status))) {
+      service.stopped = instance.pid;
+      if (!connected) post({Event::exited, instance.pid});
       continue;
-    if (!killed) post(Event::exited, instance.pid);
-    // Requests that the process sent before it died are handled first.
-    if (!sleep(kPollInterval)) return;
+    }
+    if (!killed) post({Event::exited, instance.pid});
+    // Requests that the process sent before it died are handled first. A declared service starts before the
+    // test has prepared its topics and tables, so it gets longer after each failure.
+    const bool backs_off = &service == declared_ && !killed;
+    if (!sleep(kPollInterval * (backs_off ? 1 << std::min(service.restarts, 5) : 1))) return;
     end_sessions(instance.pid);
+    if (killed && &service == declared_) service.restarts = 0;
     if (service.instances.empty() && service.restarts++ < kMostRestarts) start_instance(service);
   }
 }
@@ -297,7 +372,7 @@ std::set<std::string> ClientProcesses::end_sessions(int pid) {
     const std::lock_guard lock(mutex_);
     const auto is_own = [&](ConnectionId connection) {
       const auto peer = peers_.find(connection);
-      return peer != peers_.end() && peer->second.pid == pid;
+      return peer != peers_.end() && peer->second.belongs_to(pid);
     };
     const kafka::Speakers& speakers = cluster_.controls().speakers;
     for (const auto& [member, connection] : speakers.members) {
@@ -339,11 +414,12 @@ bool ClientProcesses::close_pulsar_connections(int pid) {
 
 void ClientProcesses::start_instance(Supervised& service) {
   const std::lock_guard lock(mutex_);
-  const int pid = finished_ ? -1 : start_process(service.launch);
-  if (pid < 0) return;
+  if (finished_) return;
+  const int pid = start_process(service.launch, options_.output);
+  if (pid < 0) return post({Event::unstartable});
   children_.insert(pid);
   service.instances.push_back({pid, state_of_process(pid).value_or(ProcessState{}).start_ticks});
-  post(Event::started, pid);
+  post({Event::started, pid, 0, &service == declared_});
 }
 
 }  // namespace wt::harness

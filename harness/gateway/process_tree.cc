@@ -11,6 +11,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -111,6 +112,20 @@ std::vector<char*> exec_list(const std::vector<std::string>& texts) {
   return list;
 }
 
+std::vector<std::string> arguments_of(int pid) {
+  return read_parts(proc_path(pid, "cmdline"), '\0');
+}
+
+std::optional<Launch> with_program(Launch launch, const std::string& path) {
+  const int program = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (program < 0) return std::nullopt;
+  launch.program.reset(new int(program), [](const int* descriptor) {
+    ::close(*descriptor);
+    delete descriptor;
+  });
+  return launch;
+}
+
 }  // namespace
 
 std::optional<ProcessState> state_of_process(int pid) {
@@ -124,6 +139,12 @@ std::optional<ProcessState> state_of_process(int pid) {
   state.start_ticks = number_in(fields[19]);
   // The sockets of a process stay open until its last thread has ended.
   state.ended = fields[0] == "Z" && number_in(fields[17]) <= 1;
+  constexpr std::uint64_t kForkedWithoutExec = 0x40;  // PF_FORKNOEXEC
+  state.forked = (number_in(fields[6]) & kForkedWithoutExec) != 0;
+  if (fields.size() > 35) {
+    state.stack_address = number_in(fields[25]);
+    state.is_thread = fields[35] == "-1";  // Only a thread has no exit signal.
+  }
   if (fields.size() > 49) state.wait_status = static_cast<int>(number_in(fields[49]));
   return state;
 }
@@ -156,8 +177,25 @@ std::vector<int> descendants_of(int root) {
   return found;
 }
 
-std::vector<std::string> arguments_of(int pid) {
-  return read_parts(proc_path(pid, "cmdline"), '\0');
+bool descends_from(int pid, int root) {
+  const std::vector<int> ancestors = ancestors_of(pid);
+  return std::find(ancestors.begin(), ancestors.end(), root) != ancestors.end();
+}
+
+int origin_of(int pid) {
+  for (const int parent : ancestors_of(pid)) {
+    // A worker that Python's multiprocessing has spawned gets its code from its parent through a pipe.
+    const std::vector<std::string> arguments = arguments_of(pid);
+    const bool spawned = !arguments.empty() && arguments.back() == "--multiprocessing-fork";
+    if (!spawned && !state_of_process(pid).value_or(ProcessState{}).forked) break;
+    pid = parent;
+  }
+  return pid;
+}
+
+int newest_pid() {
+  const std::vector<std::string> fields = read_parts("/proc/loadavg", ' ');
+  return fields.size() < 5 ? 0 : static_cast<int>(number_in(fields[4]));
 }
 
 std::optional<Launch> launch_of(int pid) {
@@ -167,16 +205,20 @@ std::optional<Launch> launch_of(int pid) {
   std::error_code error;
   launch.folder = fs::read_symlink(proc_path(pid, "cwd"), error).string();
   if (error || launch.arguments.empty()) return std::nullopt;
-  const int program = ::open(proc_path(pid, "exe").c_str(), O_RDONLY | O_CLOEXEC);
-  if (program < 0) return std::nullopt;
-  launch.program.reset(new int(program), [](const int* descriptor) {
-    ::close(*descriptor);
-    delete descriptor;
-  });
-  return launch;
+  return with_program(std::move(launch), proc_path(pid, "exe"));
 }
 
-int start_process(const Launch& launch) {
+std::optional<Launch> shell_launch(const std::string& command, const std::string& folder,
+                                   const std::vector<std::string>& variables) {
+  // Of two variables with the same name, the shell keeps the later one.
+  Launch launch{{"sh", "-c", command}, {}, folder, nullptr};
+  for (char** variable = environ; *variable != nullptr; ++variable)
+    launch.environment.emplace_back(*variable);
+  launch.environment.insert(launch.environment.end(), variables.begin(), variables.end());
+  return with_program(std::move(launch), "/bin/sh");
+}
+
+int start_process(const Launch& launch, const std::string& output) {
   constexpr unsigned kCloseOnExec = 4;  // CLOSE_RANGE_CLOEXEC, which older headers lack
   const std::vector<char*> arguments = exec_list(launch.arguments);
   const std::vector<char*> environment = exec_list(launch.environment);
@@ -189,6 +231,9 @@ int start_process(const Launch& launch) {
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
   ::signal(SIGPIPE, SIG_DFL);
   ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
+  if (!output.empty())
+    ::dup2(::open(output.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, S_IRUSR | S_IWUSR),
+           STDERR_FILENO);
   ::dup2(STDERR_FILENO, STDOUT_FILENO);
   ::syscall(SYS_close_range, 3U, ~0U, kCloseOnExec);
   if (::chdir(launch.folder.c_str()) == 0) ::fexecve(*launch.program, arguments.data(), environment.data());
@@ -222,6 +267,21 @@ std::vector<std::uint64_t> sockets_of(int pid) {
     if (target.starts_with(kPrefix)) inodes.push_back(number_in(target, kPrefix.size()));
   }
   return inodes;
+}
+
+bool listens_on_tcp(int pid) {
+  const std::vector<std::uint64_t> inodes = sockets_of(pid);
+  for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
+    std::ifstream file(table);
+    std::string line;
+    // After its heading, a table begins with the sockets in the state 0A, LISTEN.
+    for (std::getline(file, line); std::getline(file, line);) {
+      const std::vector<std::string> fields = fields_of(line);
+      if (fields.size() < 10 || fields[3] != "0A") break;
+      if (std::count(inodes.begin(), inodes.end(), number_in(fields[9])) > 0) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace wt::harness

@@ -31,6 +31,11 @@ struct ExploreOptions {
   int repeats = 2;
   Duration time{0};  // Zero means no limit.
   std::string out = "found";
+  std::string
+      service;  // A shell command that starts the service, which finds the cluster in its environment.
+  // It returns what the service has done outside topics, such as the rows of a table, as lines of text. It is
+  // called after the test, once the input is consumed, and possibly more than once.
+  std::function<std::string(Cluster&)> check;
 };
 
 // A confirmed failure that no known defect of a client library explains.
@@ -47,16 +52,18 @@ struct ExploreResult {
   std::size_t faults_tried = 0;  // It is lower than faults_planned when the time ran out.
   std::vector<ExploreFinding> findings;
   std::string report;  // It is the text that `wavetank explore` prints.
+  // It is false when the service has survived no fault, or when it could not be started again in some run.
+  bool conclusive = true;
 
-  bool ok() const { return findings.empty(); }
+  bool ok() const { return findings.empty() && conclusive; }
 };
 
 // Calls `test` twice without faults and then once for each fault, on the calling thread and with a new
 // cluster each time. The test fails by returning false or by throwing. Nothing can interrupt it, so it needs
 // a deadline of its own, and it must stop its clients and processes before it returns.
 //
-// Throws Error when the test fails without faults, when none of its clients is a service, or when an option
-// is wrong.
+// Throws Error when the test or the check fails without faults, when none of its clients is a service, or
+// when an option is wrong.
 WAVETANK_API ExploreResult explore(const std::function<bool(Cluster&)>& test,
                                    const ExploreOptions& options = {});
 

@@ -1,7 +1,9 @@
 package wavetank
 
 import (
+	"bytes"
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"regexp"
@@ -51,11 +53,41 @@ func Explore(t *testing.T, test func(t *testing.T, tank *Tank), options ...Optio
 		t.Fatalf("wavetank: %v", err)
 	}
 	arguments = append(append(arguments, "--", binary), argumentsFor(t)...)
-	report, err := exec.Command(program, arguments...).CombinedOutput()
-	if err != nil {
-		t.Fatalf("wavetank explore: %v\n%s", err, report)
+	output := &exploreOutput{test: t.Name()}
+	explore := exec.Command(program, arguments...)
+	explore.Stdout, explore.Stderr = output, output
+	if err := explore.Run(); err != nil {
+		t.Fatalf("wavetank explore: %v\n%s%s", err, output.report, output.partial)
 	}
-	t.Logf("wavetank explore\n%s", report)
+	t.Logf("wavetank explore\n%s", output.report)
+}
+
+// exploreOutput collects the report, and prints each failure as soon as it is seen. The log of a test would
+// appear only at its end.
+type exploreOutput struct {
+	test       string
+	report     []byte
+	partial    []byte
+	inSighting bool
+}
+
+func (output *exploreOutput) Write(data []byte) (int, error) {
+	output.partial = append(output.partial, data...)
+	for end := bytes.IndexByte(output.partial, '\n'); end >= 0; end = bytes.IndexByte(output.partial, '\n') {
+		line := output.partial[:end+1]
+		output.partial = output.partial[end+1:]
+		switch {
+		case bytes.HasPrefix(line, []byte("seen ")):
+			output.inSighting = true
+			fmt.Fprintf(os.Stderr, "%s\n%s", output.test, line)
+		case output.inSighting && line[0] == ' ':
+			fmt.Fprintf(os.Stderr, "%s", line)
+		default:
+			output.inSighting = false
+			output.report = append(output.report, line...)
+		}
+	}
+	return len(data), nil
 }
 
 // argumentsFor makes the test binary run only t, with the flags that the user's own code has defined.

@@ -4,6 +4,7 @@
 const {spawn, spawnSync} = require('node:child_process');
 const {existsSync} = require('node:fs');
 const {basename, dirname, join} = require('node:path');
+const {createInterface} = require('node:readline');
 
 /**
  * @typedef {{name: string, command: string[], blocks?: boolean}} Rerun
@@ -97,14 +98,21 @@ function run(program, words, blocks) {
   const env = {...process.env, NODE_TEST_CONTEXT: undefined};
   return new Promise((resolve, reject) => {
     if (blocks) {
-      const {error, status, stdout, stderr} = spawnSync(program, words, {env, encoding: 'utf8'});
+      // Nothing can read a pipe while the test blocks, so failures and errors go straight to the terminal.
+      const {error, status, stdout} = spawnSync(program, words, {env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit']});
       if (error) reject(error);
-      else resolve({status, output: stdout + stderr.replace(/^(Running the command|\d+ of \d+ faults tried).*\n/gm, '')});
+      else resolve({status, output: stdout});
       return;
     }
     const child = spawn(program, words, {env, stdio: ['ignore', 'pipe', 'pipe']});
     let output = '';
-    for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', text => { output += text; });
+    let inSighting = false;
+    child.stdout.setEncoding('utf8').on('data', text => { output += text; });
+    createInterface({input: child.stderr}).on('line', line => {
+      inSighting = line.startsWith('seen ') || (inSighting && line.startsWith(' '));
+      if (inSighting) process.stderr.write(`${line}\n`);
+      else output += `${line}\n`;
+    });
     child.on('error', reject).on('close', status => resolve({status, output}));
   });
 }

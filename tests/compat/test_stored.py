@@ -117,12 +117,25 @@ class OtherFiles(Scratch):
         for file in stored("searches/*.jsonl"):
             self.check_response(wavetank("fuzz", "--json", "--merge", file), facts_of(file))
 
+    def test_exploration_results_merge(self):
+        for file in stored("explorations/*.jsonl"):
+            done = wavetank("explore", "--json", "--merge", file)
+            self.assertEqual(done.returncode, facts_of(file)["exit_code"], done.stderr)
+            self.assertIn(facts_of(file)["last_line"], done.stderr)
+            written, merged = json.loads(file.read_text(encoding="utf-8")), json.loads(done.stdout)
+            for name in ("command", "planned", "roles", "warnings", "limits"):
+                self.assertEqual(merged[name], written[name])
+            for name in ("runs", "findings"):
+                kept = [{field: new[field] for field in old} for old, new in zip(written[name], merged[name])]
+                self.assertEqual(kept, written[name])
+
     def test_newer_formats_are_rejected_as_such(self):
         recording = stored("recordings/*.wtj")[0].read_bytes()
         newer = [
             ([["replay"], ["inspect"], ["inspect", "--story"], ["report"]], b"WTJOURN9" + recording[8:]),
             ([["judge"]], b'{"format_version":9}\n{"event":"not invented yet"}\n'),
             ([["fuzz", "--merge"]], b'{"format_version":9,"version":"9.0.0","something":"else"}\n'),
+            ([["explore", "--merge"]], b'{"explore_format":9}\n'),
         ]
         for commands, content in newer:
             (self.folder / "newer").write_bytes(content)

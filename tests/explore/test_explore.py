@@ -26,13 +26,18 @@ class Explore(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.folder = Path(folder.name)
 
-    def run_program(self, *arguments, code):
-        done = subprocess.run([PROGRAM, *arguments], cwd=self.folder, capture_output=True, text=True, timeout=400)
+    def run_program(self, *arguments, code, habit=""):
+        done = subprocess.run([PROGRAM, *arguments], cwd=self.folder, env={**os.environ, "HABIT": habit},
+                              capture_output=True, text=True, timeout=400)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done
 
-    def explore(self, *arguments, code):
-        return self.run_program("explore", *arguments, code=code)
+    def explore(self, *arguments, code, habit=""):
+        return self.run_program("explore", *arguments, code=code, habit=habit)
+
+    def kill(self, *command, code, habit=""):
+        return self.explore(*CLUSTER, "--jobs", "2", "--only", KILL, "--repeats", "0", "--", *command,
+                            code=code, habit=habit)
 
     def test_finds_the_bug_behind_a_wrapper_script(self):
         done = self.explore(*CLUSTER, "--jobs", "2", "--only", KILL, "--repeats", "1", "--json", "--junit", "junit.xml",
@@ -46,6 +51,7 @@ class Explore(unittest.TestCase):
         self.assertEqual((finding["verdict"], finding["topic"], finding["recurrences"]), ("lost", "greetings", 1))
         self.assertIn("(key 'bo')", finding["message"])
         self.assertIn('.topic("greetings").client_id("rdkafka").nth(2).restart().kill_client()', done.stderr)
+        self.assertLess(done.stderr.index("seen      lost: greetings lacks"), done.stderr.index("LOST "))
         self.assertIn("<html", (self.folder / "found/lost.html").read_text())
         self.assertEqual(ElementTree.parse(self.folder / "junit.xml").getroot().get("failures"), "1")
         self.run_program("replay", "found/lost.wtj", code=0)
@@ -62,6 +68,28 @@ class Explore(unittest.TestCase):
         verdicts = {run["fault"].split()[0]: run["verdict"] for run in result["runs"]}
         self.assertEqual(verdicts, {"kill": "passed", "zombie": "redelivered"})
 
+    def test_restarts_a_service_that_changes_its_folder_and_title(self):
+        self.assertIn("greeter.py  is started again", self.kill(*TEST, "buggy", code=5, habit="disguise").stdout)
+
+    def test_says_that_a_service_could_not_be_restarted(self):
+        report = self.kill(*TEST, "corrected", code=11, habit="lock").stdout
+        self.assertIn("| FileExistsError", report)
+        self.assertIn("1 could not restart the service, 0 left untried.", report)
+
+    def test_does_not_blame_the_service_for_the_kill_itself(self):
+        self.assertIn("note      own-kill", self.kill(*TEST, "corrected", code=0, habit="watch").stdout)
+
+    def test_ends_a_run_that_is_idle_and_complete(self):
+        hangs = ["sh", "-c", '"$@" && test $WAVETANK_RUN -le 2 || sleep 600', "sh", *TEST, "corrected"]
+        report = self.kill(*hangs, code=11).stdout
+        self.assertIn("The test was stopped early.", report)
+        self.assertIn("1 timed out", report)
+
+    def test_gives_up_a_run_when_the_time_is_over(self):
+        began = time.monotonic()
+        self.assertIn("No fault was tried", self.explore("--time", "1", "--", "sleep", "600", code=9).stderr)
+        self.assertLess(time.monotonic() - began, 100)
+
     def test_explains_commands_that_cannot_be_explored(self):
         self.assertIn("Cannot run 'no-such-program'", self.explore("--", "no-such-program", code=127).stderr)
         self.assertIn("| it broke", self.explore("--", "sh", "-c", "echo it broke; exit 3", code=4).stderr)
@@ -69,10 +97,6 @@ class Explore(unittest.TestCase):
         self.assertIn("did not end within 1 s", self.explore("--timeout", "1", "--", "sleep", "600", code=9).stderr)
         self.assertIn("after '--'", self.explore("pytest", code=2).stderr)
         self.assertIn("no such file", self.explore("--merge", "absent.json", code=4).stderr)
-
-    def test_fails_when_the_time_is_over_before_the_first_fault(self):
-        slow = ["sh", "-c", 'sleep 0.6; "$@"', "sh", *TEST, "buggy"]
-        self.assertIn("No fault was tried", self.explore(*CLUSTER, "--time", "1", "--", *slow, code=9).stderr)
 
     def test_help_groups_its_options_and_shows_no_parser_internals(self):
         text = self.explore("--help", code=0).stdout

@@ -1,4 +1,5 @@
 """`pytest --wavetank-explore`, the shards of a Ray cluster, and the warnings under a failed test."""
+import importlib.util
 import re
 import subprocess
 import sys
@@ -62,6 +63,16 @@ def test_only_the_careless_twin_has_a_finding(run_pytest, tmp_path):
     assert re.search(r"_ test_billing\[False\] _+\nLOST ", output), output
     assert "Running the command twice" not in output
     assert (tmp_path / "found/test_shop-py-test_billing-False/lost.html").exists()
+
+
+@pytest.mark.skipif(importlib.util.find_spec("xdist") is None, reason="needs pytest-xdist")
+def test_workers_show_a_failure_at_once_and_keep_the_report_of_a_pass(tmp_path):
+    (tmp_path / "test_shop.py").write_text(TESTS)
+    done = subprocess.run([sys.executable, "-m", "pytest", "--wavetank-explore", "-n", "1", "-k", "billing"],
+                          cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert "test_shop.py::test_billing[False]\nseen      lost: invoices lacks '1'" in done.stderr, done.stderr
+    assert "wavetank explore: test_shop.py::test_billing[True]" in done.stdout, done.stdout
+    assert "1 fault: 1 passed" in done.stdout
 
 
 def test_a_failed_test_shows_the_warnings_without_a_recording(run_pytest):

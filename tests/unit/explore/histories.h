@@ -10,6 +10,7 @@ namespace wt::harness::explore::test {
 
 inline constexpr int kTest = 10;
 inline constexpr int kService = 20;
+inline constexpr int kReplacement = 21;
 
 // Every client has the same id, and every topic has one partition.
 struct Script {
@@ -45,7 +46,8 @@ struct Script {
     ClientRequest& fetch = request(pid, "Fetch", topic);
     for (const WrittenRecord& record : history.records) {
       if (record.at == RecordPosition{topic, 0, offset})
-        history.deliveries.push_back({record.at, record.key, history.requests.size() - 1, history.end_ns});
+        history.deliveries.push_back(
+            {record.at, record.key, history.requests.size() - 1, history.end_ns, history.requests.size()});
     }
     return fetch;
   }
@@ -72,6 +74,12 @@ struct Script {
     invoice(order, pid);
     commit(pid, input, order + 1);
   }
+  // It kills the service, and starts the process kReplacement.
+  void kill() {
+    history.changes.push_back({history.end_ns, "killed", kService});
+    history.changes.push_back({history.end_ns, "started", kReplacement});
+    history.processes[kReplacement].replacement = true;
+  }
   void fault() {
     ClientRequest& hit = request(kService, "Produce", "invoices");
     hit.hit = true;
@@ -87,6 +95,12 @@ inline History billing(int pid = kService, const std::string& input = "orders") 
   script.read(kTest, "invoices", 0);
   if (pid == kTest) script.history.processes.erase(kService);
   return script.history;
+}
+
+// A failed test is named together with the note that may explain it.
+inline std::string name_of(const Verdict& verdict) {
+  const bool is_explained = verdict.kind == VerdictKind::test_fails && !verdict.cause.empty();
+  return verdict_name(verdict.kind) + (is_explained ? ", " + verdict.cause : "");
 }
 
 inline History with_pulsar(History history) {

@@ -123,6 +123,62 @@ TEST_CASE("An unclean election and a power failure cost records even with acks=a
              Catch::Contains("LOST      events lacks 'a'") && Catch::Contains("more replicas prevent this"));
 }
 
+TEST_CASE("A write with acks=0 that a fault has refused is lost") {
+  const Scratch out;
+  wavetank::ExploreOptions options;
+  options.only = {"refuse Produce events by rdkafka #1"};
+  options.repeats = 0;
+  options.out = out.folder_of(0);
+  const auto test = [](wavetank::Cluster& tank) {
+    tank.create_topic("events");
+    rd_kafka_conf_t* const conf = rd_kafka_conf_new();
+    rd_kafka_conf_set(conf, "bootstrap.servers", tank.kafka_bootstrap().c_str(), nullptr, 0);
+    rd_kafka_conf_set(conf, "acks", "0", nullptr, 0);
+    rd_kafka_conf_set(conf, "log_level", "0", nullptr, 0);
+    // Each event has a producer of its own, because the refusal closes the connection unnoticed.
+    for (char event : std::array{'a', 'b'}) {
+      rd_kafka_t* const producer = rd_kafka_new(RD_KAFKA_PRODUCER, rd_kafka_conf_dup(conf), nullptr, 0);
+      rd_kafka_topic_t* const topic = rd_kafka_topic_new(producer, "events", nullptr);
+      rd_kafka_produce(topic, 0, RD_KAFKA_MSG_F_COPY, &event, 1, nullptr, 0, nullptr);
+      rd_kafka_flush(producer, 60'000);
+      rd_kafka_topic_destroy(topic);
+      rd_kafka_destroy(producer);
+    }
+    rd_kafka_conf_destroy(conf);
+    const std::size_t rules = items(member(parse_or_null(tank.query(R"({"get":"rules"})")), "rules")).size();
+    for (int look = 0; look < 3000 && tank.partition("events", 0).hw < (rules == 0 ? 2 : 1); ++look)
+      std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    return true;
+  };
+  CHECK_THAT(wavetank::explore(test, options).report, Catch::Contains("LOST      events lacks 'a'"));
+}
+
+TEST_CASE("A C++ check is compared with that of the runs without faults") {
+  const Scratch out;
+  wavetank::ExploreOptions options;
+  options.only = {"refuse Produce events by rdkafka #2"};
+  options.allow = {"lost"};
+  options.repeats = 0;
+  options.out = out.folder_of(0);
+  options.check = [](wavetank::Cluster& tank) {
+    return "events " + std::to_string(tank.partition("events", 0).hw);
+  };
+  const wavetank::ExploreResult result =
+      wavetank::explore([](wavetank::Cluster& tank) { return relay_events(tank, true); }, options);
+  CHECK_FALSE(result.ok());
+  CHECK_THAT(result.report,
+             Catch::Contains("CHECK-DIFFERS") && Catch::Contains("    - events 3\n    + events 2\n"));
+}
+
+TEST_CASE("A C++ exploration whose only fault never strikes is not ok") {
+  wavetank::ExploreOptions options;
+  options.only = {"refuse Produce events by rdkafka #99"};
+  const wavetank::ExploreResult result =
+      wavetank::explore([](wavetank::Cluster& tank) { return relay_events(tank, false); }, options);
+  CHECK(result.findings.empty());
+  CHECK_FALSE(result.ok());
+}
+
 TEST_CASE("A C++ test that cannot be explored is told why") {
   const auto passes = [](wavetank::Cluster&) { return true; };
   CHECK_THROWS_WITH(wavetank::explore(passes), Catch::Contains("no client connected"));

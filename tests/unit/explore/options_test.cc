@@ -20,6 +20,18 @@ TEST_CASE("The options of the environment are split at spaces outside quotes and
   CHECK_THAT(parse_explore_arguments({"--", "true"}, "--only 'open").message, Catch::Contains("not closed"));
 }
 
+TEST_CASE("--allow takes the kinds that can explain a failed test, and commands must not be empty") {
+  const auto message = [](const std::string& option, const std::string& value) {
+    return parse_explore_arguments({option, value, "--", "true"}).message;
+  };
+  for (const char* kind : {"redelivered", "redelivered:invoices", "surfaced", "timed-out", "check-differs"})
+    CHECK(message("--allow", kind).empty());
+  CHECK_THAT(message("--allow", "passed"), Catch::Contains("is none of"));
+  CHECK_THAT(message("--allow", "stuck:orders"), Catch::Contains("stuck takes no topic"));
+  CHECK_THAT(message("--check", " "), Catch::Contains("--check needs a command"));
+  CHECK_THAT(message("--service", ""), Catch::Contains("--service"));
+}
+
 TEST_CASE("A test's name becomes one folder below --out") {
   CHECK(parse_explore_arguments({"--test-name", "../test_a.py::test_b[x y]", "--", "true"}).out ==
         "found/test_a-py-test_b-x-y");

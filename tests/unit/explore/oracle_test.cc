@@ -22,7 +22,7 @@ struct Faulty : Script {
   Verdict result(bool test_fails = true) const {
     return judge(baseline, trial, history, {test_fails, ""}, policy);
   }
-  std::string verdict(bool test_fails = true) const { return verdict_name(result(test_fails).kind); }
+  std::string verdict(bool test_fails = true) const { return name_of(result(test_fails)); }
 };
 
 TEST_CASE("fields that vary do not matter, and a test that fails anyway is reported") {
@@ -32,9 +32,10 @@ TEST_CASE("fields that vary do not matter, and a test that fails anyway is repor
   CHECK(run.verdict(false) == "passed");
   CHECK(run.verdict(true) == "test-fails");
   run.trial.faults[0].kind = FaultKind::crash;
-  CHECK(run.verdict(true) == "not-judged");
+  CHECK(run.verdict(true) == "test-fails");
   for (ClientRequest& request : run.history.requests) request.hit = false;
-  CHECK(run.verdict(true) == "missed");
+  CHECK(run.verdict(false) == "missed");
+  CHECK(run.verdict(true) == "test-fails, missed");
 }
 
 TEST_CASE("a missing record is lost only when its input is committed and it went nowhere else") {
@@ -50,7 +51,8 @@ TEST_CASE("a missing record is lost only when its input is committed and it went
   run.policy.allow = {"lost:invoices"};
   CHECK(run.verdict() == "allowed");
   run.write(kService, "dead-letters", "k1", "order");
-  CHECK(run.verdict() == "diverted");
+  CHECK(run.verdict(false) == "diverted");
+  CHECK(run.verdict(true) == "test-fails, diverted");
 }
 
 TEST_CASE("a duplicate is a note after a redelivery, unless exactly-once is promised") {
@@ -60,7 +62,12 @@ TEST_CASE("a duplicate is a note after a redelivery, unless exactly-once is prom
   run.bill(2);
   CHECK(run.verdict() == "duplicate");
   run.read(kService, "orders", 1);
-  CHECK(run.verdict() == "redelivered");
+  CHECK(run.verdict(false) == "redelivered");
+  CHECK(run.verdict(true) == "test-fails, redelivered");
+  run.policy.allow = {"surfaced"};
+  CHECK(run.verdict(true) == "test-fails, redelivered");
+  run.policy.allow = {"redelivered"};
+  CHECK(run.verdict(true) == "allowed");
   SECTION("by the user") {
     run.policy.exactly_once = {"invoices"};
   }
@@ -70,13 +77,14 @@ TEST_CASE("a duplicate is a note after a redelivery, unless exactly-once is prom
   CHECK(run.verdict() == "duplicate");
 }
 
-TEST_CASE("a killed process is not judged when the test does not outlive it") {
+TEST_CASE("a killed service is stuck only if another instance has been at work") {
   Faulty run;
   run.history.changes.push_back({run.history.end_ns, "killed", kService});
   run.history.end_ns += 10 * kSecond_ns;
-  CHECK(run.verdict() == "not-judged");
+  CHECK(run.verdict() == "test-fails, not-judged");
   run.history.processes[21].replacement = true;
   run.request(21, "JoinGroup", "");
+  run.history.end_ns += 10 * kSecond_ns;
   CHECK(run.verdict() == "stuck");
 }
 
@@ -103,8 +111,10 @@ TEST_CASE("a stuck service is reported although the test ends its process on the
   run.history.end_ns += 30 * kSecond_ns;
   run.history.changes.push_back({run.history.end_ns - kSecond_ns, "exited", kService});
   CHECK(run.verdict() == "stuck");
-  run.history.changes[0].time_ns = kSecond_ns;
-  CHECK(run.verdict() == "not-judged");
+  run.history.changes.push_back({run.history.end_ns, "started", kReplacement});
+  CHECK(run.verdict() == "stuck");
+  for (ProcessChange& change : run.history.changes) change.time_ns = kSecond_ns;
+  CHECK(run.verdict() == "test-fails, not-judged");
 }
 
 TEST_CASE("a member that waits for its own former session is not stuck") {
@@ -114,7 +124,7 @@ TEST_CASE("a member that waits for its own former session is not stuck") {
   run.history.end_ns += 30 * kSecond_ns;
   CHECK(run.verdict() == "stuck");
   run.history.requests.back().handled = false;
-  CHECK(run.verdict() == "not-judged");
+  CHECK(run.verdict() == "test-fails, not-judged");
 }
 
 TEST_CASE("a report shows only the words of a record that do not vary") {
@@ -131,7 +141,7 @@ TEST_CASE("an aborted read counts against the service only when the service is t
   run.bill(2);
   run.invoice(2).state = WriteState::aborted;
   run.read(kTest, "invoices", 3).read_uncommitted = true;
-  CHECK(run.verdict() == "not-judged");
+  CHECK(run.verdict() == "test-fails, not-judged");
   run.write(kTest, "orders", "k3", "order").state = WriteState::aborted;
   run.read(kService, "orders", 3).read_uncommitted = true;
   CHECK(run.verdict() == "aborted-read");
@@ -170,14 +180,14 @@ TEST_CASE("a producer without input may reorder, lose, or tell its caller") {
   const Baseline baseline = learn(publish("123"), publish("123"));
   const Trial trial = find_trial({baseline}, "refuse Produce invoices by rdkafka #2").value();
   const auto verdict = [&](const std::string& values, const std::string& output) {
-    return verdict_name(judge(baseline, trial, publish(values), {true, output}).kind);
+    return name_of(judge(baseline, trial, publish(values), {true, output}));
   };
   CHECK(verdict("1!32", "") == "reordered");
   CHECK(verdict("1!3", "") == "lost");
-  CHECK(verdict("1!3", "UnknownServerException") == "surfaced");
-  CHECK(verdict("1!", "") == "surfaced");
+  CHECK(verdict("1!3", "UnknownServerException") == "test-fails, surfaced");
+  CHECK(verdict("1!", "") == "test-fails, surfaced");
   const Trial other = find_trial({baseline}, "lose response to Produce invoices by rdkafka #2").value();
-  CHECK(judge(baseline, other, publish("1!3"), {true, ""}).kind == VerdictKind::surfaced);
+  CHECK(name_of(judge(baseline, other, publish("1!3"), {true, ""})) == "test-fails, surfaced");
   CHECK(judge(baseline, other, publish("1!3"), {false, ""}).kind == VerdictKind::lost);
 }
 
@@ -210,12 +220,13 @@ TEST_CASE("an unclean election is a finding only where the topic permits it") {
   run.baseline.replication["invoices"] = {3, false};
   run.trial = find_trial({run.baseline}, "unclean election at Produce invoices by rdkafka #2").value();
   run.bill(1);
-  CHECK(run.verdict() == "missed");
+  CHECK(run.verdict(false) == "missed");
   run.history.records.back().state = WriteState::lost;
   run.history.cluster_events = {{run.history.end_ns, "broker 1 crashes", true}};
   run.history.losses = {{"invoices", LogLoss::Cause::unclean_election}};
   run.bill(2);
-  CHECK(run.verdict() == "forced");
+  CHECK(run.verdict(false) == "forced");
+  CHECK(run.verdict(true) == "test-fails, forced");
   run.baseline.replication["invoices"].allows_unclean_election = true;
   CHECK(run.verdict(false) == "lost");
   const Verdict unclean = run.result();
@@ -232,7 +243,7 @@ TEST_CASE("a service is not stuck when the brokers have lost its input") {
   run.history.end_ns += 10 * kSecond_ns;
   CHECK(run.verdict() == "stuck");
   run.history.losses = {{"orders", LogLoss::Cause::not_flushed}};
-  CHECK(run.verdict() == "not-judged");
+  CHECK(run.verdict() == "test-fails, not-judged");
   run.history.losses.push_back({"invoices", LogLoss::Cause::not_flushed});
   CHECK(run.result().cause == "replication.factor");
 }
@@ -246,7 +257,7 @@ TEST_CASE("a duplicate in Pulsar transactions is a finding unless the producer r
   run.bill(2);
   CHECK(run.verdict() == "duplicate");
   run.history.requests[again].resent = true;
-  CHECK(run.verdict() == "redelivered");
+  CHECK(run.verdict(false) == "redelivered");
 }
 
 TEST_CASE("messages behind an open Pulsar transaction are not lost") {

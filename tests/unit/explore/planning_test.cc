@@ -29,7 +29,8 @@ TEST_CASE("the process that feeds the input is the test, even below a wrapper an
   CHECK(describe_roles(roles) ==
         Texts{"service   billing.py, client rdkafka: writes invoices, reads orders as billing",
               "test      orders_flow.py, client rdkafka: writes orders, reads invoices"});
-  CHECK(roles.restartable == std::set<int>{kService});
+  CHECK(roles.restartable == std::map<int, int>{{kService, 0}});
+  CHECK(roles.guess.empty());
 }
 
 TEST_CASE("a service inside the test's process gets faults on its own topics only, and no signals") {
@@ -83,6 +84,8 @@ TEST_CASE("the faults of replication need a replicated log, and two of them need
   CHECK(planned() == std::vector<std::string>{"power failure"});
   CHECK_THAT(learn(history, history).limits.at(0), Catch::Contains("invoices, which has only one replica"));
   history.replication["invoices"].replicas = 3;
+  CHECK(planned() == std::vector<std::string>{"lagging followers", "power failure"});
+  history.replication["invoices"].allows_unclean_election = true;
   CHECK(planned() == std::vector<std::string>{"lagging followers", "power failure", "unclean election"});
 }
 
@@ -177,6 +180,52 @@ TEST_CASE("a failure that does not recur is not confirmed, and the next fault wi
   CHECK(sweep.planned() == 2);
 }
 
+TEST_CASE("a failure is announced once, and counts when the time ends before its repeats") {
+  Sweep sweep({{0, {}, "a"}, {0, {}, "b"}}, 2);
+  const Job first = sweep.next().value();
+  const Job second = sweep.next().value();
+  CHECK(sweep.finish(first, outcome_of("a", VerdictKind::test_fails)));
+  CHECK_FALSE(sweep.finish(second, outcome_of("b", VerdictKind::test_fails)));
+  const bool is_refuted = GENERATE(false, true);
+  if (is_refuted) sweep.finish(sweep.next().value(), outcome_of("a", VerdictKind::passed));
+  sweep.abandon();
+  CHECK(sweep.findings().at(0).confirmed == !is_refuted);
+}
+
+TEST_CASE("one patient run tells a test that hangs from one with a long deadline") {
+  Sweep sweep({{0, {}, "a"}, {0, {}, "b"}}, 1);
+  sweep.finish(sweep.next().value(), outcome_of("a", VerdictKind::timed_out));
+  const Job again = sweep.next().value();
+  CHECK((sweep.trial(again).name == "a" && again.patient));
+  const bool hangs = GENERATE(false, true);
+  sweep.finish(again, outcome_of("a", hangs ? VerdictKind::timed_out : VerdictKind::passed));
+  CHECK(sweep.outcomes().size() == 1);
+  CHECK(sweep.next().value().patient == !hangs);
+}
+
+TEST_CASE("a run that has shown nothing has its own count and is no pass") {
+  Summary summary;
+  summary.planned = 6;
+  const auto add = [&summary](VerdictKind kind) {
+    summary.outcomes.push_back(outcome_of(verdict_name(kind), kind));
+    summary.outcomes.back().test = "passes";
+    return is_conclusive(summary);
+  };
+  CHECK_FALSE(add(VerdictKind::missed));
+  CHECK_FALSE(add(VerdictKind::not_judged));
+  CHECK(add(VerdictKind::passed));
+  CHECK_FALSE(add(VerdictKind::not_restarted));
+  summary.outcomes.pop_back();
+  CHECK_FALSE(add(VerdictKind::timed_out));
+  add(VerdictKind::not_restarted);
+  CHECK_THAT(
+      results_text(summary),
+      Catch::EndsWith(
+          "6 faults: 1 passed, 0 with a note, 0 failed, 1 timed out, 1 could not restart the service, 2 "
+          "checked nothing, 1 left untried. 0 findings, but the result is inconclusive.\n"));
+  CHECK_THAT(junit_text(summary), Catch::Contains(R"(tests="6" failures="0" errors="2" skipped="3")"));
+}
+
 TEST_CASE("shards merge through JSON, and a missing or repeated shard is an error") {
   std::vector<Summary> parts;
   for (const std::int64_t shard : {0, 1}) {
@@ -191,7 +240,8 @@ TEST_CASE("shards merge through JSON, and a missing or repeated shard is an erro
   REQUIRE(all.findings.size() == 1);
   CHECK(counts(all.findings[0]));
   CHECK(all.findings[0].faults == Texts{"fault 0", "fault 1"});
-  CHECK_THAT(results_text(all), Catch::Contains("cut short: 2 faults not tried"));
+  CHECK_THAT(results_text(all),
+             Catch::Contains("4 faults: 0 passed, 0 with a note, 2 failed, 2 left untried. 1 finding."));
   CHECK_FALSE(merge_summaries({parts[0]}).ok());
   CHECK_FALSE(merge_summaries({parts[0], parts[0]}).ok());
   CHECK_FALSE(summary_from_json(parse_or_null("[1]")).ok());

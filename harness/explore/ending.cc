@@ -1,0 +1,138 @@
+#include "harness/explore/ending.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "harness/explore/progress.h"
+#include "harness/explore/run_folder.h"
+#include "sim/formats/text/utf8.h"
+
+namespace wt::harness::explore {
+namespace {
+
+constexpr DurationNs kShortestPause_ns = 100 * kMillisecond_ns;
+// A declared service may need this long to start and to receive or write its first record.
+constexpr DurationNs kStartPatience_ns = 30 * kSecond_ns;
+constexpr DurationNs kBetweenChecks_ns = kSecond_ns;
+constexpr int kMaxChecks = 10;
+
+// The cluster's clock may be frozen, and its recording advances only with requests.
+TimeNs wall_now_ns() {
+  return std::chrono::nanoseconds(std::chrono::steady_clock::now().time_since_epoch()).count();
+}
+
+// What one replay of the recording shows.
+struct Look {
+  TimeNs end_ns = 0;
+  DurationNs idle_ns = 0;
+  std::size_t events = 0;  // It grows with every sign of progress.
+  Progress progress;
+  DurationNs patience_ns = 0;
+};
+
+// Without faults, nothing tells how many records to expect, or whether the service ever commits.
+Baseline provisional_baseline(const History& history, const RoleOverrides& overrides) {
+  Baseline baseline = learn(history, history, overrides);
+  baseline.committed_inputs.insert(baseline.group_inputs.begin(), baseline.group_inputs.end());
+  return baseline;
+}
+
+bool has_begun(const Baseline& baseline) {
+  if (baseline.inputs.empty()) return !baseline.outputs.empty();
+  return std::any_of(baseline.inputs.begin(), baseline.inputs.end(),
+                     [](const auto& input) { return input.second > 0; });
+}
+
+std::optional<Look> look_at(const EndingSetup& setup) {
+  StatusOr<History> history = history_of_cluster(setup.run_folder, setup.cluster);
+  if (!history.ok()) return std::nullopt;
+  const Baseline baseline =
+      setup.baseline != nullptr ? *setup.baseline : provisional_baseline(*history, setup.overrides);
+  generalize_topics(baseline, *history);
+  Look look{history->end_ns, idle_time(baseline, *history),
+            history->records.size() + history->deliveries.size() + history->changes.size(),
+            progress_of(baseline, setup.trial, *history), 0};
+  // Some clients repeat their last commit for ever.
+  std::set<RecordPosition> commits;
+  for (const OffsetCommit& commit : history->commits) commits.insert(commit.at);
+  look.events += commits.size();
+  look.patience_ns = patience_for(baseline, look.progress);
+  if (setup.baseline == nullptr) {
+    look.idle_ns = 0;
+    const bool starts = setup.has_service && !has_begun(baseline);
+    look.patience_ns = starts ? kStartPatience_ns : std::max(look.patience_ns, kSecond_ns);
+  }
+  return look;
+}
+
+// Returns whether the service was still alive when it had finished or had stopped making progress.
+bool wait_for_service(const EndingSetup& setup, const EndingHooks& hooks, Look look) {
+  const bool restartable = !setup.trial.faults.empty() && setup.trial.faults.back().restartable;
+  const TimeNs start_ns = wall_now_ns();
+  TimeNs progress_ns = start_ns - look.idle_ns;
+  for (DurationNs cost_ns = 0; wall_now_ns() - start_ns < hooks.limit_ns;) {
+    const bool is_alive = setup.has_service || look.progress.is_connected;
+    if (wall_now_ns() - progress_ns >= look.patience_ns) return is_alive;
+    if (!is_alive) {
+      if (!restartable || look.progress.awaited == AwaitedEffect::none) return false;
+      write_file(cluster_folder(setup.run_folder, setup.cluster) + "/restart", "");
+    }
+    // A look replays the recording, so looking may take only a share of the time.
+    if (!hooks.pause(std::clamp(4 * cost_ns, kShortestPause_ns, kSecond_ns / 2))) return false;
+    const TimeNs before_ns = wall_now_ns();
+    std::optional<Look> next = look_at(setup);
+    if (!next) return false;
+    cost_ns = wall_now_ns() - before_ns;
+    if (next->events != look.events || next->progress.awaited != look.progress.awaited)
+      progress_ns = before_ns;
+    look = *std::move(next);
+  }
+  return false;
+}
+
+// An effect may trail its commit, so an unexpected output counts only when it has stopped changing.
+CheckOutput settled_check(const EndingSetup& setup, const EndingHooks& hooks) {
+  const bool is_known = setup.baseline != nullptr && setup.baseline->check;
+  CheckOutput output = hooks.check();
+  for (int checks = 1; checks < kMaxChecks; ++checks) {
+    if (is_known && differing_lines(*setup.baseline->check, output).empty()) break;
+    if (!hooks.pause(kBetweenChecks_ns)) break;
+    const CheckOutput earlier = std::exchange(output, hooks.check());
+    if (differing_lines(earlier, output).empty()) break;
+  }
+  return output;
+}
+
+}  // namespace
+
+void conclude(const EndingSetup& setup, const EndingHooks& hooks) {
+  write_file(cluster_folder(setup.run_folder, setup.cluster) + "/closing", "");
+  json::object ending;
+  if (const std::optional<Look> look = look_at(setup)) {
+    ending["test_end_ns"] = look->end_ns;
+    // After the test, only the check and the topics can show what the service does.
+    const bool shows_in_topics = setup.baseline != nullptr && !setup.baseline->outputs.empty() &&
+                                 look->progress.awaited != AwaitedEffect::none;
+    if (hooks.check || setup.has_service || shows_in_topics)
+      ending["waited"] = wait_for_service(setup, hooks, *look);
+  }
+  if (hooks.check) {
+    const CheckOutput output = settled_check(setup, hooks);
+    ending["check"] = {
+        {"exit_code", output.exit_code}, {"text", as_utf8(output.text)}, {"errors", as_utf8(output.errors)}};
+  }
+  write_file(cluster_folder(setup.run_folder, setup.cluster) + "/ending.json", json::serialize(ending));
+}
+
+Ending read_ending(const std::string& run_folder, std::size_t cluster) {
+  const json::value written = parse_or_null(read_file(cluster_folder(run_folder, cluster) + "/ending.json"));
+  Ending ending;
+  if (member(written, "test_end_ns").is_int64()) ending.test_end_ns = number_at(written, "test_end_ns");
+  ending.waited = flag_at(written, "waited");
+  if (const json::value& check = member(written, "check"); check.is_object())
+    ending.check = {static_cast<int>(number_at(check, "exit_code")), text_at(check, "text"),
+                    text_at(check, "errors")};
+  return ending;
+}
+
+}  // namespace wt::harness::explore

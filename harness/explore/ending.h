@@ -1,0 +1,39 @@
+// The end of a run. When the test is done with a cluster, explore lets the service finish what the fault has
+// caused, and then runs the check.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "harness/explore/plan.h"
+
+namespace wt::harness::explore {
+
+// What the way of running a test contributes.
+struct EndingHooks {
+  DurationNs limit_ns = 0;  // How long the service may go on working. It is 0 when the cluster is gone.
+  std::function<bool(DurationNs)> pause;  // It returns false when the exploration is interrupted.
+  std::function<CheckOutput()> check;     // It is empty without --check.
+};
+
+struct EndingSetup {
+  std::string run_folder;
+  std::size_t cluster = 0;
+  const Baseline* baseline = nullptr;  // It is null in a run without faults, whose own traffic stands in.
+  Trial trial;
+  RoleOverrides overrides;
+  bool has_service = false;  // by --service
+};
+
+// Writes the cluster's ending.json.
+void conclude(const EndingSetup& setup, const EndingHooks& hooks);
+
+struct Ending {
+  TimeNs test_end_ns = kNever_ns;
+  bool waited = false;  // The service was alive and had time to finish its work.
+  std::optional<CheckOutput> check;
+};
+Ending read_ending(const std::string& run_folder, std::size_t cluster);
+
+}  // namespace wt::harness::explore

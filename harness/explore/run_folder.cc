@@ -1,0 +1,54 @@
+#include "harness/explore/run_folder.h"
+
+#include <stdlib.h>
+
+#include <filesystem>
+
+#include "harness/explore/history_reader.h"
+#include "harness/explore/json_access.h"
+
+namespace wt::harness::explore {
+
+namespace fs = std::filesystem;
+
+std::string cluster_folder(const std::string& run_folder, std::size_t number) {
+  return run_folder + "/cluster-" + std::to_string(number);
+}
+
+bool file_exists(const std::string& path) {
+  std::error_code ignored;
+  return fs::exists(path, ignored);
+}
+
+StatusOr<History> history_of_cluster(const std::string& run_folder, std::size_t number) {
+  const std::string folder = cluster_folder(run_folder, number);
+  const StatusOr<JournalReader> journal = JournalReader::open_file(folder + "/run.wtj");
+  if (!journal.ok()) return journal.status();
+  const json::value plan = parse_or_null(read_file(run_folder + "/plan.json"));
+  const bool is_target = number_at(plan, "cluster") == static_cast<std::int64_t>(number);
+  StatusOr<History> history = read_history(*journal, is_target ? items(member(plan, "faults")).size() : 0);
+  if (history.ok())
+    add_processes(read_file(run_folder + "/checks") + read_file(folder + "/processes"), *history);
+  return history;
+}
+
+bool has_clients(const std::string& run_folder) {
+  for (std::size_t number = 0; file_exists(cluster_folder(run_folder, number)); ++number) {
+    const StatusOr<History> history = history_of_cluster(run_folder, number);
+    if (history.ok() && !history->requests.empty()) return true;
+  }
+  return false;
+}
+
+Scratch::Scratch() {
+  std::error_code error;
+  path_ = fs::absolute(fs::temp_directory_path(error) / "wavetank-explore-XXXXXX", error).string();
+  if (::mkdtemp(path_.data()) == nullptr) path_.clear();
+}
+
+Scratch::~Scratch() {
+  std::error_code ignored;
+  if (exists()) fs::remove_all(path_, ignored);
+}
+
+}  // namespace wt::harness::explore

@@ -1,0 +1,159 @@
+"""`--service` and `--check` tell each service in effects/ from its corrected twin within ten faults."""
+import http.server
+import json
+import os
+import shlex
+import shutil
+import socket
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+from pathlib import Path
+
+import rdkafka
+
+HERE = Path(__file__).resolve().parent
+PROGRAM = os.path.join(os.environ["WT_BUILD_DIR"], "bin", "wavetank")
+CLUSTER = ["--topic", "input", "--brokers", "1", "--set", "offsets.topic.num.partitions=1"]
+FEED = [sys.executable, "-B", str(HERE / "effects/feed.py")]
+POSTGRES = sorted(Path("/usr/lib/postgresql").glob("*/bin"))
+
+
+def python(*words):
+    return shlex.join([sys.executable, "-B", *words])
+
+
+class Twins(unittest.TestCase):
+    script = check = ""
+
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+        self.environment = {**os.environ, "PYTHONPATH": str(HERE)}
+
+    def reset(self):
+        """Forgets the runs of the previous exploration, whose numbers the next one uses again."""
+
+    def explore(self, variant, *options, code, command=FEED):
+        self.reset()
+        service = python(str(HERE / "effects" / self.script), variant)
+        options = [*CLUSTER, "--jobs", "2", "--service", service, "--check", self.check, *options]
+        done = subprocess.run([PROGRAM, "explore", *options, "--", *command], cwd=self.folder, env=self.environment,
+                              capture_output=True, text=True, timeout=900)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done
+
+    def compare_twins(self):
+        """Returns the finding of the buggy twin."""
+        listed = self.explore("corrected", "--list", code=0).stdout
+        self.assertNotIn("guess", listed)
+        faults = [line.removeprefix("fault").strip() for line in listed.splitlines() if line.startswith("fault")][:10]
+        options = ["--json", "--repeats", "1", *(f"--only={fault}" for fault in faults)]
+        corrected = json.loads(self.explore("corrected", *options, code=0).stdout)
+        judged = [run for run in corrected["runs"] if not run["known_defect"]]
+        self.assertEqual([run for run in judged if run["verdict"] != "passed"], [])
+        buggy = json.loads(self.explore("buggy", *options, code=5).stdout)
+        [finding] = [one for one in buggy["findings"] if not one["known_defect"]]
+        self.assertEqual((finding["verdict"], finding["test"]), ("check-differs", "passes"))
+        return finding
+
+
+class Sqlite(Twins):
+    script = "meter.py"
+    check = python("-Sc", "import os, sqlite3; meter = sqlite3.connect(os.environ['WAVETANK_RUN_DIR'] + '/meter.db');"
+                          "print('total', *meter.execute('SELECT kwh FROM total').fetchone())")
+
+    def test_twins(self):
+        finding = self.compare_twins()
+        self.assertEqual(finding["differences"][0], "- total 6")
+        self.assertIn("deliver twice at Fetch input by rdkafka #1", finding["faults"])
+
+    def test_the_service_and_the_check_follow_the_cluster_that_the_test_starts(self):
+        done = self.explore("buggy", "--only", "kill before OffsetCommit input by rdkafka #1", "--repeats", "0", code=5,
+                            command=[PROGRAM, "serve", *CLUSTER, "--", *FEED])
+        self.assertIn("    - total 6\n    + total 7\n", done.stdout)
+
+    def test_an_unfit_check_is_rejected(self):
+        self.check = "echo run $WAVETANK_RUN"
+        self.assertIn("  - run 1\n  + run 2", self.explore("corrected", code=4).stderr)
+
+
+class Postgres(Twins):
+    script = "warehouse.py"
+    check = 'psql -XAtc "TABLE reservations_$WAVETANK_RUN"'
+
+    def setUp(self):
+        super().setUp()
+        with socket.create_server(("127.0.0.1", 0)) as probe:
+            port = probe.getsockname()[1]
+        self.environment = {name: value for name, value in self.environment.items() if not name.startswith("PG")}
+        self.environment.update(PGHOST="127.0.0.1", PGPORT=str(port), PGUSER="explore", PGDATABASE="postgres",
+                                PATH=f"{POSTGRES[-1]}:{os.environ['PATH']}")
+        # PostgreSQL refuses to run as root.
+        user = "postgres" if os.geteuid() == 0 else None
+        if user:
+            shutil.chown(self.folder, user)
+        data = self.folder / "data"
+        self.call("initdb", "-D", data, "-U", "explore", "--auth=trust", "--no-sync", user=user)
+        self.call("pg_ctl", "-D", data, "-l", data / "log", "-o", f"-h 127.0.0.1 -p {port} -k '' -F", "start",
+                  user=user)
+        self.addCleanup(self.call, "pg_ctl", "-D", data, "-m", "immediate", "stop", user=user)
+
+    def call(self, *words, user=None):
+        done = subprocess.run(words, cwd=self.folder, env=self.environment, user=user, capture_output=True, text=True)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def reset(self):
+        self.call("psql", "-Xc", "DROP SCHEMA public CASCADE; CREATE SCHEMA public")
+
+    def test_twins(self):
+        self.assertRegex("\n".join(self.compare_twins()["differences"]), r"\A- k\d\|\d\Z")
+
+
+class Provider(http.server.BaseHTTPRequestHandler):
+    """Keeps one charge for each idempotency key and path."""
+
+    def do_POST(self):
+        body = self.rfile.read(int(self.headers["Content-Length"]))
+        self.server.charges.setdefault(self.path, {})[self.headers["Idempotency-Key"]] = body
+        self.do_GET()
+
+    def do_GET(self):
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(b"\n".join(self.server.charges.get(self.path, {}).values()))
+
+    def log_message(self, *_):
+        pass
+
+
+class Http(Twins):
+    script = "cashier.py"
+    check = 'curl -sSf --noproxy "*" "http://127.0.0.1:$PROVIDER_PORT/$WAVETANK_RUN"'
+
+    def setUp(self):
+        super().setUp()
+        self.provider = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Provider)
+        threading.Thread(target=self.provider.serve_forever, daemon=True).start()
+        self.addCleanup(self.provider.server_close)
+        self.addCleanup(self.provider.shutdown)
+        self.environment["PROVIDER_PORT"] = str(self.provider.server_port)
+
+    def reset(self):
+        self.provider.charges = {}
+
+    def test_twins(self):
+        self.assertRegex(self.compare_twins()["differences"][0], r"^\+ k\d \d$")
+
+
+if __name__ == "__main__":
+    for name, is_missing in (("librdkafka", rdkafka.LIBRARY is None),
+                             ("postgresql", "Postgres" in sys.argv and not POSTGRES),
+                             ("curl", "Http" in sys.argv and not shutil.which("curl"))):
+        if is_missing:
+            print(name, "is not installed")
+            sys.exit(77)
+    unittest.main()
