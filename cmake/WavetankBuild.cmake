@@ -24,7 +24,6 @@ set(WT_HOT_SOURCES "")
 if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL Dev AND WT_OPTIMISE_HOT)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/hot_sources.txt)
   file(STRINGS ${wavetank_SOURCE_DIR}/cmake/hot_sources.txt WT_HOT_SOURCES REGEX "^[^#]")
-  list(JOIN WT_HOT_SOURCES "|" WT_HOT_SOURCES)
 endif()
 
 add_compile_options(-Wall -Wextra -Wshadow -Wno-missing-field-initializers

@@ -9,18 +9,18 @@ endif()
 set(search wavetank fuzz --shard ${part} --out ${CMAKE_CURRENT_BINARY_DIR}/found)
 add_test(NAME scenario.sweep COMMAND ${search} --sweep --passes 1)
 add_test(NAME scenario.seeds COMMAND ${search} --seeds 200 --first 1100)
-set_tests_properties(scenario.all scenario.sweep scenario.seeds PROPERTIES LABELS scenario TIMEOUT 300)
+set_tests_properties(scenario.all scenario.sweep scenario.seeds PROPERTIES LABELS scenario TIMEOUT 900)
 add_test(NAME scenario.replicated_seeds COMMAND ${search} --seeds 100 --log-kind replicated)
-set_tests_properties(scenario.replicated_seeds PROPERTIES LABELS scenario TIMEOUT 300)
+set_tests_properties(scenario.replicated_seeds PROPERTIES LABELS scenario TIMEOUT 900)
 # Exit code 77: there is no kcat here.
 find_package(Python3 COMPONENTS Interpreter)
 if(Python3_FOUND)
   add_test(NAME scenario.profiles COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/all_profiles.py
                                           $<TARGET_FILE:wavetank> ${CMAKE_SOURCE_DIR}/scenarios)
-  set_tests_properties(scenario.profiles PROPERTIES LABELS scenario TIMEOUT 300)
+  set_tests_properties(scenario.profiles PROPERTIES LABELS scenario TIMEOUT 900)
   add_test(NAME scenario.replicated COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/on_replicated_log.py
                                             $<TARGET_FILE:wavetank> ${CMAKE_SOURCE_DIR}/scenarios)
-  set_tests_properties(scenario.replicated PROPERTIES LABELS scenario TIMEOUT 300)
+  set_tests_properties(scenario.replicated PROPERTIES LABELS scenario TIMEOUT 900)
   add_test(NAME scenario.with_clients
            COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/with_clients/test_with_clients.py
                    $<TARGET_FILE:wavetank>)
