@@ -14,8 +14,16 @@ namespace wavetank {
 inline namespace v1 {
 
 Error::Error(ErrorCode code, const std::string& message) : std::runtime_error(message), code_(code) {}
+Error::Error(ErrorCode code, const std::string& message, const std::string& control_code)
+    : std::runtime_error(message),
+      code_(code),
+      control_code_(std::make_shared<const std::string>(control_code)) {}
 Error::Error(const Error&) noexcept = default;
 Error::~Error() = default;
+
+std::string Error::control_code() const {
+  return control_code_ == nullptr ? std::string() : *control_code_;
+}
 
 namespace detail {
 namespace {
@@ -61,8 +69,11 @@ json::object unwrap(const std::string& answer) {
   const json::value* error = object->if_contains("error");
   if (error == nullptr || !error->is_object()) return std::move(*object);
   const std::string code(wt::cluster::view(error->get_object().at("code").as_string()));
-  throw Error(code_from_name(code),
-              std::string(wt::cluster::view(error->get_object().at("message").as_string())));
+  std::string message(wt::cluster::view(error->get_object().at("message").as_string()));
+  // The control API's own codes are in lower case. A test framework prints only what().
+  const bool is_of_protocol = !code.empty() && code.front() >= 'A' && code.front() <= 'Z';
+  if (is_of_protocol && message.find(code) == std::string::npos) message = code + ": " + message;
+  throw Error(code_from_name(code), message, code);
 }
 
 ClusterImpl::ClusterImpl(const Options& options) : options_(options) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/api/cluster_impl.h"
+#include "sim/cluster/commands/partition_tasks.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wavetank {
@@ -64,19 +65,34 @@ json::object to_json(const TopicRecord& record) {
   return out;
 }
 
+// One command makes one batch for each partition, which must fit into the default of max.message.bytes.
+json::array next_step(const std::vector<TopicRecord>& records, std::size_t first) {
+  constexpr std::size_t kMaxStep_bytes = 1024 * 1024;
+  json::array step;
+  std::size_t size_bytes = 0;
+  for (std::size_t at = first;
+       at < records.size() && std::ssize(step) < wt::cluster::commands::kMaxRecordsAtOnce; ++at) {
+    json::object record = to_json(records[at]);
+    size_bytes += json::serialize(record).size();
+    if (size_bytes > kMaxStep_bytes && !step.empty()) break;
+    step.emplace_back(std::move(record));
+  }
+  return step;
+}
+
 }  // namespace
 
 std::vector<TopicRecord> Cluster::write(const std::string& topic, std::vector<TopicRecord> records) {
   const auto impl = impl_;
-  json::array list;
-  for (const TopicRecord& record : records) list.emplace_back(to_json(record));
-  const json::object written =
-      impl->tell({{"do", "write_records"}, {"topic", topic}, {"records", std::move(list)}});
-  for (std::size_t i = 0; i < records.size(); ++i) {
-    const json::value& position = written.at("records").at(i);
-    records[i].partition = position.at("partition").to_number<int>();
-    records[i].offset = position.at("offset").to_number<std::int64_t>();
-  }
+  std::size_t done = 0;
+  do {
+    const json::object written =
+        impl->tell({{"do", "write_records"}, {"topic", topic}, {"records", next_step(records, done)}});
+    for (const json::value& position : written.at("records").as_array()) {
+      records.at(done).partition = position.at("partition").to_number<int>();
+      records.at(done++).offset = position.at("offset").to_number<std::int64_t>();
+    }
+  } while (done < records.size());
   return records;
 }
 

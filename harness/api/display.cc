@@ -79,6 +79,11 @@ std::string failure_timelines() {
   return text;
 }
 
+void forget_destroyed_clusters() {
+  const std::scoped_lock lock(detail::displays().mutex);
+  detail::displays().unwound.clear();
+}
+
 std::string Cluster::timeline() const {
   const auto impl = impl_;
   return detail::display_of(*impl).timeline();

@@ -49,6 +49,10 @@ class Catch2Timeline : public Catch2Listener {
     return true;
   }
 #endif
+  void testCaseStarting(const Catch::TestCaseInfo& test) override {
+    Catch2Listener::testCaseStarting(test);
+    forget_destroyed_clusters();
+  }
   // Listeners run before the reporter, so the text waits until the failure has been printed. Standard error
   // keeps it out of a report in XML.
   void testCaseEnded(const Catch::TestCaseStats& /*stats*/) override {

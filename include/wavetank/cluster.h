@@ -47,12 +47,17 @@ enum class ErrorCode {
 class WAVETANK_API Error : public std::runtime_error {
  public:
   Error(ErrorCode code, const std::string& message);
+  Error(ErrorCode code, const std::string& message, const std::string& control_code);
   Error(const Error&) noexcept;
   ~Error() override;
   ErrorCode code() const noexcept { return code_; }
+  // Returns the code of the control API, which for a simulated client is the protocol's error, such as
+  // "INVALID_TXN_STATE". It is empty if the failure is not the response to a command.
+  std::string control_code() const;
 
  private:
   ErrorCode code_;
+  std::shared_ptr<const std::string> control_code_;  // Copying an exception must not throw.
 };
 
 // How virtual time moves (docs/clock.md).
@@ -217,11 +222,19 @@ struct Group {
   int coordinator = -1;  // broker
   std::vector<Member> members;
   std::vector<Offset> offsets;
-  // Of all partitions that it has committed or reads.
+  // This is above every real lag, so that a wait for a small one does not end while the lag is unknown.
+  static constexpr std::int64_t kUnknownLag = INT64_MAX;
+  // Returns the lag of all partitions that the group has committed or reads. It is kUnknownLag if there is no
+  // such partition, as before the first member has joined, or if one of them has no leader.
   std::int64_t lag() const {
+    bool reads = !offsets.empty();
+    for (const Member& member : members) reads = reads || !member.partitions.empty();
     std::int64_t records = 0;
-    for (const Offset& committed : offsets) records += committed.lag > 0 ? committed.lag : 0;
-    return records;
+    for (const Offset& committed : offsets) {
+      if (committed.lag < 0) return kUnknownLag;
+      records += committed.lag;
+    }
+    return reads ? records : kUnknownLag;
   }
   // The committed offset of a partition, or -1.
   std::int64_t offset(const std::string& topic, int number) const {
@@ -477,6 +490,7 @@ class WAVETANK_API Cluster {
   Partition partition(const std::string& topic, int number) const;
 
   // Writes records without a client, so no rule at `kafka.*` acts. Returns them with partition and offset.
+  // Many records are written in several steps, so those before a failure may have been written.
   std::vector<TopicRecord> write(const std::string& topic, std::vector<TopicRecord> records);
   // Reads to the end, as a read_committed consumer does, one partition after the other. -1 means all.
   std::vector<TopicRecord> records(const std::string& topic, int partition = -1, std::int64_t from = 0) const;
@@ -587,6 +601,9 @@ class WAVETANK_API Cluster {
 // Returns the timelines that belong below a failure: those of all clusters in this process that are running
 // or that an exception has destroyed since the last call. wavetank/catch2.h and wavetank/gtest.h call it.
 WAVETANK_API std::string failure_timelines();
+// Drops the timeline of a cluster that an exception has destroyed. Those two headers call it before each
+// test.
+WAVETANK_API void forget_destroyed_clusters();
 
 // A recording repeated without sockets.
 struct Replay {

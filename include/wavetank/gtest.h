@@ -15,7 +15,10 @@ inline namespace v1 {
 
 class GoogleTestTimeline : public ::testing::EmptyTestEventListener {
  public:
-  void OnTestStart(const ::testing::TestInfo& /*test*/) override { printed_ = false; }
+  void OnTestStart(const ::testing::TestInfo& /*test*/) override {
+    printed_ = false;
+    forget_destroyed_clusters();
+  }
   void OnTestPartResult(const ::testing::TestPartResult& result) override {
     if (!result.failed() || printed_) return;
     const std::string text = failure_timelines();

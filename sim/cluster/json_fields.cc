@@ -6,7 +6,8 @@
 
 namespace wt::cluster {
 namespace {
-constexpr std::size_t kMaxText_bytes = 1024 * 1024;
+// A call within the process may carry a large record. The HTTP server has a lower limit of its own.
+constexpr std::size_t kMaxText_bytes = 64 * 1024 * 1024;
 }  // namespace
 
 const json::value* Fields::find(std::string_view name) {
@@ -92,7 +93,7 @@ void Fields::finish() {
 
 StatusOr<json::object> parse_object(std::string_view text) {
   if (text.size() > kMaxText_bytes)
-    return make_status(StatusCode::kInvalidArgument, "The request is longer than the limit of 1 MiB.");
+    return make_status(StatusCode::kInvalidArgument, "The request is longer than the limit of 64 MiB.");
   // Editors on Windows begin a file with a byte order mark.
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
   if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF"))

@@ -1,4 +1,4 @@
-// Two of these cases fail on purpose. run.cmake checks which timelines are printed below them.
+// Three of these cases fail on purpose. run.cmake checks which timelines are printed below them.
 #define CATCH_CONFIG_MAIN
 #include <wavetank/catch2.h>
 
@@ -26,4 +26,12 @@ TEST_CASE("one timeline is shown below two failures") {
 TEST_CASE("the timeline outlives a cluster that an exception destroys") {
   wavetank::Cluster sim(with_topic("thrown"));
   sim.crash(99);
+}
+
+TEST_CASE("a test that expects an exception keeps a timeline") {
+  CHECK_THROWS_AS(wavetank::Cluster(with_topic("expected")).crash(99), wavetank::Error);
+}
+
+TEST_CASE("the timeline of that test is not shown below the next") {
+  FAIL();
 }

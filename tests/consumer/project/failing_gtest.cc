@@ -1,4 +1,4 @@
-// Two of these tests fail on purpose. run.cmake checks which timelines are printed below them.
+// Three of these tests fail on purpose. run.cmake checks which timelines are printed below them.
 #include <wavetank/gtest.h>
 
 namespace {
@@ -23,6 +23,14 @@ TEST(Timeline, IsShownOnceBelowTwoFailures) {
 TEST(Timeline, OutlivesAClusterThatAnExceptionDestroys) {
   wavetank::Cluster sim(with_topic("thrown"));
   sim.crash(99);
+}
+
+TEST(Timeline, IsKeptByATestThatExpectsAnException) {
+  EXPECT_THROW(wavetank::Cluster(with_topic("expected")).crash(99), wavetank::Error);
+}
+
+TEST(Timeline, OfThatTestIsNotShownBelowTheNext) {
+  ADD_FAILURE();
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "harness/cli/demo_client.h"
+#include "wavetank/api.h"
 
 using namespace std::chrono_literals;
 using wt::harness::cli::DemoClient;
@@ -98,6 +99,46 @@ TEST_CASE("fifteen minutes pass at once, and an open connection does not notice"
   // Silence that counts ends idle connections.
   sim.advance(25min, wavetank::Silence::counts);
   CHECK(sim.wait_until([&](const wavetank::View& view) { return view.connections() == 0; }, 10s));
+}
+
+TEST_CASE("write() takes a large binary value and any number of records") {
+  wavetank::Cluster sim;
+  sim.create_topic("orders");
+  const std::string large(900'000, '\xff');
+  CHECK(sim.write("orders", {{large}, {large}}).back().offset == 1);
+  CHECK(sim.write("orders", std::vector<wavetank::TopicRecord>(10'001, {"x"})).back().offset == 10'002);
+  CHECK(sim.records("orders").at(1).value == large);
+}
+
+TEST_CASE("the lag of a group is unknown until it reads a partition that has a leader") {
+  wavetank::Cluster sim;
+  CHECK(sim.group("readers").lag() == wavetank::Group::kUnknownLag);
+  wavetank::Group group;
+  group.offsets.push_back({"orders", 0, 1, "", 2});
+  CHECK(group.lag() == 2);
+  group.offsets.push_back({"orders", 1, 1, "", -1});
+  CHECK(group.lag() == wavetank::Group::kUnknownLag);
+}
+
+TEST_CASE("an error keeps the code of the control API") {
+  wavetank::Cluster sim;
+  const auto failure_of = [](const std::function<void()>& call) {
+    try {
+      call();
+    } catch (const wavetank::Error& error) {
+      return error;
+    }
+    throw std::logic_error("The call has succeeded.");
+  };
+  CHECK(failure_of([&] { sim.records("missing"); }).control_code() == "not_found");
+  sim.create_topic("orders");
+  sim.execute(R"({"do":"add_client","name":"p","kafka_producer":{"transactional_id":"pay"}})");
+  sim.execute(R"({"do":"begin_transaction","client":"p"})");
+  sim.execute(R"({"do":"send","client":"p","topic":"orders","value":["a"]})");
+  sim.abort_transaction("pay");
+  const wavetank::Error fenced = failure_of([&] { wavetank::api::Client(sim).commit_transaction({"p"}); });
+  CHECK(fenced.control_code() == "INVALID_TXN_STATE");
+  CHECK_THAT(fenced.what(), Catch::Contains("INVALID_TXN_STATE"));
 }
 
 TEST_CASE("records are written and read to the end without a client, whatever their bytes") {
