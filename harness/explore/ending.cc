@@ -67,7 +67,9 @@ std::optional<Look> look_at(const EndingSetup& setup) {
 
 // Returns whether the service was still alive when it had finished or had stopped making progress.
 bool wait_for_service(const EndingSetup& setup, const EndingHooks& hooks, Look look) {
-  const bool restartable = !setup.trial.faults.empty() && setup.trial.faults.back().restartable;
+  // A restart would hide that the service was stuck when the test stopped it.
+  const bool restartable =
+      !setup.trial.faults.empty() && setup.trial.faults.back().restartable && look.idle_ns < kStuckAfter_ns;
   const TimeNs start_ns = wall_now_ns();
   TimeNs progress_ns = start_ns - look.idle_ns;
   for (DurationNs cost_ns = 0; wall_now_ns() - start_ns < hooks.limit_ns;) {

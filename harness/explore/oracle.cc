@@ -17,11 +17,12 @@ constexpr std::array kVerdictNames = {"passed",        "redelivered", "surfaced"
                                       "not-judged",    "timed-out",   "not-restarted", "lost",
                                       "aborted-read",  "reordered",   "duplicate",     "foreign-commit",
                                       "check-differs", "stuck",       "test-fails",    "internal-error"};
-// A service that has made no progress for this long when its test fails counts as stuck.
-constexpr DurationNs kStuckAfter_ns = 3 * kSecond_ns;
 // A test that still reads a topic this long after the fault is waiting for a record.
 constexpr DurationNs kWaitingAfter_ns = 3 * kSecond_ns;
 constexpr DurationNs kLongRebalance_ns = 10 * kSecond_ns;
+constexpr DurationNs kTeardown_ns = 5 * kSecond_ns;
+// A test that ends sooner than this after a fault cannot be told from one that has not waited at all.
+constexpr DurationNs kShortestWait_ns = kSecond_ns;
 
 // They are in the order of LogLoss::Cause.
 constexpr std::array kLossCauses = {
@@ -53,7 +54,7 @@ class Judge {
   // Only a finding, or a kind that the user has allowed by name, can be the verdict on a test that has
   // failed.
   Verdict verdict() {
-    const Verdict found = with_forced_election(find_verdict());
+    Verdict found = with_forced_election(find_verdict());
     if (is_failure(found.kind) || found.kind == Kind::allowed) return found;
     if (test_.stopped && found.kind != Kind::not_restarted)
       return tolerated(make(Kind::timed_out, "The test did not end, and no topic shows why."));
@@ -84,7 +85,7 @@ class Judge {
           Kind::not_restarted,
           "The service could not be started again. If its command or folder is wrong, see --service.");
     }
-    if (test_.failed && (changed("killed") || changed("started")) && !progress_.replacement_worked)
+    if (test_.failed && was_replaced() && !progress_.replacement_worked)
       return make(Kind::not_judged, "The run ended before another instance of the service was at work.");
     for (const auto& [topic, expected] : baseline_.outputs) compare(topic, expected);
     if (const auto read = find_aborted_read(history_, baseline_.roles, true);
@@ -148,6 +149,15 @@ class Judge {
 
   bool changed(const std::string& what) const { return has_change(history_, what); }
   bool is_stalled() const { return idle_time(baseline_, history_) >= kStuckAfter_ns; }
+
+  // A start long after the fault and shortly before the end follows the test's own stop of its service.
+  bool was_replaced() const {
+    return std::any_of(history_.changes.begin(), history_.changes.end(), [this](const ProcessChange& change) {
+      const bool teardown = change.time_ns > hits_.front()->time_ns + kTeardown_ns &&
+                            change.time_ns > std::min(test_.end_ns, history_.end_ns) - kTeardown_ns;
+      return change.what == "killed" || (change.what == "started" && !teardown);
+    });
+  }
 
   bool restart_failed() const {
     if (changed("unstartable")) return true;
@@ -332,6 +342,21 @@ class Judge {
     return found;
   }
 
+  // A client fetches ahead, so only its next commit shows that the service has processed a redelivered
+  // record.
+  bool test_saw_effect() const {
+    const TimeNs effect_ns = std::max(hits_.back()->time_ns, progress_.redelivery_ns.value_or(0));
+    if (!progress_.redelivery_ns) return effect_ns <= test_.end_ns;
+    // A live client gets its input again within milliseconds, which may pass after the test's last assertion.
+    if (!changed("killed") && test_.end_ns - hits_.back()->time_ns < kShortestWait_ns) return false;
+    if (baseline_.committed_inputs.empty()) return effect_ns <= test_.end_ns;
+    return any_request_after_hit([&](const ClientRequest& request) {
+      return request.commits() && request.error.empty() && request.time_ns > effect_ns &&
+             request.time_ns <= test_.end_ns && !request.topics.empty() &&
+             baseline_.roles.resembles_service(request, request.topics.front());
+    });
+  }
+
   Verdict judge_passed_test() const {
     if (progress_.awaited == AwaitedEffect::takeover)
       return make(Kind::not_judged,
@@ -345,11 +370,10 @@ class Judge {
     if (baseline_.check && !is_checked_)
       return make(Kind::not_judged,
                   "The service was stopped before it had finished the work that the check looks at.");
-    const TimeNs effect_ns = std::max(hits_.back()->time_ns, progress_.redelivery_ns.value_or(0));
-    if (baseline_.outputs.empty() && !baseline_.check && effect_ns > test_.end_ns) {
+    if (baseline_.outputs.empty() && !baseline_.check && !test_saw_effect()) {
       return make(Kind::not_judged,
-                  "The fault had its effect only after the test had ended, and nothing else looks at it. See "
-                  "--check.");
+                  "The test may have ended before the fault had its effect, and nothing else looks at it. "
+                  "See --check.");
     }
     if (!notes_.empty()) return notes_.front();
     return hits_.size() < trial_.faults.size() ? make(Kind::missed, "Only one of the two faults struck.")
@@ -463,7 +487,7 @@ Verdict judge(const Baseline& baseline, const Trial& trial, const History& histo
   TestResult blind = test;
   blind.failed = false;
   blind.end_ns = 0;
-  const Verdict found = Judge(baseline, trial, history, blind, policy).verdict();
+  Verdict found = Judge(baseline, trial, history, blind, policy).verdict();
   if (!is_survival(found.kind)) return found;
   return make(Kind::own_kill,
               "The test notices that its service was killed, also when the kill precedes all work. Only the "

@@ -100,7 +100,7 @@ class Explore(unittest.TestCase):
 
     def test_help_groups_its_options_and_shows_no_parser_internals(self):
         text = self.explore("--help", code=0).stdout
-        self.assertIn("\nVerdicts:\n  --allow VERDICT[:TOPIC] ", text)
+        self.assertIn("\nVerdicts:\n  --check COMMAND ", text)
         self.assertNotRegex(text, "TEXT|UINT|INT in|Excludes:")
 
     def test_suspects_a_skipped_test_only_when_the_command_passes(self):

@@ -47,6 +47,32 @@ def test_fails(wavetank):
     assert False
 '''
 
+SINK = '''
+import os
+from confluent_kafka import Consumer
+
+consumer = Consumer({"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "group.id": "sink",
+                     "auto.offset.reset": "earliest", "enable.auto.commit": False})
+consumer.subscribe(["orders"])
+while True:
+    order = consumer.poll(0.1)
+    if order and not order.error():
+        with open(os.environ["WAVETANK_RUN_DIR"] + "/orders", "ab") as file:
+            file.write(order.value() + b"\\n")
+        consumer.commit(order, asynchronous=False)
+'''
+
+SINK_TEST = '''
+import sys
+import pytest
+
+@pytest.mark.wavetank(topics=["orders"])
+@pytest.mark.wavetank_explore("--service", f"{sys.executable} sink.py", "--check", "cat $WAVETANK_RUN_DIR/orders",
+                              "--only", "deliver twice at Fetch orders by rdkafka #1", "--repeats", 0)
+def test_feeds(wavetank):
+    wavetank.write("orders", "a")
+'''
+
 
 @pytest.fixture
 def run_pytest(tmp_path):
@@ -73,6 +99,13 @@ def test_workers_show_a_failure_at_once_and_keep_the_report_of_a_pass(tmp_path):
     assert "test_shop.py::test_billing[False]\nseen      lost: invoices lacks '1'" in done.stderr, done.stderr
     assert "wavetank explore: test_shop.py::test_billing[True]" in done.stdout, done.stdout
     assert "1 fault: 1 passed" in done.stdout
+
+
+def test_a_declared_service_and_a_check_use_the_cluster_of_the_fixture(run_pytest, tmp_path):
+    (tmp_path / "test_shop.py").write_text(SINK_TEST)
+    (tmp_path / "sink.py").write_text(SINK)
+    output = run_pytest("--wavetank-explore")
+    assert re.search(r"CHECK-DIFFERS .*\n(    .*\n)*    \+ a\n", output), output
 
 
 def test_a_failed_test_shows_the_warnings_without_a_recording(run_pytest):

@@ -64,7 +64,7 @@ struct Sink : Script {
     history.processes[kService].ancestors = {kTest};
     feed();
     receive(kService);
-    Script usual = *this;
+    Script usual = static_cast<const Script&>(*this);
     usual.commit(kService, "orders", 3);
     baseline = learn(usual.history, usual.history);
     trial = find_trial({baseline}, fault + " OffsetCommit orders by rdkafka").value();
@@ -100,7 +100,11 @@ TEST_CASE("a redelivery counts only when the test or the check has seen its effe
   CHECK(differing_lines(*run.baseline.check, *run.test.check) == Texts{"- total 6", "+ total 12"});
   run.baseline.check.reset();
   run.test.end_ns = run.history.end_ns;
+  CHECK(run.verdict() == "not-judged");
+  run.test.end_ns += 2 * kSecond_ns;
   CHECK(run.verdict() == "passed");
+  run.history.requests.back().time_ns = run.test.end_ns + 1;
+  CHECK(run.verdict() == "not-judged");
 }
 
 TEST_CASE("a check that fails under a fault differs, and one of unfinished work says nothing") {

@@ -185,7 +185,8 @@ TEST_CASE("a producer without input may reorder, lose, or tell its caller") {
   CHECK(verdict("1!32", "") == "reordered");
   CHECK(verdict("1!3", "") == "lost");
   CHECK(verdict("1!3", "UnknownServerException") == "test-fails, surfaced");
-  CHECK(verdict("1!", "") == "test-fails, surfaced");
+  CHECK(verdict("1!", "") == "test-fails");
+  CHECK(verdict("1!", "UnknownServerException") == "test-fails, surfaced");
   const Trial other = find_trial({baseline}, "lose response to Produce invoices by rdkafka #2").value();
   CHECK(name_of(judge(baseline, other, publish("1!3"), {true, ""})) == "test-fails, surfaced");
   CHECK(judge(baseline, other, publish("1!3"), {false, ""}).kind == VerdictKind::lost);
