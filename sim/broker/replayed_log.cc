@@ -60,9 +60,10 @@ std::int64_t ReplayedLog::readable_end() const {
   return partition_->replicas() == nullptr ? partition_->log_end_offset() : partition_->high_watermark();
 }
 
-Task<WriteResult> ReplayedLog::write(const Slice& batch, AdmissionOptions options) {
-  options.all_in_sync = true;
-  const ProduceResult produced = co_await partition_->produce(batch, options);
+Task<WriteResult> ReplayedLog::write(const Slice& batch, const AdmissionOptions& options) {
+  AdmissionOptions admission = options;
+  admission.all_in_sync = true;
+  const ProduceResult produced = co_await partition_->produce(batch, admission);
   WriteResult result;
   result.refusal =
       produced.refusal == Refusal::replication_timed_out ? Refusal::storage_unknown : produced.refusal;

@@ -80,7 +80,7 @@ class ReplayedLog final : public PartitionListener {
 
   // Appends one batch and waits for all in-sync replicas. Its records are told to the follower by catch_up().
   // Each unknown outcome must be followed by one call of recover(), unless the log has stopped.
-  Task<WriteResult> write(const Slice& batch, AdmissionOptions options);
+  Task<WriteResult> write(const Slice& batch, const AdmissionOptions& options);
   // Waits until the storage knows the outcome, and reads on. The log is ready again once no other outcome is
   // unknown. Returns false if the log was stopped meanwhile.
   Task<bool> recover();

@@ -11,21 +11,21 @@ namespace {
 
 constexpr Source kLayerSources[] = {Source::broker, Source::all_brokers, Source::file, Source::builtin};
 
-std::optional<Origin> plain_line(const Map& configs, Source source, std::string_view name) {
+using Line = Map::value_type;
+
+const Line* plain_line(const Map& configs, std::string_view name) {
   const auto found = configs.find(name);
-  if (found == configs.end()) return std::nullopt;
-  return Origin{source, found->first, found->second};
+  return found == configs.end() ? nullptr : &*found;
 }
 
-std::optional<Origin> prefixed_line(const Map& configs, Source source, std::string_view listener,
-                                    std::string_view name) {
+const Line* prefixed_line(const Map& configs, std::string_view listener, std::string_view name) {
   for (auto line = configs.lower_bound(kListenerPrefix);
        line != configs.end() && line->first.starts_with(kListenerPrefix); ++line) {
     const PrefixedName parts = split_listener_prefix(line->first);
     if (parts.name == name && parts.mechanism.empty() && equals_ignoring_case(parts.listener, listener))
-      return Origin{source, line->first, line->second};
+      return &*line;
   }
-  return std::nullopt;
+  return nullptr;
 }
 
 }  // namespace
@@ -49,38 +49,45 @@ Resolver Resolver::with_listener(std::string_view name) const {
   return changed;
 }
 
-// Step 0 is the resource. The broker's layers follow twice, first with the listener's prefix.
-std::optional<Origin> Resolver::at_step(const Def& def, std::size_t step) const {
-  if (step == 0)
-    return own_ == nullptr || def.is_of_broker ? std::nullopt : plain_line(*own_, own_source_, def.name);
-  const std::size_t layer = (step - 1) % kBrokerLayers;
-  const Map* const configs = layers_[layer];
-  if (configs == nullptr || def.broker_name.empty()) return std::nullopt;
-  if (step > kBrokerLayers) return plain_line(*configs, kLayerSources[layer], def.broker_name);
-  if (listener_.empty()) return std::nullopt;
-  return prefixed_line(*configs, kLayerSources[layer], listener_, def.broker_name);
-}
-
-std::optional<Origin> Resolver::first_before(const Def& def, std::size_t end_step) const {
-  for (std::size_t step = 0; step < end_step; ++step) {
-    if (const std::optional<Origin> origin = at_step(def, step)) return origin;
+template <class Take>
+void Resolver::walk(const Def& def, Take take) const {
+  if (own_ != nullptr && !def.is_of_broker) {
+    const Line* const line = plain_line(*own_, def.name);
+    if (line != nullptr && take(own_source_, *line)) return;
   }
-  return std::nullopt;
+  if (def.broker_name.empty()) return;
+  for (std::size_t layer = 0; !listener_.empty() && layer < kBrokerLayers; ++layer) {
+    if (layers_[layer] == nullptr) continue;
+    const Line* const line = prefixed_line(*layers_[layer], listener_, def.broker_name);
+    if (line != nullptr && take(kLayerSources[layer], *line)) return;
+  }
+  for (std::size_t layer = 0; layer < kBrokerLayers; ++layer) {
+    if (layers_[layer] == nullptr) continue;
+    const Line* const line = plain_line(*layers_[layer], def.broker_name);
+    if (line != nullptr && take(kLayerSources[layer], *line)) return;
+  }
 }
 
 std::optional<Origin> Resolver::find(const Def& def) const {
-  return first_before(def, kSteps);
+  std::optional<Origin> first;
+  walk(def, [&first](Source source, const Line& line) {
+    first = Origin{source, line.first, line.second};
+    return true;
+  });
+  return first;
 }
 
 std::optional<Origin> Resolver::find_with_prefix(const Def& def) const {
-  return first_before(def, 1 + kBrokerLayers);
+  const std::optional<Origin> origin = find(def);
+  return origin && origin->key.starts_with(kListenerPrefix) ? origin : std::nullopt;
 }
 
 std::vector<Origin> Resolver::origins(const Def& def) const {
   std::vector<Origin> all;
-  for (std::size_t step = 0; step < kSteps; ++step) {
-    if (const std::optional<Origin> origin = at_step(def, step)) all.push_back(*origin);
-  }
+  walk(def, [&all](Source source, const Line& line) {
+    all.push_back({source, line.first, line.second});
+    return false;
+  });
   return all;
 }
 

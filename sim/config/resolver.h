@@ -77,10 +77,10 @@ class Resolver {
 
  private:
   static constexpr std::size_t kBrokerLayers = 4;
-  static constexpr std::size_t kSteps = 1 + 2 * kBrokerLayers;
 
-  std::optional<Origin> at_step(const Def& def, std::size_t step) const;
-  std::optional<Origin> first_before(const Def& def, std::size_t end_step) const;
+  // Calls `take(Source, const Map::value_type&)` for each line that sets the config, until it returns true.
+  template <class Take>
+  void walk(const Def& def, Take take) const;
 
   // An empty map is null here, so that a lookup skips it at once.
   const Map* own_ = nullptr;

@@ -109,7 +109,7 @@ inline constexpr auto kFaultPoints = [] {
        "the records of one partition of a Produce are about to be appended"},
       {"kafka.produce.appended", kRequest, "the records of one partition of a Produce are appended"},
       {"kafka.fetch.read", FaultActions(FaultAction::corrupt),
-       "a Fetch response has records of one partition and is not sent yet"},
+       "a Fetch or ShareFetch response has records of one partition and is not sent yet"},
       // Commands of Pulsar clients; filter by command.
       {"pulsar.command.received", kRequest | kOnSender,
        "a Pulsar command has arrived and is not handled yet"},

@@ -34,8 +34,8 @@ StreamId parse_stream_id(std::string_view text) noexcept;
 // Of all proofs, and the partition that one of them names.
 std::string proof_prefix(std::string_view cluster_id);
 std::optional<PartitionKey> parse_proof_key(std::string_view cluster_id, std::string_view key);
-// Of the records of a partition's durable subscriptions. Each begins with the first ordinal that is not
-// acknowledged, 8 bytes; the rest is the business of who writes them.
+// Of the records of a partition's durable subscriptions. Each begins with two 8-byte numbers: the first
+// ordinal that is not acknowledged, and an offset that it holds besides, or -1. The rest is the writer's.
 std::string cursor_prefix(std::string_view cluster_id, const PartitionKey& key);
 // Greater than every key that begins with `prefix`: no key has a byte as large.
 std::string end_of(std::string prefix);

@@ -1,4 +1,5 @@
-// Seeds for the tests that drive a model from a random stream of their own instead of RapidCheck's generators.
+// Seeds for the tests that drive a model from a random stream of their own instead of RapidCheck's
+// generators.
 #pragma once
 
 #include <rapidcheck/detail/Configuration.h>

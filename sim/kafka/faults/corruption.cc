@@ -21,15 +21,13 @@ SliceList with_wrong_checksum(const SliceList& records) {
   return SliceList{Slice::copy_of(bytes)};
 }
 
-// `group` is empty unless the records are for a share group.
 Task<void> pass_partition(RequestContext& context, const std::string& topic, std::int32_t partition,
-                          const std::string& group, SliceList& records) {
+                          SliceList& records) {
   if (total_size(records) <= kChecksumOffset) co_return;
   FaultSite site("kafka.fetch.read"_point);
   site.broker = context.broker.id();
   site.topic = topic;
   site.partition = partition;
-  site.group = group;
   site.client_id = context.client_id;
   site.connection = context.connection.id;
   const FaultDecision fault = co_await context.broker.rules().at(context.process, site);
@@ -37,22 +35,20 @@ Task<void> pass_partition(RequestContext& context, const std::string& topic, std
 }
 
 Task<void> pass_fetch(RequestContext& context, FetchResponse& response) {
-  const std::string no_group;
   for (auto& topic : response.responses) {
     const std::string name = topic.topic.empty() ? context.broker.topic_name(topic.topic_id) : topic.topic;
     for (auto& partition : topic.partitions) {
       if (partition.records)
-        co_await pass_partition(context, name, partition.partition_index, no_group, *partition.records);
+        co_await pass_partition(context, name, partition.partition_index, *partition.records);
     }
   }
 }
 
 Task<void> pass_share_fetch(RequestContext& context, ShareFetchResponse& response) {
-  const std::string group = context.body<ShareFetchRequest>().group_id.value_or("");
   for (auto& topic : response.responses) {
     const std::string name = context.broker.topic_name(topic.topic_id);
     for (auto& partition : topic.partitions)
-      co_await pass_partition(context, name, partition.partition_index, group, partition.records);
+      co_await pass_partition(context, name, partition.partition_index, partition.records);
   }
 }
 

@@ -84,7 +84,8 @@ Task<void> admit(Process& process, broker::Broker& broker, TransactionCoordinato
       const config::Resolver configs = controller::broker_configs(broker.image(), broker.id());
       const std::int64_t backoff_ms = configs.get(config::broker::kAddPartitionsToTxnRetryBackoffMs);
       if (retries * backoff_ms >= configs.get(config::broker::kAddPartitionsToTxnRetryBackoffMaxMs)) break;
-      co_await process.sleep(from_ms(backoff_ms), TimerKind::park, request.call.connection);
+      // Without the connection's tag a reset ends this pause, so that the records cannot reach the next test.
+      co_await process.sleep(from_ms(backoff_ms), TimerKind::park);
     } else if (retries >= kMostGuardRetries || !lost_a_guard(request, asked, switches)) {
       break;
     }

@@ -32,7 +32,7 @@ Task<std::optional<broker::LogRead>> read_entries(Process& process,
     if (read.ok()) co_return std::move(*read);
     const StatusCode code = read.status().code();
     if (code != StatusCode::kUnavailable && code != StatusCode::kDeadlineExceeded) break;
-    co_await process.sleep(kStorageRetry_ns);
+    co_await process.back_off(kStorageRetry_ns);
   }
   co_return std::nullopt;
 }

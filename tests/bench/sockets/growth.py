@@ -129,7 +129,8 @@ def main() -> int:
     parser.add_argument("--size", type=int, default=1000, help="the usual number of partitions")
     options = parser.parse_args()
     program = os.path.join(options.bin, "wavetank")
-    measures: dict[str, Callable[[str, Path, int], Cost]] = {each.__name__: each for each in (move_leaders, report, judge)}
+    measures: dict[str, Callable[[str, Path, int], Cost]] = {
+        each.__name__: each for each in (move_leaders, report, judge)}
     measures |= {f"{each.__name__} {kind}": partial(each, kind)
                  for each in (schema_versions, schema_chain) for kind in ("AVRO", "JSON", "PROTOBUF")}
     worst = 0.0

@@ -73,7 +73,7 @@ class Chaos {
         break;
       case Trouble::move:
         sim_.try_command(R"({"do":"move_leader","topic":"t","partition":0,"to":)" +
-                        std::to_string(step.broker) + "}");
+                         std::to_string(step.broker) + "}");
         break;
       case Trouble::rule:
         RC_ASSERT(cluster.rules().add(rule_of(step)).ok());
@@ -92,7 +92,7 @@ class Chaos {
         break;
       case Trouble::other_topic:
         sim_.try_command(step.number % 2 == 0 ? R"({"do":"create_topic","name":"u","partitions":3})"
-                                             : R"({"do":"delete_topic","name":"u"})");
+                                              : R"({"do":"delete_topic","name":"u"})");
         break;
       case Trouble::controller_restart:
         cluster.kernel().guarded([&] { cluster.restart_controller(); });

@@ -153,7 +153,7 @@ class Run {
   }
   void move(const std::string& group, std::int32_t to) {
     sim_.try_command(R"({"do":"move_leader","topic":"__consumer_offsets","partition":)" +
-                    std::to_string(sim_.partition_of(group)) + R"(,"to":)" + std::to_string(to) + "}");
+                     std::to_string(sim_.partition_of(group)) + R"(,"to":)" + std::to_string(to) + "}");
   }
   void check() {
     for (const std::string& group : kGroups) {

@@ -136,7 +136,7 @@ class Chaos {
         break;
       case Trouble::move:
         sim_.try_command(R"({"do":"move_leader","topic":"t","partition":)" +
-                        std::to_string(step.number % kPartitions) + to);
+                         std::to_string(step.number % kPartitions) + to);
         break;
       case Trouble::trim:
       case Trouble::other_topic: {

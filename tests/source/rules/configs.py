@@ -23,19 +23,20 @@ def _unread_rows(sources: list[Source]) -> Iterator[Finding]:
             continue
         for row in _SYMBOL.finditer(source.code):
             if (resource[1], row[1]) not in references:
-                message = f"no code reads `{resource[1]}::{row[1]}`: read it, or move the row to sim/config/other_rows.cc"
+                message = f"no code reads `{resource[1]}::{row[1]}`: read it, or move its row to other_rows.cc"
                 yield source, source.line_of(row.start()), "config", message
 
 
 def _reads_by_name(sources: list[Source]) -> Iterator[Finding]:
-    names = {name for source in sources if source.path.startswith("sim/config/") for name in _DEFINED_NAME.findall(source.text)}
+    rows = [source for source in sources if source.path.startswith("sim/config/")]
+    names = {name for source in rows for name in _DEFINED_NAME.findall(source.text)}
     for source in sources:
         if source.path.startswith("sim/config/") or not source.path.startswith(("sim/", "harness/config/")):
             continue
         for number, line in enumerate(source.lines, 1):
             for name in _READ_NAME.findall(line.split("//")[0]):
                 if name in names and not source.excused(number, "config"):
-                    yield source, number, "config", f"`{name}` is named by its text: use the symbol of its row in sim/config"
+                    yield source, number, "config", f"`{name}` is named by its text: use the symbol of its row"
 
 
 def check(sources: list[Source]) -> Iterator[Finding]:

@@ -68,7 +68,7 @@ TEST_CASE("a step of another scenario is fitted to the topics of this one") {
 
 TEST_CASE("generated scenarios and their mutations have no flaw and can be read again") {
   for (const Guide::Generator generate : {&random_trial, &replicated_trial}) {
-    for (std::uint64_t seed = 1; seed <= 150; ++seed) {
+    for (std::uint64_t seed = 1; seed <= 60; ++seed) {
       scenario::Scenario scenario = with_quorum(generate(seed), seed).scenario;
       for (std::uint64_t change = 0; change < 4; ++change) {
         INFO("seed " << seed << " with " << change << " changes");

@@ -80,6 +80,17 @@ struct PulsarStory : Story {
                                     history.last - 1});
     }
   }
+  // A Pulsar producer has sent two keys twice each, and the consumer subscribed after a compaction.
+  void read_compacted(std::int64_t horizon) {
+    history.clients[kWriter].publishes = true;
+    history.clients.back().subscription->compacted = true;
+    for (History::Write& write : history.writes) {
+      write.key = write.offset < 2 ? "apple" : "pear";
+      write.id = {write.offset, 0};
+    }
+    for (History::Delivery& one : history.deliveries) one.by_owner = true;
+    history.compactions.push_back({{"t", 0}, horizon, 1});
+  }
 };
 
 using Kinds = std::vector<std::string>;
@@ -151,6 +162,8 @@ TEST_CASE("what must never be seen is named") {
     story.history.writes.back().key = "a";
     for (const std::uint32_t reader : {kReader, kAll, kCommitted}) story.forget(reader, "a");
     for (const std::uint32_t reader : {kReader, kAll, kCommitted}) story.read(reader, "e", 4);
+    CHECK(story.kinds() == Kinds{"unseen"});  // The group had passed it before its successor was sent.
+    story.history.writes.back().begun = story.history.transactions[0].ending;
     CHECK(story.kinds().empty());
     story.history.transactions.push_back({Fate::refused, 0});
     story.history.writes.back().transaction = 2;
@@ -304,14 +317,7 @@ TEST_CASE("an acknowledgement in an aborted transaction does not empty a backlog
 TEST_CASE("a compacted read gets the last message of each key, and after a compaction no other") {
   const auto kinds = [](std::string_view values, std::int64_t horizon) {
     PulsarStory story(values);
-    story.history.clients[kWriter].publishes = true;
-    story.history.clients.back().subscription->compacted = true;
-    for (History::Write& write : story.history.writes) {
-      write.key = write.offset < 2 ? "apple" : "pear";
-      write.id = {write.offset, 0};
-    }
-    for (History::Delivery& one : story.history.deliveries) one.by_owner = true;
-    story.history.compactions.push_back({{"t", 0}, horizon, 1});
+    story.read_compacted(horizon);
     return story.kinds();
   };
   CHECK(kinds("bd", 4).empty());
@@ -371,14 +377,7 @@ TEST_CASE("a trimmed or compacted log excuses only the messages that it may have
 TEST_CASE("a message that was trimmed before a compaction replaces nothing") {
   PulsarStory story("abd");
   story.audit.deduplicated = {"t"};
-  story.history.clients[kWriter].publishes = true;
-  story.history.clients.back().subscription->compacted = true;
-  for (History::Write& write : story.history.writes) {
-    write.key = write.offset < 2 ? "apple" : "pear";
-    write.id = {write.offset, 0};
-  }
-  for (History::Delivery& one : story.history.deliveries) one.by_owner = true;
-  story.history.compactions.push_back({{"t", 0}, 4, 1});
+  story.read_compacted(4);
   story.audit.log_starts[{"t", 0}] = 1;
   CHECK(story.kinds() == Kinds{"uncompacted"});
   story.audit.log_starts[{"t", 0}] = 2;

@@ -2,6 +2,7 @@
 #include <catch2/catch.hpp>
 #include <string>
 
+#include "sim/cluster/replication.h"
 #include "tests/unit/kafka_transactions/transaction_sim.h"
 #include "tests/unit/pulsar_transactions/transaction_sim.h"
 
@@ -61,22 +62,29 @@ TEST_CASE("a reset aborts a hanging Kafka transaction, which no coordinator know
 }
 
 TEST_CASE("a reset aborts the offsets of a hanging Kafka transaction, and keeps the committed ones") {
-  test::TransactionSim sim;
+  ClusterOptions options;
+  options.replicated = true;
+  test::TransactionSim sim(options);
   const kafka::ProducerIdentity producer = sim.init("x").producer;
   REQUIRE(sim.commit_offset("x", producer, 5) == kafka::ErrorCode::kNone);
   REQUIRE(sim.end("x", producer, true).code == kafka::ErrorCode::kNone);
-  sim.do_command(
-      R"({"do":"set_configs","type":"broker","configs":{"transaction.partition.verification.enable":false}})");
-  kafka::TxnOffsetCommitRequest request;
-  request.transactional_id = "x";
-  request.group_id = "g";
-  request.producer_id = producer.id;
-  request.producer_epoch = producer.epoch;
-  request.topics.emplace_back().name = "t";
-  request.topics[0].partitions.emplace_back().committed_offset = 9;
-  sim.call<kafka::TxnOffsetCommitResponse>(sim.connection_to(sim.find_coordinator("g", 0)), 28, 3, request);
+  sim.run(kSecond_ns);
+  REQUIRE(sim.commit_offset("x", producer, 9) == kafka::ErrorCode::kNone);
+  // Offsets are always verified, so they can hang only after the coordinator has lost its log.
+  crash_all(sim);
+  const Uuid lost = sim.cluster.image()->topic(kafka::kTransactionsTopic)->topic_id;
+  for (const std::int32_t broker : sim.cluster.broker_ids()) {
+    std::erase_if(sim.cluster.replication()->disk(broker).logs,
+                  [&lost](const auto& log) { return log.first.first == lost; });
+    sim.cluster.restart(broker);
+  }
+  sim.run(20 * kSecond_ns);
+  REQUIRE(sim.finding() == "");
+  REQUIRE_FALSE(find_transaction(sim.cluster, "x"));
   REQUIRE(sim.stable_offset().first == kafka::ErrorCode::kUnstableOffsetCommit);
+
   reset_cluster(sim);
+
   CHECK(sim.stable_offset() == std::pair(kafka::ErrorCode::kNone, std::int64_t{5}));
 }
 

@@ -387,7 +387,7 @@ TEST_CASE("the timeline names the registry's settings, and writes fractions as p
   cluster.session().execute(R"({"do":"set_latency","from":"broker-1","to":"broker-2","base_ms":0.5})");
   const std::string timeline = cluster.send({"GET", "/v1/story", ""}).body;
   CHECK_THAT(timeline, Catch::Contains("sets the configuration of a to alias b"));
-  CHECK_THAT(timeline, Catch::Contains("base ms 0.5"));
+  CHECK_THAT(timeline, Catch::Contains("base 0.5 ms"));
 }
 
 TEST_CASE("requests that the last release accepted are still accepted") {

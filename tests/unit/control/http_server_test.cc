@@ -103,14 +103,15 @@ class RawClient {
 };
 
 struct Rig {
-  explicit Rig(const HttpServerOptions& options = {}) : server(*HttpServer::start(backend, options)) {}
+  explicit Rig(const harness::HttpServerOptions& options = {})
+      : server(*harness::HttpServer::start(backend, options)) {}
   bool answers() {
     RawClient client(server->port());
     client.send("GET /v1/status HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
     return client.read_all().find("queried") != std::string::npos;
   }
   SlowBackend backend;
-  std::unique_ptr<HttpServer> server;
+  std::unique_ptr<harness::HttpServer> server;
 };
 
 }  // namespace
@@ -168,7 +169,7 @@ TEST_CASE("a body or header that is too long is refused with a status") {
 }
 
 TEST_CASE("a client that does not finish its request is dropped, and meanwhile disturbs nobody") {
-  HttpServerOptions options;
+  harness::HttpServerOptions options;
   options.read_limit_ms = 300;
   Rig rig(options);
   RawClient slow(rig.server->port());
@@ -238,7 +239,7 @@ TEST_CASE("an exception in a call is answered 500 and ends nothing") {
 }
 
 TEST_CASE("beyond the limit of connections clients are told that it is busy") {
-  HttpServerOptions options;
+  harness::HttpServerOptions options;
   options.max_connections = 2;
   Rig rig(options);
   rig.backend.hold = true;
@@ -253,7 +254,7 @@ TEST_CASE("beyond the limit of connections clients are told that it is busy") {
 }
 
 TEST_CASE("whoever waits for a rule holds up nobody, and is missed when it goes") {
-  HttpServerOptions options;
+  harness::HttpServerOptions options;
   options.workers = 2;
   Rig rig(options);
   std::vector<std::unique_ptr<RawClient>> waiting;
@@ -270,7 +271,7 @@ TEST_CASE("whoever waits for a rule holds up nobody, and is missed when it goes"
 }
 
 TEST_CASE("half requests do not close the door to whole ones") {
-  HttpServerOptions options;
+  harness::HttpServerOptions options;
   options.max_connections = 4;
   Rig rig(options);
   std::vector<std::unique_ptr<RawClient>> half;
@@ -313,7 +314,7 @@ TEST_CASE("pages of other hosts cannot call") {
 }
 
 TEST_CASE("the host that clients were told may be called by its name") {
-  HttpServerOptions options;
+  harness::HttpServerOptions options;
   options.advertised_host = "kafka.test";
   Rig rig(options);
   RawClient client(rig.server->port());
@@ -323,9 +324,9 @@ TEST_CASE("the host that clients were told may be called by its name") {
 
 TEST_CASE("a port that is taken is an error with a sentence") {
   Rig rig;
-  HttpServerOptions options;
+  harness::HttpServerOptions options;
   options.port = rig.server->port();
-  const auto second = HttpServer::start(rig.backend, options);
+  const auto second = harness::HttpServer::start(rig.backend, options);
   REQUIRE_FALSE(second.ok());
   CHECK(std::string(message_of(second.status())).find(std::to_string(options.port)) != std::string::npos);
 }

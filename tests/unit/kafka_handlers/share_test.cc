@@ -421,9 +421,9 @@ TEST_CASE("a rule corrupts the batch that a share consumer gets, and not the log
   Worker a(rig, "a");
   a.fetch();
   rig.produce(1);
-  rig.sim.do_command(R"({"do":"add_rule","point":"kafka.fetch.read","group":"other","action":"corrupt"})");
+  rig.sim.do_command(R"({"do":"add_rule","point":"kafka.fetch.read","topic":"other","action":"corrupt"})");
   rig.sim.do_command(
-      R"({"do":"add_rule","point":"kafka.fetch.read","group":"g","topic":"jobs","action":"corrupt","count":1})");
+      R"({"do":"add_rule","point":"kafka.fetch.read","topic":"jobs","action":"corrupt","count":1})");
   const auto fetch_bytes = [&a] {
     return std::string(flatten(a.send_fetch(100, 0).responses.at(0).partitions.at(0).records).text());
   };
