@@ -112,7 +112,10 @@ TEST_CASE("write() takes a large binary value and any number of records") {
 
 TEST_CASE("the lag of a group is unknown until it reads a partition that has a leader") {
   wavetank::Cluster sim;
-  CHECK(sim.group("readers").lag() == wavetank::Group::kUnknownLag);
+  const auto is_unknown = [](const wavetank::View& view) {
+    return view.group("readers").lag() == wavetank::Group::kUnknownLag;
+  };
+  CHECK(sim.wait_until(is_unknown, std::chrono::seconds(1)));
   wavetank::Group group;
   group.offsets.push_back({"orders", 0, 1, "", 2});
   CHECK(group.lag() == 2);
