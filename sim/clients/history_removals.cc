@@ -114,7 +114,7 @@ void Removals::index_keys(const History::Place& place, Log& log) const {
 
 // Returns null for a write that replaces nothing.
 Removals::Key* Removals::key_of(Log& log, const Write& write) const {
-  if (writes_.fate_of(write) == Fate::refused || !is_cleanable(write)) return nullptr;
+  if (writes_.fate_of(write) == Fate::refused) return nullptr;
   if (write.key) return &log.keys[*write.key];
   // Only the beginning of a write is sure to name its key.
   return write.begun == 0 ? &log.unknown_key : nullptr;
@@ -126,7 +126,8 @@ Moment Removals::replaces_after(const Write& write) const {
   return std::max(write.begun, history_.transactions[write.transaction - 1].ending);
 }
 
-// Wavetank's log cleaner neither indexes nor removes Pulsar's messages.
+// Wavetank's log cleaner removes no Pulsar message, although one replaces the earlier Kafka values of its
+// key.
 bool Removals::is_cleanable(const Write& write) const {
   return audit_.log_kind == LogKind::unknown || !history_.clients[write.client].publishes;
 }

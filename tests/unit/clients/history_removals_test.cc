@@ -213,14 +213,22 @@ TEST_CASE("a stranger may have replaced a record only with a later record or an 
   CHECK(log.kinds().empty());
 }
 
-TEST_CASE("Wavetank's cleaner neither removes a Pulsar message nor lets it replace a record") {
+TEST_CASE("Wavetank's cleaner lets a Pulsar message replace a record of its key, and never removes it") {
   CompactedLog log(LogKind::shared);
   log.write("k", "k1", 0);
   log.write("k", "k2", 1);
   log.reads(log.kAudit, {1});
   CHECK(log.kinds().empty());
-  log.history.writes[GENERATE(0U, 1U)].client = log.kPulsar;
-  CHECK(log.kinds() == "lost");
+  SECTION("the later one is Pulsar's") {
+    log.history.writes[1].client = log.kPulsar;
+    CHECK(log.kinds().empty());
+    log.history.writes[1].key = "other";
+    CHECK(log.kinds() == "lost");
+  }
+  SECTION("the earlier one is Pulsar's") {
+    log.history.writes[0].client = log.kPulsar;
+    CHECK(log.kinds() == "lost");
+  }
 }
 
 TEST_CASE("retention excuses a message without an offset only if it can lie below the log start") {
