@@ -186,7 +186,7 @@ json::object RunImpl::ask(const json::object& question) {
 
 std::string RunImpl::add_client(const std::string& word, json::object options) {
   arm();
-  const std::string name = "client " + std::to_string(++clients_);
+  std::string name = "client " + std::to_string(++clients_);
   options["request_timeout_ms"] = kRequestTimeout_ms;
   json::object request{{"do", "add_client"}, {"name", name}};
   request[word] = std::move(options);
