@@ -137,7 +137,7 @@ Task<Status> Stream::activate_copy(CompactedCopy& copy, Slice state) {
   if (!written.ok()) co_return written;
   co_await at("clean.copied"_point);
 
-  const Lane::Guard lane = co_await lane_.acquire();
+  Lane::Guard lane = co_await lane_.acquire();
   const CompactedRef mine = copy.ref;
   if (mine.end < head_.compacted.end || mine.end > head_.committed_end)
     co_return make_status(StatusCode::kFailedPrecondition, "the copy does not fit the stream");
@@ -152,8 +152,14 @@ Task<Status> Stream::activate_copy(CompactedCopy& copy, Slice state) {
   cache_.forget_before(mine.end);
   forget_copy();
   process().trace("stream.compacted"_label, keys_.stream(), mine.end, copy.manifest.parts.size());
-  co_await at("clean.activated"_point);
-  collect_soon();
+  // Reads see the copy from now on, so the caller must be able to replace its derived state in this step. A
+  // fault point can suspend, and is therefore passed by another task.
+  const auto free_old_data = [](std::shared_ptr<Stream> stream, Lane::Guard held) -> Task<void> {
+    co_await stream->at("clean.activated"_point);
+    stream->collect_soon();
+    held.release();
+  };
+  process().spawn(free_old_data(keep_alive, std::move(lane)));
   co_return ok_status();
 }
 

@@ -301,6 +301,27 @@ TEST_CASE("a leader that dies at any step of a cleaning leaves the log as it was
   }
 }
 
+TEST_CASE("the index describes a compacted copy as soon as reads see it") {
+  Topic topic;
+  topic.send(kPlain, {{"a", "1"}});
+  topic.send(kPlain, {{"a", "2"}});
+  const RuleId held = topic.world.rule("clean.activated", FaultAction::hold);
+  topic.close("z");
+  REQUIRE(topic.text() == "\n1-1 1:a=2\n2-2 2:z=0\n");
+  std::int64_t size_bytes = 0;
+  for (const formats::Entry& entry : topic.entries())
+    size_bytes += static_cast<std::int64_t>(entry.payload.size());
+  CHECK(topic.partition->readable_bytes(0, 3) == size_bytes);
+  CHECK(topic.partition->size_bytes() == size_bytes);
+  CHECK(topic.partition->entries().find(0, 0).value().begin == 1);
+  CHECK(topic.partition->clean_end_offset() == 2);
+  // The old data is freed only after the fault point.
+  CHECK(topic.world.objects.items("c1/w/").size() == 3);
+  topic.world.rules.release(held);
+  topic.pass(kSecond_ns);
+  CHECK(topic.world.objects.items("c1/w/").size() == 1);
+}
+
 TEST_CASE("a leader that was replaced while it cleaned does no harm") {
   Topic topic;
   topic.send(kPlain, {{"a", "1"}, {"b", "1"}, {"a", "2"}});
