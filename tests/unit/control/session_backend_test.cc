@@ -275,6 +275,8 @@ TEST_CASE("an overview has all that stands, and of what happened what is new") {
   rig.call(201, "POST", "/v1/topics", R"({"name":"orders","partitions":2})");
   rig.call(201, "POST", "/v1/topics/orders/records", R"({"records":[{"value":"1","partition":1}]})");
   const json::object first = rig.call(200, "GET", "/v1/overview");
+  CHECK_FALSE(first.at("cluster_id").as_string().empty());
+  CHECK(first.at("cluster_id") == rig.call(200, "GET", "/v1/status").at("cluster_id"));
   CHECK(first.at("brokers").as_array().size() == 3);
   const json::array& columns = first.at("columns").as_array();
   const json::object& orders = first.at("topics").as_array().at(0).as_object();

@@ -220,6 +220,19 @@ TEST_CASE("a record is locked by one member until it is acknowledged or the lock
   CHECK(a.send_fetch(1, 0).error_code == ErrorCode::kInvalidShareSessionEpoch);
 }
 
+TEST_CASE("every lock expires on time, also after an earlier one has expired", "[kafka_handlers/share]") {
+  ShareRig rig;
+  Worker a(rig, "a");
+  a.fetch();
+  rig.produce(1);
+  REQUIRE(a.fetch() == Deliveries{{0, 1}});
+  for (const int count : {2, 3}) {
+    const TimeNs locked_ns = rig.sim.cluster.kernel().now();
+    CHECK(a.fetch(100, 40'000) == Deliveries{{0, count}});
+    CHECK(rig.sim.cluster.kernel().now() - locked_ns == 30 * kSecond_ns);
+  }
+}
+
 TEST_CASE("acknowledgements outlive the leader and the coordinator, and locks do not",
           "[kafka_handlers/share]") {
   const std::string victim = GENERATE("jobs", "__consumer_offsets", "__share_group_state");
@@ -254,6 +267,35 @@ TEST_CASE("a lost response of the coordinator does not fail an acknowledgement",
   CHECK(a.acknowledge(0, AcknowledgeType::accept) == ErrorCode::kNone);
   CHECK(rig.sim.cluster.rules().all().at(0).hits == 1);
   CHECK(rig.start_offset() == 1);
+}
+
+TEST_CASE("the next fetch undoes an acknowledgement that failed but was stored", "[kafka_handlers/share]") {
+  ShareRig rig;
+  Worker a(rig, "a");
+  a.fetch();
+  rig.produce(1);
+  REQUIRE(a.fetch() == Deliveries{{0, 1}});
+  rig.sim.do_command(R"({"do":"add_rule","point":"share.state.call","group":"g","action":"lose_answer"})");
+  REQUIRE(a.acknowledge(0, AcknowledgeType::accept) == ErrorCode::kCoordinatorNotAvailable);
+  REQUIRE(rig.start_offset() == 1);
+  rig.sim.do_command(R"({"do":"remove_rules"})");
+  CHECK(a.fetch().empty());
+  CHECK(rig.start_offset() == 0);
+}
+
+TEST_CASE("a share group's offsets have the epoch of the leader that loaded them", "[kafka_handlers/share]") {
+  ShareRig rig;
+  rig.sim.do_command(R"({"do":"move_leaders","topic":"jobs"})");
+  rig.sim.run(kSecond_ns);
+  const std::int32_t epoch = rig.sim.cluster.partition("jobs", 0)->leader_epoch;
+  REQUIRE(epoch > 0);
+  Worker a(rig, "a");
+  a.fetch();
+  const DescribeShareGroupOffsetsRequest all{{{"g", std::nullopt}}};
+  for (const Version version : {Version{0}, Version{1}}) {
+    const auto response = rig.at_coordinator<DescribeShareGroupOffsetsResponse>(90, version, all);
+    CHECK(response.groups.at(0).topics.at(0).partitions.at(0).leader_epoch == epoch);
+  }
 }
 
 TEST_CASE("an administrator resets the offsets of a share group without members", "[kafka_handlers/share]") {

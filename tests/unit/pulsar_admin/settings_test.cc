@@ -444,6 +444,18 @@ TEST_CASE("Pulsar's settings limit connections and admin requests") {
   CHECK(tank.status("GET tenants") == 200);
 }
 
+TEST_CASE("maxHttpServerConnections limits HTTP connections only if it is positive") {
+  const int limit = GENERATE(-1, 0, 1, 2);
+  CAPTURE(limit);
+  Tank tank(Settings{{"maxHttpServerConnections", std::to_string(limit)}});
+  cluster::Cluster& cluster = tank.cluster;
+  REQUIRE(
+      cluster.streams().external_connect(cluster.outside_node(), cluster.broker_node(1), kHttpService).ok());
+  tank.run(kMillisecond_ns);
+  const int closed = 0;
+  CHECK(tank.status("GET tenants") == (limit == 1 ? closed : 200));
+}
+
 TEST_CASE("a tenant is deleted with its topics only if Pulsar's settings allow it") {
   Tank tank;
   tank.write({"a"});
