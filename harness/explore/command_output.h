@@ -20,7 +20,8 @@ bool names_refusal(const std::string& output);
 struct CheckOutput {
   int exit_code = 0;
   std::string text;
-  std::string errors;  // They are shown, but not compared.
+  std::string errors;    // They are shown, but not compared.
+  bool stopped = false;  // Explore has ended the check, because it took too long or printed too much.
 };
 // Returns "- LINE" for each line that only `expected` has, and "+ LINE" for each that only `actual` has. The
 // order of lines does not count, because a query without ORDER BY has none.

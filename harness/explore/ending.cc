@@ -13,6 +13,8 @@ namespace {
 constexpr DurationNs kShortestPause_ns = 100 * kMillisecond_ns;
 // A declared service may need this long to start and to receive or write its first record.
 constexpr DurationNs kStartPatience_ns = 30 * kSecond_ns;
+// A declared service that has failed is started again within two seconds, unless it has failed too often.
+constexpr DurationNs kRestartPatience_ns = 5 * kSecond_ns;
 constexpr DurationNs kBetweenChecks_ns = kSecond_ns;
 constexpr int kMaxChecks = 10;
 
@@ -28,6 +30,7 @@ struct Look {
   std::size_t events = 0;  // It grows with every sign of progress.
   Progress progress;
   DurationNs patience_ns = 0;
+  bool service_has_failed = false;
 };
 
 // Without faults, nothing tells how many records to expect, or whether the service ever commits.
@@ -37,7 +40,9 @@ Baseline provisional_baseline(const History& history, const RoleOverrides& overr
   return baseline;
 }
 
-bool has_begun(const Baseline& baseline) {
+// Until the service has connected, the provisional baseline takes one of the test's clients for it.
+bool has_begun(const Baseline& baseline, const History& history) {
+  if (!has_declared_client(history)) return false;
   if (baseline.inputs.empty()) return !baseline.outputs.empty();
   return std::any_of(baseline.inputs.begin(), baseline.inputs.end(),
                      [](const auto& input) { return input.second > 0; });
@@ -49,24 +54,28 @@ std::optional<Look> look_at(const EndingSetup& setup) {
   const Baseline baseline =
       setup.baseline != nullptr ? *setup.baseline : provisional_baseline(*history, setup.overrides);
   generalize_topics(baseline, *history);
-  Look look{history->end_ns, idle_time(baseline, *history),
+  Look look{history->end_ns,
+            idle_time(baseline, *history),
             history->records.size() + history->deliveries.size() + history->changes.size(),
-            progress_of(baseline, setup.trial, *history), 0};
+            progress_of(baseline, setup.trial, *history),
+            0,
+            history->service_has_failed};
   // Some clients repeat their last commit for ever.
   std::set<RecordPosition> commits;
   for (const OffsetCommit& commit : history->commits) commits.insert(commit.at);
-  look.events += commits.size();
+  look.events += commits.size() + history->service_starts;
   look.patience_ns = patience_for(baseline, look.progress);
   if (setup.baseline == nullptr) {
     look.idle_ns = 0;
-    const bool starts = setup.has_service && !has_begun(baseline);
+    const bool starts = setup.has_service && !has_begun(baseline, *history);
     look.patience_ns = starts ? kStartPatience_ns : std::max(look.patience_ns, kSecond_ns);
+    if (look.service_has_failed) look.patience_ns = kRestartPatience_ns;
   }
   return look;
 }
 
 // Returns whether the service was still alive when it had finished or had stopped making progress.
-bool wait_for_service(const EndingSetup& setup, const EndingHooks& hooks, Look look) {
+bool wait_for_service(const EndingSetup& setup, const EndingHooks& hooks, Look& look) {
   // A restart would hide that the service was stuck when the test stopped it.
   const bool restartable =
       !setup.trial.faults.empty() && setup.trial.faults.back().restartable && look.idle_ns < kStuckAfter_ns;
@@ -85,7 +94,8 @@ bool wait_for_service(const EndingSetup& setup, const EndingHooks& hooks, Look l
     std::optional<Look> next = look_at(setup);
     if (!next) return false;
     cost_ns = wall_now_ns() - before_ns;
-    if (next->events != look.events || next->progress.awaited != look.progress.awaited)
+    if (next->events != look.events || next->progress.awaited != look.progress.awaited ||
+        next->service_has_failed != look.service_has_failed)
       progress_ns = before_ns;
     look = *std::move(next);
   }
@@ -96,7 +106,7 @@ bool wait_for_service(const EndingSetup& setup, const EndingHooks& hooks, Look l
 CheckOutput settled_check(const EndingSetup& setup, const EndingHooks& hooks) {
   const bool is_known = setup.baseline != nullptr && setup.baseline->check;
   CheckOutput output = hooks.check();
-  for (int checks = 1; checks < kMaxChecks; ++checks) {
+  for (int checks = 1; checks < kMaxChecks && !output.stopped; ++checks) {
     if (is_known && differing_lines(*setup.baseline->check, output).empty()) break;
     if (!hooks.pause(kBetweenChecks_ns)) break;
     const CheckOutput earlier = std::exchange(output, hooks.check());
@@ -110,13 +120,14 @@ CheckOutput settled_check(const EndingSetup& setup, const EndingHooks& hooks) {
 void conclude(const EndingSetup& setup, const EndingHooks& hooks) {
   write_file(cluster_folder(setup.run_folder, setup.cluster) + "/closing", "");
   json::object ending;
-  if (const std::optional<Look> look = look_at(setup)) {
+  if (std::optional<Look> look = look_at(setup)) {
     ending["test_end_ns"] = look->end_ns;
     // After the test, only the check and the topics can show what the service does.
     const bool shows_in_topics = setup.baseline != nullptr && !setup.baseline->outputs.empty() &&
                                  look->progress.awaited != AwaitedEffect::none;
     if (hooks.check || setup.has_service || shows_in_topics)
       ending["waited"] = wait_for_service(setup, hooks, *look);
+    ending["service_has_failed"] = look->service_has_failed;
   }
   if (hooks.check) {
     const CheckOutput output = settled_check(setup, hooks);
@@ -131,6 +142,7 @@ Ending read_ending(const std::string& run_folder, std::size_t cluster) {
   Ending ending;
   if (member(written, "test_end_ns").is_int64()) ending.test_end_ns = number_at(written, "test_end_ns");
   ending.waited = flag_at(written, "waited");
+  ending.service_has_failed = flag_at(written, "service_has_failed");
   if (const json::value& check = member(written, "check"); check.is_object())
     ending.check = {static_cast<int>(number_at(check, "exit_code")), text_at(check, "text"),
                     text_at(check, "errors")};

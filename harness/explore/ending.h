@@ -31,7 +31,8 @@ void conclude(const EndingSetup& setup, const EndingHooks& hooks);
 
 struct Ending {
   TimeNs test_end_ns = kNever_ns;
-  bool waited = false;  // The service was alive and had time to finish its work.
+  bool waited = false;              // The service was alive and had time to finish its work.
+  bool service_has_failed = false;  // The command of --service had ended, and was not started again.
   std::optional<CheckOutput> check;
 };
 Ending read_ending(const std::string& run_folder, std::size_t cluster);

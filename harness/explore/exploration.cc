@@ -54,6 +54,49 @@ Status check_fitness(const CheckOutput& first, const CheckOutput& second) {
   return make_status(StatusCode::kFailedPrecondition, absl::StrJoin(lines, "\n  "));
 }
 
+Status service_problem(StatusCode code, std::string sentence, const std::string& folder) {
+  constexpr std::size_t kLines = 8;
+  const std::vector<std::string> lines = last_lines(read_file(folder + "/service-output"), kLines);
+  if (!lines.empty()) sentence += " The last output of the service:\n  | " + absl::StrJoin(lines, "\n  | ");
+  return make_status(code, sentence);
+}
+
+// Otherwise a crash would count as the right result, or a client of the test as the service.
+Status check_declared_service(const History& history, const std::string& folder, std::size_t cluster,
+                              const Choices& choices) {
+  if (!has_declared_client(history) && choices.overrides.target.empty()) {
+    return service_problem(
+        StatusCode::kNotFound,
+        "The service has neither read nor written a topic. Its command must stay in the foreground, and its "
+        "clients must use KAFKA_BOOTSTRAP_SERVERS or PULSAR_SERVICE_URL.",
+        folder);
+  }
+  if (!has_declared_client(history) || !read_ending(folder, cluster).service_has_failed) return ok_status();
+  return service_problem(StatusCode::kFailedPrecondition,
+                         "The service fails without faults, or its command does not stay in the foreground.",
+                         folder);
+}
+
+// Such a service would survive every fault.
+Status check_work(const std::vector<Baseline>& baselines, const std::string& folder) {
+  std::vector<std::string> roles;
+  bool has_service = false;
+  for (const Baseline& baseline : baselines) {
+    for (const Activity& activity : baseline.roles.activities) {
+      if (!activity.service) continue;
+      if (activity.writes || baseline.inputs.at(activity.topic) > 0) return ok_status();
+      has_service = true;
+    }
+    for (std::string& role : describe_roles(baseline.roles)) roles.push_back(std::move(role));
+  }
+  if (!has_service) return ok_status();
+  return service_problem(StatusCode::kNotFound,
+                         "The service has neither received nor written a record, so no fault can show "
+                         "anything. These are the roles:\n  " +
+                             absl::StrJoin(roles, "\n  ") + "\nThe test must give the service work.",
+                         folder);
+}
+
 json::array rules_of(const Trial& trial) {
   json::array rules;
   for (const PlannedFault& fault : trial.faults) rules.emplace_back(rule_of(fault));
@@ -99,6 +142,7 @@ StatusOr<Exploration> Exploration::learn_from(const std::string& first_folder,
                                               const std::string& second_folder, Choices choices) {
   Exploration learned;
   learned.choices_ = std::move(choices);
+  Status check_is_fit = ok_status();
   for (std::size_t number = 0; fs::exists(cluster_folder(first_folder, number)); ++number) {
     StatusOr<History> first = history_of_cluster(first_folder, number);
     if (first.ok() && is_unused(*first, first_folder, number, learned.choices_)) continue;
@@ -110,6 +154,11 @@ StatusOr<Exploration> Exploration::learn_from(const std::string& first_folder,
         return make_status(StatusCode::kInternal,
                            "A run without faults cannot be analysed: " + problem + ".");
     }
+    if (!learned.choices_.service.empty() && !fs::exists(cluster_folder(first_folder, number + 1))) {
+      Status works = check_declared_service(*first, first_folder, number, learned.choices_);
+      if (works.ok()) works = check_declared_service(*second, second_folder, number, learned.choices_);
+      if (!works.ok()) return works;
+    }
     std::set<int> seen;
     for (const ClientRequest& request : first->requests) {
       const auto process = first->processes.find(request.pid);
@@ -117,15 +166,14 @@ StatusOr<Exploration> Exploration::learn_from(const std::string& first_folder,
         learned.command_lines_.push_back(process->second.arguments);
     }
     const std::optional<CheckOutput> check = read_ending(first_folder, number).check;
-    if (check) {
-      const Status fit =
-          check_fitness(*check, read_ending(second_folder, number).check.value_or(CheckOutput{}));
-      if (!fit.ok()) return fit;
-    }
+    if (check && check_is_fit.ok())
+      check_is_fit = check_fitness(*check, read_ending(second_folder, number).check.value_or(CheckOutput{}));
     learned.baselines_.push_back(
         learn(*std::move(first), *std::move(second), learned.choices_.overrides, check));
     learned.cluster_numbers_.push_back(number);
   }
+  if (Status busy = check_work(learned.baselines_, first_folder); !busy.ok()) return busy;
+  if (!check_is_fit.ok()) return check_is_fit;
   return learned;
 }
 

@@ -25,6 +25,7 @@ struct Choices {
 Status check_allowed(const std::string& entry);
 
 // A run stops before the test's own deadline when its verdict is certain and nothing has moved for this long.
+// A commit of librdkafka can take nearly 3 s to recover from an error, so less would take that for a stall.
 inline constexpr DurationNs kCertainAfter_ns = 4 * kSecond_ns;
 
 // The content of plan.json for a run without faults.
@@ -42,7 +43,8 @@ struct FinishedRun {
 
 class Exploration {
  public:
-  // Reads the folders of two runs without faults. It returns FailedPrecondition when the check is unfit.
+  // Reads the folders of two runs without faults. It returns FailedPrecondition when the declared service
+  // fails or the check is unfit, and NotFound when the service has done nothing.
   static StatusOr<Exploration> learn_from(const std::string& first_folder, const std::string& second_folder,
                                           Choices choices);
 

@@ -137,6 +137,8 @@ struct History {
   std::map<std::string, TopicReplication> replication;  // It has the written topics of a replicated log.
   std::vector<LogLoss> losses;                          // It has only those that took an acknowledged record.
   std::vector<ClusterEvent> cluster_events;
+  std::size_t service_starts = 0;   // of the command of --service, including those before the first fault
+  bool service_has_failed = false;  // Its latest start has ended with an error, or without connecting.
   TimeNs end_ns = 0;
   bool frozen_clock = false;
   std::string violation;  // an invariant of Wavetank itself that was violated

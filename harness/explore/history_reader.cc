@@ -116,12 +116,14 @@ void add_processes(const std::string& log, History& history) {
           {number_at(event, "time_ns"), text_at(event, "text"), flag_at(event, "struck")});
     } else if (!what.empty()) {
       if (flag_at(event, "declared")) declared.insert(pid);
+      if (declared.contains(pid)) history.service_has_failed = what == "exited";
       // A declared service starts before any fault, and may fail until the test has prepared its tables.
       if (hit == history.requests.end() || number_at(event, "time_ns") < hit->time_ns) continue;
       history.changes.push_back({number_at(event, "time_ns"), what, pid});
       if (what == "started") replacements.insert(pid);
     }
   }
+  history.service_starts = declared.size();
   for (auto& [pid, process] : history.processes) {
     std::vector<int> lineage = process.ancestors;
     lineage.push_back(pid);

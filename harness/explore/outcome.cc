@@ -25,10 +25,16 @@ std::string line_of(const ClientRequest& request) {
   return line_at(request.time_ns, request.client_id, request.hit ? what + "   <- the fault" : what);
 }
 
+// Only clients have a name here, so the shell of --service takes that of a client which it has started.
+std::string name_of(int pid, const History& history) {
+  const auto process = std::find_if(
+      history.processes.begin(), history.processes.end(),
+      [pid](const auto& one) { return one.first == pid || (pid != 0 && one.second.declared_main == pid); });
+  return process == history.processes.end() ? "the service" : process_name(process->second.arguments);
+}
+
 std::string line_of(const ProcessChange& change, const History& history) {
-  const auto process = history.processes.find(change.pid);
-  const std::string name =
-      process == history.processes.end() ? "process" : process_name(process->second.arguments);
+  const std::string name = name_of(change.pid, history);
   if (change.what == "unstartable") return line_at(change.time_ns, name, "cannot be started again");
   if (change.what == "exited") return line_at(change.time_ns, name, "has exited");
   return line_at(change.time_ns, name, change.what == "started" ? "is started again" : "is " + change.what);

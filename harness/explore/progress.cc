@@ -106,6 +106,27 @@ DurationNs idle_time(const Baseline& baseline, const History& history) {
   return history.end_ns - last_ns;
 }
 
+bool waited_for_rebalance(const History& history, const ClientRequest& hit) {
+  constexpr DurationNs kLongRebalance_ns = 10 * kSecond_ns;
+  if (hit.api != "JoinGroup" && hit.api != "SyncGroup" && hit.api != "Heartbeat") return false;
+  const ClientRequest* const end = history.requests.data() + history.requests.size();
+  return std::any_of(&hit + 1, end, [&](const ClientRequest& join) {
+    if (join.api != "JoinGroup" || join.group != hit.group) return false;
+    const ClientRequest* const next = std::find_if(
+        &join + 1, end, [&](const ClientRequest& later) { return later.connection == join.connection; });
+    if (next == end) return !join.handled && history.end_ns - join.time_ns >= kStuckAfter_ns;
+    return next->time_ns - join.time_ns >= kLongRebalance_ns;
+  });
+}
+
+bool has_declared_client(const History& history) {
+  return std::any_of(history.requests.begin(), history.requests.end(), [&](const ClientRequest& request) {
+    const auto process = history.processes.find(request.pid);
+    return (request.reads() || request.writes()) &&
+           (process == history.processes.end() || process->second.declared_main != 0);
+  });
+}
+
 bool has_change(const History& history, const std::string& what) {
   return std::any_of(history.changes.begin(), history.changes.end(),
                      [&what](const ProcessChange& change) { return change.what == what; });

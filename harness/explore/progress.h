@@ -34,6 +34,13 @@ DurationNs patience_for(const Baseline& baseline, const Progress& progress);
 // How long no record has been written or received for the first time, at the end of the history.
 DurationNs idle_time(const Baseline& baseline, const History& history);
 
+// A client that rejoins under a new member id after a fault at this request waits until its old one expires.
+bool waited_for_rebalance(const History& history, const ClientRequest& hit);
+
+// Whether the command of --service has read or written a topic. A client without a known process, such as one
+// in a container, may be that service.
+bool has_declared_client(const History& history);
+
 bool has_change(const History& history, const std::string& what);
 
 }  // namespace wt::harness::explore
