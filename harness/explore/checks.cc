@@ -221,6 +221,18 @@ std::optional<Anomaly> find_foreign_commit(const History& history, const Roles& 
   return std::nullopt;
 }
 
+std::optional<Anomaly> find_redelivery_to_test(const History& history, const Roles& roles, TimeNs from_ns) {
+  std::set<std::pair<std::string, RecordPosition>> received;  // by subscription
+  for (const Delivery& delivery : history.deliveries) {
+    const ClientRequest& subscribe = history.requests[delivery.request];
+    if (!subscribe.pulsar || roles.resembles_service(subscribe, delivery.at.topic)) continue;
+    if (received.emplace(subscribe.group, delivery.at).second || delivery.time_ns < from_ns) continue;
+    return Anomaly{delivery.at.topic, "Its own subscription " + subscribe.group + " received a message of " +
+                                          delivery.at.topic + " again, which it had not acknowledged."};
+  }
+  return std::nullopt;
+}
+
 InputProgress input_progress(const History& history, const Roles& roles, const std::string& topic) {
   std::map<std::int32_t, std::int64_t> committed;
   std::size_t last_commit = 0;

@@ -21,6 +21,8 @@ struct Anomaly {
 std::optional<Anomaly> find_aborted_read(const History& history, const Roles& roles, bool by_service);
 // The service committed a partition that was not assigned to it.
 std::optional<Anomaly> find_foreign_commit(const History& history, const Roles& roles);
+// From that time on, a Pulsar subscription of the test received a message again.
+std::optional<Anomaly> find_redelivery_to_test(const History& history, const Roles& roles, TimeNs from_ns);
 
 // How far the service has come in a topic that it reads.
 struct InputProgress {

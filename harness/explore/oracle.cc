@@ -19,7 +19,6 @@ constexpr std::array kVerdictNames = {"passed",        "redelivered", "surfaced"
                                       "check-differs", "stuck",       "test-fails",    "internal-error"};
 // A test that still reads a topic this long after the fault is waiting for a record.
 constexpr DurationNs kWaitingAfter_ns = 3 * kSecond_ns;
-constexpr DurationNs kLongRebalance_ns = 10 * kSecond_ns;
 constexpr DurationNs kTeardown_ns = 5 * kSecond_ns;
 // A test that ends sooner than this after a fault cannot be told from one that has not waited at all.
 constexpr DurationNs kShortestWait_ns = kSecond_ns;
@@ -62,6 +61,9 @@ class Judge {
     if (found.kind == Kind::passed) return unless_allowed(Kind::test_fails, "", unexplained_failure());
     Verdict failure = unless_allowed(Kind::test_fails, found.topic, "The test fails. " + found.sentence);
     if (is_allowed(found.kind, found.topic)) failure.kind = Kind::allowed;
+    // Accepting the failure does not turn a run that has shown nothing into one that the service has
+    // survived.
+    if (failure.kind == Kind::allowed && !is_survival(found.kind)) return found;
     failure.cause = verdict_name(found.kind);
     return failure;
   }
@@ -81,12 +83,16 @@ class Judge {
                      [](const ClusterEvent& event) { return event.struck; }))
       return make(Kind::missed, "The topic took no write, or the test ended, before the leader could fail.");
     if (restart_failed()) {
-      return make(
-          Kind::not_restarted,
-          "The service could not be started again. If its command or folder is wrong, see --service.");
+      return make(Kind::not_restarted,
+                  "The service could not be started again." +
+                      std::string(history_.service_starts > 0
+                                      ? ""
+                                      : " If its command or folder is wrong, see --service."));
     }
     if (test_.failed && was_replaced() && !progress_.replacement_worked)
-      return make(Kind::not_judged, "The run ended before another instance of the service was at work.");
+      return make(Kind::not_judged,
+                  "The run ended before the service was at work again. The test's deadline must allow for a "
+                  "restart.");
     for (const auto& [topic, expected] : baseline_.outputs) compare(topic, expected);
     if (const auto read = find_aborted_read(history_, baseline_.roles, true);
         read && !baseline_.has_aborted_read)
@@ -391,12 +397,15 @@ class Judge {
       if (loss_in(input) != nullptr)
         return make(Kind::not_judged, "The fault has also cost records of the input " + input + ".");
     }
-    if (unfinished && waited_for_rebalance())
+    if (unfinished && waited_for_rebalance(history_, *hits_.front()))
       return make(Kind::not_judged, "The group was waiting for a former member's session to expire.");
     if (unfinished && is_stalled()) return stuck();
     if (!notes_.empty()) return notes_.front();
     if (const auto read = find_aborted_read(history_, baseline_.roles, false))
       return make(Kind::not_judged, "Its own consumer " + read->sentence, read->topic);
+    if (const auto repeat = find_redelivery_to_test(history_, baseline_.roles, hits_.front()->time_ns);
+        repeat && trial_.fails_broker())
+      return make(Kind::redelivered, repeat->sentence, repeat->topic);
     if (!waited_for_lost_work()) return {};
     const std::string& input = baseline_.inputs.begin()->first;
     const std::string sentence = "The test waited in vain although the service has committed all of " +
@@ -440,20 +449,6 @@ class Judge {
       return "The test fails after a broker crash, which may also have hit its own clients.";
     return progress_.redelivery_ns ? "The test fails after input was delivered again; no topic shows why."
                                    : "The test fails, and no topic shows why.";
-  }
-
-  // A client that rejoins under a new member id after such a fault has to wait until its old one expires.
-  bool waited_for_rebalance() const {
-    const std::string& api = hits_.front()->api;
-    if (api != "JoinGroup" && api != "SyncGroup" && api != "Heartbeat") return false;
-    const ClientRequest* const end = history_.requests.data() + history_.requests.size();
-    return any_request_after_hit([&](const ClientRequest& join) {
-      if (join.api != "JoinGroup" || join.group != hits_.front()->group) return false;
-      const ClientRequest* const next = std::find_if(
-          &join + 1, end, [&](const ClientRequest& later) { return later.connection == join.connection; });
-      if (next == end) return !join.handled && history_.end_ns - join.time_ns >= kStuckAfter_ns;
-      return next->time_ns - join.time_ns >= kLongRebalance_ns;
-    });
   }
 
   const Baseline& baseline_;

@@ -48,7 +48,8 @@ std::string finding_text(const Finding& finding, const std::string& language) {
     std::for_each(example.timeline.begin(), example.timeline.end(), add);
     text += evidence_text(example);
   }
-  if (example.verdict.kind == VerdictKind::test_fails && !example.verdict.cause.empty())
+  const std::optional<VerdictKind> note = verdict_from_name(example.verdict.cause);
+  if (example.verdict.kind == VerdictKind::test_fails && note && is_survival(*note))
     add("Accept:   --allow " + example.verdict.cause +
         ", if the test demands more than the service promises");
   add("Repeat:   " + only_option(example.fault, language));

@@ -1,6 +1,7 @@
 // Accidents that are no promise, effects outside topics, and runs that have shown nothing.
 #include <catch2/catch.hpp>
 
+#include "harness/explore/history_reader.h"
 #include "harness/explore/progress.h"
 #include "tests/unit/explore/histories.h"
 
@@ -137,6 +138,29 @@ TEST_CASE("a test that never ends has timed out, which is no pass even when it i
   CHECK(run.verdict() == "not-judged");
 }
 
+TEST_CASE("accepting a failed test does not make a pass of a run that has shown nothing") {
+  Sink run("kill before");
+  run.kill();
+  run.test.failed = true;
+  CHECK(run.verdict() == "test-fails, not-judged");
+  run.policy.allow = {GENERATE("not-judged", "test-fails")};
+  CHECK(run.verdict() == "not-judged");
+}
+
+TEST_CASE("a declared service has failed when its latest start has exited") {
+  const std::string first = R"({"event":"started","pid":5,"declared":true})"
+                            "\n"
+                            R"({"event":"exited","pid":5})"
+                            "\n";
+  History down;
+  add_processes(first, down);
+  CHECK(down.service_has_failed);
+  History up;
+  add_processes(first + R"({"event":"started","pid":6,"declared":true})", up);
+  CHECK_FALSE(up.service_has_failed);
+  CHECK(up.service_starts == 2);
+}
+
 TEST_CASE("a test that fails at any kill leaves the verdict to the topics and the check") {
   Sink run("kill before");
   run.kill();
@@ -189,6 +213,26 @@ TEST_CASE("a stalled service that has committed more than it has written has los
   CHECK(name_of(judge(baseline, trial, run.history, {true, ""})) == "stuck");
   run.commit(kService, "orders", 2);
   CHECK(name_of(judge(baseline, trial, run.history, {true, ""})) == "lost");
+}
+
+TEST_CASE("a broker crash may deliver a Pulsar message to the test again") {
+  const Baseline baseline = learn(with_pulsar(billing()), with_pulsar(billing()));
+  const Trial trial = find_trial({baseline}, "crash broker at SEND invoices by rdkafka #2").value();
+  Script run;
+  run.feed();
+  run.bill(0);
+  run.read(kTest, "invoices", 0);
+  run.fault();
+  run.bill(1);
+  run.bill(2);
+  run.history.backlogs[{"orders", ""}] = 0;
+  const auto verdict = [&](const Policy& policy) {
+    return name_of(judge(baseline, trial, with_pulsar(run.history), {true, ""}, policy));
+  };
+  CHECK(verdict({{"redelivered"}, {}}) == "test-fails");
+  run.read(kTest, "invoices", 0);
+  CHECK(verdict({}) == "test-fails, redelivered");
+  CHECK(verdict({{"redelivered"}, {}}) == "allowed");
 }
 
 TEST_CASE("a report quotes the failed assertion and not the noise around it") {
