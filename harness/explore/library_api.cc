@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <optional>
 #include <thread>
+#include <utility>
 
 #include "harness/explore/agent.h"
 #include "harness/explore/exploration.h"
@@ -18,6 +19,22 @@ namespace wt::harness::explore {
 namespace {
 
 using Test = std::function<bool(wavetank::Cluster&)>;
+
+thread_local std::string current_run_dir;
+
+// Sets what wavetank::explore_run_dir() returns.
+class RunDirScope {
+ public:
+  explicit RunDirScope(std::string path) : outer_(std::exchange(current_run_dir, std::move(path))) {}
+  RunDirScope(const RunDirScope&) = delete;
+  RunDirScope& operator=(const RunDirScope&) = delete;
+  RunDirScope(RunDirScope&&) = delete;
+  RunDirScope& operator=(RunDirScope&&) = delete;
+  ~RunDirScope() { current_run_dir = std::move(outer_); }
+
+ private:
+  std::string outer_;
+};
 
 [[noreturn]] void give_up(const std::string& sentence,
                           wavetank::ErrorCode code = wavetank::ErrorCode::invalid_argument) {
@@ -72,6 +89,8 @@ class FunctionRuns {
         Exploration::learn_from(scratch_.folder_of(1), scratch_.folder_of(2), choices);
     if (learned.status().code() == StatusCode::kFailedPrecondition)
       give_up(std::string(message_of(learned.status())));
+    if (learned.status().code() == StatusCode::kNotFound)
+      give_up(std::string(message_of(learned.status())), wavetank::ErrorCode::not_found);
     if (!learned.ok()) give_up(std::string(message_of(learned.status())), wavetank::ErrorCode::incomplete);
     return *std::move(learned);
   }
@@ -112,10 +131,9 @@ class FunctionRuns {
   TestResult run(json::object plan, const std::function<void(const EndingHooks&)>& end) {
     constexpr DurationNs kLongestEnding_ns = 2 * kMinute_ns;
     ++runs_;
-    plan["variables"] = json::array{"WAVETANK_RUN=" + std::to_string(runs_)};
+    const RunDirScope run_dir{user_folder(folder())};
+    plan["variables"] = to_array(prepare_run_folder(folder(), runs_));
     plan["root"] = ::getpid();
-    std::error_code ignored;
-    std::filesystem::create_directory(folder(), ignored);
     if (!write_file(folder() + "/plan.json", json::serialize(plan)))
       give_up("Cannot write to '" + folder() + "'.", wavetank::ErrorCode::stopped);
     Agent::assign_next_cluster(folder());
@@ -188,6 +206,10 @@ inline namespace v1 {
 
 ExploreResult explore(const std::function<bool(Cluster&)>& test, const ExploreOptions& options) {
   return wt::harness::explore::explore_function(test, options);
+}
+
+std::string explore_run_dir() {
+  return wt::harness::explore::current_run_dir;
 }
 
 }  // namespace v1

@@ -15,6 +15,16 @@ std::string cluster_folder(const std::string& run_folder, std::size_t number) {
   return run_folder + "/cluster-" + std::to_string(number);
 }
 
+std::string user_folder(const std::string& run_folder) {
+  return run_folder + "/files";
+}
+
+std::vector<std::string> prepare_run_folder(const std::string& run_folder, std::size_t run) {
+  std::error_code ignored;  // Writing the plan fails too.
+  fs::create_directories(user_folder(run_folder), ignored);
+  return {"WAVETANK_RUN=" + std::to_string(run), "WAVETANK_RUN_DIR=" + user_folder(run_folder)};
+}
+
 bool file_exists(const std::string& path) {
   std::error_code ignored;
   return fs::exists(path, ignored);

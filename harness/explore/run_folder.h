@@ -18,6 +18,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "harness/explore/history.h"
 #include "sim/kernel/status.h"
@@ -27,6 +28,9 @@ namespace wt::harness::explore {
 inline constexpr const char* kRunFolderVariable = "WAVETANK_EXPLORE";
 
 std::string cluster_folder(const std::string& run_folder, std::size_t number);
+std::string user_folder(const std::string& run_folder);
+// Creates both folders, and returns the variables that the user's processes get, as NAME=VALUE.
+std::vector<std::string> prepare_run_folder(const std::string& run_folder, std::size_t run);
 bool file_exists(const std::string& path);
 
 StatusOr<History> history_of_cluster(const std::string& run_folder, std::size_t number);

@@ -62,10 +62,14 @@ struct ExploreResult {
 // cluster each time. The test fails by returning false or by throwing. Nothing can interrupt it, so it needs
 // a deadline of its own, and it must stop its clients and processes before it returns.
 //
-// Throws Error when the test or the check fails without faults, when none of its clients is a service, or
-// when an option is wrong.
+// Throws Error when the test, the service or the check fails without faults, when no client is a service
+// with work to do, or when an option is wrong.
 WAVETANK_API ExploreResult explore(const std::function<bool(Cluster&)>& test,
                                    const ExploreOptions& options = {});
+
+// The folder of the present run, which starts empty and which the service finds in WAVETANK_RUN_DIR. Call it
+// on the thread of the test or the check. Outside an exploration it returns an empty string.
+WAVETANK_API std::string explore_run_dir();
 
 }  // namespace v1
 }  // namespace wavetank

@@ -170,6 +170,24 @@ TEST_CASE("A C++ check is compared with that of the runs without faults") {
              Catch::Contains("CHECK-DIFFERS") && Catch::Contains("    - events 3\n    + events 2\n"));
 }
 
+TEST_CASE("A C++ exploration starts and kills a declared service, whose folder the check can read") {
+  const Scratch out;
+  wavetank::ExploreOptions options;
+  options.only = {"kill before OffsetCommit input by rdkafka #1"};
+  options.repeats = 0;
+  options.out = out.folder_of(0);
+  options.service = "cd '" WT_SOURCE_DIR "/tests/explore' && python3 -B -m effects.archive";
+  options.check = [](wavetank::Cluster&) { return read_file(wavetank::explore_run_dir() + "/archive"); };
+  const auto feed = [](wavetank::Cluster& tank) {
+    tank.create_topic("input");
+    tank.write("input", {{"a", "k"}, {"b", "k"}});
+    return true;
+  };
+  const wavetank::ExploreResult result = wavetank::explore(feed, options);
+  CHECK_THAT(result.report, Catch::Contains("CHECK-DIFFERS") && Catch::Contains("    + a\n"));
+  CHECK(wavetank::explore_run_dir().empty());
+}
+
 TEST_CASE("A C++ exploration whose only fault never strikes is not ok") {
   wavetank::ExploreOptions options;
   options.only = {"refuse Produce events by rdkafka #99"};
