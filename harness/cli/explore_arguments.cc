@@ -31,10 +31,10 @@ constexpr const char* kExploreExamples =
     "WAVETANK_EXPLORE_OPTIONS may hold further options.\n"
     "\n"
     "Exit codes: 0 the service survived the faults that were tried; 1 the test fails under a fault; 2 wrong\n"
-    "usage; 4 the test or the check fails without faults; 5 records are lost, duplicated or reordered, or\n"
-    "wrongly read or committed, or the output of the check differs; 6 the service is stuck; 7 Wavetank\n"
-    "itself failed; 8 the command never connects; 9 it never ends; 10 no service was recognised; 11 the\n"
-    "result is inconclusive; 127 the command cannot be started; 130 interrupted.";
+    "usage; 4 the test, the service or the check fails without faults; 5 records are lost, duplicated or\n"
+    "reordered, or wrongly read or committed, or the output of the check differs; 6 the service is stuck;\n"
+    "7 Wavetank itself failed; 8 the command never connects; 9 it never ends; 10 no service was seen at\n"
+    "work; 11 the result is inconclusive; 127 the command cannot be started; 130 interrupted.";
 
 void take_shard(const std::string& text, ExploreArguments& out) {
   const std::size_t slash = text.find('/');

@@ -165,13 +165,16 @@ class Watch {
       const std::uintmax_t size_bytes = std::filesystem::file_size(path, error);
       return !error && size_bytes > kMaxCheckOutput_bytes;
     };
+    const DurationNs limit_ns = std::min(kLongestCheck_ns, setup_.timeout_ns);
     for (const TimeNs start_ns = wall_now_ns();
          !child->exit_code() || is_too_long(text) || is_too_long(errors);) {
       const bool floods = is_too_long(text) || is_too_long(errors);
-      if (!floods && wall_now_ns() - start_ns < kLongestCheck_ns && pause(kPoll_ns)) continue;
+      if (!floods && wall_now_ns() - start_ns < limit_ns && pause(kPoll_ns)) continue;
       if (!child->exit_code()) ::kill(child->target(), SIGKILL);
       return {kTimedOut, "",
-              floods ? "The check printed more than 16 MiB." : "The check did not end within 60 s."};
+              floods ? "The check printed more than 16 MiB."
+                     : "The check did not end within " + std::to_string(limit_ns / kSecond_ns) + " s.",
+              true};
     }
     return {*child->exit_code(), read_file(text), read_file(errors)};
   }
@@ -225,11 +228,7 @@ RunEnd perform_run(const RunSetup& setup) {
   // instead.
   ::setsid();
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  const std::string user_folder = setup.folder + "/files";
-  std::error_code ignored;  // Writing the plan fails too.
-  std::filesystem::create_directories(user_folder, ignored);
-  const std::vector<std::string> variables = {"WAVETANK_RUN=" + std::to_string(setup.number),
-                                              "WAVETANK_RUN_DIR=" + user_folder};
+  const std::vector<std::string> variables = prepare_run_folder(setup.folder, setup.number);
   redirect(STDIN_FILENO, "/dev/null", O_RDONLY);
   redirect(STDOUT_FILENO, "/dev/null", O_WRONLY);
   redirect(STDERR_FILENO, setup.folder + "/output", O_WRONLY | O_CREAT | O_APPEND);

@@ -98,9 +98,10 @@ std::optional<ExploreError> ExploreRuns::learn() {
   StatusOr<explore::Exploration> learned =
       explore::Exploration::learn_from(scratch_.folder_of(1), scratch_.folder_of(2), arguments_.choices);
   if (!learned.ok()) {
-    const bool by_check = learned.status().code() == StatusCode::kFailedPrecondition;
-    return ExploreError{by_check ? kExitFailsWithoutFaults : kExitDied,
-                        printable_lines(std::string(message_of(learned.status())))};
+    int exit_code = kExitDied;
+    if (learned.status().code() == StatusCode::kFailedPrecondition) exit_code = kExitFailsWithoutFaults;
+    if (learned.status().code() == StatusCode::kNotFound) exit_code = kExitNoService;
+    return ExploreError{exit_code, printable_lines(std::string(message_of(learned.status())))};
   }
   exploration_ = *std::move(learned);
   return std::nullopt;

@@ -8,5 +8,6 @@ endfunction()
 
 add_explore_test(explore interop test_explore.py)
 add_explore_test(explore_sqlite interop test_effects.py Sqlite)
+add_explore_test(explore_unfit interop test_effects.py Unfit)
 add_explore_test(explore_postgres "interop;registry;extended" test_effects.py Postgres)
 add_explore_test(explore_http "interop;registry;extended" test_effects.py Http)

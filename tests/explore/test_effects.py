@@ -75,10 +75,38 @@ class Sqlite(Twins):
         done = self.explore("buggy", "--only", "kill before OffsetCommit input by rdkafka #1", "--repeats", "0", code=5,
                             command=[PROGRAM, "serve", *CLUSTER, "--", *FEED])
         self.assertIn("    - total 6\n    + total 7\n", done.stdout)
+        self.assertIn("meter.py  is started again", done.stdout)
 
     def test_an_unfit_check_is_rejected(self):
         self.check = "echo run $WAVETANK_RUN"
         self.assertIn("  - run 1\n  + run 2", self.explore("corrected", code=4).stderr)
+
+
+class Unfit(Twins):
+    """No fault is tried when the runs without faults could not show a difference."""
+    script = "archive.py"
+    check = 'cat "$WAVETANK_RUN_DIR/archive"'
+
+    def test_a_service_that_starts_slowly_is_awaited(self):
+        slow = "sleep 4; " + python(str(HERE / "effects" / self.script))
+        roles = self.explore("", "--service", slow, "--list", code=0).stdout
+        self.assertIn("service   archive.py, client rdkafka: reads input as archive\ntest      feed.py", roles)
+
+    def test_a_service_that_cannot_start_is_quoted(self):
+        message = self.explore("", "--service", "echo no database; exit 1", code=10).stderr
+        self.assertRegex(message, r"(?s)neither read nor written a topic.*\| no database")
+
+    def test_a_service_that_fails_at_a_record_is_quoted(self):
+        self.assertRegex(self.explore("2", code=4).stderr, r"(?s)service fails without faults.*\| cannot archive 2")
+
+    def test_a_service_without_work_is_rejected(self):
+        done = self.explore("", "--timeout", "15", code=10, command=["true"])
+        self.assertIn("neither received nor written a record", done.stderr)
+
+    def test_a_check_that_hangs_is_stopped_once(self):
+        self.check = "echo >> checks; sleep 600"
+        self.assertIn("did not end within 15 s", self.explore("", "--timeout", "15", code=4).stderr)
+        self.assertEqual((self.folder / "checks").read_text(), "\n\n")
 
 
 class Postgres(Twins):
