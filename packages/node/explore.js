@@ -5,12 +5,19 @@ const {spawn, spawnSync} = require('node:child_process');
 const {existsSync} = require('node:fs');
 const {basename, dirname, join} = require('node:path');
 const {createInterface} = require('node:readline');
+// A test's fake timers replace the global ones.
+const {clearTimeout, setTimeout} = require('node:timers');
 
 /**
- * @typedef {{name: string, command: string[], blocks?: boolean}} Rerun
+ * @typedef {{name: string, command: string[], blocks?: boolean, liftsTimeout?: boolean}} Rerun
  * @typedef {{status: number | null, output: string}} Ending
  * @typedef {import('./index.js').ExploreOptions} ExploreOptions
  */
+
+// Closing the cluster waits for the service and the check, which the short timeouts of Jest and Mocha do not allow for.
+// A run therefore lifts the runner's timeout, and applies the value in this variable to the test function alone.
+const TIMEOUT_VARIABLE = 'WAVETANK_EXPLORE_TEST_TIMEOUT_MS';
+const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
 
 /** @param {string} name */
 const escaped = name => name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
@@ -44,10 +51,10 @@ function rerunOf(self, context) {
     return {name: `${basename(file)} ${names.join(' ')}`, command: [installed('vitest', file), 'run', file, '-t', pattern]};
   }
   if (typeof self?.test?.fullTitle === 'function') {
-    self.timeout(0);
     const {file} = self.test;
     const name = self.test.fullTitle();
-    return {name, command: [installed('mocha', file), file, '--exit', '--grep', `^${escaped(name)}$`]};
+    return {name, liftsTimeout: true,
+            command: [installed('mocha', file), file, '--exit', '--grep', `^${escaped(name)}$`]};
   }
   if (typeof context?.diagnostic === 'function') {
     const pattern = `--test-name-pattern=^${escaped(context.name)}$`;
@@ -58,9 +65,10 @@ function rerunOf(self, context) {
   const jest = /** @type {any} */ (globalThis).expect?.getState?.();
   if (!jest?.testPath) return undefined;
   // A running test cannot lift Jest's timeout, but the timer cannot fire while the test blocks.
-  return {name: `${basename(jest.testPath)} ${jest.currentTestName}`, blocks: true,
+  return {name: `${basename(jest.testPath)} ${jest.currentTestName}`, blocks: true, liftsTimeout: true,
           command: [installed('jest', jest.testPath), '--runInBand', '--forceExit', '--coverage=false',
-                    '-t', `^${escaped(jest.currentTestName)}$`, '--runTestsByPath', jest.testPath]};
+                    `--testTimeout=${LONGEST_TIMEOUT_MS}`, '-t', `^${escaped(jest.currentTestName)}$`,
+                    '--runTestsByPath', jest.testPath]};
 }
 
 /**
@@ -91,11 +99,12 @@ function runnerTimeout(self, context, test) {
  * @param {string} program
  * @param {string[]} words
  * @param {boolean} blocks
+ * @param {number | undefined} timeoutMs of the test function in each run
  * @returns {Promise<Ending>}
  */
-function run(program, words, blocks) {
+function run(program, words, blocks, timeoutMs) {
   // With this variable, node:test would write a binary report for a parent runner.
-  const env = {...process.env, NODE_TEST_CONTEXT: undefined};
+  const env = {...process.env, NODE_TEST_CONTEXT: undefined, [TIMEOUT_VARIABLE]: timeoutMs?.toString()};
   return new Promise((resolve, reject) => {
     if (blocks) {
       // Nothing can read a pipe while the test blocks, so failures and errors go straight to the terminal.
@@ -118,6 +127,29 @@ function run(program, words, blocks) {
 }
 
 /**
+ * Gives a test function the time limit that the runner had for it outside the exploration.
+ * @template Tank
+ * @param {(tank: Tank) => unknown} test
+ * @returns {(tank: Tank) => Promise<unknown>}
+ */
+function withRunnerTimeout(test) {
+  return async tank => {
+    const limit = Number(process.env[TIMEOUT_VARIABLE]);
+    if (!(limit > 0 && limit <= LONGEST_TIMEOUT_MS)) return test(tank);
+    /** @type {NodeJS.Timeout | undefined} */
+    let timer;
+    const expiry = new Promise((_, reject) => {
+      timer = setTimeout(() => reject(new Error(`The test has reached the runner's timeout of ${limit} ms.`)), limit);
+    });
+    try {
+      return await Promise.race([test(tank), expiry]);
+    } finally {
+      clearTimeout(timer);
+    }
+  };
+}
+
+/**
  * @param {() => string} program returns the program's path, or throws if there is none
  * @param {ExploreOptions} options
  * @param {() => Promise<void>} once the test on a cluster of its own
@@ -125,7 +157,10 @@ function run(program, words, blocks) {
  */
 function explored(program, {explore = [], command}, once) {
   // Jest and Mocha would take a declared parameter for a callback.
-  return /** @this {unknown} */ async function () {
+  return /** @this {unknown} */ async function wrapped() {
+    const timeoutMs = runnerTimeout(this, arguments[0], wrapped);
+    const mocha = /** @type {any} */ (this);
+    if (typeof mocha?.test?.fullTitle === 'function') mocha.timeout(0);
     if (process.env.WAVETANK_EXPLORE) return once();
     const rerun = rerunOf(this, arguments[0]);
     const words = command ?? rerun?.command;
@@ -135,10 +170,10 @@ function explored(program, {explore = [], command}, once) {
     }
     const {status, output} = await run(
       program(), ['explore', '--test-name', rerun?.name ?? words.join(' '), '--language', 'node', ...explore, '--', ...words],
-      rerun?.blocks ?? false);
+      rerun?.blocks ?? false, rerun?.liftsTimeout ? timeoutMs : undefined);
     if (status !== 0) throw new Error(`wavetank explore ended with exit code ${status}\n${output}`);
     console.log(output);
   };
 }
 
-module.exports = {explored, runnerTimeout};
+module.exports = {explored, runnerTimeout, withRunnerTimeout};

@@ -9,7 +9,7 @@ const {join} = require('node:path');
 // A test's fake timers replace the global ones.
 const {clearTimeout, setTimeout} = require('node:timers');
 const {Api} = require('./api.js');
-const {explored, runnerTimeout} = require('./explore.js');
+const {explored, runnerTimeout, withRunnerTimeout} = require('./explore.js');
 
 const PROGRAM = join(__dirname, 'bin', 'wavetank');
 const ATTACH_INSTEAD = 'Start the container image and set WAVETANK_ATTACH to its control address.';
@@ -445,7 +445,7 @@ function explore(options, test) {
   const cluster = {...options};
   delete cluster.explore;
   delete cluster.command;
-  return explored(program, options, withWavetank(cluster, test));
+  return explored(program, options, withWavetank(cluster, withRunnerTimeout(test)));
 }
 
 module.exports = {Wavetank, WavetankError, attach, explore, start, withWavetank};

@@ -1,5 +1,5 @@
-// A test that times out shows the timeline in every runner. To try the runners that do not come with Node, install them
-// beside this package first: npm install jest vite@7 vitest@3 mocha
+// In every runner, a test that times out shows the timeline, and explore() runs a service and a check. To try the runners
+// that do not come with Node, install them beside this package first: npm install jest vite@7 vitest@3 mocha
 import assert from 'node:assert/strict';
 import {spawnSync} from 'node:child_process';
 import {existsSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
@@ -9,8 +9,17 @@ import {withWavetank} from 'wavetank';
 
 const HANGS = `withWavetank({topics: ['orders']}, tank => tank.wait({topic: 'orders', leo: 9, timeoutMs: 60_000}))`;
 const EACH = `test.each([7])('each', withWavetank((tank, row) => tank.wait({group: 'row-' + row})), 1500);`;
-const REQUIRE = `const {withWavetank} = require('wavetank');`;
+const REQUIRE = `const {explore, withWavetank} = require('wavetank');`;
 const REPORT = /waited in vain for {"topic":"orders","leo":9}[^]*what the cluster saw[^]*orders-0: leader/;
+// This service appends each order to a file, again when it is redelivered.
+const SINK = `const {Kafka} = require("kafkajs");
+  const consumer = new Kafka({brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(",")}).consumer({groupId: "sink"});
+  const eachMessage = async ({message}) => fs.appendFileSync(process.env.WAVETANK_RUN_DIR + "/orders", message.value + os.EOL);
+  consumer.subscribe({topic: "orders", fromBeginning: true}).then(() => consumer.run({eachMessage}));`;
+const EXPLORE = ['--service', `node -e '${SINK}'`, '--check', 'cat "$WAVETANK_RUN_DIR/orders"', '--repeats', '0',
+                 '--only', 'kill before OffsetCommit orders by kafkajs #1'];
+const FEEDS = `explore({topics: ['orders'], explore: ${JSON.stringify(EXPLORE)}}, tank => tank.write('orders', ['a']))`;
+const FINDING = /CHECK-DIFFERS[^]* \+ a\n/;
 
 /**
  * Runs a file of tests that must fail, and returns the runner's output.
@@ -23,7 +32,7 @@ function failing(command, name, source) {
   try {
     writeFileSync(join(folder, name), source);
     const {status, stdout, stderr} = spawnSync(process.execPath, [...command, join(folder, name)],
-      {encoding: 'utf8', timeout: 50_000, env: {...process.env, NODE_TEST_CONTEXT: undefined}});
+      {encoding: 'utf8', timeout: 600_000, env: {...process.env, NODE_TEST_CONTEXT: undefined}});
     assert.ok(status, stdout + stderr);
     return stdout + stderr;
   } finally {
@@ -35,23 +44,40 @@ test('node:test', () => {
   assert.match(failing([], 'hangs.cjs', `${REQUIRE} require('node:test')('hangs', {timeout: 1500}, ${HANGS});`), REPORT);
 });
 
+test('node:test explores a declared service', () => {
+  assert.match(failing([], 'feeds.cjs', `${REQUIRE} require('node:test')('feeds', ${FEEDS});`), FINDING);
+});
+
+test('a run of an exploration keeps the timeout that the runner had for the test', () => {
+  // This stands in for Mocha's `this`.
+  const mocha = `{test: {fullTitle: () => 'hangs', file: __filename}, timeout: () => 300}`;
+  const hangs = `explore({command: [process.execPath, __filename]}, () => new Promise(() => {}))`;
+  assert.match(failing([], 'hangs.cjs', `${REQUIRE} ${hangs}.call(${mocha});`), /exit code 4[^]*timeout of 300 ms/);
+});
+
 test('a runner that tells its timeout', async () => {
   const hangs = withWavetank({topics: ['orders']}, tank => tank.wait({topic: 'orders', leo: 9}));
   await assert.rejects(Reflect.apply(hangs, undefined, [{task: {file: {}, timeout: 1500}}]),
                        {code: 'timed_out', message: new RegExp(`timeout of 1500 ms[^]*${REPORT.source}`)});
 });
 
-for (const {runner, options, name, source} of [
+for (const {runner, options, name, source, feeds} of [
   {runner: 'jest', options: ['--testRegex=cjs$', '--runTestsByPath'], name: 'hangs.cjs',
-   source: `${REQUIRE} jest.useFakeTimers(); test('hangs', ${HANGS}); ${EACH}`},
+   source: `${REQUIRE} jest.useFakeTimers(); test('hangs', ${HANGS}); ${EACH}`,
+   feeds: ['feeds.test.js', `${REQUIRE} test('feeds', ${FEEDS});`]},
   {runner: 'vitest', options: ['run'], name: 'hangs.test.mjs',
-   source: `import {test} from 'vitest'; import {withWavetank} from 'wavetank'; test('hangs', ${HANGS}); ${EACH}`},
-  {runner: 'mocha', options: [], name: 'hangs.cjs', source: `${REQUIRE} it('hangs', ${HANGS});`},
+   source: `import {test} from 'vitest'; import {withWavetank} from 'wavetank'; test('hangs', ${HANGS}); ${EACH}`,
+   feeds: ['feeds.test.mjs', `import {test} from 'vitest'; import {explore} from 'wavetank'; test('feeds', ${FEEDS}, 600_000);`]},
+  {runner: 'mocha', options: [], name: 'hangs.cjs', source: `${REQUIRE} it('hangs', ${HANGS});`,
+   feeds: ['feeds.cjs', `${REQUIRE} it('feeds', ${FEEDS});`]},
 ]) {
   const path = join('node_modules', '.bin', runner);
   test(runner, {skip: !existsSync(path) && 'it is not installed'}, () => {
     const output = failing([path, ...options], name, source);
     assert.match(output, REPORT);
     if (source.includes(EACH)) assert.match(output, /timeout of 1500 ms\.\s+waited in vain for {"group":"row-7"}/);
+  });
+  test(`${runner} explores a declared service`, {skip: !existsSync(path) && 'it is not installed'}, () => {
+    assert.match(failing(runner === 'vitest' ? [path, 'run'] : [path], feeds[0], feeds[1]), FINDING);
   });
 }
