@@ -6,9 +6,78 @@ include(CMakePackageConfigHelpers)
 
 set(WT_PACKAGE_DIR ${CMAKE_INSTALL_LIBDIR}/cmake/wavetank)
 
+# Programs that were linked against these and use only the C interface keep running (docs/releases.md).
+set(WT_FORMER_SOVERSIONS 0.1 0.2)
+
+# wt_install_pkg_config(name description component [EXCLUDE_FROM_ALL]): the file <name>.pc for lib<name>.so.
+function(wt_install_pkg_config name description component)
+  file(RELATIVE_PATH include_from_lib ${CMAKE_INSTALL_FULL_LIBDIR} ${CMAKE_INSTALL_FULL_INCLUDEDIR})
+  set(file ${wavetank_BINARY_DIR}/package/${component}/${name}.pc)
+  configure_file(${wavetank_SOURCE_DIR}/cmake/wavetank.pc.in ${file} @ONLY)
+  install(FILES ${file} DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig COMPONENT ${component} ${ARGN})
+endfunction()
+
+# wt_c_filter(name target [EXCLUDE_FROM_ALL]): a shared library beside `target` that offers the C interface under a soname
+# of its own. It is an ELF filter: its functions serve only the linker, and the loader takes them from `target`.
+function(wt_c_filter name target)
+  set(header ${wavetank_SOURCE_DIR}/include/wavetank/wavetank.h)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${header})
+  file(STRINGS ${header} declarations REGEX "^WT_API ")
+  string(REGEX MATCHALL "wt_[a-z0-9_]+\\(" functions "${declarations}")
+  set(text "")
+  foreach(function ${functions})
+    string(APPEND text "__attribute__((visibility(\"default\"))) void ${function}void) { __builtin_trap(); }\n")
+  endforeach()
+  set(source ${wavetank_BINARY_DIR}/package/c_functions.c)
+  file(CONFIGURE OUTPUT ${source} CONTENT "${text}")
+
+  add_library(${name} SHARED ${ARGN} ${source})
+  add_dependencies(${name} ${target})
+  get_target_property(soversion ${target} SOVERSION)
+  target_link_options(${name} PRIVATE LINKER:--filter=libwavetank.so.${soversion})
+  set_target_properties(${name} PROPERTIES INSTALL_RPATH "$ORIGIN" BUILD_WITH_INSTALL_RPATH ON)
+  get_target_property(folder ${target} LIBRARY_OUTPUT_DIRECTORY)
+  if(folder)
+    set_target_properties(${name} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${folder})
+  endif()
+endfunction()
+
+# wt_install_c_libraries(target component [EXCLUDE_FROM_ALL]): libwavetank-c.so.1, which is the target <target>_c and is
+# exported as wavetank::c, and a library for each former soname. The target <component>_libraries builds them all.
+function(wt_install_c_libraries target component)
+  set(part COMPONENT ${component} ${ARGN})
+  wt_c_filter(${target}_c ${target} ${ARGN})
+  set_target_properties(${target}_c PROPERTIES OUTPUT_NAME wavetank-c EXPORT_NAME c SOVERSION 1)
+  target_include_directories(${target}_c INTERFACE
+    $<BUILD_INTERFACE:${wavetank_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
+  install(TARGETS ${target}_c EXPORT ${component}Targets LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} ${part})
+  wt_install_pkg_config(wavetank-c "The C interface of Wavetank" ${component} ${ARGN})
+  add_custom_target(${component}_libraries)
+  add_dependencies(${component}_libraries ${target}_c)
+
+  # These are files and not links, because ldconfig lists a library only under the soname that it contains.
+  foreach(soversion ${WT_FORMER_SOVERSIONS})
+    set(former ${target}_${soversion})
+    wt_c_filter(${former} ${target} ${ARGN})
+    set_target_properties(${former} PROPERTIES OUTPUT_NAME wavetank SUFFIX .so.${soversion})
+    target_sources(${former} PRIVATE ${wavetank_SOURCE_DIR}/harness/api/former_soname.c)
+    target_compile_definitions(${former} PRIVATE
+      WT_FORMER_SONAME="libwavetank.so.${soversion}" WT_RELEASE="${PROJECT_VERSION}")
+    add_dependencies(${component}_libraries ${former})
+    # A link of that name leads to the former release itself, which its C++ programs still need.
+    install(CODE "
+      set(folder [[${CMAKE_INSTALL_LIBDIR}]])
+      cmake_path(ABSOLUTE_PATH folder BASE_DIRECTORY \"\${CMAKE_INSTALL_PREFIX}/\")
+      set(installed \"\$ENV{DESTDIR}\${folder}/libwavetank.so.${soversion}\")
+      if(NOT IS_SYMLINK \"\${installed}\" OR NOT EXISTS \"\${installed}\")
+        file(INSTALL DESTINATION \"\${folder}\" TYPE SHARED_LIBRARY FILES [[$<TARGET_FILE:${former}>]])
+      endif()" ${part})
+  endforeach()
+endfunction()
+
 # wt_install_public(target component [EXCLUDE_FROM_ALL]): `target` is a shared library. It becomes libwavetank.so,
 # exported as wavetank::wavetank, with only the symbols of cmake/wavetank.map, and is installed with the headers of
-# include/wavetank and the package files.
+# include/wavetank, the C libraries and the package files.
 function(wt_install_public target component)
   set(map ${wavetank_SOURCE_DIR}/cmake/wavetank.map)
   # A minor version may change the layout of public structs, so the soname carries it (docs/releases.md).
@@ -30,6 +99,8 @@ function(wt_install_public target component)
   install(TARGETS ${target} EXPORT ${component}Targets LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} ${part})
   install(DIRECTORY ${wavetank_SOURCE_DIR}/include/wavetank DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} ${part}
           FILES_MATCHING PATTERN "*.h")
+  wt_install_pkg_config(wavetank "${PROJECT_DESCRIPTION}" ${component} ${ARGN})
+  wt_install_c_libraries(${target} ${component} ${ARGN})
   install(EXPORT ${component}Targets NAMESPACE wavetank:: DESTINATION ${WT_PACKAGE_DIR} ${part})
   configure_package_config_file(${wavetank_SOURCE_DIR}/cmake/wavetankConfig.cmake.in ${config}.cmake
     INSTALL_DESTINATION ${WT_PACKAGE_DIR})

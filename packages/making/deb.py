@@ -29,7 +29,7 @@ Priority: optional
 Depends: libc6 (>= 2.34), libgcc-s1, libstdc++6 (>= 11)
 Installed-Size: {size}
 Description: Kafka and Pulsar cluster for tests in C and C++ programs
- The library of Wavetank with its headers and its CMake package.
+ The library of Wavetank with its headers, its CMake package and its pkg-config files.
 """
 
 
@@ -38,7 +38,7 @@ def missing_to_make():
 
 
 def missing_to_check():
-    return missing("chroot", "apt", "g++", "cmake", "make", "curl", "kcat")
+    return missing("chroot", "apt", "g++", "cmake", "make", "pkg-config", "curl", "kcat")
 
 
 def pack(place, root, control):

@@ -1,6 +1,7 @@
-"""The portable library: an archive with libwavetank.so, its headers and its CMake package."""
+"""The portable library: an archive with libwavetank.so, the C libraries, the headers and the package files."""
 
 import pathlib
+import shlex
 import shutil
 import tarfile
 
@@ -16,7 +17,7 @@ def missing_to_make() -> str | None:
 
 
 def missing_to_check() -> str | None:
-    return missing("chroot", "g++")
+    return missing("chroot", "g++", "pkg-config")
 
 
 def assemble(place: Place, prefix: pathlib.Path) -> None:
@@ -42,19 +43,38 @@ def make(place: Place) -> list[pathlib.Path]:
     return [archive_of(place)]
 
 
+def pkg_config(folder: pathlib.Path, name: str) -> list[str]:
+    return shlex.split(run("pkg-config", "--cflags", "--libs", name, PKG_CONFIG_LIBDIR=folder / "pkgconfig"))
+
+
+def former_stand_in(place: Place, root: pathlib.Path, soname: str) -> pathlib.Path:
+    """Returns a library that gives the linker what a former release gave it: its soname and the C functions."""
+    symbols = (place.root / "tests/compat/surface/symbols.txt").read_text(encoding="utf-8").splitlines()
+    source = root / "stand_in.c"
+    source.write_text("".join(f"void {name}(void) {{}}\n" for name in symbols if name.startswith("wt_")))
+    run(place.architecture.tool("gcc"), "-shared", f"-Wl,-soname,{soname}", source, "-o", root / "stand_in.so")
+    return root / "stand_in.so"
+
+
 def check(place: Place) -> None:
-    """Builds a user's program against the archive, and runs it where there is only the C and C++ runtime."""
+    """Builds users' programs against the archive, and runs them where there is only the C and C++ runtime."""
     root = place.empty("library")
     run("tar", "-xzf", archive_of(place), "--strip-components", "1", "--one-top-level=opt", folder=root)
-    library = next(root.rglob("libwavetank.so"))
-    private = list((library.parent / "wavetank").iterdir())
-    for file in (library, *private):
-        check_portable(file, SYSTEM | {path.name for path in private})
-    inside = pathlib.Path("/", library.parent.relative_to(root))
-    source = place.root / "tests/consumer/project/main.cc"
-    options = [f"-I{root}/opt/include", library, f"-Wl,-rpath,{inside}"]
-    run(place.architecture.tool("g++"), "-std=c++17", source, *options, "-o", root / "consumer")
+    folder = next(root.rglob("libwavetank.so")).parent
+    private = list((folder / "wavetank").iterdir())
+    own = list(folder.glob("libwavetank*"))
+    for file in (*own, *private):
+        check_portable(file, SYSTEM | {path.name for path in (*own, *private)})
     add_system_libraries(place, root, SYSTEM)
-    told = run_inside(place, root, "/consumer")
-    if "consumer: linked" not in told:
-        raise CheckFailed(f"a program with the library says: {told}")
+
+    def try_program(compiler: str, source: str, *options: object) -> None:
+        run(place.architecture.tool(compiler), place.root / "tests/consumer/project" / source, *options,
+            f"-Wl,-rpath,/{folder.relative_to(root)}", "-o", root / "consumer")
+        told = run_inside(place, root, "/consumer")
+        if "consumer: linked" not in told:
+            raise CheckFailed(f"{source} with the library says: {told}")
+
+    try_program("g++", "main.cc", "-std=c++17", *pkg_config(folder, "wavetank"))
+    try_program("gcc", "main.c", *pkg_config(folder, "wavetank-c"))
+    for layout in sorted((place.root / "tests/compat/layouts").iterdir()):
+        try_program("gcc", "main.c", f"-I{root}/opt/include", former_stand_in(place, root, layout.stem))

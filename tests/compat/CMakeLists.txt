@@ -23,6 +23,7 @@ target_compile_options(public_types PRIVATE -g2 -gdwarf-4 -gno-split-dwarf -fno-
                        $<$<CXX_COMPILER_ID:GNU>:-femit-class-debug-always>)
 set(library_and_types $<TARGET_FILE:wavetank_shared> $<TARGET_OBJECTS:public_types>)
 add_compat(library ${CMAKE_CURRENT_SOURCE_DIR}/test_library.py ${library_and_types})
+add_compat(linked ${CMAKE_CURRENT_SOURCE_DIR}/test_linked.py ${CMAKE_COMMAND} ${CMAKE_C_COMPILER} ${CMAKE_CXX_COMPILER})
 add_custom_target(record_layout VERBATIM
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/layout.py
           $<TARGET_SONAME_FILE_NAME:wavetank_shared> $<TARGET_OBJECTS:public_types>)
