@@ -13,6 +13,21 @@ namespace wavetank {
 inline namespace v1 {
 namespace api {
 
+struct NewHeader {
+  // The name.
+  std::string name{};
+  // The value, which is stored like a record's. Without it, the value is null.
+  std::optional<std::string> value{};
+  // The value as bytes, in base64.
+  std::optional<std::string> value_base64{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("name", self.name);
+    visit("value", self.value);
+    visit("value_base64", self.value_base64);
+  }
+};
+
 struct NewRecord {
   // The key. A JSON value that is not a string is stored as its JSON text.
   std::optional<std::string> key{};
@@ -21,7 +36,7 @@ struct NewRecord {
   // The partition. Without it, the key chooses one as in Kafka's Java producer, and records without a key
   // take turns.
   std::optional<std::int32_t> partition{};
-  // The headers.
+  // The headers, by name.
   std::map<std::string, std::optional<std::string>> headers{};
   // The timestamp. Without it, the record gets the virtual time.
   std::optional<std::int64_t> timestamp_ms{};
@@ -29,6 +44,8 @@ struct NewRecord {
   std::optional<std::string> key_base64{};
   // The value as bytes, in base64.
   std::optional<std::string> value_base64{};
+  // The headers in their order, instead of `headers`. Names may repeat, and values may be bytes.
+  std::vector<NewHeader> header_list{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("key", self.key);
@@ -38,6 +55,7 @@ struct NewRecord {
     visit("timestamp_ms", self.timestamp_ms);
     visit("key_base64", self.key_base64);
     visit("value_base64", self.value_base64);
+    visit("header_list", self.header_list);
   }
 };
 
@@ -1496,6 +1514,21 @@ struct RecordSchema {
   }
 };
 
+struct StoredHeader {
+  // The name.
+  std::string name{};
+  // The value, if it is UTF-8 or null.
+  std::optional<std::string> value{};
+  // Any other value, in base64.
+  std::optional<std::string> value_base64{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("name", self.name);
+    visit("value", self.value);
+    visit("value_base64", self.value_base64);
+  }
+};
+
 struct StoredRecord {
   // The index of the partition.
   std::int32_t partition{};
@@ -1511,12 +1544,14 @@ struct StoredRecord {
   std::optional<std::string> value{};
   // Any other value, in base64.
   std::optional<std::string> value_base64{};
-  // The headers. One that is not UTF-8 is in base64, and its name ends in `_base64`.
+  // The last header of each name. One that is not UTF-8 is in base64, and its name ends in `_base64`.
   std::map<std::string, std::optional<std::string>> headers{};
   // The schema of the value, if the record names one that a registry has.
   std::optional<RecordSchema> schema{};
   // The same for the key.
   std::optional<RecordSchema> key_schema{};
+  // All headers in their order, under their own names.
+  std::vector<StoredHeader> header_list{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("partition", self.partition);
@@ -1529,6 +1564,7 @@ struct StoredRecord {
     visit("headers", self.headers);
     visit("schema", self.schema);
     visit("key_schema", self.key_schema);
+    visit("header_list", self.header_list);
   }
 };
 

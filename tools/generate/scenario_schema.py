@@ -86,8 +86,9 @@ def render(api: Api) -> str:
         _merge(messages, part.name, part.fields)
     for fields in list(messages.values()):
         for field in fields.values():
-            if field.type.kind == "object":
-                _merge(messages, field.type.name, api.struct(field.type.name).fields)
+            inner = field.type.element if field.type.kind == "list" else field.type
+            if inner.kind == "object":
+                _merge(messages, inner.name, api.struct(inner.name).fields)
     changes = [command for command in api.commands if command.kind == "change"]
     queries = [command for command in api.commands if command.kind == "query"]
     change_steps = [line for command in changes for line in _step_declarations(command)]

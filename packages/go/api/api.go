@@ -668,6 +668,17 @@ func (client *Client) FlushRecording() (FlushedRecording, error) {
 	return response, err
 }
 
+type NewHeader struct {
+	// The name.
+	Name string `json:"name"`
+
+	// The value, which is stored like a record's. Without it, the value is null.
+	Value *string `json:"value,omitempty"`
+
+	// The value as bytes, in base64.
+	ValueBase64 *string `json:"value_base64,omitempty"`
+}
+
 type NewRecord struct {
 	// The key. A JSON value that is not a string is stored as its JSON text.
 	Key *string `json:"key,omitempty"`
@@ -679,7 +690,7 @@ type NewRecord struct {
 	// turns.
 	Partition *int `json:"partition,omitempty"`
 
-	// The headers.
+	// The headers, by name.
 	Headers map[string]*string `json:"headers,omitempty"`
 
 	// The timestamp. Without it, the record gets the virtual time.
@@ -690,6 +701,9 @@ type NewRecord struct {
 
 	// The value as bytes, in base64.
 	ValueBase64 *string `json:"value_base64,omitempty"`
+
+	// The headers in their order, instead of `headers`. Names may repeat, and values may be bytes.
+	HeaderList []NewHeader `json:"header_list,omitempty"`
 }
 
 type RuleStep struct {
@@ -1927,6 +1941,17 @@ type RecordSchema struct {
 	Subject *string `json:"subject,omitempty"`
 }
 
+type StoredHeader struct {
+	// The name.
+	Name string `json:"name"`
+
+	// The value, if it is UTF-8 or null.
+	Value *string `json:"value,omitempty"`
+
+	// Any other value, in base64.
+	ValueBase64 *string `json:"value_base64,omitempty"`
+}
+
 type StoredRecord struct {
 	// The index of the partition.
 	Partition int `json:"partition"`
@@ -1949,7 +1974,7 @@ type StoredRecord struct {
 	// Any other value, in base64.
 	ValueBase64 *string `json:"value_base64,omitempty"`
 
-	// The headers. One that is not UTF-8 is in base64, and its name ends in `_base64`.
+	// The last header of each name. One that is not UTF-8 is in base64, and its name ends in `_base64`.
 	Headers map[string]*string `json:"headers,omitempty"`
 
 	// The schema of the value, if the record names one that a registry has.
@@ -1957,6 +1982,9 @@ type StoredRecord struct {
 
 	// The same for the key.
 	KeySchema *RecordSchema `json:"key_schema,omitempty"`
+
+	// All headers in their order, under their own names.
+	HeaderList []StoredHeader `json:"header_list,omitempty"`
 }
 
 type Continuation struct {

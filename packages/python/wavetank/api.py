@@ -6,6 +6,18 @@ from collections.abc import Callable
 from typing import Any, TypedDict, cast
 
 
+class _NewHeaderRequired(TypedDict):
+    # The name.
+    name: str
+
+
+class NewHeader(_NewHeaderRequired, total=False):
+    # The value, which is stored like a record's. Without it, the value is null.
+    value: Any
+    # The value as bytes, in base64.
+    value_base64: str
+
+
 class NewRecord(TypedDict, total=False):
     # The key. A JSON value that is not a string is stored as its JSON text.
     key: Any
@@ -14,7 +26,7 @@ class NewRecord(TypedDict, total=False):
     # The partition. Without it, the key chooses one as in Kafka's Java producer, and records without a key
     # take turns.
     partition: int
-    # The headers.
+    # The headers, by name.
     headers: dict[str, Any]
     # The timestamp. Without it, the record gets the virtual time.
     timestamp_ms: int
@@ -22,6 +34,8 @@ class NewRecord(TypedDict, total=False):
     key_base64: str
     # The value as bytes, in base64.
     value_base64: str
+    # The headers in their order, instead of `headers`. Names may repeat, and values may be bytes.
+    header_list: list[NewHeader]
 
 
 class _RuleStepRequired(TypedDict):
@@ -261,6 +275,18 @@ class RecordSchema(_RecordSchemaRequired, total=False):
     subject: str
 
 
+class _StoredHeaderRequired(TypedDict):
+    # The name.
+    name: str
+
+
+class StoredHeader(_StoredHeaderRequired, total=False):
+    # The value, if it is UTF-8 or null.
+    value: str | None
+    # Any other value, in base64.
+    value_base64: str
+
+
 class _StoredRecordRequired(TypedDict):
     # The index of the partition.
     partition: int
@@ -279,12 +305,14 @@ class StoredRecord(_StoredRecordRequired, total=False):
     value: str | None
     # Any other value, in base64.
     value_base64: str
-    # The headers. One that is not UTF-8 is in base64, and its name ends in `_base64`.
+    # The last header of each name. One that is not UTF-8 is in base64, and its name ends in `_base64`.
     headers: dict[str, str | None]
     # The schema of the value, if the record names one that a registry has.
     schema: RecordSchema
     # The same for the key.
     key_schema: RecordSchema
+    # All headers in their order, under their own names.
+    header_list: list[StoredHeader]
 
 
 class Continuation(TypedDict):

@@ -33,6 +33,19 @@ struct ReadRecordsRequest {
   }
 };
 
+struct StoredHeader {
+  std::string name;
+  std::optional<Nullable<std::string>> value;
+  std::optional<std::string> value_base64;
+
+  void describe(Table& table) {
+    table.name("StoredHeader");
+    table.field("name", name, "The name.");
+    table.field("value", value, "The value, if it is UTF-8 or null.");
+    table.field("value_base64", value_base64, "Any other value, in base64.");
+  }
+};
+
 struct StoredRecord {
   std::int32_t partition = 0;
   std::int64_t offset = 0;
@@ -44,6 +57,7 @@ struct StoredRecord {
   std::optional<Map<Nullable<std::string>>> headers;
   std::optional<RecordSchema> schema;
   std::optional<RecordSchema> key_schema;
+  std::optional<std::vector<StoredHeader>> header_list;
 
   void describe(Table& table) {
     table.name("StoredRecord");
@@ -55,9 +69,11 @@ struct StoredRecord {
     table.field("value", value, "The value, if it is UTF-8 or null.");
     table.field("value_base64", value_base64, "Any other value, in base64.");
     table.field("headers", headers,
-                "The headers. One that is not UTF-8 is in base64, and its name ends in `_base64`.");
+                "The last header of each name. One that is not UTF-8 is in base64, and its name ends in "
+                "`_base64`.");
     table.field("schema", schema, "The schema of the value, if the record names one that a registry has.");
     table.field("key_schema", key_schema, "The same for the key.");
+    table.field("header_list", header_list, "All headers in their order, under their own names.");
   }
 };
 
@@ -120,10 +136,13 @@ StoredRecord stored_record(std::int32_t partition, std::int64_t offset, const fo
                    std::move(value.base64)};
   if (record.header_count == 0) return out;
   auto& headers = out.headers.emplace(Map<Nullable<std::string>>()).entries;
+  std::vector<StoredHeader>& list = out.header_list.emplace();
   for (const formats::HeaderView& header : record.headers()) {
+    const std::string name = as_utf8(std::string(header.key));
     const EncodedBytes bytes = encode_bytes(header.value);
-    headers.emplace_back(as_utf8(std::string(header.key)) + (bytes.base64 ? "_base64" : ""),
+    headers.emplace_back(name + (bytes.base64 ? "_base64" : ""),
                          bytes.text.value_or(Nullable<std::string>{bytes.base64}));
+    list.push_back({name, bytes.text, bytes.base64});
   }
   return out;
 }

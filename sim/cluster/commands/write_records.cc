@@ -10,6 +10,19 @@
 namespace wt::cluster::commands {
 namespace {
 
+struct GivenHeader {
+  std::string name;
+  std::optional<Nullable<Loose>> value;
+  std::optional<std::string> value_base64;
+
+  void describe(Table& table) {
+    table.name("NewHeader");
+    table.field("name", name, "The name.").required();
+    table.field("value", value, "The value, which is stored like a record's. Without it, the value is null.");
+    table.field("value_base64", value_base64, "The value as bytes, in base64.");
+  }
+};
+
 struct GivenRecord {
   std::optional<Nullable<Loose>> key;
   std::optional<Nullable<Loose>> value;
@@ -18,6 +31,7 @@ struct GivenRecord {
   std::optional<std::int64_t> timestamp_ms;
   std::optional<std::string> key_base64;
   std::optional<std::string> value_base64;
+  std::vector<GivenHeader> header_list;
 
   void describe(Table& table) {
     table.name("NewRecord");
@@ -29,10 +43,13 @@ struct GivenRecord {
                "The partition. Without it, the key chooses one as in Kafka's Java producer, and records "
                "without a key take turns.")
         .between(0, kMaxId - 1);
-    table.field("headers", headers, "The headers.");
+    table.field("headers", headers, "The headers, by name.");
     table.field("timestamp_ms", timestamp_ms, "The timestamp. Without it, the record gets the virtual time.");
     table.field("key_base64", key_base64, "The key as bytes, in base64.");
     table.field("value_base64", value_base64, "The value as bytes, in base64.");
+    table.field(
+        "header_list", header_list,
+        "The headers in their order, instead of `headers`. Names may repeat, and values may be bytes.");
   }
 };
 
@@ -114,6 +131,23 @@ StatusOr<std::optional<std::string>> record_bytes(const std::string& name,
   return std::optional(std::move(bytes));
 }
 
+using HeaderBytes = std::vector<std::pair<std::string_view, std::optional<std::string>>>;
+
+StatusOr<HeaderBytes> header_bytes(const GivenRecord& given) {
+  if (!given.headers.entries.empty() && !given.header_list.empty())
+    return make_status(StatusCode::kInvalidArgument,
+                       "The fields 'headers' and 'header_list' exclude each other.");
+  HeaderBytes out;
+  for (const auto& [name, header] : given.headers.entries)
+    out.emplace_back(name, header.value ? std::optional(header.value->text()) : std::nullopt);
+  for (const GivenHeader& header : given.header_list) {
+    StatusOr<std::optional<std::string>> value = record_bytes("value", header.value, header.value_base64);
+    if (!value.ok()) return value.status();
+    out.emplace_back(header.name, *std::move(value));
+  }
+  return out;
+}
+
 // Makes one batch for each partition that gets a record.
 StatusOr<std::vector<WritePart>> make_batches(const std::vector<GivenRecord>& records,
                                               std::int32_t partitions, std::int64_t now_ms) {
@@ -128,11 +162,11 @@ StatusOr<std::vector<WritePart>> make_batches(const std::vector<GivenRecord>& re
     if (*key) record.key = **key;
     if (*value) record.value = **value;
     // The record only views its headers.
-    std::vector<std::string> header_values;
-    header_values.reserve(given.headers.entries.size());
-    for (const auto& [name, header] : given.headers.entries) {
+    const StatusOr<HeaderBytes> headers = header_bytes(given);
+    if (!headers.ok()) return headers.status();
+    for (const auto& [name, bytes] : *headers) {
       record.headers.emplace_back(name, std::nullopt);
-      if (header.value) record.headers.back().second = header_values.emplace_back(header.value->text());
+      if (bytes) record.headers.back().second = *bytes;
     }
     const std::size_t turn = *key ? key_hash(**key) & 0x7FFFFFFF : i;
     auto& [batch, part] = building[given.partition.value_or(

@@ -573,6 +573,25 @@ public final class Api {
     return new FlushedRecording(call.apply("flush_recording", Map.of()));
   }
 
+  public static final class NewHeader extends ApiObject {
+    /** {@code name}: The name. */
+    public NewHeader(String name) {
+      set("name", name);
+    }
+
+    /** The value, which is stored like a record's. Without it, the value is null. */
+    public NewHeader value(String value) {
+      set("value", value);
+      return this;
+    }
+
+    /** The value as bytes, in base64. */
+    public NewHeader valueBase64(String valueBase64) {
+      set("value_base64", valueBase64);
+      return this;
+    }
+  }
+
   public static final class NewRecord extends ApiObject {
     public NewRecord() {
     }
@@ -598,7 +617,7 @@ public final class Api {
       return this;
     }
 
-    /** The headers. */
+    /** The headers, by name. */
     public NewRecord headers(Map<String, String> headers) {
       set("headers", headers);
       return this;
@@ -619,6 +638,12 @@ public final class Api {
     /** The value as bytes, in base64. */
     public NewRecord valueBase64(String valueBase64) {
       set("value_base64", valueBase64);
+      return this;
+    }
+
+    /** The headers in their order, instead of {@code headers}. Names may repeat, and values may be bytes. */
+    public NewRecord headerList(List<NewHeader> headerList) {
+      set("header_list", headerList);
       return this;
     }
   }
@@ -2833,6 +2858,27 @@ public final class Api {
     }
   }
 
+  public static final class StoredHeader extends ApiObject {
+    StoredHeader(Object json) {
+      super(json);
+    }
+
+    /** The name. */
+    public String name() {
+      return get("name", ApiObject::asString);
+    }
+
+    /** The value, if it is UTF-8 or null. */
+    public String value() {
+      return get("value", ApiObject::asString);
+    }
+
+    /** Any other value, in base64. */
+    public String valueBase64() {
+      return get("value_base64", ApiObject::asString);
+    }
+  }
+
   public static final class StoredRecord extends ApiObject {
     StoredRecord(Object json) {
       super(json);
@@ -2873,7 +2919,9 @@ public final class Api {
       return get("value_base64", ApiObject::asString);
     }
 
-    /** The headers. One that is not UTF-8 is in base64, and its name ends in {@code _base64}. */
+    /**
+     * The last header of each name. One that is not UTF-8 is in base64, and its name ends in {@code _base64}.
+     */
     public Map<String, String> headers() {
       return get("headers", mapOf(ApiObject::asString));
     }
@@ -2886,6 +2934,11 @@ public final class Api {
     /** The same for the key. */
     public RecordSchema keySchema() {
       return get("key_schema", RecordSchema::new);
+    }
+
+    /** All headers in their order, under their own names. */
+    public List<StoredHeader> headerList() {
+      return get("header_list", listOf(StoredHeader::new));
     }
   }
 
