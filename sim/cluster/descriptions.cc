@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include "sim/cluster/share_groups.h"
+
 namespace wt::cluster {
 
 std::int64_t lag_of(const Cluster& cluster, const GroupView::Offset& committed) {
@@ -23,6 +25,20 @@ std::vector<kafka::MemberView::Partition> uncommitted_of(const Cluster& cluster,
     }
   }
   return out;
+}
+
+bool is_lag_complete(const Cluster& cluster, const GroupView& view) {
+  // The partitions of a deleted topic have no records left to read.
+  const auto lacks_leader = [&cluster](const auto& place) {
+    const auto partition = cluster.partition(place.topic, place.partition);
+    return partition && partition->hw < 0;
+  };
+  bool reads = !view.offsets.empty();
+  for (const kafka::MemberView& member : view.members) {
+    if (std::ranges::any_of(member.partitions, lacks_leader)) return false;
+    reads = reads || !member.partitions.empty();
+  }
+  return reads && std::ranges::none_of(view.offsets, lacks_leader) && !lacks_share_partitions(cluster, view);
 }
 
 }  // namespace wt::cluster

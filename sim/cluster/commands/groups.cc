@@ -2,7 +2,6 @@
 #include "sim/cluster/commands/share_groups.h"
 #include "sim/cluster/commands/states.h"
 #include "sim/cluster/descriptions.h"
-#include "sim/cluster/share_groups.h"
 
 namespace wt::cluster::commands {
 namespace {
@@ -162,17 +161,15 @@ GroupState group_state(const Cluster& cluster, const GroupView& group) {
     out.members.back().standby_tasks = member.standby_tasks;
   }
   std::int64_t total_lag = 0;
-  bool is_known = !group.offsets.empty() && !lacks_share_partitions(cluster, group);
   for (const GroupView::Offset& offset : group.offsets) {
     const std::int64_t lag = lag_of(cluster, offset);
     out.offsets.push_back({offset.topic, offset.partition, offset.offset, offset.metadata,
                            lag >= 0 ? std::optional(lag) : std::nullopt, partition_owner(group, offset)});
     total_lag += std::max<std::int64_t>(lag, 0);
-    // A partition without a leader may have any number of unread records.
-    if (lag < 0 && cluster.partition(offset.topic, offset.partition)) is_known = false;
   }
   // The broker cannot know how far a member has read before the member commits.
-  if (is_known && uncommitted_of(cluster, group).empty()) out.lag = total_lag;
+  const bool has_committed = !group.offsets.empty() && uncommitted_of(cluster, group).empty();
+  if (has_committed && is_lag_complete(cluster, group)) out.lag = total_lag;
   return out;
 }
 
