@@ -2,6 +2,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -13,11 +14,13 @@
 #include "harness/cli/child.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/follow.h"
+#include "harness/config/client_login.h"
 #include "harness/explore/agent.h"
 #include "harness/http/http_server.h"
 #include "harness/http/session_backend.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
+#include "sim/formats/text/utf8.h"
 #include "sim/formats/token/token.h"
 #include "sim/kafka/server/missing.h"
 #include "sim/kafka/server/not_built.h"
@@ -26,6 +29,22 @@ namespace wt::harness::cli {
 namespace {
 
 namespace json = cluster::json;
+
+// A fixture cannot know the users of a JAAS config or a config file, so it gets a login with the ready line.
+// It reads that line from a pipe or a socket; a terminal or a log file gets no password.
+std::string with_login(const std::string& line, const cluster::SecurityOptions& security) {
+  const std::optional<ClientLogin> login = client_login(security);
+  struct stat output = {};
+  if (!login || ::fstat(STDOUT_FILENO, &output) != 0) return line;
+  if (!S_ISFIFO(output.st_mode) && !S_ISSOCK(output.st_mode)) return line;
+  if (!is_utf8(line)) return line;
+  json::object fields = cluster::parse_answer(line);
+  fields["sasl_mechanism"] = login->mechanism;
+  fields["sasl_username"] = login->users.front();
+  fields["sasl_password"] = security.users.at(login->users.front());
+  const std::string longer = json::serialize(fields);
+  return is_utf8(longer) ? longer : line;
+}
 
 sigset_t ending_signals() {
   sigset_t signals;
@@ -277,7 +296,8 @@ int serve(const ServeArguments& arguments) {
   }
   std::optional<Child> child;
   if (arguments.command.empty()) {
-    std::printf("%s\n", line.c_str());
+    const cluster::SecurityOptions& security = session.options().cluster.security;
+    std::printf("%s\n", (arguments.exit_with_parent ? with_login(line, security) : line).c_str());
     std::fflush(stdout);
   } else {
     // Standard output is the command's.

@@ -13,9 +13,11 @@ type Security struct {
 	// Protocol is the security protocol of Bootstrap, such as "SASL_SSL".
 	Protocol string `json:"security_protocol"`
 	// Mechanism is the first enabled SASL mechanism that takes a password, or else "OAUTHBEARER".
-	Mechanism string `json:"-"`
-	// User and Password are those of the first --sasl-user.
-	User, Password string `json:"-"`
+	Mechanism string `json:"sasl_mechanism"`
+	// User is the first --sasl-user, or else the alphabetically first user of a JAAS config.
+	User string `json:"sasl_username"`
+	// Password is that user's password.
+	Password string `json:"sasl_password"`
 	// TokenURL is the OAuth token endpoint, which takes User and Password as the client's id and secret.
 	TokenURL string `json:"oauth_token_url"`
 	// Token authenticates a Pulsar client.
@@ -26,7 +28,8 @@ type Security struct {
 	ClientFile string `json:"tls_client"`
 }
 
-// The cluster does not reveal passwords, so these patterns search its arguments, which are joined with NUL.
+// An attached cluster reveals no login, and any other only that of the alphabetically first user. These patterns
+// search the arguments, which are joined with NUL.
 var (
 	userArgument       = regexp.MustCompile(`--sasl-user[\x00=]([^:\x00]*):([^\x00]*)`)
 	mechanismsArgument = regexp.MustCompile(`(?:--sasl-mechanisms[\x00=]|sasl\.enabled\.mechanisms=)([^\x00]*)`)
@@ -50,7 +53,11 @@ func (security *Security) complete(options []Option) {
 	if user == nil || !strings.HasPrefix(security.Protocol, "SASL") {
 		return
 	}
-	security.Mechanism, security.User, security.Password = "PLAIN", user[1], user[2]
+	security.User, security.Password = user[1], user[2]
+	if security.Mechanism != "" {
+		return
+	}
+	security.Mechanism = "PLAIN"
 	if enabled := mechanismsArgument.FindStringSubmatch(words); enabled != nil {
 		if security.Mechanism = passwordMechanism.FindString(enabled[1]); security.Mechanism == "" {
 			security.Mechanism = "OAUTHBEARER"

@@ -90,6 +90,8 @@ export interface Read {
   key: Content;
   value: Content;
   headers?: Record<string, string>;
+  /** All headers in their order, with repeated names and bytes. `write` takes this list as its `headers`. */
+  header_list?: [string, Content][];
   /** The schema that the record names, if a registry has it. */
   schema?: RecordSchema;
 }
@@ -193,6 +195,10 @@ export interface Addresses {
   tls_ca?: string;
   /** A PEM file with a client's key and certificate. */
   tls_client?: string;
+  /** The login of the alphabetically first SASL user. An attached cluster does not reveal it. */
+  sasl_mechanism?: string;
+  sasl_username?: string;
+  sasl_password?: string;
   /** It authenticates a Pulsar client. */
   token?: string;
   oauth_token_url?: string;
@@ -238,7 +244,7 @@ export class Wavetank {
   partition(topic: string, partition?: number): Promise<Partition>;
   /** Writes records without a client, so past all rules of `kafka.*`. A value may be text, bytes, null or JSON. */
   write(topic: string, values: unknown, options?: {key?: unknown; partition?: number;
-        headers?: Record<string, string>}): Promise<{partition: number; offset: number}[]>;
+        headers?: Record<string, Content> | [string, Content][]}): Promise<{partition: number; offset: number}[]>;
   /** What is in a topic, as a committed reader gets it. */
   records(topic: string, options?: {partition?: number; from?: number}): Promise<Read[]>;
 

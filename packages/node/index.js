@@ -152,7 +152,8 @@ function fetchToken(url, id, secret, ssl) {
   });
 }
 
-// The cluster does not reveal passwords, so they are taken from the options with which it was started.
+// An attached cluster reveals no login, and any other only that of the alphabetically first user, so the options
+// with which it was started come first.
 function securitySettings(addresses, {arguments: more = [], settings = {}}) {
   const {security_protocol: protocol = '', tls_ca: ca, tls_client: client, oauth_token_url: tokenUrl} = addresses;
   const words = [...more, ...Object.entries(settings).map(setting => setting.join('='))].join('\0');
@@ -164,9 +165,11 @@ function securitySettings(addresses, {arguments: more = [], settings = {}}) {
       config.ssl.key = config.ssl.cert = readFileSync(client, 'utf8');
     }
   }
-  const [, username, password] = /--sasl-user[\0=]([^:\0]*):([^\0]*)/.exec(words) ?? [];
+  const [, username, password] = /--sasl-user[\0=]([^:\0]*):([^\0]*)/.exec(words) ??
+    ['', addresses.sasl_username, addresses.sasl_password];
   if (!protocol.startsWith('SASL') || username === undefined) return config;
-  const enabled = /(?:--sasl-mechanisms[\0=]|sasl\.enabled\.mechanisms=)([^\0]*)/.exec(words)?.[1] ?? 'PLAIN';
+  const enabled = addresses.sasl_mechanism ??
+    /(?:--sasl-mechanisms[\0=]|sasl\.enabled\.mechanisms=)([^\0]*)/.exec(words)?.[1] ?? 'PLAIN';
   const mechanism = /PLAIN|SCRAM-SHA-\d+/.exec(enabled)?.[0].toLowerCase();
   config.sasl = mechanism ? {mechanism, username, password} :
     {mechanism: 'oauthbearer', oauthBearerProvider: () => fetchToken(tokenUrl, username, password, config.ssl)};
@@ -269,7 +272,11 @@ class Wavetank {
   async topics() { return (await this.call('GET', '/v1/topics')).topics.map(topic => topic.name); }
   partition(topic, partition = 0) { return this.call('GET', `/v1/topics/${quoted(topic)}/partitions/${partition}`); }
   async write(topic, values, {key, partition, headers} = {}) {
-    const common = {...(key === undefined ? {} : content('key', key)), partition, headers};
+    const pairs = Array.isArray(headers) ? headers : Object.entries(headers ?? {});
+    const list = pairs.filter(([, value]) => value !== undefined)
+      .map(([name, value]) => ({name, ...content('value', value)}));
+    const common = {...(key === undefined ? {} : content('key', key)), partition,
+                    header_list: list.length > 0 ? list : undefined};
     const records = [values].flat().map(value => ({...common, ...content('value', value)}));
     return (await this.call('POST', `/v1/topics/${quoted(topic)}/records`, {records})).records;
   }
@@ -288,6 +295,8 @@ class Wavetank {
         const bytes = record[`${name}_base64`];
         if (bytes !== undefined) record[name] = Buffer.from(bytes, 'base64');
       }
+      record.header_list &&= record.header_list.map(
+        ({name, value, value_base64: bytes}) => [name, bytes === undefined ? value : Buffer.from(bytes, 'base64')]);
     }
     return records;
   }

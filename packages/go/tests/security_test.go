@@ -96,3 +96,12 @@ func TestEachListenerHasItsAddresses(t *testing.T) {
 		t.Errorf("the listeners are %v", tank.Listeners)
 	}
 }
+
+func TestTheFixtureKnowsAUserOfAJAASConfig(t *testing.T) {
+	const jaas = "listener.name.sasl_plaintext.plain.sasl.jaas.config=" +
+		`org.apache.kafka.common.security.plain.PlainLoginModule required user_bob="b";`
+	found := wavetank.Start(t, []string{"--security-protocol", "SASL_PLAINTEXT", "--set", jaas}).Security
+	if found.Mechanism != "PLAIN" || found.User != "bob" || found.Password != "b" {
+		t.Fatalf("the login is %+v", found)
+	}
+}

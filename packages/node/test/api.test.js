@@ -11,6 +11,13 @@ test('records() reads to the end', withWavetank({topics: ['orders:2']}, async ta
   assert.deepEqual((await tank.records('orders')).map(record => record.value), [...values, 'last']);
 }));
 
+test('repeated and binary headers survive', withWavetank({topics: ['orders']}, async tank => {
+  const headers = [['via', 'b'], ['id', Buffer.from([255, 0])], ['via', 'a'], ['none', null]];
+  await tank.write('orders', 'a', {headers});
+  await tank.write('orders', 'b', {headers: {via: 'c'}});
+  assert.deepEqual((await tank.records('orders')).map(record => record.header_list), [headers, [['via', 'c']]]);
+}));
+
 test('commands are typed methods', withWavetank({topics: ['orders']}, async tank => {
   await tank.api.setConfigs({type: 'topic', name: 'orders', configs: {'retention.ms': '60000'}});
   assert.deepEqual((await tank.api.getTopic({topic: 'orders'})).configs, {'retention.ms': '60000'});

@@ -15,6 +15,21 @@ def test_records_reads_to_the_end(wavetank):
 
 
 @pytest.mark.wavetank(topics="orders")
+def test_repeated_and_binary_headers_survive(wavetank):
+    headers = [("via", "b"), ("id", b"\xff\0"), ("via", "a"), ("none", None)]
+    wavetank.write("orders", "a", headers=headers)
+    wavetank.write("orders", "b", headers={"via": "c"})
+    first, second = wavetank.records("orders")
+    assert first.header_list == headers
+    assert (second.headers, second.header_list) == ({"via": "c"}, [("via", "c")])
+
+
+def test_a_rule_without_an_action_is_reported(wavetank):
+    with pytest.warns(UserWarning, match="'kafka.produce.received' has no effect"):
+        wavetank.on("kafka.produce.received").once()
+
+
+@pytest.mark.wavetank(topics="orders")
 def test_commands_are_typed_methods(wavetank):
     wavetank.api.set_configs(type="topic", name="orders", configs={"retention.ms": "60000"})
     assert wavetank.api.get_topic(topic="orders")["configs"] == {"retention.ms": "60000"}

@@ -10,6 +10,8 @@ from wavetank import Wavetank, start
 USERS = ["--sasl-user", 'bob:se"cr:et\\', "--sasl-user", "carol:other"]
 SASL = ["--security-protocol", "SASL_PLAINTEXT", *USERS]
 SASL_SSL = ["--security-protocol", "SASL_SSL", *USERS]
+JAAS = ("listener.name.sasl_plaintext.plain.sasl.jaas.config="
+        'org.apache.kafka.common.security.plain.PlainLoginModule required user_bob="b";')
 
 
 def send(tank: Wavetank) -> None:
@@ -25,6 +27,7 @@ def send(tank: Wavetank) -> None:
     [*SASL_SSL, "--sasl-mechanisms=OAUTHBEARER,SCRAM-SHA-512"],
     [*SASL, "--sasl-mechanisms", "OAUTHBEARER"],
     [*SASL_SSL, "--sasl-mechanisms", "OAUTHBEARER", "--token-key", "key"],
+    ["--security-protocol", "SASL_PLAINTEXT", "--set", JAAS],
     ["--security-protocol", "SSL", "--tls-client-auth", "required"],
 ])
 def test_client_config_is_enough(arguments: list[str]) -> None:

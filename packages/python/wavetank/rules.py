@@ -3,6 +3,7 @@
 Filters and counts come first, in any order; an action arms the rule."""
 from __future__ import annotations
 
+import warnings
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
@@ -46,14 +47,23 @@ class RuleBuilder:
     def __init__(self, tank: Wavetank, point: str):
         self._tank = tank
         self._rule: dict = {"point": point}
+        self._has_action = False
+
+    def __del__(self) -> None:
+        if not self._has_action:
+            warnings.warn(f"A rule at '{self._rule['point']}' has no effect, because it has no action such as crash() "
+                          "or observe().", stacklevel=2)
 
     def _with(self, **fields: Any) -> RuleBuilder:
         self._rule.update(fields)
         return self
 
     def _arm(self, action: str, **fields: Any) -> Rule:
-        rule = {**self._rule, "action": action, **fields}
-        return Rule(self._tank, self._tank.call("POST", "/v1/rules", rule).rule)
+        return self._add(action=action, **fields)
+
+    def _add(self, **fields: Any) -> Rule:
+        self._has_action = True
+        return Rule(self._tank, self._tank.call("POST", "/v1/rules", {**self._rule, **fields}).rule)
 
     # Whom it concerns.
     def topic(self, name: str) -> RuleBuilder: return self._with(topic=name)
@@ -124,7 +134,7 @@ class RuleBuilder:
 
     def answers(self, turns: list) -> Rule:
         """To the next requests in turn: errors, "NONE", "close", "drop", or {"error": …, "delay_ms": …}."""
-        return Rule(self._tank, self._tank.call("POST", "/v1/rules", {**self._rule, "answers": turns}).rule)
+        return self._add(answers=turns)
 
     def expire_member(self) -> Rule:
         """Ends the group session of the client that sent the request, and then handles the request."""

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 
 /** The settings with which Kafka's own client reaches a secured cluster. */
 final class ClientSecurity {
-  // The cluster does not reveal passwords, so these patterns search its arguments, which are joined with NUL.
+  // An attached cluster reveals no login, and any other only that of the alphabetically first user. These patterns
+  // search the arguments, which are joined with NUL.
   private static final Pattern USER = Pattern.compile("--sasl-user[\0=]([^:\0]*):([^\0]*)");
   private static final Pattern MECHANISMS =
       Pattern.compile("(?:--sasl-mechanisms[\0=]|sasl\\.enabled\\.mechanisms=)([^\0]*)");
@@ -31,19 +32,24 @@ final class ClientSecurity {
     String words = String.join("\0", arguments);
     Map<String, String> tls = tls(addresses, words);
     config.putAll(tls);
-    Matcher user = USER.matcher(words);
-    if (!protocol.startsWith("SASL") || !user.find()) return config;
+    Matcher given = USER.matcher(words);
+    boolean isGiven = given.find();
+    String user = isGiven ? given.group(1) : addresses.text("sasl_username");
+    String password = isGiven ? given.group(2) : addresses.text("sasl_password");
+    if (!protocol.startsWith("SASL") || user == null) return config;
 
     Matcher enabled = MECHANISMS.matcher(words);
-    Matcher withPassword = PASSWORD_MECHANISM.matcher(enabled.find() ? enabled.group(1) : "PLAIN");
+    String mechanisms = addresses.text("sasl_mechanism");
+    if (mechanisms == null) mechanisms = enabled.find() ? enabled.group(1) : "PLAIN";
+    Matcher withPassword = PASSWORD_MECHANISM.matcher(mechanisms);
     if (withPassword.find()) {
       String module = withPassword.group().equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
       config.put("sasl.mechanism", withPassword.group());
-      config.put("sasl.jaas.config", jaas(module, Map.of("username", user.group(1), "password", user.group(2))));
+      config.put("sasl.jaas.config", jaas(module, Map.of("username", user, "password", password)));
     } else if (addresses.text("oauth_token_url") != null) {
       // The login reads the TLS settings for the token endpoint from its own options.
       Map<String, String> options = new LinkedHashMap<>(tls);
-      options.putAll(Map.of("clientId", user.group(1), "clientSecret", user.group(2)));
+      options.putAll(Map.of("clientId", user, "clientSecret", password));
       config.put("sasl.mechanism", "OAUTHBEARER");
       config.put("sasl.jaas.config", jaas("oauthbearer.OAuthBearerLoginModule", options));
       config.put("sasl.login.callback.handler.class", SECURITY + "oauthbearer.OAuthBearerLoginCallbackHandler");

@@ -32,6 +32,8 @@ class SecurityTest {
     "SASL_SSL --sasl-mechanisms=OAUTHBEARER,SCRAM-SHA-512" + USERS,
     "SASL_PLAINTEXT --sasl-mechanisms OAUTHBEARER" + USERS,
     "SASL_SSL --sasl-mechanisms OAUTHBEARER --token-key key --tls-client-auth required" + USERS,
+    "SASL_PLAINTEXT --set listener.name.sasl_plaintext.plain.sasl.jaas.config="
+        + "org.apache.kafka.common.security.plain.PlainLoginModule\trequired\tuser_bob=\"b\";",
     "SSL --tls-client-auth required"})
   void clientConfigIsEnough(String arguments) throws Exception {
     try (Wavetank tank = secured(arguments).start()) {
