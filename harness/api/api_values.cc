@@ -60,7 +60,7 @@ Value run_command(Cluster& cluster, const char* verb, const char* name, const Va
                 "This library is older than its header, and lacks '" + std::string(name) + "'.");
   const wt::StatusOr<json::object> prepared = prepare(*command, value_to_json(request).as_object());
   if (!prepared.ok()) v1::detail::ClusterImpl::raise(prepared.status());
-  const std::string text = json::serialize(*prepared);
+  const std::string text = v1::detail::request_text(*prepared);
   return value_from_json(v1::detail::unwrap(is_query ? cluster.query(text) : cluster.execute(text)));
 }
 

@@ -2,6 +2,7 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "harness/api/cluster_impl.h"
 #include "harness/session/session_json.h"
 #include "harness/simulation/rule_request.h"
 #include "wavetank/wavetank.h"
@@ -84,7 +85,10 @@ wt_cluster* wt_cluster_new(const char* options) {
 }
 
 void wt_cluster_free(wt_cluster* cluster) {
-  if (cluster != nullptr) wt::harness::end_session(std::move(cluster->session));
+  if (cluster == nullptr) return;
+  if (!cluster->session->driver().in_forked_child())
+    wavetank::detail::print_failures(*cluster->session, false);
+  wt::harness::end_session(std::move(cluster->session));
   delete cluster;
 }
 

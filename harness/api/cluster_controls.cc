@@ -118,6 +118,7 @@ void Cluster::track_requests(std::size_t limit) {
   request["on"] = limit > 0;
   if (limit > 0) request["limit"] = limit;
   impl->tell(request);
+  if (limit > 0) impl->has_tracked_requests = true;
 }
 
 std::vector<Request> Cluster::requests() const {
@@ -129,7 +130,11 @@ std::vector<Request> Cluster::requests() const {
     const json::object answer = impl->ask(question);
     const json::array& page = answer.at("requests").as_array();
     for (const json::value& one : page) all.push_back(request_from(one.as_object()));
-    if (page.empty()) return all;
+    if (!page.empty()) continue;
+    if (all.empty() && !answer.at("on").as_bool() && !impl->has_tracked_requests)
+      impl->warn("requests",
+                 "requests() is empty because no request was tracked. Call track_requests() first.");
+    return all;
   }
 }
 

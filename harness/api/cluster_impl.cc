@@ -9,6 +9,7 @@
 #include "harness/explore/agent.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -22,7 +23,7 @@ Error::Error(const Error&) noexcept = default;
 Error::~Error() = default;
 
 std::string Error::control_code() const {
-  return control_code_ == nullptr ? std::string() : *control_code_;
+  return control_code_ == nullptr ? detail::printed(code_) : *control_code_;
 }
 
 namespace detail {
@@ -48,14 +49,39 @@ ErrorCode code_from_name(std::string_view name) {
   return ErrorCode::invalid_argument;
 }
 
-void print_finding(const Finding& finding) {
-  std::fprintf(
-      stderr,
-      "wavetank: an invariant was violated, and the test did not call finding(): %s: %s (step %llu)\n",
-      finding.check.c_str(), finding.message.c_str(), static_cast<unsigned long long>(finding.step));
+std::optional<Finding> finding_of(wt::harness::Session& session) {
+  const auto look = [&session] { return session.simulated().kernel().finding(); };
+  const wt::StatusOr<std::optional<wt::Finding>> answer = session.driver().call(look);
+  const std::optional<wt::Finding> found = answer.ok() ? *answer : look();
+  if (!found) return std::nullopt;
+  return Finding{found->check, found->message, found->step, to_time_point(found->time_ns),
+                 found->last_events};
 }
 
 }  // namespace
+
+void print_failures(wt::harness::Session& session, bool has_read_finding) {
+  try {
+    const std::optional<Finding> left = finding_of(session);
+    if (left && !has_read_finding)
+      std::fprintf(stderr, "wavetank: an invariant was violated, which is a bug in Wavetank: %s\n",
+                   printed(*left).c_str());
+    const json::object warnings = wt::cluster::parse_answer(session.query(R"({"get":"warnings"})"));
+    if (const json::value* const failure = warnings.if_contains("last_failure"))
+      std::fprintf(stderr, "wavetank: %s\n", wt::harness::printable(failure->as_string().c_str()).c_str());
+  } catch (...) {
+    std::fputs("wavetank: a finding could not be read\n", stderr);
+  }
+}
+
+std::string request_text(const json::object& request) {
+  std::string text = json::serialize(request);
+  if (wt::is_utf8(text)) return text;
+  constexpr std::size_t kMaxShown_bytes = 200;
+  throw Error(ErrorCode::invalid_argument,
+              "Names and other texts must be UTF-8, and one in this call is not: " +
+                  wt::harness::printable(wt::harness::shortened(std::move(text), kMaxShown_bytes)));
+}
 
 bool is_in_predicate() noexcept {
   return in_predicate;
@@ -87,7 +113,7 @@ ClusterImpl::ClusterImpl(const Options& options) : options_(options) {
   if (const wt::Status attached = agent_->attach_embedded(*session_); !attached.ok()) raise(attached);
   if (options.timeline) display_ = std::make_unique<Display>(*session_);
   for (const auto& [name, spec] : options.topics)
-    unwrap(session_->execute_at_start(json::serialize(topic_request(name, spec))));
+    unwrap(session_->execute_at_start(request_text(topic_request(name, spec))));
 }
 
 ClusterImpl::~ClusterImpl() {
@@ -98,16 +124,7 @@ ClusterImpl::~ClusterImpl() {
     wt::harness::end_session(std::move(session_));
     return;
   }
-  try {
-    const std::optional<Finding> left = finding(false);
-    if (left && !finding_read_) print_finding(*left);
-    // A destructor cannot fail the test, so this is for those who have not called check_warnings().
-    const json::object warnings = wt::cluster::parse_answer(session_->query(R"({"get":"warnings"})"));
-    if (const json::value* const failure = warnings.if_contains("last_failure"))
-      std::fprintf(stderr, "wavetank: %s\n", wt::harness::printable(failure->as_string().c_str()).c_str());
-  } catch (...) {
-    std::fputs("wavetank: a finding could not be read\n", stderr);
-  }
+  print_failures(*session_, finding_read_);
   agent_->wait_for_ending();
   session_->stop();
 }
@@ -134,12 +151,12 @@ void ClusterImpl::check_callable(bool looking) {
 
 json::object ClusterImpl::tell(const json::object& request) {
   check_callable(true);
-  return unwrap(session_->execute(json::serialize(request)));
+  return unwrap(session_->execute(request_text(request)));
 }
 
 json::object ClusterImpl::ask(const json::object& question) {
   check_callable(false);
-  return unwrap(session_->query(json::serialize(question)));
+  return unwrap(session_->query(request_text(question)));
 }
 
 json::object ClusterImpl::ask(const char* what) {
@@ -176,18 +193,15 @@ bool ClusterImpl::wait_until(const std::function<bool(const View&)>& predicate, 
 }
 
 std::optional<Finding> ClusterImpl::finding(bool read) {
-  const auto look = [this] { return session_->simulated().kernel().finding(); };
-  const wt::StatusOr<std::optional<wt::Finding>> answer = session_->driver().call(look);
-  const std::optional<wt::Finding> found = answer.ok() ? *answer : look();
-  if (!found) return std::nullopt;
-  if (read) finding_read_ = true;
-  Finding out;
-  out.check = found->check;
-  out.message = found->message;
-  out.step = found->step;
-  out.time = to_time_point(found->time_ns);
-  out.last_events = found->last_events;
-  return out;
+  std::optional<Finding> found = finding_of(*session_);
+  if (found && read) finding_read_ = true;
+  return found;
+}
+
+void ClusterImpl::warn(const std::string& name, const std::string& message) {
+  const auto add = [&] { wt::warn(session_->simulated().kernel(), name, message); };
+  if (in_predicate || !session_->driver().call(add).ok())
+    std::fprintf(stderr, "wavetank: warning: %s\n", wt::harness::printable(message).c_str());
 }
 
 // --- conversions ---
@@ -250,6 +264,7 @@ Group to_group(const wt::cluster::Cluster& cluster, const wt::cluster::GroupView
     const auto partition = cluster.partition(reads.topic, reads.partition);
     out.offsets.push_back({reads.topic, reads.partition, -1, "", partition->hw - partition->log_start});
   }
+  out.is_lag_known = wt::cluster::is_lag_complete(cluster, view);
   return out;
 }
 
@@ -375,67 +390,6 @@ wt::harness::SessionOptions to_session_options(const Options& options) {
 }
 
 }  // namespace detail
-
-// --- View ---
-
-TimePoint View::now() const {
-  return detail::to_time_point(impl_.cluster().kernel().now());
-}
-
-bool View::has_topic(std::string_view topic) const {
-  return impl_.cluster().partition(topic, 0).has_value();
-}
-
-Partition View::partition(std::string_view topic, int number) const {
-  const auto view = impl_.cluster().partition(topic, number);
-  if (view) return detail::to_partition(*view);
-  Partition none;
-  none.topic = std::string(topic);
-  none.partition = number;
-  return none;
-}
-
-Group View::group(std::string_view id) const {
-  const auto view = impl_.cluster().group(id);
-  if (view) return detail::to_group(impl_.cluster(), *view);
-  Group none;
-  none.id = std::string(id);
-  return none;
-}
-
-std::vector<Subscription> View::subscriptions(std::string_view topic) const {
-  std::vector<Subscription> all;
-  if (const auto views = wt::cluster::subscriptions_of(impl_.cluster(), std::string(topic))) {
-    for (const wt::cluster::SubscriptionView& view : *views) all.push_back(detail::to_subscription(view));
-  }
-  return all;
-}
-
-Transaction View::transaction(std::string_view id) const {
-  const auto view = wt::cluster::find_transaction(impl_.cluster(), id);
-  if (view) return detail::to_transaction(*view);
-  Transaction none;
-  none.id = std::string(id);
-  return none;
-}
-
-BrokerStatus View::broker(int id) const {
-  return detail::to_status(impl_.cluster().status(id));
-}
-
-std::uint64_t View::hits(const Rule& rule) const {
-  const auto state = impl_.cluster().rules().state(rule.id());
-  return state ? state->hits : 0;
-}
-
-std::uint64_t View::holding(const Rule& rule) const {
-  const auto state = impl_.cluster().rules().state(rule.id());
-  return state ? state->holding : 0;
-}
-
-std::size_t View::connections() const {
-  return impl_.cluster().streams().open_connections();
-}
 
 }  // namespace v1
 }  // namespace wavetank

@@ -47,6 +47,12 @@ class ClusterImpl {
 
   bool wait_until(const std::function<bool(const View&)>& predicate, Duration timeout, bool reports);
   std::optional<Finding> finding(bool read);
+  // Raises a warning about the program's use of this interface. Where the cluster cannot be called, it is
+  // only printed.
+  void warn(const std::string& name, const std::string& message);
+
+  std::atomic<bool> has_tracked_requests = false;
+  std::atomic<bool> has_named_default_user = false;
 
  private:
   Options options_;
@@ -63,6 +69,7 @@ class ViewImpl {
   ViewImpl(const ViewImpl&) = delete;
   ViewImpl& operator=(const ViewImpl&) = delete;
   wt::cluster::Cluster& cluster() noexcept { return simulated_.cluster(); }
+  std::string query(const json::object& question) { return simulated_.query(json::serialize(question)); }
   const View& view() const noexcept { return view_; }
 
  private:
@@ -73,6 +80,12 @@ class ViewImpl {
 // Returns whether this thread is running a predicate of wait_until(), and so cannot call a cluster.
 bool is_in_predicate() noexcept;
 
+// Prints what a failed test would otherwise never show, before a cluster ends: a violated invariant unless
+// the program has read it, and a warning that fails a strict run.
+void print_failures(wt::harness::Session& session, bool has_read_finding);
+
+// Returns the JSON text of a request. It throws if a name in it is not UTF-8.
+std::string request_text(const json::object& request);
 // Returns the object of a response, or throws the error in it.
 json::object unwrap(const std::string& answer);
 

@@ -27,6 +27,16 @@ std::optional<std::string> bytes_of(const json::object& record, const std::strin
   return text_of(record.if_contains(name));
 }
 
+std::optional<TopicRecord::Schema> schema_of(const json::value* found) {
+  if (found == nullptr) return std::nullopt;
+  const json::object& schema = found->as_object();
+  return TopicRecord::Schema{text_of(&schema.at("registry")).value_or(""),
+                             text_of(&schema.at("type")).value_or(""),
+                             schema.at("version").to_number<std::int64_t>(),
+                             schema.contains("id") ? schema.at("id").to_number<int>() : -1,
+                             text_of(schema.if_contains("subject")).value_or("")};
+}
+
 TopicRecord to_record(const json::object& stored) {
   TopicRecord record;
   record.value = bytes_of(stored, "value");
@@ -34,7 +44,13 @@ TopicRecord to_record(const json::object& stored) {
   if (const json::value* const headers = stored.if_contains("headers")) {
     for (const auto& header : headers->as_object())
       record.headers[std::string(wt::cluster::view(header.key()))] = text_of(&header.value());
+    record.headers_as_read = record.headers;
+    for (const json::value& header : stored.at("header_list").as_array())
+      record.header_list.push_back(
+          {text_of(&header.at("name")).value_or(""), bytes_of(header.as_object(), "value")});
   }
+  record.schema = schema_of(stored.if_contains("schema"));
+  record.key_schema = schema_of(stored.if_contains("key_schema"));
   record.partition = stored.at("partition").to_number<int>();
   record.timestamp_ms = stored.at("timestamp_ms").to_number<std::int64_t>();
   record.offset = stored.at("offset").to_number<std::int64_t>();
@@ -50,16 +66,35 @@ void set_bytes(json::object& record, const std::string& name, const std::string&
   }
 }
 
+// A record that was read has its headers twice, and a program may have changed either form before it writes.
+std::vector<TopicRecord::Header> headers_to_write(const TopicRecord& record) {
+  const auto is_as_read = [&record](const std::string& name) {
+    const auto now = record.headers.find(name);
+    const auto read = record.headers_as_read.find(name);
+    return now != record.headers.end() && read != record.headers_as_read.end() && *now == *read;
+  };
+  std::vector<TopicRecord::Header> headers;
+  for (const TopicRecord::Header& header : record.header_list) {
+    const std::string in_map = header.name + (header.value && !wt::is_utf8(*header.value) ? "_base64" : "");
+    if (!record.headers_as_read.contains(in_map) || is_as_read(in_map)) headers.push_back(header);
+  }
+  for (const auto& [name, value] : record.headers) {
+    if (!is_as_read(name)) headers.push_back({name, value});
+  }
+  return headers;
+}
+
 json::object to_json(const TopicRecord& record) {
   json::object out;
   if (record.value) set_bytes(out, "value", *record.value);
   if (record.key) set_bytes(out, "key", *record.key);
-  json::object headers;
-  for (const auto& [name, value] : record.headers) {
-    headers[name] = nullptr;
-    if (value) headers[name] = *value;
+  json::array headers;
+  for (const TopicRecord::Header& header : headers_to_write(record)) {
+    json::object one{{"name", header.name}};
+    if (header.value) set_bytes(one, "value", *header.value);
+    headers.emplace_back(std::move(one));
   }
-  if (!headers.empty()) out["headers"] = std::move(headers);
+  if (!headers.empty()) out["header_list"] = std::move(headers);
   if (record.partition != -1) out["partition"] = record.partition;
   if (record.timestamp_ms != -1) out["timestamp_ms"] = record.timestamp_ms;
   return out;
@@ -84,15 +119,17 @@ json::array next_step(const std::vector<TopicRecord>& records, std::size_t first
 
 std::vector<TopicRecord> Cluster::write(const std::string& topic, std::vector<TopicRecord> records) {
   const auto impl = impl_;
+  // The command takes at least one record, and the query rejects an unknown topic as it would.
+  if (records.empty()) impl->ask(json::object{{"get", "topic"}, {"topic", topic}});
   std::size_t done = 0;
-  do {
+  while (done < records.size()) {
     const json::object written =
         impl->tell({{"do", "write_records"}, {"topic", topic}, {"records", next_step(records, done)}});
     for (const json::value& position : written.at("records").as_array()) {
       records.at(done).partition = position.at("partition").to_number<int>();
       records.at(done++).offset = position.at("offset").to_number<std::int64_t>();
     }
-  } while (done < records.size());
+  }
   return records;
 }
 

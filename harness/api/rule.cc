@@ -1,6 +1,11 @@
 // Rule and RuleBuilder of the public interface.
+#include <cstdio>
+#include <exception>
+#include <utility>
+
 #include "harness/api/cluster_impl.h"
 #include "harness/simulation/rule_request.h"
+#include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wavetank {
@@ -76,19 +81,43 @@ bool Rule::wait(std::uint64_t hits, Duration timeout) const {
 }
 
 bool Rule::wait_held(std::uint64_t count, Duration timeout) const {
-  return alive(cluster_)->wait_until([&](const View& view) { return view.holding(*this) >= count; }, timeout,
-                                     true);
+  const auto holds = [&](const View& view) {
+    (void)view.hits(*this);  // It throws for a removed rule, which would never hold anything.
+    return view.holding(*this) >= count;
+  };
+  return alive(cluster_)->wait_until(holds, timeout, true);
 }
 
 // --- RuleBuilder ---
 
 struct RuleBuilder::State {
+  State(std::weak_ptr<ClusterImpl> of, std::string_view at) : cluster(std::move(of)), point(at) {}
+  State(const State&) = delete;
+  State& operator=(const State&) = delete;
+  ~State() {
+    if (has_action || std::uncaught_exceptions() > exceptions_at_start) return;
+    try {
+      warn("A rule at '" + point + "' has no effect, because it has no action such as crash() or observe().");
+    } catch (const std::exception&) {
+      // Memory is gone, and a destructor cannot report that.
+    }
+  }
+
+  void warn(const std::string& message) const {
+    if (const std::shared_ptr<ClusterImpl> locked = cluster.lock()) return locked->warn(message, message);
+    std::fprintf(stderr, "wavetank: warning: %s\n", wt::harness::printable(message).c_str());
+  }
+
   std::weak_ptr<ClusterImpl> cluster;
-  json::object body;  // as rule_request() takes it
+  std::string point;
+  json::object body;       // as rule_request() takes it
+  json::object arguments;  // These belong to the next action alone, because a builder may arm several rules.
+  bool has_action = false;
+  int exceptions_at_start = std::uncaught_exceptions();
 };
 
 RuleBuilder::RuleBuilder(std::weak_ptr<ClusterImpl> cluster, std::string_view point)
-    : state_(new State{std::move(cluster), {}}) {
+    : state_(std::make_unique<State>(std::move(cluster), point)) {
   state_->body["point"] = json_text_of(point);
 }
 RuleBuilder::RuleBuilder(RuleBuilder&&) noexcept = default;
@@ -165,8 +194,14 @@ RuleBuilder& RuleBuilder::probability(double probability) {
 }
 
 Rule RuleBuilder::arm(std::string_view action) {
+  state_->has_action = true;
+  const json::object arguments = std::exchange(state_->arguments, {});
   const std::shared_ptr<ClusterImpl> cluster = alive(state_->cluster);
   json::object body = state_->body;
+  if (body.contains("delay_us") && arguments.contains("delay_us"))
+    state_->warn("after() has no effect on a rule with " + std::string(action) +
+                 "(), which has its own time.");
+  for (const auto& argument : arguments) body[argument.key()] = argument.value();
   if (!body.contains("answers")) body["action"] = json_text_of(action);
   const wt::StatusOr<json::object> request = wt::harness::rule_request(body);
   if (!request.ok()) ClusterImpl::raise(request.status());
@@ -183,37 +218,37 @@ Rule RuleBuilder::crash_leader() {
   return arm("crash_leader");
 }
 Rule RuleBuilder::crash_broker(int id) {
-  state_->body["to"] = id;
+  state_->arguments["to"] = id;
   return arm("crash_broker");
 }
 Rule RuleBuilder::pause() {
   return arm("pause");
 }
 Rule RuleBuilder::move_leader(int to) {
-  state_->body["to"] = to;
+  state_->arguments["to"] = to;
   return arm("move_leader");
 }
 Rule RuleBuilder::delay(Duration by) {
-  state_->body["delay_us"] = microseconds(by);
+  state_->arguments["delay_us"] = microseconds(by);
   return arm("delay");
 }
 Rule RuleBuilder::hold() {
   return arm("hold");
 }
 Rule RuleBuilder::answer(int error_code) {
-  state_->body["error"] = error_code;
+  state_->arguments["error"] = error_code;
   return arm("answer");
 }
 Rule RuleBuilder::answer(std::string_view error_name) {
-  state_->body["error"] = json_text_of(error_name);
+  state_->arguments["error"] = json_text_of(error_name);
   return arm("answer");
 }
 Rule RuleBuilder::answer_after(int error_code) {
-  state_->body["error"] = error_code;
+  state_->arguments["error"] = error_code;
   return arm("answer_after");
 }
 Rule RuleBuilder::answer_after(std::string_view error_name) {
-  state_->body["error"] = json_text_of(error_name);
+  state_->arguments["error"] = json_text_of(error_name);
   return arm("answer_after");
 }
 Rule RuleBuilder::answers(const std::vector<Turn>& turns) {
@@ -224,7 +259,7 @@ Rule RuleBuilder::answers(const std::vector<Turn>& turns) {
     one["delay_ms"] = static_cast<double>(microseconds(turn.delay)) / 1000.0;
     list.emplace_back(std::move(one));
   }
-  state_->body["answers"] = std::move(list);
+  state_->arguments["answers"] = std::move(list);
   return arm("answer");
 }
 Rule RuleBuilder::drop_request() {
@@ -237,7 +272,7 @@ Rule RuleBuilder::close() {
   return arm("close");
 }
 Rule RuleBuilder::throttle(Duration by) {
-  state_->body["delay_us"] = microseconds(by);
+  state_->arguments["delay_us"] = microseconds(by);
   return arm("throttle");
 }
 Rule RuleBuilder::corrupt() {

@@ -138,7 +138,25 @@ Response call(Cluster& cluster, const char* verb, const char* name, const Reques
   if constexpr (!std::is_void_v<Response>) return Codec<Response>::decode(response);
 }
 
+struct IgnoreField {
+  template <class Member>
+  void operator()(const char* /*name*/, const Member& /*member*/) const {}
+};
+
 }  // namespace detail
+
+// Prints a request or a response as JSON. Both are templates, so that a program's own operator takes
+// precedence.
+template <class Traits, class Struct,
+          class = decltype(Struct::for_each_field(std::declval<const Struct&>(), detail::IgnoreField()))>
+std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Struct& value) {
+  return out << detail::json_text(detail::Codec<Struct>::encode(value)).c_str();
+}
+template <class Traits>
+std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Json& value) {
+  return out << value.text.c_str();
+}
+
 }  // namespace api
 }  // namespace v1
 }  // namespace wavetank

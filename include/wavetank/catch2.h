@@ -49,8 +49,9 @@ class Catch2Timeline : public Catch2Listener {
     return true;
   }
 #endif
-  void testCaseStarting(const Catch::TestCaseInfo& test) override {
-    Catch2Listener::testCaseStarting(test);
+  // Every test case begins with a section of its own.
+  void sectionStarting(const Catch::SectionInfo& section) override {
+    Catch2Listener::sectionStarting(section);
     forget_destroyed_clusters();
   }
   // Listeners run before the reporter, so the text waits until the failure has been printed. Standard error

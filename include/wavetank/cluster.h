@@ -23,308 +23,11 @@
 #include <string_view>
 #include <vector>
 
-#define WAVETANK_API __attribute__((visibility("default")))
+#include "wavetank/printing.h"
+#include "wavetank/types.h"
 
 namespace wavetank {
 inline namespace v1 {
-
-using Duration = std::chrono::nanoseconds;
-using TimePoint = std::chrono::time_point<std::chrono::system_clock, Duration>;
-
-enum class ErrorCode {
-  invalid_argument,
-  not_found,
-  already_exists,
-  timed_out,       // the cluster gave no answer
-  would_deadlock,  // a call from inside a predicate
-  finding,         // an invariant was violated; only looking is possible
-  incomplete,      // the recording has reached its limit, or its file cannot be written
-  stopped,         // the cluster has been destroyed or could not start
-  interrupted,     // end_advance() came before the jump was over
-};
-
-// What misuse and failed calls throw. what() is a sentence.
-class WAVETANK_API Error : public std::runtime_error {
- public:
-  Error(ErrorCode code, const std::string& message);
-  Error(ErrorCode code, const std::string& message, const std::string& control_code);
-  Error(const Error&) noexcept;
-  ~Error() override;
-  ErrorCode code() const noexcept { return code_; }
-  // Returns the code of the control API, which for a simulated client is the protocol's error, such as
-  // "INVALID_TXN_STATE". It is empty if the failure is not the response to a command.
-  std::string control_code() const;
-
- private:
-  ErrorCode code_;
-  std::shared_ptr<const std::string> control_code_;  // Copying an exception must not throw.
-};
-
-// How virtual time moves (docs/clock.md).
-enum class Clock {
-  flow,          // starts at the wall clock and follows it, jumps on advance()
-  frozen,        // starts at the wall clock, moves on advance() only
-  virtual_time,  // jumps to the next event; no sockets
-};
-
-// Who runs the cluster.
-enum class Drive {
-  thread,  // a thread of its own
-  caller,  // the thread that made it, in pump() and in every call
-};
-
-enum class LogKind {
-  shared,      // one copy of the data; any broker of the replica list may lead
-  replicated,  // a copy on each replica's disk, as in stock Kafka; Pulsar's ports stay closed
-};
-
-// How clients connect, one way for all brokers (docs/security.md).
-enum class SecurityProtocol { plaintext, sasl_plaintext, ssl, sasl_ssl };
-
-// Whether clients are asked for certificates of their own.
-enum class ClientAuth { none, requested, required };
-
-// PEM files. Without a certificate the cluster makes its own: Cluster::tls_ca_file().
-struct Tls {
-  std::string certificate_file;
-  std::string key_file;
-  std::string client_ca_file;  // who signs the clients' certificates; empty: the cluster's own authority
-  ClientAuth client_auth = ClientAuth::none;
-};
-
-// Whether the silence of outside clients during an advance() counts against them.
-enum class Silence { stands, counts };
-
-// Where the recording of a run goes. A recording that reaches its limit ends there and is partial.
-struct Recording {
-  enum class Where { off, memory, file };
-  Where where = Where::memory;
-  std::string path;
-  std::uint64_t limit_bytes = 64ULL * 1024 * 1024;
-
-  static Recording off() { return {Where::off, {}, 0}; }
-  static Recording memory(std::uint64_t limit = 64ULL * 1024 * 1024) { return {Where::memory, {}, limit}; }
-  static Recording file(std::string to, std::uint64_t limit = 256ULL * 1024 * 1024) {
-    return {Where::file, std::move(to), limit};
-  }
-};
-
-struct TopicSpec {
-  int partitions = -1;          // -1: the default
-  int replication_factor = -1;  // -1: the default
-  std::map<std::string, std::string> configs;
-};
-
-struct Options {
-  std::uint64_t seed = 1;
-  int brokers = 3;  // 1 … 64
-  int first_broker_id = 1;
-  Clock clock = Clock::flow;
-  double rate = 1.0;  // of time in flow
-  Drive drive = Drive::thread;
-  std::vector<std::uint16_t> ports;  // by broker; 0 or missing: any free one
-  std::string listen = "127.0.0.1";  // IPv4 address of this machine; "0.0.0.0": all
-  // What clients are told to connect to, HOST or HOST:PORT of the first broker (the others on the next
-  // ports), where they come through a proxy or from elsewhere. Empty: where the brokers listen.
-  std::string advertise;
-  Recording recording;
-
-  SecurityProtocol security_protocol = SecurityProtocol::plaintext;
-  std::vector<std::string> sasl_mechanisms;       // empty: PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512
-  std::map<std::string, std::string> sasl_users;  // passwords by name
-  Duration sasl_session_lifetime{0};              // then clients must log in again; 0: never
-  Tls tls;
-
-  int default_partitions = 1;
-  int default_replication_factor = -1;  // -1: min(3, brokers)
-  bool auto_create_topics = true;
-  LogKind log_kind = LogKind::shared;
-  bool single_replica = false;       // refuse any replication factor but 1
-  bool ursa = false;                 // as on StreamNative's engine Ursa, for clients of both protocols
-  bool strict_entry_format = false;  // refuse Pulsar producers on topics in Kafka's format
-  std::int64_t kept_bytes = 0;    // of each partition: what is more goes at once, oldest first; 0: all stays
-  bool crash_by_session = false;  // a crash is noticed when the session expires, not at once
-  bool real_delays = false;       // links between brokers and services take time
-  std::string profile;            // release to behave like; empty: the newest
-  std::map<std::string, int> features;  // levels to begin with where they are not the release's; 0: without
-  std::string cluster_id;               // empty: drawn from the seed
-  bool advertise_only_implemented = false;
-  std::map<std::string, std::string> broker_configs;  // as in server.properties
-
-  std::map<std::string, TopicSpec> topics;  // These exist when the constructor returns.
-  bool timeline = true;        // Without it requests cost less, but timeline() and page_url() throw.
-  bool print_timeouts = true;  // wait_until() reports to standard error when its time is over
-  // A setting without effect is refused, instead of being accepted with a warning (docs/configuration.md).
-  bool strict = false;
-  std::vector<std::string> config_files;  // server.properties or broker.conf; `broker_configs` override them
-
-  // These are the options of shared storage (docs/storage.md).
-  std::string storage_profile = "OBJECT_WAL";  // This is the default for new topics.
-  int bookies = 0;
-  int write_quorum = 2;
-  int ack_quorum = 2;
-  std::int64_t max_offload_lag_bytes = 64 << 20;
-  bool start_stopped = false;  // The controller and the brokers start only on command.
-
-  int controllers = 1;  // From 2 to 7 they form a KRaft quorum (docs/quorum.md).
-};
-
-// A record for Cluster::write, or from Cluster::records. Keys and values are any bytes.
-struct TopicRecord {
-  std::optional<std::string> value{};  // Without one, the record is a tombstone.
-  std::optional<std::string> key{};
-  // The values are UTF-8. Any other value is read as base64, under a name that ends in "_base64".
-  std::map<std::string, std::optional<std::string>> headers{};
-  int partition = -1;              // When writing, -1 lets the key choose as in Kafka's Java producer.
-  std::int64_t timestamp_ms = -1;  // When writing, -1 stands for the cluster's time.
-  std::int64_t offset = -1;        // Writing ignores it.
-};
-
-// A partition as its leader has it; offsets are -1 while nobody leads.
-struct Partition {
-  std::string topic;
-  int partition = 0;
-  std::string topic_id;
-  int leader = -1;
-  int leader_epoch = -1;
-  std::int64_t log_start = -1;
-  std::int64_t leo = -1;  // log end offset
-  std::int64_t hw = -1;   // high watermark
-  std::int64_t lso = -1;  // last stable offset
-  std::vector<int> isr;
-  std::vector<int> replicas;
-  bool writable = false;  // the leader has opened its log
-};
-
-// A group of consumers as its coordinator has it.
-struct Group {
-  struct Assigned {
-    std::string topic;
-    int partition = 0;
-  };
-  struct Member {
-    std::string member_id;
-    std::string instance_id;  // empty: none
-    std::string client_id;
-    std::vector<Assigned> partitions;  // that it reads
-  };
-  struct Offset {
-    std::string topic;
-    int partition = 0;
-    std::int64_t offset = -1;  // -1: a member reads the partition, and nothing is committed
-    std::string metadata;
-    std::int64_t lag = -1;  // records behind it; -1: nobody leads the partition
-  };
-  std::string id;
-  std::string kind;   // "classic", "consumer", "share" or "streams"; empty: there is no such group
-  std::string state;  // "Empty", "Stable", …
-  std::string protocol_type;
-  int coordinator = -1;  // broker
-  std::vector<Member> members;
-  std::vector<Offset> offsets;
-  // This is above every real lag, so that a wait for a small one does not end while the lag is unknown.
-  static constexpr std::int64_t kUnknownLag = INT64_MAX;
-  // Returns the lag of all partitions that the group has committed or reads. It is kUnknownLag if there is no
-  // such partition, as before the first member has joined, or if one of them has no leader.
-  std::int64_t lag() const {
-    bool reads = !offsets.empty();
-    for (const Member& member : members) reads = reads || !member.partitions.empty();
-    std::int64_t records = 0;
-    for (const Offset& committed : offsets) {
-      if (committed.lag < 0) return kUnknownLag;
-      records += committed.lag;
-    }
-    return reads ? records : kUnknownLag;
-  }
-  // The committed offset of a partition, or -1.
-  std::int64_t offset(const std::string& topic, int number) const {
-    for (const Offset& committed : offsets) {
-      if (committed.topic == topic && committed.partition == number) return committed.offset;
-    }
-    return -1;
-  }
-};
-
-// A transactional id as its coordinator has it.
-struct Transaction {
-  struct Partition {
-    std::string topic;
-    int partition = 0;
-    bool ended = false;  // once the end is decided: the marker that says so is written
-  };
-  std::string id;
-  std::string state;     // "Ongoing", "PrepareCommit", …; empty: nobody has used the id
-  int coordinator = -1;  // broker
-  std::int64_t producer_id = -1;
-  int epoch = -1;
-  // Of an open transaction, until its time is over. The coordinator looks every ten seconds.
-  std::optional<Duration> left;
-  std::vector<Partition> partitions;  // in the transaction
-};
-
-// A subscription of Pulsar clients to one partition of a topic. Positions are entry ids.
-struct Subscription {
-  struct Consumer {
-    std::string name;
-    std::int64_t permits = 0;
-    std::int64_t unacked = 0;  // messages that it holds (Shared and Key_Shared)
-  };
-  std::string name;
-  int partition = 0;
-  std::string type;  // "Exclusive", "Shared", "Failover", "Key_Shared"; "None" without consumers
-  bool durable = true;
-  std::int64_t next_unacked =
-      0;  // the first entry that is not acknowledged; Pulsar's mark-delete is the one before
-  std::int64_t backlog = 0;  // entries that are not acknowledged
-  std::int64_t unacked = 0;  // messages that are with consumers
-  std::int64_t delayed = 0;  // messages that wait for their time
-  std::vector<Consumer> consumers;
-};
-
-enum class BrokerStatus { running, paused, down };
-
-// A violated invariant of the simulation itself: a bug in Wavetank, with what is needed to report it.
-struct Finding {
-  std::string check;
-  std::string message;
-  std::uint64_t step = 0;
-  TimePoint time;
-  std::string last_events;
-};
-
-// A request that was answered by closing its connection.
-struct Refusal {
-  int broker = -1;
-  std::uint64_t connection = 0;
-  std::string why;
-  std::int64_t detail = 0;
-  TimePoint time;
-};
-
-// What one of the next requests gets (RuleBuilder::answers).
-struct Turn {
-  Turn(const char* error_name) : error(error_name) {}             // NOLINT: a list of names reads best
-  Turn(std::string error_name) : error(std::move(error_name)) {}  // NOLINT
-  Turn(std::string error_name, Duration later) : error(std::move(error_name)), delay(later) {}
-  std::string error;  // "NOT_COORDINATOR", "NONE", "close" or "drop"
-  Duration delay = Duration::zero();
-};
-
-// A request that reached a broker (Cluster::requests).
-struct Request {
-  std::uint64_t number = 0;  // from 1, in the order in which they came
-  TimePoint time;
-  int broker = -1;
-  std::uint64_t connection = 0;
-  int api_key = -1;
-  std::string api;
-  int version = -1;
-  std::string client_id;
-  std::string topic;  // the first that it names
-  int partition = -1;
-  std::string group;
-  std::string transactional_id;
-};
 
 namespace detail {
 class ClusterImpl;
@@ -343,12 +46,12 @@ class WAVETANK_API Rule {
   // Lets go what hold() holds now, or of it the `count` that wait longest.
   void release() const;
   void release(std::uint64_t count) const;
-  // Disarms it, and releases what it holds. hits() is not known any more.
+  // Disarms it, and releases what it holds. hits() and the waits throw Error{not_found} from then on.
   void remove() const;
   // Waits until it was hit that often; false when the time (see Cluster::wait_until) is over.
-  bool wait(std::uint64_t hits, Duration timeout) const;
+  [[nodiscard]] bool wait(std::uint64_t hits = 1, Duration timeout = std::chrono::seconds(5)) const;
   // Waits until it holds that many.
-  bool wait_held(std::uint64_t count, Duration timeout) const;
+  [[nodiscard]] bool wait_held(std::uint64_t count = 1, Duration timeout = std::chrono::seconds(5)) const;
 
  private:
   friend class RuleBuilder;
@@ -360,7 +63,8 @@ class WAVETANK_API Rule {
 };
 
 // `sim.on("kafka.produce.appended").topic("orders").once().crash_leader()`: filters and counts first, in any
-// order; an action arms the rule. docs/faults.md lists points and actions.
+// order; an action arms the rule. docs/faults.md lists points and actions. A builder that is destroyed
+// without an action raises a warning.
 class WAVETANK_API RuleBuilder {
  public:
   RuleBuilder(RuleBuilder&&) noexcept;
@@ -437,14 +141,20 @@ class WAVETANK_API View {
   TimePoint now() const;
   bool has_topic(std::string_view topic) const;
   // Of an unknown one: leader -1 and offsets -1.
-  Partition partition(std::string_view topic, int number) const;
+  Partition partition(std::string_view topic, int number = 0) const;
   // Of an unknown one: kind empty, coordinator -1.
   Group group(std::string_view id) const;
   // Of an id that nobody has used: state empty, coordinator -1.
   Transaction transaction(std::string_view id) const;
-  // Returns Pulsar's subscriptions by partition and name, and none for an unknown topic.
+  // Returns Pulsar's subscriptions by partition and name, and none for an unknown topic. A partition without
+  // a leader has no entries, so wait for backlog() and not for a sum of these.
   std::vector<Subscription> subscriptions(std::string_view topic) const;
+  // Returns the backlog of a subscription in all partitions. It is Subscription::kUnknownBacklog while there
+  // is no such subscription or a partition has no leader.
+  std::int64_t backlog(std::string_view topic, std::string_view subscription) const;
+  // Throws Error{not_found} for an id that the cluster does not have.
   BrokerStatus broker(int id) const;
+  // Throws Error{not_found} for a rule that has been removed. Such a rule holds nothing.
   std::uint64_t hits(const Rule& rule) const;
   std::uint64_t holding(const Rule& rule) const;
   std::size_t connections() const;
@@ -452,6 +162,7 @@ class WAVETANK_API View {
  private:
   friend class detail::ViewImpl;
   explicit View(detail::ViewImpl& impl) : impl_(impl) {}
+  std::uint32_t id_of(const Rule& rule) const;
   detail::ViewImpl& impl_;
 };
 
@@ -478,6 +189,8 @@ class WAVETANK_API Cluster {
   // Returns librdkafka settings that reach this cluster, also a secured one, and retry quickly. With a group
   // they are those of a consumer that starts at the earliest offset.
   std::map<std::string, std::string> client_config(const std::string& group = {}) const;
+  // The same for one of several SASL users. Without a name, the first in alphabetical order logs in.
+  std::map<std::string, std::string> client_config(const std::string& group, const std::string& user) const;
 
   // --- topics ---
   void create_topic(const std::string& name, const TopicSpec& spec = {});
@@ -487,7 +200,7 @@ class WAVETANK_API Cluster {
   // Removes all rules, restores links, ports and dead processes, and clears all topics.
   void reset();
   std::vector<std::string> topics() const;
-  Partition partition(const std::string& topic, int number) const;
+  Partition partition(const std::string& topic, int number = 0) const;
 
   // Writes records without a client, so no rule at `kafka.*` acts. Returns them with partition and offset.
   // Many records are written in several steps, so those before a failure may have been written.
@@ -499,14 +212,14 @@ class WAVETANK_API Cluster {
   std::vector<Subscription> subscriptions(const std::string& topic) const;
 
   // --- groups ---
-  std::vector<std::string> groups() const;
+  std::vector<std::string> groups() const;  // whose coordinator is up
   // Throws Error{not_found} when there is no such group, or its coordinator is not there.
   Group group(const std::string& id) const;
   // As if the session of this one member were over now; by its member id, client id or instance id.
   void expire_member(const std::string& group, const std::string& member);
 
   // --- transactions ---
-  std::vector<std::string> transactions() const;  // transactional ids
+  std::vector<std::string> transactions() const;  // transactional ids whose coordinator is up
   // Throws Error{not_found} when nobody has used the id, or its coordinator is not there.
   Transaction transaction(const std::string& id) const;
   // Aborts the open transaction as if its time were over: its producer is fenced.
@@ -525,7 +238,7 @@ class WAVETANK_API Cluster {
   void crash_controller();
   void restart_controller();
   // -1: any other broker.
-  void move_leader(const std::string& topic, int partition, int to = -1);
+  void move_leader(const std::string& topic, int partition = 0, int to = -1);
 
   // --- time ---
   TimePoint now() const;
@@ -537,7 +250,8 @@ class WAVETANK_API Cluster {
   // Waits until the predicate holds at the end of a turn. False when the time is over: virtual time, or with
   // a frozen clock the wall clock's; then the report says who waits for whom. What the predicate throws comes
   // out here; calls of the cluster inside it throw would_deadlock: use the view.
-  bool wait_until(const std::function<bool(const View&)>& predicate, Duration timeout);
+  [[nodiscard]] bool wait_until(const std::function<bool(const View&)>& predicate,
+                                Duration timeout = std::chrono::seconds(5));
   std::string waiting_report() const;
   // Drive::caller: one turn that waits at most so long.
   void pump(Duration at_most = Duration::zero());
@@ -566,10 +280,11 @@ class WAVETANK_API Cluster {
   void reset_api_versions();
   // From now on the last `limit` requests are listed; 0: no more.
   void track_requests(std::size_t limit = 10'000);
-  std::vector<Request> requests() const;
+  std::vector<Request> requests() const;  // It raises a warning if requests were never tracked.
   void clear_requests();
 
   // --- any call as JSON, as the control API has them (docs/control-api.md) ---
+  // A rejection comes back as {"error":…}. The methods of wavetank/api.h throw it instead.
   std::string execute(std::string_view request);
   std::string query(std::string_view request) const;
 
@@ -594,6 +309,13 @@ class WAVETANK_API Cluster {
   // Completes the recording here: what happens later is not in it.
   void stop_recording();
 
+  // --- the names that the Python package has for calls above ---
+  std::string bootstrap() const { return kafka_bootstrap(); }
+  std::string control() { return page_url(); }
+  std::string story() const { return timeline(); }
+  void expire(const std::string& group, const std::string& member) { expire_member(group, member); }
+  void abort(const std::string& transaction) { abort_transaction(transaction); }
+
  private:
   std::shared_ptr<detail::ClusterImpl> impl_;
 };
@@ -605,16 +327,9 @@ WAVETANK_API std::string failure_timelines();
 // test.
 WAVETANK_API void forget_destroyed_clusters();
 
-// A recording repeated without sockets.
-struct Replay {
-  bool equal = false;     // all that was recorded came out again
-  bool complete = false;  // the recording reaches its end
-  std::uint64_t hash = 0;
-  std::uint64_t events = 0;
-  std::string text;  // the first difference, or why it is not complete, or the finding that ended the run
-};
-WAVETANK_API Replay replay_file(const std::string& path);
-WAVETANK_API Replay replay_bytes(std::string_view recording);
+// These repeat a recording without sockets.
+[[nodiscard]] WAVETANK_API Replay replay_file(const std::string& path);
+[[nodiscard]] WAVETANK_API Replay replay_bytes(std::string_view recording);
 
 }  // namespace v1
 }  // namespace wavetank

@@ -58,14 +58,26 @@ struct ExploreResult {
   bool ok() const { return findings.empty() && conclusive; }
 };
 
+// These are templates, so that a program's own operator takes precedence.
+template <class Traits>
+std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
+                                             const ExploreFinding& found) {
+  return out << (found.verdict + " under the fault '" + found.fault + "': " + found.message).c_str();
+}
+template <class Traits>
+std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
+                                             const ExploreResult& result) {
+  return out << result.report.c_str();
+}
+
 // Calls `test` twice without faults and then once for each fault, on the calling thread and with a new
 // cluster each time. The test fails by returning false or by throwing. Nothing can interrupt it, so it needs
 // a deadline of its own, and it must stop its clients and processes before it returns.
 //
 // Throws Error when the test, the service or the check fails without faults, when no client is a service
 // with work to do, or when an option is wrong.
-WAVETANK_API ExploreResult explore(const std::function<bool(Cluster&)>& test,
-                                   const ExploreOptions& options = {});
+[[nodiscard]] WAVETANK_API ExploreResult explore(const std::function<bool(Cluster&)>& test,
+                                                 const ExploreOptions& options = {});
 
 // The folder of the present run, which starts empty and which the service finds in WAVETANK_RUN_DIR. Call it
 // on the thread of the test or the check. Outside an exploration it returns an empty string.

@@ -15,10 +15,9 @@ inline namespace v1 {
 
 class GoogleTestTimeline : public ::testing::EmptyTestEventListener {
  public:
-  void OnTestStart(const ::testing::TestInfo& /*test*/) override {
-    printed_ = false;
-    forget_destroyed_clusters();
-  }
+  void OnTestStart(const ::testing::TestInfo& /*test*/) override { start_afresh(); }
+  // The set-up and the tear-down of a suite can fail between two tests.
+  void OnTestEnd(const ::testing::TestInfo& /*test*/) override { start_afresh(); }
   void OnTestPartResult(const ::testing::TestPartResult& result) override {
     if (!result.failed() || printed_) return;
     const std::string text = failure_timelines();
@@ -28,6 +27,11 @@ class GoogleTestTimeline : public ::testing::EmptyTestEventListener {
   }
 
  private:
+  void start_afresh() {
+    printed_ = false;
+    forget_destroyed_clusters();
+  }
+
   std::atomic<bool> printed_{false};
 };
 

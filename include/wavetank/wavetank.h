@@ -25,7 +25,7 @@ typedef struct wt_cluster wt_cluster;
  * (a path, "memory" or null), recording_limit_bytes, real_delays, broker_configs, and the options of a
  * cluster as a recording's head has them (default_partitions, auto_create_topics, profile, features, …). */
 WT_API wt_cluster* wt_cluster_new(const char* options);
-/* Ends the recording and closes the sockets. NULL is fine. */
+/* Ends the recording and closes the sockets. A violated invariant is printed. NULL is fine. */
 WT_API void wt_cluster_free(wt_cluster* cluster);
 
 /* "127.0.0.1:…,127.0.0.1:…"; valid as long as the cluster. */
@@ -50,9 +50,10 @@ WT_API char* wt_query(wt_cluster* cluster, const char* request);
 WT_API char* wt_add_rule(wt_cluster* cluster, const char* rule);
 
 /* Waits until the rule was hit so often and holds so many, at most so long. 1 when so, 0 when the time is
- * over (wt_last_error() then says who waits for whom), -1 with wt_last_error() when there is no such rule. */
+ * over (wt_last_error() then says who waits for whom), -1 with wt_last_error() when there is no such rule.
+ * Compare the result with 1, because -1 is true as well. */
 WT_API int wt_wait_rule(wt_cluster* cluster, uint32_t rule, uint64_t hits, uint64_t holding,
-                        int64_t timeout_ms);
+                        int64_t timeout_ms) __attribute__((warn_unused_result));
 
 /* Jumps in virtual time, at most ten years at once; other threads may call meanwhile. 0 when done, -1 with
  * wt_last_error() otherwise. */

@@ -164,8 +164,8 @@ TEST_P(EachClock, DestructionEndsTheCallsOfOtherThreads) {
   const wavetank::Rule rule = cluster.on("kafka.produce.received").observe();
   std::atomic<bool> is_waiting = false;
   const auto never = [&](const View&) { return (is_waiting = true, false); };
-  auto for_state = std::async(std::launch::async, [&] { cluster.wait_until(never, 24h * 7300); });
-  auto for_rule = std::async(std::launch::async, [&] { rule.wait(1, 24h * 7300); });
+  auto for_state = std::async(std::launch::async, [&] { (void)cluster.wait_until(never, 24h * 7300); });
+  auto for_rule = std::async(std::launch::async, [&] { (void)rule.wait(1, 24h * 7300); });
   const wavetank::TimePoint start = cluster.now();
   auto jump = std::async(std::launch::async, [&] { cluster.advance(24h * 3650); });
   while (!is_waiting || cluster.now() < start + 1h) std::this_thread::yield();

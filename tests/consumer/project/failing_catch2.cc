@@ -1,4 +1,4 @@
-// Three of these cases fail on purpose. run.cmake checks which timelines are printed below them.
+// Four of these cases fail on purpose. run.cmake checks which timelines are printed below them.
 #define CATCH_CONFIG_MAIN
 #include <wavetank/catch2.h>
 
@@ -34,4 +34,13 @@ TEST_CASE("a test that expects an exception keeps a timeline") {
 
 TEST_CASE("the timeline of that test is not shown below the next") {
   FAIL();
+}
+
+TEST_CASE("nor is it shown below the next section") {
+  SECTION("expects an exception") {
+    CHECK_THROWS_AS(wavetank::Cluster(with_topic("section")).crash(99), wavetank::Error);
+  }
+  SECTION("fails") {
+    FAIL();
+  }
 }

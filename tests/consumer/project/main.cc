@@ -2,6 +2,14 @@
 #include <wavetank/cluster.h>
 #include <chrono>
 #include <cstdio>
+#include <sstream>
+
+// A program may have its own operator for a type that the library prints.
+namespace wavetank {
+std::ostream& operator<<(std::ostream& out, BrokerStatus /*status*/) {
+  return out << "own";
+}
+}  // namespace wavetank
 
 int main() {
   wavetank::Options options;
@@ -22,7 +30,9 @@ int main() {
   } catch (const wavetank::Error& error) {
     refused = error.code() == wavetank::ErrorCode::already_exists;
   }
-  const bool fine = ready && refused && rule.hits() == 0 && !cluster.finding();
+  std::ostringstream text;
+  text << cluster.broker_status(1) << ' ' << options.clock;
+  const bool fine = text.str() == "own frozen" && ready && refused && rule.hits() == 0 && !cluster.finding();
   std::puts(fine ? "consumer: linked" : "consumer: the cluster does not work");
   return fine ? 0 : 1;
 }

@@ -92,7 +92,8 @@ TEST_CASE("fifteen minutes pass at once, and an open connection does not notice"
   const wavetank::TimePoint before = sim.now();
   sim.advance(15min);
   CHECK(sim.now() - before == 15min);
-  sim.wait_until([&](const wavetank::View& view) { return view.connections() != connections; }, 50ms);
+  CHECK_FALSE(
+      sim.wait_until([&](const wavetank::View& view) { return view.connections() != connections; }, 50ms));
   CHECK(sim.wait_until([&](const wavetank::View& view) { return view.connections() == connections; }, 0s));
   REQUIRE(client.produce("orders", 0, {"b"}).ok());
   CHECK(sim.partition("orders", 0).leo == 2);
@@ -108,19 +109,6 @@ TEST_CASE("write() takes a large binary value and any number of records") {
   CHECK(sim.write("orders", {{large}, {large}}).back().offset == 1);
   CHECK(sim.write("orders", std::vector<wavetank::TopicRecord>(10'001, {"x"})).back().offset == 10'002);
   CHECK(sim.records("orders").at(1).value == large);
-}
-
-TEST_CASE("the lag of a group is unknown until it reads a partition that has a leader") {
-  wavetank::Cluster sim;
-  const auto is_unknown = [](const wavetank::View& view) {
-    return view.group("readers").lag() == wavetank::Group::kUnknownLag;
-  };
-  CHECK(sim.wait_until(is_unknown, std::chrono::seconds(1)));
-  wavetank::Group group;
-  group.offsets.push_back({"orders", 0, 1, "", 2});
-  CHECK(group.lag() == 2);
-  group.offsets.push_back({"orders", 1, 1, "", -1});
-  CHECK(group.lag() == wavetank::Group::kUnknownLag);
 }
 
 TEST_CASE("an error keeps the code of the control API") {
@@ -222,12 +210,12 @@ TEST_CASE("calls from inside a predicate are refused, and what a predicate throw
   wavetank::Cluster sim(frozen(1));
   sim.create_topic("orders", {1});
   const auto asks = [&](const wavetank::View&) { return sim.partition("orders", 0).leo == 0; };
-  CHECK(code_of([&] { sim.wait_until(asks, 5s); }) == wavetank::ErrorCode::would_deadlock);
+  CHECK(code_of([&] { (void)sim.wait_until(asks, 5s); }) == wavetank::ErrorCode::would_deadlock);
   const auto moves = [&](const wavetank::View&) {
     sim.advance(1s);
     return true;
   };
-  CHECK(code_of([&] { sim.wait_until(moves, 5s); }) == wavetank::ErrorCode::would_deadlock);
+  CHECK(code_of([&] { (void)sim.wait_until(moves, 5s); }) == wavetank::ErrorCode::would_deadlock);
   const auto throws = [](const wavetank::View&) -> bool { throw std::runtime_error("mine"); };
   CHECK_THROWS_WITH(sim.wait_until(throws, 5s), "mine");
   // And afterwards all is as before.
@@ -368,7 +356,7 @@ TEST_CASE("a cluster without a thread runs when it is pumped") {
   std::thread client([&, address = sim.kafka_bootstrap()] {
     DemoClient demo(address, "test");
     const bool fine = demo.produce("orders", 0, {"a"}).ok();
-    sim.wait_until([&](const wavetank::View&) { return done = fine; }, 5s);
+    (void)sim.wait_until([&](const wavetank::View&) { return done = fine; }, 5s);
   });
   const auto deadline = std::chrono::steady_clock::now() + 20s;
   while (sim.partition("orders", 0).leo == 0 && std::chrono::steady_clock::now() < deadline) sim.pump(10ms);

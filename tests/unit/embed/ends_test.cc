@@ -48,8 +48,9 @@ TEST_CASE("a cluster can be destroyed while other threads wait in its calls, and
   const auto begin = [](auto work) {
     return std::async(std::launch::async, [work] { return code_of(work); });
   };
-  auto for_rule = begin([rule] { rule.wait(1, 60s); });
-  auto for_state = begin([&] { waited_for.wait_until([](const wavetank::View&) { return false; }, 60s); });
+  auto for_rule = begin([rule] { (void)rule.wait(1, 60s); });
+  auto for_state =
+      begin([&] { (void)waited_for.wait_until([](const wavetank::View&) { return false; }, 60s); });
   const wavetank::TimePoint start = sim->now();
   auto jump = begin([&] { waited_for.advance(24h * 3650); });
   while (sim->now() < start + 1h) std::this_thread::yield();
