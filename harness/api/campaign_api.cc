@@ -1,31 +1,42 @@
 // Campaign: which runs there are, and what came of them.
-#include <algorithm>
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
 
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+#include "harness/api/campaign_explain.h"
 #include "harness/api/campaign_run.h"
 #include "harness/api/cluster_impl.h"
 #include "harness/simulation/rule_request.h"
+#include "harness/simulation/single_faults.h"
+#include "harness/timeline/text.h"
 
 namespace wavetank {
 inline namespace v1 {
 namespace sim {
 namespace {
 
-using Injection = wt::harness::Fault;
 using Program = std::function<void(Run&)>;
 
 struct Trial {
   std::uint64_t seed = 0;
-  std::vector<Injection> faults;
+  std::vector<Fault> faults;
 };
 
 std::string trial_in_words(const Trial& trial) {
   std::string text = "seed " + std::to_string(trial.seed);
-  for (const Injection& fault : trial.faults) {
-    const std::string pass = fault.point + ", pass " + std::to_string(fault.nth);
-    text += (&fault == &trial.faults.front() ? ": " : "; ");
-    text += fault.action.empty() ? pass : wt::harness::in_words(fault);
-  }
+  for (const Fault& fault : trial.faults)
+    text += (&fault == &trial.faults.front() ? ": " : "; ") + in_words(fault);
   return trial.faults.empty() ? text + ", without a fault" : text;
+}
+
+std::string repeating_code(const Trial& trial) {
+  const auto append = [](std::string* out, const Fault& fault) { *out += to_string(fault); };
+  return absl::StrCat("campaign.cluster.seed = ", trial.seed, trial.seed > INT64_MAX ? "U" : "",
+                      "; const auto result = campaign.run_with(program, {",
+                      absl::StrJoin(trial.faults, ", ", append), "});");
 }
 
 class Search {
@@ -33,7 +44,10 @@ class Search {
   Search(const Campaign& campaign, const Program& program) : campaign_(campaign), program_(program) {}
 
   Result run() {
-    if (!explore()) return std::move(result_);
+    if (!explore()) {
+      explain_failures();
+      return std::move(result_);
+    }
     const std::uint64_t count = 1 + singles_.size() + (singles_.empty() ? 0 : campaign_.pairs);
     if (campaign_.only && *campaign_.only >= count)
       throw Error(ErrorCode::invalid_argument, "There is no run " + std::to_string(*campaign_.only) +
@@ -42,36 +56,57 @@ class Search {
     for (std::uint64_t number = 1; number < count; ++number) {
       if (!campaign_.only || *campaign_.only == number) play(number, trial(number));
     }
+    explain_failures();
     return std::move(result_);
   }
 
   std::vector<Fault> single_faults() {
-    if (!explore())
+    if (!explore()) {
+      explain_failures();
       throw Error(ErrorCode::invalid_argument, "The program fails without faults: " + result_.report());
-    std::vector<Fault> faults;
-    faults.reserve(singles_.size());
-    for (const Injection& single : singles_) faults.push_back({single.point, single.action, single.nth});
-    return faults;
+    }
+    add_recovery_faults();
+    return std::move(singles_);
   }
 
   Result run_with(const std::vector<Fault>& faults) {
-    Trial chosen = trial(0);
-    for (const Fault& fault : faults) chosen.faults.push_back({fault.point, fault.action, fault.nth});
+    const Trial chosen{campaign_.cluster.seed, faults};
     check_faults(chosen);
-    play(0, chosen);
+    const std::vector<Strike> strikes = play(0, chosen);
+    for (const Fault& fault : faults) {
+      if (fault.action.empty() && std::ranges::find(strikes, fault, &Strike::fault) == strikes.end())
+        result_.unreached.push_back(fault);
+    }
+    explain_failures();
+    if (!result_.ok()) delete_superseded_recording(program_, result_.failures.front());
     return std::move(result_);
   }
 
  private:
+  // A program that is not repeatable has no run that could be shown.
+  void explain_failures() {
+    for (std::size_t i = 0; campaign_.explain && i < result_.failures.size(); ++i) {
+      Failure& failure = result_.failures[i];
+      if (failure.check == "repeatable") continue;
+      explain_failure(program_, options_of(trial(failure.run)), campaign_.recording_folder, failure);
+    }
+  }
+
   // A run would take a rule that is rejected for a failure of the program.
   void check_faults(const Trial& chosen) const {
-    Cluster probe(options_of(chosen));
-    for (const Injection& fault : chosen.faults) {
+    std::optional<Cluster> probe;
+    for (const Fault& fault : chosen.faults) {
       if (fault.nth == 0) throw Error(ErrorCode::invalid_argument, "The passes of a point count from 1.");
-      if (fault.action.empty()) continue;
-      const auto request = wt::harness::rule_request(wt::harness::rule_of(fault));
+      if (fault.action.empty() && fault != Fault{fault.point, "", fault.nth}) {
+        throw Error(
+            ErrorCode::invalid_argument,
+            "The fault " + to_string(fault) + " has an API, an error or a delay, so it needs an action.");
+      }
+      if (fault.action.empty() || is_listed(fault)) continue;
+      const auto request = wt::harness::rule_request(rule_of(fault));
       if (!request.ok()) detail::ClusterImpl::raise(request.status());
-      detail::unwrap(probe.execute(json::serialize(*request)));
+      if (!probe) probe.emplace(options_of(chosen));
+      detail::unwrap(probe->execute(json::serialize(*request)));
     }
   }
 
@@ -88,16 +123,34 @@ class Search {
       add(0, calm, "repeatable",
           "Played again, the program went another way: it uses time, chance or addresses of its own.");
     if (first.failed()) add(0, calm, first.check(), first.what());
-    const auto passes = static_cast<std::uint64_t>(std::max(1, campaign_.passes));
-    singles_ = wt::harness::single_faults(first.passes(), passes);
-    // Nobody lets go what is held, and the program may wait for it: a delay does the same for a while.
-    singles_.erase(std::remove_if(singles_.begin(), singles_.end(),
-                                  [](const Injection& fault) { return fault.action == "hold"; }),
-                   singles_.end());
-    for (const auto& [name, last] : first.own_passes()) {
-      for (const std::uint64_t nth : wt::harness::spread(last, passes)) singles_.push_back({name, "", nth});
-    }
+    singles_ = point_faults(first.passes(), passes());
+    add_own_faults(first);
+    std::ranges::move(request_faults(first.passes(), passes()), std::back_inserter(singles_));
     return result_.ok();
+  }
+
+  std::uint64_t passes() const { return static_cast<std::uint64_t>(std::max(1, campaign_.passes)); }
+
+  void add_own_faults(const RunImpl& run) {
+    for (const auto& [name, last] : run.own_passes()) {
+      if (!own_names_.insert(name).second) continue;
+      for (const std::uint64_t nth : wt::harness::spread(last, passes())) singles_.push_back({name, "", nth});
+    }
+  }
+
+  // A program passes some of its own points only while it recovers from a crash or from a failed request.
+  void add_recovery_faults() {
+    constexpr std::size_t kMostProbes = 24;
+    std::vector<Fault> probes;
+    // The failed requests come first, because a program may have any number of points.
+    for (auto fault = singles_.rbegin(); fault != singles_.rend() && probes.size() < kMostProbes; ++fault) {
+      if (fault->nth == 1 && needs_recovery(*fault)) probes.push_back(*fault);
+    }
+    for (const Fault& probe : probes) {
+      RunImpl run(options_of(trial(0)), {probe});
+      run.play(program_);
+      add_own_faults(run);
+    }
   }
 
   Trial trial(std::uint64_t number) const {
@@ -110,7 +163,7 @@ class Search {
     }
     out.seed += number;
     wt::RandomStream random(out.seed);
-    for (int i = 0; i < 2; ++i) out.faults.push_back(singles_[random.below(singles_.size())]);
+    for (int i = 0; i < 2; ++i) out.faults.push_back(draw_faults(singles_, random.next(), 1).front());
     return out;
   }
 
@@ -126,11 +179,12 @@ class Search {
     return options;
   }
 
-  void play(std::uint64_t number, const Trial& one) {
-    RunImpl run(options_of(one), one.faults);
+  std::vector<Strike> play(std::uint64_t number, const Trial& one) {
+    RunImpl run(options_of(one), without_counters(one.faults));
     run.play(program_);
     ++result_.runs;
     if (run.failed()) add(number, one, run.check(), run.what());
+    return run.struck();
   }
 
   void add(std::uint64_t number, const Trial& trial, const std::string& check, const std::string& what) {
@@ -140,12 +194,14 @@ class Search {
       ++known->times;
       return;
     }
-    result_.failures.push_back({check, what, trial_in_words(trial), number, 1});
+    result_.failures.push_back(
+        {check, what, trial_in_words(trial), number, 1, trial.faults, repeating_code(trial)});
   }
 
   const Campaign& campaign_;
   const Program& program_;
-  std::vector<Injection> singles_;
+  std::vector<Fault> singles_;
+  std::set<std::string> own_names_;
   Result result_;
 };
 
@@ -163,13 +219,23 @@ Result Campaign::run_with(const Program& program, const std::vector<Fault>& chos
   return Search(*this, program).run_with(chosen);
 }
 
+std::string to_string(const Failure& failure) {
+  std::string text = absl::StrCat(failure.check, " in ", failure.times, " of them, first in run ",
+                                  failure.run, " (", failure.faults, ")\n");
+  if (!failure.what.empty()) absl::StrAppend(&text, "  ", failure.what, "\n");
+  text += failure.timeline;
+  if (!failure.repeat.empty()) absl::StrAppend(&text, "To repeat it: ", failure.repeat, "\n");
+  if (!failure.recording.empty())
+    absl::StrAppend(&text, "To see all of it: wavetank report ", wt::harness::shell_quoted(failure.recording),
+                    "\n");
+  return text;
+}
+
 std::string Result::report() const {
   std::string text =
       std::to_string(runs) + " runs, " + std::to_string(failures.size()) + " kinds of failures\n";
-  for (const Failure& failure : failures) {
-    text += failure.check + " in " + std::to_string(failure.times) + " of them, first in run " +
-            std::to_string(failure.run) + " (" + failure.faults + ")\n  " + failure.what + "\n";
-  }
+  for (const Failure& failure : failures) text += to_string(failure);
+  for (const Fault& fault : unreached) text += "The run did not reach this fault: " + in_words(fault) + "\n";
   return text;
 }
 

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "harness/simulation/rule_request.h"
-#include "sim/faults/points.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -24,24 +23,13 @@ std::string text_of(const json::value& from) {
   return from.is_string() ? std::string(wt::cluster::view(from.get_string())) : std::string();
 }
 
-// A rule at any other point would raise a warning, and in strict mode an error.
-std::vector<std::string> points_of(const Options& options) {
-  std::vector<std::string> points;
-  for (const wt::FaultPoint& point : wt::kFaultPoints) {
-    if (point.exists_with(options.log_kind == LogKind::replicated) &&
-        point.exists_with_controllers(options.controllers > 1))
-      points.emplace_back(point.name);
-  }
-  return points;
-}
-
 }  // namespace
 
-RunImpl::RunImpl(const Options& options, std::vector<wt::harness::Fault> faults)
+RunImpl::RunImpl(const Options& options, std::vector<Fault> faults)
     : cluster_(options),
       random_(options.seed),
       faults_(std::move(faults)),
-      points_(points_of(options)),
+      counters_(faults_.empty() ? counters_of(options) : std::vector<Fault>()),
       began_(cluster_.now()),
       last_call_(began_) {}
 
@@ -78,23 +66,21 @@ void RunImpl::fail(const std::string& check, const std::string& what) {
 
 bool RunImpl::fault(const std::string& name) {
   const std::uint64_t pass = ++own_passes_[name];
-  return std::any_of(faults_.begin(), faults_.end(), [&](const wt::harness::Fault& fault) {
+  const bool strikes = std::any_of(faults_.begin(), faults_.end(), [&](const Fault& fault) {
     return fault.action.empty() && fault.point == name && fault.nth == pass;
   });
+  if (strikes) struck_.push_back({{name, "", pass}, cluster_.now()});
+  return strikes;
 }
 
 // --- faults of the cluster ---
 
 void RunImpl::arm() {
   if (std::exchange(armed_, true)) return;
-  std::vector<wt::harness::Fault> rules = faults_;
-  if (rules.empty()) {
-    for (const std::string& point : points_) rules.push_back({point, "observe", 0});
-  }
-  for (const wt::harness::Fault& fault : rules) {
+  for (const Fault& fault : faults_.empty() ? counters_ : faults_) {
     if (fault.action.empty()) continue;  // the program's own
-    const auto answer = call(wt::harness::rule_request(wt::harness::rule_of(fault)).value());
-    if (answer && faults_.empty()) observers_[fault.point] = answer->at("rule").to_number<std::int64_t>();
+    const auto answer = call(wt::harness::rule_request(rule_of(fault)).value());
+    if (answer && faults_.empty()) observers_[site_of(fault)] = answer->at("rule").to_number<std::int64_t>();
   }
 }
 
@@ -107,6 +93,7 @@ void RunImpl::count_passes() {
 
 void RunImpl::heal() {
   count_passes();
+  healed_ = true;
   cluster_.remove_rules();
   cluster_.execute(R"({"do":"heal"})");
   const TimePoint limit = cluster_.now() + kPatience;

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/simulation/single_faults.h"
+#include "harness/api/campaign_faults.h"
 #include "sim/kernel/random.h"
 #include "wavetank/campaign.h"
 
@@ -18,7 +18,7 @@ namespace json = wt::cluster::json;
 class RunImpl {
  public:
   // Without faults it counts what could have one.
-  RunImpl(const Options& options, std::vector<wt::harness::Fault> faults);
+  RunImpl(const Options& options, std::vector<Fault> faults);
 
   // Runs the program to its end, its failure, or a violated invariant.
   void play(const std::function<void(Run&)>& program);
@@ -29,6 +29,8 @@ class RunImpl {
   // How often each fault point was passed, and each fault of the program's own.
   const std::map<std::string, std::uint64_t>& passes() const noexcept { return passes_; }
   const std::map<std::string, std::uint64_t>& own_passes() const noexcept { return own_passes_; }
+  const std::vector<Strike>& struck() const noexcept { return struck_; }
+  bool healed() const noexcept { return healed_; }
 
   // --- what Run, Producer and Consumer do ---
   Cluster& cluster() noexcept { return cluster_; }
@@ -56,14 +58,16 @@ class RunImpl {
 
   Cluster cluster_;
   wt::RandomStream random_;
-  std::vector<wt::harness::Fault> faults_;
-  std::vector<std::string> points_;  // A cluster with these options can pass them.
+  std::vector<Fault> faults_;
+  std::vector<Fault> counters_;  // A run without faults arms these instead.
+  std::vector<Strike> struck_;
   bool armed_ = false;
+  bool healed_ = false;
   std::uint64_t clients_ = 0;
   std::uint64_t calls_ = 0;  // since time passed
   TimePoint began_;
   TimePoint last_call_;
-  std::map<std::string, std::int64_t> observers_;  // rules, by point
+  std::map<std::string, std::int64_t> observers_;  // rules, by site_of()
   std::map<std::string, std::uint64_t> passes_;
   std::map<std::string, std::uint64_t> own_passes_;
   std::string check_;

@@ -16,6 +16,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <iosfwd>
 #include <optional>
 #include <string>
 #include <vector>
@@ -108,8 +109,11 @@ class WAVETANK_API Consumer {
 // One fault: an action at one pass of a fault point.
 struct Fault {
   std::string point;
-  std::string action;     // It is empty for a fault of the program's own, see Run::fault.
-  std::uint64_t nth = 1;  // The passes count from 1.
+  std::string action;         // It is empty for a fault of the program's own, see Run::fault.
+  std::uint64_t nth = 1;      // The passes count from 1.
+  std::string api{};          // Only requests of this Kafka API or Pulsar command count as passes.
+  std::string error{};        // An action that responds gives this error, or else a retriable one.
+  std::int64_t delay_ms = 0;  // The action waits so long. With 0, the action `delay` takes 3 s.
 };
 
 struct Failure {
@@ -118,29 +122,79 @@ struct Failure {
   std::string faults;       // of the first run that failed so
   std::uint64_t run = 0;    // … and its number, see Campaign::only
   std::uint64_t times = 0;  // how many failed so
+  // These describe the first run that failed so. The last two are empty without Campaign::explain.
+  std::vector<Fault> injected{};
+  std::string repeat{};  // This C++ code repeats the run.
+  std::string timeline{};
+  std::string recording{};  // This is the path of a file for `wavetank report` and `wavetank replay`.
 };
 
 struct WAVETANK_API Result {
   std::uint64_t runs = 0;
   std::vector<Failure> failures;  // one for each check
-  bool ok() const { return failures.empty(); }
+  // Campaign::run_with was given these faults of the program's own, and the run did not reach their passes.
+  std::vector<Fault> unreached{};
+  [[nodiscard]] bool ok() const { return failures.empty(); }
   std::string report() const;
 };
 
 // First a run without a fault, then one with each single fault: every fault point that the program passes,
-// with every action that makes sense there, at some of its passes. Then random pairs of them.
+// with every action that makes sense there, at some of its passes, and the faults of each API that its
+// clients use. Then random pairs of them.
 struct WAVETANK_API Campaign {
   Options cluster;                    // of each run; clock, drive and recording are set here
   int passes = 2;                     // of each point, that get a fault
   std::uint64_t pairs = 0;            // random runs, each with a seed of its own
   std::optional<std::uint64_t> only;  // this one run, to look at it
+  bool explain = true;                // A failing run is played again for its timeline and its recording.
+  std::string recording_folder{};     // If it is empty, recordings go to the folder for temporary files.
   // Throws Error when the program has no run of the number `only`.
-  Result run(const std::function<void(Run&)>& program) const;
-  // The single faults that run() would try. Throws Error when the program fails without faults.
+  [[nodiscard]] Result run(const std::function<void(Run&)>& program) const;
+  // The single faults that run() would try, and those of the program's own that it passes only after another
+  // fault. Throws Error when the program fails without faults.
   std::vector<Fault> faults(const std::function<void(Run&)>& program) const;
   // One run with exactly these faults. Throws Error when a point does not have the action.
-  Result run_with(const std::function<void(Run&)>& program, const std::vector<Fault>& chosen) const;
+  [[nodiscard]] Result run_with(const std::function<void(Run&)>& program,
+                                const std::vector<Fault>& chosen) const;
 };
+
+// These two are the generator of wavetank/rapidcheck.h, for any other property testing library.
+// Returns 1 to `most` of the candidates, or none without candidates. Those that programs survive least often
+// are the most likely. A fault may get any pass between the lowest and the highest that is listed for it.
+WAVETANK_API std::vector<Fault> draw_faults(const std::vector<Fault>& candidates, std::uint64_t seed,
+                                            int most);
+// Returns the lists to try in place of a failing one, simplest first.
+WAVETANK_API std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults);
+
+// A fault is printed as the C++ code that Campaign::run_with accepts.
+WAVETANK_API std::string to_string(const Fault& fault);
+WAVETANK_API std::string to_string(const Failure& failure);
+inline std::string to_string(const Result& result) {
+  return result.report();
+}
+
+// The operators are templates, so that those which a program defines for itself take precedence.
+template <class Traits>
+std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Fault& fault) {
+  return out << sim::to_string(fault);
+}
+template <class Traits>
+std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Failure& failure) {
+  return out << sim::to_string(failure);
+}
+template <class Traits>
+std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Result& result) {
+  return out << sim::to_string(result);
+}
+template <class = void>
+bool operator==(const Fault& a, const Fault& b) {
+  return a.point == b.point && a.action == b.action && a.nth == b.nth && a.api == b.api &&
+         a.error == b.error && a.delay_ms == b.delay_ms;
+}
+template <class = void>
+bool operator!=(const Fault& a, const Fault& b) {
+  return !(a == b);
+}
 
 }  // namespace sim
 }  // namespace v1

@@ -25,22 +25,32 @@ namespace sim {
 
 // RapidCheck prints a counterexample with this, in a form that Campaign::run_with accepts as source code.
 inline void showValue(const Fault& fault, std::ostream& out) {
-  out << "{\"" << fault.point << "\", \"" << fault.action << "\", " << fault.nth << "}";
+  out << sim::to_string(fault);
+}
+
+// Generates lists of at most `most` candidates, as draw_faults() does. A list shrinks by losing faults and by
+// moving the others to earlier passes. RapidCheck's size has no effect, because every case should find bugs.
+inline rc::Gen<std::vector<Fault>> fault_lists(std::vector<Fault> candidates, int most = 8) {
+  return [all = std::move(candidates), most](const rc::Random& random, int /*size*/) {
+    return rc::shrinkable::shrinkRecur(
+        draw_faults(all, rc::Random(random).next(), most),
+        [](const std::vector<Fault>& faults) { return rc::seq::fromContainer(shrink_faults(faults)); });
+  };
 }
 
 // Generates one of the candidates, which must not be empty. It shrinks towards the first pass of its point.
 inline rc::Gen<Fault> any_fault(std::vector<Fault> candidates) {
-  return rc::gen::shrink(rc::gen::elementOf(std::move(candidates)), [](const Fault& fault) {
-    return rc::seq::map(rc::shrink::towards<std::uint64_t>(fault.nth, 1), [fault](std::uint64_t nth) {
-      return Fault{fault.point, fault.action, nth};
+  return [all = std::move(candidates)](const rc::Random& random, int /*size*/) {
+    if (all.empty()) throw rc::GenerationFailure("any_fault() needs at least one candidate.");
+    const Fault drawn = draw_faults(all, rc::Random(random).next(), 1).front();
+    return rc::shrinkable::shrinkRecur(drawn, [](const Fault& fault) {
+      return rc::seq::map(rc::shrink::towards<std::uint64_t>(fault.nth, 1), [fault](std::uint64_t nth) {
+        Fault earlier = fault;
+        earlier.nth = nth;
+        return earlier;
+      });
     });
-  });
-}
-
-// Generates lists of at most `most` candidates. A list shrinks by losing faults and by shrinking the others.
-inline rc::Gen<std::vector<Fault>> fault_lists(std::vector<Fault> candidates, int most = 4) {
-  if (candidates.empty() || most < 1) return rc::gen::just(std::vector<Fault>());
-  return rc::gen::resize(most, rc::gen::container<std::vector<Fault>>(any_fault(std::move(candidates))));
+  };
 }
 
 }  // namespace sim

@@ -1,0 +1,225 @@
+// Draws and shrinks lists of faults. Most candidates are steps inside the cluster, of which a program notices
+// little, so an even draw would rarely meet the few faults that break programs.
+#include <algorithm>
+#include <array>
+#include <map>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "harness/api/campaign_faults.h"
+#include "sim/kernel/random.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace sim {
+namespace {
+
+// A fault with the range of its passes.
+struct FaultRange {
+  const Fault* fault = nullptr;
+  std::uint64_t first = 0;
+  std::uint64_t last = 0;
+};
+
+// The candidates fall into three sources: the program's own faults, those of requests, and all others.
+constexpr std::size_t kSources = 3;
+constexpr std::size_t kOwnSource = 0;
+constexpr std::size_t kRequestSource = 1;
+constexpr std::size_t kClusterSource = 2;
+
+// A list draws from only some sources, because faults can hide each other: a crash of the program also resets
+// the state that a failed request has corrupted.
+struct SourceMix {
+  std::uint64_t weight;
+  std::array<std::uint64_t, kSources> sources;
+};
+constexpr auto kSourceMixes = std::to_array<SourceMix>({
+    {2, {1, 0, 0}},
+    {3, {0, 1, 0}},
+    {4, {2, 3, 0}},
+    {1, {1, 1, 2}},
+    {1, {0, 0, 1}},
+});
+
+// A moment is a fraction of a run, in parts per million.
+constexpr std::uint64_t kWholeRun_ppm = wt::kPpmAlways;
+
+// The weights must not all be 0.
+std::size_t draw_index(wt::RandomStream& random, const std::vector<std::uint64_t>& weights) {
+  std::uint64_t total = 0;
+  for (const std::uint64_t weight : weights) total += weight;
+  std::size_t index = 0;
+  for (std::uint64_t left = random.below(total); left >= weights[index]; ++index) left -= weights[index];
+  return index;
+}
+
+// Such a process stays down until Run::heal().
+bool takes_process_down(const Fault& fault) {
+  return fault.action == "pause" || fault.action.starts_with("crash");
+}
+
+bool takes_controller_down(const Fault& fault) {
+  return takes_process_down(fault) &&
+         (fault.point.starts_with("controller.") || fault.point.starts_with("activation."));
+}
+
+// A program cannot be expected to make progress without two brokers, or to recover without the controller.
+bool can_join(const std::vector<Fault>& list, const Fault& fault) {
+  return std::ranges::none_of(list, [&fault](const Fault& other) {
+    return other == fault || takes_controller_down(other) || takes_controller_down(fault) ||
+           (takes_process_down(other) && takes_process_down(fault));
+  });
+}
+
+class FaultDrawer {
+ public:
+  FaultDrawer(const std::vector<Fault>& candidates, std::uint64_t seed) : random_(seed) {
+    using Key =
+        std::tuple<std::string_view, std::string_view, std::string_view, std::string_view, std::int64_t>;
+    std::map<Key, FaultRange> ranges;
+    for (const Fault& fault : candidates) {
+      const Key key(fault.point, fault.action, fault.api, fault.error, fault.delay_ms);
+      FaultRange& range = ranges.try_emplace(key, FaultRange{&fault, fault.nth, fault.nth}).first->second;
+      range.first = std::min(range.first, fault.nth);
+      range.last = std::max(range.last, fault.nth);
+    }
+    for (const auto& entry : ranges) add(entry.second);
+  }
+
+  // There must be a candidate.
+  std::vector<Fault> draw_list(std::uint64_t most) {
+    const std::vector<std::uint64_t> sources = draw_sources();
+    const std::uint64_t moment_ppm = draw_moment();
+    // Long lists try more pairs of faults, and shrinking removes what is needless.
+    const std::uint64_t first_length = random_.below(most);
+    const std::uint64_t length = 1 + std::max(first_length, random_.below(most));
+    std::vector<Fault> list;
+    for (std::uint64_t i = 0; i < length; ++i) {
+      const FaultRange& range = draw_range(sources_.at(draw_index(random_, sources)));
+      // Faults interact when one meets the recovery from another, so half of them share their moment.
+      const std::uint64_t at_ppm = random_.below(2) == 0 ? moment_ppm : draw_moment();
+      const std::uint64_t count = range.last - range.first + 1;
+      Fault fault = *range.fault;
+      fault.nth =
+          range.first + count / kWholeRun_ppm * at_ppm + count % kWholeRun_ppm * at_ppm / kWholeRun_ppm;
+      if (can_join(list, fault)) list.push_back(std::move(fault));
+    }
+    return list;
+  }
+
+ private:
+  struct Source {
+    std::vector<std::vector<FaultRange>> families;
+    std::vector<std::uint64_t> weights;  // There is one for each family.
+  };
+
+  // The ranges arrive in the order of their points. Inside the cluster, the points that share the first word
+  // of their names form a family, so that a path with many steps does not crowd out the others.
+  void add(const FaultRange& range) {
+    const Fault& fault = *range.fault;
+    std::size_t index = fault.api.empty() ? kClusterSource : kRequestSource;
+    if (fault.action.empty()) index = kOwnSource;
+    Source& source = sources_.at(index);
+    const std::string word = fault.point.substr(0, fault.point.find('.')) + ".";
+    if (index != kClusterSource || source.families.empty() ||
+        !source.families.back().front().fault->point.starts_with(word)) {
+      source.families.emplace_back();
+      source.weights.push_back(index == kRequestSource ? request_weight(fault) : 1);
+    }
+    source.families.back().push_back(range);
+  }
+
+  // Returns the weight of each source in one list.
+  std::vector<std::uint64_t> draw_sources() {
+    std::vector<std::vector<std::uint64_t>> mixes;
+    std::vector<std::uint64_t> weights;
+    for (const SourceMix& mix : kSourceMixes) {
+      std::vector<std::uint64_t> present;
+      for (std::size_t i = 0; i < kSources; ++i)
+        present.push_back(sources_.at(i).families.empty() ? 0 : mix.sources.at(i));
+      weights.push_back(std::ranges::max(present) > 0 ? mix.weight : 0);
+      mixes.push_back(std::move(present));
+    }
+    return mixes[draw_index(random_, weights)];
+  }
+
+  const FaultRange& draw_range(const Source& source) {
+    const std::vector<FaultRange>& family = source.families[draw_index(random_, source.weights)];
+    return family[random_.below(family.size())];
+  }
+
+  // Many programs do their work first and then idle, so one moment in four leans towards the start.
+  std::uint64_t draw_moment() {
+    const std::uint64_t moment_ppm = random_.below(kWholeRun_ppm);
+    return random_.below(4) == 0 ? moment_ppm * moment_ppm / kWholeRun_ppm : moment_ppm;
+  }
+
+  wt::RandomStream random_;
+  std::array<Source, kSources> sources_;
+};
+
+using FaultLists = std::vector<std::vector<Fault>>;
+
+std::vector<Fault> without_fault(std::vector<Fault> faults, std::size_t index) {
+  faults.erase(faults.begin() + static_cast<std::ptrdiff_t>(index));
+  return faults;
+}
+
+void add_sublists(const std::vector<Fault>& faults, FaultLists& out) {
+  constexpr std::size_t kMostPaired = 8;
+  const std::size_t count = faults.size();
+  if (count > 0) out.emplace_back();
+  for (std::size_t i = 0; count > 2 && i < count; ++i) out.push_back({faults[i]});
+  for (std::size_t i = 0; count > 1 && i < count; ++i) out.push_back(without_fault(faults, i));
+  // Faults shift each other's passes, so a pair may fail although no list with one fault less does.
+  for (std::size_t i = 0; count > 3 && count <= kMostPaired && i < count; ++i) {
+    for (std::size_t j = i + 1; j < count; ++j) out.push_back({faults[i], faults[j]});
+  }
+}
+
+void add_earlier_passes(const std::vector<Fault>& faults, FaultLists& out) {
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    for (std::uint64_t step = std::max<std::uint64_t>(faults[i].nth, 1) - 1; step > 0; step /= 2)
+      out.emplace_back(faults)[i].nth -= step;
+  }
+  // Faults that must meet can only move together.
+  if (faults.size() < 2 || std::ranges::any_of(faults, [](const Fault& fault) { return fault.nth < 2; }))
+    return;
+  for (Fault& fault : out.emplace_back(faults)) --fault.nth;
+}
+
+// A fault may be needed only because it shifts the passes of another one, which then does as well elsewhere.
+void add_shifted_sublists(const std::vector<Fault>& faults, FaultLists& out) {
+  constexpr std::uint64_t kFarthestShift = 3;
+  for (std::size_t removed = 0; faults.size() > 1 && removed < faults.size(); ++removed) {
+    const std::vector<Fault> rest = without_fault(faults, removed);
+    for (std::size_t i = 0; i < rest.size(); ++i) {
+      for (std::uint64_t shift = 1; shift <= kFarthestShift; ++shift) {
+        if (rest[i].nth > shift) out.emplace_back(rest)[i].nth -= shift;
+        out.emplace_back(rest)[i].nth += shift;
+      }
+    }
+  }
+}
+
+}  // namespace
+
+std::vector<Fault> draw_faults(const std::vector<Fault>& candidates, std::uint64_t seed, int most) {
+  if (candidates.empty() || most < 1) return {};
+  return FaultDrawer(candidates, seed).draw_list(static_cast<std::uint64_t>(most));
+}
+
+std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults) {
+  constexpr std::size_t kMostShifted = 5;
+  FaultLists simpler;
+  add_sublists(faults, simpler);
+  add_earlier_passes(faults, simpler);
+  if (faults.size() <= kMostShifted) add_shifted_sublists(faults, simpler);
+  return simpler;
+}
+
+}  // namespace sim
+}  // namespace v1
+}  // namespace wavetank

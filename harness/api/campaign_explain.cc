@@ -1,0 +1,183 @@
+#include "harness/api/campaign_explain.h"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_split.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <filesystem>
+#include <string_view>
+#include <system_error>
+#include <typeindex>
+
+#include "harness/api/campaign_run.h"
+#include "harness/report/run_report.h"
+#include "harness/timeline/event.h"
+#include "harness/timeline/text.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace sim {
+namespace {
+
+// The limit also bounds the replay from which the timeline comes.
+constexpr std::uint64_t kMaxRecording_bytes = std::uint64_t{16} << 20;
+// A longer timeline keeps only the lines around each fault, and its end.
+constexpr std::size_t kMaxWholeTimeline_lines = 150;
+constexpr std::size_t kBeforeFault_lines = 12;
+constexpr std::size_t kAfterFault_lines = 30;
+constexpr std::size_t kTimelineEnd_lines = 30;
+// A line of a timeline begins with its time, aligned to the right.
+constexpr std::size_t kTimePrefix_bytes = 12;
+constexpr std::string_view kOwnFaultActor = "fault";
+
+// The file is new, so nobody else who can write to the folder has chosen where it leads.
+wt::StatusOr<std::string> create_recording_file(const std::string& folder) {
+  constexpr std::string_view kSuffix = ".wtj";
+  std::error_code error;
+  const std::filesystem::path parent =
+      folder.empty() ? std::filesystem::temp_directory_path(error) : std::filesystem::absolute(folder, error);
+  if (!error) std::filesystem::create_directories(parent, error);
+  std::string path = (parent / "wavetank-campaign-XXXXXX").string() + std::string(kSuffix);
+  const int descriptor = error ? -1 : ::mkstemps(path.data(), static_cast<int>(kSuffix.size()));
+  if (descriptor < 0) {
+    if (!error) error.assign(errno, std::generic_category());
+    return wt::make_status(wt::StatusCode::kUnavailable,
+                           "no recording can be created in '" + parent.string() + "': " + error.message());
+  }
+  ::close(descriptor);
+  return path;
+}
+
+// The cluster does not know the program's own faults, so its recording lacks them.
+void insert_strikes(const std::vector<Strike>& strikes, wt::TimeNs start_ns,
+                    std::vector<std::string>& lines) {
+  auto place = lines.begin();
+  for (const Strike& strike : strikes) {
+    wt::harness::TimelineEvent event;
+    event.kind = wt::harness::TimelineEvent::Kind::rule;
+    event.time_ns = strike.time.time_since_epoch().count();
+    event.who = kOwnFaultActor;
+    event.what = in_words(strike.fault);
+    const std::string line = wt::harness::to_text(event, start_ns);
+    place = std::find_if(place, lines.end(), [&line](const std::string& other) {
+      const bool has_time = other.find("…") > kTimePrefix_bytes;
+      return has_time && other.compare(0, kTimePrefix_bytes, line, 0, kTimePrefix_bytes) >= 0;
+    });
+    place = lines.insert(place, line) + 1;
+  }
+}
+
+bool shows_fault(std::string_view line) {
+  line.remove_prefix(std::min(line.size(), kTimePrefix_bytes));
+  return line.starts_with("rule ") || line.starts_with(std::string(kOwnFaultActor) + " ");
+}
+
+// The campaign's own rules act once each, but those of the program may act all the time.
+std::string abridged_timeline(const std::vector<std::string>& lines, std::size_t most_faults) {
+  std::vector<bool> kept(lines.size(), lines.size() <= kMaxWholeTimeline_lines);
+  const auto keep = [&kept](std::size_t at, std::size_t before, std::size_t after) {
+    for (std::size_t i = at - std::min(at, before); i < std::min(kept.size(), at + after + 1); ++i)
+      kept[i] = true;
+  };
+  keep(lines.size(), kTimelineEnd_lines, 0);
+  for (std::size_t i = 0; i < lines.size() && most_faults > 0; ++i) {
+    if (!shows_fault(lines[i])) continue;
+    keep(i, kBeforeFault_lines, kAfterFault_lines);
+    --most_faults;
+  }
+  std::string text;
+  std::int64_t skipped = 0;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    if (kept[i] && skipped > 0)
+      absl::StrAppend(&text, "  … ", wt::harness::counted(skipped, "line"), " left out\n");
+    if (kept[i]) absl::StrAppend(&text, lines[i], "\n");
+    skipped = kept[i] ? 0 : skipped + 1;
+  }
+  return text;
+}
+
+std::string timeline_of_recording(const std::string& path, const std::vector<Strike>& strikes,
+                                  std::size_t fault_count) {
+  constexpr std::size_t kMostRulesOfProgram = 4;
+  const auto journal = wt::harness::JournalReader::open_file(path);
+  const wt::StatusOr<wt::harness::RunReport> report =
+      journal.ok() ? wt::harness::report_run(path, wt::harness::ReportOptions::Form::text) : journal.status();
+  if (!report.ok()) return "There is no timeline: " + std::string(wt::message_of(report.status())) + "\n";
+  std::vector<std::string> lines = absl::StrSplit(report->text, '\n', absl::SkipEmpty());
+  insert_strikes(strikes, journal->head().epoch_ns, lines);
+  std::string text = "what happened, in seconds since the cluster began:\n" +
+                     abridged_timeline(lines, fault_count + kMostRulesOfProgram);
+  if (!report->problem.empty()) absl::StrAppend(&text, "The timeline ends early: ", report->problem, "\n");
+  return text;
+}
+
+bool is_simpler_case(const std::vector<Fault>& faults, const std::vector<Fault>& earlier) {
+  return faults.size() <= earlier.size() && std::ranges::all_of(faults, [&](const Fault& fault) {
+           return std::ranges::any_of(earlier, [&](const Fault& other) {
+             return is_same_kind(fault, other) && (faults.size() < earlier.size() || fault.nth <= other.nth);
+           });
+         });
+}
+
+}  // namespace
+
+std::vector<Fault> without_counters(std::vector<Fault> faults) {
+  if (faults.empty()) faults.push_back({"", "", 0});  // No pass has the number 0.
+  return faults;
+}
+
+void explain_failure(const std::function<void(Run&)>& program, Options options, const std::string& folder,
+                     Failure& failure) {
+  const wt::StatusOr<std::string> path = create_recording_file(folder);
+  if (!path.ok()) {
+    failure.timeline = "There is no timeline, because " + std::string(wt::message_of(path.status())) + ".\n";
+    return;
+  }
+  options.recording = Recording::file(*path, kMaxRecording_bytes);
+  std::vector<Strike> strikes;
+  bool repeats = false;
+  {
+    // The recording is complete only when its cluster is gone.
+    RunImpl run(options, without_counters(failure.injected));
+    run.play(program);
+    strikes = run.struck();
+    repeats = run.failed() && run.check() == failure.check;
+  }
+  if (!repeats) {
+    std::error_code ignored;
+    std::filesystem::remove(*path, ignored);
+    failure.timeline =
+        "There is no timeline, because the run did not fail in the same way when it was played again. The "
+        "program keeps state between runs, or uses a clock or random numbers of its own.\n";
+    return;
+  }
+  failure.recording = *path;
+  failure.timeline = timeline_of_recording(*path, strikes, failure.injected.size());
+}
+
+void delete_superseded_recording(const std::function<void(Run&)>& program, const Failure& failure) {
+  using Function = void (*)(Run&);
+  struct Recorded {
+    std::type_index type = typeid(void);
+    Function function = nullptr;
+    std::vector<Fault> faults;
+    std::string path;
+  };
+  thread_local Recorded previous;
+  const Function* const function = program.target<Function>();
+  Recorded now{program.target_type(), function == nullptr ? nullptr : *function, failure.injected,
+               failure.recording};
+  if (now.type == previous.type && now.function == previous.function &&
+      is_simpler_case(now.faults, previous.faults)) {
+    std::error_code ignored;  // The user may have moved the file.
+    std::filesystem::remove(previous.path, ignored);
+  }
+  previous = std::move(now);
+}
+
+}  // namespace sim
+}  // namespace v1
+}  // namespace wavetank

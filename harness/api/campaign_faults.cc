@@ -1,0 +1,230 @@
+#include "harness/api/campaign_faults.h"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <array>
+#include <span>
+#include <string_view>
+
+#include "harness/simulation/single_faults.h"
+#include "harness/timeline/text.h"
+#include "sim/faults/points.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace sim {
+namespace {
+
+// The delay of a retriable error lets other requests queue up behind the one that fails.
+constexpr std::int64_t kRetriableDelay_ms = 200;
+// Clients commit automatically every 5 s by default.
+constexpr std::int64_t kSlowResponse_ms = 6'000;
+// Clients give up a request, and coordinators a transaction, after 60 s by default.
+constexpr std::int64_t kStalledResponse_ms = 70'000;
+
+// What a request means to a program decides which faults it gets, and how often.
+enum class Role : std::uint8_t { write, commit, transaction_end, heartbeat, other };
+
+struct ApiRow {
+  std::string_view name;
+  Role role;
+  std::string_view retriable_error;  // A real broker can give this error to that request.
+};
+
+constexpr auto kKafkaApis = std::to_array<ApiRow>({
+    {"Produce", Role::write, "NOT_ENOUGH_REPLICAS"},
+    {"OffsetCommit", Role::commit, "NOT_COORDINATOR"},
+    {"TxnOffsetCommit", Role::commit, "NOT_COORDINATOR"},
+    {"ShareAcknowledge", Role::commit, "SHARE_SESSION_NOT_FOUND"},
+    {"EndTxn", Role::transaction_end, "NOT_COORDINATOR"},
+    {"Heartbeat", Role::heartbeat, "NOT_COORDINATOR"},
+    {"ConsumerGroupHeartbeat", Role::heartbeat, "NOT_COORDINATOR"},
+    {"ShareGroupHeartbeat", Role::heartbeat, "NOT_COORDINATOR"},
+    {"Fetch", Role::other, "NOT_LEADER_OR_FOLLOWER"},
+    {"ShareFetch", Role::other, "SHARE_SESSION_NOT_FOUND"},
+    {"ListOffsets", Role::other, "NOT_LEADER_OR_FOLLOWER"},
+    {"OffsetFetch", Role::other, "NOT_COORDINATOR"},
+    {"JoinGroup", Role::other, "NOT_COORDINATOR"},
+    {"SyncGroup", Role::other, "NOT_COORDINATOR"},
+    {"InitProducerId", Role::other, "COORDINATOR_LOAD_IN_PROGRESS"},
+    {"AddPartitionsToTxn", Role::other, "NOT_COORDINATOR"},
+    {"AddOffsetsToTxn", Role::other, "NOT_COORDINATOR"},
+});
+
+constexpr auto kPulsarCommands = std::to_array<ApiRow>({
+    {"SEND", Role::write, "PersistenceError"},
+    {"ACK", Role::commit, ""},
+    {"END_TXN", Role::transaction_end, "TransactionCoordinatorNotFound"},
+    {"NEW_TXN", Role::other, "TransactionCoordinatorNotFound"},
+    {"PRODUCER", Role::other, "ServiceNotReady"},
+    {"SUBSCRIBE", Role::other, "ServiceNotReady"},
+});
+
+struct Protocol {
+  std::span<const ApiRow> apis;
+  const char* received;  // A request passes these two points.
+  const char* answered;
+  const char* final_error;  // No client retries a write after it.
+  const char* transaction_end;
+};
+
+constexpr std::array<Protocol, 2> kProtocols = {{
+    {kKafkaApis, "kafka.request.received", "kafka.request.answered", "UNKNOWN_SERVER_ERROR", "EndTxn"},
+    {kPulsarCommands, "pulsar.command.received", "pulsar.command.answered", "NotAllowedError", "END_TXN"},
+}};
+
+bool is_of_pulsar(const Fault& fault) {
+  return fault.point.starts_with("pulsar.");
+}
+
+const Protocol& protocol_of(const Fault& fault) {
+  return kProtocols.at(is_of_pulsar(fault) ? 1 : 0);
+}
+
+const ApiRow* row_of(const Fault& fault) {
+  const std::span<const ApiRow> apis = protocol_of(fault).apis;
+  const auto found = std::ranges::find(apis, std::string_view(fault.api), &ApiRow::name);
+  return found == apis.end() ? nullptr : &*found;
+}
+
+Fault counter_of(const Protocol& protocol, std::string_view api) {
+  return {protocol.received, "observe", 0, std::string(api)};
+}
+
+// A client that stalls loses its session or its transaction, so those two actions stand for a stall.
+std::vector<Fault> kinds_of(const Protocol& protocol, const ApiRow& row, bool has_members,
+                            bool has_transactions) {
+  std::vector<Fault> kinds;
+  const auto add = [&](const char* point, const char* action, std::string_view error = {},
+                       std::int64_t delay_ms = 0) {
+    kinds.push_back({point, action, 1, std::string(row.name), std::string(error), delay_ms});
+  };
+  const bool writes = row.role == Role::write;
+  add(protocol.received, "close_after");
+  if (!row.retriable_error.empty()) add(protocol.received, "answer", row.retriable_error, kRetriableDelay_ms);
+  if (row.role == Role::commit || row.role == Role::heartbeat || (writes && has_members))
+    add(protocol.received, "expire_member");
+  if (row.role == Role::heartbeat || row.role == Role::other) return kinds;
+  if (row.role == Role::transaction_end || (writes && has_transactions))
+    add(protocol.received, "abort_transaction");
+  add(protocol.received, "close");
+  add(protocol.answered, "delay", {}, kSlowResponse_ms);
+  add(protocol.answered, "crash");
+  if (!writes) return kinds;
+  add(protocol.received, "answer", protocol.final_error);
+  add(protocol.answered, "delay", {}, kStalledResponse_ms);
+  return kinds;
+}
+
+}  // namespace
+
+std::string site_of(const Fault& fault) {
+  return fault.api.empty() ? fault.point : fault.point + " for " + fault.api;
+}
+
+std::vector<Fault> counters_of(const Options& options) {
+  const bool replicated = options.log_kind == LogKind::replicated;
+  std::vector<Fault> counters;
+  // A rule at any other point would raise a warning, and in strict mode an error.
+  for (const wt::FaultPoint& point : wt::kFaultPoints) {
+    if (!point.exists_with(replicated) || !point.exists_with_controllers(options.controllers > 1)) continue;
+    counters.push_back({std::string(point.name), "observe", 0});
+    for (const Protocol& protocol : kProtocols) {
+      if (point.name != protocol.received) continue;
+      for (const ApiRow& row : protocol.apis) counters.push_back(counter_of(protocol, row.name));
+    }
+  }
+  return counters;
+}
+
+std::vector<Fault> point_faults(const std::map<std::string, std::uint64_t>& passes, std::uint64_t per_site) {
+  std::vector<Fault> faults;
+  for (const wt::harness::Fault& single : wt::harness::single_faults(passes, per_site)) {
+    // Nobody releases what is held, and the program may wait for it. A delay does the same for a while.
+    if (single.action != "hold") faults.push_back({single.point, single.action, single.nth});
+  }
+  return faults;
+}
+
+std::vector<Fault> request_faults(const std::map<std::string, std::uint64_t>& passes,
+                                  std::uint64_t per_site) {
+  std::vector<Fault> faults;
+  for (const Protocol& protocol : kProtocols) {
+    const auto count = [&](std::string_view api) -> std::uint64_t {
+      const auto found = passes.find(site_of(counter_of(protocol, api)));
+      return found == passes.end() ? 0 : found->second;
+    };
+    const bool has_members = count("JoinGroup") + count("ConsumerGroupHeartbeat") > 0;
+    for (const ApiRow& row : protocol.apis) {
+      for (Fault& kind : kinds_of(protocol, row, has_members, count(protocol.transaction_end) > 0)) {
+        for (const std::uint64_t nth : wt::harness::spread(count(row.name), per_site)) {
+          kind.nth = nth;
+          faults.push_back(kind);
+        }
+      }
+    }
+  }
+  return faults;
+}
+
+std::uint64_t request_weight(const Fault& fault) {
+  const ApiRow* const row = row_of(fault);
+  if (row == nullptr || row->role == Role::heartbeat || row->role == Role::other) return 1;
+  const std::uint64_t of_api = row->role == Role::write ? 6 : 3;
+  // A client that sends a request again can duplicate or reorder records. The other faults only take time.
+  const bool is_repeated =
+      fault.action == "close_after" || (fault.action == "answer" && row->role == Role::write);
+  return is_repeated || needs_recovery(fault) ? 3 * of_api : of_api;
+}
+
+bool needs_recovery(const Fault& fault) {
+  return fault.action.empty() || fault.action == "expire_member" || fault.action == "abort_transaction" ||
+         fault.error == protocol_of(fault).final_error;
+}
+
+bool is_same_kind(const Fault& a, const Fault& b) {
+  return a.point == b.point && a.action == b.action && a.api == b.api && a.error == b.error &&
+         a.delay_ms == b.delay_ms;
+}
+
+bool is_listed(const Fault& fault) {
+  if (const ApiRow* const row = row_of(fault)) {
+    return std::ranges::any_of(kinds_of(protocol_of(fault), *row, true, true),
+                               [&fault](const Fault& kind) { return is_same_kind(kind, fault); });
+  }
+  return std::ranges::any_of(point_faults({{fault.point, 1}}, 1),
+                             [&fault](const Fault& kind) { return is_same_kind(kind, fault); });
+}
+
+wt::cluster::json::object rule_of(const Fault& fault) {
+  wt::cluster::json::object rule = wt::harness::rule_of({fault.point, fault.action, fault.nth});
+  if (!fault.api.empty()) rule[is_of_pulsar(fault) ? "command" : "api"] = fault.api;
+  if (!fault.error.empty()) rule["error"] = fault.error;
+  if (fault.delay_ms != 0) rule["delay_ms"] = fault.delay_ms;
+  return rule;
+}
+
+std::string in_words(const Fault& fault) {
+  std::string action = fault.action;
+  if (!fault.error.empty()) absl::StrAppend(&action, " with ", fault.error);
+  if (fault.delay_ms != 0)
+    absl::StrAppend(&action, fault.action == "delay" ? " of " : " after ", fault.delay_ms, " ms");
+  return wt::harness::printable(
+      absl::StrCat(action, fault.action.empty() ? "" : " at ", site_of(fault), ", pass ", fault.nth));
+}
+
+std::string to_string(const Fault& fault) {
+  using wt::harness::string_literal;
+  std::string text =
+      absl::StrCat("{", string_literal(fault.point), ", ", string_literal(fault.action), ", ", fault.nth);
+  const bool has_details = !fault.error.empty() || fault.delay_ms != 0;
+  if (has_details || !fault.api.empty()) absl::StrAppend(&text, ", ", string_literal(fault.api));
+  if (has_details) absl::StrAppend(&text, ", ", string_literal(fault.error));
+  if (fault.delay_ms != 0) absl::StrAppend(&text, ", ", fault.delay_ms);
+  return text + "}";
+}
+
+}  // namespace sim
+}  // namespace v1
+}  // namespace wavetank

@@ -1,0 +1,47 @@
+// The faults that a campaign tries on a program, and their rules.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/cluster/json_fields.h"
+#include "wavetank/campaign.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace sim {
+
+// A fault of the program's own that has struck.
+struct Strike {
+  Fault fault;
+  TimePoint time;
+};
+
+// Returns the name under which the passes of the fault's point and API are counted.
+std::string site_of(const Fault& fault);
+// Returns the rules that count the passes of every site which a cluster with these options has.
+std::vector<Fault> counters_of(const Options& options);
+
+// Both take the passes of a run by site_of(), and return each fault at `per_site` of them. The first knows
+// only points, and the second has the faults of the Kafka APIs and Pulsar commands that the run has used.
+std::vector<Fault> point_faults(const std::map<std::string, std::uint64_t>& passes, std::uint64_t per_site);
+std::vector<Fault> request_faults(const std::map<std::string, std::uint64_t>& passes, std::uint64_t per_site);
+
+// Returns how often a fault with an API is drawn, relative to the others with an API.
+std::uint64_t request_weight(const Fault& fault);
+// Returns whether the program itself must recover from the fault, and not just its client.
+bool needs_recovery(const Fault& fault);
+// Returns whether only the passes of the two faults differ.
+bool is_same_kind(const Fault& a, const Fault& b);
+// Returns whether the functions above can return this fault, so that its rule is known to be valid.
+bool is_listed(const Fault& fault);
+
+wt::cluster::json::object rule_of(const Fault& fault);
+// Returns a phrase such as "close_after at kafka.request.received for Produce, pass 3".
+std::string in_words(const Fault& fault);
+
+}  // namespace sim
+}  // namespace v1
+}  // namespace wavetank
