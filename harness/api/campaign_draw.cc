@@ -36,9 +36,9 @@ struct SourceMix {
   std::array<std::uint64_t, kSources> sources;
 };
 constexpr auto kSourceMixes = std::to_array<SourceMix>({
-    {2, {1, 0, 0}},
+    {4, {1, 0, 0}},
     {3, {0, 1, 0}},
-    {4, {2, 3, 0}},
+    {5, {1, 1, 0}},
     {1, {1, 1, 2}},
     {1, {0, 0, 1}},
 });
@@ -150,10 +150,12 @@ class FaultDrawer {
     return family[random_.below(family.size())];
   }
 
-  // Many programs do their work first and then idle, so one moment in four leans towards the start.
+  // The first pass of a point is special, and many programs do their work early and then idle.
   std::uint64_t draw_moment() {
     const std::uint64_t moment_ppm = random_.below(kWholeRun_ppm);
-    return random_.below(4) == 0 ? moment_ppm * moment_ppm / kWholeRun_ppm : moment_ppm;
+    const std::uint64_t choice = random_.below(6);
+    if (choice < 2) return 0;
+    return choice == 2 ? moment_ppm * moment_ppm / kWholeRun_ppm : moment_ppm;
   }
 
   wt::RandomStream random_;
