@@ -1,7 +1,17 @@
 // The simulated clients of a campaign's run (include/wavetank/campaign.h).
+#include <absl/strings/escaping.h>
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <array>
+#include <exception>
 #include <utility>
 
 #include "harness/api/campaign_run.h"
+#include "harness/api/cluster_impl.h"
+#include "harness/timeline/text.h"
+#include "sim/formats/murmur2.h"
+#include "sim/formats/text/utf8.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -9,88 +19,331 @@ namespace sim {
 namespace {
 
 // Clients give up long before a run ends for want of an answer.
+constexpr std::int64_t kRequestTimeout_ms = 2'000;
 constexpr std::int64_t kDeliveryTimeout_ms = 20'000;
 constexpr std::int64_t kSessionTimeout_ms = 6'000;
 constexpr std::int64_t kTransactionTimeout_ms = 20'000;
 
-std::string text_at(const json::object& from, const char* name) {
-  const json::value* text = from.if_contains(name);
-  return text != nullptr && text->is_string() ? std::string(wt::cluster::view(text->get_string())) : "";
+// Bytes that are not UTF-8 come in a field of their own.
+std::optional<std::string> bytes_at(const json::object& from, const std::string& name) {
+  if (const json::value* const encoded = from.if_contains(name + "_base64")) {
+    std::string bytes;
+    if (absl::Base64Unescape(encoded->as_string().c_str(), &bytes)) return bytes;
+  }
+  const json::value* const text = from.if_contains(name);
+  if (text == nullptr || !text->is_string()) return std::nullopt;
+  return std::string(wt::cluster::view(text->get_string()));
 }
 
-std::vector<Record> records_in(const json::object& answer) {
-  std::vector<Record> records;
-  for (const json::value& one : answer.at("records").as_array()) {
-    const json::object& from = one.as_object();
-    Record& record = records.emplace_back();
-    record.partition = from.at("partition").to_number<int>();
-    record.offset = from.at("offset").to_number<std::int64_t>();
-    record.key = text_at(from, "key");
-    record.value = text_at(from, "value");
+template <class Number>
+Number number_or(const json::object& from, const char* name, Number absent) {
+  const json::value* const number = from.if_contains(name);
+  return number == nullptr ? absent : number->to_number<Number>();
+}
+
+Record record_in(const json::object& from, const std::string& topic) {
+  const std::optional<std::string> key = bytes_at(from, "key");
+  const std::optional<std::string> value = bytes_at(from, "value");
+  Record record{from.at("partition").to_number<int>(),
+                number_or<std::int64_t>(from, "offset", -1),
+                key.value_or(""),
+                value.value_or(""),
+                key.has_value(),
+                value.has_value()};
+  record.topic = bytes_at(from, "topic").value_or(topic);
+  record.entry = number_or<std::int64_t>(from, "entry", -1);
+  record.batch_index = number_or(from, "batch_index", -1);
+  record.delivery_count =
+      record.entry < 0 ? number_or(from, "delivery_count", -1) : number_or(from, "redelivery_count", 0) + 1;
+  if (const json::value* const headers = from.if_contains("header_list")) {
+    for (const json::value& header : headers->as_array())
+      record.headers.push_back(
+          {bytes_at(header.as_object(), "name").value_or(""), bytes_at(header.as_object(), "value")});
   }
-  return records;
+  return record;
+}
+
+void append_records(const json::object& answer, const std::string& topic, std::vector<Record>& out) {
+  for (const json::value& one : answer.at("records").as_array())
+    out.push_back(record_in(one.as_object(), topic));
+}
+
+// Text stays text, so that the timeline can show it. The command `send` would replace a '%' in text.
+json::object value_fields(const std::optional<std::string>& value,
+                          const std::optional<std::string>& key = {}) {
+  json::object fields;
+  if (!value) return fields;
+  const bool is_text =
+      wt::is_utf8(*value) && value->find('%') == std::string::npos && (!key || wt::is_utf8(*key));
+  fields["value"].emplace_array().emplace_back(is_text ? *value : absl::Base64Escape(*value));
+  if (key) fields["key"] = is_text ? *key : absl::Base64Escape(*key);
+  if (!is_text) fields["base64"] = true;
+  return fields;
+}
+
+json::array header_fields(const std::vector<Record::Header>& headers) {
+  json::array list;
+  for (const Record::Header& header : headers) {
+    if (!wt::is_utf8(header.name))
+      throw Error(ErrorCode::invalid_argument, "The name of a header must be UTF-8.");
+    json::object fields;
+    fields["name"] = header.name;
+    if (header.value && wt::is_utf8(*header.value)) fields["value"] = *header.value;
+    if (header.value && !wt::is_utf8(*header.value))
+      fields["value_base64"] = absl::Base64Escape(*header.value);
+    list.emplace_back(std::move(fields));
+  }
+  return list;
+}
+
+json::object member_options(const std::string& group, const std::vector<std::string>& topics) {
+  json::object options{{"group", group}, {"isolation", "read_committed"}};
+  options["topics"] = json::array(topics.begin(), topics.end());
+  options["request_timeout_ms"] = kRequestTimeout_ms;
+  return options;
+}
+
+std::string quoted_bytes(const std::string& bytes) {
+  return "\"" + wt::harness::printable(bytes) + "\"";
 }
 
 }  // namespace
 
+// These are the commands of a client. They are not its members, because the public header knows no JSON.
+class ClientCalls {
+ public:
+  explicit ClientCalls(SimulatedClient& client) : client_(client) {}
+
+  void start(const std::string& kind, json::object options) {
+    client_.name_ = client_.run_.add_client(kind, std::move(options), client_.error_);
+  }
+
+  std::optional<json::object> call(const char* command, json::object fields = {}) {
+    client_.error_.clear();
+    return client_.run_.call(command, client_.name_, client_.error_, std::move(fields));
+  }
+  bool succeeds(const char* command, json::object fields = {}) {
+    return call(command, std::move(fields)).has_value();
+  }
+
+  // Returns the field `position` of the response.
+  std::optional<std::int64_t> send(const std::string& topic, const OutgoingRecord& record,
+                                   const char* position) {
+    json::object fields = value_fields(record.value, record.key);
+    fields["topic"] = topic;
+    fields["partition"] = partition_of(topic, record);
+    if (!record.headers.empty()) fields["header_list"] = header_fields(record.headers);
+    const std::optional<json::object> answer = call("send", std::move(fields));
+    if (!answer) return std::nullopt;
+    return answer->at(position).to_number<std::int64_t>();
+  }
+
+  std::optional<std::vector<Record>> try_poll() {
+    client_.has_unchecked_poll_ = false;
+    json::object fields;
+    fields["partial"] = true;
+    const std::optional<json::object> answer = call("poll", std::move(fields));
+    if (!answer) return std::nullopt;
+    std::vector<Record> records;
+    append_records(*answer, "", records);
+    return records;
+  }
+
+  std::vector<Record> poll() {
+    std::optional<std::vector<Record>> records = try_poll();
+    client_.has_unchecked_poll_ = !records && client_.run_.is_healed();
+    return std::move(records).value_or(std::vector<Record>());
+  }
+
+ private:
+  int partition_of(const std::string& topic, const OutgoingRecord& record) {
+    if (record.partition != -1) return record.partition;
+    if (!record.key) return 0;
+    const json::object answer = detail::unwrap(
+        client_.run_.cluster().query(json::serialize(json::object{{"get", "topic"}, {"topic", topic}})));
+    return static_cast<int>((wt::formats::murmur2(*record.key) & 0x7FFFFFFFU) %
+                            answer.at("partitions").as_array().size());
+  }
+
+  SimulatedClient& client_;
+};
+
 std::vector<Record> Run::records(const std::string& topic) {
-  const auto answer = impl_.call({{"do", "read_records"}, {"topic", topic}});
-  return answer ? records_in(*answer) : std::vector<Record>();
+  std::vector<Record> records;
+  std::vector<std::pair<int, std::int64_t>> unread{{-1, 0}};
+  while (!unread.empty()) {
+    const json::object request{{"do", "read_records"},
+                               {"topic", topic},
+                               {"partition", unread.back().first},
+                               {"from", unread.back().second}};
+    unread.pop_back();
+    std::string error;
+    const std::optional<json::object> page = impl_.call(request, &error);
+    if (!page)
+      throw Error(ErrorCode::invalid_argument, "The records of '" + topic + "' cannot be read: " + error,
+                  error);
+    append_records(*page, topic, records);
+    if (!page->contains("more")) continue;
+    for (const json::value& rest : page->at("more").as_array())
+      unread.emplace_back(rest.at("partition").to_number<int>(), rest.at("offset").to_number<std::int64_t>());
+  }
+  std::ranges::stable_sort(records, {}, &Record::partition);
+  return records;
 }
 
-Producer::Producer(Run& run, const std::string& transactional_id) : run_(run.impl_) {
-  json::object options{{"delivery_timeout_ms", kDeliveryTimeout_ms}};
-  if (!transactional_id.empty()) {
-    options["transactional_id"] = transactional_id;
-    options["transaction_timeout_ms"] = kTransactionTimeout_ms;
+SimulatedClient::~SimulatedClient() {
+  if (has_unchecked_poll_ && std::uncaught_exceptions() == 0) {
+    run_.note_failure("poll.unchecked",
+                      "The last poll of " + name_ +
+                          " returned no records because it failed, and the program did not call error().");
   }
-  name_ = run_.add_client("kafka_producer", std::move(options));
+  if (!name_.empty()) run_.remove_client(name_);
 }
-Producer::~Producer() {
-  run_.remove_client(name_);
+
+Producer::Producer(Run& run, const std::string& transactional_id) : SimulatedClient(run) {
+  start({.transactional_id = transactional_id});
+}
+Producer::~Producer() = default;
+
+void Producer::start(const ProducerOptions& options) {
+  const bool waits_for_all = options.acks == ProducerOptions::Acks::all;
+  json::object fields{{"delivery_timeout_ms", kDeliveryTimeout_ms},
+                      {"request_timeout_ms", kRequestTimeout_ms}};
+  if (!waits_for_all) fields["acks"] = "leader";
+  if (!options.idempotent.value_or(waits_for_all)) fields["idempotent"] = false;
+  if (!options.transactional_id.empty()) {
+    fields["transactional_id"] = options.transactional_id;
+    fields["transaction_timeout_ms"] = kTransactionTimeout_ms;
+  }
+  ClientCalls(*this).start("kafka_producer", std::move(fields));
 }
 
 std::optional<std::int64_t> Producer::send(const std::string& topic, const std::string& value,
                                            int partition) {
-  const auto answer =
-      run_.call("send", name_, error_,
-                {{"topic", topic}, {"partition", partition}, {"value", json::array{json::value(value)}}});
-  if (!answer) return std::nullopt;
-  return answer->at("base_offset").to_number<std::int64_t>();
+  if (partition < 0) throw Error(ErrorCode::invalid_argument, "A partition cannot be negative.");
+  return send_record(topic, {.value = value, .partition = partition});
+}
+std::optional<std::int64_t> Producer::send_record(const std::string& topic, const OutgoingRecord& record) {
+  return ClientCalls(*this).send(topic, record, "base_offset");
 }
 bool Producer::begin() {
-  return run_.call("begin_transaction", name_, error_).has_value();
+  return ClientCalls(*this).succeeds("begin_transaction");
 }
 bool Producer::commit() {
-  return run_.call("commit_transaction", name_, error_).has_value();
+  return ClientCalls(*this).succeeds("commit_transaction");
 }
 bool Producer::abort() {
-  return run_.call("abort_transaction", name_, error_).has_value();
+  return ClientCalls(*this).succeeds("abort_transaction");
 }
 bool Producer::send_offset(const std::string& group, const std::string& topic, int partition,
                            std::int64_t offset) {
   const json::object request{
       {"group", group}, {"topic", topic}, {"partition", partition}, {"offset", offset}};
-  return run_.call("send_offset", name_, error_, request).has_value();
+  return ClientCalls(*this).succeeds("send_offset", request);
 }
 
 Consumer::Consumer(Run& run, const std::string& group, const std::vector<std::string>& topics)
-    : run_(run.impl_) {
-  json::object options{{"group", group}, {"isolation", "read_committed"}};
+    : SimulatedClient(run) {
+  json::object options = member_options(group, topics);
   options["session_timeout_ms"] = kSessionTimeout_ms;
-  options["topics"] = json::array(topics.begin(), topics.end());
-  name_ = run_.add_client("kafka_consumer", std::move(options));
+  ClientCalls(*this).start("kafka_consumer", std::move(options));
 }
-Consumer::~Consumer() {
-  run_.remove_client(name_);
-}
+Consumer::~Consumer() = default;
 
 std::vector<Record> Consumer::poll() {
-  const auto answer = run_.call("poll", name_, error_);
-  return answer ? records_in(*answer) : std::vector<Record>();
+  return ClientCalls(*this).poll();
+}
+std::optional<std::vector<Record>> Consumer::try_poll() {
+  return ClientCalls(*this).try_poll();
 }
 bool Consumer::commit() {
-  return run_.call("commit", name_, error_).has_value();
+  return ClientCalls(*this).succeeds("commit");
+}
+
+ShareConsumer::ShareConsumer(Run& run, const std::string& group, const std::vector<std::string>& topics)
+    : SimulatedClient(run) {
+  ClientCalls(*this).start("kafka_share_consumer", member_options(group, topics));
+}
+
+std::vector<Record> ShareConsumer::poll() {
+  return ClientCalls(*this).poll();
+}
+std::optional<std::vector<Record>> ShareConsumer::try_poll() {
+  return ClientCalls(*this).try_poll();
+}
+
+namespace {
+
+json::object with_type(json::object fields, ShareConsumer::Acknowledgement type) {
+  constexpr std::array kNames = {"accept", "release", "reject"};
+  fields["type"] = kNames.at(static_cast<std::size_t>(type));
+  return fields;
+}
+
+}  // namespace
+
+bool ShareConsumer::acknowledge(Acknowledgement type) {
+  return ClientCalls(*this).succeeds("acknowledge", with_type({}, type));
+}
+bool ShareConsumer::acknowledge(const std::string& value, Acknowledgement type) {
+  return ClientCalls(*this).succeeds("acknowledge", with_type(value_fields(value), type));
+}
+
+PulsarProducer::PulsarProducer(Run& run, const std::string& topic, const PulsarProducerOptions& options)
+    : SimulatedClient(run), topic_(topic) {
+  json::object fields{
+      {"topic", topic}, {"access_mode", options.access_mode}, {"send_timeout_ms", kDeliveryTimeout_ms}};
+  if (options.transactional) fields["transaction_timeout_ms"] = kTransactionTimeout_ms;
+  ClientCalls(*this).start("pulsar_producer", std::move(fields));
+}
+
+std::optional<std::int64_t> PulsarProducer::send(const std::string& value, int partition) {
+  return send_record({.value = value, .partition = partition});
+}
+std::optional<std::int64_t> PulsarProducer::send_record(const OutgoingRecord& record) {
+  return ClientCalls(*this).send(topic_, record, "entry");
+}
+bool PulsarProducer::begin() {
+  return ClientCalls(*this).succeeds("begin_transaction");
+}
+bool PulsarProducer::commit() {
+  return ClientCalls(*this).succeeds("commit_transaction");
+}
+bool PulsarProducer::abort() {
+  return ClientCalls(*this).succeeds("abort_transaction");
+}
+
+PulsarConsumer::PulsarConsumer(Run& run, const std::string& topic, const std::string& subscription,
+                               const std::string& type)
+    : SimulatedClient(run) {
+  ClientCalls(*this).start("pulsar_consumer",
+                           {{"topic", topic}, {"subscription", subscription}, {"type", type}});
+}
+
+std::vector<Record> PulsarConsumer::poll() {
+  return ClientCalls(*this).poll();
+}
+std::optional<std::vector<Record>> PulsarConsumer::try_poll() {
+  return ClientCalls(*this).try_poll();
+}
+bool PulsarConsumer::acknowledge(const std::optional<std::string>& value) {
+  return ClientCalls(*this).succeeds("acknowledge", value_fields(value));
+}
+bool PulsarConsumer::negative_acknowledge(const std::optional<std::string>& value) {
+  return ClientCalls(*this).succeeds("negative_acknowledge", value_fields(value));
+}
+
+std::string to_string(const Record& record) {
+  std::string text =
+      absl::StrCat("{", wt::harness::printable(record.topic), "-", record.partition,
+                   record.entry < 0 ? ", offset " : ", entry ", std::max(record.offset, record.entry));
+  if (record.has_key || !record.key.empty()) absl::StrAppend(&text, ", key ", quoted_bytes(record.key));
+  absl::StrAppend(&text, ", value ", record.has_value ? quoted_bytes(record.value) : "null");
+  for (const Record::Header& header : record.headers)
+    absl::StrAppend(&text, ", ", wt::harness::printable(header.name), "=",
+                    header.value ? quoted_bytes(*header.value) : "null");
+  if (record.delivery_count > 0) absl::StrAppend(&text, ", delivery ", record.delivery_count);
+  return text + "}";
 }
 
 }  // namespace sim

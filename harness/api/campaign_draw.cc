@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -206,6 +207,36 @@ void add_shifted_sublists(const std::vector<Fault>& faults, FaultLists& out) {
   }
 }
 
+// A long list may have reached its bug by a detour, so this searches for a pair of one of its faults and
+// either another of them or a fault of the program's own, each at an early pass.
+void add_related_pairs(const std::vector<Fault>& faults, const std::vector<Fault>& candidates,
+                       FaultLists& out) {
+  constexpr std::size_t kMostPairs = 300;
+  constexpr std::array<std::pair<int, int>, 10> kPasses = {
+      {{1, 1}, {2, 1}, {1, 2}, {2, 2}, {3, 1}, {1, 3}, {4, 1}, {1, 4}, {3, 2}, {2, 3}}};
+  std::vector<Fault> kinds;
+  const auto add_kind = [&kinds](const Fault& fault) {
+    if (std::ranges::none_of(kinds, [&fault](const Fault& kind) { return is_same_kind(kind, fault); }))
+      kinds.push_back(fault);
+  };
+  for (const Fault& fault : faults) add_kind(fault);
+  const std::size_t listed = kinds.size();
+  for (const Fault& fault : candidates) {
+    if (fault.action.empty() && kinds.size() < kMostPairs) add_kind(fault);
+  }
+  const std::size_t limit = out.size() + kMostPairs;
+  for (const auto& [first, second] : kPasses) {
+    for (std::size_t i = 0; i < listed; ++i) {
+      for (std::size_t j = i + 1; j < kinds.size() && out.size() < limit; ++j) {
+        if (!can_join({kinds[i]}, kinds[j])) continue;
+        out.push_back({kinds[i], kinds[j]});
+        out.back()[0].nth = static_cast<std::uint64_t>(first);
+        out.back()[1].nth = static_cast<std::uint64_t>(second);
+      }
+    }
+  }
+}
+
 }  // namespace
 
 std::vector<Fault> draw_faults(const std::vector<Fault>& candidates, std::uint64_t seed, int most) {
@@ -213,12 +244,14 @@ std::vector<Fault> draw_faults(const std::vector<Fault>& candidates, std::uint64
   return FaultDrawer(candidates, seed).draw_list(static_cast<std::uint64_t>(most));
 }
 
-std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults) {
+std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults,
+                                              const std::vector<Fault>& candidates) {
   constexpr std::size_t kMostShifted = 5;
   FaultLists simpler;
   add_sublists(faults, simpler);
   add_earlier_passes(faults, simpler);
   if (faults.size() <= kMostShifted) add_shifted_sublists(faults, simpler);
+  if (faults.size() > 2) add_related_pairs(faults, candidates, simpler);
   return simpler;
 }
 

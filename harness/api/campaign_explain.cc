@@ -115,11 +115,10 @@ std::string timeline_of_recording(const std::string& path, const std::vector<Str
 }
 
 bool is_simpler_case(const std::vector<Fault>& faults, const std::vector<Fault>& earlier) {
-  return faults.size() <= earlier.size() && std::ranges::all_of(faults, [&](const Fault& fault) {
-           return std::ranges::any_of(earlier, [&](const Fault& other) {
-             return is_same_kind(fault, other) && (faults.size() < earlier.size() || fault.nth <= other.nth);
-           });
-         });
+  if (faults.size() != earlier.size()) return faults.size() < earlier.size();
+  return std::ranges::equal(faults, earlier, [](const Fault& fault, const Fault& other) {
+    return is_same_kind(fault, other) && fault.nth <= other.nth;
+  });
 }
 
 }  // namespace

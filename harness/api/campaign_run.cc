@@ -11,8 +11,6 @@ inline namespace v1 {
 namespace sim {
 namespace {
 
-// Clients give up long before a run ends for want of an answer.
-constexpr std::int64_t kRequestTimeout_ms = 2'000;
 constexpr std::chrono::minutes kPatience{5};
 constexpr std::chrono::milliseconds kLook{100};
 // No program has so much to do in one run.
@@ -40,15 +38,9 @@ void RunImpl::play(const std::function<void(Run&)>& program) {
     count_passes();
   } catch (const Ended&) {
   } catch (const std::exception& thrown) {
-    if (!failed()) {
-      check_ = "exception";
-      what_ = thrown.what();
-    }
+    note_failure("exception", thrown.what());
   } catch (...) {
-    if (!failed()) {
-      check_ = "exception";
-      what_ = "The program threw what is no std::exception.";
-    }
+    note_failure("exception", "The program threw what is no std::exception.");
   }
   if (const std::optional<Finding> found = cluster_.finding()) {
     check_ = found->check;
@@ -56,11 +48,14 @@ void RunImpl::play(const std::function<void(Run&)>& program) {
   }
 }
 
+void RunImpl::note_failure(const std::string& check, const std::string& what) {
+  if (failed()) return;
+  check_ = check;
+  what_ = what;
+}
+
 void RunImpl::fail(const std::string& check, const std::string& what) {
-  if (!failed()) {
-    check_ = check;
-    what_ = what;
-  }
+  note_failure(check, what);
   throw Ended();
 }
 
@@ -92,8 +87,8 @@ void RunImpl::count_passes() {
 }
 
 void RunImpl::heal() {
-  count_passes();
   healed_ = true;
+  count_passes();
   cluster_.remove_rules();
   cluster_.execute(R"({"do":"heal"})");
   const TimePoint limit = cluster_.now() + kPatience;
@@ -155,13 +150,12 @@ json::object RunImpl::ask(const json::object& question) {
 
 // --- clients ---
 
-std::string RunImpl::add_client(const std::string& word, json::object options) {
+std::string RunImpl::add_client(const std::string& word, json::object options, std::string& error) {
   arm();
   std::string name = "client " + std::to_string(++clients_);
-  options["request_timeout_ms"] = kRequestTimeout_ms;
   json::object request{{"do", "add_client"}, {"name", name}};
   request[word] = std::move(options);
-  call(request);  // a producer that could not begin is refused whatever it does
+  call(request, &error);  // a producer that could not begin is refused whatever it does
   return name;
 }
 

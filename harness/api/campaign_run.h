@@ -30,7 +30,6 @@ class RunImpl {
   const std::map<std::string, std::uint64_t>& passes() const noexcept { return passes_; }
   const std::map<std::string, std::uint64_t>& own_passes() const noexcept { return own_passes_; }
   const std::vector<Strike>& struck() const noexcept { return struck_; }
-  bool healed() const noexcept { return healed_; }
 
   // --- what Run, Producer and Consumer do ---
   Cluster& cluster() noexcept { return cluster_; }
@@ -39,8 +38,11 @@ class RunImpl {
   void limit_calls();
   bool fault(const std::string& name);
   void heal();
+  bool is_healed() const noexcept { return healed_; }
+  // Only the first failure of a run counts.
+  void note_failure(const std::string& check, const std::string& what);
   [[noreturn]] void fail(const std::string& check, const std::string& what);
-  std::string add_client(const std::string& word, json::object options);
+  std::string add_client(const std::string& word, json::object options, std::string& error);
   void remove_client(const std::string& name) noexcept;
   // The answer, or nothing and the error when a client was refused or gave up.
   std::optional<json::object> call(const json::object& request, std::string* error = nullptr);

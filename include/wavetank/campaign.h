@@ -16,9 +16,10 @@
 
 #include <cstdint>
 #include <functional>
-#include <iosfwd>
 #include <optional>
+#include <ostream>
 #include <string>
+#include <type_traits>
 #include <vector>
 
 #include "wavetank/cluster.h"
@@ -45,65 +46,153 @@ class WAVETANK_API Run {
   std::uint64_t below(std::uint64_t bound);
   // The end of all faults: brokers come back, links are whole, every partition has its leader.
   void heal();
-  // All committed records of a topic, by partition.
+  // Keys, values and the values of headers are any bytes.
   struct Record {
+    using Header = TopicRecord::Header;  // Pulsar calls it a property.
     int partition = 0;
-    std::int64_t offset = -1;
+    std::int64_t offset = -1;  // A Pulsar consumer gets `entry` and `batch_index` instead.
     std::string key;
     std::string value;
+    bool has_key = false;
+    bool has_value = true;  // A tombstone has none.
+    std::vector<Header> headers{};
+    std::string topic{};
+    std::int64_t entry = -1;
+    int batch_index = -1;
+    int delivery_count = -1;  // Only share and Pulsar consumers get one, and it starts at 1.
   };
+  // Returns all committed records of a topic, by partition. Throws Error if they cannot all be read.
   std::vector<Record> records(const std::string& topic);
   // What does not hold is a failure of that name, and ends the run.
   void expect(bool holds, const std::string& check, const std::string& what = {});
 
  private:
-  friend class Producer;
-  friend class Consumer;
+  friend class SimulatedClient;
   RunImpl& impl_;
 };
 using Record = Run::Record;
 
-// An idempotent producer, transactional with an id. Dies with its object, as a process does.
-class WAVETANK_API Producer {
+struct OutgoingRecord {
+  std::string value;
+  std::optional<std::string> key{};
+  std::vector<Record::Header> headers{};
+  // With -1 the key chooses as in Kafka's Java producer, for which the topic must exist. No key means 0.
+  int partition = -1;
+};
+
+// A client inside the simulation. It dies with its object as a process does, without telling the cluster.
+class WAVETANK_API SimulatedClient {
+ public:
+  SimulatedClient(const SimulatedClient&) = delete;
+  SimulatedClient& operator=(const SimulatedClient&) = delete;
+  // Returns why the last call or the constructor did not succeed, such as PRODUCER_FENCED or ConsumerBusy. It
+  // is empty after a success. A call that has failed may still have had its effect.
+  const std::string& error() const {
+    has_unchecked_poll_ = false;
+    return error_;
+  }
+  // Returns the client id, which Cluster::expire_member and the filters of rules take.
+  const std::string& name() const { return name_; }
+
+ protected:
+  explicit SimulatedClient(Run& run) : run_(run.impl_) {}
+  ~SimulatedClient();
+
+ private:
+  friend class ClientCalls;
+  RunImpl& run_;
+  std::string name_;
+  std::string error_;
+  mutable bool has_unchecked_poll_ = false;
+};
+
+struct ProducerOptions {
+  enum class Acks { all, leader };
+  Acks acks = Acks::all;
+  std::optional<bool> idempotent{};  // By default, a producer with Acks::all is.
+  std::string transactional_id{};
+};
+
+// A Kafka producer. It is idempotent by default, and transactional with an id.
+class WAVETANK_API Producer : public SimulatedClient {
  public:
   explicit Producer(Run& run, const std::string& transactional_id = {});
-  Producer(const Producer&) = delete;
-  Producer& operator=(const Producer&) = delete;
+  // It is a template, so that `Producer(run, {})` is not ambiguous.
+  template <class = void>
+  Producer(Run& run, const ProducerOptions& options) : SimulatedClient(run) {
+    start(options);
+  }
   ~Producer();
   // The record's offset; nothing when it was refused, or when nobody knows what became of it.
   std::optional<std::int64_t> send(const std::string& topic, const std::string& value, int partition = 0);
+  std::optional<std::int64_t> send_record(const std::string& topic, const OutgoingRecord& record);
   // False when it was refused: then only abort() helps, and a new producer when that fails, too.
   bool begin();
   bool commit();
   bool abort();
   bool send_offset(const std::string& group, const std::string& topic, int partition, std::int64_t offset);
-  // Why the last call did not succeed, by Kafka's name for it, such as PRODUCER_FENCED.
-  const std::string& error() const { return error_; }
 
  private:
-  RunImpl& run_;
-  std::string name_;
-  std::string error_;
+  void start(const ProducerOptions& options);
 };
 
-// A member of a group. Dies with its object, without a word to its group.
-class WAVETANK_API Consumer {
+// The three consumers read only committed records, from the start. poll() returns all that can be read now,
+// and nothing if it fails. So that this cannot pass for an empty topic, a run fails as "poll.unchecked" if
+// a consumer's last poll() failed after Run::heal() and nobody has called error(). try_poll() tells a
+// failure.
+
+// A member of a consumer group.
+class WAVETANK_API Consumer : public SimulatedClient {
  public:
   Consumer(Run& run, const std::string& group, const std::vector<std::string>& topics);
-  Consumer(const Consumer&) = delete;
-  Consumer& operator=(const Consumer&) = delete;
   ~Consumer();
-  // All committed records that it can read now and has not read yet.
   std::vector<Record> poll();
+  std::optional<std::vector<Record>> try_poll();
   // False when the group has given its partitions to others.
   bool commit();
-  // Why the last call did not succeed, by Kafka's name for it, such as UNKNOWN_MEMBER_ID.
-  const std::string& error() const { return error_; }
+};
+
+// A member of a share group. A polled record stays locked until it is acknowledged or its lock expires.
+class WAVETANK_API ShareConsumer : public SimulatedClient {
+ public:
+  enum class Acknowledgement { accept, release, reject };
+  ShareConsumer(Run& run, const std::string& group, const std::vector<std::string>& topics);
+  std::vector<Record> poll();
+  std::optional<std::vector<Record>> try_poll();
+  // The first acknowledges all polled records, and the second those with that value.
+  bool acknowledge(Acknowledgement type = Acknowledgement::accept);
+  bool acknowledge(const std::string& value, Acknowledgement type = Acknowledgement::accept);
+};
+
+struct PulsarProducerOptions {
+  std::string access_mode = "Shared";  // The others are Exclusive, WaitForExclusive and ExclusiveWithFencing.
+  bool transactional = false;
+};
+
+class WAVETANK_API PulsarProducer : public SimulatedClient {
+ public:
+  PulsarProducer(Run& run, const std::string& topic, const PulsarProducerOptions& options = {});
+  // These return the entry id, which is -1 if the broker had the message already, or nothing after a failure.
+  std::optional<std::int64_t> send(const std::string& value, int partition = 0);
+  std::optional<std::int64_t> send_record(const OutgoingRecord& record);
+  bool begin();
+  bool commit();
+  bool abort();
 
  private:
-  RunImpl& run_;
-  std::string name_;
-  std::string error_;
+  std::string topic_;
+};
+
+class WAVETANK_API PulsarConsumer : public SimulatedClient {
+ public:
+  // The other types are Shared, Failover and Key_Shared.
+  PulsarConsumer(Run& run, const std::string& topic, const std::string& subscription,
+                 const std::string& type = "Exclusive");
+  std::vector<Record> poll();
+  std::optional<std::vector<Record>> try_poll();
+  // Without a value these concern all polled messages, and else those with that value.
+  bool acknowledge(const std::optional<std::string>& value = {});
+  bool negative_acknowledge(const std::optional<std::string>& value = {});
 };
 
 // One fault: an action at one pass of a fault point.
@@ -164,27 +253,25 @@ struct WAVETANK_API Campaign {
 WAVETANK_API std::vector<Fault> draw_faults(const std::vector<Fault>& candidates, std::uint64_t seed,
                                             int most);
 // Returns the lists to try in place of a failing one, simplest first.
-WAVETANK_API std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults);
+WAVETANK_API std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults,
+                                                           const std::vector<Fault>& candidates);
 
 // A fault is printed as the C++ code that Campaign::run_with accepts.
 WAVETANK_API std::string to_string(const Fault& fault);
+WAVETANK_API std::string to_string(const Record& record);
 WAVETANK_API std::string to_string(const Failure& failure);
 inline std::string to_string(const Result& result) {
   return result.report();
 }
 
+template <class Value>
+inline constexpr bool kPrintsItself = std::is_same_v<Value, Fault> || std::is_same_v<Value, Record> ||
+                                      std::is_same_v<Value, Failure> || std::is_same_v<Value, Result>;
+
 // The operators are templates, so that those which a program defines for itself take precedence.
-template <class Traits>
-std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Fault& fault) {
-  return out << sim::to_string(fault);
-}
-template <class Traits>
-std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Failure& failure) {
-  return out << sim::to_string(failure);
-}
-template <class Traits>
-std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Result& result) {
-  return out << sim::to_string(result);
+template <class Traits, class Value, std::enable_if_t<kPrintsItself<Value>, int> = 0>
+std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Value& value) {
+  return out << sim::to_string(value);
 }
 template <class = void>
 bool operator==(const Fault& a, const Fault& b) {

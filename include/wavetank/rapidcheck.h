@@ -13,6 +13,7 @@
 #include <rapidcheck.h>
 
 #include <cstdint>
+#include <memory>
 #include <ostream>
 #include <utility>
 #include <vector>
@@ -31,10 +32,12 @@ inline void showValue(const Fault& fault, std::ostream& out) {
 // Generates lists of at most `most` candidates, as draw_faults() does. A list shrinks by losing faults and by
 // moving the others to earlier passes. RapidCheck's size has no effect, because every case should find bugs.
 inline rc::Gen<std::vector<Fault>> fault_lists(std::vector<Fault> candidates, int most = 8) {
-  return [all = std::move(candidates), most](const rc::Random& random, int /*size*/) {
-    return rc::shrinkable::shrinkRecur(
-        draw_faults(all, rc::Random(random).next(), most),
-        [](const std::vector<Fault>& faults) { return rc::seq::fromContainer(shrink_faults(faults)); });
+  const auto all = std::make_shared<const std::vector<Fault>>(std::move(candidates));
+  return [all, most](const rc::Random& random, int /*size*/) {
+    return rc::shrinkable::shrinkRecur(draw_faults(*all, rc::Random(random).next(), most),
+                                       [all](const std::vector<Fault>& faults) {
+                                         return rc::seq::fromContainer(shrink_faults(faults, *all));
+                                       });
   };
 }
 

@@ -131,6 +131,8 @@ Task<void> Actor::work() {
       outcome = co_await run_program(next->job);
     } else {
       outcome = co_await perform(next->job.operations.front());
+      // The consumer has moved past these records, so its next commit would skip them.
+      if (next->job.operations.front().keeps_partial && !outcome.records.empty()) outcome.result = Result();
     }
     if (pulsar_ != nullptr && !outcome.result.ok()) outcome.explanation = pulsar_->explanation();
     next->done(next->job, outcome);
@@ -208,7 +210,7 @@ Task<Outcome> Actor::perform(const Operation& operation) {
       outcome.result = co_await producer_->initialise();
       break;
     case Operation::Kind::send:
-      outcome = co_await send(operation.batch);
+      outcome = co_await send(operation);
       break;
     case Operation::Kind::begin_transaction:
       outcome.result = producer_->begin_transaction();
@@ -251,7 +253,7 @@ Task<Outcome> Actor::perform_with_pulsar(const Operation& operation) {
   if (operation.kind == Operation::Kind::initialise) {
     outcome.result = co_await pulsar_->initialise();
   } else if (operation.kind == Operation::Kind::send) {
-    outcome = co_await send(operation.batch);
+    outcome = co_await send(operation);
   } else if (operation.kind == Operation::Kind::begin_transaction) {
     outcome.result = co_await pulsar_->begin_transaction();
     if (outcome.result.ok()) note_transaction();
@@ -292,9 +294,11 @@ Task<Outcome> Actor::administer(const Operation& operation) {
   co_return outcome;
 }
 
-Task<Outcome> Actor::send(const Outgoing& batch) {
-  Outgoing unique = batch;
-  for (std::string& value : unique.values) value = numbered(value, next_value_++);
+Task<Outcome> Actor::send(const Operation& operation) {
+  Outgoing unique = operation.batch;
+  for (std::string& value : unique.values) {
+    if (operation.numbers_values) value = numbered(value, next_value_++);
+  }
   const std::size_t first = history_ == nullptr ? 0 : history_->writes.size();
   for (std::size_t i = 0; history_ != nullptr && i < unique.values.size(); ++i) {
     History::Write write;

@@ -64,6 +64,8 @@ struct Operation {
   std::int32_t partitions = -1;  // create_topic
   std::shared_ptr<const WrittenRequest> request;
   ShareAcknowledgement share_acknowledgement = ShareAcknowledgement::accept;  // acknowledge
+  bool numbers_values = true;  // A send replaces each '%' in its values.
+  bool keeps_partial = false;  // A poll that fails after it has read records succeeds with those.
 };
 
 struct Job {
@@ -122,7 +124,7 @@ class Actor : public ProcessPart {
   Task<Outcome> perform(const Operation& operation);
   Task<Outcome> perform_with_pulsar(const Operation& operation);
   Task<Outcome> administer(const Operation& operation);
-  Task<Outcome> send(const Outgoing& batch);
+  Task<Outcome> send(const Operation& operation);
   void note_transaction();
   Task<Outcome> end_transaction(bool commit);
   Task<Outcome> poll(const Operation& operation);

@@ -193,6 +193,7 @@ std::int64_t KafkaConsumer::take(const TopicPartition& partition,
       const std::int64_t offset = header->base_offset + record.offset_delta;
       if (offset < position) continue;
       out.push_back({partition.first, partition.second, offset, text_of(record.key), text_of(record.value)});
+      out.back().headers = copy_headers(record);
       if (out.size() != most) continue;
       if (options_.detects_truncation) last_epochs_[partition] = {offset + 1, header->partition_leader_epoch};
       return offset + 1;

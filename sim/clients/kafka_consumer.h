@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/clients/group_member.h"
+#include "sim/clients/record_headers.h"
 #include "sim/kafka/wire/messages/fetch.h"
 
 namespace wt::clients {
@@ -37,6 +38,7 @@ struct Received {
   std::int32_t batch_index = -1;
   std::uint32_t redelivery_count = 0;
   std::int32_t delivery_count = 0;  // Only a share consumer gets one.
+  RecordHeaders headers{};
 };
 
 struct Polled {

@@ -102,6 +102,10 @@ kafka::ProduceRequest KafkaProducer::request_of(const Outgoing& batch) {
     if (batch.key) record.key = *batch.key;
     record.value = value;
     record.timestamp_ms = to_ms(client_.process().now());
+    for (const auto& [name, bytes] : batch.headers) {
+      record.headers.emplace_back(name, std::nullopt);
+      if (bytes) record.headers.back().second = *bytes;
+    }
     builder.add(record);
   }
   kafka::ProduceRequest request;

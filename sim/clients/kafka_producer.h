@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sim/clients/kafka_client.h"
+#include "sim/clients/record_headers.h"
 #include "sim/kafka/wire/messages/produce.h"
 
 namespace wt::clients {
@@ -32,6 +33,7 @@ struct Outgoing {
   std::int32_t partition = 0;
   std::optional<std::string> key;
   std::vector<std::string> values;
+  RecordHeaders headers{};  // Each record gets all of them.
 };
 
 struct Sent {

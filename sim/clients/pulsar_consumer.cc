@@ -34,6 +34,8 @@ Received message_from(const Metadata& metadata, const Slice& payload, std::int32
   message.batch_index = index;
   message.key = metadata.partition_key;
   if (!metadata.null_value) message.value = std::string(payload.text());
+  for (const formats::PulsarProperty& property : metadata.properties)
+    message.headers.emplace_back(property.key, property.value);
   return message;
 }
 
@@ -49,6 +51,7 @@ void unpack_kafka(const Slice& batch, std::vector<Received>& out) {
     message.batch_index = std::clamp(record.offset_delta, 0, std::max(header->last_offset_delta, 0));
     if (record.key) message.key.emplace(record.key->begin(), record.key->end());
     if (record.value) message.value.emplace(record.value->begin(), record.value->end());
+    message.headers = copy_headers(record);
   }
 }
 

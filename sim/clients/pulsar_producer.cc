@@ -56,6 +56,9 @@ SliceList PulsarProducer::frames_of(const Outgoing& batch, std::uint64_t sequenc
     metadata.num_messages_in_batch = command.num_messages = static_cast<std::int32_t>(batch.values.size());
     metadata.highest_sequence_id = command.highest_sequence_id = sequence + batch.values.size() - 1;
   }
+  std::vector<formats::PulsarProperty> properties;
+  for (const auto& [name, text] : batch.headers) properties.push_back({name, text.value_or("")});
+  if (!metadata.is_batch()) metadata.properties = properties;
   ByteWriter content;
   for (const std::string& value : batch.values) {
     const std::span<const std::uint8_t> bytes(reinterpret_cast<const std::uint8_t*>(value.data()),
@@ -66,6 +69,7 @@ SliceList PulsarProducer::frames_of(const Outgoing& batch, std::uint64_t sequenc
     }
     formats::SingleMessageMetadata one;
     one.partition_key = batch.key;
+    one.properties = properties;
     one.sequence_id = sequence++;
     one.payload_size = static_cast<std::int32_t>(value.size());
     formats::append_batched_message(content, one, bytes);

@@ -268,6 +268,7 @@ void ShareConsumer::take(std::int32_t broker, const PartitionId& id, const Sourc
       held->second.is_gap = false;
       held->second.record.key = text_of(record.key);
       held->second.record.value = text_of(record.value);
+      held->second.record.headers = copy_headers(record);
     }
   }
   for (auto& [offset, held] : acquired) {

@@ -1,7 +1,9 @@
 // The commands that let a simulated client do something. A client does one operation after the other, and the
 // code of a failure is the name of its protocol's error, such as PRODUCER_FENCED or ConsumerBusy.
 #include "sim/cluster/commands/client_jobs.h"
+#include "sim/cluster/commands/record_bytes.h"
 #include "sim/cluster/commands/shorthands.h"
+#include "sim/formats/text/utf8.h"
 #include "sim/kafka/wire/json/from_json.h"
 
 namespace wt::cluster::commands {
@@ -11,6 +13,27 @@ using clients::Operation;
 
 Status wrong_operation(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
+}
+
+Status decode_base64(std::string& text) {
+  std::string bytes;
+  if (!absl::Base64Unescape(text, &bytes))
+    return wrong_operation("With 'base64', the key and the values must be in base64.");
+  text = std::move(bytes);
+  return ok_status();
+}
+
+Status take_values(const std::vector<std::string>& values, std::optional<bool> base64, Operation& out) {
+  out.batch.values = values;
+  if (!base64.value_or(false)) return ok_status();
+  for (std::string& value : out.batch.values) {
+    if (Status decoded = decode_base64(value); !decoded.ok()) return decoded;
+  }
+  return ok_status();
+}
+
+std::optional<std::string> base64_unless_utf8(const std::optional<std::string>& bytes) {
+  return !bytes || is_utf8(*bytes) ? std::nullopt : std::optional(absl::Base64Escape(*bytes));
 }
 
 // The partition that an operation concerns.
@@ -46,6 +69,8 @@ struct SendRequest : ClientRequest {
   PartitionFields where;
   std::optional<std::string> key;
   std::vector<std::string> value;
+  std::vector<GivenHeader> header_list;
+  std::optional<bool> base64;
 
   void describe(Table& table) {
     ClientRequest::describe(table);
@@ -53,12 +78,24 @@ struct SendRequest : ClientRequest {
     where.describe(table);
     table.field("key", key, "The key of all records.");
     table.field("value", value, "The values, which form one batch.").required().not_empty();
+    table.field("header_list", header_list, "The headers of all records, which Pulsar calls properties.");
+    table.field("base64", base64, "Whether the key and the values are in base64. A `%` in them then stays.");
   }
 };
 
 Status send_operation(const SendRequest& request, const std::string* topic, Operation& out) {
   out.batch.key = request.key;
-  out.batch.values = request.value;
+  out.numbers_values = !request.base64.value_or(false);
+  Status status = take_values(request.value, request.base64, out);
+  if (status.ok() && out.batch.key && request.base64.value_or(false)) status = decode_base64(*out.batch.key);
+  if (!status.ok()) return status;
+  for (const GivenHeader& header : request.header_list) {
+    StatusOr<std::optional<std::string>> bytes = record_bytes("value", header.value, header.value_base64);
+    if (!bytes.ok()) return bytes.status();
+    if (topic != nullptr && (!*bytes || !is_utf8(**bytes)))
+      return wrong_operation("The value of a Pulsar property must be text.");
+    out.batch.headers.emplace_back(header.name, *std::move(bytes));
+  }
   return request.where.fill(Operation::Kind::send, topic, out);
 }
 
@@ -103,6 +140,7 @@ struct PollRequest : ClientRequest {
   PartitionFields where;
   std::int64_t count = 0;
   std::int64_t wait_ms = 30'000;
+  std::optional<bool> partial;
 
   void describe(Table& table) {
     ClientRequest::describe(table);
@@ -111,6 +149,8 @@ struct PollRequest : ClientRequest {
     table.field("count", count, "How many records to wait for and return; 0 means all that can be read now.")
         .between(0, kMaxClientCount);
     table.field("wait_ms", wait_ms, "How long to wait for `count` records.").between(0, kMaxClientTimeout_ms);
+    table.field("partial", partial,
+                "Whether a poll that fails after it has read records returns those instead.");
   }
 };
 
@@ -119,6 +159,7 @@ Status poll_operation(const PollRequest& request, const std::string* topic, Oper
     return wrong_operation("A Pulsar consumer reads all partitions of its topic.");
   out.count = static_cast<std::size_t>(request.count);
   out.wait_ns = from_ms(request.wait_ms);
+  out.keeps_partial = request.partial.value_or(false);
   return request.where.fill(Operation::Kind::poll, topic, out);
 }
 
@@ -132,6 +173,9 @@ struct PolledRecord {
   std::optional<std::int32_t> delivery_count;
   Nullable<std::string> key;
   Nullable<std::string> value;
+  std::optional<std::string> key_base64;
+  std::optional<std::string> value_base64;
+  std::optional<std::vector<StoredHeader>> header_list;
 
   void describe(Table& table) {
     table.name("PolledRecord");
@@ -144,6 +188,9 @@ struct PolledRecord {
     table.field("key", key, "The key.");
     table.field("value", value, "The value.");
     table.field("delivery_count", delivery_count, "The delivery count, for a share consumer.");
+    table.field("key_base64", key_base64, "The exact bytes of a key that is not UTF-8, in base64.");
+    table.field("value_base64", value_base64, "The exact bytes of a value that is not UTF-8, in base64.");
+    table.field("header_list", header_list, "The headers or Pulsar properties, in their order.");
   }
 };
 
@@ -171,6 +218,14 @@ struct PolledRecords {
       }
       record.key.value = received.key;
       record.value.value = received.value;
+      record.key_base64 = base64_unless_utf8(received.key);
+      record.value_base64 = base64_unless_utf8(received.value);
+      if (!received.headers.empty()) record.header_list.emplace(std::vector<StoredHeader>());
+      for (const auto& [name, bytes] : received.headers) {
+        StoredHeader header{as_utf8(name), std::nullopt, base64_unless_utf8(bytes)};
+        if (!header.value_base64) header.value = Nullable<std::string>{bytes};
+        record.header_list->push_back(std::move(header));
+      }
       records.push_back(std::move(record));
     }
   }
@@ -195,8 +250,15 @@ Status seek_operation(const SeekRequest& request, const std::string* topic, Oper
 
 struct NegativeAcknowledgeRequest : ClientRequest {
   std::vector<std::string> value;
+  std::optional<bool> base64;
 
   void describe(Table& table) {
+    describe_values(table);
+    describe_encoding(table);
+  }
+  // A new field comes last, because the generated functions take the fields in this order.
+  void describe_encoding(Table& table) { table.field("base64", base64, "Whether the values are in base64."); }
+  void describe_values(Table& table) {
     ClientRequest::describe(table);
     table.name("NegativeAcknowledge");
     table.field("value", value, "Only the polled messages with these values. Without it, all are meant.");
@@ -206,8 +268,7 @@ struct NegativeAcknowledgeRequest : ClientRequest {
 Status negative_acknowledge_operation(const NegativeAcknowledgeRequest& request, const std::string*,
                                       Operation& out) {
   out.kind = Operation::Kind::negative_acknowledge;
-  out.batch.values = request.value;
-  return ok_status();
+  return take_values(request.value, request.base64, out);
 }
 
 struct AcknowledgeRequest : NegativeAcknowledgeRequest {
@@ -215,24 +276,24 @@ struct AcknowledgeRequest : NegativeAcknowledgeRequest {
   std::string type = "accept";
 
   void describe(Table& table) {
-    NegativeAcknowledgeRequest::describe(table);
+    describe_values(table);
     table.name("Acknowledge");
     table.field(
         "cumulative", cumulative,
         "Whether all earlier messages are acknowledged too, which shared subscriptions do not allow.");
     table.field("type", type, "How a share consumer acknowledges the records.")
         .one_of({"accept", "release", "reject", "renew"});
+    describe_encoding(table);
   }
 };
 
 Status acknowledge_operation(const AcknowledgeRequest& request, const std::string*, Operation& out) {
   out.kind = Operation::Kind::acknowledge;
-  out.batch.values = request.value;
   out.cumulative = request.cumulative;
   if (request.type == "release") out.share_acknowledgement = clients::ShareAcknowledgement::release;
   if (request.type == "reject") out.share_acknowledgement = clients::ShareAcknowledgement::reject;
   if (request.type == "renew") out.share_acknowledgement = clients::ShareAcknowledgement::renew;
-  return ok_status();
+  return take_values(request.value, request.base64, out);
 }
 
 struct DeleteRecordsRequest : ClientRequest {

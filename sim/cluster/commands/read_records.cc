@@ -2,6 +2,7 @@
 // steps.
 #include "absl/strings/escaping.h"
 #include "sim/cluster/commands/partition_tasks.h"
+#include "sim/cluster/commands/record_bytes.h"
 #include "sim/cluster/commands/record_schema.h"
 #include "sim/controller/names.h"
 #include "sim/formats/records/record_batch.h"
@@ -30,19 +31,6 @@ struct ReadRecordsRequest {
         .between(1, kMaxRecordsAtOnce);
     table.field("uncommitted", uncommitted,
                 "Whether to include the records of open and aborted transactions.");
-  }
-};
-
-struct StoredHeader {
-  std::string name;
-  std::optional<Nullable<std::string>> value;
-  std::optional<std::string> value_base64;
-
-  void describe(Table& table) {
-    table.name("StoredHeader");
-    table.field("name", name, "The name.");
-    table.field("value", value, "The value, if it is UTF-8 or null.");
-    table.field("value_base64", value_base64, "Any other value, in base64.");
   }
 };
 

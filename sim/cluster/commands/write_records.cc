@@ -1,27 +1,15 @@
 // The command that writes records without a client.
 #include <map>
 
-#include "absl/strings/escaping.h"
 #include "sim/cluster/commands/partition_tasks.h"
+#include "sim/cluster/commands/record_bytes.h"
 #include "sim/controller/names.h"
+#include "sim/formats/murmur2.h"
 #include "sim/formats/records/record_batch.h"
 #include "sim/kafka/handlers/partition_errors.h"
 
 namespace wt::cluster::commands {
 namespace {
-
-struct GivenHeader {
-  std::string name;
-  std::optional<Nullable<Loose>> value;
-  std::optional<std::string> value_base64;
-
-  void describe(Table& table) {
-    table.name("NewHeader");
-    table.field("name", name, "The name.").required();
-    table.field("value", value, "The value, which is stored like a record's. Without it, the value is null.");
-    table.field("value_base64", value_base64, "The value as bytes, in base64.");
-  }
-};
 
 struct GivenRecord {
   std::optional<Nullable<Loose>> key;
@@ -95,42 +83,6 @@ struct WritePart : LeaderPart {
 };
 using WriteTasks = PartitionTasks<WritePart>;
 
-// Kafka's own producer chooses the partition of a key by this hash, which is murmur2.
-std::uint32_t key_hash(std::string_view key) {
-  constexpr std::uint32_t kFactor = 0x5BD1E995;
-  const auto byte = [&](std::size_t at) { return std::uint32_t{static_cast<std::uint8_t>(key[at])}; };
-  std::uint32_t hash = 0x9747B28C ^ static_cast<std::uint32_t>(key.size());
-  std::size_t at = 0;
-  for (; at + 4 <= key.size(); at += 4) {
-    std::uint32_t word = byte(at) | byte(at + 1) << 8 | byte(at + 2) << 16 | byte(at + 3) << 24;
-    word *= kFactor;
-    word ^= word >> 24;
-    hash = hash * kFactor ^ word * kFactor;
-  }
-  for (std::size_t left = key.size() - at; left > 0; --left) {
-    hash ^= byte(at + left - 1) << 8 * (left - 1);
-    if (left == 1) hash *= kFactor;
-  }
-  hash ^= hash >> 13;
-  hash *= kFactor;
-  return hash ^ hash >> 15;
-}
-
-// Returns the bytes of a key or a value, and nothing for null.
-StatusOr<std::optional<std::string>> record_bytes(const std::string& name,
-                                                  const std::optional<Nullable<Loose>>& text,
-                                                  const std::optional<std::string>& base64) {
-  const bool has_text = text && text->value;
-  if (!base64) return has_text ? std::optional(text->value->text()) : std::nullopt;
-  if (has_text)
-    return make_status(StatusCode::kInvalidArgument,
-                       "The fields '" + name + "' and '" + name + "_base64' exclude each other.");
-  std::string bytes;
-  if (!absl::Base64Unescape(*base64, &bytes))
-    return make_status(StatusCode::kInvalidArgument, "The field '" + name + "_base64' must be in base64.");
-  return std::optional(std::move(bytes));
-}
-
 using HeaderBytes = std::vector<std::pair<std::string_view, std::optional<std::string>>>;
 
 StatusOr<HeaderBytes> header_bytes(const GivenRecord& given) {
@@ -168,7 +120,7 @@ StatusOr<std::vector<WritePart>> make_batches(const std::vector<GivenRecord>& re
       record.headers.emplace_back(name, std::nullopt);
       if (bytes) record.headers.back().second = *bytes;
     }
-    const std::size_t turn = *key ? key_hash(**key) & 0x7FFFFFFF : i;
+    const std::size_t turn = *key ? formats::murmur2(**key) & 0x7FFFFFFF : i;
     auto& [batch, part] = building[given.partition.value_or(
         static_cast<std::int32_t>(turn % static_cast<std::size_t>(partitions)))];
     batch.add(record);

@@ -80,6 +80,7 @@ class Property {
  public:
   explicit Property(Bug bug) : program_([bug](sim::Run& run) { relay_orders(run, bug); }) {
     campaign_.explain = false;
+    campaign_.cluster.broker_configs = {{"offsets.topic.num.partitions", "1"}};
     candidates_ = campaign_.faults(program_);
   }
 
@@ -101,7 +102,7 @@ class Property {
   }
 
   std::vector<sim::Fault> shrunk(const std::vector<sim::Fault>& faults) const {
-    for (const std::vector<sim::Fault>& simpler : sim::shrink_faults(faults)) {
+    for (const std::vector<sim::Fault>& simpler : sim::shrink_faults(faults, candidates_)) {
       if (fails(simpler)) return shrunk(simpler);
     }
     return faults;

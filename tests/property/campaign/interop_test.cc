@@ -1,0 +1,77 @@
+// One property asserts fencing and interop: whatever faults strike, a replaced Kafka producer commits
+// nothing, and Kafka, share and Pulsar consumers all read what the producers of both protocols were promised.
+#include <rapidcheck.h>
+
+#include <algorithm>
+#include <catch2/catch.hpp>
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "wavetank/rapidcheck.h"
+
+namespace sim = wavetank::sim;
+
+namespace {
+
+bool has_record(const std::vector<sim::Record>& records, const sim::OutgoingRecord& sent) {
+  return std::ranges::any_of(records, [&sent](const sim::Record& record) {
+    return record.value == sent.value && record.key == sent.key && record.headers == sent.headers;
+  });
+}
+
+// A broker may still be slow after the faults have ended, so one poll need not return everything.
+template <class Reader>
+std::vector<sim::Record> read_topic(sim::Run& run, Reader& reader) {
+  const std::size_t count = run.records("orders").size();
+  std::vector<sim::Record> records;
+  for (int tries = 0; tries < 100; ++tries) {
+    for (const sim::Record& record : reader.poll()) records.push_back(record);
+    if (records.size() >= count && reader.error().empty()) break;
+    run.cluster().advance(std::chrono::seconds(1));
+  }
+  return records;
+}
+
+void orders_cross_protocols(sim::Run& run) {
+  run.cluster().create_topic("orders");
+  const sim::OutgoingRecord stale{"stale order", "customer 1"};
+  const sim::OutgoingRecord online{"online order", "customer 2", {{"origin", "web shop"}}};
+  const sim::OutgoingRecord local{"local order", "customer 3", {{"origin", "till 7"}}};
+
+  sim::Producer zombie(run, "shop");
+  const bool zombie_wrote = zombie.begin() && zombie.send_record("orders", stale);
+  sim::Producer shop(run, "shop");
+  const bool took_over = shop.begin();
+  if (zombie_wrote && took_over) run.expect(!zombie.commit(), "zombie.committed");
+
+  std::vector<sim::OutgoingRecord> promised;
+  if (took_over && shop.send_record("orders", online) && shop.commit()) promised.push_back(online);
+  sim::PulsarProducer till(run, "orders");
+  if (till.send_record(local)) promised.push_back(local);
+
+  run.heal();
+  sim::Consumer billing(run, "billing", {"orders"});
+  sim::ShareConsumer packing(run, "packing", {"orders"});
+  sim::PulsarConsumer audit(run, "orders", "audit");
+  for (const auto& records : {read_topic(run, billing), read_topic(run, packing), read_topic(run, audit)}) {
+    run.expect(!has_record(records, stale), "zombie.visible");
+    for (const sim::OutgoingRecord& order : promised)
+      run.expect(has_record(records, order), "order.lost", order.value);
+  }
+}
+
+}  // namespace
+
+TEST_CASE("A replaced producer is fenced, and all kinds of consumers read the records of both protocols") {
+  sim::Campaign campaign;
+  // Starting 50 partitions of each internal topic would take most of a run's time.
+  campaign.cluster.broker_configs = {{"offsets.topic.num.partitions", "1"},
+                                     {"transaction.state.log.num.partitions", "1"},
+                                     {"share.coordinator.state.topic.num.partitions", "1"}};
+  const auto lists = sim::fault_lists(campaign.faults(orders_cross_protocols));
+  CHECK(rc::check("orders cross protocols", [&] {
+    const sim::Result result = campaign.run_with(orders_cross_protocols, *lists);
+    if (!result.ok()) RC_FAIL(result.report());
+  }));
+}

@@ -1,0 +1,122 @@
+// What a campaign tells about a failure, and which recordings it leaves.
+#include <unistd.h>
+
+#include <algorithm>
+#include <catch2/catch.hpp>
+#include <chrono>
+#include <filesystem>
+#include <iterator>
+#include <string>
+#include <system_error>
+#include <vector>
+
+#include "wavetank/campaign.h"
+
+namespace sim = wavetank::sim;
+
+namespace {
+
+struct RecordedCampaign {
+  RecordedCampaign() {
+    campaign.recording_folder =
+        std::filesystem::temp_directory_path() / ("wavetank-explain-test-" + std::to_string(::getpid()));
+  }
+  RecordedCampaign(const RecordedCampaign&) = delete;
+  RecordedCampaign& operator=(const RecordedCampaign&) = delete;
+  ~RecordedCampaign() {
+    std::error_code ignored;
+    std::filesystem::remove_all(campaign.recording_folder, ignored);
+  }
+  std::ptrdiff_t recordings() const {
+    std::error_code missing;
+    return std::distance(std::filesystem::directory_iterator(campaign.recording_folder, missing), {});
+  }
+  sim::Campaign campaign;
+};
+
+void send_orders(sim::Run& run, int count) {
+  run.cluster().create_topic("orders");
+  sim::Producer shop(run);
+  bool is_lost = false;
+  for (int i = 0; i < count; ++i) {
+    if (!shop.send("orders", "order " + std::to_string(i)) && run.fault("forgets \"it\"")) is_lost = true;
+  }
+  run.expect(!is_lost, "order.lost");
+}
+
+void send_few_orders(sim::Run& run) {
+  send_orders(run, 3);
+}
+
+sim::Fault refused_send(std::uint64_t nth) {
+  return {"kafka.request.received", "answer", nth, "Produce", "UNKNOWN_SERVER_ERROR"};
+}
+
+sim::Fault forgetting() {
+  return {"forgets \"it\"", "", 1};
+}
+
+}  // namespace
+
+TEST_CASE_METHOD(RecordedCampaign, "A failure has its faults, its timeline, its code and a recording") {
+  const sim::Result result = campaign.run_with(send_few_orders, {refused_send(2), forgetting()});
+  REQUIRE(result.failures.size() == 1);
+  const sim::Failure& failure = result.failures.front();
+  CHECK(failure.injected == std::vector{refused_send(2), forgetting()});
+  CHECK(
+      failure.repeat ==
+      R"(campaign.cluster.seed = 1; const auto result = campaign.run_with(program, {{"kafka.request.received", )"
+      R"("answer", 2, "Produce", "UNKNOWN_SERVER_ERROR"}, {"forgets \"it\"", "", 1}});)");
+  const std::size_t own_fault = failure.timeline.find("forgets \"it\", pass 1");
+  CHECK(failure.timeline.find("sends order 1") < own_fault);
+  CHECK(own_fault < failure.timeline.find("sends order 2"));
+  const wavetank::Replay replay = wavetank::replay_file(failure.recording);
+  CHECK((replay.equal && replay.complete));
+  CHECK_THAT(Catch::Detail::stringify(result), Catch::Contains(failure.timeline) &&
+                                                   Catch::Contains(failure.repeat) &&
+                                                   Catch::Contains(failure.recording));
+}
+
+TEST_CASE_METHOD(RecordedCampaign, "A long timeline keeps the lines around its faults") {
+  const sim::Result result =
+      campaign.run_with([](sim::Run& run) { send_orders(run, 200); }, {refused_send(50), forgetting()});
+  REQUIRE(result.failures.size() == 1);
+  CHECK_THAT(result.failures.front().timeline,
+             Catch::Contains("sends order 49 ") && Catch::Contains("sends order 199 ") &&
+                 Catch::Contains("lines left out") && !Catch::Contains("sends order 120 "));
+}
+
+TEST_CASE_METHOD(RecordedCampaign, "Shrinking leaves only the recording of its last step") {
+  CHECK(campaign.run_with(send_few_orders, {refused_send(1)}).ok());
+  CHECK(recordings() == 0);
+  CHECK_FALSE(campaign.run_with(send_few_orders, {refused_send(3), forgetting(), {"unused", "", 1}}).ok());
+  CHECK_FALSE(campaign.run_with(send_few_orders, {refused_send(3), forgetting()}).ok());
+  const sim::Result last = campaign.run_with(send_few_orders, {refused_send(1), forgetting()});
+  CHECK(recordings() == 1);
+  CHECK_FALSE(campaign.run_with([](sim::Run& run) { run.expect(false, "other.program"); }, {}).ok());
+  CHECK(recordings() == 2);
+  CHECK(std::filesystem::exists(last.failures.at(0).recording));
+}
+
+TEST_CASE_METHOD(RecordedCampaign, "A failure without a timeline says why") {
+  int runs = 0;
+  const auto fails_once = [&runs](sim::Run& run) { run.expect(++runs > 1, "first"); };
+  CHECK_THAT(campaign.run_with(fails_once, {}).report(), Catch::Contains("did not fail in the same way"));
+  CHECK(recordings() == 0);
+  sim::Campaign unwritable;
+  unwritable.recording_folder = "/dev/null/recordings";
+  CHECK_THAT(unwritable.run_with([](sim::Run& run) { run.expect(false, "always"); }, {}).report(),
+             Catch::Contains("no recording can be created in '/dev/null/recordings'"));
+}
+
+TEST_CASE("A fault of the program's own is listed even if only a recovery passes it") {
+  const sim::Campaign campaign;
+  const std::vector<sim::Fault> faults = campaign.faults(send_few_orders);
+  CHECK(std::ranges::count(faults, forgetting()) == 1);
+  CHECK(std::ranges::count(faults, refused_send(3)) == 1);
+  const sim::Result result = campaign.run_with(send_few_orders, {forgetting()});
+  CHECK(result.unreached == std::vector{forgetting()});
+  CHECK_THAT(result.report(), Catch::Contains("did not reach this fault: forgets"));
+  CHECK_THROWS_WITH(campaign.run_with(send_few_orders, {{"kafka.request.received", "close", 1, "Prodce"}}),
+                    Catch::Contains("Prodce"));
+}
