@@ -121,6 +121,15 @@ std::vector<TopicRecord> Cluster::write(const std::string& topic, std::vector<To
   const auto impl = impl_;
   // The command takes at least one record, and the query rejects an unknown topic as it would.
   if (records.empty()) impl->ask(json::object{{"get", "topic"}, {"topic", topic}});
+  // With delays, the leaders of a topic that was just created are still opening their logs.
+  const auto leaders_are_open = [&topic](const View& view) {
+    for (int number = 0;; ++number) {
+      const Partition partition = view.partition(topic, number);
+      if (partition.topic_id.empty()) return true;
+      if (partition.leader >= 0 && !partition.writable) return false;
+    }
+  };
+  if (impl->options().real_delays) (void)impl->wait_until(leaders_are_open, std::chrono::seconds(1), false);
   std::size_t done = 0;
   while (done < records.size()) {
     const json::object written =
