@@ -140,11 +140,15 @@ class Search {
 
   // A program passes some of its own points only while it recovers from a crash or from a failed request.
   void add_recovery_faults() {
-    constexpr std::size_t kMostProbes = 24;
+    constexpr std::size_t kMostProbes = 40;
     std::vector<Fault> probes;
     // The failed requests come first, because a program may have any number of points.
     for (auto fault = singles_.rbegin(); fault != singles_.rend() && probes.size() < kMostProbes; ++fault) {
-      if (fault->nth == 1 && needs_recovery(*fault)) probes.push_back(*fault);
+      if (!needs_recovery(*fault) || (fault->action.empty() && fault->nth > 1)) continue;
+      probes.push_back(*fault);
+      // The first and the last write may both be those of the test, and not of the code that it tests.
+      if (!fault->error.empty() && fault->nth > 2) probes.emplace_back(*fault).nth = fault->nth / 2 + 1;
+      if (!fault->error.empty() && fault->nth == 1) probes.emplace_back(*fault).nth = 2;
     }
     for (const Fault& probe : probes) {
       RunImpl run(options_of(trial(0)), {probe});

@@ -39,7 +39,7 @@ struct SourceMix {
 constexpr auto kSourceMixes = std::to_array<SourceMix>({
     {4, {1, 0, 0}},
     {3, {0, 1, 0}},
-    {5, {1, 1, 0}},
+    {6, {1, 1, 0}},
     {1, {1, 1, 2}},
     {1, {0, 0, 1}},
 });
@@ -105,6 +105,8 @@ class FaultDrawer {
       Fault fault = *range.fault;
       fault.nth =
           range.first + count / kWholeRun_ppm * at_ppm + count % kWholeRun_ppm * at_ppm / kWholeRun_ppm;
+      // Some bugs show only before the program has saved any state.
+      if (fault.action.empty() && random_.below(3) == 0) fault.nth = range.first;
       if (can_join(list, fault)) list.push_back(std::move(fault));
     }
     return list;
@@ -151,12 +153,10 @@ class FaultDrawer {
     return family[random_.below(family.size())];
   }
 
-  // The first pass of a point is special, and many programs do their work early and then idle.
+  // Many programs do their work first and then idle, so one moment in four leans towards the start.
   std::uint64_t draw_moment() {
     const std::uint64_t moment_ppm = random_.below(kWholeRun_ppm);
-    const std::uint64_t choice = random_.below(6);
-    if (choice < 2) return 0;
-    return choice == 2 ? moment_ppm * moment_ppm / kWholeRun_ppm : moment_ppm;
+    return random_.below(4) == 0 ? moment_ppm * moment_ppm / kWholeRun_ppm : moment_ppm;
   }
 
   wt::RandomStream random_;

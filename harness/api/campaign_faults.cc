@@ -172,10 +172,11 @@ std::uint64_t request_weight(const Fault& fault) {
   const ApiRow* const row = row_of(fault);
   if (row == nullptr || row->role == Role::heartbeat || row->role == Role::other) return 1;
   const std::uint64_t of_api = row->role == Role::write ? 6 : 3;
-  // A client that sends a request again can duplicate or reorder records. The other faults only take time.
-  const bool is_repeated =
-      fault.action == "close_after" || (fault.action == "answer" && row->role == Role::write);
-  return is_repeated || needs_recovery(fault) ? 3 * of_api : of_api;
+  if (fault.error == protocol_of(fault).final_error) return 6 * of_api;
+  // A client that sends a write again can duplicate or reorder records, and a commit that is fenced leaves
+  // work to be done again. The other faults mostly take time.
+  const bool matters = row->role == Role::write ? fault.action == "answer" : needs_recovery(fault);
+  return matters || fault.action == "close_after" ? 3 * of_api : of_api;
 }
 
 bool needs_recovery(const Fault& fault) {
