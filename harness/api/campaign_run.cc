@@ -91,6 +91,12 @@ void RunImpl::heal() {
   count_passes();
   cluster_.remove_rules();
   cluster_.execute(R"({"do":"heal"})");
+  // A member would wait five minutes for the response to a JoinGroup. bring_back() opens the ports again.
+  const bool drops_requests = std::any_of(faults_.begin(), faults_.end(), [](const Fault& fault) {
+    return fault.point.starts_with("kafka.request.") && fault.action.starts_with("drop_");
+  });
+  for (const int broker : drops_requests ? cluster_.brokers() : std::vector<int>())
+    cluster_.execute(json::serialize(json::object{{"do", "close_port"}, {"broker", broker}}));
   const TimePoint limit = cluster_.now() + kPatience;
   for (;;) {
     bring_back();

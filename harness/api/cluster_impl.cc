@@ -386,6 +386,8 @@ wt::harness::SessionOptions to_session_options(const Options& options) {
     }
   }
   out.cluster.strict = options.strict;
+  // The runs of a campaign have these two options, and may start simulated Pulsar clients.
+  out.cluster.pulsar = options.clock == Clock::virtual_time && options.real_delays && !out.cluster.replicated;
   return out;
 }
 

@@ -27,8 +27,9 @@ Status validate(const CoreOptions& options) {
 
 void prepare(CoreOptions& options, WallClock& wall) {
   options.cluster.static_configs = cluster::without_key_store_secrets(options.cluster.static_configs);
-  options.cluster.pulsar =
-      options.with_pulsar && options.clock != ClockMode::virtual_time && !options.cluster.replicated;
+  // In virtual time only simulated clients could use Pulsar's side, so it must be asked for.
+  const bool is_pulsar_wanted = options.clock != ClockMode::virtual_time || options.cluster.pulsar;
+  options.cluster.pulsar = options.with_pulsar && is_pulsar_wanted && !options.cluster.replicated;
   if (options.clock != ClockMode::virtual_time) {
     options.cluster.registry = options.with_registry;
     options.cluster.epoch_ns = starting_epoch_ns(options.clock, wall);

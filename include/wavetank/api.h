@@ -1120,6 +1120,10 @@ struct SendRequest {
   std::optional<std::string> key{};
   // The values, which form one batch.
   std::vector<std::string> value{};
+  // The headers of all records, which Pulsar calls properties.
+  std::vector<NewHeader> header_list{};
+  // Whether the key and the values are in base64. A `%` in them then stays.
+  std::optional<bool> base64{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("client", self.client);
@@ -1127,6 +1131,8 @@ struct SendRequest {
     visit("partition", self.partition);
     visit("key", self.key);
     visit("value", self.value);
+    visit("header_list", self.header_list);
+    visit("base64", self.base64);
   }
 };
 
@@ -1180,6 +1186,8 @@ struct PollRequest {
   std::optional<std::int64_t> count{};
   // How long to wait for `count` records. The default is 30000.
   std::optional<std::int64_t> wait_ms{};
+  // Whether a poll that fails after it has read records returns those instead.
+  std::optional<bool> partial{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("client", self.client);
@@ -1187,6 +1195,7 @@ struct PollRequest {
     visit("partition", self.partition);
     visit("count", self.count);
     visit("wait_ms", self.wait_ms);
+    visit("partial", self.partial);
   }
 };
 
@@ -1237,12 +1246,15 @@ struct AcknowledgeRequest {
   // How a share consumer acknowledges the records. It is one of accept, release, reject, renew. The default
   // is accept.
   std::optional<std::string> type{};
+  // Whether the values are in base64.
+  std::optional<bool> base64{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("client", self.client);
     visit("value", self.value);
     visit("cumulative", self.cumulative);
     visit("type", self.type);
+    visit("base64", self.base64);
   }
 };
 
@@ -1251,10 +1263,13 @@ struct NegativeAcknowledgeRequest {
   std::string client{};
   // Only the polled messages with these values. Without it, all are meant.
   std::vector<std::string> value{};
+  // Whether the values are in base64.
+  std::optional<bool> base64{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("client", self.client);
     visit("value", self.value);
+    visit("base64", self.base64);
   }
 };
 
@@ -2612,6 +2627,12 @@ struct PolledRecord {
   std::optional<std::string> value{};
   // The delivery count, for a share consumer.
   std::optional<std::int32_t> delivery_count{};
+  // The exact bytes of a key that is not UTF-8 or that Pulsar has encoded, in base64.
+  std::optional<std::string> key_base64{};
+  // The exact bytes of a value that is not UTF-8, in base64.
+  std::optional<std::string> value_base64{};
+  // The headers or Pulsar properties, in their order.
+  std::vector<StoredHeader> header_list{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("topic", self.topic);
@@ -2623,6 +2644,9 @@ struct PolledRecord {
     visit("key", self.key);
     visit("value", self.value);
     visit("delivery_count", self.delivery_count);
+    visit("key_base64", self.key_base64);
+    visit("value_base64", self.value_base64);
+    visit("header_list", self.header_list);
   }
 };
 

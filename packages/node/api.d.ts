@@ -718,6 +718,10 @@ export interface SendRequest {
   key?: string;
   /** The values, which form one batch. */
   value: Array<string>;
+  /** The headers of all records, which Pulsar calls properties. */
+  header_list?: Array<NewHeader>;
+  /** Whether the key and the values are in base64. A `%` in them then stays. */
+  base64?: boolean;
 }
 
 export interface BeginTransactionRequest {
@@ -754,6 +758,8 @@ export interface PollRequest {
   count?: number;
   /** How long to wait for `count` records. The default is 30000. */
   wait_ms?: number;
+  /** Whether a poll that fails after it has read records returns those instead. */
+  partial?: boolean;
 }
 
 export interface SeekRequest {
@@ -792,6 +798,8 @@ export interface AcknowledgeRequest {
    * is accept.
    */
   type?: 'accept' | 'release' | 'reject' | 'renew';
+  /** Whether the values are in base64. */
+  base64?: boolean;
 }
 
 export interface NegativeAcknowledgeRequest {
@@ -799,6 +807,8 @@ export interface NegativeAcknowledgeRequest {
   client: string;
   /** Only the polled messages with these values. Without it, all are meant. */
   value?: Array<string>;
+  /** Whether the values are in base64. */
+  base64?: boolean;
 }
 
 export interface DeleteRecordsRequest {
@@ -1771,6 +1781,12 @@ export interface PolledRecord {
   value: string | null;
   /** The delivery count, for a share consumer. */
   delivery_count?: number;
+  /** The exact bytes of a key that is not UTF-8 or that Pulsar has encoded, in base64. */
+  key_base64?: string;
+  /** The exact bytes of a value that is not UTF-8, in base64. */
+  value_base64?: string;
+  /** The headers or Pulsar properties, in their order. */
+  header_list?: Array<StoredHeader>;
 }
 
 export interface PolledRecords {

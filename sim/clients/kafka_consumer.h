@@ -39,6 +39,7 @@ struct Received {
   std::uint32_t redelivery_count = 0;
   std::int32_t delivery_count = 0;  // Only a share consumer gets one.
   RecordHeaders headers{};
+  bool key_is_base64 = false;  // Pulsar's keys are text, so a broker encodes those of Kafka's records.
 };
 
 struct Polled {

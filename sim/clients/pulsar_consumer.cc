@@ -33,6 +33,7 @@ Received message_from(const Metadata& metadata, const Slice& payload, std::int32
   Received message;
   message.batch_index = index;
   message.key = metadata.partition_key;
+  message.key_is_base64 = metadata.partition_key_b64_encoded;
   if (!metadata.null_value) message.value = std::string(payload.text());
   for (const formats::PulsarProperty& property : metadata.properties)
     message.headers.emplace_back(property.key, property.value);

@@ -1494,6 +1494,12 @@ type SendRequest struct {
 
 	// The values, which form one batch.
 	Value []string `json:"value"`
+
+	// The headers of all records, which Pulsar calls properties.
+	HeaderList []NewHeader `json:"header_list,omitempty"`
+
+	// Whether the key and the values are in base64. A `%` in them then stays.
+	Base64 *bool `json:"base64,omitempty"`
 }
 
 type BeginTransactionRequest struct {
@@ -1538,6 +1544,9 @@ type PollRequest struct {
 
 	// How long to wait for `count` records. The default is 30000.
 	WaitMs *int64 `json:"wait_ms,omitempty"`
+
+	// Whether a poll that fails after it has read records returns those instead.
+	Partial *bool `json:"partial,omitempty"`
 }
 
 type SeekRequest struct {
@@ -1578,6 +1587,9 @@ type AcknowledgeRequest struct {
 	// How a share consumer acknowledges the records. It is one of accept, release, reject, renew. The default is
 	// accept.
 	Type *string `json:"type,omitempty"`
+
+	// Whether the values are in base64.
+	Base64 *bool `json:"base64,omitempty"`
 }
 
 type NegativeAcknowledgeRequest struct {
@@ -1586,6 +1598,9 @@ type NegativeAcknowledgeRequest struct {
 
 	// Only the polled messages with these values. Without it, all are meant.
 	Value []string `json:"value,omitempty"`
+
+	// Whether the values are in base64.
+	Base64 *bool `json:"base64,omitempty"`
 }
 
 type DeleteRecordsRequest struct {
@@ -2827,6 +2842,15 @@ type PolledRecord struct {
 
 	// The delivery count, for a share consumer.
 	DeliveryCount *int `json:"delivery_count,omitempty"`
+
+	// The exact bytes of a key that is not UTF-8 or that Pulsar has encoded, in base64.
+	KeyBase64 *string `json:"key_base64,omitempty"`
+
+	// The exact bytes of a value that is not UTF-8, in base64.
+	ValueBase64 *string `json:"value_base64,omitempty"`
+
+	// The headers or Pulsar properties, in their order.
+	HeaderList []StoredHeader `json:"header_list,omitempty"`
 }
 
 type PolledRecords struct {

@@ -1020,6 +1020,12 @@ class PolledRecord(_PolledRecordRequired, total=False):
     redelivery_count: int
     # The delivery count, for a share consumer.
     delivery_count: int
+    # The exact bytes of a key that is not UTF-8 or that Pulsar has encoded, in base64.
+    key_base64: str
+    # The exact bytes of a value that is not UTF-8, in base64.
+    value_base64: str
+    # The headers or Pulsar properties, in their order.
+    header_list: list[StoredHeader]
 
 
 class PolledRecords(TypedDict):
@@ -2715,6 +2721,8 @@ class Api:
         partition: int | None = None,
         key: str | None = None,
         value: list[str],
+        header_list: list[NewHeader] | None = None,
+        base64: bool | None = None,
     ) -> SentBatch:
         """
         Lets a producer send one batch.
@@ -2724,6 +2732,8 @@ class Api:
         :param partition: The index of the partition. Without it, partition 0 is meant.
         :param key: The key of all records.
         :param value: The values, which form one batch.
+        :param header_list: The headers of all records, which Pulsar calls properties.
+        :param base64: Whether the key and the values are in base64. A `%` in them then stays.
         """
         fields: dict[str, Any] = {
             "client": client,
@@ -2731,6 +2741,8 @@ class Api:
             "partition": partition,
             "key": key,
             "value": value,
+            "header_list": header_list,
+            "base64": base64,
         }
         return cast("SentBatch", self._run("send", fields))
 
@@ -2799,6 +2811,7 @@ class Api:
         partition: int | None = None,
         count: int | None = None,
         wait_ms: int | None = None,
+        partial: bool | None = None,
     ) -> PolledRecords:
         """
         Lets a consumer read records.
@@ -2809,6 +2822,7 @@ class Api:
         :param count: How many records to wait for and return; 0 means all that can be read now. The default
         is 0.
         :param wait_ms: How long to wait for `count` records. The default is 30000.
+        :param partial: Whether a poll that fails after it has read records returns those instead.
         """
         fields: dict[str, Any] = {
             "client": client,
@@ -2816,6 +2830,7 @@ class Api:
             "partition": partition,
             "count": count,
             "wait_ms": wait_ms,
+            "partial": partial,
         }
         return cast("PolledRecords", self._run("poll", fields))
 
@@ -2880,6 +2895,7 @@ class Api:
         value: list[str] | None = None,
         cumulative: bool | None = None,
         type: str | None = None,
+        base64: bool | None = None,
     ) -> None:
         """
         Lets a Pulsar consumer or a share consumer acknowledge polled messages, in its transaction if one is
@@ -2891,12 +2907,14 @@ class Api:
         not allow. The default is false.
         :param type: How a share consumer acknowledges the records. It is one of accept, release, reject,
         renew. The default is accept.
+        :param base64: Whether the values are in base64.
         """
         fields: dict[str, Any] = {
             "client": client,
             "value": value,
             "cumulative": cumulative,
             "type": type,
+            "base64": base64,
         }
         self._run("acknowledge", fields)
 
@@ -2905,16 +2923,19 @@ class Api:
         *,
         client: str,
         value: list[str] | None = None,
+        base64: bool | None = None,
     ) -> None:
         """
         Lets a Pulsar consumer ask for polled messages again, at once.
 
         :param client: The name of the simulated client.
         :param value: Only the polled messages with these values. Without it, all are meant.
+        :param base64: Whether the values are in base64.
         """
         fields: dict[str, Any] = {
             "client": client,
             "value": value,
+            "base64": base64,
         }
         self._run("negative_acknowledge", fields)
 

@@ -188,7 +188,8 @@ struct PolledRecord {
     table.field("key", key, "The key.");
     table.field("value", value, "The value.");
     table.field("delivery_count", delivery_count, "The delivery count, for a share consumer.");
-    table.field("key_base64", key_base64, "The exact bytes of a key that is not UTF-8, in base64.");
+    table.field("key_base64", key_base64,
+                "The exact bytes of a key that is not UTF-8 or that Pulsar has encoded, in base64.");
     table.field("value_base64", value_base64, "The exact bytes of a value that is not UTF-8, in base64.");
     table.field("header_list", header_list, "The headers or Pulsar properties, in their order.");
   }
@@ -218,7 +219,7 @@ struct PolledRecords {
       }
       record.key.value = received.key;
       record.value.value = received.value;
-      record.key_base64 = base64_unless_utf8(received.key);
+      record.key_base64 = received.key_is_base64 ? received.key : base64_unless_utf8(received.key);
       record.value_base64 = base64_unless_utf8(received.value);
       if (!received.headers.empty()) record.header_list.emplace(std::vector<StoredHeader>());
       for (const auto& [name, bytes] : received.headers) {

@@ -35,6 +35,7 @@ void sending(sim::Run& run) {
 TEST_CASE("A failing list of faults shrinks to the earliest faults that matter") {
   sim::Campaign campaign;
   campaign.cluster.brokers = 1;
+  campaign.explain = false;
   std::vector<sim::Fault> candidates = campaign.faults(shipping);
   REQUIRE(candidates.size() == 6);
   std::erase_if(candidates, [](const sim::Fault& fault) { return fault.nth == 1; });
@@ -45,7 +46,7 @@ TEST_CASE("A failing list of faults shrinks to the earliest faults that matter")
   };
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
     const rc::Shrinkable<std::vector<sim::Fault>> drawn = lists(rc::Random(seed), rc::kNominalSize);
-    if (drawn.value().size() < 4 || !fails(drawn.value())) continue;
+    if (drawn.value().size() < 3 || !fails(drawn.value())) continue;
     const std::vector<sim::Fault> smallest = rc::shrinkable::findLocalMin(drawn, fails).first;
     CHECK(smallest.size() == 2);
     CHECK_THAT(rc::toString(smallest), Catch::Contains(R"({"loses the original", "", 1})") &&
@@ -56,7 +57,8 @@ TEST_CASE("A failing list of faults shrinks to the earliest faults that matter")
 }
 
 TEST_CASE("A chosen fault of the cluster strikes, and one that does not exist is rejected") {
-  const sim::Campaign campaign;
+  sim::Campaign campaign;
+  campaign.explain = false;
   CHECK(campaign.run_with(sending, {}).ok());
   const sim::Result delayed = campaign.run_with(sending, {{"kafka.produce.appended", "delay", 1}});
   REQUIRE(delayed.failures.size() == 1);

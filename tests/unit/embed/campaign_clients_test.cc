@@ -76,6 +76,7 @@ TEST_CASE("Only an idempotent producer survives a lost response without a duplic
     std::size_t count = 0;
     check_clients(
         [&](sim::Run& run) {
+          run.heal();  // The leader opens its log, and the faults begin with the first client.
           CHECK(sim::Producer(run, options).send("orders", "order 1").has_value());
           count = run.records("orders").size();
         },
@@ -181,4 +182,16 @@ TEST_CASE("A run's records are complete, or an error") {
     for (const int broker : run.cluster().brokers()) run.cluster().crash(broker);
     CHECK_THROWS_AS(run.records("orders"), wavetank::Error);
   });
+}
+
+TEST_CASE("Healing ends the wait for a request that a fault has dropped") {
+  check_clients(
+      [](sim::Run& run) {
+        run.cluster().write("orders", {{"order 1"}});
+        sim::Consumer billing(run, "billing", {"orders"});
+        CHECK_FALSE(billing.try_poll().has_value());
+        run.heal();
+        CHECK(billing.poll().size() == 1);
+      },
+      {{"kafka.request.received", "drop_request", 1, "JoinGroup"}});
 }

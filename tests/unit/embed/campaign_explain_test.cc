@@ -36,6 +36,7 @@ struct RecordedCampaign {
 
 void send_orders(sim::Run& run, int count) {
   run.cluster().create_topic("orders");
+  run.heal();  // The first Produce would reach the leader too early, and be sent twice.
   sim::Producer shop(run);
   bool is_lost = false;
   for (int i = 0; i < count; ++i) {

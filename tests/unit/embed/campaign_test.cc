@@ -11,7 +11,9 @@ namespace sim = wavetank::sim;
 namespace {
 
 sim::Failure only_failure(const std::function<void(sim::Run&)>& program) {
-  const sim::Result result = sim::Campaign().run(program);
+  sim::Campaign campaign;
+  campaign.explain = false;
+  const sim::Result result = campaign.run(program);
   REQUIRE(result.failures.size() == 1);
   CHECK(result.runs == 1);  // without a fault it fails already
   return result.failures.front();
@@ -112,6 +114,7 @@ TEST_CASE("Healing restarts bookies and frees full disks") {
 TEST_CASE("Each single fault has a run, and one can be looked at alone") {
   sim::Campaign campaign;
   campaign.passes = 1;
+  campaign.explain = false;
   const auto program = [](sim::Run& run) {
     run.cluster().create_topic("orders");
     sim::Producer shop(run, "shop");

@@ -2053,6 +2053,18 @@ public final class Api {
       set("key", key);
       return this;
     }
+
+    /** The headers of all records, which Pulsar calls properties. */
+    public SendRequest headerList(List<NewHeader> headerList) {
+      set("header_list", headerList);
+      return this;
+    }
+
+    /** Whether the key and the values are in base64. A {@code %} in them then stays. */
+    public SendRequest base64(boolean base64) {
+      set("base64", base64);
+      return this;
+    }
   }
 
   public static final class BeginTransactionRequest extends ApiObject {
@@ -2122,6 +2134,12 @@ public final class Api {
       set("wait_ms", waitMs);
       return this;
     }
+
+    /** Whether a poll that fails after it has read records returns those instead. */
+    public PollRequest partial(boolean partial) {
+      set("partial", partial);
+      return this;
+    }
   }
 
   public static final class SeekRequest extends ApiObject {
@@ -2187,6 +2205,12 @@ public final class Api {
       set("type", type);
       return this;
     }
+
+    /** Whether the values are in base64. */
+    public AcknowledgeRequest base64(boolean base64) {
+      set("base64", base64);
+      return this;
+    }
   }
 
   public static final class NegativeAcknowledgeRequest extends ApiObject {
@@ -2198,6 +2222,12 @@ public final class Api {
     /** Only the polled messages with these values. Without it, all are meant. */
     public NegativeAcknowledgeRequest value(List<String> value) {
       set("value", value);
+      return this;
+    }
+
+    /** Whether the values are in base64. */
+    public NegativeAcknowledgeRequest base64(boolean base64) {
+      set("base64", base64);
       return this;
     }
   }
@@ -4499,6 +4529,21 @@ public final class Api {
     /** The delivery count, for a share consumer. */
     public Integer deliveryCount() {
       return get("delivery_count", ApiObject::asInteger);
+    }
+
+    /** The exact bytes of a key that is not UTF-8 or that Pulsar has encoded, in base64. */
+    public String keyBase64() {
+      return get("key_base64", ApiObject::asString);
+    }
+
+    /** The exact bytes of a value that is not UTF-8, in base64. */
+    public String valueBase64() {
+      return get("value_base64", ApiObject::asString);
+    }
+
+    /** The headers or Pulsar properties, in their order. */
+    public List<StoredHeader> headerList() {
+      return get("header_list", listOf(StoredHeader::new));
     }
   }
 
