@@ -28,6 +28,7 @@ include(WavetankBuild)
 include(WavetankTargets)
 include(WavetankInstall)
 include(WavetankGroups)
+include(WavetankRdkafka)
 
 add_subdirectory(sim)
 add_subdirectory(harness)

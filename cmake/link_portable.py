@@ -29,6 +29,8 @@ def rewritten(arguments: list[str]) -> list[str]:
     for before, argument in zip(["", *arguments], arguments):
         if before == "-o":
             out.append(argument)
+        elif re.search(r"/libwavetank\.so[.0-9]*$", argument):
+            out.append(argument)
         elif "-shared" in arguments and re.search(r"/lib(absl_\w+|re2)\.so[.0-9]*$|^-lre2$", argument):
             # A run path serves only the library that has it, so it must also name what these need of each other.
             out += ["-Wl,--push-state,--no-as-needed", argument, "-Wl,--pop-state"]

@@ -4,6 +4,7 @@
 #include <exception>
 #include <utility>
 
+#include "harness/api/run_port.h"
 #include "harness/simulation/rule_request.h"
 
 namespace wavetank {
@@ -34,6 +35,7 @@ RunImpl::RunImpl(const Options& options, std::vector<Fault> faults)
 void RunImpl::play(const std::function<void(Run&)>& program) {
   Run run(*this);
   try {
+    detail::RunPort port(*this);
     program(run);
     count_passes();
   } catch (const Ended&) {
@@ -69,6 +71,10 @@ bool RunImpl::fault(const std::string& name) {
 }
 
 // --- faults of the cluster ---
+
+bool RunImpl::has_faults() const {
+  return std::any_of(faults_.begin(), faults_.end(), [](const Fault& fault) { return fault.nth > 0; });
+}
 
 void RunImpl::arm() {
   if (std::exchange(armed_, true)) return;

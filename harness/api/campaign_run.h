@@ -20,6 +20,9 @@ class RunImpl {
   // Without faults it counts what could have one.
   RunImpl(const Options& options, std::vector<Fault> faults);
 
+  // Adds the rules of the run's faults, unless an earlier client has caused that.
+  void arm();
+  bool has_faults() const;
   // Runs the program to its end, its failure, or a violated invariant.
   void play(const std::function<void(Run&)>& program);
   bool failed() const noexcept { return !check_.empty(); }
@@ -52,7 +55,6 @@ class RunImpl {
  private:
   struct Ended {};  // thrown through the program
 
-  void arm();
   void count_passes();
   void bring_back();
   bool is_well();

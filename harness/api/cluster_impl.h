@@ -31,6 +31,7 @@ class ClusterImpl {
   // Prints a finding that nobody has read.
   ~ClusterImpl();
 
+  static ClusterImpl& of(Cluster& cluster) noexcept { return *cluster.impl_; }
   wt::harness::Session& session() const { return *session_; }
   const Options& options() const noexcept { return options_; }
 

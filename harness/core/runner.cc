@@ -243,6 +243,7 @@ void Runner::unblock(std::span<const ConnectionId> connections) {
 
 void Runner::on_outputs(std::vector<Output>& outputs) {
   if (recorder_ != nullptr) recorder_->outputs(outputs);
+  if (guest_ != nullptr) guest_->on_outputs(outputs);
   host_.on_outputs(outputs);
 }
 

@@ -43,6 +43,17 @@ struct ConnectionInput {
   Slice bytes;
 };
 
+// Clients that live on the host's thread and under a virtual clock. They act whenever that clock moves,
+// through accept(), deliver() and unblock() like any other client, so a recording repeats them.
+class Guest : public OutputReceiver {
+ public:
+  // Does everything that is due at this instant.
+  virtual void run() = 0;
+  // Returns whether something has arrived since run(), which may make next_due() earlier.
+  virtual bool has_input() const = 0;
+  virtual TimeNs next_due() const = 0;
+};
+
 class Runner final : private OutputReceiver {
  public:
   // All references must outlive the runner. Without a recorder, nothing is recorded.
@@ -99,6 +110,13 @@ class Runner final : private OutputReceiver {
   // Stops the current advance where it is, at once. Returns false if there is none.
   bool end_advance();
 
+  // --- a guest, under a virtual clock ---
+  // With a guest, an advance is no jump: nobody is outside, so everybody's silence counts. Null removes it.
+  void set_guest(Guest* guest) noexcept { guest_ = guest; }
+  // Runs the simulation and the guest until `done` holds at the end of an instant, or a finding or the limit
+  // comes. It may also be called between turns.
+  void run_until(const std::function<bool()>& done, TimeNs limit_ns);
+
  private:
   struct Advance {
     DurationNs by_ns;
@@ -143,6 +161,7 @@ class Runner final : private OutputReceiver {
   Host& host_;
   WallClock& wall_;
   Recorder* recorder_;
+  Guest* guest_ = nullptr;
   Boundary boundary_;
   Kernel& kernel_;
   Streams& streams_;

@@ -58,6 +58,10 @@ void Runner::advance(DurationNs by_ns, bool silence_counts, Callback<Status> don
 void Runner::begin_advance(Advance advance) {
   advancing_ = std::move(advance.done);
   if (over_) return complete_advance(ended_by_finding());
+  if (guest_ != nullptr) {
+    run_until([] { return false; }, saturating_add(kernel_.now(), advance.by_ns));
+    return complete_advance(ok_status());
+  }
   begin_batch();
   if (recorder_ != nullptr) {
     AdvancePayload payload;
@@ -124,7 +128,17 @@ TimeNs Runner::earliest_deadline() const {
 
 void Runner::run_for_watchers() {
   const auto any_holds = [this] { return std::ranges::any_of(watchers_, &Watcher::holds); };
-  (void)boundary_.run_until(any_holds, earliest_deadline());
+  run_until(any_holds, earliest_deadline());
+}
+
+void Runner::run_until(const std::function<bool()>& done, TimeNs limit_ns) {
+  if (guest_ == nullptr) return (void)boundary_.run_until(done, limit_ns);
+  const std::function<bool()> needs_look = [&] { return guest_->has_input() || done(); };
+  for (;;) {
+    guest_->run();
+    if (done() || kernel_.now() >= limit_ns || kernel_.finding() || boundary_.interrupted()) return;
+    (void)boundary_.run_until(needs_look, std::min(limit_ns, guest_->next_due()));
+  }
 }
 
 void Runner::check_watchers() {

@@ -317,6 +317,7 @@ class WAVETANK_API Cluster {
   void abort(const std::string& transaction) { abort_transaction(transaction); }
 
  private:
+  friend class detail::ClusterImpl;
   std::shared_ptr<detail::ClusterImpl> impl_;
 };
 

@@ -15,8 +15,10 @@ NEIGHBOURS = {"clients": {"kafka", "pulsar", "registry"}, "kafka": {"registry"},
 
 # A folder of harness/ may include sim/, itself and the folders before it. The first list is the session core.
 HARNESS_CORE = ["journal", "simulation", "timeline", "report", "control", "core"]
-HARNESS = HARNESS_CORE + ["system", "gateway", "config", "session", "explore", "http", "api", "scenario", "campaign",
-                          "cli"]
+HARNESS = HARNESS_CORE + ["system", "gateway", "config", "session", "explore", "http", "api", "rdkafka", "scenario",
+                          "campaign", "cli"]
+# It is a library of its own, which sees only this header of the other one.
+RDKAFKA_PORT = "harness/api/client_port.h"
 
 # What a single-threaded WebAssembly host does not have, and sim/ and the session core therefore do without.
 NOT_PORTABLE = {
@@ -82,6 +84,8 @@ def _check_harness(folder, name):
     unknown = [one for one in (folder, target[1] if target[0] == "harness" else folder) if one not in HARNESS]
     if unknown:
         return f"harness/{unknown[0]} has no place among the layers; give it one in tests/source/rules/layers.py"
+    if target[0] == "harness" and (folder == "rdkafka") != (target[1] == "rdkafka") and name != RDKAFKA_PORT:
+        return f"harness/rdkafka is a library of its own; it and the rest of harness/ share only {RDKAFKA_PORT}"
     if target[0] == "sim" or HARNESS.index(target[1]) <= HARNESS.index(folder):
         return None
     return f"harness/{folder} lies below harness/{target[1]}; turn the dependency round or move the shared part down"

@@ -1,0 +1,148 @@
+#include "harness/api/run_port.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/api/cluster_impl.h"
+#include "sim/kernel/warnings.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace detail {
+namespace {
+
+constexpr std::uint64_t kFreeClockReads = 1000;
+constexpr wt::DurationNs kClockReadCost_ns = 10 * wt::kMicrosecond_ns;
+
+thread_local ClientPort* port_of_thread = nullptr;
+
+}  // namespace
+
+ClientPort* current_port() noexcept {
+  return port_of_thread;
+}
+
+RunPort::RunPort(sim::RunImpl& run)
+    : run_(run),
+      simulated_(ClusterImpl::of(run.cluster()).session().simulated()),
+      runner_(ClusterImpl::of(run.cluster()).session().driver().runner()),
+      kernel_(simulated_.kernel()),
+      outer_(std::exchange(port_of_thread, this)),
+      began_ns_(kernel_.now()) {}
+
+RunPort::~RunPort() {
+  if (user_ != nullptr) {
+    runner_.set_guest(nullptr);
+    simulated_.cluster().rules().set_listener(nullptr);
+    delete user_.get();  // Its destructor still finds it through user().
+    (void)user_.release();
+  }
+  port_of_thread = outer_;
+}
+
+void RunPort::attach(std::unique_ptr<PortUser> user) {
+  user_ = std::move(user);
+  runner_.set_guest(this);
+  simulated_.cluster().rules().set_listener([this](const wt::FaultNotice& notice) {
+    using Kind = wt::FaultNotice::Kind;
+    if (notice.kind == Kind::hit) return;
+    PortUser::Signal signal = PortUser::Signal::kill;
+    if (notice.kind == Kind::pause) signal = PortUser::Signal::pause;
+    if (notice.kind == Kind::resume) signal = PortUser::Signal::resume;
+    has_input_ = true;
+    user_->on_signal(notice.connection, signal, notice.restart);
+  });
+}
+
+std::vector<int> RunPort::brokers() const {
+  return simulated_.cluster().broker_ids();
+}
+
+bool RunPort::requires_sasl() const {
+  return simulated_.cluster().options().security.sasl();
+}
+
+// --- time ---
+
+std::int64_t RunPort::read_clock_ns() {
+  if (kernel_.now() > clock_ns_) {
+    clock_ns_ = kernel_.now();
+    clock_reads_ = 0;
+  }
+  if (++clock_reads_ > kFreeClockReads) clock_ns_ += kClockReadCost_ns;
+  return clock_ns_;
+}
+
+void RunPort::run_until(const std::function<bool()>& done, std::int64_t limit_ns) {
+  runner_.run_until([&] { return run_.failed() || done(); }, limit_ns);
+}
+
+void RunPort::run() {
+  do {
+    has_input_ = false;
+    if (failed()) return;
+    runner_.unblock(std::exchange(blocked_, {}));
+    for (const wt::ConnectionId connection : std::exchange(to_reset_, {}))
+      deliver(wt::harness::EntryKind::reset, connection);
+    user_->run();
+  } while (has_input_);
+}
+
+// --- connections ---
+
+std::uint64_t RunPort::connect(int broker) {
+  const std::vector<int> ids = brokers();
+  const auto found = std::find(ids.begin(), ids.end(), broker);
+  if (found == ids.end() || failed()) return 0;
+  const std::size_t listener = simulated_.kafka_listener(0, static_cast<std::size_t>(found - ids.begin()));
+  if (!simulated_.listening(listener)) return 0;
+  wt::ConnectionId connection = 0;
+  runner_.accept(listener, "", [&connection](wt::ConnectionId id) { connection = id; });
+  return simulated_.streams().exists(connection) ? connection : 0;
+}
+
+void RunPort::write(std::uint64_t connection, std::string_view bytes) {
+  deliver(wt::harness::EntryKind::bytes, connection, wt::Slice::copy_of(bytes));
+}
+
+void RunPort::close(std::uint64_t connection) {
+  if (!simulated_.streams().exists(connection)) return;
+  closed_.insert(connection);
+  deliver(wt::harness::EntryKind::half_close, connection);
+}
+
+void RunPort::deliver(wt::harness::EntryKind kind, wt::ConnectionId connection, wt::Slice bytes) {
+  if (kernel_.finding()) return;
+  std::vector<wt::harness::ConnectionInput> inputs;
+  inputs.push_back({kind, connection, std::move(bytes)});
+  runner_.deliver(inputs);
+}
+
+void RunPort::on_outputs(std::vector<wt::harness::Output>& outputs) {
+  has_input_ = true;
+  for (const wt::harness::Output& output : outputs) {
+    if (closed_.erase(output.connection) > 0) {
+      if (!output.over) to_reset_.push_back(output.connection);
+      continue;
+    }
+    for (const wt::Slice& bytes : output.bytes) user_->on_bytes(output.connection, bytes.text());
+    if (output.ended || output.reset || output.over) user_->on_closed(output.connection);
+    if (output.blocked) blocked_.push_back(output.connection);
+  }
+}
+
+// --- faults and failures ---
+
+// Every run has a new cluster that would print the warning again, so only the runs without faults raise it.
+bool RunPort::warn(const std::string& name, const std::string& message) {
+  if (run_.has_faults() && !kernel_.warnings().strict()) return true;
+  return wt::warn_or_refuse(kernel_, name, message).ok();
+}
+
+void RunPort::note_failure(const std::string& check, const std::string& what) {
+  run_.note_failure(check, what);
+}
+
+}  // namespace detail
+}  // namespace v1
+}  // namespace wavetank

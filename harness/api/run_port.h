@@ -1,0 +1,65 @@
+// The ClientPort of a campaign's run. Its clients are outside connections of the cluster without sockets.
+#pragma once
+
+#include <set>
+
+#include "harness/api/campaign_run.h"
+#include "harness/api/client_port.h"
+#include "harness/session/session.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace detail {
+
+class RunPort final : public ClientPort, private wt::harness::Guest {
+ public:
+  // It is the current port of this thread until it is destroyed.
+  explicit RunPort(sim::RunImpl& run);
+  RunPort(const RunPort&) = delete;
+  RunPort& operator=(const RunPort&) = delete;
+  ~RunPort() override;
+
+  void attach(std::unique_ptr<PortUser> user) override;
+  PortUser* user() const override { return user_.get(); }
+  std::uint64_t seed() const override { return kernel_.seed(); }
+  std::vector<int> brokers() const override;
+  bool requires_sasl() const override;
+  std::int64_t now_ns() const override { return kernel_.now(); }
+  std::int64_t began_ns() const override { return began_ns_; }
+  std::int64_t read_clock_ns() override;
+  void run_until(const std::function<bool()>& done, std::int64_t limit_ns) override;
+  std::uint64_t connect(int broker) override;
+  void write(std::uint64_t connection, std::string_view bytes) override;
+  void close(std::uint64_t connection) override;
+  void begin_faults() override { run_.arm(); }
+  bool fault(const std::string& name) override { return !run_.is_healed() && run_.fault(name); }
+  bool warn(const std::string& name, const std::string& message) override;
+  void note_failure(const std::string& check, const std::string& what) override;
+  bool failed() const override { return run_.failed() || kernel_.finding().has_value(); }
+  [[noreturn]] void end_program() override { run_.fail("finding", "An invariant was violated."); }
+
+ private:
+  void on_outputs(std::vector<wt::harness::Output>& outputs) override;
+  void run() override;
+  bool has_input() const override { return has_input_; }
+  wt::TimeNs next_due() const override { return failed() ? wt::kNever_ns : user_->next_due_ns(); }
+  void deliver(wt::harness::EntryKind kind, wt::ConnectionId connection, wt::Slice bytes = {});
+
+  sim::RunImpl& run_;
+  wt::harness::SimulatedCluster& simulated_;
+  wt::harness::Runner& runner_;
+  wt::Kernel& kernel_;
+  ClientPort* const outer_;
+  const wt::TimeNs began_ns_;
+  std::unique_ptr<PortUser> user_;
+  bool has_input_ = false;
+  std::vector<wt::ConnectionId> blocked_;
+  std::set<wt::ConnectionId> closed_;       // The client has closed them, and the broker has not.
+  std::vector<wt::ConnectionId> to_reset_;  // They were written to after the client had closed them.
+  wt::TimeNs clock_ns_ = 0;
+  std::uint64_t clock_reads_ = 0;  // These are the reads since the virtual clock overtook clock_ns_.
+};
+
+}  // namespace detail
+}  // namespace v1
+}  // namespace wavetank

@@ -1,0 +1,165 @@
+// The public interface of the library (include/wavetank/rdkafka.h).
+#include <dlfcn.h>
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "harness/rdkafka/call.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace rdkafka {
+namespace {
+
+using wt::DurationNs;
+using wt::TimeNs;
+using wt::rdkafka::Process;
+using wt::rdkafka::Scheduler;
+
+constexpr DurationNs kConditionInterval_ns = 100 * wt::kMillisecond_ns;
+constexpr DurationNs kIdleCheckInterval_ns = wt::kSecond_ns;
+// It exceeds the default session.timeout.ms, for which a restarted group member may have to wait.
+constexpr DurationNs kStuckAfter_ns = 50 * wt::kSecond_ns;
+constexpr DurationNs kMaxSettling_ns = 10 * wt::kMinute_ns;
+
+// The real library would open sockets to whatever bootstrap.servers names.
+void check_link_order() {
+  Dl_info found{};
+  Dl_info own{};
+  if (::dladdr(::dlsym(RTLD_DEFAULT, "rd_kafka_new"), &found) == 0) return;
+  ::dladdr(reinterpret_cast<void*>(&check_link_order), &own);
+  if (found.dli_fbase == own.dli_fbase) return;
+  throw Error(ErrorCode::invalid_argument,
+              absl::StrCat("The program takes rd_kafka_new from ", found.dli_fname,
+                           ". Link wavetank::rdkafka in place of librdkafka, or in front of it."));
+}
+
+Scheduler& scheduler_for(const char* function) {
+  Scheduler* const scheduler = Scheduler::of_thread();
+  if (scheduler == nullptr) throw Error(ErrorCode::invalid_argument, wt::rdkafka::outside_message(function));
+  return *scheduler;
+}
+
+Scheduler& scheduler_of(const Service::State& state) {
+  if (state.scheduler == nullptr) throw Error(ErrorCode::stopped, "The run of the service is over.");
+  return *state.scheduler;
+}
+
+void require_test(const Scheduler& scheduler, const char* function) {
+  if (scheduler.in_service())
+    throw Error(ErrorCode::would_deadlock,
+                absl::StrCat("Only the test can call ", function, ", and no service."));
+}
+
+// The condition may ask the cluster, so it is called only while the cluster stands still.
+bool run_until(Scheduler& scheduler, const std::function<bool()>& condition, Duration timeout) {
+  const TimeNs deadline_ns = wt::saturating_add(scheduler.now(), std::max<DurationNs>(0, timeout.count()));
+  for (;;) {
+    scheduler.raise_failure();
+    if (condition()) return true;
+    if (scheduler.now() >= deadline_ns) return false;
+    const std::uint64_t resumptions = scheduler.resumptions();
+    scheduler.wait([&] { return scheduler.resumptions() != resumptions; },
+                   std::min(deadline_ns, scheduler.now() + kConditionInterval_ns));
+  }
+}
+
+// Returns false once the services have been busy without activity for `patience_ns`, or for too long.
+bool run_until_idle(Scheduler& scheduler, DurationNs quiet_ns, DurationNs patience_ns) {
+  const TimeNs deadline_ns = wt::saturating_add(scheduler.now() + kMaxSettling_ns, quiet_ns);
+  scheduler.note_activity();
+  for (;;) {
+    const TimeNs quiet_at_ns = wt::saturating_add(scheduler.last_activity_ns(), quiet_ns);
+    scheduler.sleep_until(std::max(quiet_at_ns, scheduler.now() + kIdleCheckInterval_ns));
+    scheduler.raise_failure();
+    const DurationNs inactive_ns = scheduler.now() - scheduler.last_activity_ns();
+    if (inactive_ns >= quiet_ns && scheduler.unfinished_work().empty()) return true;
+    if (scheduler.has_stalled_instance()) continue;
+    if (scheduler.now() >= deadline_ns || inactive_ns >= std::max(patience_ns, quiet_ns)) return false;
+  }
+}
+
+}  // namespace
+
+void Service::launch(sim::Run& /*run*/, const std::string& name, const ServiceOptions& options,
+                     std::function<int()> main) {
+  static const bool is_linked_first = (check_link_order(), true);
+  (void)is_linked_first;
+  Scheduler& scheduler = scheduler_for("The constructor of Service");
+  const auto is_valid = [](Duration time) {
+    return time >= Duration::zero() && time <= std::chrono::hours(24);
+  };
+  if (!is_valid(options.restart_delay) || !is_valid(options.stall))
+    throw Error(ErrorCode::invalid_argument, "restart_delay and stall must be between zero and a day.");
+  scheduler.port().begin_faults();
+  state_ = std::make_shared<State>();
+  state_->name = name;
+  state_->options = options;
+  state_->main = std::move(main);
+  scheduler.add_service(state_);
+  scheduler.start_instance(state_);
+}
+
+Service::~Service() {
+  state_->destroyed = true;
+  state_->start_at_ns = wt::kNever_ns;
+  if (state_->scheduler != nullptr) crash();
+}
+
+std::optional<int> Service::wait(Duration timeout) {
+  Scheduler& scheduler = scheduler_of(*state_);
+  require_test(scheduler, "Service::wait");
+  const auto has_ended = [&] {
+    return state_->start_at_ns == wt::kNever_ns && scheduler.instances_of(*state_).empty();
+  };
+  if (!run_until(scheduler, has_ended, timeout)) return std::nullopt;
+  return state_->latest->exit_code;
+}
+
+int Service::starts() const {
+  return state_->starts;
+}
+
+void Service::crash() {
+  Scheduler& scheduler = scheduler_of(*state_);
+  for (Process* instance : scheduler.instances_of(*state_)) {
+    scheduler.crash(*instance, "a crash by the test");
+    scheduler.reap(*instance);
+  }
+}
+
+void Service::pause() {
+  for (Process* instance : scheduler_of(*state_).instances_of(*state_)) instance->paused = true;
+}
+
+void Service::resume() {
+  for (Process* instance : scheduler_of(*state_).instances_of(*state_)) instance->paused = false;
+}
+
+void Service::start() {
+  scheduler_of(*state_).start_instance(state_);
+}
+
+bool wait_until(sim::Run& /*run*/, const std::function<bool()>& condition, Duration timeout) {
+  Scheduler& scheduler = scheduler_for("wait_until");
+  require_test(scheduler, "wait_until");
+  return run_until(scheduler, condition, timeout);
+}
+
+void settle(sim::Run& run, Duration quiet) {
+  Scheduler& scheduler = scheduler_for("settle");
+  require_test(scheduler, "settle");
+  const bool was_idle = run_until_idle(scheduler, quiet.count(), kStuckAfter_ns);
+  const TimeNs healed_from_ns = scheduler.now();
+  run.heal();
+  if (was_idle && scheduler.now() == healed_from_ns) return;
+  if (run_until_idle(scheduler, quiet.count(), kMaxSettling_ns)) return;
+  const std::string work = scheduler.unfinished_work();
+  run.expect(false, "liveness.service",
+             "The services are still not idle ten minutes after the last fault. " +
+                 (work.empty() ? "They keep writing, reading or restarting." : work));
+}
+
+}  // namespace rdkafka
+}  // namespace v1
+}  // namespace wavetank
