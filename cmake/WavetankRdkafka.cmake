@@ -35,10 +35,9 @@ function(wt_rdkafka_library name target component)
   target_link_options(${name} INTERFACE LINKER:--no-as-needed)
   install(TARGETS ${name} EXPORT ${component}Targets
           LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT ${component} ${ARGN})
-  if(COMMAND wt_install_pkg_config)
-    wt_install_pkg_config(wavetank-rdkafka "librdkafka's C API for Wavetank's campaigns" ${component} ${ARGN})
-    add_dependencies(${component}_libraries ${name})
-  endif()
+  wt_install_pkg_config(wavetank-rdkafka "The C API of librdkafka for Wavetank's campaigns" ${component} ${ARGN})
+  file(APPEND ${wavetank_BINARY_DIR}/package/${component}/wavetank-rdkafka.pc "Requires: wavetank\n")
+  add_dependencies(${component}_libraries ${name})
 endfunction()
 
 # Adds wavetank::rdkafka, and its portable build if libwavetank.so has one.

@@ -1,0 +1,21 @@
+# These programs link the shared libraries, because unit_tests has the real librdkafka.
+if(NOT TARGET wavetank::rdkafka)
+  return()
+endif()
+
+add_library(rdkafka_services OBJECT services.c)
+target_include_directories(rdkafka_services SYSTEM PRIVATE ${WT_RDKAFKA_INCLUDE})
+
+add_executable(rdkafka_tests library_test.cc twins_test.cc)
+target_link_libraries(rdkafka_tests PRIVATE rdkafka_services wavetank::rdkafka rapidcheck wt_catch Threads::Threads)
+foreach(part library twins)
+  add_test(NAME unit.rdkafka_${part} COMMAND rdkafka_tests [${part}] --warn NoTests)
+  set_tests_properties(unit.rdkafka_${part} PROPERTIES LABELS unit TIMEOUT 1200)
+endforeach()
+
+add_executable(rdkafka_bench_simulated bench_simulated.cc)
+target_link_libraries(rdkafka_bench_simulated PRIVATE rdkafka_services wavetank::rdkafka)
+if(TARGET PkgConfig::rdkafka)
+  add_executable(rdkafka_bench_real bench_real.cc)
+  target_link_libraries(rdkafka_bench_real PRIVATE rdkafka_services wavetank::wavetank PkgConfig::rdkafka Threads::Threads)
+endif()

@@ -1,0 +1,86 @@
+// The property of docs/rdkafka.md finds the bug of each faulty twin, and nothing in the corrected one.
+#include "tests/rdkafka/twins.h"
+
+#include <catch2/catch.hpp>
+#include <iostream>
+
+#include "wavetank/rapidcheck.h"
+
+namespace {
+
+using wavetank::sim::Fault;
+
+class Property {
+ public:
+  Property(const twins::Twin& twin, bool faulty)
+      : program_(twins::program(twin, faulty)),
+        lists_(wavetank::sim::fault_lists(campaign_.faults(program_))) {}
+
+  // Returns the shrunk failure, if RapidCheck finds one.
+  std::optional<wavetank::sim::Failure> check(std::uint64_t seed, int cases) const {
+    std::optional<wavetank::sim::Failure> found;
+    rc::detail::TestParams parameters;
+    parameters.seed = seed;
+    parameters.maxSuccess = cases;
+    rc::detail::TestListenerAdapter silent;
+    const auto property = [&] {
+      const wavetank::sim::Result result = campaign_.run_with(program_, *lists_);
+      if (result.ok()) return;
+      found = result.failures.front();
+      RC_FAIL(result.report());
+    };
+    rc::detail::checkTestable(property, rc::detail::TestMetadata(), parameters, silent);
+    return found;
+  }
+
+ private:
+  const wavetank::sim::Campaign campaign_ = twins::campaign();
+  const std::function<void(wavetank::sim::Run&)> program_;
+  const rc::Gen<std::vector<Fault>> lists_;
+};
+
+int count_finds(const twins::Twin& twin, int seeds) {
+  const Property property(twin, true);
+  int finds = 0;
+  for (int seed = 1; seed <= seeds; ++seed) {
+    const std::optional<wavetank::sim::Failure> failure =
+        property.check(static_cast<std::uint64_t>(seed), 100);
+    if (!failure) continue;
+    INFO(*failure);
+    CHECK(failure->check == twin.broken_check);
+    CHECK(failure->injected.size() <= 2);
+    ++finds;
+  }
+  return finds;
+}
+
+void check_corrected(const twins::Twin& twin, int cases) {
+  const std::optional<wavetank::sim::Failure> failure = Property(twin, false).check(1, cases);
+  if (failure) FAIL_CHECK(*failure);
+}
+
+}  // namespace
+
+TEST_CASE("the property tells each faulty twin from its correction", "[twins]") {
+  for (const twins::Twin& twin : twins::kTwins) {
+    INFO(twin.name);
+    CHECK(count_finds(twin, 1) == 1);
+    check_corrected(twin, 30);
+  }
+}
+
+TEST_CASE("at least 19 of 20 seeds find each bug", "[.][seeds]") {
+  for (const twins::Twin& twin : twins::kTwins) {
+    INFO(twin.name);
+    const int finds = count_finds(twin, 20);
+    std::cout << twin.name << ": " << finds << " of 20 seeds" << std::endl;
+    CHECK(finds >= 19);
+  }
+}
+
+TEST_CASE("no corrected twin fails in a long search", "[.][corrected]") {
+  for (const twins::Twin& twin : twins::kTwins) {
+    INFO(twin.name);
+    check_corrected(twin, 300);
+  }
+}
