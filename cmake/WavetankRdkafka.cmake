@@ -11,9 +11,11 @@ function(wt_rdkafka_write_fallbacks file)
   list(TRANSFORM functions REPLACE "^.*[\n *](rd_kafka_[A-Za-z0-9_]+)\\($" "\\1")
   list(FILTER functions EXCLUDE REGEX "_t$")
   list(REMOVE_DUPLICATES functions)
-  list(TRANSFORM functions REPLACE "(.+)" "__attribute__((weak)) void \\1(void) { wt_rdkafka_unimplemented(__func__); }\n")
+  list(TRANSFORM functions REPLACE "(.+)" "FALLBACK(\\1)\n")
   list(JOIN functions "" definitions)
-  file(CONFIGURE OUTPUT ${file} CONTENT "void wt_rdkafka_unimplemented(const char* function);\n${definitions}")
+  file(CONFIGURE OUTPUT ${file} CONTENT "void wt_rdkafka_unimplemented(const char* function);
+#define FALLBACK(name) __attribute__((weak, visibility(\"default\"))) void name(void) { wt_rdkafka_unimplemented(#name); }
+${definitions}")
 endfunction()
 
 # wt_rdkafka_library(name target component [EXCLUDE_FROM_ALL]): the shared library for the build `target` of libwavetank.so.

@@ -1,6 +1,8 @@
 // The property of docs/rdkafka.md finds the bug of each faulty twin, and nothing in the corrected one.
 #include "tests/rdkafka/twins.h"
 
+#include <rapidcheck/detail/TestListenerAdapter.h>
+
 #include <catch2/catch.hpp>
 #include <iostream>
 
