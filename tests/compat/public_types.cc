@@ -4,4 +4,5 @@
 #include "wavetank/campaign.h"
 #include "wavetank/cluster.h"
 #include "wavetank/explore.h"
+#include "wavetank/rdkafka.h"
 #include "wavetank/wavetank.h"

@@ -64,25 +64,22 @@ void check_corrected(const twins::Twin& twin, int cases) {
 }  // namespace
 
 TEST_CASE("the property tells each faulty twin from its correction", "[twins]") {
-  for (const twins::Twin& twin : twins::kTwins) {
-    INFO(twin.name);
-    CHECK(count_finds(twin, 1) == 1);
-    check_corrected(twin, 30);
-  }
+  for (const twins::Twin& twin : twins::kTwins) DYNAMIC_SECTION(twin.name) {
+      CHECK(count_finds(twin, 1) == 1);
+      check_corrected(twin, 30);
+    }
 }
 
 TEST_CASE("at least 19 of 20 seeds find each bug", "[.][seeds]") {
-  for (const twins::Twin& twin : twins::kTwins) {
-    INFO(twin.name);
-    const int finds = count_finds(twin, 20);
-    std::cout << twin.name << ": " << finds << " of 20 seeds" << std::endl;
-    CHECK(finds >= 19);
-  }
+  for (const twins::Twin& twin : twins::kTwins) DYNAMIC_SECTION(twin.name) {
+      const int finds = count_finds(twin, 20);
+      std::cout << twin.name << ": " << finds << " of 20 seeds" << std::endl;
+      CHECK(finds >= 19);
+    }
 }
 
 TEST_CASE("no corrected twin fails in a long search", "[.][corrected]") {
-  for (const twins::Twin& twin : twins::kTwins) {
-    INFO(twin.name);
-    check_corrected(twin, 300);
-  }
+  for (const twins::Twin& twin : twins::kTwins) DYNAMIC_SECTION(twin.name) {
+      check_corrected(twin, 300);
+    }
 }
