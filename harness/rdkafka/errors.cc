@@ -76,8 +76,6 @@ constexpr const char* kLocalNames[] = {"BAD_MSG",
                                        "ASSIGNMENT_LOST",
                                        "NOOP",
                                        "AUTO_OFFSET_RESET"};
-static_assert(kFirstLocalCode + static_cast<int>(std::size(kLocalNames)) - 1 ==
-              RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET);
 
 struct Label {
   Code code;
@@ -133,6 +131,8 @@ struct Description {
 };
 
 std::map<int, Description> describe_all() {
+  static_assert(kFirstLocalCode + static_cast<int>(std::size(kLocalNames)) - 1 ==
+                RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET);
   std::map<int, Description> all;
   int local = kFirstLocalCode;
   for (const char* name : kLocalNames) all[local++].name = absl::StrCat("_", name);
