@@ -204,9 +204,15 @@ int reorders_by_retries(const struct service_config* config) {
   struct service service = {config, NULL, NULL, 0};
   open_producer(&service, "enable.idempotence", config->faulty ? "false" : "true");
   bool is_well = true;
+  bool is_known_to_broker = false;
   for (int event = 0; is_well && event < kEventCount; ++event) {
     char digit = (char)('0' + event);
     is_well = send_invoice(&service, &digit, 1);
+    // A broker accepts any sequence number from a new producer, so idempotence orders nothing until then.
+    if (!is_known_to_broker) {
+      rd_kafka_flush(service.producer, -1);
+      is_known_to_broker = service.failed_deliveries <= event;
+    }
     usleep(10000);
     rd_kafka_poll(service.producer, 0);
   }

@@ -58,7 +58,9 @@ int count_finds(const twins::Twin& twin, int seeds) {
 
 void check_corrected(const twins::Twin& twin, int cases) {
   const std::optional<wavetank::sim::Failure> failure = Property(twin, false).check(1, cases);
-  if (failure) FAIL_CHECK(*failure);
+  const std::string report = failure ? to_string(*failure) : "";
+  INFO(report);
+  CHECK(report.empty());
 }
 
 }  // namespace
