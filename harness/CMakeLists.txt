@@ -23,9 +23,10 @@ if(NOT WT_PROGRAM)
   return()
 endif()
 
-wt_library(tools FOLDERS scenario campaign cli EXCEPT cli/program DEPS embed
+wt_library(tools FOLDERS scenario campaign skip cli EXCEPT cli/program DEPS embed
            LINK CLI11::CLI11 protobuf::libprotobuf)
 include(scenario/schema.cmake)
+include(skip/preload.cmake)
 
 add_executable(wavetank cli/program/main.cc)
 wt_precompile(wavetank)

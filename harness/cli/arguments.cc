@@ -26,6 +26,7 @@ struct ServeFlags {
   std::uint64_t seed = 1;
   std::string clock = "flow";
   double rate = 1.0;
+  SkipArguments skip;
   std::int32_t partitions = 1;
   bool auto_create = true;
   std::vector<std::string> settings;
@@ -67,6 +68,7 @@ constexpr const char* kServeExamples =
     "  wavetank serve --set num.partitions=6 --set auto.create.topics.enable=false\n"
     "  wavetank serve --config server.properties\n"
     "  wavetank serve --topic orders -- pytest tests/\n"
+    "  wavetank serve --skip-idle -- pytest tests/\n"
     "\n"
     "Once clients can connect, the first line on standard output is a JSON object with all addresses.\n"
     "SIGTERM and SIGINT stop the cluster and complete the recording.\n"
@@ -289,6 +291,7 @@ void add_simulation(CLI::App& app, ServeFlags& flags) {
   add_value(app, "--rate", "FACTOR", flags.rate, "Speed of the flowing clock relative to the wall clock")
       ->check(CLI::Range(0.001, 1'000'000.0))
       ->capture_default_str();
+  add_skip_options(app, flags.skip);
   app.add_flag("--crash-by-session", flags.crash_by_session,
                "Detect a crashed broker when its session expires, instead of at once");
   app.add_flag("--real-delays", flags.real_delays, "Add realistic latency between brokers and services");
@@ -402,6 +405,7 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   out.ready_file = flags.ready_file;
   out.exit_with_parent = flags.exit_with_parent;
   out.follow = flags.follow;
+  out.skip = flags.skip;
   out.session.listen = flags.listen;
   out.session.advertise = flags.advertise;
   if (Status valid = cluster::validate(cluster); !valid.ok()) return valid;
@@ -468,6 +472,7 @@ void add_other_commands(CLI::App& app, Arguments& out) {
       ->option_text("FILE");
   // This subcommand has a parser of its own, and is only listed here.
   app.add_subcommand("explore", "Find the faults that your service does not survive");
+  add_clock_command(app, out.clock);
   add_scenario_commands(app, out);
   CLI::App& version_app = *app.add_subcommand("version", "Print the version");
   version_app.footer("Examples:\n  wavetank version");
@@ -523,9 +528,11 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
     return usage_error("There is no command '" + arguments.front() + "'; there are " + commands_of(app) +
                        ".");
   }
+  const std::vector<std::string> words = arguments;
   std::vector<std::string> command;
   const auto dashes = std::find(arguments.begin(), arguments.end(), "--");
-  if ((arguments.front() == "serve" || arguments.front() == "run") && dashes != arguments.end()) {
+  const bool takes_command = words.front() == "serve" || words.front() == "run" || words.front() == "clock";
+  if (takes_command && dashes != arguments.end()) {
     command.assign(dashes + 1, arguments.end());
     arguments.erase(dashes, arguments.end());
     if (command.empty()) return usage_error(arguments.front() + ": behind '--' there must be a command.");
@@ -545,10 +552,20 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
   if (serve_app.parsed()) {
     StatusOr<ServeArguments> parsed = serve_arguments(serve);
     if (!parsed.ok()) return usage_error(std::string(message_of(parsed.status())));
+    if (serve.skip.is_on && command.empty()) {
+      return usage_error(
+          "--skip-idle needs '-- COMMAND'. For tests that start their own clusters, use 'wavetank clock'.");
+    }
     out.serve = std::move(*parsed);
+    out.serve.words = words;
     out.serve.command = std::move(command);
     out.command = Arguments::Command::serve;
     return out;
+  }
+  if (app.got_subcommand("clock")) {
+    if (command.empty()) return usage_error("Name the command after '--', as in 'wavetank clock -- pytest'.");
+    out.clock.command = std::move(command);
+    out.command = Arguments::Command::clock;
   }
   if (app.got_subcommand("replay")) out.command = Arguments::Command::replay;
   if (app.got_subcommand("demo")) out.command = Arguments::Command::demo;

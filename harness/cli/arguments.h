@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/cli/clock_command.h"
 #include "harness/session/session.h"
 
 namespace wt::harness::cli {
@@ -24,6 +25,8 @@ struct ServeArguments {
   bool follow = false;  // the story goes to standard error
   // Run beside the cluster, which ends with it; empty: the cluster serves until a signal comes.
   std::vector<std::string> command;
+  SkipArguments skip;
+  std::vector<std::string> words;  // The program's arguments, with which --skip-idle starts it again.
 };
 
 struct ReplayArguments {
@@ -93,6 +96,7 @@ struct Arguments {
   enum class Command : std::uint8_t {
     none,
     serve,
+    clock,
     replay,
     demo,
     inspect,
@@ -109,6 +113,7 @@ struct Arguments {
   std::string out;
   std::string error;
   ServeArguments serve;
+  ClockArguments clock;
   ReplayArguments replay;
   DemoArguments demo;
   InspectArguments inspect;

@@ -32,6 +32,10 @@ std::vector<std::string> environment_with(const std::vector<std::string>& variab
   return all;
 }
 
+Status cannot_run(const std::string& program, int error) {
+  return make_status(StatusCode::kNotFound, "Cannot run '" + program + "': " + std::strerror(error) + ".");
+}
+
 }  // namespace
 
 StatusOr<Child> Child::start(const std::vector<std::string>& command,
@@ -63,11 +67,14 @@ StatusOr<Child> Child::start(const std::vector<std::string>& command,
                                  pointers(arguments).data(), pointers(environment).data());
   posix_spawn_file_actions_destroy(&files);
   posix_spawnattr_destroy(&attributes);
-  if (error != 0) {
-    return make_status(StatusCode::kNotFound,
-                       "Cannot run '" + command.front() + "': " + std::strerror(error) + ".");
-  }
+  if (error != 0) return cannot_run(command.front(), error);
   return Child(process, is_group ? -process : process);
+}
+
+Status Child::replace_this_process(std::vector<std::string> command) {
+  const std::vector<char*> arguments = pointers(command);
+  ::execvp(arguments.front(), arguments.data());
+  return cannot_run(command.front(), errno);
 }
 
 std::optional<int> Child::exit_code() {

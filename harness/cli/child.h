@@ -15,6 +15,9 @@ class Child {
   static StatusOr<Child> start(const std::vector<std::string>& command,
                                const std::vector<std::string>& variables);
 
+  // Executes the command in place of this program. It returns only if that fails.
+  static Status replace_this_process(std::vector<std::string> command);
+
   // Its exit code once it has ended, 128 and the signal's number when that ended it.
   std::optional<int> exit_code();
   // Asks it to end and gives it some seconds for that.

@@ -151,6 +151,7 @@ void add_run_options(CLI::App& app, ExploreArguments& out) {
          "the duration without")
       ->option_text("SECONDS")
       ->check(CLI::Range(std::int64_t{1}, kYear_s));
+  add_skip_options(app, out.skip);
   app.add_option_function<std::string>(
          "--shard", [&out](const std::string& text) { take_shard(text, out); },
          "Try only shard I of N of the faults, such as 0/8 to 7/8")

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/cli/clock_command.h"
 #include "harness/explore/exploration.h"
 
 namespace wt::harness::cli {
@@ -14,6 +15,7 @@ struct ExploreArguments {
   std::vector<std::string> serve_options;  // for the cluster of each run
   explore::Choices choices;
   std::string check;  // a shell command
+  SkipArguments skip;
   bool list = false;
   std::size_t jobs = 1;
   std::int64_t repeats = 2;

@@ -7,13 +7,13 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <set>
 
 #include "harness/cli/child.h"
+#include "harness/cli/explore_clock.h"
 #include "harness/explore/run_folder.h"
 #include "harness/gateway/process_tree.h"
 
@@ -31,10 +31,6 @@ constexpr std::size_t kMaxCheckOutput_bytes = std::size_t{16} << 20;
 // After SIGTERM the clusters get time to finish recording.
 constexpr DurationNs kClusterGrace_ns = 20 * kSecond_ns;
 
-TimeNs wall_now_ns() {
-  return std::chrono::nanoseconds(std::chrono::steady_clock::now().time_since_epoch()).count();
-}
-
 sigset_t awaited_signals() {
   sigset_t signals;
   sigemptyset(&signals);
@@ -43,11 +39,15 @@ sigset_t awaited_signals() {
 }
 
 // It returns early when a child ends, and returns false when this process is asked to end.
+bool pause_on(RunClock& clock, DurationNs duration_ns) {
+  const int signal = clock.pause_for(duration_ns, awaited_signals());
+  return signal == 0 || signal == SIGCHLD;
+}
+
+// The same in real time.
 bool pause_for(DurationNs duration_ns) {
-  const sigset_t signals = awaited_signals();
-  const timespec limit{duration_ns / kSecond_ns, duration_ns % kSecond_ns};
-  const int signal = ::sigtimedwait(&signals, nullptr, &limit);
-  return signal < 0 || signal == SIGCHLD;
+  RunClock machine;
+  return pause_on(machine, duration_ns);
 }
 
 void redirect(int descriptor, const std::string& path, int flags) {
@@ -82,15 +82,15 @@ bool is_running(int pid) {
   return state && !state->ended;
 }
 
-void end_descendants(const RunSetup& setup) {
+void end_descendants(const RunSetup& setup, RunClock& clock) {
   write_file(setup.folder + "/over", "");
   std::vector<int> clusters;
   for (std::size_t number = 0; file_exists(cluster_folder(setup.folder, number)); ++number)
     clusters.push_back(static_cast<int>(number_at(ready_file(setup.folder, number), "pid")));
   for (const int pid : descendants_of(::getpid())) ::kill(pid, SIGTERM);
-  for (const TimeNs start_ns = wall_now_ns(); collect_children(); pause_for(kPoll_ns)) {
+  for (const TimeNs start_ns = clock.now_ns(); collect_children(); pause_on(clock, kPoll_ns)) {
     const bool recording = std::any_of(clusters.begin(), clusters.end(), is_running);
-    if (wall_now_ns() - start_ns > (recording ? kClusterGrace_ns : setup.grace_ns)) break;
+    if (clock.now_ns() - start_ns > (recording ? kClusterGrace_ns : setup.grace_ns)) break;
   }
   kill_descendants();
 }
@@ -102,8 +102,8 @@ RunEnd failure(How how, std::string_view message) {
 // Watches the user's command, and concludes each cluster that the test is done with.
 class Watch {
  public:
-  Watch(const RunSetup& setup, std::vector<std::string> variables)
-      : setup_(setup), variables_(std::move(variables)) {}
+  Watch(const RunSetup& setup, RunClock& clock, std::vector<std::string> variables)
+      : setup_(setup), clock_(clock), variables_(std::move(variables)) {}
 
   RunEnd until_end(cli::Child& command) {
     RunEnd end = wait_for(command);
@@ -118,23 +118,24 @@ class Watch {
 
  private:
   RunEnd wait_for(cli::Child& command) {
-    TimeNs start_ns = wall_now_ns();
+    TimeNs start_ns = clock_.now_ns();
     for (DurationNs look_ns = setup_.first_look_ns; !interrupted_; pause(kClosingPoll_ns)) {
-      const DurationNs took_ns = wall_now_ns() - start_ns;
+      const DurationNs took_ns = clock_.now_ns() - start_ns;
       if (const std::optional<int> code = command.exit_code()) return {How::exited, *code, took_ns, ""};
       if (took_ns > setup_.timeout_ns) return {How::timed_out, 0, took_ns, ""};
       if (setup_.is_decided && took_ns >= look_ns) {
+        clock_.before_work();
         if (setup_.is_decided()) return {How::decided, 0, took_ns, ""};
         // A look replays the recording, so looking may take only a small share of the time.
-        const DurationNs cost_ns = wall_now_ns() - start_ns - took_ns;
+        const DurationNs cost_ns = clock_.now_ns() - start_ns - took_ns;
         look_ns = took_ns + std::max(kSecond_ns / 4, 10 * cost_ns);
       }
       // The time that the test waits for explore does not count towards its timeout.
-      const TimeNs before_ns = wall_now_ns();
+      const TimeNs before_ns = clock_.now_ns();
       for (std::size_t cluster = 1; file_exists(cluster_folder(setup_.folder, cluster)); ++cluster) {
         if (file_exists(cluster_folder(setup_.folder, cluster) + "/closing")) conclude(cluster, true);
       }
-      start_ns += wall_now_ns() - before_ns;
+      start_ns += clock_.now_ns() - before_ns;
     }
     return failure(How::interrupted, "");
   }
@@ -143,7 +144,9 @@ class Watch {
     if (!concluded_.insert(cluster).second) return;
     EndingHooks hooks{may_wait ? setup_.timeout_ns : 0,
                       [this](DurationNs duration_ns) { return sleep(duration_ns); }, nullptr};
+    hooks.now_ns = [this] { return clock_.now_ns(); };
     if (!setup_.check.empty()) hooks.check = [this, cluster] { return check(cluster); };
+    clock_.before_work();
     setup_.conclude(cluster, hooks);
     const std::string ending = cluster_folder(setup_.folder, cluster) + "/ending.json";
     if (!file_exists(ending)) write_file(ending, "{}");
@@ -166,10 +169,10 @@ class Watch {
       return !error && size_bytes > kMaxCheckOutput_bytes;
     };
     const DurationNs limit_ns = std::min(kLongestCheck_ns, setup_.timeout_ns);
-    for (const TimeNs start_ns = wall_now_ns();
+    for (const TimeNs start_ns = clock_.now_ns();
          !child->exit_code() || is_too_long(text) || is_too_long(errors);) {
       const bool floods = is_too_long(text) || is_too_long(errors);
-      if (!floods && wall_now_ns() - start_ns < limit_ns && pause(kPoll_ns)) continue;
+      if (!floods && clock_.now_ns() - start_ns < limit_ns && pause(kPoll_ns)) continue;
       if (!child->exit_code()) ::kill(child->target(), SIGKILL);
       return {kTimedOut, "",
               floods ? "The check printed more than 16 MiB."
@@ -180,34 +183,39 @@ class Watch {
   }
 
   bool pause(DurationNs duration_ns) {
-    interrupted_ = interrupted_ || !pause_for(duration_ns);
+    interrupted_ = interrupted_ || !pause_on(clock_, duration_ns);
     return !interrupted_;
   }
 
   // Unlike pause(), it does not return early when a child ends.
   bool sleep(DurationNs duration_ns) {
-    const TimeNs end_ns = wall_now_ns() + duration_ns;
-    while (duration_ns > 0 && pause(duration_ns)) duration_ns = end_ns - wall_now_ns();
+    const TimeNs end_ns = clock_.now_ns() + duration_ns;
+    while (duration_ns > 0 && pause(duration_ns)) duration_ns = end_ns - clock_.now_ns();
+    clock_.before_work();
     return !interrupted_;
   }
 
   const RunSetup& setup_;
+  RunClock& clock_;
   const std::vector<std::string> variables_;
   std::set<std::size_t> concluded_;
   bool interrupted_ = false;
 };
 
-RunEnd start_and_watch(const RunSetup& setup, const std::vector<std::string>& run_variables) {
+RunEnd start_and_watch(const RunSetup& setup, RunClock& clock, std::vector<std::string> run_variables) {
   const std::string folder_variable = std::string(kRunFolderVariable) + "=" + setup.folder;
   std::error_code error;
   std::vector<std::string> serve = {std::filesystem::read_symlink("/proc/self/exe", error).string(), "serve",
                                     "--exit-with-parent"};
   serve.insert(serve.end(), setup.serve_options.begin(), setup.serve_options.end());
-  StatusOr<cli::Child> cluster = cli::Child::start(serve, {folder_variable});
+  std::vector<std::string> cluster_variables = clock.variables();
+  run_variables.insert(run_variables.end(), cluster_variables.begin(), cluster_variables.end());
+  cluster_variables.push_back(folder_variable);
+  StatusOr<cli::Child> cluster = cli::Child::start(serve, cluster_variables);
   if (!cluster.ok()) return failure(How::no_cluster, message_of(cluster.status()));
   const std::string ready = cluster_folder(setup.folder, 0) + "/ready.json";
-  for (const TimeNs start_ns = wall_now_ns(); !file_exists(ready);) {
-    if (cluster->exit_code() || wall_now_ns() - start_ns > kClusterStart_ns)
+  for (const TimeNs start_ns = clock.now_ns(); !file_exists(ready);) {
+    if (cluster->exit_code() || clock.now_ns() - start_ns > kClusterStart_ns)
       return failure(How::no_cluster, "The cluster did not start: " + output_of_run(setup.folder));
     if (!pause_for(kShortPoll_ns)) return failure(How::interrupted, "");
   }
@@ -218,7 +226,7 @@ RunEnd start_and_watch(const RunSetup& setup, const std::vector<std::string>& ru
   StatusOr<cli::Child> command = cli::Child::start(setup.command, variables);
   if (!command.ok()) return failure(How::no_command, message_of(command.status()));
   write_file(setup.folder + "/command", std::to_string(std::abs(command->target())));
-  return Watch(setup, run_variables).until_end(*command);
+  return Watch(setup, clock, run_variables).until_end(*command);
 }
 
 }  // namespace
@@ -238,8 +246,10 @@ RunEnd perform_run(const RunSetup& setup) {
   plan["waits_for_ending"] = true;
   if (!write_file(setup.folder + "/plan.json", json::serialize(plan)))
     return failure(How::no_cluster, "Cannot write to '" + setup.folder + "'.");
-  RunEnd end = start_and_watch(setup, variables);
-  end_descendants(setup);
+  const StatusOr<std::unique_ptr<RunClock>> clock = RunClock::create(setup.skip, setup.clock_log);
+  if (!clock.ok()) return failure(How::no_cluster, message_of(clock.status()));
+  RunEnd end = start_and_watch(setup, **clock, variables);
+  end_descendants(setup, **clock);
   return end;
 }
 

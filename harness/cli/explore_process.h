@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/cli/clock_command.h"
 #include "harness/explore/ending.h"
 #include "harness/explore/json_access.h"
 #include "sim/kernel/time.h"
@@ -21,6 +22,8 @@ struct RunSetup {
   std::size_t number = 0;
   DurationNs timeout_ns = 0;
   DurationNs grace_ns = 2 * kSecond_ns;  // for the user's processes to clean up after SIGTERM
+  cli::SkipArguments skip;
+  std::string clock_log;  // It is the file of a ClockLog.
   json::object plan;
   // It is called once for each cluster, when the test closes it or has ended.
   std::function<void(std::size_t cluster, const EndingHooks&)> conclude;

@@ -44,11 +44,29 @@ void clear_progress() {
 
 }  // namespace
 
+ExploreRuns::~ExploreRuns() {
+  if (!arguments_.skip.is_on) return;
+  print_clock_warnings();
+  std::fflush(stdout);
+  const DurationNs took_ns = std::chrono::nanoseconds(Clock::now() - began_).count();
+  std::fprintf(stderr, "wavetank: %s\n", skip::skipped_text(clock_log_.skipped_ns(), took_ns).c_str());
+}
+
+void ExploreRuns::print_clock_warnings() {
+  if (!arguments_.skip.is_on) return;
+  for (const std::string& warning : clock_log_.read_news()) {
+    clear_progress();
+    std::fprintf(stderr, "wavetank: warning: %s\n", warning.c_str());
+  }
+}
+
 explore::RunSetup ExploreRuns::next_setup() {
   explore::RunSetup setup;
   setup.command = arguments_.command;
   setup.serve_options = arguments_.serve_options;
   setup.check = arguments_.check;
+  setup.skip = arguments_.skip;
+  setup.clock_log = clock_log_.path();
   if (arguments_.time_s > 0) setup.grace_ns = std::min(setup.grace_ns, arguments_.time_s * kSecond_ns / 25);
   setup.number = ++runs_;
   setup.folder = scratch_.folder_of(setup.number);
@@ -91,6 +109,7 @@ std::optional<ExploreError> ExploreRuns::learn() {
       continue;
     }
     const std::optional<std::size_t> run = pool_.wait();
+    print_clock_warnings();
     if (pool_.interrupted()) return ExploreError{kExitInterrupted, "Interrupted."};
     if (auto error = run ? check_learning_run(*run) : std::nullopt) return error;
     if (!arguments_.list && is_past(10)) return ExploreError{kExitNeverEnds, kNoTimeForFaults};
@@ -213,6 +232,7 @@ bool ExploreRuns::perform(explore::Sweep& sweep, const std::string& language) {
     }
     if (pool_.running() == 0) break;
     if (const std::optional<std::size_t> run = pool_.wait()) finish(*run, jobs.at(*run));
+    print_clock_warnings();
     show_progress(sweep, finished, begun);
   }
   pool_.interrupt_runs();

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/cli/explore_arguments.h"
+#include "harness/cli/explore_clock.h"
 #include "harness/cli/explore_process.h"
 #include "harness/explore/exploration.h"
 
@@ -24,6 +25,10 @@ class ExploreRuns {
  public:
   explicit ExploreRuns(const ExploreArguments& arguments)
       : arguments_(arguments), pool_(!arguments.test_name.empty()) {}
+  ExploreRuns(const ExploreRuns&) = delete;
+  ExploreRuns& operator=(const ExploreRuns&) = delete;
+  // With --skip-idle it prints the time skipped, which is the exploration's last line.
+  ~ExploreRuns();
 
   std::optional<ExploreError> learn();
   // Prints each kind of failure when it is first seen. Returns false when it was interrupted.
@@ -45,10 +50,12 @@ class ExploreRuns {
   // Returns the number of the run, or 0 when no process could be started.
   std::size_t start(const explore::Trial& trial, const explore::Job& job);
   explore::Outcome collect(std::size_t run, const explore::Trial& trial) const;
+  void print_clock_warnings();
   void show_progress(const explore::Sweep& sweep, std::size_t finished, Clock::time_point start);
 
   const ExploreArguments& arguments_;
   const explore::Scratch scratch_;  // It outlives the pool, whose runs write to it.
+  explore::ClockLog clock_log_{scratch_.path() + "/clocks"};
   const Clock::time_point began_ = Clock::now();
   Clock::time_point last_progress_ = began_;
   explore::RunPool pool_;

@@ -18,6 +18,7 @@
 #include "harness/explore/agent.h"
 #include "harness/http/http_server.h"
 #include "harness/http/session_backend.h"
+#include "harness/system/shared_clock.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
@@ -52,6 +53,13 @@ sigset_t ending_signals() {
   sigaddset(&signals, SIGTERM);
   sigaddset(&signals, SIGINT);
   return signals;
+}
+
+// Returns the signal that has come, or -1.
+int wait_a_moment(const sigset_t& signals) {
+  const RealTimeWaits real_time;
+  const timespec a_moment{0, 200'000'000};
+  return sigtimedwait(&signals, nullptr, &a_moment);
 }
 
 int complain(std::string_view sentence, int code = 1) {
@@ -218,8 +226,7 @@ bool wait_for_end(Session& session, const std::function<bool()>& over,
   sigaddset(&signals, SIGCHLD);  // a command has ended: nobody waits for the next look
   Lookout lookout(session);
   for (;;) {
-    const timespec a_moment{0, 200'000'000};
-    const int got = sigtimedwait(&signals, nullptr, &a_moment);
+    const int got = wait_a_moment(signals);
     if (got == SIGTERM || got == SIGINT || (over != nullptr && over())) break;
     lookout.look();  // and goes on after a finding, so that it can be looked at
   }
@@ -258,6 +265,11 @@ std::vector<std::string> addresses_as_variables(const Session& session, const st
 }
 
 int serve(const ServeArguments& arguments) {
+  if (arguments.skip.is_on) {
+    if (const std::optional<int> code =
+            restart_on_clock(arguments.skip, arguments.words, arguments.exit_with_parent))
+      return *code;
+  }
   const int parent = arguments.exit_with_parent ? ::getppid() : 0;
   block_signals();
   raise_descriptor_limit();

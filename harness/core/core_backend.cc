@@ -164,6 +164,7 @@ std::string CoreBackend::new_lines(bool is_last) {
     const bool is_open =
         event.kind == TimelineEvent::Kind::request && event.took_ns < 0 && event.result.empty();
     if (is_open && !is_last && kernel.now() - event.time_ns < kResponseWait_ns) break;
+    if (!is_last && timeline_.is_growing(event)) break;
     last_returned_ = event.id;
     if (!event.routine) lines += to_text(event, kernel.epoch()) + "\n";
   }

@@ -30,7 +30,7 @@ class CoreBackend final : public ControlBackend {
 
   Timeline& timeline() noexcept { return timeline_; }
   // Returns the lines of the timeline that no earlier call has returned. It stops at a recent request that
-  // has no response yet, unless this is the last call.
+  // has no response yet and at skipped time that may still grow, unless this is the last call.
   std::string new_lines(bool is_last);
 
  private:

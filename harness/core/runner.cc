@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/simulation/skipped_time.h"
+
 namespace wt::harness {
 
 Runner::Runner(Simulated& simulated, RunnerOptions options, Host& host, WallClock& wall, Recorder* recorder)
@@ -13,8 +15,9 @@ Runner::Runner(Simulated& simulated, RunnerOptions options, Host& host, WallCloc
       boundary_(simulated, *this, options_.output_window_bytes),
       kernel_(simulated.kernel()),
       streams_(simulated.streams()),
-      pacer_(options_.clock, options_.rate, wall, kernel_.now()),
-      parks_(options_.park_release_wall_ns) {}
+      pacer_(options_.clock, options_.rate, wall_, kernel_.now()),
+      parks_(options_.park_release_wall_ns),
+      noted_skipped_ns_(wall_.skipped_ns()) {}
 
 // --- start and end ---
 
@@ -70,6 +73,7 @@ void Runner::turn() {
 
 void Runner::work() {
   if (!advancing_) boundary_.run_to(pacer_.target(kernel_.now()));
+  if (!advancing_) note_skipped_time();
   host_.run_calls();
   run_calls();
   if (over_ || kernel_.finding() || advancing_) return;
@@ -79,6 +83,16 @@ void Runner::work() {
   if (is_frozen) release_queued_parks();
   if (kernel_.finding()) close_ports();  // before any client can see the end of the run
   host_.write_connections();
+}
+
+// The simulation has simply followed the wall clock. The note is an input only so that a replay's timeline
+// has it.
+void Runner::note_skipped_time() {
+  if (options_.clock != ClockMode::flow || over_ || kernel_.finding() || boundary_.interrupted()) return;
+  const std::int64_t skipped_ms = to_ms(wall_.skipped_ns() - noted_skipped_ns_);
+  if (from_ms(skipped_ms) < kSecond_ns) return;
+  noted_skipped_ns_ += from_ms(skipped_ms);
+  record_and_execute(skipped_time_note(skipped_ms));
 }
 
 void Runner::end_turn() {
@@ -101,15 +115,12 @@ DurationNs Runner::prepare_sleep(DurationNs at_most_wall_ns) {
     const TimeNs due_ns = std::min(over_ ? kNever_ns : kernel_.next_due(), earliest_deadline());
     wait_ns = std::min(wait_ns, pacer_.wall_until(due_ns));
   } else if (options_.clock == ClockMode::frozen) {
-    // A condition may depend on the outside, as when the caller who waits goes away.
-    if (!watchers_.empty()) wait_ns = std::min(wait_ns, Pacer::kLongestWait_ns);
     const TimeNs due_ns = std::min(over_ ? kNever_ns : parks_.next_wall_ns(), earliest_deadline());
     if (due_ns != kNever_ns) wait_ns = std::clamp<DurationNs>(due_ns - wall_.monotonic_ns(), 0, wait_ns);
-  } else if (!watchers_.empty()) {
-    // The caller whose wait has just ended may look at this instant, before the clock moves on for the
-    // others.
-    wait_ns = std::min(wait_ns, Pacer::kLongestWait_ns);
   }
+  // A condition may depend on the outside, as when the caller who waits goes away. On a virtual clock, the
+  // caller whose wait has just ended may look at this instant, before the clock moves on for the others.
+  if (!watchers_.empty()) wait_ns = std::min(wait_ns, Pacer::kLongestWait_ns);
   if (wait_ns != 0 && recorder_ != nullptr) recorder_->flush();
   return wait_ns;
 }

@@ -99,7 +99,8 @@ class Runner final : private OutputReceiver {
   // Executes a request that may change the simulation. The status is FailedPrecondition after a finding.
   void execute(std::string request, Callback<StatusOr<std::string>> done);
   // Advances run one after the other. Timers for a client's silence stand still unless `silence_counts`. The
-  // status is Aborted after end_advance(), and Cancelled if the run finishes on the way.
+  // status is Aborted after end_advance(), and Cancelled if the run finishes on the way. A shared wall
+  // clock moves by as much at the end.
   void advance(DurationNs by_ns, bool silence_counts, Callback<Status> done);
   // Reports true once `condition` holds at the end of a turn, and false after the timeout or a finding. The
   // timeout is virtual time, or wall time while the clock is frozen. A virtual clock moves only for waits. An
@@ -134,6 +135,7 @@ class Runner final : private OutputReceiver {
 
   // runner.cc
   void work();
+  void note_skipped_time();
   void end_turn();
   void end_recording();
   Status open_listeners();
@@ -159,7 +161,7 @@ class Runner final : private OutputReceiver {
 
   const RunnerOptions options_;
   Host& host_;
-  WallClock& wall_;
+  mutable OwnWallClock wall_;  // Reading a WallClock is not const.
   Recorder* recorder_;
   Guest* guest_ = nullptr;
   Boundary boundary_;
@@ -171,10 +173,12 @@ class Runner final : private OutputReceiver {
   std::optional<std::uint64_t> port_changes_;  // The simulation's count when the ports last followed it.
   bool over_ = false;                          // No more inputs are taken, after a finding or finish().
   bool finished_ = false;
+  DurationNs noted_skipped_ns_;
 
   std::deque<std::function<void()>> calls_;
   std::deque<Advance> advances_;
   Callback<Status> advancing_;  // The callback of the current advance, or null.
+  TimeNs advance_start_ns_ = 0;
   std::vector<Watcher> watchers_;
   std::vector<std::function<void()>> after_turn_;
 };

@@ -57,6 +57,7 @@ void Runner::advance(DurationNs by_ns, bool silence_counts, Callback<Status> don
 
 void Runner::begin_advance(Advance advance) {
   advancing_ = std::move(advance.done);
+  advance_start_ns_ = kernel_.now();
   if (over_) return complete_advance(ended_by_finding());
   if (guest_ != nullptr) {
     run_until([] { return false; }, saturating_add(kernel_.now(), advance.by_ns));
@@ -86,6 +87,8 @@ void Runner::continue_advance() {
 }
 
 void Runner::complete_advance(const Status& status) {
+  // A cluster without ports has no clients whose clock could follow it.
+  if (options_.listen) wall_.move(kernel_.now() - advance_start_ns_);
   after_turn_.emplace_back([done = std::exchange(advancing_, nullptr), status] { done(status); });
 }
 

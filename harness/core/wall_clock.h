@@ -13,6 +13,30 @@ class WallClock {
   virtual std::int64_t monotonic_ns() = 0;
   // Since 1970.
   virtual TimeNs unix_ns() = 0;
+
+  // A shared clock is also that of the clients, and jumps when all of them are idle (docs/clock.md).
+  virtual bool is_shared() { return false; }
+  // The sum of its jumps so far.
+  virtual DurationNs skipped_ns() { return 0; }
+  // Makes a shared clock jump, and returns by how much.
+  virtual DurationNs move(DurationNs /*by_ns*/) { return 0; }
+};
+
+// A wall clock without the jumps that are made through this object. A cluster that has moved a shared clock
+// by an advance must not take that for time that has passed.
+class OwnWallClock final : public WallClock {
+ public:
+  explicit OwnWallClock(WallClock& wall) : wall_(wall) {}
+
+  std::int64_t monotonic_ns() override { return wall_.monotonic_ns() - moved_ns_; }
+  TimeNs unix_ns() override { return wall_.unix_ns() - moved_ns_; }
+  bool is_shared() override { return wall_.is_shared(); }
+  DurationNs skipped_ns() override { return wall_.skipped_ns() - moved_ns_; }
+  DurationNs move(DurationNs by_ns) override;
+
+ private:
+  WallClock& wall_;
+  DurationNs moved_ns_ = 0;
 };
 
 // The machine's.
@@ -25,7 +49,8 @@ TimeNs starting_epoch_ns(ClockMode mode, WallClock& wall);
 //
 // In `flow` it follows the wall clock times a rate, in whole milliseconds. When the wall clock jumps by more
 // than 250 ms between two looks (a debugger, a machine that slept), that counts as 250 ms: what the program
-// could not do meanwhile does not time out. In the other modes time stands unless somebody moves it.
+// could not do meanwhile does not time out. A shared clock is followed through every jump, because the
+// clients see it too. In the other modes time stands unless somebody moves it.
 class Pacer {
  public:
   Pacer(ClockMode mode, double rate, WallClock& wall, TimeNs start_ns);
@@ -34,7 +59,8 @@ class Pacer {
   TimeNs target(TimeNs now_ns);
   // Somebody has moved virtual time by hand: go on from there.
   void jumped(DurationNs by_ns) noexcept { base_ns_ = saturating_add(base_ns_, by_ns); }
-  // How long to wait on the wall clock until target() reaches `due_ns`; at most kLongestWait_ns.
+  // How long to wait on the wall clock until target() reaches `due_ns`; at most kLongestWait_ns
+  // unless the clock is shared.
   DurationNs wall_until(TimeNs due_ns) const;
 
   static constexpr DurationNs kLongestGap_ns = 250 * kMillisecond_ns;

@@ -1,7 +1,6 @@
 #include "harness/explore/ending.h"
 
 #include <algorithm>
-#include <chrono>
 
 #include "harness/explore/progress.h"
 #include "harness/explore/run_folder.h"
@@ -17,11 +16,6 @@ constexpr DurationNs kStartPatience_ns = 30 * kSecond_ns;
 constexpr DurationNs kRestartPatience_ns = 5 * kSecond_ns;
 constexpr DurationNs kBetweenChecks_ns = kSecond_ns;
 constexpr int kMaxChecks = 10;
-
-// The cluster's clock may be frozen, and its recording advances only with requests.
-TimeNs wall_now_ns() {
-  return std::chrono::nanoseconds(std::chrono::steady_clock::now().time_since_epoch()).count();
-}
 
 // What one replay of the recording shows.
 struct Look {
@@ -79,21 +73,21 @@ bool wait_for_service(const EndingSetup& setup, const EndingHooks& hooks, Look& 
   // A restart would hide that the service was stuck when the test stopped it.
   const bool restartable =
       !setup.trial.faults.empty() && setup.trial.faults.back().restartable && look.idle_ns < kStuckAfter_ns;
-  const TimeNs start_ns = wall_now_ns();
+  const TimeNs start_ns = hooks.now_ns();
   TimeNs progress_ns = start_ns - look.idle_ns;
-  for (DurationNs cost_ns = 0; wall_now_ns() - start_ns < hooks.limit_ns;) {
+  for (DurationNs cost_ns = 0; hooks.now_ns() - start_ns < hooks.limit_ns;) {
     const bool is_alive = setup.has_service || look.progress.is_connected;
-    if (wall_now_ns() - progress_ns >= look.patience_ns) return is_alive;
+    if (hooks.now_ns() - progress_ns >= look.patience_ns) return is_alive;
     if (!is_alive) {
       if (!restartable || look.progress.awaited == AwaitedEffect::none) return false;
       write_file(cluster_folder(setup.run_folder, setup.cluster) + "/restart", "");
     }
     // A look replays the recording, so looking may take only a share of the time.
     if (!hooks.pause(std::clamp(4 * cost_ns, kShortestPause_ns, kSecond_ns / 2))) return false;
-    const TimeNs before_ns = wall_now_ns();
+    const TimeNs before_ns = hooks.now_ns();
     std::optional<Look> next = look_at(setup);
     if (!next) return false;
-    cost_ns = wall_now_ns() - before_ns;
+    cost_ns = hooks.now_ns() - before_ns;
     if (next->events != look.events || next->progress.awaited != look.progress.awaited ||
         next->service_has_failed != look.service_has_failed)
       progress_ns = before_ns;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "harness/core/wall_clock.h"
 #include "harness/explore/plan.h"
 
 namespace wt::harness::explore {
@@ -15,6 +16,9 @@ struct EndingHooks {
   DurationNs limit_ns = 0;  // How long the service may go on working. It is 0 when the cluster is gone.
   std::function<bool(DurationNs)> pause;  // It returns false when the exploration is interrupted.
   std::function<CheckOutput()> check;     // It is empty without --check.
+  // The clock that `pause` follows. The cluster's may be frozen, and its recording advances only with
+  // requests.
+  std::function<TimeNs()> now_ns = [] { return system_wall_clock().monotonic_ns(); };
 };
 
 struct EndingSetup {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "harness/system/shared_clock.h"
+
 namespace wt::harness {
 namespace {
 
@@ -46,6 +48,7 @@ std::optional<Launch> LaunchWatch::first_launch_of(int pid) {
 }
 
 void LaunchWatch::run() {
+  const RealTimeWaits real_time;
   std::unique_lock lock(mutex_);
   while (!stopping_.wait_for(lock, kLookInterval, [this] { return stopped_; })) {
     add_new_processes();

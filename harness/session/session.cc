@@ -9,6 +9,7 @@
 #include "harness/config/pulsar_settings.h"
 #include "harness/gateway/client_processes.h"
 #include "harness/system/file_sink.h"
+#include "harness/system/shared_clock.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 
@@ -79,7 +80,7 @@ Status Session::begin() {
   driver.max_connections = std::max(driver.max_connections, options_.cluster.max_connections);
   if (Status configured = configure_runner(options_, simulated_, driver); !configured.ok()) return configured;
   if (Status tls = begin_tls(driver); !tls.ok()) return tls;
-  driver_ = std::make_unique<Driver>(simulated_, driver, system_wall_clock(), recorder_.get());
+  driver_ = std::make_unique<Driver>(simulated_, driver, process_wall_clock(), recorder_.get());
   if (driver.listen) ClientProcesses::install(*driver_, simulated_.cluster());
   core_ = std::make_unique<SessionCore>(options_, simulated_, driver_->runner());
   if (Status started = driver_->start(); !started.ok()) return started;

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "harness/journal/simulated.h"
+#include "harness/simulation/skipped_time.h"
 #include "sim/cluster/commands.h"
 
 namespace wt::harness {
@@ -50,6 +51,7 @@ class SimulatedCluster final : public Simulated {
   std::string execute(std::string_view request) override {
     if (take_introduction(request)) return R"({"ok":true})";
     if (told_) told_(request);
+    if (skipped_ms_in(request)) return R"({"ok":true})";
     std::string response = commands_.execute(request);
     if (executed_) executed_(response);
     return response;

@@ -111,8 +111,21 @@ void Timeline::add_advance(DurationNs by_ns) {
               "skips " + (ms % 1000 == 0 ? std::to_string(ms / 1000) + " s" : std::to_string(ms) + " ms"));
 }
 
+void Timeline::add_skipped_time(std::int64_t skipped_ms) {
+  TimelineEvent* event = skip_event_ == events_.last_notable() ? events_.change(skip_event_) : nullptr;
+  if (event == nullptr) {
+    event = &events_.add(TimelineEvent::Kind::time, "clock", "");
+    skip_event_ = event->id;
+    skipped_ns_ = 0;
+  }
+  skipped_ns_ = saturating_add(skipped_ns_, from_ms(skipped_ms));
+  event->what = "skips " + std::to_string(skipped_ns_ / kSecond_ns) + " s of idle time";
+}
+
 // The event is added first, so that it stands before everything that the command causes.
 void Timeline::on_execute(std::string_view request) {
+  if (const std::optional<std::int64_t> skipped_ms = skipped_ms_in(request))
+    return add_skipped_time(*skipped_ms);
   command_ = cluster::parse_object(request).value_or(cluster::json::object());
   cluster::Fields fields(command_);
   const std::string name = fields.text("do", "");

@@ -47,6 +47,10 @@ class Timeline {
   void set_outcome(std::uint64_t event, std::string_view outcome, bool failed);
   // A clock advance begins now. The timeline cannot see that by itself.
   void add_advance(DurationNs by_ns);
+  // Whether this event tells of skipped idle time, and will grow if more is skipped before anything happens.
+  bool is_growing(const TimelineEvent& event) const noexcept {
+    return event.id == skip_event_ && event.id == events_.last_notable();
+  }
   // The rule's events show this name instead of its number.
   void name_rule(RuleId rule, std::string_view name);
 
@@ -62,6 +66,7 @@ class Timeline {
  private:
   class Observer;
 
+  void add_skipped_time(std::int64_t skipped_ms);
   void on_execute(std::string_view request);
   void on_executed(std::string_view response);
 
@@ -74,6 +79,9 @@ class Timeline {
   // The command that is being executed, and its event, or 0 if it is listed only when it is rejected.
   cluster::json::object command_;
   std::uint64_t command_event_ = 0;
+  // The latest event for skipped idle time, and the sum that it shows.
+  std::uint64_t skip_event_ = 0;
+  DurationNs skipped_ns_ = 0;
 };
 
 }  // namespace wt::harness

@@ -12,6 +12,8 @@ static int run(const Arguments& arguments) {
   switch (arguments.command) {
     case Arguments::Command::serve:
       return wt::harness::cli::serve(arguments.serve);
+    case Arguments::Command::clock:
+      return wt::harness::cli::run_on_clock(arguments.clock);
     case Arguments::Command::replay:
       return wt::harness::cli::replay(arguments.replay);
     case Arguments::Command::demo:

@@ -1,0 +1,66 @@
+// Decides which connections of a process tree lead to a peer outside it. This is a pure function of the
+// sockets.
+#pragma once
+
+#include <array>
+#include <compare>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/kernel/status.h"
+
+namespace wt::harness::skip {
+
+struct Endpoint {
+  std::array<std::uint8_t, 16> address{};  // An IPv4 address is in its IPv6 form, ::ffff:a.b.c.d.
+  std::uint16_t port = 0;
+  friend auto operator<=>(const Endpoint&, const Endpoint&) = default;
+};
+Endpoint ipv4_endpoint(const std::array<std::uint8_t, 4>& address, std::uint16_t port);
+
+struct Socket {
+  enum class Kind : std::uint8_t { tcp, udp, unix_stream };
+  enum class State : std::uint8_t {
+    listening,  // For UDP, this is a socket that is not connected.
+    open,       // The peer may still send something.
+    finished,
+  };
+  Kind kind = Kind::tcp;
+  State state = State::open;
+  std::uint64_t inode = 0;  // It is 0 before the socket is accepted and after it is closed.
+  Endpoint own;
+  Endpoint peer;
+  // These two are for Unix sockets. An accepted socket has the path of its listener.
+  std::uint64_t peer_inode = 0;
+  std::string path;
+};
+
+// The peers that the user lets time be skipped for.
+struct Exemptions {
+  std::set<std::uint16_t> ports;  // It may be the port at either end.
+  std::set<std::string> paths;
+};
+// Each text is a port or the absolute path of a Unix socket.
+StatusOr<Exemptions> parse_exemptions(const std::vector<std::string>& texts);
+
+struct Outsider {
+  std::uint64_t inode = 0;  // It is that of the tree's socket.
+  std::string connection;   // "a connection to 127.0.0.1:5432"
+  std::string exemption;    // The argument that would exempt it. It is empty for a socket without a path.
+};
+
+struct PeerReport {
+  std::optional<Outsider> outsider;
+  // These sockets of the tree will never lead outside it, so they need not be looked at again.
+  std::set<std::uint64_t> settled;
+};
+
+// `sockets` are all those of the machine, and `own` are the inodes that the tree holds.
+PeerReport find_outsider(std::span<const Socket> sockets, const std::set<std::uint64_t>& own,
+                         const Exemptions& exemptions);
+
+}  // namespace wt::harness::skip

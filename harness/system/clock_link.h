@@ -1,0 +1,20 @@
+// What the preload library of harness/skip offers to a cluster in its process. This header is also C.
+//
+// The cluster may be of another release than the library, so a change needs a function with a new name.
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+// The library exports a function of this name without arguments. It returns a pointer to a ClockLink, or null
+// if the process is not on a shared clock.
+#define WT_CLOCK_LINK_FUNCTION "wavetank_clock_link_v1"
+
+struct ClockLink {
+  // How far the shared clock is ahead of the machine's.
+  int64_t (*skipped_ns)(void);
+  // Moves the shared clock, and returns by how much. That is less only once the clock has reached its limit.
+  int64_t (*move)(int64_t by_ns);
+  // While this is on, the timed waits of the calling thread take real time and cause no jump.
+  void (*set_real_time_waits)(bool on);
+};

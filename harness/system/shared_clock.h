@@ -1,0 +1,21 @@
+// The clock that this process shares with others under `--skip-idle` or `wavetank clock` (harness/skip).
+#pragma once
+
+#include "harness/core/wall_clock.h"
+
+namespace wt::harness {
+
+// The clock of this process, which is the machine's unless the process is on a shared clock.
+WallClock& process_wall_clock();
+
+// While it exists, the timed waits of its thread take real time, and a shared clock jumps past them. It is
+// for polling that nobody on the clock waits for, which would otherwise cut every jump short.
+class RealTimeWaits {
+ public:
+  RealTimeWaits();
+  RealTimeWaits(const RealTimeWaits&) = delete;
+  RealTimeWaits& operator=(const RealTimeWaits&) = delete;
+  ~RealTimeWaits();
+};
+
+}  // namespace wt::harness
