@@ -59,10 +59,8 @@ def python_command(client, script, *arguments):
 def command_of(trial, resources):
     """Installs what the trial needs. `resources` keeps what must last as long as its runs."""
     if trial == "java":
-        classes = resources.enter_context(tempfile.TemporaryDirectory())
-        path = f"{classes}:{installed('java_4_4_0')}/lib/*"
-        subprocess.run(["javac", "-cp", path, "-d", classes, TRIALS / "Timeouts.java"], check=True)
-        return ["java", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-cp", path, "Timeouts"]
+        version = clients.CLIENTS["java_4_4_0"].version
+        return clients.Java(TRIALS / "java", version, "Timeouts").prepare("skip_java")
     if trial == "kafkajs":
         return ["env", f"NODE_PATH={installed('kafkajs')}/node_modules", "node", TRIALS / "kafkajs.cjs"]
     if trial == "pulsar":
@@ -141,8 +139,8 @@ def measure_overhead(command, arguments):
     plain_s = statistics.median(plain.wall_s for plain, _ in pairs)
     # Whatever was skipped is added again, so that it cannot hide a cost.
     skipping_s = statistics.median(run.wall_s + run.skipped_s() for _, run in pairs)
-    print(f"overhead: {plain_s:.2f} s without and {skipping_s:.2f} s with --skip-idle, {skipping_s / plain_s:.3f} times; "
-          f"{statistics.median(plain.cpu_s for plain, _ in pairs):.2f} s and "
+    print(f"overhead: {plain_s:.2f} s without and {skipping_s:.2f} s with --skip-idle, "
+          f"{skipping_s / plain_s:.3f} times; {statistics.median(plain.cpu_s for plain, _ in pairs):.2f} s and "
           f"{statistics.median(run.cpu_s for _, run in pairs):.2f} s CPU", flush=True)
     return not failed
 

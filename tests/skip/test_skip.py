@@ -9,7 +9,6 @@ import os
 import pty
 import re
 import shlex
-import signal
 import socket
 import subprocess
 import sys
@@ -266,7 +265,8 @@ class Endings(Case):
                 self.run_program(*start, "--", "sh", "-c", "kill -KILL $$", code=137)
                 self.assertIn("Cannot run 'no-such", self.run_program(*start, "--", "no-such-program", code=127).stderr)
                 self.assertIn("COMMAND" if start[0] == "serve" else "'--'", self.run_program(*start, code=2).stderr)
-                self.assertIn("neither a port", self.run_program(*start, "--exempt-peer", "0", "--", "true", code=2).stderr)
+                refused = self.run_program(*start, "--exempt-peer", "0", "--", "true", code=2)
+                self.assertIn("neither a port", refused.stderr)
         self.assertIn("requires --skip-idle", self.run_program("serve", "--exempt-peer", "80", code=2).stderr)
 
     def test_sigterm_reaches_the_command(self):

@@ -37,7 +37,8 @@ class Source:
         self.lines = text.split("\n")
         self.is_cpp = path.endswith(CPP)
         self.is_header = path.endswith((".h", ".hpp"))
-        self.code = strip(text) if self.is_cpp else text
+        self.is_c = path.endswith(".c")
+        self.code = strip(text) if self.is_cpp or self.is_c else text
         self._starts = [0]
         for line in self.lines:
             self._starts.append(self._starts[-1] + len(line) + 1)

@@ -38,7 +38,7 @@ def check(sources):
     """Findings as (source, line, rule, message); `sources` are all files of the repository."""
     declared, mentions = {}, {}
     for source in sources:
-        if not source.is_cpp:
+        if not source.is_cpp and not source.is_c:
             continue
         for word in _WORD.findall(source.code):
             mentions[word] = mentions.get(word, 0) + 1
@@ -51,6 +51,7 @@ def check(sources):
         if any(source.path.startswith("include/") or source.excused(source.line_of(position), "unused")
                for source, position in places):
             continue
-        source, position = places[0]
-        if source.path.startswith(FOLDERS):
+        # What only a C source declares is checked by the compiler, or is exported in place of a function of libc.
+        source, position = min(places, key=lambda place: place[0].is_c)
+        if source.path.startswith(FOLDERS) and not source.is_c:
             yield source, source.line_of(position), "unused", f"nobody calls `{name}`: delete it"
