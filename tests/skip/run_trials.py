@@ -19,12 +19,11 @@ from pathlib import Path
 
 from stub import running_stub
 
-HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "interop"))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "interop"))
 import clients
 import double
 
-TRIALS = HERE / "trials"
+TRIALS = Path(__file__).resolve().parent / "trials"
 # It holds the number of timeouts that each trial measures.
 MEASURES = {"librdkafka": 3, "java": 2, "kafkajs": 2, "pulsar": 3, "http": 1, "postgres": 3, "overhead": 0}
 LONGEST_RUN_S = 900
@@ -165,8 +164,8 @@ def main():
             double.skip(str(reason))
         for _ in range(2 if arguments.busy else 0):
             start_busy_process(resources)
-        passed = [measure_overhead(command, arguments) if trial == "overhead" else repeat_trial(trial, command, arguments)
-                  for trial, command in commands.items()]
+        passed = [measure_overhead(command, arguments) if trial == "overhead"
+                  else repeat_trial(trial, command, arguments) for trial, command in commands.items()]
     return 0 if all(passed) else 1
 
 
