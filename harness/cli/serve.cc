@@ -1,6 +1,7 @@
 // `wavetank serve`
 #include <fcntl.h>
 #include <signal.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -272,6 +273,8 @@ int serve(const ServeArguments& arguments) {
   }
   const int parent = arguments.exit_with_parent ? ::getppid() : 0;
   block_signals();
+  // The parent's end must wake wait_for_end() at once, because a shared clock would jump past its next look.
+  if (parent != 0) ::prctl(PR_SET_PDEATHSIG, SIGCHLD);
   raise_descriptor_limit();
   SessionOptions options = arguments.session;
   options.spare_descriptors = 64;  // for the control API

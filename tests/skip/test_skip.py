@@ -364,6 +364,14 @@ class Clusters(Case):
             while child.poll() is None: pass
         """)
 
+    def test_a_cluster_notices_the_end_of_its_parent_without_real_time(self):
+        self.on_clock("""
+            start = 'import os, wavetank; print(wavetank.start(brokers=1)._process.pid); os._exit(0)'
+            cluster = int(subprocess.check_output([sys.executable, '-SBuc', start]))
+            time.sleep(60)
+            assert not os.path.exists(f'/proc/{cluster}')
+        """)
+
     def test_a_frozen_cluster_moves_only_with_an_advance(self):
         self.with_fixture("""
             cluster, own = cluster_s(), time.time()
