@@ -59,8 +59,9 @@ sim::Fault forgetting() {
 
 }  // namespace
 
-TEST_CASE_METHOD(RecordedCampaign, "A failure has its faults, its timeline, its code and a recording") {
-  const sim::Result result = campaign.run_with(send_few_orders, {refused_send(2), forgetting()});
+TEST_CASE("A failure has its faults, its timeline, its code and a recording") {
+  RecordedCampaign recorded;
+  const sim::Result result = recorded.campaign.run_with(send_few_orders, {refused_send(2), forgetting()});
   REQUIRE(result.failures.size() == 1);
   const sim::Failure& failure = result.failures.front();
   CHECK(failure.injected == std::vector{refused_send(2), forgetting()});
@@ -78,32 +79,37 @@ TEST_CASE_METHOD(RecordedCampaign, "A failure has its faults, its timeline, its 
                                                    Catch::Contains(failure.recording));
 }
 
-TEST_CASE_METHOD(RecordedCampaign, "A long timeline keeps the lines around its faults") {
-  const sim::Result result =
-      campaign.run_with([](sim::Run& run) { send_orders(run, 200); }, {refused_send(50), forgetting()});
+TEST_CASE("A long timeline keeps the lines around its faults") {
+  RecordedCampaign recorded;
+  const sim::Result result = recorded.campaign.run_with([](sim::Run& run) { send_orders(run, 200); },
+                                                        {refused_send(50), forgetting()});
   REQUIRE(result.failures.size() == 1);
   CHECK_THAT(result.failures.front().timeline,
              Catch::Contains("sends order 49 ") && Catch::Contains("sends order 199 ") &&
                  Catch::Contains("lines left out") && !Catch::Contains("sends order 120 "));
 }
 
-TEST_CASE_METHOD(RecordedCampaign, "Shrinking leaves only the recording of its last step") {
-  CHECK(campaign.run_with(send_few_orders, {refused_send(1)}).ok());
-  CHECK(recordings() == 0);
-  CHECK_FALSE(campaign.run_with(send_few_orders, {refused_send(3), forgetting(), {"unused", "", 1}}).ok());
-  CHECK_FALSE(campaign.run_with(send_few_orders, {refused_send(3), forgetting()}).ok());
-  const sim::Result last = campaign.run_with(send_few_orders, {refused_send(1), forgetting()});
-  CHECK(recordings() == 1);
-  CHECK_FALSE(campaign.run_with([](sim::Run& run) { run.expect(false, "other.program"); }, {}).ok());
-  CHECK(recordings() == 2);
+TEST_CASE("Shrinking leaves only the recording of its last step") {
+  RecordedCampaign recorded;
+  CHECK(recorded.campaign.run_with(send_few_orders, {refused_send(1)}).ok());
+  CHECK(recorded.recordings() == 0);
+  CHECK_FALSE(
+      recorded.campaign.run_with(send_few_orders, {refused_send(3), forgetting(), {"unused", "", 1}}).ok());
+  CHECK_FALSE(recorded.campaign.run_with(send_few_orders, {refused_send(3), forgetting()}).ok());
+  const sim::Result last = recorded.campaign.run_with(send_few_orders, {refused_send(1), forgetting()});
+  CHECK(recorded.recordings() == 1);
+  CHECK_FALSE(recorded.campaign.run_with([](sim::Run& run) { run.expect(false, "other.program"); }, {}).ok());
+  CHECK(recorded.recordings() == 2);
   CHECK(std::filesystem::exists(last.failures.at(0).recording));
 }
 
-TEST_CASE_METHOD(RecordedCampaign, "A failure without a timeline says why") {
+TEST_CASE("A failure without a timeline says why") {
+  RecordedCampaign recorded;
   int runs = 0;
   const auto fails_once = [&runs](sim::Run& run) { run.expect(++runs > 1, "first"); };
-  CHECK_THAT(campaign.run_with(fails_once, {}).report(), Catch::Contains("did not fail in the same way"));
-  CHECK(recordings() == 0);
+  CHECK_THAT(recorded.campaign.run_with(fails_once, {}).report(),
+             Catch::Contains("did not fail in the same way"));
+  CHECK(recorded.recordings() == 0);
   sim::Campaign unwritable;
   unwritable.recording_folder = "/dev/null/recordings";
   CHECK_THAT(unwritable.run_with([](sim::Run& run) { run.expect(false, "always"); }, {}).report(),
