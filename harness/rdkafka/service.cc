@@ -2,9 +2,13 @@
 #include <dlfcn.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "harness/rdkafka/call.h"
+#include "harness/rdkafka/client.h"
+#include "harness/rdkafka/group.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -64,8 +68,32 @@ bool run_until(Scheduler& scheduler, const std::function<bool()>& condition, Dur
   }
 }
 
+// A crashed instance keeps its partitions until its session ends, and the other members learn of the
+// rebalance only with their next heartbeat. Until then they look idle.
+bool is_group_unsettled(sim::Run& run, const Scheduler& scheduler) {
+  std::map<std::string, std::set<std::string>> living;
+  for (const wt::rdkafka::Worker* worker : scheduler.workers()) {
+    const auto* client = dynamic_cast<const rd_kafka_s*>(worker);
+    if (client != nullptr && client->group != nullptr)
+      living[client->settings.consumer.group_id].insert(client->group->member_id());
+  }
+  if (living.empty()) return false;
+  for (const std::string& id : run.cluster().groups()) {
+    const auto members = living.find(id);
+    if (members == living.end()) continue;
+    const wavetank::Group group = run.cluster().group(id);
+    if (group.state.ends_with("Rebalance")) return true;
+    for (const wavetank::Group::Member& member : group.members) {
+      // RunImpl::add_client gives these names to a sim::Consumer.
+      if (!members->second.contains(member.member_id) && !member.client_id.starts_with("client "))
+        return true;
+    }
+  }
+  return false;
+}
+
 // Returns false once the services have been busy without activity for `patience_ns`, or for too long.
-bool run_until_idle(Scheduler& scheduler, DurationNs quiet_ns, DurationNs patience_ns) {
+bool run_until_idle(sim::Run& run, Scheduler& scheduler, DurationNs quiet_ns, DurationNs patience_ns) {
   const TimeNs deadline_ns = wt::saturating_add(scheduler.now() + kMaxSettling_ns, quiet_ns);
   scheduler.note_activity();
   for (;;) {
@@ -73,7 +101,8 @@ bool run_until_idle(Scheduler& scheduler, DurationNs quiet_ns, DurationNs patien
     scheduler.sleep_until(std::max(quiet_at_ns, scheduler.now() + kIdleCheckInterval_ns));
     scheduler.raise_failure();
     const DurationNs inactive_ns = scheduler.now() - scheduler.last_activity_ns();
-    if (inactive_ns >= quiet_ns && scheduler.unfinished_work().empty()) return true;
+    if (inactive_ns >= quiet_ns && scheduler.unfinished_work().empty() && !is_group_unsettled(run, scheduler))
+      return true;
     if (scheduler.has_stalled_instance()) continue;
     if (scheduler.now() >= deadline_ns || inactive_ns >= std::max(patience_ns, quiet_ns)) return false;
   }
@@ -149,11 +178,11 @@ bool wait_until(sim::Run& /*run*/, const std::function<bool()>& condition, Durat
 void settle(sim::Run& run, Duration quiet) {
   Scheduler& scheduler = scheduler_for("settle");
   require_test(scheduler, "settle");
-  const bool was_idle = run_until_idle(scheduler, quiet.count(), kStuckAfter_ns);
+  const bool was_idle = run_until_idle(run, scheduler, quiet.count(), kStuckAfter_ns);
   const TimeNs healed_from_ns = scheduler.now();
   run.heal();
   if (was_idle && scheduler.now() == healed_from_ns) return;
-  if (run_until_idle(scheduler, quiet.count(), kMaxSettling_ns)) return;
+  if (run_until_idle(run, scheduler, quiet.count(), kMaxSettling_ns)) return;
   const std::string work = scheduler.unfinished_work();
   run.expect(false, "liveness.service",
              "The services are still not idle ten minutes after the last fault. " +

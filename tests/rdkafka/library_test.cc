@@ -66,6 +66,29 @@ TEST_CASE("a crash runs no destructor, and the service starts again", "[library]
   CHECK(destroyed == 1);
 }
 
+TEST_CASE("settle waits until a crashed member has lost its partitions", "[library]") {
+  require_pass(run_once([](Run& run) {
+    run.cluster().create_topic("orders", {2});
+    const auto read = [] {
+      rd_kafka_t* const consumer = open_client(RD_KAFKA_CONSUMER, {{"group.id", "readers"}});
+      rd_kafka_topic_partition_list_t* const topics = rd_kafka_topic_partition_list_new(1);
+      rd_kafka_topic_partition_list_add(topics, "orders", RD_KAFKA_PARTITION_UA);
+      rd_kafka_subscribe(consumer, topics);
+      for (;;) rd_kafka_consumer_poll(consumer, 1000);
+    };
+    wavetank::rdkafka::ServiceOptions once;
+    once.restarts = false;
+    Service dying(run, "dying", read, once);
+    const Service living(run, "living", read, once);
+    wavetank::rdkafka::settle(run);
+    run.expect(run.cluster().group("readers").members.size() == 2, "both.joined");
+    dying.crash();
+    wavetank::rdkafka::settle(run);
+    const wavetank::Group group = run.cluster().group("readers");
+    run.expect(group.members.size() == 1 && group.members.front().partitions.size() == 2, "taken.over");
+  }));
+}
+
 TEST_CASE("exit and exceptions end only the instance", "[library]") {
   require_pass(run_once([](Run& run) {
     wavetank::rdkafka::ServiceOptions once;
