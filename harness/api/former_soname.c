@@ -11,6 +11,14 @@
 #include <string.h>
 #include <unistd.h>
 
+/* The linter takes its flags from a sanitized build, which does not make these libraries. */
+#ifdef __clang_analyzer__
+#ifndef WT_FORMER_SONAME
+#define WT_FORMER_SONAME "libwavetank.so.0.1"
+#define WT_RELEASE "0.3.0"
+#endif
+#endif
+
 /* The loader exits with the same code when it cannot start a program. */
 enum { kExitNotStarted = 127 };
 
