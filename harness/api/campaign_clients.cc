@@ -9,6 +9,7 @@
 
 #include "harness/api/campaign_run.h"
 #include "harness/api/cluster_impl.h"
+#include "harness/journal/json_access.h"
 #include "harness/timeline/text.h"
 #include "sim/formats/murmur2.h"
 #include "sim/formats/text/utf8.h"
@@ -16,6 +17,9 @@
 namespace wavetank {
 inline namespace v1 {
 namespace sim {
+using wt::harness::json_access::bytes_at;
+using wt::harness::json_access::number_at;
+
 namespace {
 
 // Clients give up long before a run ends for want of an answer.
@@ -24,37 +28,20 @@ constexpr std::int64_t kDeliveryTimeout_ms = 20'000;
 constexpr std::int64_t kSessionTimeout_ms = 6'000;
 constexpr std::int64_t kTransactionTimeout_ms = 20'000;
 
-// Bytes that are not UTF-8 come in a field of their own.
-std::optional<std::string> bytes_at(const json::object& from, const std::string& name) {
-  if (const json::value* const encoded = from.if_contains(name + "_base64")) {
-    std::string bytes;
-    if (absl::Base64Unescape(encoded->as_string().c_str(), &bytes)) return bytes;
-  }
-  const json::value* const text = from.if_contains(name);
-  if (text == nullptr || !text->is_string()) return std::nullopt;
-  return std::string(wt::cluster::view(text->get_string()));
-}
-
-template <class Number>
-Number number_or(const json::object& from, const char* name, Number absent) {
-  const json::value* const number = from.if_contains(name);
-  return number == nullptr ? absent : number->to_number<Number>();
-}
-
 Record record_in(const json::object& from, const std::string& topic) {
   const std::optional<std::string> key = bytes_at(from, "key");
   const std::optional<std::string> value = bytes_at(from, "value");
   Record record{from.at("partition").to_number<int>(),
-                number_or<std::int64_t>(from, "offset", -1),
+                number_at(from, "offset", -1),
                 key.value_or(""),
                 value.value_or(""),
                 key.has_value(),
                 value.has_value()};
   record.topic = bytes_at(from, "topic").value_or(topic);
-  record.entry = number_or<std::int64_t>(from, "entry", -1);
-  record.batch_index = number_or(from, "batch_index", -1);
-  record.delivery_count =
-      record.entry < 0 ? number_or(from, "delivery_count", -1) : number_or(from, "redelivery_count", 0) + 1;
+  record.entry = number_at(from, "entry", -1);
+  record.batch_index = number_at<int>(from, "batch_index", -1);
+  record.delivery_count = record.entry < 0 ? number_at<int>(from, "delivery_count", -1)
+                                           : number_at<int>(from, "redelivery_count", 0) + 1;
   if (const json::value* const headers = from.if_contains("header_list")) {
     for (const json::value& header : headers->as_array())
       record.headers.push_back(

@@ -5,11 +5,14 @@
 #include <utility>
 
 #include "harness/api/run_port.h"
+#include "harness/journal/json_access.h"
 #include "harness/simulation/rule_request.h"
 
 namespace wavetank {
 inline namespace v1 {
 namespace sim {
+using wt::harness::json_access::text_of;
+
 namespace {
 
 constexpr std::chrono::minutes kPatience{5};
@@ -17,10 +20,6 @@ constexpr std::chrono::milliseconds kLook{100};
 // No program has so much to do in one run.
 constexpr std::chrono::hours kLongestRun{24 * 7};
 constexpr std::uint64_t kMostCallsAtOnce = 20'000;
-
-std::string text_of(const json::value& from) {
-  return from.is_string() ? std::string(wt::cluster::view(from.get_string())) : std::string();
-}
 
 }  // namespace
 

@@ -1,6 +1,7 @@
 // Cluster of the public interface.
 #include "harness/api/cluster_impl.h"
 #include "harness/api/display.h"
+#include "harness/journal/json_access.h"
 #include "harness/simulation/replay_session.h"
 #include "sim/cluster/json_fields.h"
 
@@ -9,13 +10,9 @@ inline namespace v1 {
 
 namespace json = wt::cluster::json;
 
-namespace {
+using wt::harness::json_access::text_at;
 
-std::string string_of(const json::object& object, std::string_view name) {
-  const json::value* value = object.if_contains({name.data(), name.size()});
-  return value != nullptr && value->is_string() ? std::string(wt::cluster::view(value->get_string()))
-                                                : std::string();
-}
+namespace {
 
 json::object call(std::string_view name) {
   json::object request;
@@ -164,7 +161,7 @@ std::vector<std::string> Cluster::topics() const {
   std::vector<std::string> names;
   const json::object answer = impl->ask("topics");
   for (const json::value& topic : answer.at("topics").as_array())
-    names.push_back(string_of(topic.as_object(), "name"));
+    names.push_back(text_at(topic.as_object(), "name"));
   return names;
 }
 
@@ -424,7 +421,7 @@ std::vector<Refusal> Cluster::refusals() const {
     Refusal refusal;
     refusal.broker = from.at("broker").to_number<int>();
     refusal.connection = from.at("connection").to_number<std::uint64_t>();
-    refusal.why = string_of(from, "why");
+    refusal.why = text_at(from, "why");
     refusal.detail = from.at("detail").to_number<std::int64_t>();
     refusal.time = detail::to_time_point(from.at("time_ns").to_number<std::int64_t>());
     refusals.push_back(std::move(refusal));

@@ -1,5 +1,6 @@
 // Cluster: coordinators, leaders, round trips, ports, versions and the list of requests.
 #include "harness/api/cluster_impl.h"
+#include "harness/journal/json_access.h"
 #include "harness/simulation/rule_request.h"
 #include "sim/cluster/json_fields.h"
 
@@ -7,6 +8,9 @@ namespace wavetank {
 inline namespace v1 {
 
 namespace json = wt::cluster::json;
+
+using wt::harness::json_access::number_at;
+using wt::harness::json_access::text_at;
 
 namespace {
 
@@ -20,31 +24,20 @@ json::object request_to(const char* verb, const char* what) {
   return request;
 }
 
-std::string text_in(const json::object& from, std::string_view name) {
-  const json::value* value = from.if_contains({name.data(), name.size()});
-  return value == nullptr ? std::string() : std::string(wt::cluster::view(value->as_string()));
-}
-
-template <class Number>
-Number number_in(const json::object& from, std::string_view name, Number otherwise) {
-  const json::value* value = from.if_contains({name.data(), name.size()});
-  return value == nullptr ? otherwise : value->to_number<Number>();
-}
-
 Request request_from(const json::object& from) {
   Request request;
-  request.number = number_in<std::uint64_t>(from, "number", 0);
-  request.time = detail::to_time_point(number_in<std::int64_t>(from, "time_ns", 0));
-  request.broker = number_in(from, "broker", -1);
-  request.connection = number_in<std::uint64_t>(from, "connection", 0);
-  request.api_key = number_in(from, "api_key", -1);
-  request.api = text_in(from, "api");
-  request.version = number_in(from, "version", -1);
-  request.client_id = text_in(from, "client_id");
-  request.topic = text_in(from, "topic");
-  request.partition = number_in(from, "partition", -1);
-  request.group = text_in(from, "group");
-  request.transactional_id = text_in(from, "transactional_id");
+  request.number = number_at<std::uint64_t>(from, "number", 0);
+  request.time = detail::to_time_point(number_at<std::int64_t>(from, "time_ns", 0));
+  request.broker = number_at<int>(from, "broker", -1);
+  request.connection = number_at<std::uint64_t>(from, "connection", 0);
+  request.api_key = number_at<int>(from, "api_key", -1);
+  request.api = text_at(from, "api");
+  request.version = number_at<int>(from, "version", -1);
+  request.client_id = text_at(from, "client_id");
+  request.topic = text_at(from, "topic");
+  request.partition = number_at<int>(from, "partition", -1);
+  request.group = text_at(from, "group");
+  request.transactional_id = text_at(from, "transactional_id");
   return request;
 }
 

@@ -5,49 +5,38 @@
 #include <utility>
 
 #include "harness/api/cluster_impl.h"
+#include "harness/journal/json_access.h"
 #include "sim/cluster/commands/partition_tasks.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wavetank {
 inline namespace v1 {
+using wt::harness::json_access::bytes_at;
+using wt::harness::json_access::optional_text;
+using wt::harness::json_access::text_at;
+
 namespace {
 
 namespace json = wt::cluster::json;
 
-std::optional<std::string> text_of(const json::value* value) {
-  if (value == nullptr || !value->is_string()) return std::nullopt;
-  return std::string(wt::cluster::view(value->get_string()));
-}
-
-// Bytes that are not UTF-8 come in a field of their own.
-std::optional<std::string> bytes_of(const json::object& record, const std::string& name) {
-  const std::optional<std::string> encoded = text_of(record.if_contains(name + "_base64"));
-  std::string bytes;
-  if (encoded && absl::Base64Unescape(*encoded, &bytes)) return bytes;
-  return text_of(record.if_contains(name));
-}
-
 std::optional<TopicRecord::Schema> schema_of(const json::value* found) {
   if (found == nullptr) return std::nullopt;
   const json::object& schema = found->as_object();
-  return TopicRecord::Schema{text_of(&schema.at("registry")).value_or(""),
-                             text_of(&schema.at("type")).value_or(""),
-                             schema.at("version").to_number<std::int64_t>(),
-                             schema.contains("id") ? schema.at("id").to_number<int>() : -1,
-                             text_of(schema.if_contains("subject")).value_or("")};
+  return TopicRecord::Schema{
+      text_at(schema, "registry"), text_at(schema, "type"), schema.at("version").to_number<std::int64_t>(),
+      schema.contains("id") ? schema.at("id").to_number<int>() : -1, text_at(schema, "subject")};
 }
 
 TopicRecord to_record(const json::object& stored) {
   TopicRecord record;
-  record.value = bytes_of(stored, "value");
-  record.key = bytes_of(stored, "key");
+  record.value = bytes_at(stored, "value");
+  record.key = bytes_at(stored, "key");
   if (const json::value* const headers = stored.if_contains("headers")) {
     for (const auto& header : headers->as_object())
-      record.headers[std::string(wt::cluster::view(header.key()))] = text_of(&header.value());
+      record.headers[std::string(wt::cluster::view(header.key()))] = optional_text(header.value());
     record.headers_as_read = record.headers;
     for (const json::value& header : stored.at("header_list").as_array())
-      record.header_list.push_back(
-          {text_of(&header.at("name")).value_or(""), bytes_of(header.as_object(), "value")});
+      record.header_list.push_back({text_at(header, "name"), bytes_at(header.as_object(), "value")});
   }
   record.schema = schema_of(stored.if_contains("schema"));
   record.key_schema = schema_of(stored.if_contains("key_schema"));

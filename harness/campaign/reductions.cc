@@ -167,16 +167,6 @@ void shake(Scenario& story, RandomStream& random) {
 
 }  // namespace
 
-std::string text_at(const object& call, const char* field) {
-  const value* const found = call.if_contains(field);
-  return found != nullptr && found->is_string() ? std::string(cluster::view(found->get_string())) : "";
-}
-
-std::int64_t number_at(const object& call, const char* field, std::int64_t otherwise) {
-  const value* const found = call.if_contains(field);
-  return found != nullptr && found->is_int64() ? found->get_int64() : otherwise;
-}
-
 std::map<std::string, std::int64_t> places_used(Scenario story) {
   std::map<std::string, std::int64_t> out;
   for (const object* const call : calls_of(story)) {

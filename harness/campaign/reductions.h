@@ -2,16 +2,17 @@
 // that still fails is for the shrinker to find out.
 #pragma once
 
+#include "harness/journal/json_access.h"
 #include "harness/scenario/scenario.h"
 
 namespace wt::harness::campaign {
 
+using json_access::number_at;
+using json_access::text_at;
+
 using Candidates = std::vector<scenario::Scenario>;
 using Reduction = Candidates (*)(const scenario::Scenario& story);
 
-// Empty when there is no such text.
-std::string text_at(const cluster::json::object& call, const char* field);
-std::int64_t number_at(const cluster::json::object& call, const char* field, std::int64_t otherwise);
 // Topics that steps name, with how many partitions they need.
 std::map<std::string, std::int64_t> places_used(scenario::Scenario story);
 // The same story when nothing goes wrong.

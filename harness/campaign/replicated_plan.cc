@@ -8,9 +8,12 @@
 
 #include "harness/campaign/campaign.h"
 #include "harness/campaign/plan_builder.h"
+#include "harness/journal/json_access.h"
 #include "sim/faults/points.h"
 
 namespace wt::harness::campaign {
+using json_access::text_at;
+
 namespace {
 
 using cluster::json::object;
@@ -20,11 +23,6 @@ using scenario::Step;
 constexpr std::array<const char*, 7> kReplicationPoints = {
     "disk.write",        "disk.flush",        "replica.fetch", "replica.appended",
     "replica.truncated", "replica.hw.before", "isr.alter.call"};
-
-std::string text_field(const object& call, const char* name) {
-  const cluster::json::value* const value = call.if_contains(name);
-  return value != nullptr && value->is_string() ? std::string(cluster::view(value->get_string())) : "";
-}
 
 bool needs_shared_log(const Scenario& plan) {
   if (plan.cluster.contains("start_stopped") || plan.cluster.contains("bookies") ||
@@ -77,14 +75,14 @@ class ReplicatedPlan : PlanBuilder {
   }
 
   void adapt(object& call) {
-    const std::string word = text_field(call, "do");
+    const std::string word = text_at(call, "do");
     if (word == "create_topic" && !call.contains("client")) adapt_topic(call);
     if (word == "add_rule") adapt_rule(call);
     if (word == "crash_broker" && one_in(2)) call["do"] = one_in(3) ? "wipe_disk" : "power_off";
     for (const char* const end : {"from", "to"}) {
       // Both steps of a pair must name the same link, so the choice is not random.
-      if (text_field(call, end) == "metadata-store") call[end] = "broker-1";
-      if (text_field(call, end) == "object-store") call[end] = "broker-2";
+      if (text_at(call, end) == "metadata-store") call[end] = "broker-1";
+      if (text_at(call, end) == "object-store") call[end] = "broker-2";
     }
     cluster::json::value* const producer = call.if_contains("kafka_producer");
     if (producer != nullptr && !producer->as_object().contains("transactional_id") && one_in(3)) {
@@ -93,7 +91,7 @@ class ReplicatedPlan : PlanBuilder {
     }
   }
   void adapt_topic(object& call) {
-    topics_.push_back(text_field(call, "name"));
+    topics_.push_back(text_at(call, "name"));
     object configs = call.contains("configs") ? call.at("configs").as_object() : object();
     if (!one_in(3)) configs["min.insync.replicas"] = "2";
     if (one_in(5)) configs["unclean.leader.election.enable"] = "true";
@@ -101,14 +99,14 @@ class ReplicatedPlan : PlanBuilder {
     call["configs"] = std::move(configs);
   }
   void adapt_rule(object& call) {
-    const std::string name = text_field(call, "point");
+    const std::string name = text_at(call, "point");
     const FaultPoint* const point = find_fault_point(name);
     const bool is_of_stores = point != nullptr && point->path == FaultPath::storage;
     if (!is_of_stores && !name.starts_with("open.")) return;
     const FaultPoint& other =
         *find_fault_point(kReplicationPoints[random().below(kReplicationPoints.size())]);
     call["point"] = std::string(other.name);
-    const std::optional<FaultAction> action = fault_action_from_name(text_field(call, "action"));
+    const std::optional<FaultAction> action = fault_action_from_name(text_at(call, "action"));
     if (!action || !other.carries_out(*action)) call["action"] = "crash";
   }
 

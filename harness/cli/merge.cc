@@ -13,35 +13,26 @@
 #include "harness/cli/commands.h"
 #include "harness/cli/fuzz_format.h"
 #include "harness/journal/build_info.h"
+#include "harness/journal/json_access.h"
 #include "harness/journal/text_file.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness::cli {
+using json_access::number_at;
+using json_access::optional_number;
+using json_access::text_at;
+
 namespace {
 
 namespace json = cluster::json;
 
-std::string text_of(const json::object& from, const char* field) {
-  const json::value* const found = from.if_contains(field);
-  return found != nullptr && found->is_string() ? std::string(cluster::view(found->get_string())) : "";
-}
-// Nothing for what is no count, such as -3 or 3.5.
-std::optional<std::uint64_t> count_in(const json::value& from) {
-  if (from.is_uint64()) return from.get_uint64();
-  if (from.is_int64() && from.get_int64() >= 0) return static_cast<std::uint64_t>(from.get_int64());
-  return std::nullopt;
-}
-std::uint64_t number_of(const json::object& from, const char* field) {
-  const json::value* const found = from.if_contains(field);
-  return found == nullptr ? 0 : count_in(*found).value_or(0);
-}
 // Of the last line of a part.
 bool has_counts(const json::object& answer) {
   constexpr const char* kCounts[] = {"runs", "planned", "first", "shards", "shard"};
   return std::all_of(std::begin(kCounts), std::end(kCounts), [&answer](const char* field) {
     const json::value* const found = answer.if_contains(field);
-    return found != nullptr && count_in(*found);
+    return found != nullptr && optional_number<std::uint64_t>(*found);
   });
 }
 
@@ -70,8 +61,8 @@ std::size_t start_of_result(std::string_view line) {
 
 // Its scenario file, or what finds it again where that has gone with its machine.
 std::string way_back(const json::object& finding) {
-  const std::string file = text_of(finding, "file");
-  const std::string again = text_of(finding, "again");
+  const std::string file = text_at(finding, "file");
+  const std::string again = text_at(finding, "again");
   return again.empty() || std::filesystem::exists(file) ? file : again;
 }
 
@@ -187,15 +178,16 @@ class Merger {
       result = parse_json_line(line.substr(own_start));
       if (!result.ok()) return std::string(message_of(result.status()));
     }
-    if (const std::uint64_t format = number_of(*result, "format_version"); format > kFuzzFormat) {
+    if (const std::uint64_t format = number_at<std::uint64_t>(*result, "format_version");
+        format > kFuzzFormat) {
       return newer_format_message("fuzzing result", static_cast<std::int64_t>(format), kFuzzFormat,
-                                  text_of(*result, "version"));
+                                  text_at(*result, "version"));
     }
     if (result->contains("planned") && result->contains("runs")) {
       if (!has_counts(*result)) return "The summary line has a count that is missing or not a whole number.";
       add_part(*result);
       ended = true;
-    } else if (!text_of(*result, "kind").empty() && !text_of(*result, "check").empty()) {
+    } else if (!text_at(*result, "kind").empty() && !text_at(*result, "check").empty()) {
       add_finding(std::move(*result));
       ended = false;
     }
@@ -205,21 +197,23 @@ class Merger {
   // Of a part that was played more than once the longest answer counts.
   void add_part(const json::object& answer) {
     const json::value* const sweep = answer.if_contains("sweep");
-    const Part part{sweep != nullptr && *sweep == true, number_of(answer, "first"),
-                    number_of(answer, "shards"), number_of(answer, "shard"), number_of(answer, "planned")};
-    if (answer.contains("version")) versions_.insert(text_of(answer, "version"));
+    const Part part{sweep != nullptr && *sweep == true, number_at<std::uint64_t>(answer, "first"),
+                    number_at<std::uint64_t>(answer, "shards"), number_at<std::uint64_t>(answer, "shard"),
+                    number_at<std::uint64_t>(answer, "planned")};
+    if (answer.contains("version")) versions_.insert(text_at(answer, "version"));
     std::uint64_t& runs = runs_[part];
-    runs = std::max(runs, number_of(answer, "runs"));
+    runs = std::max(runs, number_at<std::uint64_t>(answer, "runs"));
   }
 
   // Of each kind the shortest story counts.
   void add_finding(json::object finding) {
-    const std::string kind = text_of(finding, "kind") + " " + text_of(finding, "check");
+    const std::string kind = text_at(finding, "kind") + " " + text_at(finding, "check");
     std::map<std::string, std::uint64_t>& times = times_[kind];
-    std::uint64_t& here = times[text_of(finding, "first")];
-    here = std::max(here, number_of(finding, "times"));
+    std::uint64_t& here = times[text_at(finding, "first")];
+    here = std::max(here, number_at<std::uint64_t>(finding, "times"));
     json::object& shortest = findings_.try_emplace(kind, finding).first->second;
-    if (number_of(finding, "steps") < number_of(shortest, "steps")) shortest = std::move(finding);
+    if (number_at<std::uint64_t>(finding, "steps") < number_at<std::uint64_t>(shortest, "steps"))
+      shortest = std::move(finding);
     std::uint64_t sum = 0;
     for (const auto& [first, count] : times) sum += count;
     shortest["times"] = sum;
@@ -251,16 +245,16 @@ int merge_parts(const FuzzArguments& arguments) {
         printable(*merger.versions().begin()).c_str(), printable(*merger.versions().rbegin()).c_str());
   }
   for (const auto& [kind, finding] : merger.findings()) {
-    code = std::max(code, exit_code_of(text_of(finding, "kind")));
+    code = std::max(code, exit_code_of(text_at(finding, "kind")));
     if (arguments.json) {
       std::printf("%s\n", json::serialize(finding).c_str());
       continue;
     }
-    const std::string title = text_of(finding, "check") + " (" + text_of(finding, "kind") + "), in " +
-                              std::to_string(number_of(finding, "times")) +
-                              " runs, first with: " + text_of(finding, "first");
+    const std::string title = text_at(finding, "check") + " (" + text_at(finding, "kind") + "), in " +
+                              std::to_string(number_at<std::uint64_t>(finding, "times")) +
+                              " runs, first with: " + text_at(finding, "first");
     std::printf("FOUND  %s\n  %s\n  %s\n", printable(title).c_str(),
-                printable_lines(text_of(finding, "problem")).c_str(), printable(way_back(finding)).c_str());
+                printable_lines(text_at(finding, "problem")).c_str(), printable(way_back(finding)).c_str());
   }
   const std::vector<std::string> missing = merger.missing();
   if (arguments.json) {

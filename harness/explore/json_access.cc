@@ -9,41 +9,6 @@
 
 namespace wt::harness::explore {
 
-const json::value& member(const json::value& object, const std::string& name) {
-  static const json::value kNull;
-  const json::value* const found = object.is_object() ? object.get_object().if_contains(name) : nullptr;
-  return found == nullptr ? kNull : *found;
-}
-
-const json::array& items(const json::value& array) {
-  static const json::array kEmpty;
-  return array.is_array() ? array.get_array() : kEmpty;
-}
-
-std::string text_of(const json::value& value) {
-  return value.is_string() ? std::string(cluster::view(value.get_string())) : std::string();
-}
-
-std::string text_at(const json::value& object, const std::string& name) {
-  return text_of(member(object, name));
-}
-
-std::int64_t number_at(const json::value& object, const std::string& name) {
-  const json::value& value = member(object, name);
-  return value.is_int64() ? value.get_int64() : 0;
-}
-
-bool flag_at(const json::value& object, const std::string& name) {
-  const json::value& value = member(object, name);
-  return value.is_bool() && value.get_bool();
-}
-
-std::vector<std::string> texts_at(const json::value& object, const std::string& name) {
-  std::vector<std::string> texts;
-  for (const json::value& item : items(member(object, name))) texts.push_back(text_of(item));
-  return texts;
-}
-
 json::array to_array(const std::vector<std::string>& texts) {
   json::array array;
   for (const std::string& text : texts) array.emplace_back(as_utf8(text));

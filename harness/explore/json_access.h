@@ -1,22 +1,22 @@
-// Lenient reading of JSON: a member that is missing or has another type counts as empty.
+// The JSON and the files through which explore and its clusters talk.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "sim/cluster/json_fields.h"
+#include "harness/journal/json_access.h"
 
 namespace wt::harness::explore {
 
 namespace json = cluster::json;
 
-const json::value& member(const json::value& object, const std::string& name);
-const json::array& items(const json::value& array);
-std::string text_of(const json::value& value);
-std::string text_at(const json::value& object, const std::string& name);
-std::int64_t number_at(const json::value& object, const std::string& name);
-bool flag_at(const json::value& object, const std::string& name);
-std::vector<std::string> texts_at(const json::value& object, const std::string& name);
+using json_access::flag_at;
+using json_access::items;
+using json_access::member;
+using json_access::number_at;
+using json_access::text_at;
+using json_access::text_of;
+using json_access::texts_at;
 
 // Bytes that are not UTF-8 are replaced.
 json::array to_array(const std::vector<std::string>& texts);

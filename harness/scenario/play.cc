@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/core/waiting_report.h"
+#include "harness/journal/json_access.h"
 #include "harness/scenario/expect.h"
 #include "harness/scenario/judge.h"
 #include "harness/scenario/replica_checks.h"
@@ -16,6 +17,8 @@
 #include "harness/timeline/timeline.h"
 
 namespace wt::harness::scenario {
+using json_access::text_at;
+
 namespace {
 
 using cluster::json::object;
@@ -32,12 +35,6 @@ auto* find_last(Items& items, std::string_view name) {
   const auto found =
       std::find_if(items.rbegin(), items.rend(), [name](const auto& item) { return item.name == name; });
   return found == items.rend() ? nullptr : &*found;
-}
-
-std::string text_at(const object& call, const char* field) {
-  const cluster::json::value* const found = call.if_contains(field);
-  return found == nullptr || !found->is_string() ? std::string()
-                                                 : std::string(cluster::view(found->get_string()));
 }
 
 // "PRODUCER_FENCED"; empty: it went well.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/journal/json_access.h"
 #include "sim/broker/settings.h"
 #include "sim/controller/names.h"
 
@@ -12,16 +13,14 @@ using clients::History;
 using cluster::json::object;
 using cluster::json::value;
 
+using json_access::member;
+using json_access::optional_text;
+using json_access::text_at;
+
 namespace {
 
-std::optional<std::string> text_at(const object& from, const char* field) {
-  const value* const found = from.if_contains(field);
-  if (found == nullptr || !found->is_string()) return std::nullopt;
-  return std::string(cluster::view(found->get_string()));
-}
-
 std::string topic_at(const object& from, const char* field) {
-  return controller::kafka_topic_name(text_at(from, field).value_or(""));
+  return controller::kafka_topic_name(text_at(from, field));
 }
 
 // The topics that the body of a Produce or a DeleteTopics names.
@@ -37,10 +36,10 @@ void add_topics(const value& part, bool is_name, std::set<std::string>& out) {
 
 // No client knows what becomes of them.
 void add_topics_changed_by(const object& request, std::set<std::string>& out) {
-  const std::optional<std::string> api = text_at(request, "api");
+  const std::optional<std::string> api = optional_text(member(request, "api"));
   if (api != "Produce" && api != "DeleteTopics") return;
   if (request.contains("topic")) out.insert(topic_at(request, "topic"));
-  const StatusOr<object> body = cluster::parse_object(text_at(request, "body").value_or("{}"));
+  const StatusOr<object> body = cluster::parse_object(optional_text(member(request, "body")).value_or("{}"));
   if (body.ok()) add_topics(*body, false, out);
 }
 
@@ -49,7 +48,7 @@ void add_topics_changed_by(const object& request, std::set<std::string>& out) {
 bool compacts(const object& call) {
   const value* const configs = call.if_contains("configs");
   if (configs == nullptr || !configs->is_object()) return false;
-  const std::optional<std::string> policy = text_at(configs->get_object(), "cleanup.policy");
+  const std::optional<std::string> policy = optional_text(member(configs->get_object(), "cleanup.policy"));
   return policy && policy->find("compact") != std::string::npos;
 }
 
@@ -73,7 +72,7 @@ void note_cleaners(const cluster::Cluster& cluster, History::Moment now, clients
 void Witness::see(const Step& step, const cluster::Cluster& cluster) {
   if (step.word() == "delete_topic") known_.deleted.insert(topic_at(step.call, "name"));
   if (step.word() == "request") add_topics_changed_by(step.call, known_.deleted);
-  const std::string point = text_at(step.call, "point").value_or("");
+  const std::string point = text_at(step.call, "point");
   if (!point.empty() &&
       std::string_view("pulsar.command.received").starts_with(point.substr(0, point.find('*'))) &&
       (text_at(step.call, "action") == "drop_request" || step.call.contains("answers")))
@@ -98,8 +97,8 @@ void Witness::see_written(const Step& step, History::Moment begun, const object*
     const object& record = records->as_array()[i].as_object();
     History::Write write;
     write.client = *outsider_;
-    write.key = text_at(record, "key");
-    write.value = text_at(record, "value").value_or("");
+    write.key = optional_text(member(record, "key"));
+    write.value = text_at(record, "value");
     write.tombstone = !record.contains("value") && !record.contains("value_base64");
     write.begun = begun;
     write.ended = ++history_.last;

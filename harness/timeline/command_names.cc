@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/journal/json_access.h"
 #include "sim/faults/point.h"
 #include "sim/formats/error_code.h"
 #include "sim/kafka/wire/api.h"
@@ -24,19 +25,14 @@ using cluster::json::value;
 
 constexpr std::int64_t kMaxKafkaCode = std::numeric_limits<std::int16_t>::max();
 
-std::optional<std::int64_t> number_at(const object& call, const char* field) {
-  const value* const found = call.if_contains(field);
-  return found != nullptr && found->is_int64() ? std::optional(found->get_int64()) : std::nullopt;
-}
-
 std::optional<std::int64_t> take_number(object& call, const char* field) {
-  const std::optional<std::int64_t> number = number_at(call, field);
+  const std::optional<std::int64_t> number = json_access::optional_number(json_access::member(call, field));
   if (number) call.erase(field);
   return number;
 }
 
 void name_api(object& call, const std::string& point) {
-  const std::int64_t key = number_at(call, "api_key").value_or(-1);
+  const std::int64_t key = json_access::number_at(call, "api_key", -1);
   if (key < 0 || key > kMaxKafkaCode) return;
   if (point.starts_with("pulsar.")) {
     const pulsar::CommandInfo* const command = pulsar::find_command(static_cast<std::int32_t>(key));
@@ -70,8 +66,8 @@ void use_milliseconds(object& call) {
 
 // "NOT_COORDINATOR after 5 ms", "close"
 std::string step_text(const object& step, const std::string& point) {
-  const std::int64_t code = number_at(step, "error_code").value_or(0);
-  const std::int64_t delay_us = number_at(step, "delay_us").value_or(0);
+  const std::int64_t code = json_access::number_at(step, "error_code", 0);
+  const std::int64_t delay_us = json_access::number_at(step, "delay_us", 0);
   std::string action = cluster::Fields(step).text("action", "");
   if (code != 0) action = (action == "answer" ? "" : action + " with ") + error_text(code, point);
   if (delay_us == 0) return action;
