@@ -3,6 +3,7 @@
 #include <absl/strings/str_join.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <iterator>
 #include <set>
 
@@ -39,6 +40,18 @@ std::string repeating_code(const Trial& trial) {
                       absl::StrJoin(trial.faults, ", ", append), "});");
 }
 
+// A drawn list often misses one of its faults, but the search for the candidates has passed each name.
+std::set<std::string>& names_ever_passed() {
+  thread_local std::set<std::string> names;
+  return names;
+}
+
+void remember_names(const RunImpl& run) {
+  constexpr std::size_t kMostNames = 100'000;
+  if (names_ever_passed().size() >= kMostNames) names_ever_passed().clear();
+  for (const auto& passes : run.own_passes()) names_ever_passed().insert(passes.first);
+}
+
 class Search {
  public:
   Search(const Campaign& campaign, const Program& program) : campaign_(campaign), program_(program) {}
@@ -72,10 +85,11 @@ class Search {
   Result run_with(const std::vector<Fault>& faults) {
     const Trial chosen{campaign_.cluster.seed, faults};
     check_faults(chosen);
-    const std::vector<Strike> strikes = play(0, chosen);
+    const std::vector<Fault> struck = play(0, chosen);
     for (const Fault& fault : faults) {
-      if (fault.action.empty() && std::ranges::find(strikes, fault, &Strike::fault) == strikes.end())
-        result_.unreached.push_back(fault);
+      if (!fault.action.empty() || std::ranges::find(struck, fault) != struck.end()) continue;
+      result_.unreached.push_back(fault);
+      if (!names_ever_passed().contains(fault.point)) report_unknown_name(fault.point);
     }
     explain_failures();
     if (!result_.ok()) delete_superseded_recording(program_, result_.failures.front());
@@ -83,6 +97,16 @@ class Search {
   }
 
  private:
+  void report_unknown_name(const std::string& name) {
+    const std::string message =
+        "The fault '" + name + "' has no effect, because no run has passed a point with this name.";
+    if (!campaign_.cluster.strict) {
+      std::fprintf(stderr, "wavetank: warning: %s\n", wt::harness::printable(message).c_str());
+    } else if (result_.ok()) {
+      throw Error(ErrorCode::invalid_argument, message);
+    }
+  }
+
   // A program that is not repeatable has no run that could be shown.
   void explain_failures() {
     for (std::size_t i = 0; campaign_.explain && i < result_.failures.size(); ++i) {
@@ -132,6 +156,7 @@ class Search {
   std::uint64_t passes() const { return static_cast<std::uint64_t>(std::max(1, campaign_.passes)); }
 
   void add_own_faults(const RunImpl& run) {
+    remember_names(run);
     for (const auto& [name, last] : run.own_passes()) {
       if (!own_names_.insert(name).second) continue;
       for (const std::uint64_t nth : wt::harness::spread(last, passes())) singles_.push_back({name, "", nth});
@@ -183,10 +208,12 @@ class Search {
     return options;
   }
 
-  std::vector<Strike> play(std::uint64_t number, const Trial& one) {
+  // Returns the faults of the program's own that have struck.
+  std::vector<Fault> play(std::uint64_t number, const Trial& one) {
     RunImpl run(options_of(one), without_counters(one.faults));
     run.play(program_);
     ++result_.runs;
+    remember_names(run);
     if (run.failed()) add(number, one, run.check(), run.what());
     return run.struck();
   }

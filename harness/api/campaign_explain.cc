@@ -31,7 +31,6 @@ constexpr std::size_t kAfterFault_lines = 30;
 constexpr std::size_t kTimelineEnd_lines = 30;
 // A line of a timeline begins with its time, aligned to the right.
 constexpr std::size_t kTimePrefix_bytes = 12;
-constexpr std::string_view kOwnFaultActor = "fault";
 
 // The file is new, so nobody else who can write to the folder has chosen where it leads.
 wt::StatusOr<std::string> create_recording_file(const std::string& folder) {
@@ -51,16 +50,15 @@ wt::StatusOr<std::string> create_recording_file(const std::string& folder) {
   return path;
 }
 
-// The cluster does not know the program's own faults, so its recording lacks them.
-void insert_strikes(const std::vector<Strike>& strikes, wt::TimeNs start_ns,
-                    std::vector<std::string>& lines) {
+void insert_events(const std::vector<ProgramEvent>& events, wt::TimeNs start_ns,
+                   std::vector<std::string>& lines) {
   auto place = lines.begin();
-  for (const Strike& strike : strikes) {
+  for (const ProgramEvent& own : events) {
     wt::harness::TimelineEvent event;
     event.kind = wt::harness::TimelineEvent::Kind::rule;
-    event.time_ns = strike.time.time_since_epoch().count();
-    event.who = kOwnFaultActor;
-    event.what = in_words(strike.fault);
+    event.time_ns = own.time.time_since_epoch().count();
+    event.who = own.who;
+    event.what = own.what;
     const std::string line = wt::harness::to_text(event, start_ns);
     place = std::find_if(place, lines.end(), [&line](const std::string& other) {
       const bool has_time = other.find("…") > kTimePrefix_bytes;
@@ -99,7 +97,7 @@ std::string abridged_timeline(const std::vector<std::string>& lines, std::size_t
   return text;
 }
 
-std::string timeline_of_recording(const std::string& path, const std::vector<Strike>& strikes,
+std::string timeline_of_recording(const std::string& path, const std::vector<ProgramEvent>& events,
                                   std::size_t fault_count) {
   constexpr std::size_t kMostRulesOfProgram = 4;
   const auto journal = wt::harness::JournalReader::open_file(path);
@@ -107,7 +105,7 @@ std::string timeline_of_recording(const std::string& path, const std::vector<Str
       journal.ok() ? wt::harness::report_run(path, wt::harness::ReportOptions::Form::text) : journal.status();
   if (!report.ok()) return "There is no timeline: " + std::string(wt::message_of(report.status())) + "\n";
   std::vector<std::string> lines = absl::StrSplit(report->text, '\n', absl::SkipEmpty());
-  insert_strikes(strikes, journal->head().epoch_ns, lines);
+  insert_events(events, journal->head().epoch_ns, lines);
   std::string text = "what happened, in seconds since the cluster began:\n" +
                      abridged_timeline(lines, fault_count + kMostRulesOfProgram);
   if (!report->problem.empty()) absl::StrAppend(&text, "The timeline ends early: ", report->problem, "\n");
@@ -136,13 +134,13 @@ void explain_failure(const std::function<void(Run&)>& program, Options options, 
     return;
   }
   options.recording = Recording::file(*path, kMaxRecording_bytes);
-  std::vector<Strike> strikes;
+  std::vector<ProgramEvent> events;
   bool repeats = false;
   {
     // The recording is complete only when its cluster is gone.
     RunImpl run(options, without_counters(failure.injected));
     run.play(program);
-    strikes = run.struck();
+    events = run.events();
     repeats = run.failed() && run.check() == failure.check;
   }
   if (!repeats) {
@@ -154,7 +152,7 @@ void explain_failure(const std::function<void(Run&)>& program, Options options, 
     return;
   }
   failure.recording = *path;
-  failure.timeline = timeline_of_recording(*path, strikes, failure.injected.size());
+  failure.timeline = timeline_of_recording(*path, events, failure.injected.size());
 }
 
 void delete_superseded_recording(const std::function<void(Run&)>& program, const Failure& failure) {

@@ -13,12 +13,6 @@ namespace wavetank {
 inline namespace v1 {
 namespace sim {
 
-// A fault of the program's own that has struck.
-struct Strike {
-  Fault fault;
-  TimePoint time;
-};
-
 // Returns the name under which the passes of the fault's point and API are counted.
 std::string site_of(const Fault& fault);
 // Returns the rules that count the passes of every site which a cluster with these options has.

@@ -4,9 +4,11 @@
 #include <exception>
 #include <utility>
 
+#include "harness/api/cluster_impl.h"
 #include "harness/api/run_port.h"
 #include "harness/journal/json_access.h"
 #include "harness/simulation/rule_request.h"
+#include "sim/kernel/warnings.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -43,6 +45,8 @@ void RunImpl::play(const std::function<void(Run&)>& program) {
   } catch (...) {
     note_failure("exception", "The program threw what is no std::exception.");
   }
+  const wt::Warnings& warnings = detail::ClusterImpl::of(cluster_).session().simulated().kernel().warnings();
+  if (warnings.failures() > 0) note_failure("strict", warnings.last_failure());
   if (const std::optional<Finding> found = cluster_.finding()) {
     check_ = found->check;
     what_ = found->message;
@@ -65,8 +69,14 @@ bool RunImpl::fault(const std::string& name) {
   const bool strikes = std::any_of(faults_.begin(), faults_.end(), [&](const Fault& fault) {
     return fault.action.empty() && fault.point == name && fault.nth == pass;
   });
-  if (strikes) struck_.push_back({{name, "", pass}, cluster_.now()});
-  return strikes;
+  if (!strikes) return false;
+  struck_.push_back({name, "", pass});
+  note_event(kOwnFaultActor, in_words(struck_.back()));
+  return true;
+}
+
+void RunImpl::note_event(std::string_view who, const std::string& what) {
+  events_.push_back({std::string(who), what, cluster_.now()});
 }
 
 // --- faults of the cluster ---

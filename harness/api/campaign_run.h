@@ -3,6 +3,7 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/api/campaign_faults.h"
@@ -14,6 +15,14 @@ inline namespace v1 {
 namespace sim {
 
 namespace json = wt::cluster::json;
+
+// Something that the program has done, and that the cluster's recording therefore lacks.
+struct ProgramEvent {
+  std::string who;
+  std::string what;
+  TimePoint time;
+};
+inline constexpr std::string_view kOwnFaultActor = "fault";
 
 class RunImpl {
  public:
@@ -32,7 +41,9 @@ class RunImpl {
   // How often each fault point was passed, and each fault of the program's own.
   const std::map<std::string, std::uint64_t>& passes() const noexcept { return passes_; }
   const std::map<std::string, std::uint64_t>& own_passes() const noexcept { return own_passes_; }
-  const std::vector<Strike>& struck() const noexcept { return struck_; }
+  // These faults of the program's own have struck.
+  const std::vector<Fault>& struck() const noexcept { return struck_; }
+  const std::vector<ProgramEvent>& events() const noexcept { return events_; }
 
   // --- what Run, Producer and Consumer do ---
   Cluster& cluster() noexcept { return cluster_; }
@@ -40,6 +51,7 @@ class RunImpl {
   // Counts one more call, and ends a program that goes on for ever.
   void limit_calls();
   bool fault(const std::string& name);
+  void note_event(std::string_view who, const std::string& what);
   void heal();
   bool is_healed() const noexcept { return healed_; }
   // Only the first failure of a run counts.
@@ -64,7 +76,8 @@ class RunImpl {
   wt::RandomStream random_;
   std::vector<Fault> faults_;
   std::vector<Fault> counters_;  // A run without faults arms these instead.
-  std::vector<Strike> struck_;
+  std::vector<Fault> struck_;
+  std::vector<ProgramEvent> events_;
   bool armed_ = false;
   bool healed_ = false;
   std::uint64_t clients_ = 0;

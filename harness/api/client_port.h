@@ -63,6 +63,8 @@ class ClientPort {
   virtual bool fault(const std::string& name) = 0;
   // Returns false if the cluster is strict, and the caller must refuse the setting.
   virtual bool warn(const std::string& name, const std::string& message) = 0;
+  // Adds a line to the timeline of a failure.
+  virtual void note_event(const std::string& who, const std::string& what) = 0;
   virtual void note_failure(const std::string& check, const std::string& what) = 0;
   virtual bool failed() const = 0;
   // Throws the exception that ends the program of a failed run.

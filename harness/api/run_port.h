@@ -34,6 +34,7 @@ class RunPort final : public ClientPort, private wt::harness::Guest {
   void begin_faults() override { run_.arm(); }
   bool fault(const std::string& name) override { return !run_.is_healed() && run_.fault(name); }
   bool warn(const std::string& name, const std::string& message) override;
+  void note_event(const std::string& who, const std::string& what) override { run_.note_event(who, what); }
   void note_failure(const std::string& check, const std::string& what) override;
   bool failed() const override { return run_.failed() || kernel_.finding().has_value(); }
   [[noreturn]] void end_program() override { run_.fail("finding", "An invariant was violated."); }

@@ -34,8 +34,10 @@ rd_kafka_s::rd_kafka_s(Scheduler& scheduler, rd_kafka_type_t of_type, std::uniqu
   if (config->topic == nullptr) config->topic = std::make_unique<rd_kafka_topic_conf_s>();
   if (type == RD_KAFKA_PRODUCER) producer = std::make_unique<Producer>(*this);
   if (type == RD_KAFKA_CONSUMER) fetcher = std::make_unique<Fetcher>(*this);
-  if (type == RD_KAFKA_CONSUMER && !settings.consumer.group_id.empty())
+  if (type == RD_KAFKA_CONSUMER && !settings.consumer.group_id.empty()) {
     group = std::make_unique<Group>(*this);
+    scheduler.note_member_client_id(settings.client_id);
+  }
 }
 
 // The user may keep a queue, or have forwarded it to another client.

@@ -140,6 +140,7 @@ void Scheduler::stall() {
   process.stalled = true;
   sleep_until(saturating_add(now(), service.options.stall.count()));
   process.stalled = false;
+  port_.note_event(process.name, absl::StrCat("instance ", process.instance, " continues"));
   note_activity();
 }
 
@@ -166,10 +167,12 @@ void Scheduler::start_instance(const std::shared_ptr<ServiceState>& service) {
   ++service->starts;
   Process& process = *processes_.emplace_back(std::make_unique<Process>());
   process.name = service->name;
+  process.instance = service->starts;
   process.service = service;
   process.main = service->main;
   process.fiber = std::make_unique<Fiber>([this, &process] { run_main(process); });
   service->latest = &process;
+  port_.note_event(process.name, absl::StrCat("instance ", process.instance, " starts"));
   note_activity();
 }
 
@@ -226,6 +229,9 @@ void Scheduler::bury(Process& process) {
   process.main = nullptr;
   note_activity();
   ServiceState& service = *process.service;
+  if (!service.destroyed)
+    port_.note_event(process.name,
+                     absl::StrCat("instance ", process.instance, " ends with ", process.exit_reason));
   if (service.latest == &process && process.exit_code != 0 && service.options.restarts && !service.destroyed)
     service.start_at_ns = std::min(service.start_at_ns, now() + service.options.restart_delay.count());
 }

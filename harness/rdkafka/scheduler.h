@@ -33,6 +33,7 @@ struct Killed {};
 
 struct Process {
   std::string name;
+  int instance = 0;                       // A service counts its instances from 1.
   std::shared_ptr<ServiceState> service;  // It is null for the test.
   std::function<int()> main;
   std::unique_ptr<Fiber> fiber;  // It is null for the test, and once the instance has ended.
@@ -146,6 +147,9 @@ class Scheduler final : public wavetank::detail::PortUser {
   void note_activity() { last_activity_ns_ = now(); }
   TimeNs last_activity_ns() const noexcept { return last_activity_ns_; }
   bool has_stalled_instance() const;
+  // Client ids tell this library's group members from a sim::Consumer, also after their handles are gone.
+  void note_member_client_id(const std::string& id) { member_client_ids_.insert(id); }
+  bool was_member_client_id(const std::string& id) const { return member_client_ids_.contains(id); }
   // Returns a sentence about a service that is not idle, or nothing.
   std::string unfinished_work() const;
 
@@ -178,6 +182,7 @@ class Scheduler final : public wavetank::detail::PortUser {
   std::vector<std::shared_ptr<ServiceState>> services_;
   std::vector<Worker*> workers_;
   std::map<std::uint64_t, Socket*> sockets_;
+  std::set<std::string> member_client_ids_;
   std::exception_ptr thrown_;
   int background_depth_ = 0;
   bool has_foreign_thread_ = false;

@@ -69,27 +69,33 @@ bool run_until(Scheduler& scheduler, const std::function<bool()>& condition, Dur
 }
 
 // A crashed instance keeps its partitions until its session ends, and the other members learn of the
-// rebalance only with their next heartbeat. Until then they look idle.
-bool is_group_unsettled(sim::Run& run, const Scheduler& scheduler) {
+// rebalance only with their next heartbeat. Until then they look idle. Returns a sentence, or nothing.
+std::string unsettled_group(sim::Run& run, const Scheduler& scheduler) {
   std::map<std::string, std::set<std::string>> living;
   for (const wt::rdkafka::Worker* worker : scheduler.workers()) {
     const auto* client = dynamic_cast<const rd_kafka_s*>(worker);
     if (client != nullptr && client->group != nullptr)
       living[client->settings.consumer.group_id].insert(client->group->member_id());
   }
-  if (living.empty()) return false;
+  if (living.empty()) return {};
   for (const std::string& id : run.cluster().groups()) {
     const auto members = living.find(id);
     if (members == living.end()) continue;
     const wavetank::Group group = run.cluster().group(id);
-    if (group.state.ends_with("Rebalance")) return true;
+    if (group.state.ends_with("Rebalance")) return absl::StrCat("The group '", id, "' is rebalancing.");
     for (const wavetank::Group::Member& member : group.members) {
-      // RunImpl::add_client gives these names to a sim::Consumer.
-      if (!members->second.contains(member.member_id) && !member.client_id.starts_with("client "))
-        return true;
+      if (members->second.contains(member.member_id) || !scheduler.was_member_client_id(member.client_id))
+        continue;
+      return absl::StrCat("The group '", id, "' still has the member '", member.member_id,
+                          "', whose consumer is gone.");
     }
   }
-  return false;
+  return {};
+}
+
+std::string unfinished_work(sim::Run& run, const Scheduler& scheduler) {
+  const std::string work = scheduler.unfinished_work();
+  return work.empty() ? unsettled_group(run, scheduler) : work;
 }
 
 // Returns false once the services have been busy without activity for `patience_ns`, or for too long.
@@ -101,8 +107,7 @@ bool run_until_idle(sim::Run& run, Scheduler& scheduler, DurationNs quiet_ns, Du
     scheduler.sleep_until(std::max(quiet_at_ns, scheduler.now() + kIdleCheckInterval_ns));
     scheduler.raise_failure();
     const DurationNs inactive_ns = scheduler.now() - scheduler.last_activity_ns();
-    if (inactive_ns >= quiet_ns && scheduler.unfinished_work().empty() && !is_group_unsettled(run, scheduler))
-      return true;
+    if (inactive_ns >= quiet_ns && unfinished_work(run, scheduler).empty()) return true;
     if (scheduler.has_stalled_instance()) continue;
     if (scheduler.now() >= deadline_ns || inactive_ns >= std::max(patience_ns, quiet_ns)) return false;
   }
@@ -183,7 +188,7 @@ void settle(sim::Run& run, Duration quiet) {
   run.heal();
   if (was_idle && scheduler.now() == healed_from_ns) return;
   if (run_until_idle(run, scheduler, quiet.count(), kMaxSettling_ns)) return;
-  const std::string work = scheduler.unfinished_work();
+  const std::string work = unfinished_work(run, scheduler);
   run.expect(false, "liveness.service",
              "The services are still not idle ten minutes after the last fault. " +
                  (work.empty() ? "They keep writing, reading or restarting." : work));

@@ -70,7 +70,8 @@ TEST_CASE("settle waits until a crashed member has lost its partitions", "[libra
   require_pass(run_once([](Run& run) {
     run.cluster().create_topic("orders", {2});
     const auto read = [] {
-      rd_kafka_t* const consumer = open_client(RD_KAFKA_CONSUMER, {{"group.id", "readers"}});
+      rd_kafka_t* const consumer =
+          open_client(RD_KAFKA_CONSUMER, {{"group.id", "readers"}, {"client.id", "client 7"}});
       rd_kafka_topic_partition_list_t* const topics = rd_kafka_topic_partition_list_new(1);
       rd_kafka_topic_partition_list_add(topics, "orders", RD_KAFKA_PARTITION_UA);
       rd_kafka_subscribe(consumer, topics);
@@ -87,6 +88,21 @@ TEST_CASE("settle waits until a crashed member has lost its partitions", "[libra
     const wavetank::Group group = run.cluster().group("readers");
     run.expect(group.members.size() == 1 && group.members.front().partitions.size() == 2, "taken.over");
   }));
+}
+
+TEST_CASE("the timeline of a failure shows the starts and ends of instances", "[library]") {
+  wavetank::sim::Campaign campaign;
+  const Result result = campaign.run_with(
+      [](Run& run) {
+        int starts = 0;
+        Service service(run, "flaky", [&starts] { return ++starts == 1 ? 3 : 0; });
+        run.expect(service.wait() != 0, "planted");
+      },
+      {});
+  REQUIRE(result.failures.size() == 1);
+  std::filesystem::remove(result.failures.front().recording);
+  CHECK_THAT(result.failures.front().timeline,
+             Catch::Contains("instance 1 ends with exit code 3") && Catch::Contains("instance 2 starts"));
 }
 
 TEST_CASE("exit and exceptions end only the instance", "[library]") {

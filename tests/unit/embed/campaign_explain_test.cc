@@ -127,3 +127,18 @@ TEST_CASE("A fault of the program's own is listed even if only a recovery passes
   CHECK_THROWS_WITH(campaign.run_with(send_few_orders, {{"kafka.request.received", "close", 1, "Prodce"}}),
                     Catch::Contains("Prodce"));
 }
+
+TEST_CASE("A strict campaign accepts neither a misspelt fault nor a rule without an action") {
+  sim::Campaign campaign;
+  campaign.explain = false;
+  const auto forgets_action = [](sim::Run& run) { (void)run.cluster().on("kafka.request.received"); };
+  CHECK(campaign.run_with(forgets_action, {}).ok());
+  CHECK(campaign.run_with(send_few_orders, {{"forgts", "", 1}}).ok());
+  campaign.cluster.strict = true;
+  const sim::Result result = campaign.run_with(forgets_action, {});
+  REQUIRE(result.failures.size() == 1);
+  CHECK(result.failures.front().check == "strict");
+  CHECK_THROWS_WITH(campaign.run_with(send_few_orders, {{"forgts", "", 1}}), Catch::Contains("'forgts'"));
+  REQUIRE_FALSE(campaign.faults(send_few_orders).empty());
+  CHECK(campaign.run_with(send_few_orders, {forgetting()}).ok());
+}
