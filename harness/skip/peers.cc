@@ -41,7 +41,7 @@ class SocketIndex {
               const Exemptions& exemptions)
       : own_(own), exemptions_(exemptions) {
     for (const Socket& socket : sockets) {
-      if (socket.kind == Socket::Kind::unix_stream) {
+      if (socket.is_unix()) {
         paths_[socket.inode] = socket.path;
       } else if (socket.kind == Socket::Kind::udp || socket.state == Socket::State::listening) {
         if (own.contains(socket.inode)) own_ports_.emplace(socket.kind, socket.own.port);
@@ -53,7 +53,7 @@ class SocketIndex {
 
   std::optional<Outsider> outsider_at(const Socket& socket) const {
     if (socket.state != Socket::State::open) return std::nullopt;
-    if (socket.kind == Socket::Kind::unix_stream) return unix_outsider(socket);
+    if (socket.is_unix()) return unix_outsider(socket);
     if (exemptions_.ports.contains(socket.peer.port) || exemptions_.ports.contains(socket.own.port) ||
         stays_inside(socket))
       return std::nullopt;
@@ -121,8 +121,8 @@ PeerReport find_outsider(std::span<const Socket> sockets, const std::set<std::ui
   for (const Socket& socket : sockets) {
     if (!own.contains(socket.inode)) continue;
     std::optional<Outsider> outsider = index.outsider_at(socket);
-    // A UDP socket can be connected to another peer at any time.
-    if (!outsider && socket.kind != Socket::Kind::udp) report.settled.insert(socket.inode);
+    // A datagram socket can be connected to another peer at any time.
+    if (!outsider && !socket.is_datagram()) report.settled.insert(socket.inode);
     if (outsider && !report.outsider) report.outsider = std::move(outsider);
   }
   return report;

@@ -23,9 +23,9 @@ struct Endpoint {
 Endpoint ipv4_endpoint(const std::array<std::uint8_t, 4>& address, std::uint16_t port);
 
 struct Socket {
-  enum class Kind : std::uint8_t { tcp, udp, unix_stream };
+  enum class Kind : std::uint8_t { tcp, udp, unix_stream, unix_datagram };
   enum class State : std::uint8_t {
-    listening,  // For UDP, this is a socket that is not connected.
+    listening,  // For datagrams, this is a socket that is not connected.
     open,       // The peer may still send something.
     finished,
   };
@@ -37,6 +37,9 @@ struct Socket {
   // These two are for Unix sockets. An accepted socket has the path of its listener.
   std::uint64_t peer_inode = 0;
   std::string path;
+
+  bool is_unix() const { return kind == Kind::unix_stream || kind == Kind::unix_datagram; }
+  bool is_datagram() const { return kind == Kind::udp || kind == Kind::unix_datagram; }
 };
 
 // The peers that the user lets time be skipped for.

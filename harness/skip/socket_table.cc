@@ -147,11 +147,12 @@ void apply_attribute(int type, std::string_view value, Socket& socket) {
 int add_unix_sockets(std::vector<Socket>& sockets) {
   unix_diag_req request{};
   request.sdiag_family = AF_UNIX;
-  request.udiag_states = 1U << TCP_ESTABLISHED | 1U << TCP_LISTEN;
+  // Before Linux 5.15, a connected datagram socket counts as closed.
+  request.udiag_states = 1U << TCP_ESTABLISHED | 1U << TCP_LISTEN | 1U << TCP_CLOSE;
   request.udiag_show = UDIAG_SHOW_NAME | UDIAG_SHOW_PEER;
   return dump_sockets(request, [&](std::string_view message) {
     const auto found = value_in<unix_diag_msg>(message);
-    if (found.udiag_type == SOCK_DGRAM) return;
+    if (found.udiag_type != SOCK_DGRAM && found.udiag_state == TCP_CLOSE) return;
     Socket socket{Socket::Kind::unix_stream, state_from(found.udiag_state), found.udiag_ino, {}, {}, 0, ""};
     for (std::string_view rest = after_item(message, sizeof found); rest.size() >= sizeof(nlattr);) {
       const auto attribute = value_in<nlattr>(rest);
@@ -159,6 +160,11 @@ int add_unix_sockets(std::vector<Socket>& sockets) {
       apply_attribute(attribute.nla_type, rest.substr(sizeof attribute, attribute.nla_len - sizeof attribute),
                       socket);
       rest = after_item(rest, attribute.nla_len);
+    }
+    if (found.udiag_type == SOCK_DGRAM) {
+      socket.kind = Socket::Kind::unix_datagram;
+      // No response can reach a socket without a name, such as the one that syslog() writes to.
+      if (socket.peer_inode == 0 || socket.path.empty()) socket.state = Socket::State::listening;
     }
     sockets.push_back(std::move(socket));
   });

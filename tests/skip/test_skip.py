@@ -222,6 +222,16 @@ class Obstacles(Case):
             threading.Thread(target=respond_late, daemon=True).start()
             self.on_clock(connect + "time.sleep(1000)", path, options=["--exempt-peer", path])
 
+    def test_a_unix_datagram_socket_that_can_get_a_response(self):
+        path = str(self.folder / "socket")
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as server:
+            server.bind(path)
+            link = "link = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM); "
+            done = self.on_clock(link + "link.bind('own'); link.connect(sys.argv[1]); time.sleep(1.5)", path)
+            self.assertIn(f"--exempt-peer {path}.", done.stderr)
+            self.assertEqual(skipped_s(done.stderr), 0)
+            self.on_clock(link + "link.connect(sys.argv[1]); time.sleep(1000)", path)
+
     def test_a_connected_udp_socket(self):
         with socket.socket(type=socket.SOCK_DGRAM) as server:
             server.bind(("127.0.0.1", 0))
