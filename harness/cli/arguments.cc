@@ -439,10 +439,10 @@ bool has_command(const CLI::App& app, const std::string& name) {
                      [&name](const CLI::App* command) { return command->get_name() == name; });
 }
 
-Arguments usage_error(std::string sentence) {
+Arguments usage_error(std::string sentence, const std::string& command = {}) {
   Arguments out;
   out.exit_code = kExitUsage;
-  out.error = "wavetank: " + std::move(sentence) + "\nRun 'wavetank --help' for usage.\n";
+  out.error = "wavetank: " + std::move(sentence) + "\nRun 'wavetank " + command + "--help' for usage.\n";
   return out;
 }
 
@@ -547,7 +547,12 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
     out.out = chosen.empty() ? app.help() : chosen.front()->help("wavetank");
     return out;
   } catch (const CLI::ParseError& error) {
-    return usage_error(error.what());
+    const bool has_extras = error.get_exit_code() == static_cast<int>(CLI::ExitCodes::ExtrasError);
+    const bool lacks_dashes = takes_command && command.empty() && has_extras &&
+                              !app.remaining(true).empty() && !app.remaining(true).front().starts_with('-');
+    return usage_error(
+        std::string(error.what()) + (lacks_dashes ? "\nA command to run goes after '--'." : ""),
+        has_command(app, words.front()) ? words.front() + " " : "");
   }
   if (serve_app.parsed()) {
     StatusOr<ServeArguments> parsed = serve_arguments(serve);

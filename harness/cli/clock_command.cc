@@ -11,6 +11,7 @@
 
 #include "harness/cli/arguments.h"
 #include "harness/cli/child.h"
+#include "harness/gateway/process_tree.h"
 #include "harness/skip/supervisor.h"
 #include "harness/system/shared_clock.h"
 
@@ -66,6 +67,22 @@ void collect_orphans(int command) {
   }
 }
 
+// A fixture's cluster needs a moment to notice the end of its parent.
+void warn_of_survivors() {
+  constexpr int kLooks = 100;
+  constexpr useconds_t kPause_us = 10'000;
+  for (int look = 0; look < kLooks; ++look) {
+    collect_orphans(0);
+    if (descendants_of(::getpid()).empty()) return;
+    ::usleep(kPause_us);
+  }
+  for (const int pid : descendants_of(::getpid())) {
+    print_line(
+        "warning: " + skip::Descendants::describe_process(pid).sentence +
+        " outlives the command. What it starts from now on cannot load the clock, and gets the real time.");
+  }
+}
+
 sigset_t block_supervisor_signals() {
   sigset_t signals;
   sigemptyset(&signals);
@@ -110,7 +127,10 @@ int supervise_command(const SkipArguments& skip, const std::vector<std::string>&
       ::kill(child->target(), signal->si_signo);
     }
   }
-  print_line(skip::skipped_text(supervisor.skipped_ns(), system_wall_clock().monotonic_ns() - start_ns));
+  const DurationNs took_ns = system_wall_clock().monotonic_ns() - start_ns;
+  supervisor.correct_timeouts();
+  warn_of_survivors();
+  print_line(skip::skipped_text(supervisor.skipped_ns(), took_ns));
   return *child->exit_code();
 }
 

@@ -275,9 +275,19 @@ class Endings(Case):
                 self.run_program(*start, "--", "sh", "-c", "kill -KILL $$", code=137)
                 self.assertIn("Cannot run 'no-such", self.run_program(*start, "--", "no-such-program", code=127).stderr)
                 self.assertIn("COMMAND" if start[0] == "serve" else "'--'", self.run_program(*start, code=2).stderr)
+                self.assertIn(f"after '--'.\nRun 'wavetank {start[0]} --help'",
+                              self.run_program(*start, "sleep", "1", code=2).stderr)
                 refused = self.run_program(*start, "--exempt-peer", "0", "--", "true", code=2)
                 self.assertIn("neither a port", refused.stderr)
         self.assertIn("requires --skip-idle", self.run_program("serve", "--exempt-peer", "80", code=2).stderr)
+
+    def test_a_process_that_outlives_the_command_is_named(self):
+        done = self.on_clock("""
+            quiet = {'stdout': subprocess.DEVNULL, 'stderr': subprocess.DEVNULL}
+            print(subprocess.Popen(['sleep', '100000'], **quiet).pid)
+        """)
+        os.kill(int(done.stdout), 9)
+        self.assertIn(f"process {int(done.stdout)} (sleep) outlives the command", done.stderr)
 
     def test_sigterm_reaches_the_command(self):
         process = self.start_program("clock", "--", *python("""
