@@ -51,6 +51,14 @@ int RunClock::pause_for(DurationNs duration_ns, const sigset_t& signals) {
   return std::max(0, ::sigtimedwait(&signals, nullptr, &limit));
 }
 
+int RunClock::pause_until(DurationNs most_ns, const std::function<bool()>& is_needed,
+                          const sigset_t& signals) {
+  constexpr DurationNs kPollInterval_ns = 20 * kMillisecond_ns;
+  if (supervisor_ == nullptr) return pause_for(kPollInterval_ns, signals);
+  const TimeNs deadline_ns = saturating_add(now_ns(), std::max(most_ns, kPollInterval_ns));
+  return supervisor_->run_until(deadline_ns, signals, kNever_ns, is_needed).value_or(siginfo_t{}).si_signo;
+}
+
 void RunClock::before_work() {
   if (supervisor_ != nullptr) supervisor_->correct_timeouts();
 }

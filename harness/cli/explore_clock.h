@@ -6,6 +6,7 @@
 
 #include <signal.h>
 
+#include <functional>
 #include <memory>
 #include <set>
 #include <string>
@@ -30,6 +31,10 @@ class RunClock {
   TimeNs now_ns() const;
   // Returns the number of the signal that has ended the pause early, or 0.
   int pause_for(DurationNs duration_ns, const sigset_t& signals);
+  // The same until `is_needed` holds. A shared clock asks before each jump, so that no jump is cut short for
+  // a poll. The machine's clock returns after one interval.
+  int pause_until(DurationNs most_ns, const std::function<bool()>& is_needed, const sigset_t& signals);
+  bool skips() const noexcept { return supervisor_ != nullptr; }
   // Call it before work that takes more than a moment.
   void before_work();
 

@@ -23,7 +23,6 @@ namespace {
 using How = RunEnd::How;
 
 constexpr DurationNs kPoll_ns = 100 * kMillisecond_ns;
-constexpr DurationNs kClosingPoll_ns = 20 * kMillisecond_ns;
 constexpr DurationNs kShortPoll_ns = 5 * kMillisecond_ns;
 constexpr DurationNs kClusterStart_ns = 2 * kMinute_ns;
 constexpr DurationNs kLongestCheck_ns = kMinute_ns;
@@ -38,10 +37,13 @@ sigset_t awaited_signals() {
   return signals;
 }
 
+bool asks_to_end(int signal) {
+  return signal != 0 && signal != SIGCHLD;
+}
+
 // It returns early when a child ends, and returns false when this process is asked to end.
 bool pause_on(RunClock& clock, DurationNs duration_ns) {
-  const int signal = clock.pause_for(duration_ns, awaited_signals());
-  return signal == 0 || signal == SIGCHLD;
+  return !asks_to_end(clock.pause_for(duration_ns, awaited_signals()));
 }
 
 // The same in real time.
@@ -119,7 +121,7 @@ class Watch {
  private:
   RunEnd wait_for(cli::Child& command) {
     TimeNs start_ns = clock_.now_ns();
-    for (DurationNs look_ns = setup_.first_look_ns; !interrupted_; pause(kClosingPoll_ns)) {
+    for (DurationNs look_ns = setup_.first_look_ns; !interrupted_;) {
       const DurationNs took_ns = clock_.now_ns() - start_ns;
       if (const std::optional<int> code = command.exit_code()) return {How::exited, *code, took_ns, ""};
       if (took_ns > setup_.timeout_ns) return {How::timed_out, 0, took_ns, ""};
@@ -128,16 +130,30 @@ class Watch {
         if (setup_.is_decided()) return {How::decided, 0, took_ns, ""};
         // A look replays the recording, so looking may take only a small share of the time.
         const DurationNs cost_ns = clock_.now_ns() - start_ns - took_ns;
-        look_ns = took_ns + std::max(kSecond_ns / 4, 10 * cost_ns);
+        // Skipped time costs far less than a look, so the looks become rarer.
+        look_ns = took_ns + std::max({kSecond_ns / 4, 10 * cost_ns, clock_.skips() ? took_ns / 2 : 0});
       }
       // The time that the test waits for explore does not count towards its timeout.
       const TimeNs before_ns = clock_.now_ns();
-      for (std::size_t cluster = 1; file_exists(cluster_folder(setup_.folder, cluster)); ++cluster) {
-        if (file_exists(cluster_folder(setup_.folder, cluster) + "/closing")) conclude(cluster, true);
-      }
+      while (const std::optional<std::size_t> cluster = closing_cluster()) conclude(*cluster, true);
       start_ns += clock_.now_ns() - before_ns;
+      // A conclusion may have taken the signal of the command's end.
+      if (interrupted_ || command.exit_code()) continue;
+      const DurationNs next_ns = std::min(setup_.timeout_ns, setup_.is_decided ? look_ns : kNever_ns);
+      interrupted_ = asks_to_end(clock_.pause_until(
+          next_ns - (clock_.now_ns() - start_ns), [this] { return closing_cluster().has_value(); },
+          awaited_signals()));
     }
     return failure(How::interrupted, "");
+  }
+
+  // Returns a fixture's cluster that waits to be concluded.
+  std::optional<std::size_t> closing_cluster() const {
+    for (std::size_t cluster = 1; file_exists(cluster_folder(setup_.folder, cluster)); ++cluster) {
+      if (!concluded_.contains(cluster) && file_exists(cluster_folder(setup_.folder, cluster) + "/closing"))
+        return cluster;
+    }
+    return std::nullopt;
   }
 
   void conclude(std::size_t cluster, bool may_wait) {
@@ -266,6 +282,10 @@ RunPool::RunPool(bool ends_with_parent) : parent_(ends_with_parent ? ::getppid()
 }
 
 RunPool::~RunPool() {
+  end_runs();
+}
+
+void RunPool::end_runs() {
   interrupt_runs();
   while (!children_.empty()) wait();
   kill_descendants();

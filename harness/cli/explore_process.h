@@ -62,6 +62,8 @@ class RunPool {
   bool start(std::size_t id, const std::function<void()>& work);
   // Asks every run to end, without waiting for it.
   void interrupt_runs() const;
+  // Also waits for them, and drops their results.
+  void end_runs();
   // Returns the id of a run that has ended, or nothing after a moment.
   std::optional<std::size_t> wait();
   std::size_t running() const noexcept { return children_.size(); }

@@ -46,6 +46,7 @@ void clear_progress() {
 
 ExploreRuns::~ExploreRuns() {
   if (!arguments_.skip.is_on) return;
+  pool_.end_runs();  // A run logs the time that it has skipped when it ends.
   print_clock_warnings();
   std::fflush(stdout);
   const DurationNs took_ns = std::chrono::nanoseconds(Clock::now() - began_).count();

@@ -100,7 +100,8 @@ TimeNs Supervisor::now_ns() const {
 }
 
 std::optional<siginfo_t> Supervisor::run_until(TimeNs deadline_ns, const sigset_t& signals,
-                                               DurationNs most_real_ns) {
+                                               DurationNs most_real_ns,
+                                               const std::function<bool()>& is_needed) {
   const SupervisorLimits limits;
   const RealTimeWaits real_time;
   const TimeNs start_ns = machine_ns();
@@ -109,7 +110,8 @@ std::optional<siginfo_t> Supervisor::run_until(TimeNs deadline_ns, const sigset_
     siginfo_t signal{};
     if (::sigtimedwait(&signals, &signal, &pause) > 0) return signal;
     const TimeNs round_ns = machine_ns();
-    if (now_ns() >= deadline_ns || round_ns - start_ns >= most_real_ns) return std::nullopt;
+    if (now_ns() >= deadline_ns || round_ns - start_ns >= most_real_ns || (is_needed && is_needed()))
+      return std::nullopt;
     // A longer gap is the caller's own work, or a stop of this process.
     const DurationNs elapsed_ns =
         std::min(round_ns - std::exchange(round_at_ns_, round_ns), kLongestBlockedPause_ns);

@@ -36,9 +36,11 @@ class Supervisor {
   DurationNs skipped_ns() const;
 
   // Returns one of the blocked `signals` when it arrives. It returns nothing once the shared clock has
-  // reached the deadline, or once the real time has passed.
+  // reached the deadline, once the real time has passed, or once `is_needed` holds, which is asked before
+  // every jump.
   std::optional<siginfo_t> run_until(TimeNs deadline_ns, const sigset_t& signals,
-                                     DurationNs most_real_ns = kNever_ns);
+                                     DurationNs most_real_ns = kNever_ns,
+                                     const std::function<bool()>& is_needed = {});
   // Makes all waits end on time without the supervisor. Call it before staying away from run_until() for
   // long.
   void correct_timeouts();
