@@ -77,6 +77,12 @@ PROGRAM(late_commit_of_replaced_member) {
   successor.commit();
   successor.close();
   held.remove();
+  // The real client queues the revocation and then, ahead of it, the commit's result. A poll between the two
+  // would swap them.
+  rd_kafka_queue_t* const events = rd_kafka_queue_get_consumer(zombie.handle());
+  await([events] { return rd_kafka_queue_length(events) >= 2; });
+  rd_kafka_queue_destroy(events);
+  pass_time(200);
   zombie.observe(3);
   print_committed("readers", "orders");
 }
