@@ -162,7 +162,8 @@ std::vector<Record> Run::records(const std::string& topic) {
     const json::object request{{"do", "read_records"},
                                {"topic", topic},
                                {"partition", unread.back().first},
-                               {"from", unread.back().second}};
+                               {"from", unread.back().second},
+                               {"decode", false}};
     unread.pop_back();
     std::string error;
     const std::optional<json::object> page = impl_.call(request, &error);

@@ -12,6 +12,7 @@
 namespace wavetank {
 inline namespace v1 {
 using wt::harness::json_access::bytes_at;
+using wt::harness::json_access::member;
 using wt::harness::json_access::optional_text;
 using wt::harness::json_access::text_at;
 
@@ -22,9 +23,12 @@ namespace json = wt::cluster::json;
 std::optional<TopicRecord::Schema> schema_of(const json::value* found) {
   if (found == nullptr) return std::nullopt;
   const json::object& schema = found->as_object();
-  return TopicRecord::Schema{
-      text_at(schema, "registry"), text_at(schema, "type"), schema.at("version").to_number<std::int64_t>(),
-      schema.contains("id") ? schema.at("id").to_number<int>() : -1, text_at(schema, "subject")};
+  return TopicRecord::Schema{text_at(schema, "registry"),
+                             text_at(schema, "type"),
+                             schema.at("version").to_number<std::int64_t>(),
+                             schema.contains("id") ? schema.at("id").to_number<int>() : -1,
+                             text_at(schema, "subject"),
+                             text_at(schema, "message")};
 }
 
 TopicRecord to_record(const json::object& stored) {
@@ -40,6 +44,10 @@ TopicRecord to_record(const json::object& stored) {
   }
   record.schema = schema_of(stored.if_contains("schema"));
   record.key_schema = schema_of(stored.if_contains("key_schema"));
+  record.value_json = optional_text(member(stored, "value_json"));
+  record.key_json = optional_text(member(stored, "key_json"));
+  record.value_error = text_at(stored, "value_error");
+  record.key_error = text_at(stored, "key_error");
   record.partition = stored.at("partition").to_number<int>();
   record.timestamp_ms = stored.at("timestamp_ms").to_number<std::int64_t>();
   record.offset = stored.at("offset").to_number<std::int64_t>();
@@ -73,10 +81,36 @@ std::vector<TopicRecord::Header> headers_to_write(const TopicRecord& record) {
   return headers;
 }
 
+json::object schema_choice(const TopicRecord::Encoding& encoding) {
+  json::object out;
+  if (!encoding.subject.empty()) out["subject"] = encoding.subject;
+  if (encoding.version != -1) out["version"] = encoding.version;
+  if (!encoding.message.empty()) out["message"] = encoding.message;
+  return out;
+}
+
+// The key or the value of a record, in all forms that it may have.
+struct RecordPart {
+  const std::optional<std::string>& bytes;
+  const std::optional<std::string>& json_text;
+  const std::optional<TopicRecord::Encoding>& encoding;
+  bool was_read;
+};
+
+// A contradiction, such as an encoding for bytes, is passed on for the command to reject.
+void set_part(json::object& record, const std::string& name, const char* schema_name,
+              const RecordPart& part) {
+  if (part.json_text && (part.encoding || !part.was_read)) record[name + "_json"] = *part.json_text;
+  if (part.bytes && !(part.json_text && part.encoding)) set_bytes(record, name, *part.bytes);
+  if (part.encoding) record[schema_name] = schema_choice(*part.encoding);
+}
+
 json::object to_json(const TopicRecord& record) {
   json::object out;
-  if (record.value) set_bytes(out, "value", *record.value);
-  if (record.key) set_bytes(out, "key", *record.key);
+  set_part(out, "value", "schema",
+           {record.value, record.value_json, record.encoding, record.schema.has_value()});
+  set_part(out, "key", "key_schema",
+           {record.key, record.key_json, record.key_encoding, record.key_schema.has_value()});
   json::array headers;
   for (const TopicRecord::Header& header : headers_to_write(record)) {
     json::object one{{"name", header.name}};

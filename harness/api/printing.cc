@@ -135,6 +135,10 @@ std::string printed(const TopicRecord& record) {
       .add_if(!record.header_list.empty(), "header_list", record.header_list)
       .add_if(record.schema.has_value(), "schema", record.schema)
       .add_if(record.key_schema.has_value(), "key_schema", record.key_schema)
+      .add_if(record.key_json.has_value(), "key_json", record.key_json)
+      .add_if(record.value_json.has_value(), "value_json", record.value_json)
+      .add_if(!record.key_error.empty(), "key_error", record.key_error)
+      .add_if(!record.value_error.empty(), "value_error", record.value_error)
       .text();
 }
 
@@ -149,6 +153,7 @@ std::string printed(const TopicRecord::Schema& schema) {
       .add("version", schema.version)
       .add_if(schema.id != -1, "id", schema.id)
       .add_if(!schema.subject.empty(), "subject", schema.subject)
+      .add_if(!schema.message.empty(), "message", schema.message)
       .text();
 }
 

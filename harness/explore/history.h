@@ -63,6 +63,13 @@ struct WrittenRecord {
   WriteState state = WriteState::committed;
   bool transactional = false;
   bool idempotent = false;
+  // These are JSON texts, if the schemas that the record names have decoded it.
+  std::optional<std::string> key_json;
+  std::optional<std::string> value_json;
+  std::string value_error;  // It says why a value that should have a schema was not decoded.
+
+  // Comparisons and reports look into this text.
+  std::string readable_value() const { return value_json ? *value_json : value.value_or(""); }
 };
 
 // A record that a broker sent to a consumer.

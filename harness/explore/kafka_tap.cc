@@ -118,6 +118,10 @@ void KafkaTap::take_produce(const kafka::ProduceRequest& produce, Pending& pendi
                         record.at = {name, partition.index, index++};
                         record.key = copy_of(view.key);
                         record.value = copy_of(view.value);
+                        cluster::commands::DecodedRecord decoded = codecs_.decode(name, view);
+                        record.key_json = std::move(decoded.key.json);
+                        record.value_json = std::move(decoded.value.json);
+                        record.value_error = decoded.value.error.value_or("");
                         record.request = pending.request;
                         record.transactional = header.transactional();
                         record.idempotent = header.has_producer_id();

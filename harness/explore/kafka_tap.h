@@ -11,6 +11,7 @@
 #include "harness/explore/share_tap.h"
 #include "harness/simulation/simulated_cluster.h"
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/commands/record_schema.h"
 #include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kafka/wire/messages/produce.h"
 
@@ -72,6 +73,7 @@ class KafkaTap final : public kafka::RequestWatcher {
   cluster::Cluster& cluster_;
   History& history_;
   ShareTap shares_{cluster_, history_};
+  cluster::commands::RecordCodecs codecs_{cluster_};
   std::size_t last_handled_ = 0;
   std::map<std::uint64_t, Pending> pending_;  // by connection
   std::set<RecordPosition> written_;

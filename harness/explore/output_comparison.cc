@@ -20,7 +20,7 @@ Words words_of(const WrittenRecord& record) {
   Words words;
   std::string word;
   int depth = 0;
-  for (const char c : record.value.value_or("") + " ") {
+  for (const char c : record.readable_value() + " ") {
     const auto byte = static_cast<unsigned char>(c);
     if (absl::ascii_isalnum(byte) || !absl::ascii_isascii(byte) || c == '-' || c == '_' || c == '.') {
       word += c;

@@ -5,12 +5,13 @@
 #include <algorithm>
 #include <map>
 
-#include "harness/explore/json_access.h"
 #include "harness/timeline/text.h"
+#include "sim/registry/values/codec.h"
 
 namespace wt::harness::explore {
 namespace {
 
+using registry::JsonValue;
 using Fields = std::map<std::string, std::string>;
 
 constexpr const char* kKey = "key";
@@ -20,24 +21,30 @@ std::string word_field(std::size_t index) {
   return "word " + std::to_string(index);
 }
 
-void add_json(const json::value& value, const std::string& path, Fields& fields) {
+// The registry's JSON tree keeps numbers as they were written, so that a report shows 19.9 and not 1.99E1.
+JsonValue tree_of(const std::string& text) {
+  return registry::parse_value(text).value_or(JsonValue());
+}
+
+void add_json(const JsonValue& value, const std::string& path, Fields& fields) {
   if (value.is_object()) {
-    for (const auto& entry : value.get_object())
-      add_json(entry.value(), path + "." + std::string(entry.key().data(), entry.key().size()), fields);
+    for (const registry::JsonMember& member : value.members())
+      add_json(member.value, path + "." + member.key, fields);
   } else {
-    fields[path] = json::serialize(value);
+    fields[path] = registry::print_json(value);
   }
 }
 
 Fields fields_of(const WrittenRecord& record) {
   Fields fields;
-  if (record.key) fields[kKey] = *record.key;
+  if (record.key) fields[kKey] = record.key_json.value_or(*record.key);
   if (!record.value) return fields;
-  if (const json::value parsed = parse_or_null(*record.value); parsed.is_object()) {
+  const std::string value = record.readable_value();
+  if (const JsonValue parsed = tree_of(value); parsed.is_object()) {
     add_json(parsed, "value", fields);
     return fields;
   }
-  const std::vector<std::string> words = absl::StrSplit(*record.value, absl::ByAnyChar(kSeparators));
+  const std::vector<std::string> words = absl::StrSplit(value, absl::ByAnyChar(kSeparators));
   for (std::size_t i = 0; i < words.size(); ++i) fields[word_field(i)] = words[i];
   return fields;
 }
@@ -86,14 +93,13 @@ std::string RecordIdentity::quote(const WrittenRecord& record) const {
   const auto shown = [](const std::string& text) {
     return "'" + printable(shortened(text, kMost_bytes)) + "'";
   };
-  std::string value = record.value.value_or("");
-  if (const json::value parsed = parse_or_null(value); parsed.is_object()) {
-    json::object members;
+  std::string value = record.readable_value();
+  if (tree_of(value).is_object()) {
+    JsonValue members = JsonValue::object();
     for (const auto& [name, text] : fields_of(record)) {
-      if (name != kKey && stable_.contains(name))
-        members[name.substr(name.find('.') + 1)] = parse_or_null(text);
+      if (name != kKey && stable_.contains(name)) members.set(name.substr(name.find('.') + 1), tree_of(text));
     }
-    value = json::serialize(members);
+    value = registry::print_json(members);
   } else {
     std::string stable_words;
     for (std::size_t start = 0, word = 0; start <= value.size(); ++word) {
@@ -105,7 +111,9 @@ std::string RecordIdentity::quote(const WrittenRecord& record) const {
     value = std::move(stable_words);
   }
   return (record.value ? shown(value) : "a tombstone") +
-         (record.key && has_stable_key() ? " (key " + shown(*record.key) + ")" : "");
+         (record.key && has_stable_key() ? " (key " + shown(record.key_json.value_or(*record.key)) + ")"
+                                         : "") +
+         (record.value_error.empty() ? "" : " (not decoded: " + printable(record.value_error) + ")");
 }
 
 }  // namespace wt::harness::explore

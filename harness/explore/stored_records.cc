@@ -27,6 +27,9 @@ StoredRecords read_stored_records(SimulatedCluster& simulated, const std::string
     record.at = {topic, static_cast<std::int32_t>(number_at(read, "partition")), number_at(read, "offset")};
     record.key = bytes_at(read, "key");
     record.value = bytes_at(read, "value");
+    record.key_json = json_access::optional_text(member(read, "key_json"));
+    record.value_json = json_access::optional_text(member(read, "value_json"));
+    record.value_error = text_at(read, "value_error");
   }
   return stored;
 }

@@ -99,7 +99,8 @@ void Witness::see_written(const Step& step, History::Moment begun, const object*
     write.client = *outsider_;
     write.key = optional_text(member(record, "key"));
     write.value = text_at(record, "value");
-    write.tombstone = !record.contains("value") && !record.contains("value_base64");
+    write.tombstone =
+        !record.contains("value") && !record.contains("value_base64") && !record.contains("value_json");
     write.begun = begun;
     write.ended = ++history_.last;
     if (places != nullptr) {

@@ -28,6 +28,21 @@ struct NewHeader {
   }
 };
 
+struct SchemaChoice {
+  // The subject. Without it, the subject is TOPIC-value or TOPIC-key.
+  std::optional<std::string> subject{};
+  // The version. Without it, the latest one is used.
+  std::optional<std::int32_t> version{};
+  // The name of a Protobuf message. Without it, the first one is used.
+  std::optional<std::string> message{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("subject", self.subject);
+    visit("version", self.version);
+    visit("message", self.message);
+  }
+};
+
 struct NewRecord {
   // The key. A JSON value that is not a string is stored as its JSON text.
   std::optional<std::string> key{};
@@ -46,6 +61,14 @@ struct NewRecord {
   std::optional<std::string> value_base64{};
   // The headers in their order, instead of `headers`. Names may repeat, and values may be bytes.
   std::vector<NewHeader> header_list{};
+  // The value as JSON text, which is encoded with a schema of the Kafka schema registry.
+  std::optional<std::string> value_json{};
+  // The same for the key.
+  std::optional<std::string> key_json{};
+  // The schema for `value_json`.
+  std::optional<SchemaChoice> schema{};
+  // The schema for `key_json`.
+  std::optional<SchemaChoice> key_schema{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("key", self.key);
@@ -56,6 +79,10 @@ struct NewRecord {
     visit("key_base64", self.key_base64);
     visit("value_base64", self.value_base64);
     visit("header_list", self.header_list);
+    visit("value_json", self.value_json);
+    visit("key_json", self.key_json);
+    visit("schema", self.schema);
+    visit("key_schema", self.key_schema);
   }
 };
 
@@ -357,6 +384,8 @@ struct ReadRecordsRequest {
   std::optional<std::int32_t> limit{};
   // Whether to include the records of open and aborted transactions. The default is false.
   std::optional<bool> uncommitted{};
+  // Whether to decode keys and values with their schemas. The default is true.
+  std::optional<bool> decode{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("topic", self.topic);
@@ -364,6 +393,7 @@ struct ReadRecordsRequest {
     visit("from", self.from);
     visit("limit", self.limit);
     visit("uncommitted", self.uncommitted);
+    visit("decode", self.decode);
   }
 };
 
@@ -1519,6 +1549,8 @@ struct RecordSchema {
   std::optional<std::int32_t> id{};
   // The subject that is named after the topic, or else the first one that has the schema.
   std::optional<std::string> subject{};
+  // The full name of a decoded Protobuf message of the Kafka schema registry.
+  std::optional<std::string> message{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("registry", self.registry);
@@ -1526,6 +1558,7 @@ struct RecordSchema {
     visit("version", self.version);
     visit("id", self.id);
     visit("subject", self.subject);
+    visit("message", self.message);
   }
 };
 
@@ -1567,6 +1600,14 @@ struct StoredRecord {
   std::optional<RecordSchema> key_schema{};
   // All headers in their order, under their own names.
   std::vector<StoredHeader> header_list{};
+  // The value as JSON text, if it was decoded with its schema.
+  std::optional<std::string> value_json{};
+  // The same for the key.
+  std::optional<std::string> key_json{};
+  // The reason, if the value should have a schema and does not decode.
+  std::optional<std::string> value_error{};
+  // The same for the key.
+  std::optional<std::string> key_error{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("partition", self.partition);
@@ -1580,6 +1621,10 @@ struct StoredRecord {
     visit("schema", self.schema);
     visit("key_schema", self.key_schema);
     visit("header_list", self.header_list);
+    visit("value_json", self.value_json);
+    visit("key_json", self.key_json);
+    visit("value_error", self.value_error);
+    visit("key_error", self.key_error);
   }
 };
 
@@ -1598,7 +1643,8 @@ struct Continuation {
 struct RecordPage {
   // The records, by partition and offset.
   std::vector<StoredRecord> records{};
-  // The partitions in which reading stopped early, at `limit` records or after 8 MiB.
+  // The partitions in which reading stopped early, at `limit` records, after 8 MiB, or after 64 MiB of
+  // decoded JSON in all partitions.
   std::vector<Continuation> more{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {

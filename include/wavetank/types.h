@@ -173,6 +173,13 @@ struct TopicRecord {
     std::int64_t version = 0;
     int id = -1;  // Only Kafka's registry has ids and subjects.
     std::string subject{};
+    std::string message{};  // It is the full name of a decoded Protobuf message of Kafka's registry.
+  };
+  // It chooses a schema of Kafka's registry for Cluster::write.
+  struct Encoding {
+    std::string subject{};  // An empty one stands for TOPIC-value or TOPIC-key.
+    int version = -1;       // -1 stands for the latest one.
+    std::string message{};  // It names a Protobuf message; an empty name stands for the first one.
   };
 
   std::optional<std::string> value{};  // Without one, the record is a tombstone.
@@ -191,6 +198,16 @@ struct TopicRecord {
   std::optional<Schema> key_schema{};
   // Cluster::records keeps a copy of `headers` here, from which Cluster::write sees what has been changed.
   std::map<std::string, std::optional<std::string>> headers_as_read{};
+  // Reading gives the value and the key as JSON text if their schemas decode them (docs/schemas.md).
+  std::optional<std::string> value_json{};
+  std::optional<std::string> key_json{};
+  // With an encoding, writing encodes the JSON text instead of taking the bytes. A record that was read keeps
+  // its bytes without one, and any other record with JSON text gets the default.
+  std::optional<Encoding> encoding{};
+  std::optional<Encoding> key_encoding{};
+  // These say why a value or a key that should have a schema was not decoded. Writing ignores them.
+  std::string value_error{};
+  std::string key_error{};
 };
 
 // A partition as its leader has it; offsets are -1 while nobody leads.

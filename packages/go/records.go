@@ -2,6 +2,7 @@ package wavetank
 
 import (
 	"encoding/base64"
+	"encoding/json"
 	"net/url"
 	"sort"
 
@@ -40,6 +41,20 @@ func (tank *Tank) Write(topic string, messages ...Message) {
 	tank.Call("POST", "/v1/topics/"+url.PathEscape(topic)+"/records", fields{"records": sent}, nil)
 }
 
+// WriteJSON marshals each value as JSON, and writes it as the latest schema of the subject encodes it.
+func (tank *Tank) WriteJSON(topic, subject string, values ...any) {
+	tank.t.Helper()
+	sent := make([]fields, len(values))
+	for i, value := range values {
+		text, err := json.Marshal(value)
+		if err != nil {
+			tank.t.Fatalf("wavetank: %v", err)
+		}
+		sent[i] = fields{"value_json": string(text), "schema": fields{"subject": subject}}
+	}
+	tank.Call("POST", "/v1/topics/"+url.PathEscape(topic)+"/records", fields{"records": sent}, nil)
+}
+
 // Records is what is in a topic, as a committed reader gets it.
 func (tank *Tank) Records(topic string) []Message {
 	tank.t.Helper()
@@ -65,7 +80,7 @@ func (tank *Tank) Records(topic string) []Message {
 	return messages
 }
 
-// StoredRecords returns the same records as Records, with their timestamps, headers and schemas.
+// StoredRecords returns the same records as Records, with their timestamps, headers, schemas and decoded JSON.
 func (tank *Tank) StoredRecords(topic string) []api.StoredRecord {
 	tank.t.Helper()
 	var records []api.StoredRecord

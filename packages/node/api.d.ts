@@ -9,6 +9,15 @@ export interface NewHeader {
   value_base64?: string;
 }
 
+export interface SchemaChoice {
+  /** The subject. Without it, the subject is TOPIC-value or TOPIC-key. */
+  subject?: string;
+  /** The version. Without it, the latest one is used. */
+  version?: number;
+  /** The name of a Protobuf message. Without it, the first one is used. */
+  message?: string;
+}
+
 export interface NewRecord {
   /** The key. A JSON value that is not a string is stored as its JSON text. */
   key?: unknown;
@@ -29,6 +38,14 @@ export interface NewRecord {
   value_base64?: string;
   /** The headers in their order, instead of `headers`. Names may repeat, and values may be bytes. */
   header_list?: Array<NewHeader>;
+  /** The value as JSON text, which is encoded with a schema of the Kafka schema registry. */
+  value_json?: unknown;
+  /** The same for the key. */
+  key_json?: unknown;
+  /** The schema for `value_json`. */
+  schema?: SchemaChoice;
+  /** The schema for `key_json`. */
+  key_schema?: SchemaChoice;
 }
 
 export interface RuleStep {
@@ -235,6 +252,8 @@ export interface ReadRecordsRequest {
   limit?: number;
   /** Whether to include the records of open and aborted transactions. The default is false. */
   uncommitted?: boolean;
+  /** Whether to decode keys and values with their schemas. The default is true. */
+  decode?: boolean;
 }
 
 export interface CrashBrokerRequest {
@@ -1084,6 +1103,8 @@ export interface RecordSchema {
   id?: number;
   /** The subject that is named after the topic, or else the first one that has the schema. */
   subject?: string;
+  /** The full name of a decoded Protobuf message of the Kafka schema registry. */
+  message?: string;
 }
 
 export interface StoredHeader {
@@ -1118,6 +1139,14 @@ export interface StoredRecord {
   key_schema?: RecordSchema;
   /** All headers in their order, under their own names. */
   header_list?: Array<StoredHeader>;
+  /** The value as JSON text, if it was decoded with its schema. */
+  value_json?: string;
+  /** The same for the key. */
+  key_json?: string;
+  /** The reason, if the value should have a schema and does not decode. */
+  value_error?: string;
+  /** The same for the key. */
+  key_error?: string;
 }
 
 export interface Continuation {
@@ -1130,7 +1159,10 @@ export interface Continuation {
 export interface RecordPage {
   /** The records, by partition and offset. */
   records: Array<StoredRecord>;
-  /** The partitions in which reading stopped early, at `limit` records or after 8 MiB. */
+  /**
+   * The partitions in which reading stopped early, at `limit` records, after 8 MiB, or after 64 MiB of
+   * decoded JSON in all partitions.
+   */
   more?: Array<Continuation>;
 }
 

@@ -94,6 +94,15 @@ export interface Read {
   header_list?: [string, Content][];
   /** The schema that the record names, if a registry has it. */
   schema?: RecordSchema;
+  key_schema?: RecordSchema;
+  /** What the schema makes of the value. Integers beyond 2^53 are rounded here, and exact in `value_json`. */
+  decoded?: unknown;
+  key_decoded?: unknown;
+  value_json?: string;
+  key_json?: string;
+  /** Why a value that should have a schema was not decoded. */
+  value_error?: string;
+  key_error?: string;
 }
 
 /** A duration is in milliseconds everywhere. */
@@ -244,6 +253,8 @@ export class Wavetank {
   partition(topic: string, partition?: number): Promise<Partition>;
   /** Writes records without a client, so past all rules of `kafka.*`. A value may be text, bytes, null or JSON. */
   write(topic: string, values: unknown, options?: {key?: unknown; partition?: number;
+        /** With a subject, the values or the key are JSON, which the subject's latest schema encodes. */
+        subject?: string; keySubject?: string;
         headers?: Record<string, Content> | [string, Content][]}): Promise<{partition: number; offset: number}[]>;
   /** What is in a topic, as a committed reader gets it. */
   records(topic: string, options?: {partition?: number; from?: number}): Promise<Read[]>;

@@ -122,7 +122,10 @@ async function waitFor(tank, path, what, timeoutMs, done, complaint) {
   return answer;
 }
 
-function content(name, value) {
+function content(name, value, subject) {
+  if (subject !== undefined && value !== null && value !== undefined) {
+    return {[`${name}_json`]: JSON.stringify(value), [name === 'key' ? 'key_schema' : 'schema']: {subject}};
+  }
   return value instanceof Uint8Array ? {[`${name}_base64`]: Buffer.from(value).toString('base64')} : {[name]: value};
 }
 
@@ -271,13 +274,13 @@ class Wavetank {
   async reset() { await this.call('POST', '/v1/reset'); }
   async topics() { return (await this.call('GET', '/v1/topics')).topics.map(topic => topic.name); }
   partition(topic, partition = 0) { return this.call('GET', `/v1/topics/${quoted(topic)}/partitions/${partition}`); }
-  async write(topic, values, {key, partition, headers} = {}) {
+  async write(topic, values, {key, partition, headers, subject, keySubject} = {}) {
     const pairs = Array.isArray(headers) ? headers : Object.entries(headers ?? {});
     const list = pairs.filter(([, value]) => value !== undefined)
       .map(([name, value]) => ({name, ...content('value', value)}));
-    const common = {...(key === undefined ? {} : content('key', key)), partition,
+    const common = {...(key === undefined ? {} : content('key', key, keySubject)), partition,
                     header_list: list.length > 0 ? list : undefined};
-    const records = [values].flat().map(value => ({...common, ...content('value', value)}));
+    const records = [values].flat().map(value => ({...common, ...content('value', value, subject)}));
     return (await this.call('POST', `/v1/topics/${quoted(topic)}/records`, {records})).records;
   }
   async records(topic, {partition, from = 0} = {}) {
@@ -295,6 +298,8 @@ class Wavetank {
         const bytes = record[`${name}_base64`];
         if (bytes !== undefined) record[name] = Buffer.from(bytes, 'base64');
       }
+      if (record.value_json !== undefined) record.decoded = JSON.parse(record.value_json);
+      if (record.key_json !== undefined) record.key_decoded = JSON.parse(record.key_json);
       record.header_list &&= record.header_list.map(
         ({name, value, value_base64: bytes}) => [name, bytes === undefined ? value : Buffer.from(bytes, 'base64')]);
     }

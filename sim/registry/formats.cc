@@ -19,4 +19,16 @@ StatusOr<SchemaPtr> parse_schema(SchemaType type, std::string_view text,
   return parse_protobuf(text, references);
 }
 
+CodecPtr make_codec(const SchemaPtr& schema) {
+  switch (schema->type()) {
+    case SchemaType::avro:
+      return avro_codec(schema);
+    case SchemaType::json:
+      return json_schema_codec(schema);
+    case SchemaType::protobuf:
+      break;
+  }
+  return protobuf_codec(schema);
+}
+
 }  // namespace wt::registry

@@ -71,6 +71,10 @@ class Explore(unittest.TestCase):
     def test_restarts_a_service_that_changes_its_folder_and_title(self):
         self.assertIn("greeter.py  is started again", self.kill(*TEST, "buggy", code=5, habit="disguise").stdout)
 
+    def test_compares_and_shows_avro_records_by_their_stable_fields(self):
+        report = self.kill(*TEST, "buggy", code=5, habit="avro").stdout
+        self.assertIn("""'{"text":"Hello, Bo"}' (key 'bo')""", " ".join(report.split()))
+
     def test_says_that_a_service_could_not_be_restarted(self):
         report = self.kill(*TEST, "corrected", code=11, habit="lock").stdout
         self.assertIn("| FileExistsError", report)

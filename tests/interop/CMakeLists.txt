@@ -53,10 +53,15 @@ if(Python3_FOUND AND TARGET wavetank)
   foreach(test kafka_streams four_clients two_protocols pulsar_python pulsar_tools interoperability schema_registry)
     add_interop(${test} "interop;registry" ${CMAKE_CURRENT_SOURCE_DIR}/${test}/test_${test}.py)
   endforeach()
+  foreach(language python java)
+    add_interop(record_decoding_${language} "interop;registry"
+                ${CMAKE_CURRENT_SOURCE_DIR}/record_decoding/test_record_decoding.py ${language})
+  endforeach()
   # Only `.ci/run --full` has time for these: docs/checks.md.
   foreach(test rust_rdkafka pulsar_rust confluent_kafka_go java_2_1_1 java_3_4_1 pulsar_java_2_8 pulsar_java_3_0
                platformatic_kafka kafka_go pulsar_schemas_go pulsar_schemas_java pulsar_transactions_go kafka_tools
-               kafka_group_tools kafka_transaction_tools pulsar_tools kafka_streams four_clients interoperability)
+               kafka_group_tools kafka_transaction_tools pulsar_tools kafka_streams four_clients interoperability
+               record_decoding_java)
     set_property(TEST interop.${test} APPEND PROPERTY LABELS extended)
   endforeach()
 endif()

@@ -5,7 +5,7 @@ from model import NOTICE, Api, Command, Field, Struct, Type, comment
 
 SCALARS = {"bool": "bool", "int32": "int", "int64": "int64", "decimal": "float64", "string": "string",
            "loose": "string", "json": "json.RawMessage"}
-INITIALISMS = {"api", "hw", "id", "isr", "leo", "lso", "ppm", "guid"}
+INITIALISMS = {"api", "hw", "id", "isr", "json", "leo", "lso", "ppm", "guid"}
 
 HEAD = f"""// {NOTICE}
 

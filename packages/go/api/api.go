@@ -679,6 +679,17 @@ type NewHeader struct {
 	ValueBase64 *string `json:"value_base64,omitempty"`
 }
 
+type SchemaChoice struct {
+	// The subject. Without it, the subject is TOPIC-value or TOPIC-key.
+	Subject *string `json:"subject,omitempty"`
+
+	// The version. Without it, the latest one is used.
+	Version *int `json:"version,omitempty"`
+
+	// The name of a Protobuf message. Without it, the first one is used.
+	Message *string `json:"message,omitempty"`
+}
+
 type NewRecord struct {
 	// The key. A JSON value that is not a string is stored as its JSON text.
 	Key *string `json:"key,omitempty"`
@@ -704,6 +715,18 @@ type NewRecord struct {
 
 	// The headers in their order, instead of `headers`. Names may repeat, and values may be bytes.
 	HeaderList []NewHeader `json:"header_list,omitempty"`
+
+	// The value as JSON text, which is encoded with a schema of the Kafka schema registry.
+	ValueJSON *string `json:"value_json,omitempty"`
+
+	// The same for the key.
+	KeyJSON *string `json:"key_json,omitempty"`
+
+	// The schema for `value_json`.
+	Schema *SchemaChoice `json:"schema,omitempty"`
+
+	// The schema for `key_json`.
+	KeySchema *SchemaChoice `json:"key_schema,omitempty"`
 }
 
 type RuleStep struct {
@@ -943,6 +966,9 @@ type ReadRecordsRequest struct {
 
 	// Whether to include the records of open and aborted transactions. The default is false.
 	Uncommitted bool `json:"uncommitted,omitempty"`
+
+	// Whether to decode keys and values with their schemas. The default is true.
+	Decode *bool `json:"decode,omitempty"`
 }
 
 type CrashBrokerRequest struct {
@@ -1954,6 +1980,9 @@ type RecordSchema struct {
 
 	// The subject that is named after the topic, or else the first one that has the schema.
 	Subject *string `json:"subject,omitempty"`
+
+	// The full name of a decoded Protobuf message of the Kafka schema registry.
+	Message *string `json:"message,omitempty"`
 }
 
 type StoredHeader struct {
@@ -2000,6 +2029,18 @@ type StoredRecord struct {
 
 	// All headers in their order, under their own names.
 	HeaderList []StoredHeader `json:"header_list,omitempty"`
+
+	// The value as JSON text, if it was decoded with its schema.
+	ValueJSON *string `json:"value_json,omitempty"`
+
+	// The same for the key.
+	KeyJSON *string `json:"key_json,omitempty"`
+
+	// The reason, if the value should have a schema and does not decode.
+	ValueError *string `json:"value_error,omitempty"`
+
+	// The same for the key.
+	KeyError *string `json:"key_error,omitempty"`
 }
 
 type Continuation struct {
@@ -2014,7 +2055,8 @@ type RecordPage struct {
 	// The records, by partition and offset.
 	Records []StoredRecord `json:"records"`
 
-	// The partitions in which reading stopped early, at `limit` records or after 8 MiB.
+	// The partitions in which reading stopped early, at `limit` records, after 8 MiB, or after 64 MiB of decoded
+	// JSON in all partitions.
 	More []Continuation `json:"more,omitempty"`
 }
 

@@ -61,6 +61,16 @@ func TestCommandsAreTypedMethods(t *testing.T) {
 	}
 }
 
+func TestRecordsAreEncodedAndDecoded(t *testing.T) {
+	tank := wavetank.Start(t, wavetank.Topics("orders"))
+	tank.API().RegistryRequest(api.RegistryRequestRequest{Method: api.Ptr("POST"), Path: "/subjects/totals/versions",
+		Body: api.Ptr(`{"schema":"{\"type\":\"map\",\"values\":\"long\"}"}`)})
+	tank.WriteJSON("orders", "totals", map[string]int{"a": 3})
+	if record := tank.StoredRecords("orders")[0]; *record.ValueJSON != `{"a":3}` || record.Schema.Type != "AVRO" {
+		t.Errorf("got %+v", record)
+	}
+}
+
 func TestARuleNamesTheNextLeader(t *testing.T) {
 	tank := wavetank.Start(t, wavetank.Topics("orders"))
 	target := tank.Partition("orders", 0).Replicas[2]

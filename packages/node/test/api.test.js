@@ -11,6 +11,16 @@ test('records() reads to the end', withWavetank({topics: ['orders:2']}, async ta
   assert.deepEqual((await tank.records('orders')).map(record => record.value), [...values, 'last']);
 }));
 
+test('records are encoded and decoded', withWavetank({topics: ['orders']}, async tank => {
+  for (const [subject, schema] of [['totals', '{"type":"map","values":"long"}'], ['names', '"string"']]) {
+    await tank.api.registryRequest({method: 'POST', path: `/subjects/${subject}/versions`, body: {schema}});
+  }
+  await tank.write('orders', [{a: 3}, null], {key: 'k', subject: 'totals', keySubject: 'names'});
+  const [record, tombstone] = await tank.records('orders');
+  assert.deepEqual([record.decoded, record.key_decoded, tombstone.value], [{a: 3}, 'k', null]);
+  await assert.rejects(tank.write('orders', {a: 'b'}, {subject: 'totals'}), /At \$\.a/);
+}));
+
 test('repeated and binary headers survive', withWavetank({topics: ['orders']}, async tank => {
   const headers = [['via', 'b'], ['id', Buffer.from([255, 0])], ['via', 'a'], ['none', null]];
   await tank.write('orders', 'a', {headers});

@@ -15,6 +15,18 @@ def test_records_reads_to_the_end(wavetank):
 
 
 @pytest.mark.wavetank(topics="orders")
+def test_records_are_encoded_and_decoded(wavetank):
+    for subject, schema in (("totals", '{"type":"map","values":"long"}'), ("names", '"string"')):
+        wavetank.api.registry_request(method="POST", path=f"/subjects/{subject}/versions", body={"schema": schema})
+    wavetank.write("orders", {"a": 2**63 - 1}, None, key="k", subject="totals", key_subject="names")
+    record, tombstone = wavetank.records("orders")
+    assert (record.decoded, record.key_decoded, record.schema.subject) == ({"a": 2**63 - 1}, "k", "totals")
+    assert tombstone.value is None
+    with pytest.raises(WavetankError, match=r"At \$\.a"):
+        wavetank.write("orders", {"a": "b"}, subject="totals")
+
+
+@pytest.mark.wavetank(topics="orders")
 def test_repeated_and_binary_headers_survive(wavetank):
     headers = [("via", "b"), ("id", b"\xff\0"), ("via", "a"), ("none", None)]
     wavetank.write("orders", "a", headers=headers)

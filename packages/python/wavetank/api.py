@@ -18,6 +18,15 @@ class NewHeader(_NewHeaderRequired, total=False):
     value_base64: str
 
 
+class SchemaChoice(TypedDict, total=False):
+    # The subject. Without it, the subject is TOPIC-value or TOPIC-key.
+    subject: str
+    # The version. Without it, the latest one is used.
+    version: int
+    # The name of a Protobuf message. Without it, the first one is used.
+    message: str
+
+
 class NewRecord(TypedDict, total=False):
     # The key. A JSON value that is not a string is stored as its JSON text.
     key: Any
@@ -36,6 +45,14 @@ class NewRecord(TypedDict, total=False):
     value_base64: str
     # The headers in their order, instead of `headers`. Names may repeat, and values may be bytes.
     header_list: list[NewHeader]
+    # The value as JSON text, which is encoded with a schema of the Kafka schema registry.
+    value_json: Any
+    # The same for the key.
+    key_json: Any
+    # The schema for `value_json`.
+    schema: SchemaChoice
+    # The schema for `key_json`.
+    key_schema: SchemaChoice
 
 
 class _RuleStepRequired(TypedDict):
@@ -273,6 +290,8 @@ class RecordSchema(_RecordSchemaRequired, total=False):
     id: int
     # The subject that is named after the topic, or else the first one that has the schema.
     subject: str
+    # The full name of a decoded Protobuf message of the Kafka schema registry.
+    message: str
 
 
 class _StoredHeaderRequired(TypedDict):
@@ -313,6 +332,14 @@ class StoredRecord(_StoredRecordRequired, total=False):
     key_schema: RecordSchema
     # All headers in their order, under their own names.
     header_list: list[StoredHeader]
+    # The value as JSON text, if it was decoded with its schema.
+    value_json: str
+    # The same for the key.
+    key_json: str
+    # The reason, if the value should have a schema and does not decode.
+    value_error: str
+    # The same for the key.
+    key_error: str
 
 
 class Continuation(TypedDict):
@@ -328,7 +355,8 @@ class _RecordPageRequired(TypedDict):
 
 
 class RecordPage(_RecordPageRequired, total=False):
-    # The partitions in which reading stopped early, at `limit` records or after 8 MiB.
+    # The partitions in which reading stopped early, at `limit` records, after 8 MiB, or after 64 MiB of
+    # decoded JSON in all partitions.
     more: list[Continuation]
 
 
@@ -1430,6 +1458,7 @@ class Api:
         from_: int | None = None,
         limit: int | None = None,
         uncommitted: bool | None = None,
+        decode: bool | None = None,
     ) -> RecordPage:
         """
         Reads records without a client, as a `read_committed` consumer gets them.
@@ -1440,6 +1469,7 @@ class Api:
         :param limit: The greatest number of records from each partition. The default is 10000.
         :param uncommitted: Whether to include the records of open and aborted transactions. The default is
         false.
+        :param decode: Whether to decode keys and values with their schemas. The default is true.
         """
         fields: dict[str, Any] = {
             "topic": topic,
@@ -1447,6 +1477,7 @@ class Api:
             "from": from_,
             "limit": limit,
             "uncommitted": uncommitted,
+            "decode": decode,
         }
         return cast("RecordPage", self._run("read_records", fields))
 

@@ -240,26 +240,32 @@ class Wavetank:
         return self.call("GET", f"/v1/topics/{_quoted(topic)}/partitions/{partition}")
 
     def write(self, topic: str, *values: Any, key: Any = None, partition: int | None = None,
-              headers: Mapping[str, Any] | Iterable[tuple[str, Any]] | None = None) -> list[Answer]:
+              headers: Mapping[str, Any] | Iterable[tuple[str, Any]] | None = None,
+              subject: str | None = None, key_subject: str | None = None) -> list[Answer]:
         """Writes records without a client, so past all rules of `kafka.*`; returns where each went. A value may be
-        text, bytes, None or JSON, also in a header. Headers whose names repeat are a list of pairs."""
-        common: dict = {} if key is None else _content("key", key)
+        text, bytes, None or JSON, also in a header. Headers whose names repeat are a list of pairs. With a subject,
+        the values or the key are JSON, which the subject's latest schema encodes."""
+        common: dict = {} if key is None else _content("key", key, key_subject)
         if partition is not None:
             common["partition"] = partition
         if headers:
             pairs = headers.items() if isinstance(headers, Mapping) else headers
             common["header_list"] = [{"name": str(name), **_content("value", value)} for name, value in pairs]
-        records = [{**common, **_content("value", value)} for value in values]
+        records = [{**common, **_content("value", value, subject)} for value in values]
         return self.call("POST", f"/v1/topics/{_quoted(topic)}/records", {"records": records}).records
 
     def records(self, topic: str, partition: int | None = None, start: int = 0) -> list[Answer]:
         """What is in a topic, as a committed reader gets it: partition, offset, key, value, headers, schema.
-        A record with headers also has header_list: all of them, as pairs of a name and a value."""
+        A record with headers also has header_list: all of them, as pairs of a name and a value.
+        What a schema makes of the value is in decoded, or else the reason in value_error; likewise key_decoded."""
         found = self._read_to_end(topic, partition, start)
         for record in found:
             for name in ("key", "value"):
                 if f"{name}_base64" in record:
                     record[name] = base64.b64decode(record.pop(f"{name}_base64"))
+            for name, text in (("decoded", "value_json"), ("key_decoded", "key_json")):
+                if text in record:
+                    record[name] = json.loads(record[text])
             if "header_list" in record:
                 record["header_list"] = [
                     (one["name"], base64.b64decode(one["value_base64"]) if "value_base64" in one else one["value"])
@@ -446,7 +452,9 @@ def _quoted(name: str) -> str:
     return urllib.parse.quote(name, safe="")
 
 
-def _content(name: str, value: Any) -> dict:
+def _content(name: str, value: Any, subject: str | None = None) -> dict:
+    if subject is not None and value is not None:
+        return {f"{name}_json": json.dumps(value), "key_schema" if name == "key" else "schema": {"subject": subject}}
     if isinstance(value, (bytes, bytearray)):
         return {f"{name}_base64": base64.b64encode(value).decode()}
     return {name: value}

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::size_t kMaxPage_bytes = 8U << 20;
 constexpr std::size_t kMaxOpenedBatch_bytes = 64U << 20;
+constexpr std::size_t kMaxDecoded_bytes = 64U << 20;
 
 struct ReadRecordsRequest {
   std::string topic;
@@ -20,6 +21,7 @@ struct ReadRecordsRequest {
   std::int64_t from = 0;
   std::int32_t limit = kMaxRecordsAtOnce;
   bool uncommitted = false;
+  bool decode = true;
 
   void describe(Table& table) {
     table.name("ReadRecords");
@@ -31,6 +33,7 @@ struct ReadRecordsRequest {
         .between(1, kMaxRecordsAtOnce);
     table.field("uncommitted", uncommitted,
                 "Whether to include the records of open and aborted transactions.");
+    table.field("decode", decode, "Whether to decode keys and values with their schemas.");
   }
 };
 
@@ -46,6 +49,10 @@ struct StoredRecord {
   std::optional<RecordSchema> schema;
   std::optional<RecordSchema> key_schema;
   std::optional<std::vector<StoredHeader>> header_list;
+  std::optional<std::string> value_json;
+  std::optional<std::string> key_json;
+  std::optional<std::string> value_error;
+  std::optional<std::string> key_error;
 
   void describe(Table& table) {
     table.name("StoredRecord");
@@ -62,6 +69,11 @@ struct StoredRecord {
     table.field("schema", schema, "The schema of the value, if the record names one that a registry has.");
     table.field("key_schema", key_schema, "The same for the key.");
     table.field("header_list", header_list, "All headers in their order, under their own names.");
+    table.field("value_json", value_json, "The value as JSON text, if it was decoded with its schema.");
+    table.field("key_json", key_json, "The same for the key.");
+    table.field("value_error", value_error,
+                "The reason, if the value should have a schema and does not decode.");
+    table.field("key_error", key_error, "The same for the key.");
   }
 };
 
@@ -84,16 +96,26 @@ struct RecordPage {
     table.name("RecordPage");
     table.field("records", records, "The records, by partition and offset.").in_scenarios("record", "Record");
     table.field("more", more,
-                "The partitions in which reading stopped early, at `limit` records or after 8 MiB.");
+                "The partitions in which reading stopped early, at `limit` records, after 8 MiB, or after "
+                "64 MiB of decoded JSON in all partitions.");
   }
 };
 
+// All partitions of a request share this.
+struct Decoding {
+  RecordCodecs codecs;
+  std::size_t decoded_bytes = 0;
+};
+
 struct ReadPart : LeaderPart {
-  Cluster* cluster = nullptr;
+  std::shared_ptr<Decoding> decoding;
   std::shared_ptr<const ReadRecordsRequest> request;
   std::vector<StoredRecord> records;
   std::size_t read_bytes = 0;
   std::optional<std::int64_t> stopped_at;
+  // The response ends after so many records, because the next one was not decoded. The log is read on
+  // regardless, so that decoding has no influence on the run.
+  std::optional<std::size_t> decoded_count;
 
   bool is_full() const { return std::ssize(records) >= request->limit; }
 };
@@ -135,6 +157,23 @@ StoredRecord stored_record(std::int32_t partition, std::int64_t offset, const fo
   return out;
 }
 
+void decode_last_record(const formats::RecordView& record, const EntrySchema* of_pulsar, ReadPart& part) {
+  Decoding& decoding = *part.decoding;
+  const bool is_full = decoding.decoded_bytes >= kMaxDecoded_bytes;
+  if (is_full) decoding.codecs.stop_decoding();
+  if (is_full && !part.decoded_count) part.decoded_count = part.records.size() - 1;
+  DecodedRecord decoded = decoding.codecs.decode(part.request->topic, record, of_pulsar);
+  for (const DecodedPart* const one : {&decoded.key, &decoded.value})
+    decoding.decoded_bytes += one->json ? one->json->size() : one->error.value_or("").size();
+  StoredRecord& stored = part.records.back();
+  stored.schema = std::move(decoded.value.schema);
+  stored.value_json = std::move(decoded.value.json);
+  stored.value_error = std::move(decoded.value.error);
+  stored.key_schema = std::move(decoded.key.schema);
+  stored.key_json = std::move(decoded.key.json);
+  stored.key_error = std::move(decoded.key.error);
+}
+
 void take_records(const formats::Entry& entry, std::int64_t from, ReadPart& part) {
   if (entry.header.control) return;
   if (!part.request->uncommitted && part.partition->transactions().is_aborted(entry.header)) return;
@@ -143,21 +182,15 @@ void take_records(const formats::Entry& entry, std::int64_t from, ReadPart& part
   if (!header.ok()) return;
   const auto content = formats::BatchRecords::open(batch, *header, kMaxOpenedBatch_bytes);
   if (!content.ok()) return;
-  const std::optional<RecordSchema> of_pulsar =
-      pulsar_schema(*part.cluster, part.partition->identity().topic, entry);
-  // The value of any other Pulsar schema could look like the registry's framing by chance.
-  const bool may_be_framed = !of_pulsar || of_pulsar->type == "EXTERNAL";
+  const auto of_pulsar = part.decoding->codecs.schema_of_entry(part.partition->identity().topic, entry);
   formats::RecordReader reader(*header, content->bytes());
   formats::RecordView record;
   while (reader.next(record) && !part.is_full()) {
     const std::int64_t offset = header->base_offset + record.offset_delta;
     if (offset < from) continue;
     part.read_bytes += record.size_bytes;
-    StoredRecord& stored = part.records.emplace_back(stored_record(part.index, offset, record));
-    if (may_be_framed)
-      stored.schema = registry_schema(*part.cluster, part.request->topic, "value", record.value, record);
-    if (!stored.schema) stored.schema = of_pulsar;
-    stored.key_schema = registry_schema(*part.cluster, part.request->topic, "key", record.key, record);
+    part.records.push_back(stored_record(part.index, offset, record));
+    decode_last_record(record, of_pulsar.get(), part);
   }
 }
 
@@ -190,6 +223,10 @@ Result<RecordPage> record_page(ReadTasks& tasks) {
   RecordPage page;
   std::vector<Continuation> more;
   for (ReadPart& part : tasks.parts) {
+    if (part.decoded_count) {
+      part.stopped_at = part.records[*part.decoded_count].offset;
+      part.records.resize(*part.decoded_count);
+    }
     std::ranges::move(part.records, std::back_inserter(page.records));
     if (part.stopped_at) more.push_back({part.index, *part.stopped_at});
   }
@@ -204,11 +241,13 @@ Result<RecordPage> read_records(const Context& context, const ReadRecordsRequest
   const auto tasks = std::make_shared<ReadTasks>();
   const auto shared_request = std::make_shared<ReadRecordsRequest>(request);
   shared_request->topic = topic;
+  const auto decoding = std::make_shared<Decoding>(Decoding{RecordCodecs(context.cluster)});
+  if (!request.decode) decoding->codecs.stop_decoding();
   const std::int32_t end = request.partition < 0 ? partitions : request.partition + 1;
   for (std::int32_t index = std::max(request.partition, 0); index < end; ++index) {
     ReadPart& part = tasks->parts.emplace_back();
     part.index = index;
-    part.cluster = &context.cluster;
+    part.decoding = decoding;
     part.request = shared_request;
   }
   if (const std::optional<Failure> failure = tasks->find_leaders(context.cluster, topic)) return *failure;

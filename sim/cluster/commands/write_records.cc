@@ -3,6 +3,7 @@
 
 #include "sim/cluster/commands/partition_tasks.h"
 #include "sim/cluster/commands/record_bytes.h"
+#include "sim/cluster/commands/record_schema.h"
 #include "sim/controller/names.h"
 #include "sim/formats/murmur2.h"
 #include "sim/formats/records/record_batch.h"
@@ -20,6 +21,10 @@ struct GivenRecord {
   std::optional<std::string> key_base64;
   std::optional<std::string> value_base64;
   std::vector<GivenHeader> header_list;
+  std::optional<Nullable<Loose>> value_json;
+  std::optional<Nullable<Loose>> key_json;
+  std::optional<SchemaChoice> schema;
+  std::optional<SchemaChoice> key_schema;
 
   void describe(Table& table) {
     table.name("NewRecord");
@@ -38,6 +43,11 @@ struct GivenRecord {
     table.field(
         "header_list", header_list,
         "The headers in their order, instead of `headers`. Names may repeat, and values may be bytes.");
+    table.field("value_json", value_json,
+                "The value as JSON text, which is encoded with a schema of the Kafka schema registry.");
+    table.field("key_json", key_json, "The same for the key.");
+    table.field("schema", schema, "The schema for `value_json`.");
+    table.field("key_schema", key_schema, "The schema for `key_json`.");
   }
 };
 
@@ -100,14 +110,53 @@ StatusOr<HeaderBytes> header_bytes(const GivenRecord& given) {
   return out;
 }
 
+// Gives the bytes of keys and values, in whichever form the request has them.
+class PartBytes {
+ public:
+  using Bytes = StatusOr<std::optional<std::string>>;
+
+  PartBytes(Cluster& cluster, std::string topic) : codecs_(cluster), topic_(std::move(topic)) {}
+
+  Bytes key_of(const GivenRecord& given, std::size_t index) {
+    return choose("key", index, record_bytes("key", given.key, given.key_base64), given.key_json,
+                  given.key_schema);
+  }
+  Bytes value_of(const GivenRecord& given, std::size_t index) {
+    return choose("value", index, record_bytes("value", given.value, given.value_base64), given.value_json,
+                  given.schema);
+  }
+
+ private:
+  Bytes choose(const std::string& part, std::size_t index, Bytes plain,
+               const std::optional<Nullable<Loose>>& json, const std::optional<SchemaChoice>& schema) {
+    const bool has_json = json && json->value;
+    if (!plain.ok() || (!has_json && !schema)) return plain;
+    if (*plain) {
+      return make_status(StatusCode::kInvalidArgument, "A " + part +
+                                                           " that is encoded with a schema must be in '" +
+                                                           part + "_json' and in no other field.");
+    }
+    if (!has_json) return plain;
+    StatusOr<std::string> data =
+        codecs_.encode(topic_, part, schema.value_or(SchemaChoice()), json->value->text());
+    if (data.ok()) return std::optional(*std::move(data));
+    return make_status(data.status().code(), "The field 'records[" + std::to_string(index) + "]." + part +
+                                                 "_json' cannot be encoded. " +
+                                                 std::string(message_of(data.status())));
+  }
+
+  RecordCodecs codecs_;
+  std::string topic_;
+};
+
 // Makes one batch for each partition that gets a record.
-StatusOr<std::vector<WritePart>> make_batches(const std::vector<GivenRecord>& records,
+StatusOr<std::vector<WritePart>> make_batches(const std::vector<GivenRecord>& records, PartBytes& part_bytes,
                                               std::int32_t partitions, std::int64_t now_ms) {
   std::map<std::int32_t, std::pair<formats::BatchBuilder, WritePart>> building;
   for (std::size_t i = 0; i < records.size(); ++i) {
     const GivenRecord& given = records[i];
-    const StatusOr<std::optional<std::string>> key = record_bytes("key", given.key, given.key_base64);
-    const StatusOr<std::optional<std::string>> value = record_bytes("value", given.value, given.value_base64);
+    const StatusOr<std::optional<std::string>> key = part_bytes.key_of(given, i);
+    const StatusOr<std::optional<std::string>> value = part_bytes.value_of(given, i);
     if (!key.ok() || !value.ok()) return key.ok() ? value.status() : key.status();
     formats::NewRecord record;
     record.timestamp_ms = given.timestamp_ms.value_or(now_ms);
@@ -167,8 +216,10 @@ Result<WrittenRecords> write_records(const Context& context, const WriteRecordsR
   if (partitions == 0) return no_topic(topic);
   if (topic == controller::kPulsarCoordinatorTopic)
     return invalid("Only the coordinators write to Pulsar's transaction log.");
+  PartBytes part_bytes(context.cluster, topic);
   StatusOr<std::vector<WritePart>> parts =
-      make_batches(request.records, partitions, to_ms(context.cluster.kernel().now()));
+      make_batches(request.records, part_bytes, partitions, to_ms(context.cluster.kernel().now()));
+  if (parts.status().code() == StatusCode::kNotFound) return not_found(message_of(parts.status()));
   if (!parts.ok()) return invalid(message_of(parts.status()));
   const auto tasks = std::make_shared<WriteTasks>();
   tasks->parts = std::move(*parts);

@@ -15,7 +15,7 @@ std::optional<MessageSchema> schema_of_message(const metadata::MetadataStore& st
   found.version = *version;
   if (const auto stored = store.find(schema_version_key(schema_prefix(cluster_id, topic), *version))) {
     const StatusOr<SchemaRecord> record = protobuf::decode<SchemaRecord>(stored->value);
-    if (record.ok()) found.type = schema_type_name(record->schema.type);
+    if (record.ok()) found = {*version, schema_type_name(record->schema.type), record->schema};
   }
   return found;
 }

@@ -28,14 +28,14 @@ std::optional<Slice> take_part(Slice& rest) {
   return part;
 }
 
+}  // namespace
+
 std::string_view property_of(const Schema& schema, const std::string& key, std::string_view otherwise) {
   for (const KeyValue& property : schema.properties) {
     if (property.key == key) return property.value;
   }
   return otherwise;
 }
-
-}  // namespace
 
 StatusOr<std::array<Schema, 2>> split_key_value(const Schema& schema) {
   std::array<Schema, 2> parts;

@@ -14,6 +14,8 @@ namespace wt::pulsar {
 
 inline constexpr std::array<std::string_view, 2> kKeyValueParts = {"key", "value"};
 
+std::string_view property_of(const Schema& schema, const std::string& key, std::string_view otherwise);
+
 // Returns the schemas of the key and of the value, or InvalidArgument.
 StatusOr<std::array<Schema, 2>> split_key_value(const Schema& schema);
 

@@ -8,6 +8,7 @@
 #include "sim/registry/avro/parser.h"
 #include "sim/registry/avro/printer.h"
 #include "sim/registry/avro/resolution.h"
+#include "sim/registry/avro/values.h"
 
 namespace wt::registry {
 namespace {
@@ -59,13 +60,13 @@ class AvroSchema final : public Schema {
     return size_bytes;
   }
 
- private:
   // The copies of the imported types are not kept, because each link of a chain would hold all before it.
   std::shared_ptr<const avro::Definition> whole() const {
     if (references().empty()) return definition_;
     return std::make_shared<const avro::Definition>(avro::with_imports_copied(definition()));
   }
 
+ private:
   std::shared_ptr<const avro::Definition> definition_;
   std::string text_;
 };
@@ -93,6 +94,10 @@ StatusOr<SchemaPtr> parse_avro(std::string_view text, std::span<const ResolvedRe
   if (!parsed.ok()) return parsed.status();
   if (!error_as_written.ok()) parsed->error_as_new = error_as_written;
   return SchemaPtr(std::make_shared<const AvroSchema>(std::move(*parsed), *printed, references));
+}
+
+CodecPtr avro_codec(const SchemaPtr& schema) {
+  return avro::make_codec(static_cast<const AvroSchema&>(*schema).whole());
 }
 
 }  // namespace wt::registry

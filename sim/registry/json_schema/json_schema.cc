@@ -9,6 +9,7 @@
 #include "sim/registry/json_schema/comparison.h"
 #include "sim/registry/json_schema/loader.h"
 #include "sim/registry/json_schema/text.h"
+#include "sim/registry/json_schema/values.h"
 
 namespace wt::registry::json_schema {
 namespace {
@@ -58,6 +59,8 @@ class JsonSchema final : public Schema {
     return size_bytes;
   }
 
+  std::vector<Document> documents() const { return documents(reachable_references(references())); }
+
  private:
   using GraphPtr = std::shared_ptr<const Graph>;
 
@@ -74,7 +77,7 @@ class JsonSchema final : public Schema {
 
   StatusOr<GraphPtr> graph() const {
     if (graph_ != nullptr) return graph_;
-    StatusOr<Graph> loaded = load_graph(documents(reachable_references(references())));
+    StatusOr<Graph> loaded = load_graph(documents());
     if (!loaded.ok()) return loaded.status();
     return std::make_shared<const Graph>(*std::move(loaded));
   }
@@ -110,6 +113,10 @@ namespace wt::registry {
 
 StatusOr<SchemaPtr> parse_json_schema(std::string_view text, std::span<const ResolvedReference> references) {
   return json_schema::JsonSchema::parse(text, references);
+}
+
+CodecPtr json_schema_codec(const SchemaPtr& schema) {
+  return json_schema::make_codec(schema, static_cast<const json_schema::JsonSchema&>(*schema).documents());
 }
 
 }  // namespace wt::registry

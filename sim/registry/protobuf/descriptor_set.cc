@@ -16,6 +16,7 @@
 #include "sim/registry/protobuf/limits.h"
 #include "sim/registry/protobuf/literals.h"
 #include "sim/registry/protobuf/resolver.h"
+#include "sim/registry/protobuf/values.h"
 #include "sim/registry/protobuf/wire.h"
 
 namespace wt::registry {
@@ -142,6 +143,16 @@ StatusOr<std::vector<Incompatibility>> compare_root_messages(const RootMessage& 
   if (found.ok())
     std::erase_if(*found, [](const Incompatibility& one) { return one.rule == "MESSAGE_REMOVED"; });
   return found;
+}
+
+StatusOr<CodecPtr> root_message_codec(const RootMessage& root) {
+  std::deque<proto::File> files;
+  if (const StatusOr<proto::File> isolated = isolate_root(root, files); !isolated.ok())
+    return isolated.status();
+  std::vector<const proto::File*> all;
+  all.reserve(files.size());
+  for (const proto::File& file : files) all.push_back(&file);
+  return proto::make_bare_codec(all, std::string(root.full_name));
 }
 
 }  // namespace wt::registry

@@ -6,6 +6,7 @@
 
 #include "sim/kernel/status.h"
 #include "sim/registry/schema.h"
+#include "sim/registry/values/codec.h"
 
 namespace wt::registry {
 
@@ -27,5 +28,8 @@ struct RootMessage {
 // Protobuf's field rules. Both must have the same full name.
 StatusOr<std::vector<Incompatibility>> compare_root_messages(const RootMessage& reader,
                                                              const RootMessage& writer);
+
+// The data of the codec is a root message without any framing.
+StatusOr<CodecPtr> root_message_codec(const RootMessage& root);
 
 }  // namespace wt::registry

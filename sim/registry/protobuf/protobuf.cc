@@ -15,6 +15,7 @@
 #include "sim/registry/protobuf/parser.h"
 #include "sim/registry/protobuf/printer.h"
 #include "sim/registry/protobuf/resolver.h"
+#include "sim/registry/protobuf/values.h"
 
 namespace wt::registry {
 namespace {
@@ -77,6 +78,8 @@ class ProtobufSchema final : public Schema {
     return ok_status();
   }
 
+  const proto::File& file() const { return file_; }
+
   SchemaType type() const override { return SchemaType::protobuf; }
   const std::string& text() const override { return text_; }
   std::string normalized_text() const override { return normalized_text_; }
@@ -120,6 +123,13 @@ StatusOr<SchemaPtr> parse_protobuf(std::string_view text, std::span<const Resolv
   auto schema = std::make_shared<ProtobufSchema>(std::move(*file), references);
   if (Status status = schema->complete(text); !status.ok()) return status;
   return SchemaPtr(std::move(schema));
+}
+
+CodecPtr protobuf_codec(const SchemaPtr& schema) {
+  std::vector<const proto::File*> files = {&static_cast<const ProtobufSchema&>(*schema).file()};
+  for (const ResolvedReference* reference : reachable_references(schema->references()))
+    files.push_back(&static_cast<const ProtobufSchema&>(*reference->schema).file());
+  return proto::make_indexed_codec(files);
 }
 
 }  // namespace wt::registry

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "sim/registry/schema.h"
+#include "sim/registry/values/codec.h"
 
 namespace wt::registry {
 
@@ -14,5 +15,8 @@ namespace wt::registry {
 // The stored and the normalized text can be longer than what a client sent, and both must parse again. This
 // function therefore takes more than kMaxSchema_bytes (see limits.h), and the caller limits the request.
 StatusOr<SchemaPtr> parse_protobuf(std::string_view text, std::span<const ResolvedReference> references);
+
+// The schema must come from `parse_protobuf`.
+CodecPtr protobuf_codec(const SchemaPtr& schema);
 
 }  // namespace wt::registry

@@ -1,64 +1,20 @@
 #include "sim/registry/protobuf/wire.h"
 
 #include "sim/formats/schema/protobuf.h"
+#include "sim/registry/protobuf/wire_field.h"
+#include "sim/registry/values/scalars.h"
 
 namespace wt::registry::proto {
-namespace {
-
-constexpr std::uint32_t kWireVarint = 0;
-constexpr std::uint32_t kWireFixed64 = 1;
-constexpr std::uint32_t kWireDelimited = 2;
-constexpr std::uint32_t kWireGroupStart = 3;
-constexpr std::uint32_t kWireGroupEnd = 4;
-constexpr std::uint32_t kWireFixed32 = 5;
-
-std::optional<std::uint64_t> take_varint(std::string_view& rest) {
-  std::uint64_t value = 0;
-  for (int shift = 0; shift < 64 && !rest.empty(); shift += 7) {
-    const auto byte = static_cast<std::uint8_t>(rest.front());
-    rest.remove_prefix(1);
-    value |= static_cast<std::uint64_t>(byte & 0x7F) << shift;
-    if (byte < 0x80) return value;
-  }
-  return std::nullopt;
-}
-
-}  // namespace
 
 std::optional<WireMessage> WireMessage::read(std::string_view bytes) {
   WireMessage message;
-  std::vector<std::uint64_t> open_groups;
   while (!bytes.empty()) {
-    const std::uint64_t key = take_varint(bytes).value_or(0);
-    const std::uint64_t number = key >> 3;
-    const std::uint64_t type = key & 7;
-    if (number == 0) return std::nullopt;
-    if (type == kWireGroupStart) {
-      open_groups.push_back(number);
-      continue;
-    }
-    if (type == kWireGroupEnd && !open_groups.empty() && open_groups.back() == number) {
-      open_groups.pop_back();
-      continue;
-    }
-    if (type == kWireFixed64 || type == kWireFixed32) {
-      const std::size_t size_bytes = type == kWireFixed64 ? 8 : 4;
-      if (size_bytes > bytes.size()) return std::nullopt;
-      bytes.remove_prefix(size_bytes);
-      continue;
-    }
-    const std::optional<std::uint64_t> value = take_varint(bytes);
-    if (value && type == kWireVarint) {
-      message.entries_.push_back({number, false, *value, {}});
-    } else if (value && type == kWireDelimited && *value <= bytes.size()) {
-      message.entries_.push_back({number, true, 0, bytes.substr(0, *value)});
-      bytes.remove_prefix(*value);
-    } else {
-      return std::nullopt;
-    }
-    if (!open_groups.empty()) message.entries_.pop_back();
+    const std::optional<WireField> field = take_field(bytes);
+    if (!field) return std::nullopt;
+    const bool is_delimited = field->type == WireType::delimited;
+    if (is_delimited || field->type == WireType::varint)
+      message.entries_.push_back({field->number, is_delimited, field->bits, field->bytes});
   }
-  if (!open_groups.empty()) return std::nullopt;
   return message;
 }
 
@@ -96,12 +52,12 @@ std::vector<std::uint64_t> WireMessage::varints(std::uint32_t number) const {
 }
 
 void WireWriter::varint(std::uint32_t number, std::int64_t value) {
-  protobuf::put_varint(out_, number << 3 | kWireVarint);
+  out_.text(tag_bytes(number, WireType::varint));
   protobuf::put_varint(out_, static_cast<std::uint64_t>(value));
 }
 
 void WireWriter::text(std::uint32_t number, std::string_view value) {
-  protobuf::put_varint(out_, number << 3 | kWireDelimited);
+  out_.text(tag_bytes(number, WireType::delimited));
   protobuf::put_varint(out_, value.size());
   out_.text(value);
 }

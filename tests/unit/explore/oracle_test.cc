@@ -135,6 +135,20 @@ TEST_CASE("a report shows only the words of a record that do not vary") {
   CHECK(RecordIdentity({&first}, {&second}).quote(first) == "'paid 30 at=*'");
 }
 
+TEST_CASE("a report shows a record as its schema decodes it, or says why it does not") {
+  WrittenRecord first;
+  first.key = first.value = "\x01";
+  first.key_json = "7";
+  WrittenRecord second = first;
+  WrittenRecord undecoded = first;
+  undecoded.value_error = "The data ends early.";
+  first.value_json = R"({"total":19.9,"at":1})";
+  second.value_json = R"({"total":19.9,"at":2})";
+  CHECK(RecordIdentity({&first}, {&second}).quote(first) == R"('{"total":19.9}' (key '7'))");
+  CHECK(RecordIdentity({&undecoded}, {&undecoded}).quote(undecoded) ==
+        R"('\x01' (key '7') (not decoded: The data ends early.))");
+}
+
 TEST_CASE("an aborted read counts against the service only when the service is the reader") {
   Faulty run;
   run.bill(1);

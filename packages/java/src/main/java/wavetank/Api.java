@@ -592,6 +592,29 @@ public final class Api {
     }
   }
 
+  public static final class SchemaChoice extends ApiObject {
+    public SchemaChoice() {
+    }
+
+    /** The subject. Without it, the subject is TOPIC-value or TOPIC-key. */
+    public SchemaChoice subject(String subject) {
+      set("subject", subject);
+      return this;
+    }
+
+    /** The version. Without it, the latest one is used. */
+    public SchemaChoice version(int version) {
+      set("version", version);
+      return this;
+    }
+
+    /** The name of a Protobuf message. Without it, the first one is used. */
+    public SchemaChoice message(String message) {
+      set("message", message);
+      return this;
+    }
+  }
+
   public static final class NewRecord extends ApiObject {
     public NewRecord() {
     }
@@ -644,6 +667,30 @@ public final class Api {
     /** The headers in their order, instead of {@code headers}. Names may repeat, and values may be bytes. */
     public NewRecord headerList(List<NewHeader> headerList) {
       set("header_list", headerList);
+      return this;
+    }
+
+    /** The value as JSON text, which is encoded with a schema of the Kafka schema registry. */
+    public NewRecord valueJson(String valueJson) {
+      set("value_json", valueJson);
+      return this;
+    }
+
+    /** The same for the key. */
+    public NewRecord keyJson(String keyJson) {
+      set("key_json", keyJson);
+      return this;
+    }
+
+    /** The schema for {@code value_json}. */
+    public NewRecord schema(SchemaChoice schema) {
+      set("schema", schema);
+      return this;
+    }
+
+    /** The schema for {@code key_json}. */
+    public NewRecord keySchema(SchemaChoice keySchema) {
+      set("key_schema", keySchema);
       return this;
     }
   }
@@ -1091,6 +1138,12 @@ public final class Api {
     /** Whether to include the records of open and aborted transactions. The default is false. */
     public ReadRecordsRequest uncommitted(boolean uncommitted) {
       set("uncommitted", uncommitted);
+      return this;
+    }
+
+    /** Whether to decode keys and values with their schemas. The default is true. */
+    public ReadRecordsRequest decode(boolean decode) {
+      set("decode", decode);
       return this;
     }
   }
@@ -2886,6 +2939,11 @@ public final class Api {
     public String subject() {
       return get("subject", ApiObject::asString);
     }
+
+    /** The full name of a decoded Protobuf message of the Kafka schema registry. */
+    public String message() {
+      return get("message", ApiObject::asString);
+    }
   }
 
   public static final class StoredHeader extends ApiObject {
@@ -2970,6 +3028,26 @@ public final class Api {
     public List<StoredHeader> headerList() {
       return get("header_list", listOf(StoredHeader::new));
     }
+
+    /** The value as JSON text, if it was decoded with its schema. */
+    public String valueJson() {
+      return get("value_json", ApiObject::asString);
+    }
+
+    /** The same for the key. */
+    public String keyJson() {
+      return get("key_json", ApiObject::asString);
+    }
+
+    /** The reason, if the value should have a schema and does not decode. */
+    public String valueError() {
+      return get("value_error", ApiObject::asString);
+    }
+
+    /** The same for the key. */
+    public String keyError() {
+      return get("key_error", ApiObject::asString);
+    }
   }
 
   public static final class Continuation extends ApiObject {
@@ -2998,7 +3076,10 @@ public final class Api {
       return get("records", listOf(StoredRecord::new));
     }
 
-    /** The partitions in which reading stopped early, at {@code limit} records or after 8 MiB. */
+    /**
+     * The partitions in which reading stopped early, at {@code limit} records, after 8 MiB, or after 64 MiB
+     * of decoded JSON in all partitions.
+     */
     public List<Continuation> more() {
       return get("more", listOf(Continuation::new));
     }

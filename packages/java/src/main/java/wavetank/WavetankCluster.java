@@ -337,6 +337,12 @@ public class WavetankCluster implements AutoCloseable {
     call("POST", "/v1/topics/" + quoted(topic) + "/records", Map.of("records", List.of(record)));
   }
 
+  /** Writes JSON text as the latest schema of the subject encodes it. The key is plain text, and may be null. */
+  public void writeJson(String topic, String subject, String key, String json) {
+    Api.NewRecord record = new Api.NewRecord().valueJson(json).schema(new Api.SchemaChoice().subject(subject));
+    api().writeRecords(new Api.WriteRecordsRequest(topic, List.of(key == null ? record : record.key(key))));
+  }
+
   /** A record in a topic. Key and value may be null. */
   public interface Read {
     int partition();
@@ -355,7 +361,7 @@ public class WavetankCluster implements AutoCloseable {
         .toList();
   }
 
-  /** Returns the same records as {@link #records}, with their timestamps, headers and schemas. */
+  /** Returns the same records as {@link #records}, with their timestamps, headers, schemas and decoded JSON. */
   public List<Api.StoredRecord> storedRecords(String topic) {
     List<Api.StoredRecord> records = new ArrayList<>();
     Deque<Api.ReadRecordsRequest> unread = new ArrayDeque<>(List.of(new Api.ReadRecordsRequest(topic)));

@@ -34,6 +34,14 @@ class ApiTest {
   }
 
   @Test
+  void recordsAreEncodedAndDecoded() {
+    tank.api().registryRequest(
+        new Api.RegistryRequestRequest("/subjects/totals/versions").method("POST").body("{\"schema\":\"\\\"float\\\"\"}"));
+    tank.writeJson("orders", "totals", "k", "19.90");
+    assertEquals("19.9", tank.storedRecords("orders").get(0).valueJson());
+  }
+
+  @Test
   void recordsReadsToTheEnd() {
     write(0, 6000);
     write(6000, 12_001);
