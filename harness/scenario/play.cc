@@ -304,7 +304,7 @@ class Player {
     work.answer = std::move(answer);
   }
   void note_written(const Step& step, clients::History::Moment begun, const object* answer) {
-    if (step.word() == "write_records") witness_.see_written(step, begun, answer, cluster_.image());
+    if (step.word() == "write_records") witness_.see_written(step, begun, answer, cluster_);
   }
   // Takes the answer when it is there by now.
   void look_for_answer(Background& work) {

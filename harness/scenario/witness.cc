@@ -4,6 +4,7 @@
 
 #include "harness/journal/json_access.h"
 #include "sim/broker/settings.h"
+#include "sim/cluster/commands/record_schema.h"
 #include "sim/controller/names.h"
 
 namespace wt::harness::scenario {
@@ -13,6 +14,7 @@ using clients::History;
 using cluster::json::object;
 using cluster::json::value;
 
+using json_access::bytes_at;
 using json_access::member;
 using json_access::optional_text;
 using json_access::text_at;
@@ -41,6 +43,20 @@ void add_topics_changed_by(const object& request, std::set<std::string>& out) {
   if (request.contains("topic")) out.insert(topic_at(request, "topic"));
   const StatusOr<object> body = cluster::parse_object(optional_text(member(request, "body")).value_or("{}"));
   if (body.ok()) add_topics(*body, false, out);
+}
+
+// Returns the bytes that `write_records` makes of the key or the value of a record, as readers will see them.
+std::optional<std::string> written_part(const object& record, const std::string& part,
+                                        const std::string& topic, cluster::commands::RecordCodecs& codecs) {
+  const std::optional<std::string> json = optional_text(member(record, part + "_json"));
+  if (!json) return bytes_at(record, part);
+  const value& schema = member(record, part == "key" ? "key_schema" : "schema");
+  const cluster::commands::SchemaChoice choice{
+      optional_text(member(schema, "subject")),
+      json_access::optional_number<std::int32_t>(member(schema, "version")),
+      optional_text(member(schema, "message"))};
+  // What cannot be encoded has not been written.
+  return codecs.encode(topic, part, choice, *json).value_or("");
 }
 
 }  // namespace
@@ -83,7 +99,7 @@ void Witness::see(const Step& step, const cluster::Cluster& cluster) {
 }
 
 void Witness::see_written(const Step& step, History::Moment begun, const object* answer,
-                          const controller::ImagePtr& image) {
+                          cluster::Cluster& cluster) {
   const value* const records = step.call.if_contains("records");
   if (records == nullptr) return;
   const value* const places = answer == nullptr ? nullptr : answer->if_contains("records");
@@ -92,22 +108,24 @@ void Witness::see_written(const Step& step, History::Moment begun, const object*
     history_.clients.push_back({"write_records", false, false, "", {}});
   }
   const std::string topic = topic_at(step.call, "topic");
+  const controller::ImagePtr image = cluster.image();
+  cluster::commands::RecordCodecs codecs(cluster);
   const controller::TopicState* const known = image == nullptr ? nullptr : image->topic(topic);
   for (std::size_t i = 0; i < records->as_array().size(); ++i) {
     const object& record = records->as_array()[i].as_object();
     History::Write write;
     write.client = *outsider_;
-    write.key = optional_text(member(record, "key"));
-    write.value = text_at(record, "value");
-    write.tombstone =
-        !record.contains("value") && !record.contains("value_base64") && !record.contains("value_json");
+    write.key = written_part(record, "key", topic, codecs);
+    const std::optional<std::string> bytes = written_part(record, "value", topic, codecs);
+    write.value = bytes.value_or("");
+    write.tombstone = !bytes;
     write.begun = begun;
     write.ended = ++history_.last;
     if (places != nullptr) {
       const object& place = places->as_array().at(i).as_object();
       write.place = {topic, place.at("partition").to_number<std::int32_t>()};
       write.offset = place.at("offset").to_number<std::int64_t>();
-      if (record.contains("value") || write.tombstone) write.fate = Fate::done;
+      write.fate = Fate::done;
       history_.writes.push_back(std::move(write));
       continue;
     }

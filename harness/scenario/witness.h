@@ -20,7 +20,7 @@ class Witness {
   void see(const Step& step, const cluster::Cluster& cluster);
   // Records that were written without a client since `begun`. `answer`: null when there is none.
   void see_written(const Step& step, clients::History::Moment begun, const cluster::json::object* answer,
-                   const controller::ImagePtr& image);
+                   cluster::Cluster& cluster);
   const clients::Audit& known() const noexcept { return known_; }
 
  private:
