@@ -104,10 +104,26 @@ struct LiveViewRequest {
   }
 };
 
+struct CutLink {
+  std::string sender;
+  std::string receiver;
+  bool blocked = false;
+  bool clogged = false;
+
+  void describe(Table& table) {
+    table.name("CutLink");
+    table.field("sender", sender, "The sending node.");
+    table.field("receiver", receiver, "The receiving node.");
+    table.field("blocked", blocked, "Whether the link drops messages.");
+    table.field("clogged", clogged, "Whether the link holds messages.");
+  }
+};
+
 struct LiveView : commands::Overview {
   std::string clock;
   std::int64_t change = 0;
   std::vector<commands::Json> events;
+  std::vector<CutLink> links;
 
   void describe(Table& table) {
     Overview::describe(table);
@@ -115,6 +131,7 @@ struct LiveView : commands::Overview {
     table.field("clock", clock, "The mode of the clock.");
     table.field("change", change, "The number of the latest change of the timeline.");
     table.field("events", events, "The latest 2,000 events of the timeline that have changed since `after`.");
+    table.field("links", links, "The links that are blocked or clogged.");
   }
 };
 

@@ -146,6 +146,7 @@ std::string CoreBackend::overview(std::uint64_t after) {
   json::object out = json::parse(query(R"({"get":"overview"})")).as_object();
   refresh_timeline();
   out["clock"] = std::string(clock_mode_name(core_.options().clock));
+  out["links"] = timeline_.cut_links();
   out["change"] = timeline_.events().last_change();
   out["events"] = describe_events(timeline_.events(), core_.simulated().kernel().epoch(), after, kMostEvents);
   return json::serialize(out);

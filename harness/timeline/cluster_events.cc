@@ -45,17 +45,6 @@ struct Changes {
   }
 };
 
-std::string loss_text(const broker::replicated::Loss& loss) {
-  using broker::replicated::LossCause;
-  const char* cause = "the new leader had not fetched them";
-  if (loss.cause == LossCause::unclean_election) cause = "an unclean election";
-  if (loss.cause == LossCause::last_known_leader) cause = "the last known leader came back without them";
-  if (loss.cause == LossCause::lost_disk) cause = "the last in-sync replica came back without them";
-  return loss.topic + "-" + std::to_string(loss.partition) + " lost offsets " + std::to_string(loss.begin) +
-         " to " + std::to_string(loss.end - 1) + " (" + cause + "); " + std::to_string(loss.acknowledged) +
-         " had been acknowledged";
-}
-
 // The first few, and how many more.
 std::string joined(const std::vector<std::string>& sentences) {
   constexpr std::size_t kMost = 3;
@@ -67,6 +56,17 @@ std::string joined(const std::vector<std::string>& sentences) {
 }
 
 }  // namespace
+
+std::string loss_text(const broker::replicated::Loss& loss) {
+  using broker::replicated::LossCause;
+  const char* cause = "the new leader had not fetched them";
+  if (loss.cause == LossCause::unclean_election) cause = "an unclean election";
+  if (loss.cause == LossCause::last_known_leader) cause = "the last known leader came back without them";
+  if (loss.cause == LossCause::lost_disk) cause = "the last in-sync replica came back without them";
+  return loss.topic + "-" + std::to_string(loss.partition) + " lost offsets " + std::to_string(loss.begin) +
+         " to " + std::to_string(loss.end - 1) + " (" + cause + "); " + std::to_string(loss.acknowledged) +
+         " had been acknowledged";
+}
 
 std::string server_name(const Kernel& kernel, ProcessId process) {
   const std::string_view name = kernel.process_name(process);

@@ -5,12 +5,15 @@
 #include <string>
 
 #include "harness/timeline/event.h"
+#include "sim/broker/replicated/oracle.h"
 #include "sim/cluster/cluster.h"
 
 namespace wt::harness {
 
 // "broker 3", "controller" or "registry". Empty for other processes, such as simulated clients.
 std::string server_name(const Kernel& kernel, ProcessId process);
+// The report finds the partition of a loss by the start of this text, "orders-0 lost offsets 3 to 7".
+std::string loss_text(const broker::replicated::Loss& loss);
 
 class ClusterEvents {
  public:

@@ -1,7 +1,10 @@
 #include "harness/timeline/cluster_state.h"
 
+#include "harness/timeline/cluster_events.h"
 #include "harness/timeline/text.h"
+#include "sim/cluster/commands/states.h"
 #include "sim/cluster/descriptions.h"
+#include "sim/cluster/replication.h"
 #include "sim/controller/names.h"
 
 namespace wt::harness {
@@ -15,7 +18,9 @@ void add_rules(const FaultRules& rules, std::string& out) {
     out += "  " + std::to_string(state.id) + "  " + state.rule.point;
     if (!state.rule.topic.empty()) out += " of " + printable(state.rule.topic);
     if (!state.rule.group.empty()) out += " of group " + printable(state.rule.group);
-    out += ": " + std::string(fault_action_name(state.rule.action)) + ", ";
+    const cluster::commands::RuleState named = cluster::commands::rule_state(state);
+    if (named.api_name) out += " for " + *named.api_name;
+    out += ": " + named.action + (named.error_name ? " with " + *named.error_name : "") + ", ";
     out += state.hits == 0 ? "never hit" : "hit " + hits;
     out += "\n";
   }
@@ -85,6 +90,16 @@ void add_subscriptions(cluster::Cluster& cluster, std::string& out) {
   if (listed > kMost) out += "  … and " + std::to_string(listed - kMost) + " more subscriptions\n";
 }
 
+void add_losses(const cluster::Cluster& cluster, std::string& out) {
+  constexpr std::size_t kMost = 10;
+  if (cluster.replication() == nullptr) return;
+  std::size_t listed = 0;
+  for (const broker::replicated::Loss& loss : cluster.replication()->oracle().losses()) {
+    if (loss.acknowledged > 0 && ++listed <= kMost) out += "  " + loss_text(loss) + "\n";
+  }
+  if (listed > kMost) out += "  … and " + std::to_string(listed - kMost) + " more losses\n";
+}
+
 void add_groups(const cluster::Cluster& cluster, std::string& out) {
   for (const std::string& id : cluster.groups()) {
     const auto group = cluster.group(id);
@@ -128,6 +143,7 @@ std::string state_text(cluster::Cluster& cluster) {
   add_rules(cluster.rules(), out);
   out += "now:\n";
   add_partitions(cluster, out);
+  add_losses(cluster, out);
   add_groups(cluster, out);
   add_subscriptions(cluster, out);
   return out;

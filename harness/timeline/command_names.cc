@@ -6,24 +6,17 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <limits>
 #include <string>
 #include <vector>
 
 #include "harness/journal/json_access.h"
-#include "sim/faults/point.h"
-#include "sim/formats/error_code.h"
-#include "sim/kafka/wire/api.h"
-#include "sim/pulsar/handlers/command_fields.h"
-#include "sim/pulsar/wire/command_types.h"
+#include "sim/cluster/commands/rule_names.h"
 
 namespace wt::harness {
 namespace {
 
 using cluster::json::object;
 using cluster::json::value;
-
-constexpr std::int64_t kMaxKafkaCode = std::numeric_limits<std::int16_t>::max();
 
 std::optional<std::int64_t> take_number(object& call, const char* field) {
   const std::optional<std::int64_t> number = json_access::optional_number(json_access::member(call, field));
@@ -32,28 +25,15 @@ std::optional<std::int64_t> take_number(object& call, const char* field) {
 }
 
 void name_api(object& call, const std::string& point) {
-  const std::int64_t key = json_access::number_at(call, "api_key", -1);
-  if (key < 0 || key > kMaxKafkaCode) return;
-  if (point.starts_with("pulsar.")) {
-    const pulsar::CommandInfo* const command = pulsar::find_command(static_cast<std::int32_t>(key));
-    if (command == nullptr) return;
-    call["command"] = command->name;
-  } else {
-    const kafka::ApiSpec* const api = kafka::find_api(static_cast<std::int16_t>(key));
-    if (api == nullptr) return;
-    call["api"] = api->name;
-  }
+  const std::optional<std::string> name =
+      cluster::commands::api_name_at(point, json_access::number_at(call, "api_key", -1));
+  if (!name) return;
+  call[point.starts_with("pulsar.") ? "command" : "api"] = *name;
   call.erase("api_key");
 }
 
 std::string error_text(std::int64_t code, const std::string& point) {
-  if (code >= kFirstPulsarError && code < kFirstPulsarError + std::ssize(pulsar::kErrorNames))
-    return std::string(pulsar::kErrorNames[static_cast<std::size_t>(code - kFirstPulsarError)]);
-  if (!point.starts_with("registry.") && code >= -1 && code <= kMaxKafkaCode) {
-    const auto error = static_cast<ErrorCode>(code);
-    if (error_from_name(error_name(error)) == error) return std::string(error_name(error));
-  }
-  return absl::StrCat("error ", code);
+  return cluster::commands::error_name_at(point, code).value_or(absl::StrCat("error ", code));
 }
 
 void use_milliseconds(object& call) {

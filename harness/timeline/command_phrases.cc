@@ -5,6 +5,7 @@
 #include <charconv>
 #include <vector>
 
+#include "harness/journal/json_access.h"
 #include "harness/timeline/command_names.h"
 #include "harness/timeline/text.h"
 
@@ -253,6 +254,20 @@ std::string error_text(const value& error) {
   return (was_attempted ? "failed: " : "rejected: ") + message;
 }
 
+// "partition 0, offsets 2 to 6" for records that were written to one partition, and nothing for other lists.
+std::optional<std::string> positions_text(const cluster::json::array& records) {
+  const std::int64_t partition = json_access::number_at(records.front(), "partition", -1);
+  const bool are_positions = std::ranges::all_of(records, [partition](const value& record) {
+    return record.is_object() && record.get_object().size() == 2 && record.get_object().contains("offset") &&
+           json_access::number_at(record, "partition", -1) == partition;
+  });
+  if (partition < 0 || !are_positions) return std::nullopt;
+  const std::string first = text_of(records.front().at("offset"));
+  return "partition " + std::to_string(partition) +
+         (records.size() == 1 ? ", offset " + first
+                              : ", offsets " + first + " to " + text_of(records.back().at("offset")));
+}
+
 std::string outcome_text(const object& response, const object* of_interest) {
   if (const value* error = response.if_contains("error")) return error_text(*error);
   if (const value* offset = response.if_contains("base_offset")) return "offset " + text_of(*offset);
@@ -265,8 +280,10 @@ std::string outcome_text(const object& response, const object* of_interest) {
   }
   if (const value* entry = response.if_contains("entry"))
     return *entry == -1 ? "duplicate" : "entry " + text_of(*entry);
-  if (const value* records = response.if_contains("records"); records != nullptr && records->is_array())
-    return records->get_array().empty() ? "no records" : text_of(*records);
+  if (const value* records = response.if_contains("records"); records != nullptr && records->is_array()) {
+    if (records->get_array().empty()) return "no records";
+    return positions_text(records->get_array()).value_or(text_of(*records));
+  }
   if (of_interest == nullptr) return "";
   std::vector<std::string> parts;
   for (const auto& field : *of_interest) {

@@ -13,6 +13,7 @@
 #include "sim/kafka/wire/messages/offsets.h"
 #include "sim/kafka/wire/messages/produce.h"
 #include "sim/kafka/wire/messages/producers.h"
+#include "sim/kafka/wire/messages/share_fetch.h"
 #include "sim/kafka/wire/messages/topics.h"
 #include "sim/kafka/wire/messages/transactions.h"
 
@@ -71,9 +72,10 @@ ErrorCode first_error(const schema::Table& table, const void* object) {
 }
 
 bool is_routine(std::string_view api) {
-  constexpr std::array<std::string_view, 8> kRoutine = {
-      "Fetch",       "Heartbeat",   "ConsumerGroupHeartbeat", "Metadata", "FindCoordinator",
-      "ApiVersions", "ListOffsets", "StreamsGroupHeartbeat"};
+  constexpr auto kRoutine = std::to_array<std::string_view>(
+      {"Fetch", "Heartbeat", "ConsumerGroupHeartbeat", "Metadata", "FindCoordinator", "ApiVersions",
+       "ListOffsets", "StreamsGroupHeartbeat", "ShareGroupHeartbeat", "GetTelemetrySubscriptions",
+       "PushTelemetry"});
   return std::find(kRoutine.begin(), kRoutine.end(), api) != kRoutine.end();
 }
 
@@ -106,6 +108,32 @@ ResponsePhrase fetched(const FetchResponse& response) {
   }
   if (all.records == 0) return {"no records", false, true};
   return {counted(all.records, "record") + " from " + offsets(all.first_offset, 1)};
+}
+
+bool acknowledges(const ShareFetchRequest& request) {
+  return std::ranges::any_of(request.topics, [](const ShareFetchRequest::FetchTopic& topic) {
+    return std::ranges::any_of(topic.partitions, [](const ShareFetchRequest::FetchPartition& partition) {
+      return !partition.acknowledgement_batches.empty();
+    });
+  });
+}
+
+// "3 records from offset 4, delivery 2"
+ResponsePhrase acquired(const ShareFetchResponse& response, const RequestPhrase& request) {
+  Content all;
+  std::int16_t delivery = 0;
+  for (const auto& topic : response.responses) {
+    for (const auto& partition : topic.partitions) {
+      for (const auto& range : partition.acquired_records) {
+        if (all.first_offset < 0) all.first_offset = range.first_offset;
+        all.records += range.last_offset - range.first_offset + 1;
+        delivery = std::max(delivery, range.delivery_count);
+      }
+    }
+  }
+  if (all.records == 0) return {"no records", false, request.routine};
+  return {counted(all.records, "record") + " from " + offsets(all.first_offset, 1) +
+          (delivery > 1 ? ", delivery " + std::to_string(delivery) : "")};
 }
 
 ResponsePhrase synced(const SyncGroupResponse& response) {
@@ -145,6 +173,8 @@ RequestPhrase describe_request(const SeenRequest& seen, const schema::AnyMessage
     out.one_way = produce->acks == 0;
   } else if (const auto* fetch = body.get<FetchRequest>()) {
     out.text += and_more(more_partitions(fetch->topics, &FetchRequest::FetchTopic::partitions));
+  } else if (const auto* share_fetch = body.get<ShareFetchRequest>()) {
+    out.routine = !acknowledges(*share_fetch);
   } else if (const auto* commit = body.get<OffsetCommitRequest>();
              commit != nullptr && !commit->topics.empty() && !commit->topics[0].partitions.empty()) {
     out.text += " at " + std::to_string(commit->topics[0].partitions[0].committed_offset);
@@ -161,6 +191,7 @@ ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPh
   ResponsePhrase out;
   if (const auto* produce = body.get<ProduceResponse>()) out = produced(*produce, request);
   if (const auto* fetch = body.get<FetchResponse>()) return fetched(*fetch);
+  if (const auto* share_fetch = body.get<ShareFetchResponse>()) return acquired(*share_fetch, request);
   if (const auto* join = body.get<JoinGroupResponse>())
     out.text = "generation " + std::to_string(join->generation_id);
   if (const auto* sync = body.get<SyncGroupResponse>()) out = synced(*sync);

@@ -6,6 +6,7 @@
 #include "harness/timeline/cluster_state.h"
 #include "harness/timeline/command_phrases.h"
 #include "harness/timeline/coordinator_events.h"
+#include "harness/timeline/cut_links.h"
 #include "harness/timeline/pulsar_events.h"
 #include "harness/timeline/request_events.h"
 #include "harness/timeline/schema_events.h"
@@ -28,6 +29,7 @@ class Timeline::Observer final : public TraceObserver {
   void on_text(std::uint64_t hash, std::string_view text) override { texts_.add(hash, text); }
   void on_record(const TraceRecord& record) override {
     servers.on_record(record);
+    if (!faults_only_) links.on_record(record);
     if (!faults_only_) coordinators_.on_record(record, texts_);
     if (!faults_only_) add_pulsar_event(kernel_, record, texts_, events_);
     add_schema_event(kernel_, record, texts_, events_);
@@ -37,6 +39,7 @@ class Timeline::Observer final : public TraceObserver {
   ClusterEvents servers;
   RequestEvents requests;
   PulsarEvents pulsar;
+  CutLinks links;
 
  private:
   CoordinatorEvents coordinators_;
@@ -91,6 +94,10 @@ void Timeline::name_rule(RuleId rule, std::string_view name) {
 
 std::uint64_t Timeline::leader_changes() const noexcept {
   return observer_->servers.leader_changes();
+}
+
+cluster::json::array Timeline::cut_links() const {
+  return observer_->links.describe(cluster_.links());
 }
 
 std::uint64_t Timeline::add_command(const cluster::json::object& call) {

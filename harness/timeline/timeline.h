@@ -58,6 +58,8 @@ class Timeline {
   const EventList& events() const noexcept { return events_; }
   // Whoever draws leaders looks at them again when this has grown.
   std::uint64_t leader_changes() const noexcept;
+  // Returns the links that are blocked or clogged, as the live view lists them.
+  cluster::json::array cut_links() const;
 
   // What is shown below a failed test: the latest events, then the state of rules, partitions, groups and
   // subscriptions.

@@ -751,6 +751,21 @@ struct GetSubscriptionRequest {
   }
 };
 
+struct GetSchemaRequest {
+  // A subject of the schema registry.
+  std::optional<std::string> subject{};
+  // A topic with Pulsar schemas, instead of `subject`.
+  std::optional<std::string> topic{};
+  // The version. Those of a subject count from 1, and Pulsar's from 0.
+  std::int32_t version{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("subject", self.subject);
+    visit("topic", self.topic);
+    visit("version", self.version);
+  }
+};
+
 struct RegistryRequestRequest {
   // The HTTP method. It is one of GET, POST, PUT, DELETE. The default is GET.
   std::optional<std::string> method{};
@@ -1373,6 +1388,24 @@ struct RunProgramRequest {
     visit("rounds", self.rounds);
     visit("every_ms", self.every_ms);
     visit("operations", self.operations);
+  }
+};
+
+struct GetAclsRequest {
+  // The greatest number of items to return. The default is 1000.
+  std::optional<std::int64_t> limit{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("limit", self.limit);
+  }
+};
+
+struct GetQuotasRequest {
+  // The greatest number of items to return. The default is 1000.
+  std::optional<std::int64_t> limit{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("limit", self.limit);
   }
 };
 
@@ -2339,6 +2372,18 @@ struct RegistryState {
   }
 };
 
+struct SchemaText {
+  // The type of the schema, such as AVRO.
+  std::string type{};
+  // The text of the schema. Pulsar's primitive types have none.
+  std::string definition{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("type", self.type);
+    visit("definition", self.definition);
+  }
+};
+
 struct RegistryResponse {
   // The HTTP status. An error of the registry is no failure of the command.
   std::int32_t status{};
@@ -2373,11 +2418,23 @@ struct FaultPointList {
   std::vector<FaultPoint> about{};
   // Further names, each of which stands for a fault point and the API that it names.
   std::map<std::string, std::string> aliases{};
+  // The names that a rule's `api` takes.
+  std::vector<std::string> kafka_apis{};
+  // The names that a rule's `error` takes at Kafka's points.
+  std::vector<std::string> kafka_errors{};
+  // The names that a rule's `command` takes.
+  std::vector<std::string> pulsar_commands{};
+  // The names that a rule's `error` takes at Pulsar's points.
+  std::vector<std::string> pulsar_errors{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("points", self.points);
     visit("about", self.about);
     visit("aliases", self.aliases);
+    visit("kafka_apis", self.kafka_apis);
+    visit("kafka_errors", self.kafka_errors);
+    visit("pulsar_commands", self.pulsar_commands);
+    visit("pulsar_errors", self.pulsar_errors);
   }
 };
 
@@ -2418,6 +2475,20 @@ struct RuleState {
   std::optional<std::int64_t> steps{};
   // Whether the rule starts another instance of a client's process.
   bool restart{};
+  // The Kafka API or the Pulsar command that `api_key` stands for.
+  std::optional<std::string> api_name{};
+  // The error with which it responds, or the code of one without a name.
+  std::optional<std::string> error_name{};
+  // The delay of its action.
+  std::optional<std::int64_t> delay_us{};
+  // The broker that its action kills or elects.
+  std::optional<std::int32_t> target_broker{};
+  // How many matching passes it skips first.
+  std::optional<std::int64_t> skip{};
+  // The distance between the passes at which it acts, if that is more than 1.
+  std::optional<std::int64_t> every{};
+  // The chance that it acts at a pass, unless that is certain.
+  std::optional<std::int64_t> probability_ppm{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("rule", self.rule);
@@ -2438,6 +2509,13 @@ struct RuleState {
     visit("count", self.count);
     visit("steps", self.steps);
     visit("restart", self.restart);
+    visit("api_name", self.api_name);
+    visit("error_name", self.error_name);
+    visit("delay_us", self.delay_us);
+    visit("target_broker", self.target_broker);
+    visit("skip", self.skip);
+    visit("every", self.every);
+    visit("probability_ppm", self.probability_ppm);
   }
 };
 
@@ -2822,15 +2900,84 @@ struct WarningList {
   }
 };
 
+struct AclState {
+  // The principal, such as `User:alice`.
+  std::string principal{};
+  // The client's host, or `*`.
+  std::string host{};
+  // The effect. It is one of Allow, Deny.
+  std::string permission{};
+  // The operation as `kafka-acls` names it, such as `Read`.
+  std::string operation{};
+  // The type of the resource, such as `Topic`.
+  std::string resource_type{};
+  // The name of the resource, or `*`.
+  std::string resource_name{};
+  // Whether the name is a prefix.
+  bool prefixed{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("principal", self.principal);
+    visit("host", self.host);
+    visit("permission", self.permission);
+    visit("operation", self.operation);
+    visit("resource_type", self.resource_type);
+    visit("resource_name", self.resource_name);
+    visit("prefixed", self.prefixed);
+  }
+};
+
+struct AclList {
+  // The first ACLs, by resource.
+  std::vector<AclState> acls{};
+  // How many there are, including those beyond `limit`.
+  std::int64_t total{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("acls", self.acls);
+    visit("total", self.total);
+  }
+};
+
+struct QuotaState {
+  // The name of the `user`, `client-id` or `ip`, or `<default>`.
+  std::map<std::string, std::string> entity{};
+  // The value of each quota, such as `producer_byte_rate`.
+  std::map<std::string, std::string> limits{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("entity", self.entity);
+    visit("limits", self.limits);
+  }
+};
+
+struct QuotaList {
+  // The first entities that have a quota.
+  std::vector<QuotaState> quotas{};
+  // How many there are, including those beyond `limit`.
+  std::int64_t total{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("quotas", self.quotas);
+    visit("total", self.total);
+  }
+};
+
 struct OverviewTopic {
   // The name of the topic.
   std::string name{};
   // One row of numbers for each partition, in the order of `columns`.
   std::vector<std::vector<std::int64_t>> partitions{};
+  // The replicas of each partition.
+  std::vector<std::vector<std::int32_t>> replicas{};
+  // The in-sync replicas of each partition.
+  std::vector<std::vector<std::int32_t>> isr{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("name", self.name);
     visit("partitions", self.partitions);
+    visit("replicas", self.replicas);
+    visit("isr", self.isr);
   }
 };
 
@@ -2863,12 +3010,19 @@ struct Overview {
   std::vector<GroupState> groups{};
   // The first 200 transactional ids.
   std::vector<TransactionState> transactions{};
-  // The total numbers of `groups` and `transactions`.
+  // The total numbers of `groups` and `transactions`, and the `lost_acknowledged` records and
+  // `dropped_losses` of `get_losses`.
   std::map<std::string, std::int64_t> counts{};
   // All fault rules.
   std::vector<RuleState> rules{};
   // The schema registry, if the cluster has one.
   std::optional<RegistryState> registry{};
+  // The kind of the cluster's logs. It is one of shared, replicated.
+  std::string log_kind{};
+  // The status of each bookie, from bookie 1 on: `running` or `down`.
+  std::vector<std::string> bookies{};
+  // The brokers that are not down and accept no client connections.
+  std::vector<std::int32_t> closed_ports{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("cluster_id", self.cluster_id);
@@ -2888,6 +3042,9 @@ struct Overview {
     visit("counts", self.counts);
     visit("rules", self.rules);
     visit("registry", self.registry);
+    visit("log_kind", self.log_kind);
+    visit("bookies", self.bookies);
+    visit("closed_ports", self.closed_ports);
   }
 };
 
@@ -3098,6 +3255,10 @@ class Client {
   RegistryState get_registry() const {
     return detail::call<RegistryState>(*cluster_, "get", "registry", Nothing());
   }
+  // Returns a schema of the registry or of a Pulsar topic, without a request to either.
+  SchemaText get_schema(const GetSchemaRequest& fields) const {
+    return detail::call<SchemaText>(*cluster_, "get", "schema", fields);
+  }
   // Kills the schema registry. Its schemas survive.
   void crash_registry() const {
     return detail::call<void>(*cluster_, "do", "crash_registry", Nothing());
@@ -3298,6 +3459,14 @@ class Client {
   // Returns what was accepted without effect, or is not implemented.
   WarningList get_warnings() const {
     return detail::call<WarningList>(*cluster_, "get", "warnings", Nothing());
+  }
+  // Lists the ACLs in the cluster's metadata.
+  AclList get_acls(const GetAclsRequest& fields = {}) const {
+    return detail::call<AclList>(*cluster_, "get", "acls", fields);
+  }
+  // Lists the client quotas in the cluster's metadata.
+  QuotaList get_quotas(const GetQuotasRequest& fields = {}) const {
+    return detail::call<QuotaList>(*cluster_, "get", "quotas", fields);
   }
   // Removes all rules, restores links, ports, disks and API versions, restarts dead processes and deletes the
   // records of all topics. Topics, configs, groups and schemas stay.

@@ -468,6 +468,15 @@ export interface GetSubscriptionRequest {
   subscription: string;
 }
 
+export interface GetSchemaRequest {
+  /** A subject of the schema registry. */
+  subject?: string;
+  /** A topic with Pulsar schemas, instead of `subject`. */
+  topic?: string;
+  /** The version. Those of a subject count from 1, and Pulsar's from 0. */
+  version: number;
+}
+
 export interface RegistryRequestRequest {
   /** The HTTP method. It is one of GET, POST, PUT, DELETE. The default is GET. */
   method?: 'GET' | 'POST' | 'PUT' | 'DELETE';
@@ -876,6 +885,16 @@ export interface RunProgramRequest {
    * `client`.
    */
   operations: Array<unknown>;
+}
+
+export interface GetAclsRequest {
+  /** The greatest number of items to return. The default is 1000. */
+  limit?: number;
+}
+
+export interface GetQuotasRequest {
+  /** The greatest number of items to return. The default is 1000. */
+  limit?: number;
 }
 
 export interface GetOperationRequest {
@@ -1602,6 +1621,13 @@ export interface RegistryState {
   subjects: Array<SubjectState>;
 }
 
+export interface SchemaText {
+  /** The type of the schema, such as AVRO. */
+  type: string;
+  /** The text of the schema. Pulsar's primitive types have none. */
+  definition: string;
+}
+
 export interface RegistryResponse {
   /** The HTTP status. An error of the registry is no failure of the command. */
   status: number;
@@ -1625,6 +1651,14 @@ export interface FaultPointList {
   about: Array<FaultPoint>;
   /** Further names, each of which stands for a fault point and the API that it names. */
   aliases: Record<string, string>;
+  /** The names that a rule's `api` takes. */
+  kafka_apis: Array<string>;
+  /** The names that a rule's `error` takes at Kafka's points. */
+  kafka_errors: Array<string>;
+  /** The names that a rule's `command` takes. */
+  pulsar_commands: Array<string>;
+  /** The names that a rule's `error` takes at Pulsar's points. */
+  pulsar_errors: Array<string>;
 }
 
 export interface RuleState {
@@ -1664,6 +1698,20 @@ export interface RuleState {
   steps?: number;
   /** Whether the rule starts another instance of a client's process. */
   restart: boolean;
+  /** The Kafka API or the Pulsar command that `api_key` stands for. */
+  api_name?: string;
+  /** The error with which it responds, or the code of one without a name. */
+  error_name?: string;
+  /** The delay of its action. */
+  delay_us?: number;
+  /** The broker that its action kills or elects. */
+  target_broker?: number;
+  /** How many matching passes it skips first. */
+  skip?: number;
+  /** The distance between the passes at which it acts, if that is more than 1. */
+  every?: number;
+  /** The chance that it acts at a pass, unless that is certain. */
+  probability_ppm?: number;
 }
 
 export interface RuleList {
@@ -1897,11 +1945,53 @@ export interface WarningList {
   last_failure?: string;
 }
 
+export interface AclState {
+  /** The principal, such as `User:alice`. */
+  principal: string;
+  /** The client's host, or `*`. */
+  host: string;
+  /** The effect. It is one of Allow, Deny. */
+  permission: 'Allow' | 'Deny';
+  /** The operation as `kafka-acls` names it, such as `Read`. */
+  operation: string;
+  /** The type of the resource, such as `Topic`. */
+  resource_type: string;
+  /** The name of the resource, or `*`. */
+  resource_name: string;
+  /** Whether the name is a prefix. */
+  prefixed: boolean;
+}
+
+export interface AclList {
+  /** The first ACLs, by resource. */
+  acls: Array<AclState>;
+  /** How many there are, including those beyond `limit`. */
+  total: number;
+}
+
+export interface QuotaState {
+  /** The name of the `user`, `client-id` or `ip`, or `<default>`. */
+  entity: Record<string, string>;
+  /** The value of each quota, such as `producer_byte_rate`. */
+  limits: Record<string, string>;
+}
+
+export interface QuotaList {
+  /** The first entities that have a quota. */
+  quotas: Array<QuotaState>;
+  /** How many there are, including those beyond `limit`. */
+  total: number;
+}
+
 export interface OverviewTopic {
   /** The name of the topic. */
   name: string;
   /** One row of numbers for each partition, in the order of `columns`. */
   partitions: Array<Array<number>>;
+  /** The replicas of each partition. */
+  replicas: Array<Array<number>>;
+  /** The in-sync replicas of each partition. */
+  isr: Array<Array<number>>;
 }
 
 export interface Overview {
@@ -1933,12 +2023,21 @@ export interface Overview {
   groups: Array<GroupState>;
   /** The first 200 transactional ids. */
   transactions: Array<TransactionState>;
-  /** The total numbers of `groups` and `transactions`. */
+  /**
+   * The total numbers of `groups` and `transactions`, and the `lost_acknowledged` records and
+   * `dropped_losses` of `get_losses`.
+   */
   counts: Record<string, number>;
   /** All fault rules. */
   rules: Array<RuleState>;
   /** The schema registry, if the cluster has one. */
   registry?: RegistryState;
+  /** The kind of the cluster's logs. It is one of shared, replicated. */
+  log_kind: 'shared' | 'replicated';
+  /** The status of each bookie, from bookie 1 on: `running` or `down`. */
+  bookies: Array<string>;
+  /** The brokers that are not down and accept no client connections. */
+  closed_ports: Array<number>;
 }
 
 export interface OperationState {
@@ -1967,6 +2066,17 @@ export interface StateWaitOutcome {
   reached: boolean;
   /** After a timeout, the last state and what each process is waiting for. */
   report?: string;
+}
+
+export interface CutLink {
+  /** The sending node. */
+  sender: string;
+  /** The receiving node. */
+  receiver: string;
+  /** Whether the link drops messages. */
+  blocked: boolean;
+  /** Whether the link holds messages. */
+  clogged: boolean;
 }
 
 export interface LiveView {
@@ -1998,18 +2108,29 @@ export interface LiveView {
   groups: Array<GroupState>;
   /** The first 200 transactional ids. */
   transactions: Array<TransactionState>;
-  /** The total numbers of `groups` and `transactions`. */
+  /**
+   * The total numbers of `groups` and `transactions`, and the `lost_acknowledged` records and
+   * `dropped_losses` of `get_losses`.
+   */
   counts: Record<string, number>;
   /** All fault rules. */
   rules: Array<RuleState>;
   /** The schema registry, if the cluster has one. */
   registry?: RegistryState;
+  /** The kind of the cluster's logs. It is one of shared, replicated. */
+  log_kind: 'shared' | 'replicated';
+  /** The status of each bookie, from bookie 1 on: `running` or `down`. */
+  bookies: Array<string>;
+  /** The brokers that are not down and accept no client connections. */
+  closed_ports: Array<number>;
   /** The mode of the clock. */
   clock: string;
   /** The number of the latest change of the timeline. */
   change: number;
   /** The latest 2,000 events of the timeline that have changed since `after`. */
   events: Array<unknown>;
+  /** The links that are blocked or clogged. */
+  links: Array<CutLink>;
 }
 
 export interface FlushedRecording {
@@ -2122,6 +2243,8 @@ export class Api {
   getSubscription(request: GetSubscriptionRequest): Promise<SubscriptionState>;
   /** Returns the status and the subjects of the schema registry, also while it is down. */
   getRegistry(): Promise<RegistryState>;
+  /** Returns a schema of the registry or of a Pulsar topic, without a request to either. */
+  getSchema(request: GetSchemaRequest): Promise<SchemaText>;
   /** Kills the schema registry. Its schemas survive. */
   crashRegistry(): Promise<void>;
   /** Starts the schema registry again on the same port. */
@@ -2225,6 +2348,10 @@ export class Api {
   getFinding(): Promise<FindingState>;
   /** Returns what was accepted without effect, or is not implemented. */
   getWarnings(): Promise<WarningList>;
+  /** Lists the ACLs in the cluster's metadata. */
+  getAcls(request?: GetAclsRequest): Promise<AclList>;
+  /** Lists the client quotas in the cluster's metadata. */
+  getQuotas(request?: GetQuotasRequest): Promise<QuotaList>;
   /**
    * Removes all rules, restores links, ports, disks and API versions, restarts dead processes and deletes the
    * records of all topics. Topics, configs, groups and schemas stay.

@@ -56,6 +56,7 @@ class Api {
   async getSubscriptions(request = {}) { return this.#call('get_subscriptions', request); }
   async getSubscription(request = {}) { return this.#call('get_subscription', request); }
   async getRegistry() { return this.#call('get_registry', {}); }
+  async getSchema(request = {}) { return this.#call('get_schema', request); }
   async crashRegistry() { await this.#call('crash_registry', {}); }
   async restartRegistry() { await this.#call('restart_registry', {}); }
   async pauseRegistry() { await this.#call('pause_registry', {}); }
@@ -106,6 +107,8 @@ class Api {
   async getStatus() { return this.#call('get_status', {}); }
   async getFinding() { return this.#call('get_finding', {}); }
   async getWarnings() { return this.#call('get_warnings', {}); }
+  async getAcls(request = {}) { return this.#call('get_acls', request); }
+  async getQuotas(request = {}) { return this.#call('get_quotas', request); }
   async reset() { await this.#call('reset', {}); }
   async getOverview() { return this.#call('get_overview', {}); }
   async getOperation(request = {}) { return this.#call('get_operation', request); }

@@ -312,6 +312,13 @@ func (client *Client) GetRegistry() (RegistryState, error) {
 	return response, err
 }
 
+// GetSchema returns a schema of the registry or of a Pulsar topic, without a request to either.
+func (client *Client) GetSchema(request GetSchemaRequest) (SchemaText, error) {
+	var response SchemaText
+	err := client.call("get_schema", request, &response)
+	return response, err
+}
+
 // CrashRegistry kills the schema registry. Its schemas survive.
 func (client *Client) CrashRegistry() error {
 	return client.call("crash_registry", nil, nil)
@@ -597,6 +604,20 @@ func (client *Client) GetFinding() (FindingState, error) {
 func (client *Client) GetWarnings() (WarningList, error) {
 	var response WarningList
 	err := client.call("get_warnings", nil, &response)
+	return response, err
+}
+
+// GetAcls lists the ACLs in the cluster's metadata.
+func (client *Client) GetAcls(request GetAclsRequest) (AclList, error) {
+	var response AclList
+	err := client.call("get_acls", request, &response)
+	return response, err
+}
+
+// GetQuotas lists the client quotas in the cluster's metadata.
+func (client *Client) GetQuotas(request GetQuotasRequest) (QuotaList, error) {
+	var response QuotaList
+	err := client.call("get_quotas", request, &response)
 	return response, err
 }
 
@@ -1201,6 +1222,17 @@ type GetSubscriptionRequest struct {
 	Subscription string `json:"subscription"`
 }
 
+type GetSchemaRequest struct {
+	// A subject of the schema registry.
+	Subject *string `json:"subject,omitempty"`
+
+	// A topic with Pulsar schemas, instead of `subject`.
+	Topic *string `json:"topic,omitempty"`
+
+	// The version. Those of a subject count from 1, and Pulsar's from 0.
+	Version int `json:"version"`
+}
+
 type RegistryRequestRequest struct {
 	// The HTTP method. It is one of GET, POST, PUT, DELETE. The default is GET.
 	Method *string `json:"method,omitempty"`
@@ -1688,6 +1720,16 @@ type RunProgramRequest struct {
 	// The operations of one round. Each has the name of a client's command in `do`, and its fields without
 	// `client`.
 	Operations []json.RawMessage `json:"operations"`
+}
+
+type GetAclsRequest struct {
+	// The greatest number of items to return. The default is 1000.
+	Limit *int64 `json:"limit,omitempty"`
+}
+
+type GetQuotasRequest struct {
+	// The greatest number of items to return. The default is 1000.
+	Limit *int64 `json:"limit,omitempty"`
 }
 
 type GetOperationRequest struct {
@@ -2614,6 +2656,14 @@ type RegistryState struct {
 	Subjects []SubjectState `json:"subjects"`
 }
 
+type SchemaText struct {
+	// The type of the schema, such as AVRO.
+	Type string `json:"type"`
+
+	// The text of the schema. Pulsar's primitive types have none.
+	Definition string `json:"definition"`
+}
+
 type RegistryResponse struct {
 	// The HTTP status. An error of the registry is no failure of the command.
 	Status int `json:"status"`
@@ -2642,6 +2692,18 @@ type FaultPointList struct {
 
 	// Further names, each of which stands for a fault point and the API that it names.
 	Aliases map[string]string `json:"aliases"`
+
+	// The names that a rule's `api` takes.
+	KafkaApis []string `json:"kafka_apis"`
+
+	// The names that a rule's `error` takes at Kafka's points.
+	KafkaErrors []string `json:"kafka_errors"`
+
+	// The names that a rule's `command` takes.
+	PulsarCommands []string `json:"pulsar_commands"`
+
+	// The names that a rule's `error` takes at Pulsar's points.
+	PulsarErrors []string `json:"pulsar_errors"`
 }
 
 type RuleState struct {
@@ -2698,6 +2760,27 @@ type RuleState struct {
 
 	// Whether the rule starts another instance of a client's process.
 	Restart bool `json:"restart"`
+
+	// The Kafka API or the Pulsar command that `api_key` stands for.
+	APIName *string `json:"api_name,omitempty"`
+
+	// The error with which it responds, or the code of one without a name.
+	ErrorName *string `json:"error_name,omitempty"`
+
+	// The delay of its action.
+	DelayUs *int64 `json:"delay_us,omitempty"`
+
+	// The broker that its action kills or elects.
+	TargetBroker *int `json:"target_broker,omitempty"`
+
+	// How many matching passes it skips first.
+	Skip *int64 `json:"skip,omitempty"`
+
+	// The distance between the passes at which it acts, if that is more than 1.
+	Every *int64 `json:"every,omitempty"`
+
+	// The chance that it acts at a pass, unless that is certain.
+	ProbabilityPPM *int64 `json:"probability_ppm,omitempty"`
 }
 
 type RuleList struct {
@@ -2989,12 +3072,65 @@ type WarningList struct {
 	LastFailure *string `json:"last_failure,omitempty"`
 }
 
+type AclState struct {
+	// The principal, such as `User:alice`.
+	Principal string `json:"principal"`
+
+	// The client's host, or `*`.
+	Host string `json:"host"`
+
+	// The effect. It is one of Allow, Deny.
+	Permission string `json:"permission"`
+
+	// The operation as `kafka-acls` names it, such as `Read`.
+	Operation string `json:"operation"`
+
+	// The type of the resource, such as `Topic`.
+	ResourceType string `json:"resource_type"`
+
+	// The name of the resource, or `*`.
+	ResourceName string `json:"resource_name"`
+
+	// Whether the name is a prefix.
+	Prefixed bool `json:"prefixed"`
+}
+
+type AclList struct {
+	// The first ACLs, by resource.
+	Acls []AclState `json:"acls"`
+
+	// How many there are, including those beyond `limit`.
+	Total int64 `json:"total"`
+}
+
+type QuotaState struct {
+	// The name of the `user`, `client-id` or `ip`, or `<default>`.
+	Entity map[string]string `json:"entity"`
+
+	// The value of each quota, such as `producer_byte_rate`.
+	Limits map[string]string `json:"limits"`
+}
+
+type QuotaList struct {
+	// The first entities that have a quota.
+	Quotas []QuotaState `json:"quotas"`
+
+	// How many there are, including those beyond `limit`.
+	Total int64 `json:"total"`
+}
+
 type OverviewTopic struct {
 	// The name of the topic.
 	Name string `json:"name"`
 
 	// One row of numbers for each partition, in the order of `columns`.
 	Partitions [][]int64 `json:"partitions"`
+
+	// The replicas of each partition.
+	Replicas [][]int `json:"replicas"`
+
+	// The in-sync replicas of each partition.
+	ISR [][]int `json:"isr"`
 }
 
 type Overview struct {
@@ -3040,7 +3176,8 @@ type Overview struct {
 	// The first 200 transactional ids.
 	Transactions []TransactionState `json:"transactions"`
 
-	// The total numbers of `groups` and `transactions`.
+	// The total numbers of `groups` and `transactions`, and the `lost_acknowledged` records and `dropped_losses`
+	// of `get_losses`.
 	Counts map[string]int64 `json:"counts"`
 
 	// All fault rules.
@@ -3048,6 +3185,15 @@ type Overview struct {
 
 	// The schema registry, if the cluster has one.
 	Registry *RegistryState `json:"registry,omitempty"`
+
+	// The kind of the cluster's logs. It is one of shared, replicated.
+	LogKind string `json:"log_kind"`
+
+	// The status of each bookie, from bookie 1 on: `running` or `down`.
+	Bookies []string `json:"bookies"`
+
+	// The brokers that are not down and accept no client connections.
+	ClosedPorts []int `json:"closed_ports"`
 }
 
 type OperationState struct {
@@ -3080,6 +3226,20 @@ type StateWaitOutcome struct {
 
 	// After a timeout, the last state and what each process is waiting for.
 	Report *string `json:"report,omitempty"`
+}
+
+type CutLink struct {
+	// The sending node.
+	Sender string `json:"sender"`
+
+	// The receiving node.
+	Receiver string `json:"receiver"`
+
+	// Whether the link drops messages.
+	Blocked bool `json:"blocked"`
+
+	// Whether the link holds messages.
+	Clogged bool `json:"clogged"`
 }
 
 type LiveView struct {
@@ -3125,7 +3285,8 @@ type LiveView struct {
 	// The first 200 transactional ids.
 	Transactions []TransactionState `json:"transactions"`
 
-	// The total numbers of `groups` and `transactions`.
+	// The total numbers of `groups` and `transactions`, and the `lost_acknowledged` records and `dropped_losses`
+	// of `get_losses`.
 	Counts map[string]int64 `json:"counts"`
 
 	// All fault rules.
@@ -3133,6 +3294,15 @@ type LiveView struct {
 
 	// The schema registry, if the cluster has one.
 	Registry *RegistryState `json:"registry,omitempty"`
+
+	// The kind of the cluster's logs. It is one of shared, replicated.
+	LogKind string `json:"log_kind"`
+
+	// The status of each bookie, from bookie 1 on: `running` or `down`.
+	Bookies []string `json:"bookies"`
+
+	// The brokers that are not down and accept no client connections.
+	ClosedPorts []int `json:"closed_ports"`
 
 	// The mode of the clock.
 	Clock string `json:"clock"`
@@ -3142,6 +3312,9 @@ type LiveView struct {
 
 	// The latest 2,000 events of the timeline that have changed since `after`.
 	Events []json.RawMessage `json:"events"`
+
+	// The links that are blocked or clogged.
+	Links []CutLink `json:"links"`
 }
 
 type FlushedRecording struct {

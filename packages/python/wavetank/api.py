@@ -819,6 +819,13 @@ class RegistryState(TypedDict):
     subjects: list[SubjectState]
 
 
+class SchemaText(TypedDict):
+    # The type of the schema, such as AVRO.
+    type: str
+    # The text of the schema. Pulsar's primitive types have none.
+    definition: str
+
+
 class RegistryResponse(TypedDict):
     # The HTTP status. An error of the registry is no failure of the command.
     status: int
@@ -842,6 +849,14 @@ class FaultPointList(TypedDict):
     about: list[FaultPoint]
     # Further names, each of which stands for a fault point and the API that it names.
     aliases: dict[str, str]
+    # The names that a rule's `api` takes.
+    kafka_apis: list[str]
+    # The names that a rule's `error` takes at Kafka's points.
+    kafka_errors: list[str]
+    # The names that a rule's `command` takes.
+    pulsar_commands: list[str]
+    # The names that a rule's `error` takes at Pulsar's points.
+    pulsar_errors: list[str]
 
 
 class _RuleStateRequired(TypedDict):
@@ -884,6 +899,20 @@ class RuleState(_RuleStateRequired, total=False):
     count: int
     # The number of its steps.
     steps: int
+    # The Kafka API or the Pulsar command that `api_key` stands for.
+    api_name: str
+    # The error with which it responds, or the code of one without a name.
+    error_name: str
+    # The delay of its action.
+    delay_us: int
+    # The broker that its action kills or elects.
+    target_broker: int
+    # How many matching passes it skips first.
+    skip: int
+    # The distance between the passes at which it acts, if that is more than 1.
+    every: int
+    # The chance that it acts at a pass, unless that is certain.
+    probability_ppm: int
 
 
 class RuleList(TypedDict):
@@ -1138,11 +1167,53 @@ class WarningList(_WarningListRequired, total=False):
     last_failure: str
 
 
+class AclState(TypedDict):
+    # The principal, such as `User:alice`.
+    principal: str
+    # The client's host, or `*`.
+    host: str
+    # The effect. It is one of Allow, Deny.
+    permission: str
+    # The operation as `kafka-acls` names it, such as `Read`.
+    operation: str
+    # The type of the resource, such as `Topic`.
+    resource_type: str
+    # The name of the resource, or `*`.
+    resource_name: str
+    # Whether the name is a prefix.
+    prefixed: bool
+
+
+class AclList(TypedDict):
+    # The first ACLs, by resource.
+    acls: list[AclState]
+    # How many there are, including those beyond `limit`.
+    total: int
+
+
+class QuotaState(TypedDict):
+    # The name of the `user`, `client-id` or `ip`, or `<default>`.
+    entity: dict[str, str]
+    # The value of each quota, such as `producer_byte_rate`.
+    limits: dict[str, str]
+
+
+class QuotaList(TypedDict):
+    # The first entities that have a quota.
+    quotas: list[QuotaState]
+    # How many there are, including those beyond `limit`.
+    total: int
+
+
 class OverviewTopic(TypedDict):
     # The name of the topic.
     name: str
     # One row of numbers for each partition, in the order of `columns`.
     partitions: list[list[int]]
+    # The replicas of each partition.
+    replicas: list[list[int]]
+    # The in-sync replicas of each partition.
+    isr: list[list[int]]
 
 
 class _OverviewRequired(TypedDict):
@@ -1172,10 +1243,17 @@ class _OverviewRequired(TypedDict):
     groups: list[GroupState]
     # The first 200 transactional ids.
     transactions: list[TransactionState]
-    # The total numbers of `groups` and `transactions`.
+    # The total numbers of `groups` and `transactions`, and the `lost_acknowledged` records and
+    # `dropped_losses` of `get_losses`.
     counts: dict[str, int]
     # All fault rules.
     rules: list[RuleState]
+    # The kind of the cluster's logs. It is one of shared, replicated.
+    log_kind: str
+    # The status of each bookie, from bookie 1 on: `running` or `down`.
+    bookies: list[str]
+    # The brokers that are not down and accept no client connections.
+    closed_ports: list[int]
 
 
 class Overview(_OverviewRequired, total=False):
@@ -1219,6 +1297,17 @@ class StateWaitOutcome(_StateWaitOutcomeRequired, total=False):
     report: str
 
 
+class CutLink(TypedDict):
+    # The sending node.
+    sender: str
+    # The receiving node.
+    receiver: str
+    # Whether the link drops messages.
+    blocked: bool
+    # Whether the link holds messages.
+    clogged: bool
+
+
 class _LiveViewRequired(TypedDict):
     # The id of the cluster.
     cluster_id: str
@@ -1246,16 +1335,25 @@ class _LiveViewRequired(TypedDict):
     groups: list[GroupState]
     # The first 200 transactional ids.
     transactions: list[TransactionState]
-    # The total numbers of `groups` and `transactions`.
+    # The total numbers of `groups` and `transactions`, and the `lost_acknowledged` records and
+    # `dropped_losses` of `get_losses`.
     counts: dict[str, int]
     # All fault rules.
     rules: list[RuleState]
+    # The kind of the cluster's logs. It is one of shared, replicated.
+    log_kind: str
+    # The status of each bookie, from bookie 1 on: `running` or `down`.
+    bookies: list[str]
+    # The brokers that are not down and accept no client connections.
+    closed_ports: list[int]
     # The mode of the clock.
     clock: str
     # The number of the latest change of the timeline.
     change: int
     # The latest 2,000 events of the timeline that have changed since `after`.
     events: list[Any]
+    # The links that are blocked or clogged.
+    links: list[CutLink]
 
 
 class LiveView(_LiveViewRequired, total=False):
@@ -2095,6 +2193,27 @@ class Api:
         fields: dict[str, Any] = {
         }
         return cast("RegistryState", self._run("get_registry", fields))
+
+    def get_schema(
+        self,
+        *,
+        subject: str | None = None,
+        topic: str | None = None,
+        version: int,
+    ) -> SchemaText:
+        """
+        Returns a schema of the registry or of a Pulsar topic, without a request to either.
+
+        :param subject: A subject of the schema registry.
+        :param topic: A topic with Pulsar schemas, instead of `subject`.
+        :param version: The version. Those of a subject count from 1, and Pulsar's from 0.
+        """
+        fields: dict[str, Any] = {
+            "subject": subject,
+            "topic": topic,
+            "version": version,
+        }
+        return cast("SchemaText", self._run("get_schema", fields))
 
     def crash_registry(
         self,
@@ -3090,6 +3209,36 @@ class Api:
         fields: dict[str, Any] = {
         }
         return cast("WarningList", self._run("get_warnings", fields))
+
+    def get_acls(
+        self,
+        *,
+        limit: int | None = None,
+    ) -> AclList:
+        """
+        Lists the ACLs in the cluster's metadata.
+
+        :param limit: The greatest number of items to return. The default is 1000.
+        """
+        fields: dict[str, Any] = {
+            "limit": limit,
+        }
+        return cast("AclList", self._run("get_acls", fields))
+
+    def get_quotas(
+        self,
+        *,
+        limit: int | None = None,
+    ) -> QuotaList:
+        """
+        Lists the client quotas in the cluster's metadata.
+
+        :param limit: The greatest number of items to return. The default is 1000.
+        """
+        fields: dict[str, Any] = {
+            "limit": limit,
+        }
+        return cast("QuotaList", self._run("get_quotas", fields))
 
     def reset(
         self,

@@ -1,4 +1,5 @@
 // The commands for the schema registry.
+#include "sim/cluster/commands/schema_text.h"
 #include "sim/cluster/commands/states.h"
 #include "sim/formats/http/http.h"
 #include "sim/registry/subjects.h"
@@ -113,6 +114,7 @@ Subject registry_commands() {
               "registry",
               "Returns the status and the subjects of the schema registry, also while it is down.")
               .route("GET", "/v1/registry"),
+          schema_query(),
           command<&on_registry<&Cluster::crash_registry>>("crash_registry",
                                                           "Kills the schema registry. Its schemas survive.")
               .route("POST", "/v1/registry/crash"),

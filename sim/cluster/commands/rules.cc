@@ -1,9 +1,13 @@
 // The commands for fault rules.
+#include "sim/cluster/commands/rule_names.h"
 #include "sim/cluster/commands/rule_request.h"
 #include "sim/cluster/commands/unmatchable_rules.h"
 #include "sim/cluster/controllers.h"
 #include "sim/faults/points.h"
 #include "sim/faults/retired.h"
+#include "sim/kafka/wire/api.h"
+#include "sim/pulsar/handlers/command_fields.h"
+#include "sim/pulsar/wire/command_types.h"
 
 namespace wt::cluster::commands {
 namespace {
@@ -98,33 +102,6 @@ Result<Nothing> release_fault_rule(const Context& context, const ReleaseRequest&
   return run_ready(context);
 }
 
-RuleState rule_state(const FaultRules::RuleState& state) {
-  const auto filter = [](const std::string& value) {
-    return value.empty() ? std::nullopt : std::optional(value);
-  };
-  const FaultRule& rule = state.rule;
-  RuleState out;
-  out.rule = state.id;
-  out.point = rule.point;
-  out.action = fault_action_name(rule.action);
-  out.passes = static_cast<std::int64_t>(state.passes);
-  out.hits = static_cast<std::int64_t>(state.hits);
-  out.holding = static_cast<std::int64_t>(state.holding);
-  if (state.left) out.left = static_cast<std::int64_t>(*state.left);
-  out.filters = {filter(rule.topic),
-                 rule.partition,
-                 filter(rule.client_id),
-                 filter(rule.group),
-                 filter(rule.transactional_id),
-                 rule.broker,
-                 rule.api_key};
-  if (rule.connection) out.filters.connection = static_cast<std::int64_t>(*rule.connection);
-  out.restart = rule.restart;
-  if (rule.count >= 0) out.count = rule.count;
-  if (!rule.steps.empty()) out.steps = std::ssize(rule.steps);
-  return out;
-}
-
 Result<RuleState> get_rule(const Context& context, const RuleIdRequest& request) {
   const std::optional<FaultRules::RuleState> state = context.cluster.rules().state(request.id());
   if (!state) return no_rule(request.rule);
@@ -161,6 +138,10 @@ struct PointList {
   std::vector<std::string> points;
   std::vector<PointDetails> about;
   Map<std::string> aliases;
+  std::vector<std::string> kafka_apis;
+  std::vector<std::string> kafka_errors;
+  std::vector<std::string> pulsar_commands;
+  std::vector<std::string> pulsar_errors;
 
   void describe(Table& table) {
     table.name("FaultPointList");
@@ -168,6 +149,10 @@ struct PointList {
     table.field("about", about, "The details of each fault point.");
     table.field("aliases", aliases,
                 "Further names, each of which stands for a fault point and the API that it names.");
+    table.field("kafka_apis", kafka_apis, "The names that a rule's `api` takes.");
+    table.field("kafka_errors", kafka_errors, "The names that a rule's `error` takes at Kafka's points.");
+    table.field("pulsar_commands", pulsar_commands, "The names that a rule's `command` takes.");
+    table.field("pulsar_errors", pulsar_errors, "The names that a rule's `error` takes at Pulsar's points.");
   }
 };
 
@@ -179,6 +164,12 @@ Result<PointList> get_points(const Context&, const Nothing&) {
     out.about.push_back({std::string(point.name), std::string(point.help), {actions.begin(), actions.end()}});
   }
   for (const PointAlias& alias : kPointAliases) out.aliases.entries.emplace_back(alias.name, alias.point);
+  for (const kafka::ApiSpec& api : kafka::all_apis()) out.kafka_apis.emplace_back(api.name);
+  out.kafka_errors = kafka_error_names();
+  for (const pulsar::CommandInfo& known : pulsar::all_commands()) {
+    if (pulsar::traits_of(known).is_request) out.pulsar_commands.emplace_back(known.name);
+  }
+  for (const std::string_view name : pulsar::kErrorNames) out.pulsar_errors.emplace_back(name);
   return out;
 }
 
@@ -197,6 +188,50 @@ void RuleState::describe(Table& table) {
   table.field("count", count, "How often the rule acts in all.");
   table.field("steps", steps, "The number of its steps.");
   table.field("restart", restart, "Whether the rule starts another instance of a client's process.");
+  table.field("api_name", api_name, "The Kafka API or the Pulsar command that `api_key` stands for.");
+  table.field("error_name", error_name,
+              "The error with which it responds, or the code of one without a name.");
+  table.field("delay_us", delay_us, "The delay of its action.");
+  table.field("target_broker", target_broker, "The broker that its action kills or elects.");
+  table.field("skip", skip, "How many matching passes it skips first.");
+  table.field("every", every, "The distance between the passes at which it acts, if that is more than 1.");
+  table.field("probability_ppm", probability_ppm,
+              "The chance that it acts at a pass, unless that is certain.");
+}
+
+RuleState rule_state(const FaultRules::RuleState& state) {
+  const auto filter = [](const std::string& value) {
+    return value.empty() ? std::nullopt : std::optional(value);
+  };
+  const FaultRule& rule = state.rule;
+  RuleState out;
+  out.rule = state.id;
+  out.point = rule.point;
+  out.action = fault_action_name(rule.action);
+  out.passes = static_cast<std::int64_t>(state.passes);
+  out.hits = static_cast<std::int64_t>(state.hits);
+  out.holding = static_cast<std::int64_t>(state.holding);
+  if (state.left) out.left = static_cast<std::int64_t>(*state.left);
+  out.filters = {filter(rule.topic),
+                 rule.partition,
+                 filter(rule.client_id),
+                 filter(rule.group),
+                 filter(rule.transactional_id),
+                 rule.broker,
+                 rule.api_key};
+  if (rule.connection) out.filters.connection = static_cast<std::int64_t>(*rule.connection);
+  out.restart = rule.restart;
+  if (rule.count >= 0) out.count = rule.count;
+  if (!rule.steps.empty()) out.steps = std::ssize(rule.steps);
+  if (rule.api_key) out.api_name = api_name_at(rule.point, *rule.api_key);
+  if (rule.error_code != 0)
+    out.error_name = error_name_at(rule.point, rule.error_code).value_or(std::to_string(rule.error_code));
+  if (rule.delay_ns > 0) out.delay_us = rule.delay_ns / kMicrosecond_ns;
+  if (rule.target_broker >= 0) out.target_broker = rule.target_broker;
+  if (rule.skip > 0) out.skip = static_cast<std::int64_t>(rule.skip);
+  if (rule.every > 1) out.every = static_cast<std::int64_t>(rule.every);
+  if (rule.probability_ppm < kPpmAlways) out.probability_ppm = rule.probability_ppm;
+  return out;
 }
 
 std::vector<RuleState> rule_states(Cluster& cluster) {

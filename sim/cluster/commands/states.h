@@ -138,8 +138,16 @@ struct RuleState {
   std::optional<std::int64_t> count;
   std::optional<std::int64_t> steps;
   bool restart = false;
+  std::optional<std::string> api_name;
+  std::optional<std::string> error_name;
+  std::optional<std::int64_t> delay_us;
+  std::optional<std::int32_t> target_broker;
+  std::optional<std::int64_t> skip;
+  std::optional<std::int64_t> every;
+  std::optional<std::int64_t> probability_ppm;
   void describe(Table& table);
 };
+RuleState rule_state(const FaultRules::RuleState& state);
 std::vector<RuleState> rule_states(Cluster& cluster);
 
 struct RegistryState {
@@ -161,6 +169,8 @@ struct Overview {
   struct Topic {
     std::string name;
     std::vector<std::vector<std::int64_t>> partitions;
+    std::vector<std::vector<std::int32_t>> replicas;
+    std::vector<std::vector<std::int32_t>> isr;
     void describe(Table& table);
   };
   std::string cluster_id;
@@ -180,6 +190,9 @@ struct Overview {
   Map<std::int64_t> counts;
   std::vector<RuleState> rules;
   std::optional<RegistryState> registry;
+  std::string log_kind;
+  std::vector<std::string> bookies;
+  std::vector<std::int32_t> closed_ports;
   void describe(Table& table);
 };
 

@@ -1,5 +1,11 @@
 // The commands for the cluster as a whole.
+#include <map>
+#include <utility>
+
+#include "sim/cluster/commands/access.h"
 #include "sim/cluster/commands/states.h"
+#include "sim/cluster/replication.h"
+#include "sim/cluster/storage_services.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wt::cluster::commands {
@@ -149,14 +155,43 @@ Result<OperationState> get_operation(const Context& context, const OperationRequ
   return Pending<OperationState>::look(context, static_cast<std::uint64_t>(request.id));
 }
 
-void add_topic(Cluster& cluster, const controller::TopicState& topic, Overview& out) {
+struct LostRecords {
+  std::int64_t offsets = 0;
+  std::int64_t acknowledged = 0;
+};
+
+struct LossTotals {
+  std::map<std::pair<Uuid, std::int32_t>, LostRecords> by_partition;
+  std::int64_t acknowledged = 0;
+  std::int64_t dropped = 0;
+};
+
+LossTotals loss_totals(const Cluster& cluster) {
+  LossTotals totals;
+  if (cluster.replication() == nullptr) return totals;
+  totals.dropped = cluster.replication()->oracle().dropped_losses();
+  for (const broker::replicated::Loss& loss : cluster.replication()->oracle().losses()) {
+    LostRecords& lost = totals.by_partition[{loss.topic_id, loss.partition}];
+    lost.offsets += loss.end - loss.begin;
+    lost.acknowledged += loss.acknowledged;
+    totals.acknowledged += loss.acknowledged;
+  }
+  return totals;
+}
+
+void add_topic(Cluster& cluster, const controller::TopicState& topic, const LossTotals& losses,
+               Overview& out) {
   Overview::Topic& shown = out.topics.emplace_back();
   shown.name = topic.name;
   for (std::int32_t index = 0; index < topic.partition_count(); ++index) {
     const std::optional<PartitionView> one = cluster.partition(topic.name, index);
     if (!one) continue;
-    shown.partitions.push_back(
-        {one->leader, one->leader_epoch, one->log_start, one->leo, one->hw, one->lso, one->writable ? 1 : 0});
+    const auto found = losses.by_partition.find({topic.topic_id, index});
+    const LostRecords lost = found == losses.by_partition.end() ? LostRecords() : found->second;
+    shown.partitions.push_back({one->leader, one->leader_epoch, one->log_start, one->leo, one->hw, one->lso,
+                                one->writable ? 1 : 0, lost.offsets, lost.acknowledged});
+    shown.replicas.push_back(one->replicas);
+    shown.isr.push_back(one->isr);
   }
   if (out.subscriptions.size() >= kMaxInOverview) return;
   for (const SubscriptionView& one :
@@ -178,9 +213,12 @@ Result<Overview> get_overview(const Context& context, const Nothing&) {
   out.controller = cluster.controller() == nullptr ? "down" : "running";
   out.quorum = quorum_state(cluster);
   out.brokers = broker_states(cluster);
-  out.columns = {"leader", "leader_epoch", "log_start", "leo", "hw", "lso", "writable"};
+  out.columns = {"leader",   "leader_epoch", "log_start",        "leo", "hw", "lso",
+                 "writable", "lost",         "lost_acknowledged"};
+  const LossTotals losses = loss_totals(cluster);
   if (const controller::ImagePtr image = cluster.image())
-    image->for_each_topic([&](const controller::TopicState& topic) { add_topic(cluster, topic, out); });
+    image->for_each_topic(
+        [&](const controller::TopicState& topic) { add_topic(cluster, topic, losses, out); });
   const std::vector<std::string> group_ids = cluster.groups();
   for (std::size_t i = 0; i < std::min(group_ids.size(), kMaxInOverview); ++i) {
     if (const auto group = cluster.group(group_ids[i])) out.groups.push_back(group_state(cluster, *group));
@@ -190,9 +228,18 @@ Result<Overview> get_overview(const Context& context, const Nothing&) {
     if (const auto found = find_transaction(cluster, transaction_ids[i]))
       out.transactions.push_back(transaction_state(*found));
   }
-  out.counts.entries = {{"groups", std::ssize(group_ids)}, {"transactions", std::ssize(transaction_ids)}};
+  out.counts.entries = {{"groups", std::ssize(group_ids)},
+                        {"transactions", std::ssize(transaction_ids)},
+                        {"lost_acknowledged", losses.acknowledged},
+                        {"dropped_losses", losses.dropped}};
   out.rules = rule_states(cluster);
   if (cluster.options().registry) out.registry = registry_state(cluster);
+  out.log_kind = cluster.options().replicated ? "replicated" : "shared";
+  for (const StorageServices::Bookie& bookie : cluster.storage().bookies())
+    out.bookies.emplace_back(bookie.running ? "running" : "down");
+  for (const std::int32_t id : cluster.broker_ids()) {
+    if (cluster.status(id) != BrokerStatus::down && !cluster.accepts(id)) out.closed_ports.push_back(id);
+  }
   return out;
 }
 
@@ -202,6 +249,8 @@ void Overview::Topic::describe(Table& table) {
   table.name("OverviewTopic");
   table.field("name", name, "The name of the topic.");
   table.field("partitions", partitions, "One row of numbers for each partition, in the order of `columns`.");
+  table.field("replicas", replicas, "The replicas of each partition.");
+  table.field("isr", isr, "The in-sync replicas of each partition.");
 }
 
 void Overview::describe(Table& table) {
@@ -223,9 +272,15 @@ void Overview::describe(Table& table) {
               "The subscriptions of the first topics, until there are 200 or more.");
   table.field("groups", groups, "The first 200 groups.");
   table.field("transactions", transactions, "The first 200 transactional ids.");
-  table.field("counts", counts, "The total numbers of `groups` and `transactions`.");
+  table.field("counts", counts,
+              "The total numbers of `groups` and `transactions`, and the `lost_acknowledged` records and "
+              "`dropped_losses` of `get_losses`.");
   table.field("rules", rules, "All fault rules.");
   table.field("registry", registry, "The schema registry, if the cluster has one.");
+  table.field("log_kind", log_kind, "The kind of the cluster's logs.").one_of({"shared", "replicated"});
+  table.field("bookies", bookies, "The status of each bookie, from bookie 1 on: `running` or `down`.");
+  table.field("closed_ports", closed_ports,
+              "The brokers that are not down and accept no client connections.");
 }
 
 Subject status_commands() {
@@ -239,6 +294,8 @@ Subject status_commands() {
               .route("GET", "/v1/finding"),
           query<&get_warnings>("warnings", "Returns what was accepted without effect, or is not implemented.")
               .route("GET", "/v1/warnings"),
+          acls_query(),
+          quotas_query(),
           reset_command(),
           query<&get_overview>("overview",
                                "Returns the brokers, topics, groups, transactions and rules at once."),

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/cluster/commands/rule_names.h"
 #include "sim/cluster/controllers.h"
 #include "sim/controller/names.h"
 #include "sim/faults/points.h"
@@ -112,12 +113,9 @@ std::string action_hint(std::string_view name) {
 }
 
 std::string error_hint(std::string_view name) {
-  constexpr std::int16_t kMaxCode = 255;
+  const std::vector<std::string> kafka_errors = kafka_error_names();
   NearestName nearest(name);
-  for (std::int16_t code = -1; code <= kMaxCode; ++code) {
-    const std::string known(error_name(static_cast<ErrorCode>(code)));
-    if (error_from_name(known)) nearest.offer(known);
-  }
+  for (const std::string& known : kafka_errors) nearest.offer(known);
   for (const std::string_view known : pulsar::kErrorNames) nearest.offer(known);
   return nearest.hint();
 }

@@ -167,6 +167,40 @@ TEST_CASE("what the registry stores, rejects and deletes is listed, and so is it
              Contains("send PUT /mode to the registry") && Contains("test             crash registry\n"));
 }
 
+TEST_CASE("written records are summed up by their offsets if they went to one partition") {
+  const auto outcome = [](const std::string& records) {
+    return describe_outcome(*cluster::parse_object(R"({"records":[)" + records + "]}"));
+  };
+  const std::string first = R"({"partition":1,"offset":4})";
+  CHECK(outcome(first) == "partition 1, offset 4");
+  CHECK(outcome(first + R"(,{"partition":1,"offset":5})") == "partition 1, offsets 4 to 5");
+  CHECK(outcome(first + R"(,{"partition":0,"offset":9})") ==
+        "(partition 1, offset 4), (partition 0, offset 9)");
+  CHECK(outcome(R"({"partition":1,"offset":4,"value":"a"})") == "a");
+}
+
+TEST_CASE("the state below a failed test names the API and the error of a rule") {
+  Observed run;
+  run.run(
+      R"({"do":"add_rule","point":"kafka.request.received","action":"answer","api_key":8,"error_code":16})");
+  CHECK_THAT(run.timeline.failure_text(),
+             Contains("1  kafka.request.received for OffsetCommit: answer with NOT_COORDINATOR, never hit"));
+}
+
+TEST_CASE("a link is listed while it is blocked or clogged") {
+  Observed run;
+  const auto after = [&run](const std::string& command) {
+    run.run(R"({"from":"broker-1","to":"broker-2","do":")" + command + "\"}");
+    return cluster::json::serialize(run.timeline.cut_links());
+  };
+  const std::string ends = R"([{"sender":"broker-1","receiver":"broker-2",)";
+  CHECK(after("block") == ends + R"("blocked":true,"clogged":false}])");
+  CHECK(after("clog") == ends + R"("blocked":true,"clogged":true}])");
+  CHECK(after("unblock") == ends + R"("blocked":false,"clogged":true}])");
+  run.run(R"({"do":"reset"})");
+  CHECK(run.timeline.cut_links().empty());
+}
+
 TEST_CASE("the oldest events are dropped and counted") {
   Observed observed({.most_events = 3});
   observed.run(R"({"do":"heal"})");

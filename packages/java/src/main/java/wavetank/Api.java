@@ -262,6 +262,11 @@ public final class Api {
     return new RegistryState(call.apply("get_registry", Map.of()));
   }
 
+  /** Returns a schema of the registry or of a Pulsar topic, without a request to either. */
+  public SchemaText getSchema(GetSchemaRequest request) {
+    return new SchemaText(call.apply("get_schema", request.fields()));
+  }
+
   /** Kills the schema registry. Its schemas survive. */
   public void crashRegistry() {
     call.apply("crash_registry", Map.of());
@@ -516,6 +521,16 @@ public final class Api {
   /** Returns what was accepted without effect, or is not implemented. */
   public WarningList getWarnings() {
     return new WarningList(call.apply("get_warnings", Map.of()));
+  }
+
+  /** Lists the ACLs in the cluster's metadata. */
+  public AclList getAcls(GetAclsRequest request) {
+    return new AclList(call.apply("get_acls", request.fields()));
+  }
+
+  /** Lists the client quotas in the cluster's metadata. */
+  public QuotaList getQuotas(GetQuotasRequest request) {
+    return new QuotaList(call.apply("get_quotas", request.fields()));
   }
 
   /**
@@ -1533,6 +1548,25 @@ public final class Api {
     }
   }
 
+  public static final class GetSchemaRequest extends ApiObject {
+    /** {@code version}: The version. Those of a subject count from 1, and Pulsar's from 0. */
+    public GetSchemaRequest(int version) {
+      set("version", version);
+    }
+
+    /** A subject of the schema registry. */
+    public GetSchemaRequest subject(String subject) {
+      set("subject", subject);
+      return this;
+    }
+
+    /** A topic with Pulsar schemas, instead of {@code subject}. */
+    public GetSchemaRequest topic(String topic) {
+      set("topic", topic);
+      return this;
+    }
+  }
+
   public static final class RegistryRequestRequest extends ApiObject {
     /** {@code path}: The path with its query, such as {@code /subjects?deleted=true}. */
     public RegistryRequestRequest(String path) {
@@ -2383,6 +2417,28 @@ public final class Api {
     /** The pause between two rounds. The default is 0. */
     public RunProgramRequest everyMs(long everyMs) {
       set("every_ms", everyMs);
+      return this;
+    }
+  }
+
+  public static final class GetAclsRequest extends ApiObject {
+    public GetAclsRequest() {
+    }
+
+    /** The greatest number of items to return. The default is 1000. */
+    public GetAclsRequest limit(long limit) {
+      set("limit", limit);
+      return this;
+    }
+  }
+
+  public static final class GetQuotasRequest extends ApiObject {
+    public GetQuotasRequest() {
+    }
+
+    /** The greatest number of items to return. The default is 1000. */
+    public GetQuotasRequest limit(long limit) {
+      set("limit", limit);
       return this;
     }
   }
@@ -4109,6 +4165,22 @@ public final class Api {
     }
   }
 
+  public static final class SchemaText extends ApiObject {
+    SchemaText(Object json) {
+      super(json);
+    }
+
+    /** The type of the schema, such as AVRO. */
+    public String type() {
+      return get("type", ApiObject::asString);
+    }
+
+    /** The text of the schema. Pulsar's primitive types have none. */
+    public String definition() {
+      return get("definition", ApiObject::asString);
+    }
+  }
+
   public static final class RegistryResponse extends ApiObject {
     RegistryResponse(Object json) {
       super(json);
@@ -4164,6 +4236,26 @@ public final class Api {
     /** Further names, each of which stands for a fault point and the API that it names. */
     public Map<String, String> aliases() {
       return get("aliases", mapOf(ApiObject::asString));
+    }
+
+    /** The names that a rule's {@code api} takes. */
+    public List<String> kafkaApis() {
+      return get("kafka_apis", listOf(ApiObject::asString));
+    }
+
+    /** The names that a rule's {@code error} takes at Kafka's points. */
+    public List<String> kafkaErrors() {
+      return get("kafka_errors", listOf(ApiObject::asString));
+    }
+
+    /** The names that a rule's {@code command} takes. */
+    public List<String> pulsarCommands() {
+      return get("pulsar_commands", listOf(ApiObject::asString));
+    }
+
+    /** The names that a rule's {@code error} takes at Pulsar's points. */
+    public List<String> pulsarErrors() {
+      return get("pulsar_errors", listOf(ApiObject::asString));
     }
   }
 
@@ -4260,6 +4352,41 @@ public final class Api {
     /** Whether the rule starts another instance of a client's process. */
     public boolean restart() {
       return get("restart", ApiObject::asBoolean);
+    }
+
+    /** The Kafka API or the Pulsar command that {@code api_key} stands for. */
+    public String apiName() {
+      return get("api_name", ApiObject::asString);
+    }
+
+    /** The error with which it responds, or the code of one without a name. */
+    public String errorName() {
+      return get("error_name", ApiObject::asString);
+    }
+
+    /** The delay of its action. */
+    public Long delayUs() {
+      return get("delay_us", ApiObject::asLong);
+    }
+
+    /** The broker that its action kills or elects. */
+    public Integer targetBroker() {
+      return get("target_broker", ApiObject::asInteger);
+    }
+
+    /** How many matching passes it skips first. */
+    public Long skip() {
+      return get("skip", ApiObject::asLong);
+    }
+
+    /** The distance between the passes at which it acts, if that is more than 1. */
+    public Long every() {
+      return get("every", ApiObject::asLong);
+    }
+
+    /** The chance that it acts at a pass, unless that is certain. */
+    public Long probabilityPpm() {
+      return get("probability_ppm", ApiObject::asLong);
     }
   }
 
@@ -4806,6 +4933,95 @@ public final class Api {
     }
   }
 
+  public static final class AclState extends ApiObject {
+    AclState(Object json) {
+      super(json);
+    }
+
+    /** The principal, such as {@code User:alice}. */
+    public String principal() {
+      return get("principal", ApiObject::asString);
+    }
+
+    /** The client's host, or {@code *}. */
+    public String host() {
+      return get("host", ApiObject::asString);
+    }
+
+    /** The effect. It is one of Allow, Deny. */
+    public String permission() {
+      return get("permission", ApiObject::asString);
+    }
+
+    /** The operation as {@code kafka-acls} names it, such as {@code Read}. */
+    public String operation() {
+      return get("operation", ApiObject::asString);
+    }
+
+    /** The type of the resource, such as {@code Topic}. */
+    public String resourceType() {
+      return get("resource_type", ApiObject::asString);
+    }
+
+    /** The name of the resource, or {@code *}. */
+    public String resourceName() {
+      return get("resource_name", ApiObject::asString);
+    }
+
+    /** Whether the name is a prefix. */
+    public boolean prefixed() {
+      return get("prefixed", ApiObject::asBoolean);
+    }
+  }
+
+  public static final class AclList extends ApiObject {
+    AclList(Object json) {
+      super(json);
+    }
+
+    /** The first ACLs, by resource. */
+    public List<AclState> acls() {
+      return get("acls", listOf(AclState::new));
+    }
+
+    /** How many there are, including those beyond {@code limit}. */
+    public long total() {
+      return get("total", ApiObject::asLong);
+    }
+  }
+
+  public static final class QuotaState extends ApiObject {
+    QuotaState(Object json) {
+      super(json);
+    }
+
+    /** The name of the {@code user}, {@code client-id} or {@code ip}, or {@code &lt;default&gt;}. */
+    public Map<String, String> entity() {
+      return get("entity", mapOf(ApiObject::asString));
+    }
+
+    /** The value of each quota, such as {@code producer_byte_rate}. */
+    public Map<String, String> limits() {
+      return get("limits", mapOf(ApiObject::asString));
+    }
+  }
+
+  public static final class QuotaList extends ApiObject {
+    QuotaList(Object json) {
+      super(json);
+    }
+
+    /** The first entities that have a quota. */
+    public List<QuotaState> quotas() {
+      return get("quotas", listOf(QuotaState::new));
+    }
+
+    /** How many there are, including those beyond {@code limit}. */
+    public long total() {
+      return get("total", ApiObject::asLong);
+    }
+  }
+
   public static final class OverviewTopic extends ApiObject {
     OverviewTopic(Object json) {
       super(json);
@@ -4819,6 +5035,16 @@ public final class Api {
     /** One row of numbers for each partition, in the order of {@code columns}. */
     public List<List<Long>> partitions() {
       return get("partitions", listOf(listOf(ApiObject::asLong)));
+    }
+
+    /** The replicas of each partition. */
+    public List<List<Integer>> replicas() {
+      return get("replicas", listOf(listOf(ApiObject::asInteger)));
+    }
+
+    /** The in-sync replicas of each partition. */
+    public List<List<Integer>> isr() {
+      return get("isr", listOf(listOf(ApiObject::asInteger)));
     }
   }
 
@@ -4897,7 +5123,10 @@ public final class Api {
       return get("transactions", listOf(TransactionState::new));
     }
 
-    /** The total numbers of {@code groups} and {@code transactions}. */
+    /**
+     * The total numbers of {@code groups} and {@code transactions}, and the {@code lost_acknowledged} records
+     * and {@code dropped_losses} of {@code get_losses}.
+     */
     public Map<String, Long> counts() {
       return get("counts", mapOf(ApiObject::asLong));
     }
@@ -4910,6 +5139,21 @@ public final class Api {
     /** The schema registry, if the cluster has one. */
     public RegistryState registry() {
       return get("registry", RegistryState::new);
+    }
+
+    /** The kind of the cluster's logs. It is one of shared, replicated. */
+    public String logKind() {
+      return get("log_kind", ApiObject::asString);
+    }
+
+    /** The status of each bookie, from bookie 1 on: {@code running} or {@code down}. */
+    public List<String> bookies() {
+      return get("bookies", listOf(ApiObject::asString));
+    }
+
+    /** The brokers that are not down and accept no client connections. */
+    public List<Integer> closedPorts() {
+      return get("closed_ports", listOf(ApiObject::asInteger));
     }
   }
 
@@ -4976,6 +5220,32 @@ public final class Api {
     /** After a timeout, the last state and what each process is waiting for. */
     public String report() {
       return get("report", ApiObject::asString);
+    }
+  }
+
+  public static final class CutLink extends ApiObject {
+    CutLink(Object json) {
+      super(json);
+    }
+
+    /** The sending node. */
+    public String sender() {
+      return get("sender", ApiObject::asString);
+    }
+
+    /** The receiving node. */
+    public String receiver() {
+      return get("receiver", ApiObject::asString);
+    }
+
+    /** Whether the link drops messages. */
+    public boolean blocked() {
+      return get("blocked", ApiObject::asBoolean);
+    }
+
+    /** Whether the link holds messages. */
+    public boolean clogged() {
+      return get("clogged", ApiObject::asBoolean);
     }
   }
 
@@ -5054,7 +5324,10 @@ public final class Api {
       return get("transactions", listOf(TransactionState::new));
     }
 
-    /** The total numbers of {@code groups} and {@code transactions}. */
+    /**
+     * The total numbers of {@code groups} and {@code transactions}, and the {@code lost_acknowledged} records
+     * and {@code dropped_losses} of {@code get_losses}.
+     */
     public Map<String, Long> counts() {
       return get("counts", mapOf(ApiObject::asLong));
     }
@@ -5067,6 +5340,21 @@ public final class Api {
     /** The schema registry, if the cluster has one. */
     public RegistryState registry() {
       return get("registry", RegistryState::new);
+    }
+
+    /** The kind of the cluster's logs. It is one of shared, replicated. */
+    public String logKind() {
+      return get("log_kind", ApiObject::asString);
+    }
+
+    /** The status of each bookie, from bookie 1 on: {@code running} or {@code down}. */
+    public List<String> bookies() {
+      return get("bookies", listOf(ApiObject::asString));
+    }
+
+    /** The brokers that are not down and accept no client connections. */
+    public List<Integer> closedPorts() {
+      return get("closed_ports", listOf(ApiObject::asInteger));
     }
 
     /** The mode of the clock. */
@@ -5082,6 +5370,11 @@ public final class Api {
     /** The latest 2,000 events of the timeline that have changed since {@code after}. */
     public List<Object> events() {
       return get("events", listOf(ApiObject::asObject));
+    }
+
+    /** The links that are blocked or clogged. */
+    public List<CutLink> links() {
+      return get("links", listOf(CutLink::new));
     }
   }
 

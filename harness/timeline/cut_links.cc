@@ -1,0 +1,42 @@
+#include "harness/timeline/cut_links.h"
+
+#include "sim/formats/text/utf8.h"
+
+namespace wt::harness {
+
+void CutLinks::on_record(const TraceRecord& record) {
+  switch (record.label->hash) {
+    case ("network.block"_label).hash():
+      return set(record, &Cut::blocked, true);
+    case ("network.unblock"_label).hash():
+      return set(record, &Cut::blocked, false);
+    case ("network.clog"_label).hash():
+      return set(record, &Cut::clogged, true);
+    case ("network.unclog"_label).hash():
+      return set(record, &Cut::clogged, false);
+    default:
+      return;
+  }
+}
+
+void CutLinks::set(const TraceRecord& record, bool Cut::*kind, bool value) {
+  const std::pair ends(static_cast<NodeId>(record.a), static_cast<NodeId>(record.b));
+  Cut& cut = cuts_[ends];
+  cut.*kind = value;
+  if (!cut.blocked && !cut.clogged) cuts_.erase(ends);
+}
+
+cluster::json::array CutLinks::describe(const Links& links) const {
+  cluster::json::array out;
+  for (const auto& [ends, cut] : cuts_) {
+    cluster::json::object item;
+    item["sender"] = as_utf8(std::string(links.node_name(ends.first)));
+    item["receiver"] = as_utf8(std::string(links.node_name(ends.second)));
+    item["blocked"] = cut.blocked;
+    item["clogged"] = cut.clogged;
+    out.emplace_back(std::move(item));
+  }
+  return out;
+}
+
+}  // namespace wt::harness
