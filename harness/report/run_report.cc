@@ -14,6 +14,7 @@
 #include "harness/simulation/replay_session.h"
 #include "harness/timeline/text.h"
 #include "harness/timeline/timeline.h"
+#include "sim/cluster/replication.h"
 #include "sim/formats/compression/compression.h"
 #include "sim/formats/schema/schema_text.h"
 
@@ -117,6 +118,9 @@ class ObservedRun final : public OutputReceiver {
     result_ = replay_on(simulated, journal, replay_options);
     if (is_page_) samples_.sample_all();
     timeline_.give_up_lost();
+    if (const cluster::Replication* const replication = simulated.cluster().replication()) {
+      for (const auto& loss : replication->oracle().losses()) lost_acknowledged_ += loss.acknowledged;
+    }
     for (const ResponseDifference& difference : result_.responses.listed) {
       TimelineEvent& event = timeline_.events().add(TimelineEvent::Kind::replay, "replay", difference.text);
       event.time_ns = event.last_ns = difference.time_ns;
@@ -129,6 +133,7 @@ class ObservedRun final : public OutputReceiver {
   const EventList& events() const noexcept { return timeline_.events(); }
   const PartitionSamples& samples() const noexcept { return samples_; }
   const ReplayResult& result() const noexcept { return result_; }
+  std::int64_t lost_acknowledged() const noexcept { return lost_acknowledged_; }
   std::string notice() const { return printable(other_release_notice(result_)); }
   std::string problem() const {
     if (result_.difference && result_.made_by.empty()) return printable(result_.difference->text);
@@ -154,6 +159,7 @@ class ObservedRun final : public OutputReceiver {
   Timeline timeline_;
   PartitionSamples samples_;
   ReplayResult result_;
+  std::int64_t lost_acknowledged_ = 0;
   std::uint64_t turns_ = 0;
   std::uint64_t leader_changes_ = 0;
 };
@@ -194,6 +200,7 @@ std::string run_as_json(const ObservedRun& run, const std::vector<const Timeline
   out.raw(",\"dropped\":").number(static_cast<std::int64_t>(run.events().dropped()));
   out.raw(",\"problem\":").text(run.problem()).raw(",\"finding\":").text(run.result().finding);
   out.raw(",\"notice\":").text(run.notice());
+  out.raw(",\"lost_acknowledged\":").number(run.lost_acknowledged());
   out.raw(",\"kinds\":[");
   for (std::size_t i = 0; i <= static_cast<std::size_t>(TimelineEvent::Kind::replay); ++i)
     out.raw(i == 0 ? "" : ",").text(kind_name(static_cast<TimelineEvent::Kind>(i)));

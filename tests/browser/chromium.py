@@ -42,8 +42,14 @@ class Page:
         for domain in ("Page", "Runtime", "Log"):
             self._call(domain + ".enable")
         self.look(width, height, dark)
+        self.open(address)
+
+    def open(self, address, first_script=""):
+        """Goes to another address, where `first_script` runs before the page's own."""
+        added = self._call("Page.addScriptToEvaluateOnNewDocument", source=first_script)
         self._call("Page.navigate", url=address)
         self.eventually("document.readyState === 'complete'")
+        self._call("Page.removeScriptToEvaluateOnNewDocument", identifier=added["identifier"])
 
     def __enter__(self):
         return self

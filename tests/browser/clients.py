@@ -8,7 +8,7 @@ SOURCE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 PROGRAM = os.path.join(os.environ.get("WT_BUILD_DIR", os.path.join(SOURCE, "build", "dev")), "bin", "wavetank")
 os.environ["WAVETANK_PROGRAM"] = PROGRAM
 sys.path.insert(0, os.path.join(SOURCE, "packages", "python"))
-from wavetank import Wavetank  # noqa: E402, F401
+from wavetank import Wavetank, WavetankError  # noqa: E402, F401
 
 import chromium  # noqa: E402
 

@@ -1,38 +1,40 @@
-"""The pictures in docs/pictures: a small outage, as the page and the report show it."""
+"""The pictures in docs/pictures: a small outage, as the page and the report show it. They look best with the font Inter."""
 import os
 import subprocess
 import tempfile
 
 import clients
+import scenes
 from chromium import Page
 
 PICTURES = os.path.join(clients.SOURCE, "docs", "pictures")
-TOPICS = ["orders:3", "payments:2", "receipts:1", "refunds:1"]
 
 
 def play(tank, of_tank, page):
-    """Two services at work, and a leader that dies between an append and its answer."""
-    of_tank.produce("checkout", "orders", *[f"order {number}" for number in range(40)])
-    of_tank.produce("checkout", "refunds", *[f"refund {number}" for number in range(9)])
+    """Services at work, records that an unclean election loses, and a link that fails."""
+    for topic, replicas in (("orders", [1, 2, 3]), ("tasks", [2, 1, 4])):
+        tank.api.create_topic(name=topic, partitions=2 if topic == "orders" else 1, replicas=replicas)
+    of_tank.produce("checkout", "orders", *[f"order {number}" for number in range(12)], sticky_partitioning_linger_ms=0)
+    scenes.write_avro(tank, "orders")
+    scenes.restrict_access(tank)
     for member in ("billing-1", "billing-2"):
         of_tank.join(member, "billing", "orders")
     tank.wait(60, group="billing", state="Stable", members=2, lag=0)
-    page.fill("#rule-topic", "payments")
-    page.click("#rule button", "Arm")
-    page.eventually("document.querySelector('#rules li')")
-    of_tank.produce("checkout", "payments", "10 EUR", "12 EUR")
-    page.eventually("document.querySelector('#rules').innerText.includes('hit once')")
-    of_tank.open_transaction("settlement", "payments", "22 EUR")
-    of_tank.use_pulsar("till", "printer", "receipts", "receipt 1", "receipt 2")
-    page.click(".skip button", "10 s")
-    page.eventually("document.querySelector('#transactions li')")
-    page.eventually("document.querySelector('#events').innerText.includes('skips 10 s')")
+    scenes.add_rule(page, "kafka.produce.received", "answer", topic="orders", error="NOT_ENOUGH_REPLICAS", once=True)
+    of_tank.produce("checkout", "orders", "order 12", "order 13")
+    page.fill("#action", "crash_leader")
+    scenes.act(page, ".skip button", "1 min")
+    scenes.lose_records(tank, "payments")
+    scenes.share_work(tank, "tasks")
+    scenes.cut_link(page, "broker-1", "controller-3002", "block", "out")
+    page.click(".node[data-key=broker-2]")
+    scenes.shows(page, "#state", "5 acknowledged records lost")
 
 
-def take(page, name, choose=""):
+def take(page, name, height, choose):
     for dark in (False, True):
-        page.look(1280, 860, dark)
-        page.run(choose or "scrollTo(0, 0)")
+        page.look(1280, height, dark)
+        page.run(choose)
         page.run("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))")
         page.picture(os.path.join(PICTURES, f"{name}-{'dark' if dark else 'light'}.png"))
 
@@ -40,15 +42,15 @@ def take(page, name, choose=""):
 if __name__ == "__main__":
     clients.check_tools()
     os.makedirs(PICTURES, exist_ok=True)
-    with tempfile.TemporaryDirectory(prefix="wavetank-pictures-") as folder:
+    with tempfile.TemporaryDirectory(prefix="wavetank-pictures-") as folder, Page("about:blank") as page:
         recording, report = os.path.join(folder, "payments.wtj"), os.path.join(folder, "payments.html")
-        with clients.Wavetank(topics=TOPICS, record=recording) as tank, \
-                clients.Clients(tank) as of_tank, Page(tank.control) as page:
+        with scenes.start_replicated(record=recording) as tank, clients.Clients(tank) as of_tank:
+            page.open(tank.control)
             play(tank, of_tank, page)
-            take(page, "page")
+            take(page, "page", 940, "scrollTo(0, 0)")
+            page.open("about:blank")
         subprocess.run([clients.PROGRAM, "report", recording, "-o", report], check=True)
-        with Page("file://" + report) as page:
-            page.eventually("document.body.dataset.ready")
-            # The request that the crash left without an answer.
-            take(page, "report", "choose(run.events.findIndex(event => event[FLAGS] & FAILED && kindOf(event) === 'request'), true)")
+        page.open("file://" + report)
+        page.eventually("document.body.dataset.ready")
+        take(page, "report", 800, "choose(run.events.findIndex(event => run.texts[event[RESULT]] === 'NOT_ENOUGH_REPLICAS'), true)")
     print(f"pictures are in {os.path.relpath(PICTURES)}")

@@ -10,7 +10,7 @@ tank = page = None
 
 
 def shown_lines():
-    return page.run("[...document.querySelectorAll('#lines .python')].map(line => line.textContent)")
+    return page.run("[...document.querySelectorAll('#lines li')].map(line => line.textContent)")
 
 
 def click(selector, text, expected):
@@ -54,16 +54,17 @@ def check_pulsar_transactions():
 
 
 def check_brokers():
-    second = "#brokers li:nth-child(2) button"
+    second = "document.querySelector('.node[data-key=broker-2]')"
+    page.click(".node[data-key=broker-2]")
     for text, verb, wanted in (("Pause", "pause", "paused"), ("Resume", "resume", "running"), ("Crash", "crash", "down"),
                                ("Restart", "restart", "running"), ("Stop", "stop", "down")):
-        click(second, text, f"wavetank.{verb}(2)")
-        page.eventually(f"document.querySelector('#brokers li:nth-child(2)').className === '{wanted}'")
+        click("#node-actions button", text, f"wavetank.{verb}(2)")
+        page.eventually(f"{second}.classList.contains('{wanted}')")
         assert status(2) == wanted
     # The lines work in a test, and the page follows.
     for line, label in (("wavetank.restart(2)", "Crash"), ("wavetank.crash(2)", "Restart"), ("wavetank.restart(2)", "Pause")):
         eval(line, {"wavetank": tank})
-        page.eventually(f"document.querySelector('#brokers li:nth-child(2)').innerText.includes('{label}')")
+        page.eventually(f"document.querySelector('#node-actions').innerText.includes('{label}')")
 
 
 def check_partitions():
@@ -75,7 +76,7 @@ def check_partitions():
     page.eventually("document.querySelector('#chosen strong').innerText === 'orders-1'")
     leader = tank.partition("orders", 1).leader
     other = leader % 3 + 1
-    click("#chosen button", f"Move to {other}", f'wavetank.move_leader("orders", 1, to={other})')
+    click("#chosen button", f"Move to {other}", f'wavetank.move_leader("orders", 1, {other})')
     assert tank.partition("orders", 1).leader == other
     click("#chosen button", "Write a record", 'wavetank.write("orders", "hello", partition=1)')
     assert [record.value for record in tank.records("orders", 1)] == ["hello"]
@@ -95,21 +96,22 @@ def check_partitions():
 
 def check_faults(clients_of_tank):
     page.fill("#rule-topic", "orders")
-    click("#rule button", "Arm", 'wavetank.on("kafka.produce.appended").topic("orders").once().crash_leader()')
+    click("#rule button", "Add", 'wavetank.on("kafka.produce.appended").topic("orders").once().crash_leader()')
     clients_of_tank.produce("checkout", "orders", "a")
     page.eventually("document.querySelector('#rules').innerText.includes('hit once')")
     page.eventually("document.querySelector('#events').innerText.includes('kafka.produce.appended: crash_leader')")
     page.fill("#point", "kafka.request.received")
     page.fill("#action", "hold")
     page.fill("#rule-topic", "payments")
-    page.fill("#times", "")
-    click("#rule button", "Arm", 'wavetank.on("kafka.request.received").topic("payments").hold()')
+    page.click("#rule-once")
+    click("#rule button", "Add", 'wavetank.on("kafka.request.received").topic("payments").hold()')
     held = clients_of_tank.begin_to_produce("billing", "payments", "b")
     page.click("#rules button", "Release")
     page.click("#rules li:last-child button", "Remove")
+    page.eventually("document.querySelectorAll('#rules li').length === 1")
     held.wait(60)
     tank.wait(30, topic="payments", leo=1)
-    click("#rules button", "Remove", "rule.remove()")
+    click("#rules button", "Remove", "rule1.remove()")
     soon(lambda: not tank.call("GET", "/v1/rules").rules)
     for broker in (1, 2, 3):
         if status(broker) == "down":
@@ -131,8 +133,11 @@ def check_groups_and_transactions(clients_of_tank):
     clients_of_tank.open_transaction("o'brien(eu)", "payments", "c")
     page.eventually("document.querySelector('#transactions').innerText.includes('brien')")
     click("#transactions button", "Abort", """wavetank.abort("o'brien(eu)")""")
-    curl = page.run("document.querySelector('#lines li:last-child .curl').textContent")
-    assert shlex.split(curl) == ["curl", "-X", "POST", f"{tank.control}/v1/transactions/o'brien(eu)/abort"], curl
+    page.click("#languages button", "curl")
+    curl = shown_lines()[-1]
+    page.click("#languages button", "Python")
+    assert shlex.split(curl) == ["curl", "-s", page.run("location.origin") + "/v1/commands/abort_transaction", "-d",
+                                 """{"transaction":"o'brien(eu)"}"""], curl
     clients_of_tank.produce("careless", "orders", "d", acks=0)
     page.eventually("document.querySelector('#events').innerText.includes('expects no response')")
 
@@ -151,11 +156,13 @@ def check_schemas():
     page.eventually(f"document.querySelector('#depth .row:not([hidden])').lastChild.innerText === '{end}'")
     page.click("#depth .row:not([hidden])")
     click("#chosen button", "Latest records", f'wavetank.records("orders", partition=2, start={max(0, end - 10)})')
-    assert page.text("#records li:last-child .schema") == "AVRO, orders-value version 1, id 1"
+    page.eventually("document.querySelector('#records li:last-child .schema')?.title === 'orders-value, id 1'")
+    assert page.text("#records li:last-child .schema") == "AVRO v1"
     page.fill("#filter", "")
+    page.click(".node[data-key=registry]")
     for label, verb, wanted in (("Crash", "crash", "down"), ("Restart", "restart", "running")):
-        click("#registry button", label, f'wavetank.call("POST", "/v1/registry/{verb}")')
-        page.eventually(f"document.querySelector('#registry .status').innerText === '{wanted}'")
+        click("#node-actions button", label, f"wavetank.api.{verb}_registry()")
+        page.eventually(f"document.querySelector('.node[data-key=registry]').classList.contains('{wanted}')")
 
 
 def check_time_and_story():
@@ -207,7 +214,7 @@ if __name__ == "__main__":
     began = time.monotonic()
     topics = ["orders:3", "payments:1", "wide:1000"]
     with clients.Wavetank(topics=topics) as tank, clients.Clients(tank) as of_tank, Page(tank.control) as page:
-        page.eventually("document.querySelectorAll('#brokers li').length === 3")
+        page.eventually("document.querySelectorAll('.node.of-broker').length === 3")
         for check, arguments in ((check_brokers, ()), (check_partitions, ()), (check_faults, (of_tank,)),
                                  (check_groups_and_transactions, (of_tank,)), (check_schemas, ()),
                                  (check_time_and_story, ()), (check_pulsar, (of_tank,)),

@@ -5,6 +5,7 @@ import tempfile
 import time
 
 import clients
+import scenes
 from chromium import Page
 
 
@@ -62,6 +63,38 @@ def look_at(page):
     assert not page.complaints, page.complaints
 
 
+def record_loss(path):
+    """A moment of work, ten seconds in which a consumer only sends heartbeats, and lost records."""
+    with scenes.start_replicated(record=path) as tank, clients.Clients(tank) as of_tank:
+        tank.api.create_topic(name="orders", partitions=1, replicas=[1, 2])
+        tank.on("kafka.request.received").api("FindCoordinator").once().answer("COORDINATOR_NOT_AVAILABLE")
+        member = of_tank.join("totals-1", "totals", "orders")
+        tank.wait(60, group="totals", state="Stable", members=1)
+        tank.on("kafka.request.received").api("Heartbeat").nth(50).observe().wait(timeout=120)
+        member.kill()
+        scenes.lose_records(tank, "payments")
+
+
+def look_at_loss(page):
+    page.look(1280, 800)
+    page.eventually("document.body.dataset.ready")
+    assert page.text("#lost") == "5 acknowledged records lost"
+    page.click("#lost")
+    assert "payments-0 lost offsets 2 to 6" in page.text("#details h3")
+    lanes = page.run("timeline.lanes.map(({name, kind, failed}) => [name, kind, failed.length])")
+    assert [kind for name, kind, _ in lanes if name == "broker 3"] == ["broker"], lanes
+    assert ["payments-0", "partition", 1] in lanes and ["orders-0", "partition", 0] in lanes, lanes
+    # The heartbeats inside a fold all have its place.
+    places = page.run("""[...run.events.keys()].filter(number => run.texts[run.events[number][WHAT]].startsWith('Heartbeat'))
+                         .map(timeline.placeOf)""")
+    assert len(places) >= 50 and len(places) - len(set(places)) >= 10, places
+    page.fill("#search", "COORDINATOR_NOT_AVAILABLE FindCoordinator totals-1")
+    result = "document.querySelector('.event.failed:not([hidden]) .result')"
+    assert page.run(f"{result}.innerText") == "COORDINATOR_NOT_AVAILABLE"
+    assert page.run(f"{result}.scrollWidth <= {result}.clientWidth"), "the name of the error is cut"
+    assert not page.complaints, page.complaints
+
+
 if __name__ == "__main__":
     clients.check_tools()
     began = time.monotonic()
@@ -71,4 +104,9 @@ if __name__ == "__main__":
         subprocess.run([clients.PROGRAM, "report", recording, "-o", report], check=True, timeout=60)
         with Page("file://" + report) as shown:
             look_at(shown)
+            recording, report = os.path.join(folder, "loss.wtj"), os.path.join(folder, "loss.html")
+            record_loss(recording)
+            subprocess.run([clients.PROGRAM, "report", recording, "-o", report], check=True, timeout=60)
+            shown.open("file://" + report)
+            look_at_loss(shown)
     print(f"done after {time.monotonic() - began:.1f} s")

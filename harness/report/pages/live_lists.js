@@ -11,7 +11,8 @@ let rows = [];
 function readPartitions() {
   const before = new Map(partitions.map(partition => [partition.key, partition.leo]));
   partitions = state.topics.flatMap(topic => topic.partitions.map((numbers, number) => {
-    const partition = {topic: topic.name, number, key: `${topic.name}-${number}`};
+    const partition = {topic: topic.name, number, key: `${topic.name}-${number}`,
+                       replicas: topic.replicas[number], isr: topic.isr[number]};
     state.columns.forEach((column, i) => { partition[column] = numbers[i]; });
     partition.changed = before.has(partition.key) && before.get(partition.key) !== partition.leo;
     return partition;
@@ -29,7 +30,9 @@ function choosePartitions() {
   shown = partitions.filter(partition => (internal || !partition.topic.startsWith('__')) &&
                                          words.every(word => fits(partition, word)));
   const leaderless = shown.filter(partition => partition.leader < 0).length;
-  $('partition-count').textContent = counted(shown.length, 'partition') + (leaderless ? `, ${leaderless} without a leader` : '');
+  const shrunk = shown.filter(({isr, replicas}) => isr.length < replicas.length).length;
+  $('partition-count').textContent = [counted(shown.length, 'partition'), leaderless && `${grouped(leaderless)} without a leader`,
+                                      shrunk && `${grouped(shrunk)} under-replicated`].filter(Boolean).join(', ');
 }
 
 function showPartitions() {
@@ -40,7 +43,7 @@ function showPartitions() {
   const count = Math.min(shown.length - first, Math.ceil((list.clientHeight || 452) / rowHeight) + 4);
   const deepest = shown.reduce((most, partition) => Math.max(most, partition.leo), 1);
   while (rows.length < count) {
-    const cells = ['', '', 'number second', '', 'number quiet', 'number', 'number', 'number'];
+    const cells = ['name', '', 'isr', 'number second', '', 'number quiet', 'number', 'number', 'number'];
     const row = make('div.row', {role: 'option'}, ...cells.map(name => make('span', {className: name})));
     row.onclick = () => choose(row.partition.key);
     rows.push(row);
@@ -63,8 +66,9 @@ function fillRow(row, partition, place, deepest) {
   if (row.look === look) return;
   row.look = look;
   const {leader, leader_epoch: epoch, log_start: start, lso, hw, leo} = partition;
-  const [name, mark, ofEpoch, log, ...numbers] = row.children;
-  name.textContent = name.title = partition.key;
+  const [name, mark, replicas, ofEpoch, log, ...numbers] = row.children;
+  name.replaceChildren(make('span', {title: partition.key}, partition.key), ...lossMarks(partition));
+  replicas.replaceChildren(...replicaMarks(partition));
   mark.replaceChildren(brokerMark(leader));
   ofEpoch.textContent = epoch;
   const part = offset => `${Math.max(0, offset / deepest * 100).toFixed(2)}%`;
@@ -93,46 +97,37 @@ function showChosen() {
   const place = shown.indexOf(partition);
   if (place >= 0) $('partitions').setAttribute('aria-activedescendant', `p-${place}`);
   if (!partition) return;
-  const {topic, number, leader} = partition;
-  const others = state.brokers.filter(broker => broker.id !== leader && broker.status === 'running');
-  const look = JSON.stringify([chosen, leader, others.map(broker => broker.id)]);
-  if ($('chosen').look === look) return;
-  $('chosen').look = look;
-  const path = `${topicPath(topic)}/partitions/${number}/move`;
-  const moves = others.slice(0, 8).map(({id}) => button(`Move to ${id}`, '', () =>
-      act(`wavetank.move_leader(${text(topic)}, ${number}, to=${id})`, 'POST', path, {to: id})));
-  const crash = leader >= 0 && button('Crash its leader', 'harm', () =>
-      act(`wavetank.crash_leader(${text(topic)}, ${number})`, 'POST', `/v1/brokers/${leader}/crash`));
-  const write = button('Write a record', '', () => act(`wavetank.write(${text(topic)}, "hello", partition=${number})`, 'POST',
-      `${topicPath(topic)}/records`, {records: [{value: 'hello', partition: number}]}));
-  const read = button('Latest records', '', readLatest);
-  $('chosen').replaceChildren(make('strong', {}, chosen), ...moves, ...(crash ? [crash] : []), write, read);
+  const {topic, number, leader, replicas, isr} = partition;
+  const replicated = state.log_kind === 'replicated';
+  const others = state.brokers.filter(({id, status}) => id !== leader && status === 'running' && isr.includes(id));
+  const look = JSON.stringify([chosen, leader, isr, others.map(broker => broker.id)]);
+  if ($('leader-actions').look === look) return;
+  $('leader-actions').look = look;
+  const where = {topic, partition: number};
+  $('chosen-name').textContent = chosen;
+  $('leader-actions').replaceChildren(...[
+    ...others.slice(0, 8).map(({id}) => button(`Move to ${id}`, '', () => act('move_leader', {...where, to: id}))),
+    leader !== replicas[0] && isr.includes(replicas[0]) && button('Elect preferred', '', () => act('elect_leader', where)),
+    leader < 0 && replicated && button('Unclean election', 'harm', () => act('elect_leader', {...where, unclean: true})),
+    leader >= 0 && button('Crash its leader', 'harm', () => act('crash_broker', {broker: leader}, {leaderOf: [topic, number]})),
+  ].filter(Boolean));
 }
 
 // Reading records is a command that a recording keeps, so it happens only on a click.
-function readLatest() {
-  const mostRecords = 10;
+$('read').addEventListener('click', async () => {
+  const limit = 10;
   const {key, topic, number, log_start: start, lso} = partitions.find(one => one.key === chosen);
-  const from = Math.max(0, start, lso - mostRecords);
-  return act(`wavetank.records(${text(topic)}, partition=${number}, start=${from})`, 'GET',
-      `${topicPath(topic)}/records?partition=${number}&from=${from}&limit=${mostRecords}`, undefined, ({records}) => {
-        $('records').partition = key;
-        $('records').replaceChildren(...(records.length ? records.map(buildRecord) : [make('li.quiet', {}, 'no records')]));
-      });
-}
-
-function buildRecord(record) {
-  const content = part => {
-    if (record[`${part}_base64`] !== undefined) return counted(atob(record[`${part}_base64`]).length, 'byte');
-    return text(record[part]?.slice(0, 200) ?? null);
-  };
-  const schemaText = ({type, subject, version, id}) =>
-      `${type}, ${subject === undefined ? '' : `${subject} `}version ${version}${id === undefined ? '' : `, id ${id}`}`;
-  const schemas = [record.key_schema && `key: ${schemaText(record.key_schema)}`, record.schema && schemaText(record.schema)];
-  return make('li', {}, make('span.quiet', {}, grouped(record.offset)),
-      content('key') !== 'null' && make('code.second', {}, content('key')), make('code', {}, content('value')),
-      make('span.schema.second', {}, schemas.filter(Boolean).join(' · ')));
-}
+  const page = await act('read_records', {topic, partition: number, from: Math.max(0, start, lso - limit), limit});
+  if (!page || key !== chosen) return;
+  $('records').partition = key;
+  $('records').replaceChildren(...page.records.map(record => buildRecord(topic, record)));
+  if (!page.records.length) $('records').append(make('li.quiet', {}, 'no records'));
+});
+$('write').addEventListener('submit', event => {
+  event.preventDefault();
+  const {topic, number} = partitions.find(one => one.key === chosen);
+  act('write_records', {topic, records: [{value: $('new-value').value, partition: number}]});
+});
 
 $('partitions').addEventListener('scroll', showPartitions, {passive: true});
 $('partitions').addEventListener('keydown', event => {
@@ -144,12 +139,13 @@ $('partitions').addEventListener('keydown', event => {
   const from = shown.findIndex(partition => partition.key === chosen);
   const to = Math.min(shown.length - 1, Math.max(0, from + steps[event.key]));
   chosen = shown[to].key;
+  showReplicas(shown[to]);
   const list = $('partitions');
   list.scrollTop = Math.min(Math.max(list.scrollTop, (to + 2) * rowHeight - list.clientHeight), to * rowHeight);
   showPartitions();
 });
 $('filter').addEventListener('input', () => { $('partitions').scrollTop = 0; showPartitions(); });
-$('internal').addEventListener('change', () => { showBrokers(); showPartitions(); });
+$('internal').addEventListener('change', () => { showCluster(); showPartitions(); });
 addEventListener('resize', () => state && showPartitions());
 
 // --- groups, transactions, subscriptions ---
@@ -167,22 +163,24 @@ function buildGroup(group) {
   };
   const some = (list, build) => list.slice(0, mostOwned).map(build).concat(
       list.length > mostOwned ? [make('span.quiet', {}, `and ${list.length - mostOwned} more`)] : []);
-  const members = group.members.map(member => {
+  const members = group.members.map((member, memberIndex) => {
     const name = member.instance_id || member.client_id;
+    const isShared = group.members.some(other => other !== member && [other.instance_id, other.client_id].includes(name));
+    const expire = () => isShared || !name ? act('expire_member', {group: group.group, member: member.member_id}, {memberIndex}) :
+                                             act('expire_member', {group: group.group, member: name});
     return make('div.member', {}, make('span', {title: member.member_id}, name),
         make('span.owned', {}, ...(member.partitions.length ? some(member.partitions, progress) : [make('span.quiet', {}, 'no partition')])),
-        make('span.does', {}, button('Expire', 'harm', () => act(`wavetank.expire(${text(group.group)}, ${text(name)})`, 'POST',
-            `/v1/groups/${encodeURIComponent(group.group)}/members/${encodeURIComponent(member.member_id)}/expire`))));
+        make('span.does', {}, button('Expire', 'harm', expire)));
   });
   const rest = [...offsets.values()];
   return make('div.group', {},
-      make('div', {}, make('strong', {}, group.group),
+      make('div', {}, make('strong', {}, group.group), make('span.pill', {}, group.kind),
           make(`span.${group.state === 'Stable' ? 'second' : 'warn'}`, {}, group.state),
           make('span.second', {}, counted(group.members.length, 'member')),
-          group.lag !== undefined && make(`span.${group.lag ? 'warn' : 'second'}`, {}, group.lag ? `${grouped(group.lag)} behind` : 'up to date'),
+          group.lag !== undefined && group.kind !== 'share' && make(`span.${group.lag ? 'warn' : 'second'}`, {}, group.lag ? `${grouped(group.lag)} behind` : 'up to date'),
           make('span.quiet', {}, 'coordinator ', brokerMark(group.coordinator))),
       ...members,
-      rest.length > 0 && make('div.member', {}, make('span.quiet', {}, 'nobody reads'), make('span.owned', {}, ...some(rest, progress))));
+      group.kind === 'share' ? make('div.shares') : rest.length > 0 && make('div.member', {}, make('span.quiet', {}, 'nobody reads'), make('span.owned', {}, ...some(rest, progress))));
 }
 
 function buildTransaction(transaction) {
@@ -192,8 +190,7 @@ function buildTransaction(transaction) {
   return make('li', {}, make('strong', {}, id), make(`span.${open ? 'warn' : 'second'}`, {}, transaction.state),
       make('span.second', {}, where.slice(0, 6).join(', ') + (where.length > 6 ? ` and ${where.length - 6} more` : '')),
       make('span.quiet', {}, transaction.producer_id < 0 ? 'Pulsar' : `producer ${transaction.producer_id}, epoch ${transaction.epoch}`),
-      open && make('span.does', {}, button('Abort', 'harm', () => act(`wavetank.abort(${text(id)})`, 'POST',
-          `/v1/transactions/${encodeURIComponent(id)}/abort`))));
+      open && make('span.does', {}, button('Abort', 'harm', () => act('abort_transaction', {transaction: id}))));
 }
 
 function buildSubscription({topic, partition, subscription, backlog, consumers}) {
@@ -219,25 +216,19 @@ function showLists() {
 // --- the schema registry ---
 
 const mostSubjects = 100;
-
-function buildRegistry(status) {
-  const does = (verb, label, kind) => button(label, kind, () =>
-      act(`wavetank.call("POST", "/v1/registry/${verb}")`, 'POST', `/v1/registry/${verb}`));
-  return make('li', {}, make(`span.status.${status === 'running' ? 'second' : 'warn'}`, {}, status),
-      status === 'down' ? does('restart', 'Restart', 'main') : does('crash', 'Crash', 'harm'),
-      status === 'running' && does('pause', 'Pause'), status === 'paused' && does('resume', 'Resume', 'main'));
-}
+const mostVersions = 8;
 
 function buildSubject({subject, compatibility, versions, ids}) {
+  const buttons = versions.map((version, i) =>
+      Object.assign(button(`v${version}`, 'schema', () => showSchema({subject}, version)), {title: `id ${ids[i]}`}));
   return make('li', {}, make('strong', {}, subject), make('span.second', {}, `version ${versions.at(-1)}, id ${ids.at(-1)}`),
-      make('span.quiet', {}, `${counted(versions.length, 'version')}, compatibility ${compatibility}`));
+      make('span.quiet', {}, `${counted(versions.length, 'version')}, compatibility ${compatibility}`),
+      make('span.does', {}, ...buttons.slice(-mostVersions)));
 }
 
 function showRegistry() {
-  $('registry-section').hidden = !state.registry;
-  if (!state.registry) return;
-  const {state: status, subjects} = state.registry;
-  keep($('registry'), [status], () => 'registry', buildRegistry);
+  const subjects = state.registry?.subjects ?? [];
+  $('registry-section').hidden = !subjects.length;
   keep($('subjects'), subjects.slice(0, mostSubjects), one => one.subject, buildSubject);
   $('subjects-count').textContent = subjects.length > mostSubjects ?
       `the first ${mostSubjects} of ${grouped(subjects.length)} subjects` : counted(subjects.length, 'subject');

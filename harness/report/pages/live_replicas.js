@@ -1,11 +1,50 @@
-// The replicas of the chosen partition. Only a replicated log has copies with offsets of their own.
+// The replicas and the lost records of partitions. Only a replicated log has copies with offsets of their own.
 
 /**
  * @typedef { {broker: number, log_start: number, leo: number, hw: number, flushed: number}} ReplicaLog
  * @typedef { {leader: number, isr: number[], elr: number[], replica_logs: ReplicaLog[]}} ReplicatedPartition
+ * @typedef { {topic: string, number: number, replicas: number[], isr: number[], lost: number, lost_acknowledged: number}} PartitionRow
+ * @typedef { {topic: string, partition: number, leader_epoch: number, first_offset: number, last_offset: number,
+ *     acknowledged: number, cause: string}} Loss
  */
 
+const mostLossLines = 10;
+/** @type {Record<string, string>} */
+const lossCauses = {
+  not_replicated: 'the new leader had not fetched them', unclean_election: 'an unclean election',
+  last_known_leader: 'the last known leader came back without them', lost_disk: 'the last in-sync replica came back without them',
+};
 let replicaRequests = 0;
+
+/** @param {PartitionRow} partition */
+function replicaMarks({replicas, isr}) {
+  return replicas.map(id => make(`span.replica${isr.includes(id) ? '' : '.behind'}`,
+      {style: `--of: var(${brokerColour(id)})`, title: `broker ${id} is ${isr.includes(id) ? 'in' : 'out of'} sync`}, String(id)));
+}
+
+/** @param {PartitionRow} partition */
+function lossMarks({lost, lost_acknowledged: acknowledged}) {
+  const title = `${grouped(acknowledged)} of them had been acknowledged`;
+  return lost ? [make(`span.pill.lost.${acknowledged ? 'bad' : 'warn'}`, {title}, `${grouped(lost)} lost`)] : [];
+}
+
+/** @param {Loss} loss */
+function lossLine({first_offset: first, last_offset: last, leader_epoch: epoch, acknowledged, cause}) {
+  return make('li', {}, make(`b.${acknowledged ? 'bad' : 'warn'}`, {}, `lost offsets ${grouped(first)} to ${grouped(last)} of epoch ${epoch}`),
+      make('span.second', {}, `${grouped(acknowledged)} acknowledged; cause: ${lossCauses[cause] ?? cause}`));
+}
+
+/** @param {PartitionRow} partition */
+async function replicaLines({topic, number, lost}) {
+  /** @type {ReplicatedPartition} */
+  const found = await runCommand('get_partition', {topic, partition: number});
+  /** @type {Loss[]} */
+  const all = lost ? (await runCommand('get_losses')).losses : [];
+  const losses = all.filter(loss => loss.topic === topic && loss.partition === number);
+  return [...found.replica_logs.map(log => replicaLine(found, log)),
+          ...(losses.length > mostLossLines ? [make('li.quiet', {}, `${grouped(losses.length - mostLossLines)} earlier losses`)] : []),
+          ...losses.slice(-mostLossLines).map(lossLine)];
+}
 
 /**
  * @param {ReplicatedPartition} partition
@@ -20,13 +59,9 @@ function replicaLine({leader, isr, elr}, log) {
   return make('li', {}, brokerMark(log.broker), make('b', {}, role), make('span.second', {}, offsets));
 }
 
-/** @param { {topic: string, number: number} | undefined} partition */
+/** @param {PartitionRow | undefined} partition */
 async function showReplicas(partition) {
   const request = ++replicaRequests;
-  /** @type {ReplicatedPartition | undefined} */
-  const found = partition &&
-      await call('GET', `${topicPath(partition.topic)}/partitions/${partition.number}`).catch(() => undefined);
-  if (request !== replicaRequests) return;  // A later request has overtaken this one.
-  document.getElementById('replicas')?.replaceChildren(...(found?.replica_logs ?? []).map(log => replicaLine(
-      /** @type {ReplicatedPartition} */ (found), log)));
+  const lines = partition ? await replicaLines(partition).catch(() => []) : [];  // Its topic may just have been deleted.
+  if (request === replicaRequests) byId('replicas').replaceChildren(...lines);
 }

@@ -1,29 +1,18 @@
 // The storage panel shows the activation barrier, the stores and the stream of one partition. Sizing the stores takes
 // time, so the panel is loaded on request instead of with every overview.
 
-/** @param {string} id */
-const storageElement = id => /** @type {HTMLInputElement} */ (document.getElementById(id));
-
 /**
  * @param {string} name
  * @param {string} description
- * @param {...HTMLElement} more
  */
-function storageLine(name, description, ...more) {
-  return make('li', {}, make('b', {}, name), make('span.second', {}, description), ...more);
+function storageLine(name, description) {
+  return make('li', {}, make('b', {}, name), make('span.second', {}, description));
 }
 
 /** @param { {name: string, status: string, keys: number, bytes?: number}} store */
 function storeLine(store) {
   const size = counted(store.keys, 'key') + (store.bytes === undefined ? '' : `, ${counted(store.bytes, 'byte')}`);
-  if (!store.name.startsWith('bookie-')) return storageLine(store.name, size);
-  const number = store.name.slice('bookie-'.length);
-  const [verb, label] = store.status === 'down' ? ['restart', 'Restart'] : ['crash', 'Crash'];
-  const change = async () => {
-    await act(`wavetank.api.${verb}_bookie(bookie=${number})`, 'POST', `/v1/bookies/${number}/${verb}`);
-    await showStorage();
-  };
-  return storageLine(store.name, `${store.status}, ${size}`, button(label, '', change));
+  return storageLine(store.name, store.status === 'down' ? `down, ${size}` : size);
 }
 
 /**
@@ -31,7 +20,7 @@ function storeLine(store) {
  * @param {number} partition
  */
 async function streamLines(topic, partition) {
-  const stream = await call('GET', `${topicPath(topic)}/partitions/${partition}/storage?limit=20`);
+  const stream = await runCommand('get_partition_storage', {topic, partition, limit: 20});
   const head = `stream ${stream.stream}, ${stream.profile}, offsets ${stream.trim_offset} to ${stream.committed_end}, ` +
                `session of broker ${stream.session_broker} in leader epoch ${stream.session_leader_epoch}`;
   const lines = [storageLine(`${topic}-${partition}`, stream.problem || head)];
@@ -46,19 +35,19 @@ async function showStorage() {
   try {
     /** @type { {activation: string, obstacle: string, stores: Parameters<typeof storeLine>[0][],
      *          not_ready: {broker: number, step: string, reason: string}[]}} */
-    const storage = await call('GET', '/v1/storage');
-    const topic = storageElement('storage-topic').value;
-    storageElement('storage').replaceChildren(
+    const storage = await runCommand('get_storage');
+    const topic = byId('storage-topic').value;
+    byId('storage').replaceChildren(
         storageLine('activation', `${storage.activation} ${storage.obstacle}`),
         ...storage.not_ready.map(broker => storageLine(`broker ${broker.broker}`, `${broker.step} ${broker.reason}`)),
         ...storage.stores.map(storeLine),
-        ...(topic ? await streamLines(topic, Number(storageElement('storage-partition').value)) : []));
+        ...(topic ? await streamLines(topic, Number(byId('storage-partition').value)) : []));
   } catch (error) {
     complain(/** @type {Error} */ (error).message);
   }
 }
 
-storageElement('storage-form').addEventListener('submit', event => {
+byId('storage-form').addEventListener('submit', event => {
   event.preventDefault();
   showStorage();
 });

@@ -65,57 +65,69 @@ $('routine').addEventListener('change', showAllEvents);
 async function skip(ms) {
   $('stop-jump').hidden = false;
   try {
-    await act(`wavetank.advance(${ms / 1000})`, 'POST', '/v1/advance', {ms});
+    await act('advance', {ms});
   } finally {
     $('stop-jump').hidden = true;
   }
 }
 for (const one of document.querySelectorAll('[data-skip]')) one.addEventListener('click', () => skip(Number(one.dataset.skip)));
-$('stop-jump').addEventListener('click', () => call('DELETE', '/v1/advance').catch(() => {}));
-$('copy').addEventListener('click', async () => {
-  const lines = [...$('lines').querySelectorAll('.python')].map(line => line.textContent).join('\n');
-  try {
-    await navigator.clipboard.writeText(lines);
-    $('copy').textContent = 'Copied';
-    setTimeout(() => { $('copy').textContent = 'Copy Python'; }, 1500);
-  } catch { complain('The browser does not let this page copy; mark the lines instead.'); }
-});
-$('clear').addEventListener('click', () => {
-  $('lines').replaceChildren();
-  for (const id of ['lines', 'copy', 'clear']) $(id).hidden = true;
-  $('code-hint').hidden = false;
-});
+$('stop-jump').addEventListener('click', () => runCommand('end_advance').catch(() => {}));
 
 function showState() {
   const down = state.brokers.filter(broker => broker.status !== 'running').length;
+  const {lost_acknowledged: lost, dropped_losses: unlisted} = state.counts;
+  const cuts = cutsOf(state.links).length;
+  const harm = [state.finding && `an invariant was violated: ${state.finding}`,
+                (lost || unlisted) && `${unlisted ? 'at least ' : ''}${counted(lost, 'acknowledged record')} lost`].filter(Boolean);
+  const faults = [down && `${counted(down, 'broker')} not running`, cuts && `${counted(cuts, 'link')} cut`,
+                  !state.settled && 'not settled'].filter(Boolean);
   const line = $('state');
-  line.className = state.finding ? 'broken' : state.settled ? '' : 'waits';
-  const stands = state.finding ? `an invariant was violated: ${state.finding}` : state.settled ? 'settled' : 'something waits';
-  const words = [stands, down && `${down} of ${state.brokers.length} brokers not running`, counted(state.connections, 'connection')];
-  const sentence = words.filter(Boolean).join(' · ');
-  if (line.textContent !== sentence) line.textContent = sentence;
+  line.className = harm.length ? 'broken' : faults.length ? 'waits' : '';
+  const sentence = [...harm, ...faults].join(' · ') || 'settled';
+  if (line.title !== sentence) {
+    line.title = sentence;
+    const alarm = harm.join(' · ');
+    line.replaceChildren(make('span', {}, make('b.bad', {}, alarm), sentence.slice(alarm.length)));
+  }
   $('now').textContent = clock((state.time_ns - state.start_ns) / 1e6);
   $('clock').textContent = {frozen: 'frozen', flow: 'flows'}[state.clock] || '';
-  const names = state.topics.map(topic => topic.name).filter(name => !name.startsWith('__')).slice(0, 500);
-  if ($('topics').childElementCount !== names.length) $('topics').replaceChildren(...names.map(value => make('option', {value})));
+  suggest('topic', state.topics.map(topic => topic.name).filter(name => !name.startsWith('__')).slice(0, 500));
+  suggest('group', state.groups.map(group => group.group));
 }
 
-async function look() {
+// A host may replace its cluster, and the page cannot load itself again there.
+function forgetCluster() {
+  state = startedNs = chosen = null;
+  change = 0;
+  accessOffset = -1;
+  events.clear();
+  showAllEvents();
+  clearCode();
+}
+
+async function lookOnce() {
+  if (!pointList) await readDefinitions().then(buildRuleForm).then(showCode);
   const answer = await call('GET', `/v1/overview?after=${change}`);
-  if (startedNs !== null && startedNs !== answer.start_ns) return location.reload();  // another cluster on this port
+  if (state && (startedNs !== answer.start_ns || answer.time_ns < state.time_ns || answer.change < change))
+    return host ? forgetCluster() : location.reload();  // another cluster
   startedNs = answer.start_ns;
-  if (state && answer.time_ns < state.time_ns) return;  // overtaken by a later one
   state = answer;
-  change = Math.max(change, answer.change);
+  change = answer.change;
   readPartitions();
   showState();
-  showBrokers();
+  showCluster();
   showPartitions();
-  showReplicas(partitions.find(one => one.key === chosen));
   showLists();
   showRegistry();
   showEvents(answer.events);
+  await Promise.all([showReplicas(partitions.find(one => one.key === chosen)), showShares(), showAccess(state.quorum.high_watermark)]);
 }
+
+// One look at a time, so that an older response never replaces a newer one.
+let lastLook = Promise.resolve();
+const look = () => lastLook = lastLook.then(lookOnce, lookOnce);
+
+let rounds = 0;  // The first one also reads the definitions.
 
 // As often as it can be without being a burden to the cluster.
 async function round() {
@@ -125,7 +137,7 @@ async function round() {
     if (!document.hidden) await look();
     document.body.classList.remove('gone');
     if (!$('trouble').hidden && $('trouble').textContent.startsWith('The cluster does not')) complain('');
-    pause = Math.max(pause, 8 * (performance.now() - began));
+    if (state && rounds++ > 0) pause = Math.max(pause, 8 * (performance.now() - began));
   } catch (error) {
     complain(`The cluster does not respond: ${error.message}`);
     pause = 2000;
@@ -133,5 +145,4 @@ async function round() {
   setTimeout(round, pause);
 }
 document.addEventListener('visibilitychange', () => !document.hidden && state && look().catch(() => {}));
-readPoints().catch(error => complain(error.message));
 round();

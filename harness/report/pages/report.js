@@ -11,6 +11,8 @@ const FAILED = 1;
 const ROUTINE = 2;
 const kindOf = event => run.kinds[event[KIND]];
 const textOf = event => [WHO, WHAT, RESULT].map(column => run.texts[event[column]]);
+// Null, or a match with the partition, the first and the last offset.
+const lossOf = event => kindOf(event) === 'broker' ? /(\S+) lost offsets (\d+) to (\d+)/.exec(run.texts[event[WHAT]]) : null;
 
 async function unpack(element) {
   const bytes = Uint8Array.from(atob(element.textContent), letter => letter.charCodeAt(0));
@@ -20,7 +22,7 @@ async function unpack(element) {
 
 // --- the list: only rows that can be seen are there ---
 
-const rowHeight = 26;
+const rowHeight = 42;
 const rows = [];
 
 function chooseListed() {
@@ -44,8 +46,8 @@ function fillEvent(row, number, place) {
   row.title = `${who} ${what} ${result}`;
   row.children[0].textContent = clock(event[AT] / 1000);
   row.children[1].textContent = who;
-  row.children[2].textContent = what;
-  row.children[3].textContent = result;
+  row.children[2].textContent = result;
+  row.children[3].textContent = what;
 }
 
 function showList() {
@@ -53,7 +55,7 @@ function showList() {
   const first = Math.max(0, Math.floor(list.scrollTop / rowHeight) - 3);
   const count = Math.min(listed.length - first, Math.ceil(list.clientHeight / rowHeight) + 7);
   while (rows.length < count) {
-    const row = make('div.event', {role: 'option'}, make('time'), make('span.who'), make('span.what'), make('span.result'));
+    const row = make('div.event', {role: 'option'}, make('time'), make('span.who'), make('span.result'), make('span.what'));
     row.onclick = () => choose(row.number);
     rows.push(row);
     $('depth').append(row);
@@ -155,6 +157,11 @@ $('search').addEventListener('keydown', event => {
   choose(next === undefined ? listed[0] : next, true);
 });
 
+$('lost').addEventListener('click', () => {
+  const losses = [...run.events.keys()].filter(number => lossOf(run.events[number]));
+  if (losses.length) choose(losses.find(number => number > chosen) ?? losses[0], true);
+});
+
 addEventListener('DOMContentLoaded', async () => {
   run = await unpack($('run'));
   const {name, events, end_us: end, seed, version, problem, finding, notice} = run;
@@ -163,7 +170,9 @@ addEventListener('DOMContentLoaded', async () => {
   const earlier = run.dropped ? ` (${grouped(run.dropped)} earlier ones are left out)` : '';
   $('facts').textContent = `${counted(events.length, 'event')}${earlier} in ${duration(end / 1000)}, ` +
       `${new Date(run.start_ms).toISOString().slice(0, 16).replace('T', ' ')} UTC, seed ${seed}`;
-  $('facts').title = `made by version ${version}`;
+  $('facts').title = `${$('facts').textContent}, made by version ${version}`;
+  $('lost').textContent = `${counted(run.lost_acknowledged, 'acknowledged record')} lost`;
+  $('lost').hidden = !run.lost_acknowledged;
   $('problem').textContent = [finding && `An invariant was violated: ${finding}`, problem && `Not to the end of the run: ${problem}`,
                               notice && `${notice[0].toUpperCase()}${notice.slice(1)}.`].filter(Boolean).join('\n');
   $('problem').hidden = !$('problem').textContent;

@@ -33,6 +33,7 @@ function foldedTime(times) {
   return {
     pieces,
     length: Math.max(1, piece.place + piece.to - piece.at),
+    isFolded: time => time > pieces[Math.max(0, countUpTo(pieces, one => one.at, time) - 1)].to,
     placeOf(time) {
       const within = pieces[Math.max(0, countUpTo(pieces, one => one.at, time) - 1)];
       return within.place + Math.min(time, within.to) - within.at;

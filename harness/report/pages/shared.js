@@ -43,11 +43,13 @@ function duration(ms) {
 }
 
 // Light or dark: as the machine has it, until somebody says otherwise. A page may not be allowed to remember.
+const rememberedHere = new Map();
 function remembered(name, value) {
+  if (value !== undefined) rememberedHere.set(name, value);
   try {
     if (value !== undefined) localStorage.setItem(name, value);
     return localStorage.getItem(name);
-  } catch { return null; }
+  } catch { return rememberedHere.get(name) ?? null; }
 }
 function showTheme() {
   const dark = matchMedia('(prefers-color-scheme: dark)').matches;

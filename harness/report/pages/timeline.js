@@ -13,7 +13,24 @@ const timeline = (() => {
   let colours = {};
   let width = 0;
   let waiting = false;
+  let hidden = null;   // for each event whether it lies in a fold
   const downs = [];  // places at which something broke
+
+  // Clients send heartbeats, poll in vain and commit the same offsets again also while nothing happens.
+  function busyTimes() {
+    const lastCommit = new Map();
+    const times = [];
+    for (const event of run.events) {
+      if (event[FLAGS] & ROUTINE) continue;
+      if (!(event[FLAGS] & FAILED) && run.texts[event[WHAT]].startsWith('OffsetCommit ')) {
+        if (lastCommit.get(event[WHO]) === event[WHAT]) continue;
+        lastCommit.set(event[WHO], event[WHAT]);
+      }
+      times.push(event[AT]);
+      if (event[TOOK] > 0) times.push(event[AT] + event[TOOK]);
+    }
+    return [...times, run.end_us].sort((a, b) => a - b);
+  }
 
   // --- lanes ---
 
@@ -25,11 +42,14 @@ const timeline = (() => {
       return byName.get(key);
     };
     const groups = {call: [0, 'test'], time: [0, 'test'], rule: [1, 'faults'], leader: [2, 'controller'], topic: [2, 'controller']};
+    const losses = [];
     const ids = new Set(run.events.filter(event => event[BROKER] >= 0).map(event => event[BROKER]));
     for (const id of [...ids].sort((a, b) => a - b)) lane(3, `broker ${id}`, 'broker').broker = id;
     run.events.forEach((event, number) => {
       const kind = kindOf(event);
       const who = run.texts[event[WHO]];
+      if (hidden[number]) return;
+      if (lossOf(event)) return losses.push(number);
       const mine = kind === 'request' ? lane(4, who, 'client') :
           kind === 'broker' ? (event[BROKER] >= 0 ? lane(3, `broker ${event[BROKER]}`, 'broker') : lane(2, who, 'marks')) :
           kind === 'schema' ? lane(2, who === 'registry' ? who : 'schemas', 'marks') :
@@ -41,8 +61,14 @@ const timeline = (() => {
     });
     const partitions = run.partitions.map(partition => ({group: 6, name: partition.name, kind: 'partition', height: 40, events: [], failed: [], longest: 0,
         points: partition.points, places: Float64Array.from(partition.points, point => scale.placeOf(point[0])), most: Math.max(1, ...partition.points.map(point => point[4]))}));
+    for (const number of losses) {
+      const name = lossOf(run.events[number])[1];
+      const mine = partitions.find(one => one.name === name) ?? lane(5, name, 'marks');  // Internal topics are not sampled.
+      mine.events.push(number);
+      mine.failed.push(number);
+    }
     // Those in which most happens come first.
-    partitions.sort((a, b) => b.points.length - a.points.length || a.name.localeCompare(b.name, undefined, {numeric: true}));
+    partitions.sort((a, b) => b.failed.length - a.failed.length || b.points.length - a.points.length || a.name.localeCompare(b.name, undefined, {numeric: true}));
     lanes.push(...[...byName.values()].sort((a, b) => a.group - b.group), ...partitions);
     let top = axis;
     let group = 0;
@@ -94,7 +120,7 @@ const timeline = (() => {
     const tell = number => {
       const event = run.events[number];
       const left = x(places[number]);
-      const right = event[TOOK] > 0 ? x(places[number] + event[TOOK]) : left;
+      const right = event[TOOK] > 0 ? x(scale.placeOf(event[AT] + event[TOOK])) : left;
       if (right >= labels) visit(number, Math.max(left, labels), Math.min(right, width + 2), event);
     };
     const {events, failed} = lane;
@@ -176,8 +202,8 @@ const timeline = (() => {
       pen.beginPath();
       pen.arc(at, middle, 4.5, 0, 7);
       pen.fill();
-      if (!failed) continue;
-      pen.fillText('down', at + 9, middle + 0.5);
+      const next = changes[changes.indexOf(number) + 1];
+      if (failed && (next === undefined || x(places[next]) > at + 48)) pen.fillText('down', at + 9, middle + 0.5);
     }
   }
 
@@ -200,13 +226,26 @@ const timeline = (() => {
       pen.fillStyle = ofBroker(leader);
       pen.globalAlpha = leader < 0 ? 0.3 : 0.1;
       pen.fillRect(left, top + 3, span, height - 7);
-      pen.globalAlpha = 0.35;
+      pen.globalAlpha = 0.18;
       pen.fillRect(left, high(leo), span, Math.max(0, high(lso) - high(leo)));
-      pen.globalAlpha = 0.85;
+      pen.globalAlpha = 0.42;
       const level = leo < 0 ? bottom : high(lso);
       pen.fillRect(left, level, span, bottom - level);
+      pen.globalAlpha = 1;
+      if (leo > 0) pen.fillRect(left, high(leo) - 1, span, 1.5);
     }
     pen.globalAlpha = 1;
+    visible(lane, (number, left, right, event) => drawLoss(pen, lossOf(event), left, top, height));
+  }
+  function drawLoss(pen, [, , first, last], at, top, height) {
+    const text = `${grouped(last - first + 1)} lost`;
+    const room = pen.measureText(text).width + 12;
+    const left = at + room > width ? at - room : at;
+    pen.fillStyle = colours.bad;
+    pen.fillRect(at - 1, top + 2, 2, height - 5);
+    pen.fillRect(left, top + 2, room, 17);
+    pen.fillStyle = colours.paper;
+    pen.fillText(text, left + 6, top + 11);
   }
 
   function drawAxis(pen, height) {
@@ -230,13 +269,16 @@ const timeline = (() => {
         pen.save();
         pen.setLineDash([3, 4]);
         pen.strokeStyle = colours['ink-3'];
+        pen.globalAlpha = 0.45;
         pen.beginPath();
         pen.moveTo(left, axis);
         pen.lineTo(left, height);
         pen.stroke();
         pen.restore();
-        pen.fillText(text, left + 4, 13);
-        free = left + pen.measureText(text).width + 16;
+        if (left >= free - 12 && left + pen.measureText(text).width < width) {
+          pen.fillText(text, left + 4, 13);
+          free = left + pen.measureText(text).width + 16;
+        }
       }
       for (let time = Math.ceil(begin / step) * step; time <= end; time += step) {
         const at = x(piece.place + time - piece.at);
@@ -300,7 +342,7 @@ const timeline = (() => {
     if (binned.width === width && binned.found === found) return binned.bins;
     const bins = new Array(Math.ceil((width - labels) / 3) + 1).fill(0).map(() => [0, 0]);
     run.events.forEach((event, number) => {
-      if (!fits(number)) return;
+      if (!fits(number) || hidden[number]) return;
       const bin = bins[Math.floor(places[number] / length * (width - labels) / 3)];
       bin[0] += event[FLAGS] & ROUTINE ? 0.3 : 1;
       if (event[FLAGS] & FAILED) ++bin[1];
@@ -375,8 +417,11 @@ const timeline = (() => {
 
   return {
     draw,
+    lanes,
+    placeOf: number => places[number] / length,
     begin() {
-      scale = foldedTime(run.events.map(event => event[AT]).concat(run.end_us));
+      scale = foldedTime(busyTimes());
+      hidden = Uint8Array.from(run.events, event => scale.isFolded(event[AT]));
       length = scale.length;
       places = Float64Array.from(run.events, event => scale.placeOf(event[AT]));
       sortIntoLanes();
