@@ -75,10 +75,13 @@ def check_records_and_schemas(tank, page):
     page.eventually("[...document.querySelectorAll('#depth .row')].some(row => row.lastChild.innerText === '5')")
     page.click("#depth .row", "orders-0")
     act(page, "#read")
-    shows(page, "#records li:nth-child(1)", "zoë", "AVRO v1", "trace: a1", "trace: ff 00 (2 bytes)")
-    shows(page, "#records li:nth-child(2)", "00 00 00 00 01 0e 06 74 (8 bytes)")
+    shows(page, "#records li:nth-child(1)", "zoë", '{"id": 7, "item": "tea"}', "AVRO v1", "trace: a1",
+          "trace: ff 00 (2 bytes)")
+    reason = tank.api.read_records(topic="orders", partition=0).records[1]["value_error"]
+    shows(page, "#records li:nth-child(2)", "00 00 00 00 01 0e 06 74 (8 bytes)", reason)
+    shows(page, "#records li:nth-child(3) .bad", "no schema id")
     for number, value in ((3, "<b>plain</b>"), (4, "00 01 (2 bytes)"), (5, "null")):
-        assert page.text(f"#records li:nth-child({number}) dd.value") == value
+        assert page.text(f"#records li:nth-child({number}) dd.value > code") == value
     # A 64-bit integer keeps its last digit, and the reason stands beside bytes that do not decode.
     record = {"offset": 0, "key": "\0", "key_error": "It is too short.",
               "value_json": '{"id":9007199254740993,"a":"x:,"}'}

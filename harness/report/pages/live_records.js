@@ -57,7 +57,7 @@ function contentElement(holder, part) {
   if (json !== undefined) return make('code', {}, ...highlighted(laidOut(json.slice(0, mostShownLetters), '')), ...cutShort(json));
   if (base64 !== undefined) return bytesElement(Uint8Array.from(atob(base64), letter => letter.charCodeAt(0)));
   if (typeof plain !== 'string') return make('code.quiet', {}, 'null');
-  if (holder[`${part}_error`] || /[^\P{Cc}\t\r\n]/u.test(plain)) return bytesElement(new TextEncoder().encode(plain));
+  if (/[^\P{Cc}\t\r\n]/u.test(plain)) return bytesElement(new TextEncoder().encode(plain));
   return plain ? make('code', {}, plain.slice(0, mostShownLetters), ...cutShort(plain)) : make('code.quiet', {}, 'empty');
 }
 
