@@ -127,6 +127,7 @@ async function lookOnce() {
 let lastLook = Promise.resolve();
 const look = () => lastLook = lastLook.then(lookOnce, lookOnce);
 
+const longestPause = 5000;  // One slow response must not leave the page stale for minutes.
 let rounds = 0;  // The first one also reads the definitions.
 
 // As often as it can be without being a burden to the cluster.
@@ -137,7 +138,7 @@ async function round() {
     if (!document.hidden) await look();
     document.body.classList.remove('gone');
     if (!$('trouble').hidden && $('trouble').textContent.startsWith('The cluster does not')) complain('');
-    if (state && rounds++ > 0) pause = Math.max(pause, 8 * (performance.now() - began));
+    if (state && rounds++ > 0) pause = Math.min(longestPause, Math.max(pause, 8 * (performance.now() - began)));
   } catch (error) {
     complain(`The cluster does not respond: ${error.message}`);
     pause = 2000;
