@@ -22,8 +22,9 @@ Which tests of others pass on Wavetank, beside a real broker and kfake. Made by 
 results in `tests/suites/results`; `tests/suites/README.md` says how to run the suites. Clients that are run by
 `./dev interop` are listed in [tests/interop](../tests/interop/README.md).
 
-A test counts when the real broker passes it. Those that do not pass on Wavetank or on kfake are listed, with the reason
-why Wavetank does not pass them; – says that a server was not asked.
+The first table of a suite counts only the tests that the real broker passes. Those that do not pass on Wavetank or on kfake
+are listed, with the reason why Wavetank does not pass them; – says that a server was not asked. Wavetank's other results are
+summed up below that table, and a failure among them is listed only if its reason is known.
 
 Most results of librdkafka's suite are from its quick mode, which leaves out slow subtests and reports a test as passed even
 if none is left. Such tests count as skipped here, and others may have run only in part. Wavetank's results for the share
@@ -43,19 +44,6 @@ def reason_for(reasons, suite, name):
 def variant_of(suite, name):
     """What librdkafka's tests are run with, such as the protocol of groups; "" elsewhere."""
     return name.partition(" ")[2] if suite == "librdkafka" else ""
-
-
-def summary(suite, tables):
-    """How many tests end how, for each server and variant."""
-    several = any(variant_of(suite, name) for found in tables.values() for name in found)
-    lines = ["| |" + " |" * several + " passed | failed | skipped |", "|---|" + "---|" * several + "--:|--:|--:|"]
-    for variant in sorted({variant_of(suite, name) for found in tables.values() for name in found}):
-        for server, found in tables.items():
-            states = [state for name, (state, _) in found.items() if variant_of(suite, name) == variant]
-            if states:
-                counts = " | ".join(str(states.count(state)) for state in results.STATES)
-                lines.append(f"| {server} |" + f" {variant} |" * several + f" {counts} |")
-    return lines
 
 
 def state_of(suite, found, name):
@@ -87,6 +75,36 @@ def names_of(suite, tables):
     return sorted(name for name in names if name[4] != " " or name[:4] not in known)
 
 
+def summary(suite, tables, real):
+    """Counts how the tests that the real broker passes end on each server and variant."""
+    names = [name for name in names_of(suite, tables) if truth_of(suite, real, name) == "ok"]
+    variants = sorted({variant_of(suite, name) for name in names})
+    several = any(variants)
+    lines = ["| |" + " |" * several + " passed | failed | skipped | not run |",
+             "|---|" + "---|" * several + "--:|--:|--:|--:|"]
+    for variant in variants:
+        for server, found in tables.items():
+            states = [state_of(suite, found, name) for name in names if variant_of(suite, name) == variant]
+            if any(states):
+                counts = " | ".join(str(states.count(state)) for state in (*results.STATES, None))
+                lines.append(f"| {server} |" + f" {variant} |" * several + f" {counts} |")
+    return lines
+
+
+def other_results(suite, tables, real):
+    """Returns sentences about Wavetank's results for the tests that the real broker does not pass."""
+    sentences = []
+    for truths, verb in ((("failed",), "failed"), (("skipped", None), "has no result for")):
+        states = [state_of(suite, tables["wavetank"], name) for name in names_of(suite, tables)
+                  if truth_of(suite, real, name) in truths]
+        passed, failed = states.count("ok"), states.count("failed")
+        if passed or failed or (states and "failed" in truths):
+            more = "more, counting each variant" if suite == "librdkafka" else "more"
+            sentences.append(f"The real broker {verb} {len(states)} {more}: Wavetank passed {passed}, failed {failed} "
+                             f"and has no result for {len(states) - passed - failed}.")
+    return sentences
+
+
 def section(suite, title, servers, reasons):
     """Lines of the page, and what has no reason."""
     left_out = results.without_broker(suite)
@@ -94,12 +112,16 @@ def section(suite, title, servers, reasons):
               for server in servers if (found := results.load(suite, server))}
     if "wavetank" not in tables:
         return [], []
-    lines = [f"## {title}", "", *summary(suite, tables), ""]
+    real = tables[servers[0]]
+    lines = [f"## {title}", "", *summary(suite, tables, real), ""]
+    notes = other_results(suite, tables, real)
     if left_out:
-        lines += [f"Another {len(left_out)} tests never talk to the broker and are not counted.", ""]
+        notes.append(f"Another {len(left_out)} tests never talk to the broker and are not counted.")
+    if notes:
+        lines += [*notes, ""]
     listed, silent = [], []
     for name in names_of(suite, tables):
-        truth = truth_of(suite, tables[servers[0]], name)
+        truth = truth_of(suite, real, name)
         others = [state_of(suite, tables[server], name) for server in servers[1:-1]]
         mine = state_of(suite, tables["wavetank"], name)
         reason = reason_for(reasons, suite, name) if mine != "ok" else ""
