@@ -2,10 +2,12 @@
 
 #include <CLI/CLI.hpp>
 #include <charconv>
+#include <optional>
 
 #include "harness/cli/help_formatter.h"
 #include "harness/cli/scenario_arguments.h"
 #include "harness/config/config_file.h"
+#include "sim/config/rows.h"
 #include "sim/formats/token/token.h"
 
 namespace wt::harness::cli {
@@ -19,6 +21,7 @@ struct ServeFlags {
   std::uint16_t pulsar_port = 0;
   std::uint16_t admin_port = 0;
   std::uint16_t registry_port = 0;
+  std::optional<std::uint16_t> controller_port;
   std::string pulsar_schema_rules = "streamnative";
   std::string token_key;
   std::string anonymous_role;
@@ -269,6 +272,11 @@ void add_network(CLI::App& app, ServeFlags& flags) {
   add_port("--pulsar-port", flags.pulsar_port, "Pulsar port of the first broker");
   add_port("--admin-port", flags.admin_port, "Pulsar admin port of the first broker");
   add_port("--registry-port", flags.registry_port, "Port of the schema registry");
+  app.add_option_function<std::uint16_t>(
+         "--controller-port", [&flags](std::uint16_t port) { flags.controller_port = port; },
+         "Open the controllers' ports for bootstrap.controllers, from this one on")
+      ->option_text("PORT")
+      ->check(CLI::Range(0, 65'535));
   add_port("--control-port", flags.control_port, "Port of the control API and the live page");
   add_value(app, "--listen", "ADDRESS", flags.listen, "Address to listen on. Use 0.0.0.0 in a container")
       ->capture_default_str();
@@ -382,6 +390,9 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
     out.session.recording.limit_bytes = kDefaultJournalLimit_bytes;
   }
   if (Status taken = take_security(flags, out.session); !taken.ok()) return taken;
+  if (flags.controller_port)
+    cluster.security.configs[std::string(config::broker::kControllerPort.name)] =
+        std::to_string(*flags.controller_port);
   for (const std::string& file : flags.config_files) {
     if (Status applied = apply_config_file(out.session, file); !applied.ok()) return applied;
   }

@@ -19,6 +19,7 @@
 #include "harness/explore/agent.h"
 #include "harness/http/http_server.h"
 #include "harness/http/session_backend.h"
+#include "harness/simulation/controller_listeners.h"
 #include "harness/system/shared_clock.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
@@ -168,10 +169,10 @@ class Lookout {
       }
     }
     for (const TurnedAway& away : session.driver().turned_away()) {
-      const std::string owner =
-          session.simulated().is_registry(away.listener)
-              ? "the schema registry"
-              : "broker " + std::to_string(session.simulated().broker_of(away.listener));
+      std::string owner = "broker " + std::to_string(session.simulated().broker_of(away.listener));
+      if (session.simulated().is_registry(away.listener)) owner = "the schema registry";
+      if (const auto controller = controller_of(session.simulated(), away.listener))
+        owner = "controller " + std::to_string(*controller);
       seen.confused[away.connection] =
           away.why == "gateway.refused.plain_text"
               ? "a client speaks plain text to the TLS listener of " + owner

@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/simulation/controller_listeners.h"
+#include "sim/cluster/controller_ports.h"
 #include "sim/cluster/security_listeners.h"
 
 namespace wt::harness {
@@ -35,6 +37,23 @@ Status take_hosts(const cluster::ListenerConfig& listener, const DriverOptions& 
   if (socket.advertised_host != "0.0.0.0") return ok_status();
   return bad("The listener " + listener.name +
              " listens on all addresses, so 'advertised.listeners' must name a host for it.");
+}
+
+// The controllers have the hosts and the protocol of the main listener.
+Status take_controller_ports(const SessionOptions& options, const SimulatedCluster& simulated,
+                             DriverOptions& driver) {
+  const std::optional<std::uint16_t> first = cluster::first_controller_port(options.cluster);
+  if (!first) return ok_status();
+  const auto controllers = static_cast<std::size_t>(options.cluster.controllers);
+  if (*first + controllers - 1 > UINT16_MAX)
+    return bad("There are not enough ports above that of the first controller for all controllers.");
+  for (std::size_t i = 0; i < controllers; ++i) {
+    ListenerOptions socket = driver.listeners.at(simulated.kafka_listener(0, 0));
+    socket.port = port_of_broker(*first, i);
+    socket.advertised_port = 0;
+    driver.listeners[first_controller_listener(simulated) + i] = std::move(socket);
+  }
+  return ok_status();
 }
 
 }  // namespace
@@ -71,7 +90,7 @@ Status take_listeners(const SessionOptions& options, const SimulatedCluster& sim
           ", because each broker takes the next port. Leave more room between them, or start one broker.");
     }
   }
-  return ok_status();
+  return take_controller_ports(options, simulated, driver);
 }
 
 }  // namespace wt::harness

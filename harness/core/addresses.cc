@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "harness/simulation/controller_listeners.h"
+#include "sim/cluster/controller_ports.h"
 #include "sim/cluster/security_listeners.h"
 #include "sim/cluster/security_tokens.h"
 
@@ -62,6 +64,12 @@ cluster::json::object describe_addresses(const SimulatedCluster& simulated,
   for (const BrokerAddress& broker : addresses.brokers)
     brokers.emplace_back(cluster::json::object{{"id", broker.broker}, {"address", broker.address}});
   out["brokers"] = std::move(brokers);
+  if (cluster::first_controller_port(options)) {
+    std::string controllers;
+    for (std::size_t i = first_controller_listener(simulated); i < listeners.size(); ++i)
+      add_to_list(controllers, host_and_port(listeners, i));
+    out["controllers"] = controllers;
+  }
 
   const std::vector<cluster::ListenerConfig> configs = cluster::listeners_of(options.security).value();
   if (configs.front().protocol != cluster::SecurityProtocol::plaintext)

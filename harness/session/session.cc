@@ -8,6 +8,7 @@
 #include "harness/config/listener_ports.h"
 #include "harness/config/pulsar_settings.h"
 #include "harness/gateway/client_processes.h"
+#include "harness/simulation/controller_listeners.h"
 #include "harness/system/file_sink.h"
 #include "harness/system/shared_clock.h"
 #include "harness/timeline/text.h"
@@ -140,7 +141,7 @@ std::string Session::with_turned_away(const std::string& refusals) const {
   if (list == nullptr || !list->is_array()) return refusals;
   for (const TurnedAway& away : driver_->turned_away()) {
     cluster::json::object item;
-    item["broker"] = simulated_.broker_of(away.listener);
+    item["broker"] = controller_of(simulated_, away.listener).value_or(simulated_.broker_of(away.listener));
     item["connection"] = away.connection;
     item["why"] = away.why;
     item["detail"] = 0;

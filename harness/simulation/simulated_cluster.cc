@@ -1,5 +1,7 @@
 #include "harness/simulation/simulated_cluster.h"
 
+#include "harness/simulation/controller_listeners.h"
+#include "sim/cluster/controller_ports.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/cluster/security_listeners.h"
 #include "sim/kafka/server/listeners.h"
@@ -32,11 +34,20 @@ std::vector<ListenerSpec> SimulatedCluster::listeners() {
       cluster::listeners_of(cluster_.options().security).value();
   for (std::size_t i = 1; i < configured.size(); ++i)
     add("kafka", kafka::service_of_listener(i), ":" + configured[i].name);
+  if (!cluster::first_controller_port(cluster_.options())) return listeners;
+  for (const cluster::Controllers::Slot& controller : cluster_.controllers().all()) {
+    ListenerSpec& listener = listeners.emplace_back();
+    listener.name = "kafka:" + std::to_string(controller.id);
+    listener.node = controller.node;
+    listener.service = Service::kafka;
+  }
   return listeners;
 }
 
 bool SimulatedCluster::listening(std::size_t listener) {
   if (is_registry(listener)) return cluster_.registry_status() != cluster::BrokerStatus::down;
+  if (controller_of(*this, listener))
+    return cluster_.controllers().all()[listener - first_controller_listener(*this)].is_listening;
   return cluster_.accepts(broker_of(listener));
 }
 
@@ -45,8 +56,8 @@ void SimulatedCluster::set_address(std::size_t listener, std::string_view host, 
   if (started_ || listener >= all) return;
   const Service service = listeners()[listener].service;
   // Nobody in the cluster needs to know the address of the registry.
-  if (!is_registry(listener))
-    cluster_.set_broker_address(broker_of(listener), std::string(host), port, service);
+  const std::int32_t node = controller_of(*this, listener).value_or(broker_of(listener));
+  if (!is_registry(listener)) cluster_.set_broker_address(node, std::string(host), port, service);
   if (++addresses_known_ == all) start_once();
 }
 

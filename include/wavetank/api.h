@@ -541,7 +541,8 @@ struct DamageRequest {
   // The number of the partition. The default is 0.
   std::optional<std::int32_t> partition{};
   // The kind of damage. It is one of binding_lost, binding_swapped, observed_end, checkpoint_corrupt,
-  // checkpoint_missing, checkpoint_ahead, checkpoint_foreign, foreign_cluster, object_corrupt, object_lost.
+  // checkpoint_missing, checkpoint_ahead, checkpoint_foreign, foreign_cluster, foreign_writer,
+  // object_corrupt, object_lost.
   std::string what{};
   // The false value of `observed_end`, or an offset in the damaged object.
   std::optional<std::int64_t> offset{};
@@ -1750,12 +1751,15 @@ struct QuorumState {
   std::int64_t high_watermark{};
   // All controllers, by id.
   std::vector<ControllerState> controllers{};
+  // The addresses of the controllers, separated by commas. It is absent unless they have ports.
+  std::optional<std::string> bootstrap_controllers{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("leader", self.leader);
     visit("epoch", self.epoch);
     visit("high_watermark", self.high_watermark);
     visit("controllers", self.controllers);
+    visit("bootstrap_controllers", self.bootstrap_controllers);
   }
 };
 
@@ -1793,6 +1797,48 @@ struct StoreState {
   }
 };
 
+struct OtherStream {
+  // The id of the cluster in the binding's key.
+  std::string cluster_id{};
+  // The id of the topic in the binding's key.
+  std::string topic_id{};
+  // The number of the partition in the binding's key.
+  std::int32_t partition{};
+  // The id of the stream in the binding. It is 0 without a binding.
+  std::int64_t stream{};
+  // The storage profile.
+  std::string profile{};
+  // The life cycle state of the binding.
+  std::string lifecycle{};
+  // It is always 1, because topic ids are not reused.
+  std::int64_t incarnation{};
+  // The end of the log at the last checkpoint. It is only a hint.
+  std::int64_t observed_end{};
+  // The start of the log at the last checkpoint.
+  std::int64_t observed_trim{};
+  // The offsets of the checkpoints, newest first.
+  std::vector<std::int64_t> checkpoints{};
+  // The digest of the capabilities under which the binding was created.
+  std::string activation_digest{};
+  // The offset of the next record. It is -1 without a head.
+  std::int64_t committed_end{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("cluster_id", self.cluster_id);
+    visit("topic_id", self.topic_id);
+    visit("partition", self.partition);
+    visit("stream", self.stream);
+    visit("profile", self.profile);
+    visit("lifecycle", self.lifecycle);
+    visit("incarnation", self.incarnation);
+    visit("observed_end", self.observed_end);
+    visit("observed_trim", self.observed_trim);
+    visit("checkpoints", self.checkpoints);
+    visit("activation_digest", self.activation_digest);
+    visit("committed_end", self.committed_end);
+  }
+};
+
 struct StorageState {
   // The kind of the cluster's logs.
   std::string log_kind{};
@@ -1816,6 +1862,8 @@ struct StorageState {
   std::int64_t streams{};
   // How many of them are in the state `DELETING`.
   std::int64_t deleting_streams{};
+  // The bindings of deleted topics that are not cleaned up yet, and those of other clusters.
+  std::vector<OtherStream> other_streams{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("log_kind", self.log_kind);
@@ -1829,6 +1877,7 @@ struct StorageState {
     visit("stores", self.stores);
     visit("streams", self.streams);
     visit("deleting_streams", self.deleting_streams);
+    visit("other_streams", self.other_streams);
   }
 };
 
@@ -2149,7 +2198,7 @@ struct ShareRange {
   std::int64_t first_offset{};
   // The last offset.
   std::int64_t last_offset{};
-  // The state, which is `available`, `acquired`, `acknowledged` or `archived`.
+  // The state, which is `available`, `acquired`, `acknowledged`, `archiving` or `archived`.
   std::string state{};
   // How often the records were delivered.
   std::int32_t delivery_count{};

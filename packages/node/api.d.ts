@@ -342,9 +342,10 @@ export interface DamageRequest {
   partition?: number;
   /**
    * The kind of damage. It is one of binding_lost, binding_swapped, observed_end, checkpoint_corrupt,
-   * checkpoint_missing, checkpoint_ahead, checkpoint_foreign, foreign_cluster, object_corrupt, object_lost.
+   * checkpoint_missing, checkpoint_ahead, checkpoint_foreign, foreign_cluster, foreign_writer,
+   * object_corrupt, object_lost.
    */
-  what: 'binding_lost' | 'binding_swapped' | 'observed_end' | 'checkpoint_corrupt' | 'checkpoint_missing' | 'checkpoint_ahead' | 'checkpoint_foreign' | 'foreign_cluster' | 'object_corrupt' | 'object_lost';
+  what: 'binding_lost' | 'binding_swapped' | 'observed_end' | 'checkpoint_corrupt' | 'checkpoint_missing' | 'checkpoint_ahead' | 'checkpoint_foreign' | 'foreign_cluster' | 'foreign_writer' | 'object_corrupt' | 'object_lost';
   /** The false value of `observed_end`, or an offset in the damaged object. */
   offset?: number;
 }
@@ -1230,6 +1231,8 @@ export interface QuorumState {
   high_watermark: number;
   /** All controllers, by id. */
   controllers: Array<ControllerState>;
+  /** The addresses of the controllers, separated by commas. It is absent unless they have ports. */
+  bootstrap_controllers?: string;
 }
 
 export interface BarrierState {
@@ -1255,6 +1258,33 @@ export interface StoreState {
   bytes?: number;
 }
 
+export interface OtherStream {
+  /** The id of the cluster in the binding's key. */
+  cluster_id: string;
+  /** The id of the topic in the binding's key. */
+  topic_id: string;
+  /** The number of the partition in the binding's key. */
+  partition: number;
+  /** The id of the stream in the binding. It is 0 without a binding. */
+  stream: number;
+  /** The storage profile. */
+  profile: string;
+  /** The life cycle state of the binding. */
+  lifecycle: string;
+  /** It is always 1, because topic ids are not reused. */
+  incarnation: number;
+  /** The end of the log at the last checkpoint. It is only a hint. */
+  observed_end: number;
+  /** The start of the log at the last checkpoint. */
+  observed_trim: number;
+  /** The offsets of the checkpoints, newest first. */
+  checkpoints: Array<number>;
+  /** The digest of the capabilities under which the binding was created. */
+  activation_digest: string;
+  /** The offset of the next record. It is -1 without a head. */
+  committed_end: number;
+}
+
 export interface StorageState {
   /** The kind of the cluster's logs. */
   log_kind: string;
@@ -1278,6 +1308,8 @@ export interface StorageState {
   streams: number;
   /** How many of them are in the state `DELETING`. */
   deleting_streams: number;
+  /** The bindings of deleted topics that are not cleaned up yet, and those of other clusters. */
+  other_streams: Array<OtherStream>;
 }
 
 export interface CommitState {
@@ -1478,7 +1510,7 @@ export interface ShareRange {
   first_offset: number;
   /** The last offset. */
   last_offset: number;
-  /** The state, which is `available`, `acquired`, `acknowledged` or `archived`. */
+  /** The state, which is `available`, `acquired`, `acknowledged`, `archiving` or `archived`. */
   state: string;
   /** How often the records were delivered. */
   delivery_count: number;

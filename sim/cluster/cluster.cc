@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/cluster/client_faults.h"
+#include "sim/cluster/controller_ports.h"
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/replication.h"
@@ -110,6 +111,7 @@ Cluster::Cluster(const ClusterOptions& options)
   }
   storage_ = std::make_unique<StorageServices>(*this);
   controllers_->add_standby_nodes();
+  add_controller_ports(*this, broker_file_);
   rules_.set_executor([this](FaultAction action, const FaultSite& site, const FaultRule& rule) {
     execute_fault(action, site, rule);
   });
@@ -122,7 +124,7 @@ Cluster::~Cluster() = default;
 
 void Cluster::set_broker_address(std::int32_t broker, std::string host, std::int32_t port, Service service) {
   BrokerSlot* target = slot(broker);
-  if (target == nullptr) return;
+  if (target == nullptr) return set_controller_address(broker_file_, broker, host, port);
   if (service >= kafka::service_of_listener(1)) {
     target->extra_listeners[service].host = std::move(host);
     target->extra_listeners[service].port = port;

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/cluster/controller_ports.h"
 #include "sim/cluster/security_listeners.h"
 #include "sim/cluster/storage_services.h"
 #include "sim/config/rows.h"
@@ -35,7 +36,7 @@ Status validate_controllers(const ClusterOptions& options) {
   }
   const bool ids_overlap = options.first_broker_id < kFirstControllerId + options.controllers &&
                            kFirstControllerId < options.first_broker_id + options.brokers;
-  if (options.controllers == 1 || !ids_overlap) return ok_status();
+  if ((options.controllers == 1 && !first_controller_port(options)) || !ids_overlap) return ok_status();
   return make_status(StatusCode::kInvalidArgument, "A broker cannot have the id of a controller. " +
                                                        controller_ids_text(options.controllers));
 }
@@ -168,6 +169,7 @@ void Controllers::start(Slot& slot) {
   slot.controller = &process.emplace<controller::Controller>(process, cluster_.calls(), cluster_.rules(),
                                                              controller_options(slot));
   slot.controller->start(slot.member);
+  if (first_controller_port(cluster_.options())) open_controller_port(cluster_, slot);
   if (!is_quorum()) {
     start_services(slot);
   } else if (current() != nullptr) {
@@ -233,6 +235,9 @@ void Controllers::reconnect_brokers() {
   for (const std::int32_t id : cluster_.broker_ids()) {
     if (broker::Broker* const running = cluster_.broker(id)) running->follower().reconnect_to(latest_node());
   }
+  for (const Slot& one : slots_) {
+    if (one.port_metadata != nullptr) one.port_metadata->reconnect_to(latest_node());
+  }
 }
 
 // --- faults ---
@@ -240,7 +245,8 @@ void Controllers::reconnect_brokers() {
 void Controllers::end(Slot& slot) {
   if (is_quorum() && status(slot) != BrokerStatus::down) slot.member->reset_connections();
   cluster_.kernel().kill(slot.process);
-  slot.paused = false;
+  slot.paused = slot.is_listening = false;
+  slot.port_metadata = nullptr;
   if (!is_quorum() || cluster_.options().crash_by_session) return;
   for (Slot& other : slots_) {
     if (status(other) == BrokerStatus::running) other.member->peer_died(slot.id);
@@ -315,7 +321,8 @@ void Controllers::broker_died(std::int32_t broker) {
 }
 
 bool Controllers::execute_fault(FaultAction action, const FaultSite& site) {
-  if (!is_quorum() || (action != FaultAction::crash && action != FaultAction::pause)) return false;
+  if (action != FaultAction::crash && action != FaultAction::pause) return false;
+  if (!is_quorum() && (site.broker != kFirstControllerId || cluster_.has_broker(site.broker))) return false;
   // The points that name no process are those of the active controller.
   const std::int32_t id = site.broker == -1 ? slots_[latest_].id : site.broker;
   if (!check_id(id).ok()) return false;

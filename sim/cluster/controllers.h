@@ -29,6 +29,9 @@ class Controllers {
     controller::quorum::DurableState disk;
     bool paused = false;
     bool has_services = false;  // The activator and the sweeper of this process are started.
+    // These belong to the process's Kafka port, if it has one (controller_ports.h).
+    controller::MetadataFollower* port_metadata = nullptr;
+    bool is_listening = false;
   };
 
   // Adds the nodes of the metadata log and of the first controller. In a quorum nobody calls `log`, which
@@ -70,7 +73,8 @@ class Controllers {
 
   // The death of a broker's process was noticed at once.
   void broker_died(std::int32_t broker);
-  // Carries out a rule's action on a controller of a quorum. It returns false for any other action.
+  // Carries out a rule's action on a controller of a quorum, or at a controller's port. It returns false for
+  // any other action.
   bool execute_fault(FaultAction action, const FaultSite& site);
 
  private:

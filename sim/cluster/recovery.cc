@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/controller_ports.h"
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/storage_services.h"
@@ -79,6 +80,7 @@ void restore_links(Cluster& cluster) {
     links.set_latency(cluster.outside_node(), server, {});
     links.set_latency(server, cluster.outside_node(), {});
   }
+  connect_clients_to_controllers(cluster);
   links.heal();
 }
 

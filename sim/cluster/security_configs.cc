@@ -19,6 +19,7 @@ constexpr const config::Def* kSecurityConfigs[] = {
     &config::broker::kAdvertisedListeners,
     &config::broker::kListenerSecurityProtocolMap,
     &config::broker::kControllerListenerNames,
+    &config::broker::kControllerPort,
     &config::broker::kAuthorizerClassName,
     &config::broker::kSuperUsers,
     &config::broker::kAllowEveryoneIfNoAclFound,

@@ -243,6 +243,9 @@ WT_CONFIG(kGroupShareMinRecordLockDurationMs,
 WT_CONFIG(kGroupShareMinSessionTimeoutMs, broker_def(Type::integer, "group.share.min.session.timeout.ms", "45000").at_least(1).read_only())
 
 WT_SUBJECT(always, "Share groups")
+WT_CONFIG(kErrorsDeadletterqueueAutoCreateTopicsEnable,
+          broker_def(Type::boolean, "errors.deadletterqueue.auto.create.topics.enable", "false").since(4))
+WT_CONFIG(kErrorsDeadletterqueueTopicNamePrefix, broker_def(Type::string, "errors.deadletterqueue.topic.name.prefix", "dlq.").since(4))
 WT_CONFIG(kGroupShareDeliveryCountLimit, broker_def(Type::integer, "group.share.delivery.count.limit", "5").between(2, 10).read_only())
 WT_CONFIG(kGroupShareHeartbeatIntervalMs, broker_def(Type::integer, "group.share.heartbeat.interval.ms", "5000").at_least(1).read_only())
 WT_CONFIG(kGroupShareMaxShareSessions, broker_def(Type::integer, "group.share.max.share.sessions", "2000").at_least(1).read_only().since(1))
@@ -296,6 +299,8 @@ WT_CONFIG(kOffsetsCommitTimeoutMs, broker_def(Type::integer, "offsets.commit.tim
 WT_CONFIG(kShareCoordinatorWriteTimeoutMs, broker_def(Type::integer, "share.coordinator.write.timeout.ms", "5000").at_least(1).read_only())
 
 WT_SUBJECT(replicated_log, "Replication")
+WT_CONFIG(kFollowerReplicationThrottledRate, broker_def(Type::long_integer, "follower.replication.throttled.rate").listed_as(Listing::rate))
+WT_CONFIG(kLeaderReplicationThrottledRate, broker_def(Type::long_integer, "leader.replication.throttled.rate").listed_as(Listing::rate))
 WT_CONFIG(kLogFlushIntervalMessages, broker_def(Type::long_integer, "log.flush.interval.messages", "9223372036854775807").at_least(1))
 WT_CONFIG(kLogFlushIntervalMs, broker_def(Type::long_integer, "log.flush.interval.ms"))
 WT_CONFIG(kReplicaLagTimeMaxMs, broker_def(Type::long_integer, "replica.lag.time.max.ms", "30000").read_only())

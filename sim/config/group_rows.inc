@@ -13,6 +13,9 @@ WT_CONFIG(kConsumerSessionTimeoutMs,
               .not_below(broker::kGroupConsumerMinSessionTimeoutMs).not_above(broker::kGroupConsumerMaxSessionTimeoutMs))
 
 WT_SUBJECT(always, "Share groups")
+WT_CONFIG(kErrorsDeadletterqueueCopyRecordEnable,
+          own_def(Type::boolean, "errors.deadletterqueue.copy.record.enable", "false").default_is_synonym().since(4))
+WT_CONFIG(kErrorsDeadletterqueueTopicName, own_def(Type::string, "errors.deadletterqueue.topic.name", "").default_is_synonym().since(4))
 WT_CONFIG(kShareAutoOffsetReset, own_def(Type::string, "share.auto.offset.reset", "latest").default_is_synonym())
 WT_CONFIG(kShareDeliveryCountLimit,
           inherited_def("share.delivery.count.limit", broker::kGroupShareDeliveryCountLimit).at_least(2).since(3)

@@ -78,8 +78,6 @@ constexpr Def kBrokerReplication[] = {
     broker_def(Type::integer, "alter.log.dirs.replication.quota.window.num", "11").at_least(1).read_only(),
     broker_def(Type::integer, "alter.log.dirs.replication.quota.window.size.seconds", "1").at_least(1).read_only(),
     broker_def(Type::boolean, "follower.fetch.last.tiered.offset.enable", "false").since(3),
-    broker_def(Type::long_integer, "follower.replication.throttled.rate").listed_as(Listing::rate),
-    broker_def(Type::long_integer, "leader.replication.throttled.rate").listed_as(Listing::rate),
     broker_def(Type::long_integer, "replica.alter.log.dirs.io.max.bytes.per.second").listed_as(Listing::rate),
     broker_def(Type::integer, "replica.fetch.backoff.ms", "1000").at_least(0).read_only(),
     broker_def(Type::integer, "replica.fetch.max.bytes", "1048576").at_least(0).read_only(),
@@ -121,8 +119,6 @@ constexpr Def kBrokerControllerQuorum[] = {
     broker_def(Type::list, "process.roles").list_of("broker, controller").read_only(),
 };
 constexpr Def kBrokerShareGroups[] = {
-    broker_def(Type::boolean, "errors.deadletterqueue.auto.create.topics.enable", "false").since(4),
-    broker_def(Type::string, "errors.deadletterqueue.topic.name.prefix", "dlq.").since(4),
     broker_def(Type::boolean, "group.share.assignor.offload.enable", "true").listed_as(Listing::internal),
     broker_def(Type::string, "group.share.dlq.manager.class.name").read_only().listed_as(Listing::internal),
     broker_def(Type::integer, "group.share.initialize.retry.interval.ms", "30000").at_least(1).read_only().listed_as(Listing::internal),
@@ -264,13 +260,6 @@ constexpr Def kTopicFilesCleaner[] = {
     own_def(Type::boolean, "preallocate", "false").falls_back_to("log.preallocate"),
     own_def(Type::integer, "segment.index.bytes", "10485760").at_least(4).falls_back_to("log.index.size.max.bytes"),
 };
-constexpr Def kTopicReplication[] = {
-    own_def(Type::list, "follower.replication.throttled.replicas", "").with_rule(Rule::throttled_replicas),
-    own_def(Type::list, "leader.replication.throttled.replicas", "").with_rule(Rule::throttled_replicas),
-};
-constexpr Def kTopicShareGroups[] = {
-    own_def(Type::boolean, "errors.deadletterqueue.group.enable", "false").since(4),
-};
 constexpr Def kTopicTieredStorage[] = {
     own_def(Type::long_integer, "local.retention.bytes", "-2").at_least(-2).falls_back_to("log.local.retention.bytes"),
     own_def(Type::long_integer, "local.retention.ms", "-2").at_least(-2).falls_back_to("log.local.retention.ms"),
@@ -283,8 +272,6 @@ constexpr Def kGroupThreads[] = {
     own_def(Type::boolean, "consumer.assignor.offload.enable", "true").since(3).listed_as(Listing::internal),
 };
 constexpr Def kGroupShareGroups[] = {
-    own_def(Type::boolean, "errors.deadletterqueue.copy.record.enable", "false").default_is_synonym().since(4),
-    own_def(Type::string, "errors.deadletterqueue.topic.name", "").default_is_synonym().since(4),
     own_def(Type::boolean, "share.assignor.offload.enable", "true").since(3).listed_as(Listing::internal),
 };
 constexpr Def kGroupStreamsGroups[] = {
@@ -300,7 +287,7 @@ constexpr RowsWithoutEffect kWithoutEffect[] = {
     {ResourceType::broker, "Security", "delegation.token.*, sasl.*, security.*, ssl.*", kBrokerSecurity},
     {ResourceType::broker, "Replication", "alter.log.dirs.replication.quota.*, follower.*, replica.*, replication.*", kBrokerReplication},
     {ResourceType::broker, "The controller and its quorum", "controller.*, metadata.*", kBrokerControllerQuorum},
-    {ResourceType::broker, "Share groups", "errors.deadletterqueue.*, group.share.*, share.*", kBrokerShareGroups},
+    {ResourceType::broker, "Share groups", "group.share.*, share.*", kBrokerShareGroups},
     {ResourceType::broker, "Streams groups", "group.streams.*", kBrokerStreamsGroups},
     {ResourceType::broker, "Coordinators", "group.coordinator.*, offsets.*", kBrokerCoordinators},
     {ResourceType::broker, "Tiered storage", "log.local.*, log.remote.*, remote.*", kBrokerTieredStorage},
@@ -309,11 +296,9 @@ constexpr RowsWithoutEffect kWithoutEffect[] = {
     {ResourceType::broker, "Metrics and plug-ins", "kafka.metrics.*, metrics.*", kBrokerMetricsPlugIns},
     {ResourceType::broker, "Unreleased features", "", kBrokerUnreleasedFeatures},
     {ResourceType::topic, "Files and the cleaner", "", kTopicFilesCleaner},
-    {ResourceType::topic, "Replication", "", kTopicReplication},
-    {ResourceType::topic, "Share groups", "", kTopicShareGroups},
     {ResourceType::topic, "Tiered storage", "local.*, remote.*", kTopicTieredStorage},
     {ResourceType::group, "Threads", "", kGroupThreads},
-    {ResourceType::group, "Share groups", "errors.deadletterqueue.*, share.*", kGroupShareGroups},
+    {ResourceType::group, "Share groups", "share.*", kGroupShareGroups},
     {ResourceType::group, "Streams groups", "streams.*", kGroupStreamsGroups},
 };
 

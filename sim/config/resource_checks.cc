@@ -133,6 +133,8 @@ KafkaError check_group_value(const std::string& key, const std::string& value) {
                           ". The value must be either 'earliest', 'latest' or of the format "
                           "'by_duration:<PnDTnHnMn.nS>'.");
   }
+  if (key == group::kErrorsDeadletterqueueTopicName.name && value.starts_with("__"))
+    return invalid_config(key + ": DLQ topic name must not start with '__'");
   if (key == group::kStreamsAssignorName.name && value != "sticky") {
     return invalid_config(key + " '" + value +
                           "' is not a registered task assignor. Registered assignors are: [sticky].");

@@ -15,6 +15,8 @@ namespace wt::config::broker {
 WT_CONFIG(kFirstProducerEpoch, broker_def(Type::short_integer, "wavetank.first.producer.epoch", "0")
                                    .of_coordinators()
                                    .own_limits(0, 32'766))
+// Kafka has no such config either. It opens the controllers' ports, and is the port of the first one.
+WT_CONFIG(kControllerPort, broker_def(Type::integer, "wavetank.controller.port").own_limits(0, 65'535))
 }  // namespace wt::config::broker
 
 namespace wt::config::topic {

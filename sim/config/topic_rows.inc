@@ -31,7 +31,14 @@ WT_CONFIG(kSegmentBytes, inherited_def("segment.bytes", broker::kLogSegmentBytes
 WT_CONFIG(kSegmentJitterMs, inherited_def("segment.jitter.ms", broker::kLogRollJitterMs).with_default("0").at_least(0))
 WT_CONFIG(kSegmentMs, inherited_def("segment.ms", broker::kLogRollMs).with_default("604800000").at_least(1))
 
+WT_SUBJECT(always, "Share groups")
+WT_CONFIG(kErrorsDeadletterqueueGroupEnable, own_def(Type::boolean, "errors.deadletterqueue.group.enable", "false").since(4))
+
 WT_SUBJECT(replicated_log, "Replication")
 WT_CONFIG(kFlushMessages, inherited_def("flush.messages", broker::kLogFlushIntervalMessages))
 WT_CONFIG(kFlushMs, inherited_def("flush.ms", broker::kLogFlushIntervalMs).with_default("9223372036854775807").at_least(0))
+WT_CONFIG(kFollowerReplicationThrottledReplicas,
+          own_def(Type::list, "follower.replication.throttled.replicas", "").with_rule(Rule::throttled_replicas))
+WT_CONFIG(kLeaderReplicationThrottledReplicas,
+          own_def(Type::list, "leader.replication.throttled.replicas", "").with_rule(Rule::throttled_replicas))
 WT_CONFIG(kUncleanLeaderElectionEnable, inherited_def("unclean.leader.election.enable", broker::kUncleanLeaderElectionEnable))

@@ -35,6 +35,11 @@ std::string topic_of(const MetadataImage& image, const RecordBatch& batch) {
   return {};
 }
 
+// A controller with a Kafka port follows the log for that port, but is no member of the cluster.
+bool is_controller(const FollowerOptions& options) {
+  return options.node == options.controller_node || std::ranges::count(options.quorum, options.node) > 0;
+}
+
 }  // namespace
 
 FollowerOptions::FollowerOptions()
@@ -55,7 +60,7 @@ MetadataFollower::MetadataFollower(Process& process, Calls& calls, FaultRules& r
 
 void MetadataFollower::start() {
   ++generation_;
-  process_.spawn(register_and_beat(generation_));
+  if (!is_controller(options_)) process_.spawn(register_and_beat(generation_));
   process_.spawn(fetch(generation_));
 }
 
@@ -283,7 +288,7 @@ Task<void> MetadataFollower::apply(const BatchPtr& batch, const ImagePtr& newest
   const std::string topic = rules_.armed(site.point->path) ? topic_of(*known_, *batch) : std::string();
   site.broker = options_.broker;
   site.topic = topic;
-  co_await rules_.at(process_, site);
+  if (!is_controller(options_)) co_await rules_.at(process_, site);
   // A connection that is newer has fetched it again.
   if (generation != generation_ || batch->base_offset != known_->end_offset()) co_return;
   if (newest->end_offset() == batch->end_offset()) {
@@ -299,18 +304,21 @@ Task<void> MetadataFollower::apply(const BatchPtr& batch, const ImagePtr& newest
 Task<void> MetadataFollower::jump(ImagePtr snapshot, std::uint64_t generation) {
   FaultSite site("broker.metadata.apply"_point);
   site.broker = options_.broker;
-  co_await rules_.at(process_, site);
+  if (!is_controller(options_)) co_await rules_.at(process_, site);
   if (generation != generation_ || snapshot->end_offset() <= known_->end_offset()) co_return;
   known_ = std::move(snapshot);
   show();
 }
 
 void MetadataFollower::show() {
-  caught_up_ = caught_up_ || (registered() && known_->end_offset() > broker_epoch_);
+  caught_up_ =
+      caught_up_ || is_controller(options_) || (registered() && known_->end_offset() > broker_epoch_);
   if (!caught_up_ || image_ == known_) return;
   const ImagePtr before = std::exchange(image_, known_);
-  process_.trace("broker.metadata.applied"_label, options_.broker, before->end_offset(),
-                 image_->end_offset());
+  if (!is_controller(options_)) {
+    process_.trace("broker.metadata.applied"_label, options_.broker, before->end_offset(),
+                   image_->end_offset());
+  }
   for (MetadataListener* listener : listeners_) listener->on_metadata(before, image_);
   changed_.notify_all();
   // Being caught up and the opening of the barrier are what a fenced broker waits for.

@@ -32,6 +32,14 @@ StatusOr<CommitRecord> commit_at(metadata::MetadataStore& store, const StreamKey
 
 }  // namespace
 
+// A binding's key and its proof's differ only in their prefixes.
+std::optional<PartitionKey> key_of_binding(const std::string& cluster_id, const std::string& key) {
+  const std::string prefix = proof_prefix(cluster_id);
+  if (key.size() < prefix.size()) return std::nullopt;
+  const std::optional<PartitionKey> named = parse_proof_key(cluster_id, prefix + key.substr(prefix.size()));
+  return named && binding_key(cluster_id, *named) == key ? named : std::nullopt;
+}
+
 StoredStream inspect_stream(const metadata::MetadataStore& store, const std::string& cluster_id,
                             const PartitionKey& key) {
   StoredStream out;

@@ -17,6 +17,9 @@ struct StoredStream {
   std::string problem;  // It says why binding or head cannot be used, and is empty for a new partition.
 };
 
+// Returns the partition that the key of a binding names, or nothing for any other key.
+std::optional<PartitionKey> key_of_binding(const std::string& cluster_id, const std::string& key);
+
 StoredStream inspect_stream(const metadata::MetadataStore& store, const std::string& cluster_id,
                             const PartitionKey& key);
 

@@ -1086,7 +1086,8 @@ type DamageRequest struct {
 	Partition *int `json:"partition,omitempty"`
 
 	// The kind of damage. It is one of binding_lost, binding_swapped, observed_end, checkpoint_corrupt,
-	// checkpoint_missing, checkpoint_ahead, checkpoint_foreign, foreign_cluster, object_corrupt, object_lost.
+	// checkpoint_missing, checkpoint_ahead, checkpoint_foreign, foreign_cluster, foreign_writer, object_corrupt,
+	// object_lost.
 	What string `json:"what"`
 
 	// The false value of `observed_end`, or an offset in the damaged object.
@@ -2157,6 +2158,9 @@ type QuorumState struct {
 
 	// All controllers, by id.
 	Controllers []ControllerState `json:"controllers"`
+
+	// The addresses of the controllers, separated by commas. It is absent unless they have ports.
+	BootstrapControllers *string `json:"bootstrap_controllers,omitempty"`
 }
 
 type BarrierState struct {
@@ -2183,6 +2187,44 @@ type StoreState struct {
 
 	// The size of its objects or entries. The metadata store has none.
 	Bytes *int64 `json:"bytes,omitempty"`
+}
+
+type OtherStream struct {
+	// The id of the cluster in the binding's key.
+	ClusterID string `json:"cluster_id"`
+
+	// The id of the topic in the binding's key.
+	TopicID string `json:"topic_id"`
+
+	// The number of the partition in the binding's key.
+	Partition int `json:"partition"`
+
+	// The id of the stream in the binding. It is 0 without a binding.
+	Stream int64 `json:"stream"`
+
+	// The storage profile.
+	Profile string `json:"profile"`
+
+	// The life cycle state of the binding.
+	Lifecycle string `json:"lifecycle"`
+
+	// It is always 1, because topic ids are not reused.
+	Incarnation int64 `json:"incarnation"`
+
+	// The end of the log at the last checkpoint. It is only a hint.
+	ObservedEnd int64 `json:"observed_end"`
+
+	// The start of the log at the last checkpoint.
+	ObservedTrim int64 `json:"observed_trim"`
+
+	// The offsets of the checkpoints, newest first.
+	Checkpoints []int64 `json:"checkpoints"`
+
+	// The digest of the capabilities under which the binding was created.
+	ActivationDigest string `json:"activation_digest"`
+
+	// The offset of the next record. It is -1 without a head.
+	CommittedEnd int64 `json:"committed_end"`
 }
 
 type StorageState struct {
@@ -2218,6 +2260,9 @@ type StorageState struct {
 
 	// How many of them are in the state `DELETING`.
 	DeletingStreams int64 `json:"deleting_streams"`
+
+	// The bindings of deleted topics that are not cleaned up yet, and those of other clusters.
+	OtherStreams []OtherStream `json:"other_streams"`
 }
 
 type CommitState struct {
@@ -2479,7 +2524,7 @@ type ShareRange struct {
 	// The last offset.
 	LastOffset int64 `json:"last_offset"`
 
-	// The state, which is `available`, `acquired`, `acknowledged` or `archived`.
+	// The state, which is `available`, `acquired`, `acknowledged`, `archiving` or `archived`.
 	State string `json:"state"`
 
 	// How often the records were delivered.

@@ -397,7 +397,7 @@ class ControllerState(TypedDict):
     high_watermark: int
 
 
-class QuorumState(TypedDict):
+class _QuorumStateRequired(TypedDict):
     # The id of the active controller, or -1.
     leader: int
     # The epoch of the latest active controller.
@@ -406,6 +406,11 @@ class QuorumState(TypedDict):
     high_watermark: int
     # All controllers, by id.
     controllers: list[ControllerState]
+
+
+class QuorumState(_QuorumStateRequired, total=False):
+    # The addresses of the controllers, separated by commas. It is absent unless they have ports.
+    bootstrap_controllers: str
 
 
 class BarrierState(TypedDict):
@@ -432,6 +437,33 @@ class StoreState(_StoreStateRequired, total=False):
     bytes: int
 
 
+class OtherStream(TypedDict):
+    # The id of the cluster in the binding's key.
+    cluster_id: str
+    # The id of the topic in the binding's key.
+    topic_id: str
+    # The number of the partition in the binding's key.
+    partition: int
+    # The id of the stream in the binding. It is 0 without a binding.
+    stream: int
+    # The storage profile.
+    profile: str
+    # The life cycle state of the binding.
+    lifecycle: str
+    # It is always 1, because topic ids are not reused.
+    incarnation: int
+    # The end of the log at the last checkpoint. It is only a hint.
+    observed_end: int
+    # The start of the log at the last checkpoint.
+    observed_trim: int
+    # The offsets of the checkpoints, newest first.
+    checkpoints: list[int]
+    # The digest of the capabilities under which the binding was created.
+    activation_digest: str
+    # The offset of the next record. It is -1 without a head.
+    committed_end: int
+
+
 class StorageState(TypedDict):
     # The kind of the cluster's logs.
     log_kind: str
@@ -455,6 +487,8 @@ class StorageState(TypedDict):
     streams: int
     # How many of them are in the state `DELETING`.
     deleting_streams: int
+    # The bindings of deleted topics that are not cleaned up yet, and those of other clusters.
+    other_streams: list[OtherStream]
 
 
 class CommitState(TypedDict):
@@ -667,7 +701,7 @@ class _ShareRangeRequired(TypedDict):
     first_offset: int
     # The last offset.
     last_offset: int
-    # The state, which is `available`, `acquired`, `acknowledged` or `archived`.
+    # The state, which is `available`, `acquired`, `acknowledged`, `archiving` or `archived`.
     state: str
     # How often the records were delivered.
     delivery_count: int
@@ -1842,7 +1876,7 @@ class Api:
         :param partition: The number of the partition. The default is 0.
         :param what: The kind of damage. It is one of binding_lost, binding_swapped, observed_end,
         checkpoint_corrupt, checkpoint_missing, checkpoint_ahead, checkpoint_foreign, foreign_cluster,
-        object_corrupt, object_lost.
+        foreign_writer, object_corrupt, object_lost.
         :param offset: The false value of `observed_end`, or an offset in the damaged object.
         """
         fields: dict[str, Any] = {

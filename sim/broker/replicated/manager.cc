@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "sim/broker/replicated/replica.h"
+#include "sim/config/rows.h"
+#include "sim/controller/configs.h"
 #include "sim/controller/policies.h"
 #include "sim/faults/points.h"
 
@@ -22,7 +24,9 @@ ReplicaManager::ReplicaManager(Broker& broker, Peers& peers, Calls& calls, Disk&
       calls_(calls),
       disk_(disk),
       oracle_(oracle),
-      options_(std::move(options)) {
+      options_(std::move(options)),
+      leader_throttle_(broker.process(), [this] { on_round_end(); }),
+      follower_throttle_(broker.process(), [this] { on_round_end(); }) {
   broker_.set_log_store(*this);
   broker_.follower().add_listener(*this);
   peers_.serve(sessions_);
@@ -42,6 +46,7 @@ std::shared_ptr<Partition> ReplicaManager::make(const controller::TopicState& to
 void ReplicaManager::remove(const Uuid& topic_id, std::int32_t partition) {
   const PartitionKey key(topic_id, partition);
   follow(key, controller::kNoBroker);
+  if (throttled_.erase(key) > 0) replica(key)->recheck_throttles();
   replicas_.erase(key);
   lagging_.erase(key);
   disk_.logs.erase(key);
@@ -72,6 +77,9 @@ void ReplicaManager::on_metadata(const controller::ImagePtr& before, const contr
     auto one = replicas_.lower_bound({topic.topic_id, 0});
     for (; one != replicas_.end() && one->first.first == topic.topic_id; ++one) one->second->configure(topic);
   });
+  const config::Resolver configs = controller::broker_configs(*now, broker_.id());
+  leader_throttle_.set_rate(configs.number(config::broker::kLeaderReplicationThrottledRate));
+  follower_throttle_.set_rate(configs.number(config::broker::kFollowerReplicationThrottledRate));
   // A follower that has caught up can join the ISR once its broker is unfenced.
   if (&before->brokers() == &now->brokers()) return;
   for (const PartitionKey& key : lagging_) replica(key)->expand_isr();
@@ -82,6 +90,11 @@ void ReplicaManager::follow(const PartitionKey& key, std::int32_t leader) {
     if (other != leader) fetcher.remove(key);
   }
   if (leader != controller::kNoBroker) fetchers_.try_emplace(leader, *this, leader).first->second.add(key);
+}
+
+void ReplicaManager::on_round_end() {
+  const std::set<PartitionKey> keys = std::exchange(throttled_, {});
+  for (const PartitionKey& key : keys) replica(key)->recheck_throttles();
 }
 
 void ReplicaManager::watch_lag(const PartitionKey& key) {

@@ -12,6 +12,7 @@
 #include "sim/broker/replicas.h"
 #include "sim/broker/replicated/fetching.h"
 #include "sim/broker/replicated/oracle.h"
+#include "sim/broker/replicated/throttle.h"
 
 namespace wt::broker::replicated {
 
@@ -56,11 +57,16 @@ class ReplicaManager final : public ProcessPart, public LogStore, public control
   void watch_lag(const PartitionKey& key);
   // Sends the replica's proposal to the controller.
   void propose(const PartitionKey& key);
+  Throttle& leader_throttle() noexcept { return leader_throttle_; }
+  Throttle& follower_throttle() noexcept { return follower_throttle_; }
+  // Tells the partition's replica when a round of either throttle ends.
+  void watch_throttles(const PartitionKey& key) { throttled_.insert(key); }
   // Kafka halts when its only log directory fails.
   void fail_disk();
   bool has_failed_disk() const noexcept { return has_failed_disk_; }
 
  private:
+  void on_round_end();
   Task<void> check_lag();
   Task<void> send_proposals();
   Task<void> halt();
@@ -76,6 +82,9 @@ class ReplicaManager final : public ProcessPart, public LogStore, public control
   FetchSessions sessions_{*this};
   std::set<PartitionKey> lagging_;
   std::set<PartitionKey> proposing_;
+  Throttle leader_throttle_;
+  Throttle follower_throttle_;
+  std::set<PartitionKey> throttled_;
   bool checks_lag_ = false;
   bool sends_proposals_ = false;
   bool has_failed_disk_ = false;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <tuple>
 #include <vector>
 
 #include "sim/broker/replicated/disk.h"
@@ -18,7 +19,11 @@ struct FetchPosition {
   std::int64_t high_watermark = 0;
   std::int64_t start = 0;
   std::int64_t prefix_end = 0;
-  friend bool operator==(const FetchPosition&, const FetchPosition&) = default;
+  std::size_t max_bytes = 0;  // It limits the response, and is no part of the state.
+  friend bool operator==(const FetchPosition& a, const FetchPosition& b) {
+    return std::tie(a.leader_epoch, a.end, a.last_epoch, a.high_watermark, a.start, a.prefix_end) ==
+           std::tie(b.leader_epoch, b.end, b.last_epoch, b.high_watermark, b.start, b.prefix_end);
+  }
 };
 
 // What a leader has for a follower at `position`. It is void once the follower is elsewhere.
@@ -33,6 +38,15 @@ struct FetchedPartition {
   std::int64_t high_watermark = 0;
   std::int64_t start = 0;
   std::shared_ptr<const CompactedCopy> compacted;
+
+  // Returns the size of the records that the follower lacks. It repeats a compaction without any transfer.
+  std::int64_t size_bytes() const {
+    std::size_t size = 0;
+    const bool has_copy = prefix != nullptr && prefix->compacted != nullptr;
+    for (const formats::Entry& entry : has_copy ? prefix->compacted->entries : entries)
+      size += entry.payload.size();
+    return static_cast<std::int64_t>(size);
+  }
 };
 
 // A request names only the partitions that have changed or were in a response. The leader remembers the

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "sim/broker/replicated/manager.h"
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
@@ -135,7 +136,29 @@ void Replica::configure(const controller::TopicState& topic) {
       controller::topic_configs(manager_.image(), topic.name, partition_.identity().broker);
   flush_messages_ = configs.get(config::topic::kFlushMessages);
   flush_after_ns_ = from_ms(std::min(configs.get(config::topic::kFlushMs), kWriteBack_ms));
+  const std::string own = absl::StrCat(key_.second, ":", partition_.identity().broker);
+  const auto lists_this = [&own](const std::vector<std::string>& replicas) {
+    return std::ranges::any_of(replicas, [&own](const std::string& one) { return one == "*" || one == own; });
+  };
+  const bool was_throttled = is_throttled_as_leader_ || is_throttled_as_follower_;
+  is_throttled_as_leader_ = lists_this(configs.get(config::topic::kLeaderReplicationThrottledReplicas));
+  is_throttled_as_follower_ = lists_this(configs.get(config::topic::kFollowerReplicationThrottledReplicas));
+  if (was_throttled) recheck_throttles();
   advance_soon();  // min.insync.replicas may be lower now.
+}
+
+bool Replica::throttles_sending_to(std::int32_t broker) const {
+  return is_throttled_as_leader_ && manager_.leader_throttle().is_on() && !assignment_.in_isr(broker);
+}
+
+bool Replica::throttles_receiving() const {
+  return is_throttled_as_follower_ && manager_.follower_throttle().is_on() &&
+         partition_.role() == Role::follower && !assignment_.in_isr(partition_.identity().broker);
+}
+
+void Replica::recheck_throttles() {
+  changed_.notify_all();
+  manager_.sessions().on_changed(key_);
 }
 
 bool Replica::write(std::span<const formats::Entry> entries, bool refused) {
@@ -194,6 +217,8 @@ void Replica::on_assignment(const controller::PartitionState& state) {
     advance_soon();
     changed_.notify_all();
   }
+  // A follower may have joined the ISR.
+  if (is_throttled_as_leader_ || is_throttled_as_follower_) recheck_throttles();
 }
 
 void Replica::on_partition_changed(const PartitionChange& change) {

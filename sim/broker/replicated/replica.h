@@ -37,6 +37,8 @@ class Replica final : public Replicas, public PartitionListener {
 
   // Reads the configs that only a replicated log has.
   void configure(const controller::TopicState& topic);
+  // Lets the transfers go on that no throttle holds back any more.
+  void recheck_throttles();
 
   // --- The leader's side is in replica_leader.cc. ---
   // Takes note of a follower's position, and returns what there is to send to it.
@@ -65,6 +67,7 @@ class Replica final : public Replicas, public PartitionListener {
     // A follower that reaches what the leader had at its previous fetch was caught up at that time.
     TimeNs fetched_ns = 0;
     std::int64_t leader_end_at_fetch = 0;
+    std::uint64_t throttle_round = 0;  // It gets nothing more until this round of the leader's throttle ends.
   };
 
   Process& process() const noexcept { return partition_.process_; }
@@ -80,7 +83,12 @@ class Replica final : public Replicas, public PartitionListener {
   void reload();
   void publish(std::int64_t high_watermark);
 
+  // As in Kafka, no throttle slows a member of the ISR.
+  bool throttles_sending_to(std::int32_t broker) const;
+  bool throttles_receiving() const;
+
   void begin_leading();
+  FetchedPartition charged(std::int32_t broker, Follower& follower, FetchedPartition fetched);
   void add_followers();
   void note_fetch(Follower& follower, std::int64_t broker_epoch, const FetchPosition& position);
   std::int64_t replicated_end(std::int64_t leader_end) const;
@@ -97,6 +105,7 @@ class Replica final : public Replicas, public PartitionListener {
 
   bool is_current(const FetchedPartition& fetched) const;
   Task<void> apply(std::shared_ptr<const FetchedPartition> fetched, std::shared_ptr<Partition> owner);
+  Task<void> wait_for_throttle(const FetchedPartition& fetched);
   Task<void> truncate(const FetchedPartition& fetched);
   Task<void> append(const FetchedPartition& fetched);
   void take_offsets(const FetchedPartition& fetched);
@@ -108,6 +117,8 @@ class Replica final : public Replicas, public PartitionListener {
   controller::PartitionState assignment_;
   std::int64_t flush_messages_ = 0;
   DurationNs flush_after_ns_ = 0;
+  bool is_throttled_as_leader_ = false;
+  bool is_throttled_as_follower_ = false;
 
   std::map<std::int32_t, Follower> followers_;
   std::optional<controller::AlterPartitions::Proposal> proposal_;  // It stands until its outcome is known.

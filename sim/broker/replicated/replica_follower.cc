@@ -16,6 +16,7 @@ FetchPosition Replica::position() const {
   out.high_watermark = partition_.high_watermark();
   out.start = log_->start();
   out.prefix_end = log_->prefix_end();
+  out.max_bytes = throttles_receiving() ? manager_.follower_throttle().portion_bytes() : kReplicaFetch_bytes;
   return out;
 }
 
@@ -44,10 +45,22 @@ Task<void> Replica::apply(std::shared_ptr<const FetchedPartition> fetched,
   } else {
     co_await append(*fetched);
   }
+  if (throttles_receiving()) co_await wait_for_throttle(*fetched);
   // After a disk failure the replica stays busy, or it would fetch the same records again until it halts.
   if (busy_epoch_ != fetched->position.leader_epoch || manager_.has_failed_disk()) co_return;
   busy_epoch_ = -1;
   if (partition_.role() == Role::follower) manager_.follow(key_, partition_.leader());
+}
+
+// The wait follows the transfer, so that the leader's throttle and this one run at the same time.
+Task<void> Replica::wait_for_throttle(const FetchedPartition& fetched) {
+  const std::int64_t size_bytes = fetched.size_bytes();
+  if (size_bytes == 0) co_return;
+  const std::uint64_t round = manager_.follower_throttle().charge(size_bytes);
+  while (throttles_receiving() && round == manager_.follower_throttle().round()) {
+    manager_.watch_throttles(key_);
+    co_await changed_.wait();
+  }
 }
 
 // The leader checks the new end with the next fetch, so several epochs may take several rounds.

@@ -7,11 +7,6 @@
 #include "sim/faults/points.h"
 
 namespace wt::broker::replicated {
-namespace {
-
-constexpr std::size_t kFetch_bytes = std::size_t{1} << 20;  // Kafka's replica.fetch.max.bytes
-
-}  // namespace
 
 void Replica::begin_leading() {
   epoch_start_ = log_end();
@@ -35,6 +30,11 @@ std::optional<FetchedPartition> Replica::serve(std::int32_t broker, std::int64_t
                                                const FetchPosition& position) {
   const auto follower = followers_.find(broker);
   if (follower == followers_.end() || position.leader_epoch != partition_.leader_epoch()) return std::nullopt;
+  const bool is_throttled = throttles_sending_to(broker);
+  if (is_throttled && follower->second.throttle_round == manager_.leader_throttle().round()) {
+    manager_.watch_throttles(key_);
+    return std::nullopt;
+  }
   FetchedPartition out;
   out.key = key_;
   out.position = position;
@@ -46,13 +46,15 @@ std::optional<FetchedPartition> Replica::serve(std::int32_t broker, std::int64_t
     } else {
       out.diverging = common;
     }
-    return out;
+    return charged(broker, follower->second, std::move(out));
   }
   note_fetch(follower->second, broker_epoch, position);
   if (position.end < log_end()) {
     LogReadLimits limits;
     limits.upper_offset = log_end();
-    limits.max_bytes = kFetch_bytes;
+    limits.max_bytes = position.max_bytes;
+    if (is_throttled)
+      limits.max_bytes = std::min(limits.max_bytes, manager_.leader_throttle().portion_bytes());
     limits.first_may_overflow = true;
     out.entries = log_->read(position.end, limits).entries;
   }
@@ -63,7 +65,13 @@ std::optional<FetchedPartition> Replica::serve(std::int32_t broker, std::int64_t
   const bool has_news = !out.entries.empty() || out.high_watermark > position.high_watermark ||
                         out.start > position.start || out.compacted != nullptr;
   if (!has_news) return std::nullopt;
-  return out;
+  return charged(broker, follower->second, std::move(out));
+}
+
+FetchedPartition Replica::charged(std::int32_t broker, Follower& follower, FetchedPartition fetched) {
+  const std::int64_t size_bytes = throttles_sending_to(broker) ? fetched.size_bytes() : 0;
+  if (size_bytes > 0) follower.throttle_round = manager_.leader_throttle().charge(size_bytes);
+  return fetched;
 }
 
 void Replica::note_fetch(Follower& follower, std::int64_t broker_epoch, const FetchPosition& position) {

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "sim/cluster/commands/states.h"
+#include "sim/cluster/controller_ports.h"
 #include "sim/cluster/controllers.h"
 
 namespace wt::cluster::commands {
@@ -86,6 +87,8 @@ void QuorumState::describe(Table& table) {
   table.field("epoch", epoch, "The epoch of the latest active controller.");
   table.field("high_watermark", high_watermark, "The end of the committed metadata.");
   table.field("controllers", controllers, "All controllers, by id.").in_scenarios("voter", "Voter");
+  table.field("bootstrap_controllers", bootstrap_controllers,
+              "The addresses of the controllers, separated by commas. It is absent unless they have ports.");
 }
 
 QuorumState quorum_state(const Cluster& cluster) {
@@ -94,6 +97,7 @@ QuorumState quorum_state(const Cluster& cluster) {
   if (const Controllers::Slot* const slot = controllers.current_slot();
       slot != nullptr && slot->controller->active())
     out.leader = slot->id;
+  if (first_controller_port(cluster.options())) out.bootstrap_controllers = bootstrap_controllers(cluster);
   out.epoch = controllers.epoch();
   out.high_watermark = controllers.log().end_offset();
   const bool is_quorum = controllers.is_quorum();

@@ -40,7 +40,8 @@ struct ShareRange {
     table.name("ShareRange");
     table.field("first_offset", first_offset, "The first offset.");
     table.field("last_offset", last_offset, "The last offset.");
-    table.field("state", state, "The state, which is `available`, `acquired`, `acknowledged` or `archived`.");
+    table.field("state", state,
+                "The state, which is `available`, `acquired`, `acknowledged`, `archiving` or `archived`.");
     table.field("delivery_count", delivery_count, "How often the records were delivered.");
     table.field("member_id", member_id, "The member that holds the lock.");
     table.field("client_id", client_id, "The client id of that member, while it is in the group.");
@@ -95,6 +96,7 @@ struct ShareGroupState {
 std::string state_name(RecordState state) {
   if (state == RecordState::available) return "available";
   if (state == RecordState::acquired) return "acquired";
+  if (state == RecordState::archiving) return "archiving";
   return state == RecordState::acknowledged ? "acknowledged" : "archived";
 }
 

@@ -37,6 +37,7 @@ struct QuorumState {
   std::int64_t epoch = 0;
   std::int64_t high_watermark = 0;
   std::vector<Controller> controllers;
+  std::optional<std::string> bootstrap_controllers;
   void describe(Table& table);
 };
 QuorumState quorum_state(const Cluster& cluster);

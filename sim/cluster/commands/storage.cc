@@ -6,8 +6,10 @@
 #include "sim/cluster/commands/partition_tasks.h"
 #include "sim/cluster/storage_services.h"
 #include "sim/controller/names.h"
+#include "sim/formats/crc32c.h"
 #include "sim/stream/keys.h"
 #include "sim/stream/records.h"
+#include "sim/stream/stream.h"
 
 namespace wt::cluster::commands {
 
@@ -65,14 +67,14 @@ Result<Nothing> restart_bookie(const Context& context, const BookieRequest& requ
   return run_ready(context);
 }
 
-struct CheckpointPart : LeaderPart {
+struct StreamPart : LeaderPart {
   Cluster* cluster = nullptr;
   stream::PartitionKey key;
 };
-using CheckpointTasks = PartitionTasks<CheckpointPart>;
+using StreamTasks = PartitionTasks<StreamPart>;
 
-Task<void> save_checkpoint(std::shared_ptr<CheckpointTasks> tasks, std::size_t at) {
-  CheckpointPart& part = tasks->parts[at];
+Task<void> save_checkpoint(std::shared_ptr<StreamTasks> tasks, std::size_t at) {
+  StreamPart& part = tasks->parts[at];
   Cluster& cluster = *part.cluster;
   const std::int64_t end = part.partition->high_watermark();
   co_await part.partition->save_checkpoint(part.partition);
@@ -90,9 +92,9 @@ Result<Nothing> checkpoint(const Context& context, const StoredPartition& reques
   const std::shared_ptr<broker::Partition> leader = request.leader(context.cluster);
   if (leader == nullptr || leader->role() != broker::Role::leader)
     return Failure{"unavailable", "The partition has no leader with an open log."};
-  const auto tasks = std::make_shared<CheckpointTasks>();
+  const auto tasks = std::make_shared<StreamTasks>();
   tasks->parts.push_back({{request.partition, leader}, &context.cluster, *key});
-  return run_tasks<Nothing>(context, tasks, &save_checkpoint, &unavailable_on_error<CheckpointPart>,
+  return run_tasks<Nothing>(context, tasks, &save_checkpoint, &unavailable_on_error<StreamPart>,
                             "the checkpoint, so it may or may not have been saved");
 }
 
@@ -107,7 +109,7 @@ struct DamageRequest : StoredPartition {
         .required()
         .one_of({"binding_lost", "binding_swapped", "observed_end", "checkpoint_corrupt",
                  "checkpoint_missing", "checkpoint_ahead", "checkpoint_foreign", "foreign_cluster",
-                 "object_corrupt", "object_lost"});
+                 "foreign_writer", "object_corrupt", "object_lost"});
     table.field("offset", offset, "The false value of `observed_end`, or an offset in the damaged object.")
         .at_least(0);
   }
@@ -245,6 +247,59 @@ class Damager {
   stream::Binding binding_;
 };
 
+std::string second_cluster_id(const Cluster& cluster) {
+  return cluster.cluster_id() + "-second";
+}
+
+// Takes the steps of another cluster's leader for the same topic id and partition. Its leader epoch is
+// higher, so it would fence this cluster's leader if the two shared a stream.
+Task<void> append_as_second_cluster(std::shared_ptr<StreamTasks> tasks, std::size_t at) {
+  constexpr std::int64_t kEpochsAhead = 1000;
+  StreamPart& part = tasks->parts[at];
+  Cluster& cluster = *part.cluster;
+  const std::int32_t host = part.partition->identity().broker;
+  stream::StorageOptions options = cluster.storage_options(host, cluster.broker_node(host));
+  options.cluster_id = second_cluster_id(cluster);
+  options.rows = nullptr;
+  stream::StreamStorage storage(cluster.broker(host)->process(), cluster.calls(), cluster.rules(), options);
+  stream::OpenRequest request;
+  request.key = part.key;
+  request.authority = part.partition->leader_epoch() + kEpochsAhead;
+  request.profile = stream::Profile::kObjectWalSyncObject;
+  const StatusOr<stream::StreamPtr> opened = co_await storage.open(request);
+  Status status = opened.status();
+  if (opened.ok()) {
+    std::vector<formats::Entry> entries(1);
+    entries[0].payload = Slice::copy_of(options.cluster_id);
+    entries[0].header.kind = formats::PayloadKind::kPulsarEntry;
+    entries[0].header.crc = formats::crc32c(entries[0].payload.bytes());
+    stream::Stream& log = **opened;
+    const stream::AppendResult appended = co_await log.append(std::move(entries));
+    status = appended.status;
+    log.stop();
+  }
+  if (!status.ok()) tasks->error = "The other cluster's append failed: " + std::string(message_of(status));
+  tasks->end_part(part);
+}
+
+Result<Nothing> add_foreign_writer(const Context& context, const DamageRequest& request,
+                                   const stream::PartitionKey& key) {
+  Cluster& cluster = context.cluster;
+  const std::shared_ptr<broker::Partition> leader = request.leader(cluster);
+  if (leader == nullptr) return Failure{"unavailable", "The partition has no leader."};
+  cluster.storage().on_heal([&cluster] {
+    const std::string prefix = second_cluster_id(cluster) + "/";
+    for (const metadata::KeyValue& item : cluster.metadata_store().items(prefix))
+      cluster.metadata_store().remove(item.key);
+    for (const objects::ObjectInfo& item : cluster.object_store().items(prefix))
+      cluster.object_store().remove(item.key);
+  });
+  const auto tasks = std::make_shared<StreamTasks>();
+  tasks->parts.push_back({{request.partition, leader}, &cluster, key});
+  return run_tasks<Nothing>(context, tasks, &append_as_second_cluster, &unavailable_on_error<StreamPart>,
+                            "the other cluster's append");
+}
+
 Result<Nothing> damage(const Context& context, const DamageRequest& request) {
   Cluster& cluster = context.cluster;
   const std::optional<stream::PartitionKey> key = request.key(cluster);
@@ -262,6 +317,7 @@ Result<Nothing> damage(const Context& context, const DamageRequest& request) {
         "Nothing can be damaged, because " +
         (stored.problem.empty() ? "the partition has no stream in shared storage" : stored.problem) + ".");
   }
+  if (request.what == "foreign_writer") return add_foreign_writer(context, request, *key);
   if (const auto failure = Damager(cluster, *stored.head, *stored.binding).apply(request)) return *failure;
   return run_ready(context);
 }

@@ -66,77 +66,6 @@ struct StoreState {
   }
 };
 
-struct StorageState {
-  std::string log_kind = "shared";
-  ActivationState activation;
-  std::vector<StoreState> stores;
-  std::int64_t streams = 0;
-  std::int64_t deleting_streams = 0;
-
-  void describe(Table& table) {
-    table.name("StorageState");
-    table.field("log_kind", log_kind, "The kind of the cluster's logs.");
-    activation.describe(table);
-    table.field("stores", stores, "The metadata store, the object store and the bookies.")
-        .in_scenarios("store", "StoreState");
-    table.field("streams", streams, "The number of bindings.");
-    table.field("deleting_streams", deleting_streams, "How many of them are in the state `DELETING`.");
-  }
-};
-
-ActivationState activation_state(Cluster& cluster) {
-  const StorageServices& services = cluster.storage();
-  ActivationState out;
-  if (const std::optional<controller::Activation> record = services.activation()) {
-    out.state = record->active ? "ACTIVE" : "PREPARED";
-    out.digest = controller::capability_digest(record->capabilities);
-    out.capabilities.entries.assign(record->capabilities.begin(), record->capabilities.end());
-    for (const auto& [broker, epoch] : record->broker_epochs) out.brokers.push_back(broker);
-    out.proof_offset = record->proof_offset;
-  }
-  if (out.state != "ACTIVE" && cluster.controller() == nullptr)
-    out.obstacle =
-        cluster.options().controllers > 1 ? "The quorum has no leader." : "The controller is down.";
-  if (out.state != "ACTIVE" && services.activator() != nullptr)
-    out.obstacle = services.activator()->obstacle();
-  for (const std::int32_t id : cluster.broker_ids()) {
-    const broker::Barrier* const barrier = services.barrier(id);
-    if (barrier != nullptr && barrier->step() != "ready")
-      out.not_ready.push_back({id, std::string(barrier->step()), barrier->reason()});
-  }
-  return out;
-}
-
-Result<StorageState> get_storage(const Context& context, const Nothing&) {
-  Cluster& cluster = context.cluster;
-  StorageState out;
-  if (cluster.options().replicated) {
-    out.log_kind = "replicated";
-    return out;
-  }
-  out.activation = activation_state(cluster);
-  const stream::CommitRows::Usage rows = cluster.rows().usage();
-  const auto add = [&out](const std::string& name, const objects::ObjectStore& store, std::int64_t more,
-                          std::int64_t more_bytes) {
-    out.stores.push_back({name, "running", static_cast<std::int64_t>(store.own_size()) + more,
-                          static_cast<std::int64_t>(store.own_bytes()) + more_bytes});
-  };
-  out.stores.push_back({"metadata-store", "running",
-                        static_cast<std::int64_t>(cluster.metadata_store().own_size()) + rows.keys,
-                        std::nullopt});
-  add("object-store", cluster.object_store(), rows.objects, rows.object_bytes);
-  for (const StorageServices::Bookie& bookie : cluster.storage().bookies()) {
-    add(std::string(cluster.links().node_name(bookie.node)), *bookie.store, 0, 0);
-    if (!bookie.running) out.stores.back().status = "down";
-  }
-  for (const metadata::KeyValue& item : cluster.metadata_store().items(cluster.cluster_id() + "/b/")) {
-    const StatusOr<stream::Binding> binding = stream::decode_binding(item.value.text());
-    ++out.streams;
-    if (binding.ok() && binding->lifecycle == stream::Lifecycle::kDeleting) ++out.deleting_streams;
-  }
-  return out;
-}
-
 std::string lifecycle_name(stream::Lifecycle lifecycle) {
   constexpr const char* kNames[] = {"CREATING", "ACTIVE", "SEALED", "DELETING", "DELETED"};
   return kNames[static_cast<std::size_t>(lifecycle) - 1];
@@ -190,6 +119,128 @@ struct HeadState {
                 "The leader epoch to which the session is bound.");
   }
 };
+
+BindingState binding_state(const stream::Binding& binding) {
+  BindingState state;
+  state.stream = binding.stream;
+  state.profile = std::string(stream::profile_name(binding.profile));
+  state.lifecycle = lifecycle_name(binding.lifecycle);
+  state.incarnation = binding.incarnation;
+  state.observed_end = binding.observed_end;
+  state.observed_trim = binding.observed_trim;
+  for (const stream::CheckpointRef& checkpoint : binding.checkpoints)
+    state.checkpoints.push_back(checkpoint.offset);
+  state.activation = binding.activation;
+  return state;
+}
+
+// A stream that belongs to no partition in the cluster's metadata.
+struct OtherStream {
+  std::string cluster_id;
+  std::string topic_id;
+  std::int32_t partition = 0;
+  BindingState binding;
+  std::int64_t committed_end = -1;
+
+  void describe(Table& table) {
+    table.name("OtherStream");
+    table.field("cluster_id", cluster_id, "The id of the cluster in the binding's key.");
+    table.field("topic_id", topic_id, "The id of the topic in the binding's key.");
+    table.field("partition", partition, "The number of the partition in the binding's key.");
+    binding.describe(table);
+    table.field("committed_end", committed_end, "The offset of the next record. It is -1 without a head.");
+  }
+};
+
+struct StorageState {
+  std::string log_kind = "shared";
+  ActivationState activation;
+  std::vector<StoreState> stores;
+  std::int64_t streams = 0;
+  std::int64_t deleting_streams = 0;
+  std::vector<OtherStream> other_streams;
+
+  void describe(Table& table) {
+    table.name("StorageState");
+    table.field("log_kind", log_kind, "The kind of the cluster's logs.");
+    activation.describe(table);
+    table.field("stores", stores, "The metadata store, the object store and the bookies.")
+        .in_scenarios("store", "StoreState");
+    table.field("streams", streams, "The number of bindings.");
+    table.field("deleting_streams", deleting_streams, "How many of them are in the state `DELETING`.");
+    table
+        .field("other_streams", other_streams,
+               "The bindings of deleted topics that are not cleaned up yet, and those of other clusters.")
+        .in_scenarios("other_stream", "OtherStream");
+  }
+};
+
+ActivationState activation_state(Cluster& cluster) {
+  const StorageServices& services = cluster.storage();
+  ActivationState out;
+  if (const std::optional<controller::Activation> record = services.activation()) {
+    out.state = record->active ? "ACTIVE" : "PREPARED";
+    out.digest = controller::capability_digest(record->capabilities);
+    out.capabilities.entries.assign(record->capabilities.begin(), record->capabilities.end());
+    for (const auto& [broker, epoch] : record->broker_epochs) out.brokers.push_back(broker);
+    out.proof_offset = record->proof_offset;
+  }
+  if (out.state != "ACTIVE" && cluster.controller() == nullptr)
+    out.obstacle =
+        cluster.options().controllers > 1 ? "The quorum has no leader." : "The controller is down.";
+  if (out.state != "ACTIVE" && services.activator() != nullptr)
+    out.obstacle = services.activator()->obstacle();
+  for (const std::int32_t id : cluster.broker_ids()) {
+    const broker::Barrier* const barrier = services.barrier(id);
+    if (barrier != nullptr && barrier->step() != "ready")
+      out.not_ready.push_back({id, std::string(barrier->step()), barrier->reason()});
+  }
+  return out;
+}
+
+void add_other_stream(Cluster& cluster, const metadata::KeyValue& item, StorageState& out) {
+  const std::string cluster_id = item.key.substr(0, item.key.find('/'));
+  const std::optional<stream::PartitionKey> key = stream::key_of_binding(cluster_id, item.key);
+  if (!key || (cluster_id == cluster.cluster_id() && cluster.image()->topic(key->topic) != nullptr)) return;
+  const stream::StoredStream stored = stream::inspect_stream(cluster.metadata_store(), cluster_id, *key);
+  if (!stored.binding) return;
+  out.other_streams.push_back({cluster_id, key->topic.text(), key->partition, binding_state(*stored.binding),
+                               stored.head ? stored.head->committed_end : -1});
+}
+
+Result<StorageState> get_storage(const Context& context, const Nothing&) {
+  Cluster& cluster = context.cluster;
+  StorageState out;
+  if (cluster.options().replicated) {
+    out.log_kind = "replicated";
+    return out;
+  }
+  out.activation = activation_state(cluster);
+  const stream::CommitRows::Usage rows = cluster.rows().usage();
+  const auto add = [&out](const std::string& name, const objects::ObjectStore& store, std::int64_t more,
+                          std::int64_t more_bytes) {
+    out.stores.push_back({name, "running", static_cast<std::int64_t>(store.own_size()) + more,
+                          static_cast<std::int64_t>(store.own_bytes()) + more_bytes});
+  };
+  out.stores.push_back({"metadata-store", "running",
+                        static_cast<std::int64_t>(cluster.metadata_store().own_size()) + rows.keys,
+                        std::nullopt});
+  add("object-store", cluster.object_store(), rows.objects, rows.object_bytes);
+  for (const StorageServices::Bookie& bookie : cluster.storage().bookies()) {
+    add(std::string(cluster.links().node_name(bookie.node)), *bookie.store, 0, 0);
+    if (!bookie.running) out.stores.back().status = "down";
+  }
+  for (const metadata::KeyValue& item : cluster.metadata_store().items(cluster.cluster_id() + "/b/")) {
+    const StatusOr<stream::Binding> binding = stream::decode_binding(item.value.text());
+    ++out.streams;
+    if (binding.ok() && binding->lifecycle == stream::Lifecycle::kDeleting) ++out.deleting_streams;
+    add_other_stream(cluster, item, out);
+  }
+  // The clusters that `damage` adds have this one's id with a suffix.
+  for (const metadata::KeyValue& item : cluster.metadata_store().items(cluster.cluster_id() + "-"))
+    add_other_stream(cluster, item, out);
+  return out;
+}
 
 struct CommitState {
   std::int64_t start_offset = 0;
@@ -283,19 +334,7 @@ Result<PartitionStorage> get_partition_storage(const Context& context, const Sto
     const auto* const log = dynamic_cast<const broker::SharedLog*>(&leader->log());
     if (log != nullptr) out.problem = std::string(message_of(log->open_error()));
   }
-  if (const auto& binding = stored.binding) {
-    BindingState state;
-    state.stream = binding->stream;
-    state.profile = std::string(stream::profile_name(binding->profile));
-    state.lifecycle = lifecycle_name(binding->lifecycle);
-    state.incarnation = binding->incarnation;
-    state.observed_end = binding->observed_end;
-    state.observed_trim = binding->observed_trim;
-    for (const stream::CheckpointRef& checkpoint : binding->checkpoints)
-      state.checkpoints.push_back(checkpoint.offset);
-    state.activation = binding->activation;
-    out.binding = std::move(state);
-  }
+  if (stored.binding) out.binding = binding_state(*stored.binding);
   if (const auto& head = stored.head) {
     out.head = HeadState{lifecycle_name(head->lifecycle),
                          head->committed_end,

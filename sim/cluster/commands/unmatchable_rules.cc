@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/cluster/commands/rule_names.h"
+#include "sim/cluster/controller_ports.h"
 #include "sim/cluster/controllers.h"
 #include "sim/controller/names.h"
 #include "sim/faults/points.h"
@@ -98,6 +99,9 @@ Status check_broker_filter(const Cluster& cluster, const FaultRule& rule) {
   // The ids -1 and -2 stand for the controller and the schema registry.
   if (!rule.broker || *rule.broker == -1 || *rule.broker == registry::kFaultActor ||
       cluster.has_broker(*rule.broker))
+    return ok_status();
+  if (first_controller_port(cluster.options()) && rule.point.starts_with("kafka.request.") &&
+      cluster.controllers().check_id(*rule.broker).ok())
     return ok_status();
   // Earlier releases armed such rules, and the ids of later rules in their recordings depend on that.
   const bool replays_earlier_release = !cluster.options().activation_barrier;

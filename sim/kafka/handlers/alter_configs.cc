@@ -6,6 +6,7 @@
 #include "sim/broker/broker.h"
 #include "sim/kafka/handlers/controller_errors.h"
 #include "sim/kafka/handlers/handlers.h"
+#include "sim/kafka/server/controller_service.h"
 #include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/configs.h"
 #include "sim/kernel/hash.h"
@@ -63,6 +64,11 @@ void alter_loggers(RequestContext& context, const AlterResource& resource, bool 
     context.process.trace("kafka.logger"_label, hash_text(config.name),
                           hash_text(context.service.loggers().level(config.name)));
   }
+}
+
+// A broker changes only its own configs, whereas a controller changes those of any node.
+std::int32_t asked_broker_of(const RequestContext& context) {
+  return as_controller(context.service) != nullptr ? controller::kNoBroker : context.broker.id();
 }
 
 controller::IncrementalAlterConfigs to_controller(const IncrementalAlterConfigsRequest& request,
@@ -125,7 +131,7 @@ IncrementalAlterConfigsResponse begin_answer(RequestContext& context,
 Task<Reply> handle_incremental_alter_configs(RequestContext& context) {
   const auto& request = context.body<IncrementalAlterConfigsRequest>();
   IncrementalAlterConfigsResponse response = begin_answer(context, request);
-  const controller::IncrementalAlterConfigs wanted = to_controller(request, context.broker.id());
+  const controller::IncrementalAlterConfigs wanted = to_controller(request, asked_broker_of(context));
   if (wanted.resources.empty()) co_return answer_with(std::move(response));
   controller::MetadataFollower& follower = context.broker.follower();
   auto answer = co_await follower.ask(wanted, kAlterTimeout_ns);
@@ -143,7 +149,7 @@ Task<Reply> handle_incremental_alter_configs(RequestContext& context) {
 
 Task<Reply> handle_alter_configs(RequestContext& context) {
   const controller::AlterConfigs wanted =
-      to_controller(context.body<AlterConfigsRequest>(), context.broker.id());
+      to_controller(context.body<AlterConfigsRequest>(), asked_broker_of(context));
   controller::MetadataFollower& follower = context.broker.follower();
   auto answer = co_await follower.ask(wanted, kAlterTimeout_ns);
   if (!answer.ok()) co_return error_reply(context, ErrorCode::kRequestTimedOut);

@@ -15,6 +15,7 @@
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/handlers/log_dir.h"
 #include "sim/kafka/server/answer_room.h"
+#include "sim/kafka/server/controller_service.h"
 #include "sim/kafka/wire/messages/configs.h"
 #include "sim/kernel/kernel.h"
 
@@ -270,7 +271,7 @@ std::optional<std::string> Describer::static_value(std::string_view key) const {
   const std::string id = std::to_string(context_.broker.id());
   if (key == config::broker::kNodeId.name || key == config::broker::kBrokerId.name) return id;
   // config-ok: The value is a fact about the broker, and no setting changes it.
-  if (key == "process.roles") return "broker";
+  if (key == "process.roles") return as_controller(context_.service) != nullptr ? "controller" : "broker";
   if (key == "log.dirs") return log_dir_of(context_.broker);  // config-ok: The same holds here.
   const auto endpoint = context_.broker.endpoint_of(context_.broker.id());
   if (!endpoint) return std::nullopt;

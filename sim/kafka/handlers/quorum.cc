@@ -5,14 +5,16 @@
 #include <algorithm>
 
 #include "sim/broker/broker.h"
+#include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/handlers/handlers.h"
+#include "sim/kafka/server/controller_service.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::kafka {
 namespace {
 
 constexpr std::string_view kMetadataTopic = "__cluster_metadata";
-constexpr std::string_view kControllerListener = "CONTROLLER";
 constexpr DurationNs kTimeout_ns = 5 * kSecond_ns;
 
 using PartitionAnswer = DescribeQuorumResponse::PartitionData;
@@ -39,23 +41,33 @@ DescribeQuorumResponse refuse(const DescribeQuorumRequest& request) {
   return response;
 }
 
+// The id of a node's metadata directory never changes, so it needs no state.
+Uuid directory_of(const RequestContext& context, std::int32_t node) {
+  const std::uint64_t high = fold64(hash_text(context.broker.cluster_id()), static_cast<std::uint64_t>(node));
+  // A text that begins with '-' would look like an option to Kafka's tools.
+  return Uuid::from_halves(high >> 1, fold64(high, hash_text("directory")));
+}
+
 template <class States>
-void describe(const std::vector<controller::DescribeQuorum::Replica>& replicas, States& states) {
+void describe(const RequestContext& context, const std::vector<controller::DescribeQuorum::Replica>& replicas,
+              States& states) {
   for (const controller::DescribeQuorum::Replica& replica : replicas) {
     auto& state = states.emplace_back();
     state.replica_id = replica.id;
+    state.replica_directory_id = directory_of(context, replica.id);
     state.log_end_offset = replica.log_end_offset;
     state.last_fetch_timestamp = replica.last_fetch_ns < 0 ? -1 : to_ms(replica.last_fetch_ns);
     state.last_caught_up_timestamp = replica.last_caught_up_ns < 0 ? -1 : to_ms(replica.last_caught_up_ns);
   }
 }
 
-void describe(const controller::DescribeQuorum::Response& quorum, PartitionAnswer& answer) {
+void describe(const RequestContext& context, const controller::DescribeQuorum::Response& quorum,
+              PartitionAnswer& answer) {
   answer.leader_id = quorum.leader;
   answer.leader_epoch = static_cast<std::int32_t>(quorum.controller_epoch);
   answer.high_watermark = quorum.end_offset;
-  describe(quorum.voters, answer.current_voters);
-  describe(quorum.observers, answer.observers);
+  describe(context, quorum.voters, answer.current_voters);
+  describe(context, quorum.observers, answer.observers);
 }
 
 std::string replica_key(std::int32_t id, const Uuid& directory) {
@@ -70,7 +82,7 @@ bool is_voter(RequestContext& context, std::int32_t id) {
 std::string voters(RequestContext& context) {
   std::string text;
   for (std::int32_t id = controller::kFirstControllerId; is_voter(context, id); ++id)
-    text += (text.empty() ? "" : ", ") + replica_key(id, Uuid());
+    text += (text.empty() ? "" : ", ") + replica_key(id, directory_of(context, id));
   return "[" + text + "]";
 }
 
@@ -97,7 +109,9 @@ Task<Reply> handle_describe_quorum(RequestContext& context) {
   DescribeQuorumResponse response;
   auto& topic = response.topics.emplace_back();
   topic.topic_name = std::string(kMetadataTopic);
-  describe(*quorum, topic.partitions.emplace_back());
+  describe(context, *quorum, topic.partitions.emplace_back());
+  for (const VoterAddress& voter : voter_addresses(context.service.groups().options().static_configs))
+    response.nodes.push_back({voter.id, {{std::string(kControllerListener), voter.host, voter.port}}});
   co_return answer_with(std::move(response));
 }
 
@@ -137,6 +151,11 @@ Task<Reply> handle_remove_raft_voter(RequestContext& context) {
   if (request.cluster_id.value_or(own_cluster) != own_cluster) {
     co_return answer_with(refused<RemoveRaftVoterResponse>(ErrorCode::kInconsistentClusterId,
                                                            wrong_cluster(*request.cluster_id, own_cluster)));
+  }
+  if (is_voter(context, request.voter_id) &&
+      request.voter_directory_id == directory_of(context, request.voter_id)) {
+    co_return answer_with(refused<RemoveRaftVoterResponse>(
+        ErrorCode::kUnsupportedVersion, "Wavetank cannot remove a voter from its quorum."));
   }
   co_return answer_with(refused<RemoveRaftVoterResponse>(
       ErrorCode::kVoterNotFound, "Cannot remove voter " +

@@ -14,6 +14,7 @@
 #include "sim/kafka/quotas/throttle.h"
 #include "sim/kafka/security/authorizer.h"
 #include "sim/kafka/security/token_roles.h"
+#include "sim/kafka/server/controller_service.h"
 #include "sim/kafka/server/listeners.h"
 #include "sim/kafka/server/member_voices.h"
 #include "sim/kafka/server/own_names.h"
@@ -56,6 +57,19 @@ SeenRequest seen_at(TimeNs now, const RequestContext& context) {
 // API and version as one number, for the trace.
 std::int64_t call_of(std::int16_t api_key, Version version) {
   return (std::int64_t{api_key} << 16) | static_cast<std::uint16_t>(version);
+}
+
+void end_share_sessions(KafkaService& service, ConnectionId connection) {
+  if (as_controller(service) == nullptr) service.shares().on_disconnect(connection);
+}
+
+// On a frozen clock, the next request ends a wait that is tagged with its connection. A consumer beyond its
+// quota sends that request at once and still gets no records, so its wait has no tag and takes some wall
+// time.
+std::uint64_t mute_tag(const broker::Broker& broker, const Slice& request, ConnectionId connection) {
+  constexpr std::int16_t kFetchKey = 1;
+  const std::optional<RequestPrefix> prefix = read_request_prefix(request.bytes());
+  return prefix && prefix->api_key == kFetchKey && !broker.image().quotas().empty() ? 0 : connection;
 }
 
 }  // namespace
@@ -144,7 +158,7 @@ Task<void> KafkaServer::serve(ByteStream stream, [[maybe_unused]] Place place) {
       StatusOr<Slice> bytes = co_await stream.read(process_);
       if (!bytes.ok() || bytes->empty()) {
         voices.client_left(service_.groups());
-        service_.shares().on_disconnect(connection.id);
+        end_share_sessions(service_, connection.id);
         co_return;
       }
       frames.feed(std::move(*bytes));
@@ -154,7 +168,7 @@ Task<void> KafkaServer::serve(ByteStream stream, [[maybe_unused]] Place place) {
       const bool tls = frames.claimed_bytes() >> 16 == kTlsHandshake;
       refuse(connection, tls ? "kafka.refused.tls"_label : "kafka.refused.length"_label,
              frames.claimed_bytes());
-      service_.shares().on_disconnect(connection.id);
+      end_share_sessions(service_, connection.id);
       co_return;
     }
     const Slice frame = frames.pop();
@@ -165,12 +179,13 @@ Task<void> KafkaServer::serve(ByteStream stream, [[maybe_unused]] Place place) {
       if (go_on || !connection.sasl || connection.sasl->complete()) voices.heard(frame);
       if (!go_on) {
         voices.client_left(service_.groups());
-        service_.shares().on_disconnect(connection.id);
+        end_share_sessions(service_, connection.id);
         co_return;
       }
       if (connection.muted_until_ns > process_.now()) {
         const TimeNs until_ns = std::exchange(connection.muted_until_ns, 0);
-        co_await process_.sleep_until(until_ns, TimerKind::park, connection.id);
+        const std::uint64_t tag = mute_tag(broker_, frame, connection.id);
+        co_await process_.sleep_until(until_ns, TimerKind::park, tag);
       }
       idle.touch();
     }
@@ -384,7 +399,8 @@ Task<Reply> KafkaServer::run_handler(RequestContext& context) {
     co_return error_reply(context, ErrorCode::kUnsupportedVersion);
   }
   Reply reply;
-  const Handler inner = broker_.image().quotas().empty() ? handler : &run_within_quotas;
+  Handler inner = broker_.image().quotas().empty() ? handler : &run_within_quotas;
+  if (needs_active_controller(context)) inner = &refuse_as_standby;
   if (service_.options().authorizer) {
     reply = co_await run_with_acls(inner, context);
   } else if (is_limited(context)) {

@@ -7,7 +7,11 @@
 namespace wt::kafka {
 
 ShareLeader::ShareLeader(broker::Broker& broker, broker::Peers& peers, GroupCoordinator& groups)
-    : broker_(broker), peers_(peers), groups_(groups), coordinator_(broker, peers, groups.options()) {
+    : broker_(broker),
+      peers_(peers),
+      groups_(groups),
+      coordinator_(broker, peers, groups.options()),
+      dead_letters_(broker, peers) {
   peers_.serve<HighWatermarkCall>(*this);
 }
 
@@ -38,7 +42,8 @@ std::shared_ptr<SharePartition> ShareLeader::use(ShareSession& session, const Sh
   const ShareStateKey key{session.group, id.first, id.second};
   std::shared_ptr<SharePartition>& partition = partitions_[key];
   if (partition == nullptr)
-    partition = std::make_shared<SharePartition>(broker_, coordinator_, groups_.options(), key);
+    partition =
+        std::make_shared<SharePartition>(broker_, coordinator_, dead_letters_, groups_.options(), key);
   partition->recheck();
   session.used[id] = partition;
   return partition;

@@ -60,6 +60,7 @@ class ShareLeader final : public ProcessPart, public broker::PeerService<HighWat
   broker::Peers& peers_;
   GroupCoordinator& groups_;
   ShareCoordinator coordinator_;
+  DeadLetterQueues dead_letters_;
   std::map<std::pair<std::string, std::string>, std::shared_ptr<ShareSession>> sessions_;
   std::map<ShareStateKey, std::shared_ptr<SharePartition>> partitions_;
 };

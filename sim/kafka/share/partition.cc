@@ -38,10 +38,12 @@ void attach(const std::vector<formats::Entry>& entries, ShareBudget& budget, Sha
 }  // namespace
 
 SharePartition::SharePartition(broker::Broker& broker, ShareCoordinator& coordinator,
-                               const GroupCoordinatorOptions& options, ShareStateKey key)
+                               DeadLetterQueues& dead_letters, const GroupCoordinatorOptions& options,
+                               ShareStateKey key)
     : broker_(broker),
       process_(broker.process()),
       coordinator_(coordinator),
+      dead_letters_(dead_letters),
       options_(options),
       key_(std::move(key)),
       lane_(broker.process()) {}
@@ -151,6 +153,7 @@ Task<ErrorCode> SharePartition::commit(const ShareWindow& next) {
 
 // The locks end even if the write fails, because the next write stores the whole state.
 Task<void> SharePartition::end_locks(const std::string& member, const ShareSettings& settings) {
+  window_.set_dead_letters(settings.has_dead_letter_topic);
   const TimeNs now_ns = process_.now();
   const bool expires = window_.next_expiry_ns() <= now_ns;
   if (!expires && member.empty()) co_return;
@@ -161,6 +164,34 @@ Task<void> SharePartition::end_locks(const std::string& member, const ShareSetti
   }
   const ErrorCode code = co_await commit(window_);
   if (code != ErrorCode::kNone) wake_waiters();
+}
+
+void SharePartition::start_archiving(const ShareSettings& settings) {
+  if (is_archiving_ || window_.dead_ranges(settings.delivery_count_limit).empty()) return;
+  is_archiving_ = true;
+  process_.spawn(archive(shared_from_this()));
+}
+
+// The dead letters are written beside the members' requests. A leader that fails before it has stored the
+// outcome leaves the records `archiving`, and its successor writes them again.
+Task<void> SharePartition::archive([[maybe_unused]] std::shared_ptr<SharePartition> self) {
+  while (leads()) {
+    const ShareSettings settings = share_settings(broker_.image(), broker_.id(), options_, key_.group_id);
+    const std::vector<ShareWindow::DeadRange> ranges = window_.dead_ranges(settings.delivery_count_limit);
+    if (ranges.empty()) break;
+    const std::int32_t state_epoch = stored_.state_epoch;
+    const std::int32_t leader_epoch = stored_.leader_epoch;
+    const std::shared_ptr<broker::Partition> source = log_;
+    for (const ShareWindow::DeadRange& range : ranges) {
+      if (leads()) co_await dead_letters_.write(key_.group_id, *source, range);
+    }
+    const Lane::Guard turn = co_await lane_.acquire();
+    if (!leads() || stored_.state_epoch != state_epoch || stored_.leader_epoch != leader_epoch) continue;
+    for (const ShareWindow::DeadRange& range : ranges) window_.finish_archiving(range);
+    const ErrorCode code = co_await commit(window_);
+    if (code != ErrorCode::kNone) wake_waiters();
+  }
+  is_archiving_ = false;
 }
 
 Task<ErrorCode> SharePartition::prepare(const ShareSettings& settings) {
@@ -177,6 +208,7 @@ Task<ErrorCode> SharePartition::prepare(const ShareSettings& settings) {
   window_.trim(log_->log_start_offset());
   const std::string nobody;
   co_await end_locks(nobody, settings);
+  start_archiving(settings);
   co_return leads() ? ErrorCode::kNone : ErrorCode::kNotLeaderOrFollower;
 }
 
@@ -252,6 +284,7 @@ Task<ErrorCode> SharePartition::acknowledge(const std::string& member, const Sha
   code = next.acknowledge(acknowledgements, lock_for(member, settings), settings.delivery_count_limit);
   if (code == ErrorCode::kNone) code = co_await commit(next);
   if (code != ErrorCode::kNone) co_return code;
+  start_archiving(settings);
   turn.release();
   co_await pass("share.acknowledged"_point);
   co_return code;
@@ -263,6 +296,7 @@ Task<void> SharePartition::release(std::string member,
   if (!leads()) co_return;
   const ShareSettings settings = share_settings(broker_.image(), broker_.id(), options_, key_.group_id);
   co_await end_locks(member, settings);
+  start_archiving(settings);
   arm_timer();
 }
 

@@ -12,6 +12,7 @@
 
 #include "sim/kafka/groups/share/settings.h"
 #include "sim/kafka/share/coordinator.h"
+#include "sim/kafka/share/dead_letters.h"
 #include "sim/kafka/share/window.h"
 #include "sim/kernel/sync.h"
 
@@ -34,7 +35,7 @@ struct ShareAcquisition {
 
 class SharePartition : public std::enable_shared_from_this<SharePartition> {
  public:
-  SharePartition(broker::Broker& broker, ShareCoordinator& coordinator,
+  SharePartition(broker::Broker& broker, ShareCoordinator& coordinator, DeadLetterQueues& dead_letters,
                  const GroupCoordinatorOptions& options, ShareStateKey key);
   SharePartition(const SharePartition&) = delete;
   SharePartition& operator=(const SharePartition&) = delete;
@@ -71,6 +72,8 @@ class SharePartition : public std::enable_shared_from_this<SharePartition> {
   Task<void> end_locks(const std::string& member, const ShareSettings& settings);
   Task<void> read_and_acquire(const std::string& member, const ShareSettings& settings, ShareBudget& budget,
                               ShareAcquisition& acquisition);
+  void start_archiving(const ShareSettings& settings);
+  Task<void> archive(std::shared_ptr<SharePartition> self);
   Task<void> pass(const FaultPoint& point);
   void wake_waiters();
   void arm_timer();
@@ -87,11 +90,13 @@ class SharePartition : public std::enable_shared_from_this<SharePartition> {
   broker::Broker& broker_;
   Process& process_;
   ShareCoordinator& coordinator_;
+  DeadLetterQueues& dead_letters_;
   const GroupCoordinatorOptions& options_;
   const ShareStateKey key_;
   Lane lane_;
   std::shared_ptr<broker::Partition> log_;
   bool checked_ = false;
+  bool is_archiving_ = false;
   bool in_doubt_ = false;  // The last write failed, and may still be carried out.
   ShareState stored_;      // as it was last read or written
   ShareWindow window_;

@@ -21,8 +21,14 @@ inline constexpr std::string_view kShareStateTopic = "__share_group_state";
 
 using SharePartitionId = std::pair<Uuid, std::int32_t>;
 
-// The values are those of the protocol.
-enum class RecordState : std::int8_t { available = 0, acquired = 1, acknowledged = 2, archived = 4 };
+// The values are those of the protocol. A record is `archiving` until its dead letter is written.
+enum class RecordState : std::int8_t {
+  available = 0,
+  acquired = 1,
+  acknowledged = 2,
+  archiving = 3,
+  archived = 4
+};
 
 constexpr bool is_finished(RecordState state) noexcept {
   return state == RecordState::acknowledged || state == RecordState::archived;

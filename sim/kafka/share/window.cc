@@ -13,11 +13,6 @@ namespace {
 // A stored count above this was not written by a leader, and could overflow.
 constexpr std::int16_t kMaxDeliveryCount = 1'000;
 
-void unlock(ShareWindow::Run& run, std::int32_t delivery_limit) {
-  run.state = run.delivery_count >= delivery_limit ? RecordState::archived : RecordState::available;
-  run.lock = {};
-}
-
 // From half the delivery limit on, Kafka delivers a batch in ever smaller parts and at last record by record,
 // so that one bad record does not use up the deliveries of its neighbours. Returns 0 before that.
 std::int64_t throttled_size(const ShareWindow::Run& run, std::int32_t delivery_limit) {
@@ -52,7 +47,8 @@ ShareWindow::ShareWindow(const ShareState& state) : end_(std::max<std::int64_t>(
   for (const ShareState::Batch& batch : merge_batches(state.state_batches, end_)) {
     if (batch.first_offset > end_) grow(batch.first_offset - 1, RecordState::available);
     const auto stored = static_cast<RecordState>(batch.delivery_state);
-    grow(batch.last_offset, is_finished(stored) ? stored : RecordState::available);
+    const bool is_kept = is_finished(stored) || stored == RecordState::archiving;
+    grow(batch.last_offset, is_kept ? stored : RecordState::available);
     runs_.rbegin()->second.delivery_count =
         std::clamp<std::int16_t>(batch.delivery_count, 0, kMaxDeliveryCount);
   }
@@ -104,7 +100,7 @@ ShareWindow::Runs::iterator ShareWindow::split(std::int64_t offset) {
 }
 
 void ShareWindow::grow(std::int64_t last, RecordState state) {
-  runs_.emplace_hint(runs_.end(), end_, Run{last, state, 0, end_, last, {}});
+  runs_.emplace_hint(runs_.end(), end_, Run{last, state, 0, end_, last, {}, false});
   end_ = last + 1;
 }
 
@@ -215,6 +211,11 @@ std::vector<ShareWindow::Range> ShareWindow::acquire(std::int64_t from, std::spa
   return acquired;
 }
 
+void ShareWindow::unlock(Run& run, std::int32_t delivery_limit) const {
+  run.state = run.delivery_count >= delivery_limit ? given_up() : RecordState::available;
+  run.lock = {};
+}
+
 // Returns false if the member does not hold all of these records.
 bool ShareWindow::apply(std::int64_t first, std::int64_t last, AcknowledgeType type, const Lock& lock,
                         std::int32_t delivery_limit) {
@@ -228,7 +229,9 @@ bool ShareWindow::apply(std::int64_t first, std::int64_t last, AcknowledgeType t
     }
     unlock(run, delivery_limit);
     if (type == AcknowledgeType::accept) run.state = RecordState::acknowledged;
-    if (type == AcknowledgeType::reject || type == AcknowledgeType::gap) run.state = RecordState::archived;
+    if (type == AcknowledgeType::gap) run.state = RecordState::archived;
+    run.is_rejected = type == AcknowledgeType::reject;
+    if (run.is_rejected) run.state = given_up();
   }
   return true;
 }
@@ -263,6 +266,25 @@ bool ShareWindow::release(TimeNs now_ns, std::string_view member, std::int32_t d
   }
   drop_finished();
   return released;
+}
+
+std::vector<ShareWindow::DeadRange> ShareWindow::dead_ranges(std::int32_t delivery_limit) const {
+  std::vector<DeadRange> ranges;
+  for (const auto& [first, run] : runs_) {
+    if (run.state != RecordState::archiving) continue;
+    // The cause is not stored, so after a change of leader it is guessed from the count, as in Kafka.
+    const bool is_rejected = run.is_rejected || run.delivery_count < delivery_limit;
+    ranges.push_back({{first, run.last_offset, run.delivery_count}, is_rejected});
+  }
+  return ranges;
+}
+
+void ShareWindow::finish_archiving(const DeadRange& range) {
+  const auto end = split(range.last_offset + 1);
+  for (auto at = split(range.first_offset); at != end; ++at) {
+    if (at->second.state == RecordState::archiving) at->second.state = RecordState::archived;
+  }
+  drop_finished();
 }
 
 }  // namespace wt::kafka

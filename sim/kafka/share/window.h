@@ -41,12 +41,17 @@ class ShareWindow {
     std::int64_t batch_first = 0;
     std::int64_t batch_last = 0;
     Lock lock;
+    bool is_rejected = false;
   };
   using Runs = std::map<std::int64_t, Run>;  // by first offset
   struct Range {
     std::int64_t first_offset = 0;
     std::int64_t last_offset = 0;
     std::int16_t delivery_count = 0;
+  };
+  // Records that wait for their dead letters.
+  struct DeadRange : Range {
+    bool is_rejected = false;  // Otherwise they have reached the delivery limit.
   };
   struct LogBatch {
     std::int64_t first_offset = 0;
@@ -89,7 +94,16 @@ class ShareWindow {
   // Releases the locks that have expired and those of `member`, and returns whether there were any.
   bool release(TimeNs now_ns, std::string_view member, std::int32_t delivery_limit);
 
+  // While this is set, a record that is rejected or reaches the delivery limit becomes `archiving`.
+  void set_dead_letters(bool wanted) noexcept { wants_dead_letters_ = wanted; }
+  std::vector<DeadRange> dead_ranges(std::int32_t delivery_limit) const;
+  void finish_archiving(const DeadRange& range);
+
  private:
+  RecordState given_up() const noexcept {
+    return wants_dead_letters_ ? RecordState::archiving : RecordState::archived;
+  }
+  void unlock(Run& run, std::int32_t delivery_limit) const;
   // Makes a run begin at the offset, and returns the first run from there on.
   Runs::iterator split(std::int64_t offset);
   void archive(std::int64_t first, std::int64_t last);
@@ -104,6 +118,7 @@ class ShareWindow {
 
   Runs runs_;  // They cover the window without a gap, and the first is not finished.
   std::int64_t end_ = -1;
+  bool wants_dead_letters_ = false;
 };
 
 }  // namespace wt::kafka

@@ -71,7 +71,7 @@ class Tools:
 
     def words(self, step):
         tool, *arguments = [self.files.get(word, word) for word in step.split()]
-        where = ["--bootstrap-server", self.bootstrap]
+        where = [] if "--bootstrap-controller" in arguments else ["--bootstrap-server", self.bootstrap]
         if tool == "cluster":
             arguments = arguments[:1] + where + arguments[1:]
         elif tool == "producer-perf-test":
@@ -199,15 +199,47 @@ def check_quorum(tools):
                         1: ("Observer", end)}, seen
 
 
+def check_controller_ports(tools):
+    """The tools find the active controller through a standby while the only broker is down."""
+    with recorded("--controllers", "3", "--brokers", "1", "--controller-port", "0") as double:
+        addresses = double.about["controllers"].split(",")
+        double.call("POST", "/v1/brokers/1/crash")
+        double.call("POST", "/v1/controller/crash")
+        code, out, err = tools.run(f"metadata-quorum --bootstrap-controller {addresses[2]} describe --status")
+        assert code == 0, err
+        assert re.search(r"LeaderId:\s+3001\n", out), out
+        assert all(f"CONTROLLER://{address}" in out for address in addresses), out
+
+
+def check_throttle(tools):
+    """A move of 20 KB at 1 KB/s takes 20 s of virtual time."""
+    def verify():
+        return tools.run("reassign-partitions --reassignment-json-file {move} --verify")[1]
+
+    with recorded("--log-kind", "replicated", "--clock", "frozen") as double:
+        tools.bootstrap = double.bootstrap
+        double.call("POST", "/v1/topics", {"name": "c", "replicas": [1, 2]})
+        double.call("POST", "/v1/topics/c/records", {"records": [{"value": "x" * 20_000}]})
+        code, out, _ = tools.run("reassign-partitions --reassignment-json-file {move} --execute --throttle 1000")
+        assert code == 0, out
+        double.advance(19_000)
+        assert "still in progress" in verify()
+        double.advance(2_000)
+        assert "is completed" in verify()
+
+
 def main():
     if "--record" in sys.argv:
         record()
         return
     fetch_jars()
-    with recorded("--brokers", "3", "--seed", "17") as double:
-        tools = Tools(double.folder, double.bootstrap)
-        got = transcript(tools)
-    check_quorum(tools)
+    with tempfile.TemporaryDirectory(prefix="wavetank-tools-") as folder:
+        with recorded("--brokers", "3", "--seed", "17") as double:
+            tools = Tools(folder, double.bootstrap)
+            got = transcript(tools)
+        check_quorum(tools)
+        check_controller_ports(tools)
+        check_throttle(tools)
     tools.close()
     found = list(differences(load(), got))
     print("\n\n".join(found))

@@ -26,6 +26,11 @@ std::int64_t duration_ms(std::string_view text) {
   return total_s * 1000;
 }
 
+std::int16_t share_version(const controller::MetadataImage& image) {
+  const auto level = image.features().find("share.version");
+  return level == image.features().end() ? std::int16_t{0} : level->second;
+}
+
 }  // namespace
 
 ShareSettings share_settings(const controller::MetadataImage& image, std::int32_t broker_id,
@@ -46,6 +51,9 @@ ShareSettings share_settings(const controller::MetadataImage& image, std::int32_
   settings.max_record_locks = configs.get(config::group::kSharePartitionMaxRecordLocks);
   settings.read_committed = configs.get(config::group::kShareIsolationLevel) == "read_committed";
   settings.may_renew = configs.get(config::group::kShareRenewAcknowledgeEnable);
+  constexpr std::int16_t kFirstVersionWithDeadLetters = 2;
+  settings.has_dead_letter_topic = !configs.get(config::group::kErrorsDeadletterqueueTopicName).empty() &&
+                                   share_version(image) >= kFirstVersionWithDeadLetters;
   const std::string reset =
       absl::AsciiStrToLower(std::string(configs.get(config::group::kShareAutoOffsetReset)));
   settings.from_earliest = reset == "earliest";
@@ -56,8 +64,7 @@ ShareSettings share_settings(const controller::MetadataImage& image, std::int32_
 }
 
 bool has_share_groups(const controller::MetadataImage& image) {
-  const auto level = image.features().find("share.version");
-  return level != image.features().end() && level->second > 0;
+  return share_version(image) > 0;
 }
 
 }  // namespace wt::kafka

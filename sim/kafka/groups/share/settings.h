@@ -21,6 +21,7 @@ struct ShareSettings {
   std::int32_t max_record_locks = 0;
   bool read_committed = false;
   bool may_renew = false;
+  bool has_dead_letter_topic = false;
   // `share.auto.offset.reset`: a new group starts at the log's start, this long ago, or else at its end.
   bool from_earliest = false;
   std::optional<std::int64_t> from_ago_ms;

@@ -1316,7 +1316,7 @@ public final class Api {
     /**
      * {@code topic}: The name of the topic. {@code what}: The kind of damage. It is one of binding_lost,
      * binding_swapped, observed_end, checkpoint_corrupt, checkpoint_missing, checkpoint_ahead,
-     * checkpoint_foreign, foreign_cluster, object_corrupt, object_lost.
+     * checkpoint_foreign, foreign_cluster, foreign_writer, object_corrupt, object_lost.
      */
     public DamageRequest(String topic, String what) {
       set("topic", topic);
@@ -3246,6 +3246,11 @@ public final class Api {
     public List<ControllerState> controllers() {
       return get("controllers", listOf(ControllerState::new));
     }
+
+    /** The addresses of the controllers, separated by commas. It is absent unless they have ports. */
+    public String bootstrapControllers() {
+      return get("bootstrap_controllers", ApiObject::asString);
+    }
   }
 
   public static final class BarrierState extends ApiObject {
@@ -3295,6 +3300,72 @@ public final class Api {
     /** The size of its objects or entries. The metadata store has none. */
     public Long bytes() {
       return get("bytes", ApiObject::asLong);
+    }
+  }
+
+  public static final class OtherStream extends ApiObject {
+    OtherStream(Object json) {
+      super(json);
+    }
+
+    /** The id of the cluster in the binding's key. */
+    public String clusterId() {
+      return get("cluster_id", ApiObject::asString);
+    }
+
+    /** The id of the topic in the binding's key. */
+    public String topicId() {
+      return get("topic_id", ApiObject::asString);
+    }
+
+    /** The number of the partition in the binding's key. */
+    public int partition() {
+      return get("partition", ApiObject::asInteger);
+    }
+
+    /** The id of the stream in the binding. It is 0 without a binding. */
+    public long stream() {
+      return get("stream", ApiObject::asLong);
+    }
+
+    /** The storage profile. */
+    public String profile() {
+      return get("profile", ApiObject::asString);
+    }
+
+    /** The life cycle state of the binding. */
+    public String lifecycle() {
+      return get("lifecycle", ApiObject::asString);
+    }
+
+    /** It is always 1, because topic ids are not reused. */
+    public long incarnation() {
+      return get("incarnation", ApiObject::asLong);
+    }
+
+    /** The end of the log at the last checkpoint. It is only a hint. */
+    public long observedEnd() {
+      return get("observed_end", ApiObject::asLong);
+    }
+
+    /** The start of the log at the last checkpoint. */
+    public long observedTrim() {
+      return get("observed_trim", ApiObject::asLong);
+    }
+
+    /** The offsets of the checkpoints, newest first. */
+    public List<Long> checkpoints() {
+      return get("checkpoints", listOf(ApiObject::asLong));
+    }
+
+    /** The digest of the capabilities under which the binding was created. */
+    public String activationDigest() {
+      return get("activation_digest", ApiObject::asString);
+    }
+
+    /** The offset of the next record. It is -1 without a head. */
+    public long committedEnd() {
+      return get("committed_end", ApiObject::asLong);
     }
   }
 
@@ -3356,6 +3427,11 @@ public final class Api {
     /** How many of them are in the state {@code DELETING}. */
     public long deletingStreams() {
       return get("deleting_streams", ApiObject::asLong);
+    }
+
+    /** The bindings of deleted topics that are not cleaned up yet, and those of other clusters. */
+    public List<OtherStream> otherStreams() {
+      return get("other_streams", listOf(OtherStream::new));
     }
   }
 
@@ -3838,7 +3914,10 @@ public final class Api {
       return get("last_offset", ApiObject::asLong);
     }
 
-    /** The state, which is {@code available}, {@code acquired}, {@code acknowledged} or {@code archived}. */
+    /**
+     * The state, which is {@code available}, {@code acquired}, {@code acknowledged}, {@code archiving} or
+     * {@code archived}.
+     */
     public String state() {
       return get("state", ApiObject::asString);
     }
