@@ -1,8 +1,7 @@
 // Reads the text files that users give to the program: scenarios, histories and the output of fuzzing runs.
 //
-// Editors and shells save text in several ways. UTF-8 may begin with a byte order mark, and Windows
-// PowerShell writes UTF-16. Both come out of here as plain UTF-8. Files are read piece by piece, so that a
-// large file of another kind is rejected by its beginning.
+// All encodings that TextDecoder knows come out of here as plain UTF-8. Files are read piece by piece, so
+// that a large file of another kind is rejected by its beginning.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +12,7 @@
 #include <string_view>
 
 #include "sim/cluster/json_fields.h"
+#include "sim/formats/text/text_decoder.h"
 #include "sim/kernel/status.h"
 
 namespace wt::harness {
@@ -49,17 +49,11 @@ class TextReader {
   const Status& status() const noexcept { return status_; }
 
  private:
-  enum class Encoding : std::uint8_t { unknown, utf8, utf16_little, utf16_big };
-
-  void detect_encoding();
-  void decode_utf16(bool at_end);
-
   std::istream& input_;
   std::uint64_t limit_bytes_;
   std::uint64_t read_bytes_ = 0;
-  Encoding encoding_ = Encoding::unknown;
-  std::string raw_;  // read and not decoded yet
-  std::string piece_;
+  std::string raw_;
+  TextDecoder decoder_;
   std::string_view unread_;    // what next_line() has left of the piece
   bool after_return_ = false;  // The last line ended with CR, to which an LF may belong.
   bool in_long_line_ = false;  // The rest of the last line is still to be skipped.
