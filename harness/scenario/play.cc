@@ -212,6 +212,11 @@ class Player {
   }
 
   void decide(const Step& step) {
+    const auto is_load = [](const Step& earlier) { return earlier.word() == "load"; };
+    if (std::any_of(scenario_.steps.begin(), scenario_.steps.begin() + position_, is_load)) {
+      return miss(step, "The judge does not know loaded records. Write them with write_records instead.",
+                  "invalid_argument");
+    }
     // However long clients from outside take, the time is theirs.
     if (!stage_.outsiders_done()) stage_.wait([this] { return stage_.outsiders_done(); }, kNever_ns);
     check_rules();  // all of them are removed now

@@ -33,6 +33,8 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"set_configs", "configure[ {type}][ {name}] {configs}"},
     {"write_records", "write {records} to {topic}[-{partition}]"},
     {"read_records", "read {topic}[-{partition}]"},
+    {"load", "load data"},
+    {"dump", "dump data"},
     {"crash_broker", "crash broker {broker}"},
     {"stop_broker", "shut down broker {broker}"},
     {"restart_broker", "restart broker {broker}"},

@@ -139,7 +139,11 @@ void Timeline::on_execute(std::string_view request) {
   if (name == "track_requests" && fields.flag("on", false)) follow_requests();
   // Some commands change nothing, and of topics the controller's event says more.
   const bool is_quiet = name.empty() || name == "track_requests" || name == "clear_requests" ||
-                        name == "read_records" || name == "create_topic" || name == "delete_topic";
+                        name == "read_records" || name == "create_topic" || name == "delete_topic" ||
+                        name == "dump" || (name == "load" && fields.flag("more", false));
+  if (name == "load") {
+    for (const char* const bulk : {"data", "data_base64", "transfer"}) command_.erase(bulk);
+  }
   command_event_ = is_quiet ? 0 : add_command(command_);
 }
 

@@ -49,7 +49,7 @@ std::string Commands::execute(const json::object& request) {
   cluster_.kernel().record(0, "cluster.command"_label, hash_text((*command)->name));
   std::string response;
   cluster_.kernel().guarded([&] {
-    response = run_command(**command, {cluster_, operations_, clients_}, request);
+    response = run_command(**command, {cluster_, operations_, clients_, transfers_}, request);
   });
   if (response.empty()) return error_answer("finding", "The call violated an invariant; see the finding.");
   return response;
@@ -62,7 +62,7 @@ std::string Commands::query(std::string_view request) const {
 
 std::string Commands::query(const json::object& request) const {
   const StatusOr<const Command*> command = command_of(Command::Kind::query, request);
-  return command.ok() ? run_command(**command, {cluster_, operations_, clients_}, request)
+  return command.ok() ? run_command(**command, {cluster_, operations_, clients_, transfers_}, request)
                       : rejected(command.status());
 }
 

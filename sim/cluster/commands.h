@@ -19,6 +19,7 @@
 
 #include "sim/cluster/clients.h"
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/dump/transfers.h"
 #include "sim/cluster/operations.h"
 
 namespace wt::cluster {
@@ -44,6 +45,7 @@ class Commands {
   // The handlers of commands and of queries share one context, through which a query only reads.
   mutable Operations operations_;
   mutable Clients clients_;
+  mutable dump::Transfers transfers_;
 };
 
 }  // namespace wt::cluster

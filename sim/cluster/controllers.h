@@ -50,6 +50,8 @@ class Controllers {
   const Slot* current_slot() const;
   controller::Controller* current() const;
   const controller::MetadataLog& log() const noexcept { return log_; }
+  // Returns the options with which a controller plans requests.
+  controller::ControllerOptions planning_options() const { return controller_options(slots_.front()); }
   // Returns the epoch of the latest controller that has become active.
   std::int64_t epoch() const noexcept { return is_quorum() ? epoch_ : log_.epoch(); }
   // Returns the node of the latest active controller, or of the first one.

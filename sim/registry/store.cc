@@ -74,6 +74,17 @@ Task<Status> Store::write(const std::vector<Change>& changes) {
   co_return ok_status();
 }
 
+void import_changes(metadata::MetadataStore& store, const std::vector<Change>& changes) {
+  for (const Change& change : changes) {
+    if (const std::optional<std::string> value = value_of(change)) {
+      store.overwrite(key_of(change), Slice::copy_of(*value));
+    } else {
+      store.remove(key_of(change));
+    }
+  }
+  store.overwrite(std::string(kHeadKey), Slice());
+}
+
 const Subjects& StoreView::subjects(const metadata::MetadataStore& store) {
   const metadata::Version head = store.version_of(kHeadKey);
   if (head == head_) return subjects_;

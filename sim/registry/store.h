@@ -33,6 +33,10 @@ class Store {
   metadata::Version head_ = metadata::kAbsent;
 };
 
+// Writes changes directly into the metadata store, for loading a dump. A registry that is running must be
+// restarted to see them.
+void import_changes(metadata::MetadataStore& store, const std::vector<Change>& changes);
+
 // Reads the contents directly from the metadata store, for inspection. It leaves no trace in the run.
 class StoreView {
  public:

@@ -61,7 +61,7 @@ std::span<const Subject> subjects() {
       group_commands(),    transaction_commands(), subscription_commands(),
       registry_commands(), rule_commands(),        network_commands(),
       request_commands(),  client_commands(),      client_operation_commands(),
-      status_commands(),
+      status_commands(),   dump_commands(),
   };
   return *kSubjects;
 }

@@ -17,6 +17,7 @@
 
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/commands/type.h"
+#include "sim/cluster/dump/transfers.h"
 #include "sim/cluster/operations.h"
 
 namespace wt::clients {
@@ -36,6 +37,7 @@ struct Context {
   Cluster& cluster;
   Operations& operations;
   Clients& clients;
+  dump::Transfers& transfers;
 };
 
 // A request or a response without fields.
@@ -179,6 +181,7 @@ struct Subject {
 };
 Subject topic_commands();
 Subject record_commands();
+Subject dump_commands();
 Subject broker_commands();
 Subject storage_commands();
 Subject leader_commands();

@@ -1,0 +1,166 @@
+#include "sim/cluster/dump/lines.h"
+
+#include <limits>
+
+#include "absl/strings/str_cat.h"
+#include "sim/formats/text/utf8.h"
+
+namespace wt::cluster::dump {
+namespace {
+
+// Only docs/data.md describes these fields, because no generated interface has them.
+template <class Value>
+commands::Field& add_field(Table& table, std::string_view name, const Value& member) {
+  return table.field(name, member, {});
+}
+
+commands::Field& add_name(Table& table, std::string_view name, const std::string& member) {
+  return add_field(table, name, member).required().between(1, kMaxName_bytes);
+}
+
+}  // namespace
+
+std::map<std::string, std::string> entries_of(const Settings& settings) {
+  std::map<std::string, std::string> entries;
+  if (!settings) return entries;
+  for (const auto& [key, value] : settings->entries) entries[key] = value.text();
+  return entries;
+}
+
+void HeaderLine::describe(Table& table) {
+  add_field(table, "format_version", format_version).required().at_least(1);
+}
+
+void TopicLine::describe(Table& table) {
+  add_name(table, "topic", topic);
+  add_field(table, "partitions", partitions).between(1, kMaxPartitions);
+  add_field(table, "replication_factor", replication_factor)
+      .between(1, std::numeric_limits<std::int16_t>::max());
+  add_field(table, "configs", configs);
+  add_field(table, "properties", properties);
+}
+
+void PartitionFields::describe(Table& table) {
+  add_name(table, "topic", topic);
+  add_field(table, "partition", partition).between(0, kMaxPartitions - 1);
+}
+
+void PartitionLine::describe(Table& table) {
+  PartitionFields::describe(table);
+  add_field(table, "start_offset", start_offset).between(0, kMaxOffset);
+  add_field(table, "end_offset", end_offset).between(0, kMaxOffset);
+  add_field(table, "terminated", terminated);
+}
+
+void CommittedOffsetLine::describe(Table& table) {
+  add_field(table, "group", group).required().between(0, kMaxName_bytes);
+  PartitionFields::describe(table);
+  add_field(table, "offset", offset).required();
+  add_field(table, "metadata", metadata).between(0, kMaxName_bytes);
+}
+
+void ConfigLine::describe(Table& table) {
+  add_field(table, "resource_type", resource_type).required().one_of({"broker", "group", "client_metrics"});
+  add_field(table, "name", name).between(0, kMaxName_bytes);
+  add_field(table, "configs", configs).required();
+}
+
+void AclLine::describe(Table& table) {
+  add_name(table, "resource_type", resource_type);
+  add_name(table, "name", name);
+  add_field(table, "pattern", pattern).one_of({"Literal", "Prefixed"});
+  add_name(table, "principal", principal);
+  add_field(table, "host", host).between(1, kMaxName_bytes);
+  add_name(table, "operation", operation);
+  add_field(table, "permission", permission).one_of({"Allow", "Deny"});
+}
+
+void SchemaMetadata::describe(Table& table) {
+  add_field(table, "tags", tags);
+  add_field(table, "properties", properties);
+  add_field(table, "sensitive", sensitive);
+}
+
+void SchemaReference::describe(Table& table) {
+  add_field(table, "name", name).required();
+  add_name(table, "subject", subject);
+  add_field(table, "version", version).required().at_least(1);
+}
+
+void SchemaLine::describe(Table& table) {
+  add_name(table, "subject", subject);
+  add_field(table, "version", version).required().at_least(1);
+  add_field(table, "id", id).required().at_least(0);
+  add_field(table, "schema_type", schema_type).one_of({"AVRO", "JSON", "PROTOBUF"});
+  add_field(table, "schema", schema).required();
+  add_field(table, "references", references);
+  add_field(table, "metadata", metadata);
+  add_field(table, "timestamp_ms", timestamp_ms);
+  add_field(table, "deleted", deleted);
+}
+
+void RegistryConfigLine::describe(Table& table) {
+  add_field(table, "subject", subject);
+  add_field(table, "compatibility", compatibility);
+  add_field(table, "normalize", normalize);
+  add_field(table, "validate_new_schemas", validate_new_schemas);
+  add_field(table, "alias", alias);
+  add_field(table, "compatibility_group", compatibility_group);
+  add_field(table, "default_metadata", default_metadata);
+  add_field(table, "override_metadata", override_metadata);
+}
+
+void RegistryModeLine::describe(Table& table) {
+  add_field(table, "subject", subject);
+  add_field(table, "mode", mode).required();
+}
+
+void RegistryContextLine::describe(Table& table) {
+  add_field(table, "context", context);
+  add_field(table, "max_id", max_id).required().at_least(0);
+  add_field(table, "deleted", deleted);
+}
+
+void PulsarPoliciesLine::describe(Table& table) {
+  add_field(table, "scope", scope).required().one_of({"brokers", "cluster", "tenant", "namespace"});
+  add_field(table, "name", name);
+  add_field(table, "policies", policies);
+}
+
+void PulsarSchemaLine::describe(Table& table) {
+  add_name(table, "topic", topic);
+  add_field(table, "version", version).required().between(0, kMaxOffset);
+  add_field(table, "schema_type", schema_type);
+  add_field(table, "schema", schema);
+  add_field(table, "schema_base64", schema_base64);
+  add_field(table, "properties", properties);
+  add_field(table, "timestamp_ms", timestamp_ms);
+  add_field(table, "deleted", deleted);
+}
+
+void PulsarEntryLine::describe(Table& table) {
+  PartitionFields::describe(table);
+  add_field(table, "offset", offset).required().between(0, kMaxOffset);
+  add_field(table, "entry_base64", entry_base64).required();
+}
+
+void SubscriptionLine::describe(Table& table) {
+  add_name(table, "subscription", subscription);
+  PartitionFields::describe(table);
+  add_field(table, "offset", offset).required().between(0, kMaxOffset);
+  add_field(table, "acknowledged", acknowledged);
+  add_field(table, "properties", properties);
+}
+
+void append_line(std::string& text, std::string_view type, const json::value& fields) {
+  // Clients choose names, which may be any bytes.
+  const std::string members = as_utf8(json::serialize(fields));
+  text.append(R"({"type":")").append(type).append(fields.get_object().empty() ? "\"" : "\",");
+  text.append(members, 1).push_back('\n');
+}
+
+Status refuse_line(std::int64_t number, std::string_view sentence, StatusCode code) {
+  return make_status(code, absl::StrCat("line ", number, ": ", as_utf8(std::string(sentence))));
+}
+
+}  // namespace wt::cluster::dump

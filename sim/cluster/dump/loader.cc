@@ -1,0 +1,314 @@
+#include "sim/cluster/dump/loader.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/broker/settings.h"
+#include "sim/cluster/dump/log_loading.h"
+#include "sim/cluster/dump/metadata.h"
+#include "sim/cluster/dump/pulsar_lines.h"
+#include "sim/cluster/dump/registry_lines.h"
+#include "sim/cluster/dump/steps.h"
+#include "sim/kafka/groups/offsets.h"
+#include "sim/kernel/warnings.h"
+
+namespace wt::cluster::dump {
+namespace {
+
+using OffsetLines = std::span<const Numbered<CommittedOffsetLine>>;
+
+// More partitions at once could look like a livelock to the kernel.
+constexpr std::size_t kLogsAtOnce = 256;
+// Even with the longest metadata that brokers take by default, so many commits fit into one batch.
+constexpr std::size_t kOffsetsAtOnce = 200;
+constexpr kafka::CommitForm kAdministratorsCommit{9};
+
+kafka::OffsetCommitRequest commit_request(const controller::MetadataImage& image, OffsetLines lines) {
+  kafka::OffsetCommitRequest request;
+  request.group_id = lines.front().line.group;
+  for (const auto& [number, line] : lines) {
+    auto& topic = request.topics.emplace_back();
+    topic.name = line.topic;
+    if (const controller::TopicState* const state = image.topic(line.topic)) topic.topic_id = state->topic_id;
+    topic.partitions.push_back({line.partition, line.offset, -1, line.metadata.value_or("")});
+  }
+  return request;
+}
+
+// Adds the records of the commit, unless the group refuses it.
+Status plan_commit(kafka::GroupShard& shard, const kafka::OffsetCommitRequest& request, OffsetLines lines,
+                   std::vector<kafka::GroupRecord>& records) {
+  kafka::OffsetCommitResponse response;
+  const ErrorCode code = kafka::commit_offsets(shard, request, kAdministratorsCommit, response, records);
+  if (code == ErrorCode::kUnknownMemberId)
+    return refuse_line(lines.front().number, "The group has members. Close its consumers before the load.");
+  if (code != ErrorCode::kNone)
+    return refuse_line(lines.front().number,
+                       "The group takes no offsets: " + std::string(error_name(code)) + ".");
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    if (response.topics[i].partitions.front().error_code != ErrorCode::kNone)
+      return refuse_line(lines[i].number, "The field 'metadata' is longer than offset.metadata.max.bytes.");
+  }
+  return ok_status();
+}
+
+Task<Status> commit_lines(kafka::GroupCoordinator& coordinator, controller::ImagePtr image,
+                          OffsetLines lines) {
+  const kafka::OffsetCommitRequest request = commit_request(*image, lines);
+  kafka::GroupCall call;
+  call.group = request.group_id;
+  call.records_of = kafka::RecordsOf::caller;
+  Status planned;
+  const kafka::GroupOperation operation = [&](kafka::GroupShard& shard, kafka::Ticket ticket,
+                                              kafka::Outcome& outcome) {
+    planned = plan_commit(shard, request, lines, outcome.records);
+    outcome.answer(ticket, kafka::OffsetCommitResponse());
+  };
+  const kafka::GroupAnswer answer = co_await coordinator.run(call, operation);
+  if (answer.ok()) co_return planned;
+  co_return refuse_line(lines.front().number,
+                        "The offsets cannot be committed now: " + std::string(error_name(answer.code)) + ".",
+                        StatusCode::kUnavailable);
+}
+
+// The steps point back to it without owning it, whereas its tasks own it.
+class Loader : public std::enable_shared_from_this<Loader> {
+ public:
+  Loader(Cluster& cluster, Contents contents, const LoadOptions& options)
+      : cluster_(cluster), contents_(std::move(contents)), options_(options), steps_(cluster) {}
+
+  void run(std::function<void(const StatusOr<LoadCounts>&)> done) {
+    steps_.add("a running controller and broker", [this] { return check(); });
+    const std::shared_ptr<Loader> self = shared_from_this();
+    Steps::run(std::shared_ptr<Steps>(self, &steps_), [self, done = std::move(done)](const Status& status) {
+      if (status.ok()) return done(self->counts_);
+      const char* const effect =
+          self->has_begun_ ? " A part of the data may have been loaded." : " Nothing was loaded.";
+      const std::string_view message = message_of(status);
+      done(make_status(status.code(), std::string(message) + (message.ends_with('.') ? "" : ".") + effect));
+    });
+  }
+
+ private:
+  broker::Broker* any_broker() const {
+    for (const std::int32_t id : cluster_.image()->active_brokers()) {
+      if (cluster_.status(id) == BrokerStatus::running) return cluster_.broker(id);
+    }
+    return nullptr;
+  }
+
+  // Returns -1 while no broker serves the group.
+  std::int32_t coordinator_of(const std::string& group) const {
+    for (const std::int32_t id : cluster_.broker_ids()) {
+      if (cluster_.status(id) != BrokerStatus::running) continue;
+      ErrorCode code = ErrorCode::kNone;
+      const auto shard = cluster_.group_coordinator(id)->shard_of(group, code);
+      if (shard != nullptr && shard->state() == kafka::GroupShard::State::ready) return id;
+    }
+    return -1;
+  }
+
+  bool check() {
+    if (cluster_.controller() == nullptr || !cluster_.controller()->active() || any_broker() == nullptr)
+      return false;
+    const Status status = make_plans();
+    steps_.fail(status);
+    if (status.ok()) add_steps();
+    return true;
+  }
+
+  Status make_plans() {
+    if (contents_.pulsar_line && !cluster_.options().pulsar) {
+      return refuse_line(*contents_.pulsar_line,
+                         cluster_.options().replicated
+                             ? "This line needs Pulsar, which the replicated log lacks."
+                             : "This line needs Pulsar, which is off in this cluster.");
+    }
+    StatusOr<MetadataPlan> metadata = plan_metadata(cluster_, contents_, options_.replaces);
+    if (!metadata.ok()) return metadata.status();
+    metadata_ = *std::move(metadata);
+    StatusOr<std::vector<registry::Change>> registry = plan_registry(cluster_, contents_);
+    if (!registry.ok()) return registry.status();
+    registry_ = *std::move(registry);
+    StatusOr<std::vector<PulsarSchemas>> schemas =
+        plan_pulsar_schemas(cluster_, contents_, metadata_.created);
+    if (!schemas.ok()) return schemas.status();
+    pulsar_schemas_ = *std::move(schemas);
+
+    Status status;
+    for (const auto& [name, log] : contents_.logs) {
+      status.Update(check_log(cluster_, name, log, metadata_.created.contains(name.first)));
+      counts_.records += log.record_count();
+      counts_.subscriptions += std::ssize(log.subscriptions());
+    }
+    for (const auto& [group, lines] : contents_.offsets_by_group) {
+      counts_.committed_offsets += std::ssize(lines);
+      for (const auto& [number, line] : lines) {
+        if (metadata_.image->partition(line.topic, line.partition) == nullptr)
+          status.Update(refuse_line(number, "Neither the file nor the cluster has this partition."));
+      }
+    }
+    counts_.topics = std::ssize(metadata_.topics);
+    counts_.acls = std::ssize(contents_.acls);
+    counts_.schemas = std::ssize(contents_.schemas);
+    for (const auto& [topic, lines] : contents_.pulsar_schemas) counts_.schemas += std::ssize(lines);
+    if (status.ok() && options_.shifts_timestamps) status = shift_timestamps();
+    return status.ok() ? warn_of_retention() : status;
+  }
+
+  Status shift_timestamps() {
+    std::optional<StagedLog::Times> all;
+    for (const auto& [name, log] : contents_.logs) {
+      if (!log.times()) continue;
+      const StagedLog::Times known = all.value_or(*log.times());
+      all = StagedLog::Times{std::min(known.oldest_ms, log.times()->oldest_ms),
+                             std::max(known.newest_ms, log.times()->newest_ms)};
+    }
+    if (!all) return ok_status();
+    counts_.shifted_ms = to_ms(cluster_.kernel().now()) - all->newest_ms;
+    if (all->oldest_ms + counts_.shifted_ms < 0) {
+      return make_status(StatusCode::kInvalidArgument,
+                         "The timestamps cannot be shifted, because the oldest would lie before 1970.");
+    }
+    for (auto& [name, log] : contents_.logs) log.shift_timestamps(counts_.shifted_ms);
+    return ok_status();
+  }
+
+  Status warn_of_retention() {
+    const std::int64_t now_ms = to_ms(cluster_.kernel().now());
+    std::set<std::string> too_old;
+    std::set<std::string> too_large;
+    for (const auto& [name, log] : contents_.logs) {
+      broker::SegmentLimits limits =
+          broker::partition_settings(*metadata_.image, *metadata_.image->topic(name.first),
+                                     controller::kNoBroker)
+              .segments;
+      broker::limit_kept(cluster_.options().kept_bytes, limits);
+      if (!limits.deletable) continue;
+      if (limits.retention_ms >= 0 && log.times() && now_ms - log.times()->oldest_ms > limits.retention_ms)
+        too_old.insert(name.first);
+      if (limits.retention_bytes >= 0 && log.size_bytes() > limits.retention_bytes)
+        too_large.insert(name.first);
+    }
+    const auto warn_about = [this](const char* name, const std::set<std::string>& topics,
+                                   const char* reason) {
+      if (topics.empty()) return ok_status();
+      const std::string others =
+          topics.size() > 1 ? absl::StrCat(" and of ", topics.size() - 1, " more") : "";
+      return warn_or_refuse(cluster_.kernel(), name,
+                            absl::StrCat("Retention can delete loaded records of the topic '",
+                                         *topics.begin(), "'", others, ", because ", reason));
+    };
+    Status status =
+        warn_about("load.retention.ms", too_old,
+                   options_.shifts_timestamps
+                       ? "they are older than retention.ms. Set that to -1."
+                       : "they are older than retention.ms. Set that to -1, or shift the timestamps.");
+    status.Update(
+        warn_about("load.retention.bytes", too_large, "they exceed retention.bytes or --keep-bytes."));
+    return status;
+  }
+
+  void add_steps() {
+    for_each_commit([this](OffsetLines lines) { return check_commit(lines); });
+    steps_.add({}, [this] { return has_begun_ = true; });
+    for (const MetadataChange& change : metadata_.changes)
+      steps_.add("the controller", [this, &change] { return start_change(change); });
+    steps_.add({}, [this] {
+      known_offset_ = cluster_.image()->end_offset();
+      apply_to_registry(cluster_, registry_);
+      for (const PulsarSchemas& schemas : pulsar_schemas_) store_pulsar_schemas(cluster_, schemas);
+      return true;
+    });
+    for (auto first = contents_.logs.begin(); first != contents_.logs.end();) {
+      auto end = first;
+      for (std::size_t count = 0; count < kLogsAtOnce && end != contents_.logs.end(); ++count) ++end;
+      steps_.add("the leaders of the loaded partitions",
+                 [this, first, end] { return start_logs(first, end); });
+      first = end;
+    }
+    for_each_commit([this](OffsetLines lines) { return start_commit(lines); });
+  }
+
+  void for_each_commit(const std::function<bool(OffsetLines)>& attempt) {
+    for (const auto& [group, all] : contents_.offsets_by_group) {
+      for (std::size_t first = 0; first < all.size(); first += kOffsetsAtOnce) {
+        const OffsetLines lines =
+            OffsetLines(all).subspan(first, std::min(kOffsetsAtOnce, all.size() - first));
+        steps_.add("the group coordinators", [attempt, lines] { return attempt(lines); });
+      }
+    }
+  }
+
+  bool check_commit(OffsetLines lines) {
+    const std::string& group = lines.front().line.group;
+    const std::int32_t id = coordinator_of(group);
+    if (id < 0) {
+      if (const broker::Broker* const broker = any_broker())
+        cluster_.group_coordinator(broker->id())->create_topic();
+      return false;
+    }
+    ErrorCode code = ErrorCode::kNone;
+    std::vector<kafka::GroupRecord> unused;
+    steps_.fail(plan_commit(*cluster_.group_coordinator(id)->shard_of(group, code),
+                            commit_request(*metadata_.image, lines), lines, unused));
+    return true;
+  }
+
+  bool start_change(const MetadataChange& change) {
+    broker::Broker* const broker = any_broker();
+    if (broker == nullptr) return false;
+    steps_.start(broker->process(),
+                 [self = shared_from_this(), broker, &change] { return send_change(*broker, change); });
+    return true;
+  }
+
+  // A leader must know the configs that the load has set, or it would apply the former ones.
+  bool start_logs(std::map<PartitionName, StagedLog>::iterator first,
+                  std::map<PartitionName, StagedLog>::iterator end) {
+    std::vector<broker::Broker*> leaders;
+    for (auto log = first; log != end; ++log) {
+      const auto partition = open_partition(cluster_, log->first.first, log->first.second);
+      if (partition == nullptr) return false;
+      leaders.push_back(cluster_.broker(partition->identity().broker));
+      if (leaders.back()->image().end_offset() < known_offset_) return false;
+    }
+    auto leader = leaders.begin();
+    for (auto log = first; log != end; ++log, ++leader) {
+      steps_.start((*leader)->process(), [self = shared_from_this(), log] {
+        return load_log(self->cluster_, log->first, log->second);
+      });
+    }
+    return true;
+  }
+
+  bool start_commit(OffsetLines lines) {
+    const std::int32_t id = coordinator_of(lines.front().line.group);
+    if (id < 0 || cluster_.broker(id)->image().end_offset() < known_offset_) return false;
+    steps_.start(cluster_.broker(id)->process(), [self = shared_from_this(), id, lines] {
+      return commit_lines(*self->cluster_.group_coordinator(id), self->cluster_.image(), lines);
+    });
+    return true;
+  }
+
+  Cluster& cluster_;
+  Contents contents_;
+  LoadOptions options_;
+  Steps steps_;
+  MetadataPlan metadata_;
+  std::vector<registry::Change> registry_;
+  std::vector<PulsarSchemas> pulsar_schemas_;
+  controller::MetadataOffset known_offset_ = 0;
+  bool has_begun_ = false;
+  LoadCounts counts_;
+};
+
+}  // namespace
+
+void load(Cluster& cluster, Contents contents, const LoadOptions& options,
+          std::function<void(const StatusOr<LoadCounts>&)> done) {
+  std::make_shared<Loader>(cluster, std::move(contents), options)->run(std::move(done));
+}
+
+}  // namespace wt::cluster::dump

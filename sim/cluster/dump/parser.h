@@ -1,0 +1,112 @@
+// Reads a dump or the output of `kcat -J` piece by piece. It needs no cluster and changes none.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "sim/cluster/dump/lines.h"
+#include "sim/cluster/dump/staged_log.h"
+#include "sim/formats/text/text_decoder.h"
+
+namespace wt::cluster::dump {
+
+// The files are kept in memory until their last line has been checked.
+struct ParserLimits {
+  std::int64_t file_bytes = std::int64_t{4} << 30;
+  // The largest record takes about half of this, even as JSON.
+  std::int64_t line_bytes = std::int64_t{256} << 20;
+  // Lines other than records, and the partitions that all lines name, count towards this.
+  std::int64_t descriptions = 1'000'000;
+};
+
+using PartitionName = std::pair<std::string, std::int32_t>;
+
+// Topics have the names under which Kafka shows them.
+struct Contents {
+  template <class Line>
+  using Lines = std::vector<Numbered<Line>>;
+
+  std::map<std::string, Numbered<TopicLine>> topics;
+  std::map<PartitionName, StagedLog> logs;
+  Lines<ConfigLine> configs;
+  Lines<AclLine> acls;
+  std::map<std::string, Lines<CommittedOffsetLine>> offsets_by_group;
+  Lines<SchemaLine> schemas;
+  Lines<RegistryConfigLine> registry_configs;
+  Lines<RegistryModeLine> registry_modes;
+  Lines<RegistryContextLine> registry_contexts;
+  Lines<PulsarPoliciesLine> pulsar_policies;
+  std::map<std::string, Lines<PulsarSchemaLine>> pulsar_schemas;
+
+  // These are the first lines that need a schema registry, or Pulsar.
+  std::optional<std::int64_t> registry_line;
+  std::optional<std::int64_t> pulsar_line;
+};
+
+class Parser {
+ public:
+  // Records without a timestamp get `now_ms`.
+  explicit Parser(std::int64_t now_ms, const ParserLimits& limits = {});
+  Parser(const Parser&) = delete;
+  Parser& operator=(const Parser&) = delete;
+
+  // The bytes may be cut anywhere. An error begins with "line 7: ", or is a clause about the whole file. No
+  // call may follow an error or the last piece.
+  Status take(std::string_view bytes, bool is_last);
+  Contents& contents() noexcept { return contents_; }
+
+ private:
+  Status take_text(std::string_view text);
+  Status take_line(std::string_view line);
+  Status take_object(std::string_view line, json::object& fields);
+  Status take_description(std::string_view type, const json::object& fields);
+  Status take_header(const json::object& fields);
+  Status take_record();
+  Status finish();
+  StatusOr<StagedLog*> log_of(std::string_view topic, std::int32_t partition);
+
+  template <class Line>
+  Status read_as(const json::object& fields);
+  Status add(const EndLine& line);
+  Status add(TopicLine line);
+  Status add(PartitionLine line);
+  Status add(CommittedOffsetLine line);
+  Status add(ConfigLine line);
+  Status add(AclLine line);
+  Status add(SchemaLine line);
+  Status add(RegistryConfigLine line);
+  Status add(RegistryModeLine line);
+  Status add(RegistryContextLine line);
+  Status add(PulsarPoliciesLine line);
+  Status add(PulsarSchemaLine line);
+  Status add(const PulsarEntryLine& line);
+  Status add(SubscriptionLine line);
+  template <class Line>
+  Status keep(Contents::Lines<Line>& lines, Line line, std::optional<std::int64_t>* first = nullptr);
+
+  std::int64_t now_ms_;
+  ParserLimits limits_;
+  TextDecoder decoder_;
+  std::int64_t taken_bytes_ = 0;
+  std::string partial_line_;
+  bool after_return_ = false;  // The last line ended with CR, to which an LF may belong.
+  std::int64_t line_number_ = 0;
+  std::int64_t descriptions_ = 0;
+  std::optional<std::int64_t> open_header_;  // It is the line of a header whose end has not come.
+
+  json::parser json_;
+  std::vector<unsigned char> json_memory_;
+  RecordLine record_;
+  // Most records belong to the partition of the one before.
+  PartitionName last_name_;
+  StagedLog* last_log_ = nullptr;
+  Contents contents_;
+};
+
+}  // namespace wt::cluster::dump

@@ -1,0 +1,21 @@
+// The load and the dump that are under way. Their data is too large for one command, so they take several.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+namespace wt::cluster::dump {
+
+class Dumper;
+class Parser;
+
+// A cluster has at most one of each. A new one takes the place of one that its caller has abandoned.
+struct Transfers {
+  std::int64_t last_id = 0;
+  std::int64_t load_id = 0;
+  std::shared_ptr<Parser> parser;
+  std::int64_t dump_id = 0;
+  std::shared_ptr<Dumper> dumper;
+};
+
+}  // namespace wt::cluster::dump

@@ -1,0 +1,1 @@
+wt_fuzz(dump dump_fuzz.cc DEPS cluster)

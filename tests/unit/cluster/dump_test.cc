@@ -1,0 +1,300 @@
+// Loading and dumping a cluster's data.
+#include <catch2/catch.hpp>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "sim/cluster/dump/parser.h"
+#include "sim/controller/acls.h"
+#include "tests/unit/cluster/dump_sim.h"
+
+namespace wt::dump_test {
+namespace {
+
+using absl::StrCat;
+using Catch::Contains;
+using test::DumpSim;
+using Texts = std::vector<std::string>;
+
+const std::string kHeader = "{\"type\":\"wavetank_dump\",\"format_version\":1}\n";
+const std::string kEnd = "{\"type\":\"end\"}\n";
+
+std::string record(std::int64_t offset, const std::string& value, const std::string& more = "") {
+  return StrCat(R"({"type":"record","topic":"t","offset":)", offset, R"(,"value":")", value, "\"", more,
+                "}\n");
+}
+
+cluster::ClusterOptions options_of(bool is_replicated) {
+  cluster::ClusterOptions options = DumpSim::default_options();
+  options.replicated = is_replicated;
+  options.pulsar = !is_replicated;
+  return options;
+}
+
+std::string warnings_of(DumpSim& sim) {
+  std::string text;
+  for (const Warning& warning : sim.cluster.kernel().warnings().all()) text += warning.message + "\n";
+  return text;
+}
+
+std::string in_utf16(const std::string& ascii, bool is_big_endian) {
+  std::string bytes = is_big_endian ? "\xFE\xFF" : "\xFF\xFE";
+  for (const char letter : ascii)
+    bytes += is_big_endian ? std::string{'\0', letter} : std::string{letter, '\0'};
+  return bytes;
+}
+
+}  // namespace
+
+TEST_CASE("every kind of consumer reads loaded records across gaps of any size, without time passing") {
+  const bool is_replicated = GENERATE(false, true);
+  DumpSim sim(options_of(is_replicated));
+  const TimeNs before_ns = sim.cluster.kernel().now();
+  sim.load(R"({"type":"partition","topic":"t","start_offset":5000000000,"end_offset":20000000007})"
+           "\n" +
+           record(5'000'000'002, "a") + record(5'000'000'009, "b") + record(20'000'000'000, "c") +
+           R"({"type":"committed_offset","group":"g","topic":"t","offset":5000000003,"metadata":"m"})");
+  CHECK(sim.cluster.kernel().now() == before_ns);
+  const cluster::PartitionView view = *sim.cluster.partition("t", 0);
+  CHECK(view.log_start == 5'000'000'000);
+  CHECK(view.lso == 20'000'000'007);
+  CHECK(sim.cluster.group("g")->offsets.at(0).metadata == "m");
+
+  sim.must("write_records", R"("topic":"t","records":[{"value":"d"}])");
+  sim.must("add_client",
+           R"("name":"kafka","kafka_consumer":{"group":"g","topics":["t"],"isolation":"read_committed"})");
+  CHECK(sim.poll("kafka", R"(,"count":3)") == Texts{"5000000009:b", "20000000000:c", "20000000007:d"});
+  sim.must("add_client", R"("name":"share","kafka_share_consumer":{"group":"s","topics":["t"]})");
+  CHECK(sim.poll("share", R"(,"count":2)") == Texts{"5000000002:a", "5000000009:b"});
+  if (!is_replicated) {
+    sim.must("add_client", R"("name":"pulsar","pulsar_consumer":{"topic":"t","subscription":"p"})");
+    CHECK(sim.poll("pulsar", R"(,"count":4)") == Texts{"a", "b", "c", "d"});
+  }
+  sim.dump();
+  CHECK_THAT(sim.notes, Contains("Share groups are left out"));
+  CHECK(sim.finding() == "");
+}
+
+TEST_CASE("a dump has committed records only, and nothing that is written while it is under way") {
+  DumpSim sim;
+  sim.create_topic("t");
+  const std::string large(900'000, 'x');
+  for (int i = 0; i < 6; ++i)
+    sim.must("write_records", StrCat(R"("topic":"t","records":[{"value":")", large, "\"}]"));
+  sim.must("add_client", R"("name":"p","kafka_producer":{"transactional_id":"p"})");
+  for (const char* const fate : {"commit", "abort", "open"}) {
+    sim.must("begin_transaction", R"("client":"p")");
+    sim.must("send", StrCat(R"("client":"p","topic":"t","value":[")", fate, "\"]"));
+    if (fate != std::string("open")) sim.must(StrCat(fate, "_transaction"), R"("client":"p")");
+  }
+  sim.must("write_records", R"("topic":"t","records":[{"value":"behind"}])");
+  const DumpSim::Object first = sim.must("dump");
+  sim.must("commit_transaction", R"("client":"p")");
+  sim.must("write_records", R"("topic":"t","records":[{"value":"later"}])");
+  const std::string rest = sim.dump(StrCat(R"("transfer":)", first.at("transfer").as_int64()));
+  CHECK_THAT(sim.notes, Contains("open transactions"));
+
+  DumpSim loaded;
+  loaded.load(std::string(cluster::view(first.at("data").as_string())) + rest);
+  loaded.must("add_client", R"("name":"c","kafka_consumer":{})");
+  loaded.must("seek", R"("client":"c","topic":"t","offset":6)");
+  CHECK(loaded.poll("c", R"(,"topic":"t")") == Texts{"6:commit", "11:behind"});
+  CHECK(loaded.cluster.partition("t", 0)->lso == 12);
+}
+
+TEST_CASE("a file that is refused names its line and changes nothing") {
+  const auto [line, reason] = GENERATE(table<std::string, std::string>({
+      {R"({"type":"record","topic":"t")", "not valid JSON"},
+      {R"([1])", "one JSON object"},
+      {R"({"topic":"t"})", "neither the field 'type'"},
+      {R"({"type":"recrod"})", "There is no type 'recrod'"},
+      {R"({"type":"record","topic":"t","vaule":"a"})", "'vaule' is unknown"},
+      {R"({"type":"record","topic":"t","offset":7})", "Offsets must ascend"},
+      {R"({"type":"record","topic":"t","offset":-1})", "'offset' must be a whole number from 0"},
+      {R"({"type":"record","topic":"t","value":{}})", "'value' must be a string or null"},
+      {R"({"type":"record","topic":"t","value_base64":"!"})", "must be in base64"},
+      {R"({"type":"record","topic":"t","key":"a","key_base64":"YQ=="})", "exclude each other"},
+      {"{\"type\":\"record\",\"topic\":\"t\",\"value\":\"\xE9\"}", "not valid UTF-8"},
+      {R"({"type":"record","topic":"__consumer_offsets"})", "is internal"},
+      {R"({"type":"record","topic":"a b"})", "a b"},
+      {R"({"topic":"t","payload":{"id":1},"value_schema_id":1})", "Run kcat without -s"},
+      {R"({"type":"partition","topic":"t","start_offset":8})", "starts behind its record"},
+      {R"({"type":"partition","topic":"t","end_offset":7})", "must be at least 8"},
+      {R"({"type":"topic","topic":"u","configs":{"retention.ms":"soon"}})", "retention.ms"},
+      {R"({"type":"config","resource_type":"broker","configs":{"log.retention.ms":"soon"}})",
+       "log.retention.ms"},
+      {R"({"type":"committed_offset","group":"g","topic":"u","offset":1})",
+       "Neither the file nor the cluster"},
+      {StrCat(R"({"type":"committed_offset","group":"g","topic":"t","offset":1,"metadata":")",
+              std::string(5000, 'm'), "\"}"),
+       "offset.metadata.max.bytes"},
+      {R"({"type":"acl","resource_type":"Topic","name":"t","principal":"alice","operation":"Read"})",
+       "principal"},
+      {R"({"type":"acl","resource_type":"Topic","name":"t","principal":"User:a","operation":"Any"})",
+       "one of All, Read"},
+      {R"({"type":"schema","subject":"s","version":1,"id":1,"schema":"{"})", "schema"},
+      {R"({"type":"registry_config","compatibility":"SOME"})", "'compatibility'"},
+      {R"({"type":"pulsar_policies","scope":"namespace","name":"acme/shop"})", "tenant"},
+      {R"({"type":"pulsar_schema","topic":"t","version":0,"schema_type":"AVRO","schema":"{"})", ""},
+      {R"({"type":"pulsar_entry","topic":"t","offset":9,"entry_base64":"AAAA"})", "no Pulsar message"},
+      {R"({"type":"subscription","subscription":"s","topic":"t","offset":7,"acknowledged":[[9,8]]})",
+       "ascending pairs"},
+      {R"({"type":"subscription","subscription":"__compaction","topic":"t","offset":7})", "reserved"},
+      {R"({"type":"wavetank_dump","format_version":2,"new":1})", "newer release"},
+      {R"({"type":"wavetank_dump","format_version":1})", "cut off"},
+      {R"({"type":"end"})", "first line is missing"},
+  }));
+  CAPTURE(line);
+  DumpSim sim;
+  const std::string error = sim.load_error(record(7, "a") + "\n" + line + "\n");
+  CHECK_THAT(error,
+             Catch::StartsWith("line 3: ") && Contains(reason) && Catch::EndsWith("Nothing was loaded."));
+  CHECK(sim.dump() == kHeader + kEnd);
+}
+
+TEST_CASE("the encoding of a file and the size of its parts do not matter") {
+  const std::string clean =
+      kHeader + record(1, "a", R"(,"timestamp_ms":5)") + record(4, "b", R"(,"timestamp_ms":6)") + kEnd;
+  DumpSim reference;
+  reference.load(clean);
+  const std::string expected = reference.dump();
+  CHECK_THAT(expected, Contains(R"("offset":4,"timestamp_ms":6,"key":null,"value":"b"})"));
+  const std::string windows = absl::StrReplaceAll(clean, {{"\n", "\r\n"}});
+  for (const std::string& bytes :
+       {"\xEF\xBB\xBF" + clean, windows, absl::StrReplaceAll(clean, {{"\n", "\r"}}), in_utf16(windows, false),
+        in_utf16(clean, true), "\n" + absl::StrReplaceAll(clean, {{"\n", "\n \t\n\n"}}),
+        clean.substr(0, clean.size() - 1)}) {
+    DumpSim sim;
+    std::string transfer;
+    for (std::size_t at = 0; at < bytes.size(); at += 3) {
+      const DumpSim::Object response = sim.load(bytes.substr(at, 3), transfer + R"("more":true)");
+      transfer = StrCat(R"("transfer":)", response.at("transfer").as_int64(), ",");
+    }
+    CHECK(sim.cluster.image()->topic("t") == nullptr);
+    sim.load("", transfer + R"("more":false)");
+    CHECK(sim.dump() == expected);
+    CHECK_THAT(sim.load_error("", transfer + R"("more":false)"), Contains("does not wait for a call"));
+  }
+}
+
+TEST_CASE("the size of a file, of a line and the number of descriptions are limited") {
+  const auto error_of = [](const cluster::dump::ParserLimits& limits, const std::string& text) {
+    return std::string(message_of(cluster::dump::Parser(0, limits).take(text, true)));
+  };
+  const std::string line = record(0, "a");
+  const auto size = static_cast<std::int64_t>(line.size());
+  CHECK(error_of({size, size - 1, 1}, line) == "");
+  CHECK(error_of({size - 1, size, 1}, line) ==
+        StrCat("it is larger than the limit of ", size - 1, " bytes."));
+  CHECK_THAT(error_of({size, size - 2, 1}, line), Contains("line 1: The line is longer than the limit"));
+  CHECK_THAT(error_of({1000, 1000, 1}, line + kHeader), Contains("line 2: A file has at most 1 lines"));
+  CHECK(error_of({}, "\x1F\x8B and so on") == "it is compressed; unpack it first.");
+}
+
+TEST_CASE("old records raise a warning unless their timestamps are shifted") {
+  const std::string file = record(0, "a", R"(,"timestamp_ms":1000)") +
+                           record(1, "b", R"(,"timestamp_ms":61000)") +
+                           record(2, "c", R"(,"timestamp_ms":-1)");
+  SECTION("retention deletes them") {
+    DumpSim sim;
+    sim.load(file);
+    CHECK_THAT(warnings_of(sim), Contains("Retention can delete loaded records of the topic 't'"));
+    sim.run(10 * kMinute_ns);
+    CHECK(sim.cluster.partition("t", 0)->log_start == 3);
+  }
+  SECTION("a strict cluster refuses them") {
+    cluster::ClusterOptions options = DumpSim::default_options();
+    options.strict = true;
+    CHECK_THAT(DumpSim(options).load_error(file), Contains("Retention") && Contains("Nothing was loaded."));
+  }
+  SECTION("shifted ones stay") {
+    DumpSim sim;
+    const std::int64_t now_ms = to_ms(sim.cluster.kernel().now());
+    CHECK(sim.load(file, R"("shift_timestamps":true)").at("shifted_ms").as_int64() == now_ms - 61'000);
+    sim.run(10 * kMinute_ns);
+    const cluster::json::array records = sim.must("read_records", R"("topic":"t")").at("records").as_array();
+    REQUIRE(records.size() == 3);
+    CHECK(records[0].at("timestamp_ms").as_int64() == now_ms - 60'000);
+    CHECK(records[1].at("timestamp_ms").as_int64() == now_ms);
+    CHECK(records[2].at("timestamp_ms").as_int64() == -1);
+    CHECK(warnings_of(sim) == "");
+  }
+}
+
+TEST_CASE("after a reset, a file with offsets loads again only in place of its topics") {
+  DumpSim sim(options_of(GENERATE(false, true)));
+  const std::string file = record(0, "a") + record(1, "b") +
+                           R"({"type":"schema","subject":"t-value","version":3,"id":42,"schema":"\"int\""})"
+                           "\n"
+                           R"({"type":"committed_offset","group":"g","topic":"t","offset":1})";
+  sim.load(file);
+  const std::string first = sim.dump();
+  sim.must("reset");
+  CHECK_THAT(sim.load_error(file), Contains("line 1: The partition t-0 has reached the offset 2"));
+  sim.load(R"({"type":"record","topic":"t","value":"appended"})");
+  CHECK_THAT(sim.dump(), Contains(R"("start_offset":2,"end_offset":3)"));
+  sim.load(file, R"("replace":true)");
+  sim.run(kSecond_ns);
+  CHECK(sim.dump() == first);
+  CHECK_THAT(sim.load_error(R"({"type":"schema","subject":"u","version":1,"id":42,"schema":"\"long\""})"),
+             Contains("The id 42 belongs to another schema"));
+  const DumpSim::Object registered = sim.must(
+      "registry_request", R"("method":"POST","path":"/subjects/u/versions","body":{"schema":"\"long\""})");
+  CHECK_THAT(cluster::json::serialize(registered), Contains("43"));
+}
+
+TEST_CASE("a load is refused for a group or a subscription that is in use") {
+  DumpSim sim;
+  sim.load(record(0, "a"));
+  sim.must("add_client", R"("name":"kafka","kafka_consumer":{"group":"g","topics":["t"]})");
+  sim.must("add_client", R"("name":"pulsar","pulsar_consumer":{"topic":"t","subscription":"s"})");
+  sim.poll("kafka", R"(,"count":1)");
+  CHECK_THAT(
+      sim.load_error(record(1, "b") + R"({"type":"committed_offset","group":"g","topic":"t","offset":0})"),
+      Contains("line 2: The group has members"));
+  CHECK_THAT(
+      sim.load_error(record(1, "b") + R"({"type":"subscription","subscription":"s","topic":"t","offset":0})"),
+      Contains("line 2: The subscription has consumers"));
+  CHECK(sim.cluster.partition("t", 0)->leo == 1);
+}
+
+TEST_CASE("lines that the cluster cannot serve are refused or raise a warning") {
+  cluster::ClusterOptions options = options_of(true);
+  options.registry = false;
+  options.brokers = 1;
+  DumpSim sim(options);
+  CHECK_THAT(sim.load_error(R"({"type":"subscription","subscription":"s","topic":"t","offset":0})"),
+             Contains("line 1: This line needs Pulsar, which the replicated log lacks."));
+  CHECK_THAT(sim.load_error(R"({"type":"registry_mode","mode":"READONLY"})"), Contains("no schema registry"));
+  sim.load(R"({"type":"topic","topic":"t","replication_factor":3})"
+           "\n"
+           R"({"type":"acl","resource_type":"Topic","name":"t","principal":"User:a","operation":"Read"})");
+  CHECK_THAT(warnings_of(sim),
+             Contains("replication factor 1 instead of 3") && Contains("ACLs have no effect"));
+  const controller::AclQuestion question{"User:a", "127.0.0.1", controller::AclOperation::read,
+                                         controller::AclResourceType::topic};
+  CHECK(sim.cluster.image()->acls().decide(question, "t") == controller::AclVerdict::allowed);
+}
+
+TEST_CASE("faults make a load or a dump fail, unless the dump shuts the cluster down") {
+  DumpSim sim(options_of(GENERATE(false, true)));
+  sim.load(R"({"type":"topic","topic":"t","replication_factor":1})"
+           "\n" +
+           record(0, "a"));
+  const std::int32_t leader = sim.leader("t");
+  sim.must("add_rule", R"("point":"broker.derived.before","action":"hold")");
+  const std::string waiting =
+      sim.try_command(R"({"do":"load","data":"{\"type\":\"record\",\"topic\":\"t\"}"})");
+  sim.must("crash_broker", StrCat(R"("broker":)", leader));
+  sim.run(kSecond_ns);
+  CHECK_THAT(sim.commands.query(StrCat(R"({"get":"operation","id":)",
+                                       cluster::parse_answer(waiting).at("pending").as_int64(), "}")),
+             Contains("A broker went down") && Contains("A part of the data may have been loaded."));
+  CHECK_THAT(DumpSim::error_in(sim.respond(R"({"do":"dump"})")),
+             Contains("t-0 cannot be dumped: it has no leader"));
+  CHECK_THAT(sim.dump(R"("shut_down":true)"), Contains(R"("value":"a")"));
+  CHECK(!sim.cluster.accepts(leader));
+}
+
+}  // namespace wt::dump_test
