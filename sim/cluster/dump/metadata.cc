@@ -125,9 +125,9 @@ controller::IncrementalAlterConfigs config_request(ConfigResourceType type, cons
   return request;
 }
 
-// The creation time is the cluster's own, and so is the mark of a partition that is not in use.
+// A topic's id and creation time are the cluster's own, and so is the mark of a partition that is not in use.
 bool is_transient_property(std::string_view key) {
-  return key == controller::kCreatedProperty ||
+  return key == "kafkaTopicUUID" || key == controller::kCreatedProperty ||
          key.starts_with(std::string(controller::kPolicyProperty) + "inactive/");
 }
 

@@ -200,6 +200,8 @@ Status Parser::finish() {
   if (!partial_line_.empty()) {
     if (Status taken = take_line(std::exchange(partial_line_, {})); !taken.ok()) return taken;
   }
+  // An export that has failed leaves such a file. Even the dump of an empty cluster has two lines.
+  if (descriptions_ == 0) return bad_line("it is empty.");
   if (open_header_) {
     return refuse_line(line_number_,
                        R"(The dump is cut off here, because its last line {"type":"end"} is missing.)");
