@@ -1419,6 +1419,47 @@ struct GetOperationRequest {
   }
 };
 
+struct LoadRequest {
+  // The text of a dump or of `kcat -J`, or its next part.
+  std::optional<std::string> data{};
+  // The same as bytes, in base64. A part may end anywhere.
+  std::optional<std::string> data_base64{};
+  // Whether another part follows. Nothing is loaded before the last one. The default is false.
+  std::optional<bool> more{};
+  // The id from the response to the previous part.
+  std::optional<std::int64_t> transfer{};
+  // With the last part: whether the newest record gets the present time, and the others move with it. The
+  // default is false.
+  std::optional<bool> shift_timestamps{};
+  // With the last part: whether existing topics of the file are deleted first. The default is false.
+  std::optional<bool> replace{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("data", self.data);
+    visit("data_base64", self.data_base64);
+    visit("more", self.more);
+    visit("transfer", self.transfer);
+    visit("shift_timestamps", self.shift_timestamps);
+    visit("replace", self.replace);
+  }
+};
+
+struct DumpRequest {
+  // The topics to dump. Without any, all are dumped.
+  std::vector<std::string> topics{};
+  // Whether to end all faults and close the brokers' ports first, as `serve --data` does at exit. The default
+  // is false.
+  std::optional<bool> shut_down{};
+  // The id from the previous page, instead of the other fields.
+  std::optional<std::int64_t> transfer{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("topics", self.topics);
+    visit("shut_down", self.shut_down);
+    visit("transfer", self.transfer);
+  }
+};
+
 struct TopicSummary {
   // The name as Kafka shows it.
   std::string name{};
@@ -3106,6 +3147,51 @@ struct OperationState {
   }
 };
 
+struct LoadSummary {
+  // The id to send with the next part. Until the last, all counts are 0.
+  std::optional<std::int64_t> transfer{};
+  // The number of topics.
+  std::int64_t topics{};
+  // The number of Kafka records and Pulsar messages.
+  std::int64_t records{};
+  // The number of committed offsets.
+  std::int64_t committed_offsets{};
+  // The number of Pulsar cursors.
+  std::int64_t subscriptions{};
+  // The number of schema versions.
+  std::int64_t schemas{};
+  // The number of ACLs.
+  std::int64_t acls{};
+  // The time that was added to the timestamps.
+  std::int64_t shifted_ms{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("transfer", self.transfer);
+    visit("topics", self.topics);
+    visit("records", self.records);
+    visit("committed_offsets", self.committed_offsets);
+    visit("subscriptions", self.subscriptions);
+    visit("schemas", self.schemas);
+    visit("acls", self.acls);
+    visit("shifted_ms", self.shifted_ms);
+  }
+};
+
+struct DumpPage {
+  // The next lines of the dump.
+  std::string data{};
+  // The id with which to ask for the next page. The last page has none.
+  std::optional<std::int64_t> transfer{};
+  // On the last page, sentences that say what was left out.
+  std::vector<std::string> notes{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("data", self.data);
+    visit("transfer", self.transfer);
+    visit("notes", self.notes);
+  }
+};
+
 // Each method runs one command, and throws Error when the cluster rejects it. The cluster must outlive the client.
 class Client {
  public:
@@ -3529,6 +3615,14 @@ class Client {
   // Returns the response of a command that outlasted the wait of its caller.
   OperationState get_operation(const GetOperationRequest& fields) const {
     return detail::call<OperationState>(*cluster_, "get", "operation", fields);
+  }
+  // Loads a dump or the output of `kcat -J`. A file that is refused changes nothing.
+  LoadSummary load(const LoadRequest& fields = {}) const {
+    return detail::call<LoadSummary>(*cluster_, "do", "load", fields);
+  }
+  // Returns the cluster's data as JSON Lines, in pages of a few MiB.
+  DumpPage dump(const DumpRequest& fields = {}) const {
+    return detail::call<DumpPage>(*cluster_, "do", "dump", fields);
   }
 
  private:

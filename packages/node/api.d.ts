@@ -903,6 +903,36 @@ export interface GetOperationRequest {
   id: number;
 }
 
+export interface LoadRequest {
+  /** The text of a dump or of `kcat -J`, or its next part. */
+  data?: string;
+  /** The same as bytes, in base64. A part may end anywhere. */
+  data_base64?: string;
+  /** Whether another part follows. Nothing is loaded before the last one. The default is false. */
+  more?: boolean;
+  /** The id from the response to the previous part. */
+  transfer?: number;
+  /**
+   * With the last part: whether the newest record gets the present time, and the others move with it. The
+   * default is false.
+   */
+  shift_timestamps?: boolean;
+  /** With the last part: whether existing topics of the file are deleted first. The default is false. */
+  replace?: boolean;
+}
+
+export interface DumpRequest {
+  /** The topics to dump. Without any, all are dumped. */
+  topics?: Array<string>;
+  /**
+   * Whether to end all faults and close the brokers' ports first, as `serve --data` does at exit. The default
+   * is false.
+   */
+  shut_down?: boolean;
+  /** The id from the previous page, instead of the other fields. */
+  transfer?: number;
+}
+
 export interface AdvanceRequest {
   /** How far the clock moves, which is at most ten years. */
   ms: number;
@@ -2077,6 +2107,34 @@ export interface OperationState {
   pending?: number;
 }
 
+export interface LoadSummary {
+  /** The id to send with the next part. Until the last, all counts are 0. */
+  transfer?: number;
+  /** The number of topics. */
+  topics: number;
+  /** The number of Kafka records and Pulsar messages. */
+  records: number;
+  /** The number of committed offsets. */
+  committed_offsets: number;
+  /** The number of Pulsar cursors. */
+  subscriptions: number;
+  /** The number of schema versions. */
+  schemas: number;
+  /** The number of ACLs. */
+  acls: number;
+  /** The time that was added to the timestamps. */
+  shifted_ms: number;
+}
+
+export interface DumpPage {
+  /** The next lines of the dump. */
+  data: string;
+  /** The id with which to ask for the next page. The last page has none. */
+  transfer?: number;
+  /** On the last page, sentences that say what was left out. */
+  notes: Array<string>;
+}
+
 export interface ClockTime {
   /** The virtual time, since 1970. */
   now_ms: number;
@@ -2393,6 +2451,10 @@ export class Api {
   getOverview(): Promise<Overview>;
   /** Returns the response of a command that outlasted the wait of its caller. */
   getOperation(request: GetOperationRequest): Promise<OperationState>;
+  /** Loads a dump or the output of `kcat -J`. A file that is refused changes nothing. */
+  load(request?: LoadRequest): Promise<LoadSummary>;
+  /** Returns the cluster's data as JSON Lines, in pages of a few MiB. */
+  dump(request?: DumpRequest): Promise<DumpPage>;
   /** Advances the virtual clock. */
   advance(request: AdvanceRequest): Promise<ClockTime>;
   /** Interrupts the `advance` of another caller. The clock stays where it is. */

@@ -112,6 +112,8 @@ class Api {
   async reset() { await this.#call('reset', {}); }
   async getOverview() { return this.#call('get_overview', {}); }
   async getOperation(request = {}) { return this.#call('get_operation', request); }
+  async load(request = {}) { return this.#call('load', request); }
+  async dump(request = {}) { return this.#call('dump', request); }
   async advance(request = {}) { return this.#call('advance', request); }
   async endAdvance() { return this.#call('end_advance', {}); }
   async waitForRule(request = {}) { return this.#call('wait_for_rule', request); }

@@ -80,7 +80,7 @@ def render(api: Api) -> str:
         for field in command.response.fields:
             if (declaration := _expectation(field)) is not None:
                 expected.setdefault(field.name, declaration)
-            if field.type.kind == "list" and "x-scenario" in field.schema:
+            if field.type.kind == "list" and field.type.element.kind == "object" and "x-scenario" in field.schema:
                 _merge(messages, field.schema["x-scenario"]["type"], api.struct(field.type.element.name).fields)
     for part in api.request_parts:
         _merge(messages, part.name, part.fields)

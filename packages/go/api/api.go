@@ -641,6 +641,20 @@ func (client *Client) GetOperation(request GetOperationRequest) (OperationState,
 	return response, err
 }
 
+// Load loads a dump or the output of `kcat -J`. A file that is refused changes nothing.
+func (client *Client) Load(request LoadRequest) (LoadSummary, error) {
+	var response LoadSummary
+	err := client.call("load", request, &response)
+	return response, err
+}
+
+// Dump returns the cluster's data as JSON Lines, in pages of a few MiB.
+func (client *Client) Dump(request DumpRequest) (DumpPage, error) {
+	var response DumpPage
+	err := client.call("dump", request, &response)
+	return response, err
+}
+
 // Advance advances the virtual clock.
 func (client *Client) Advance(request AdvanceRequest) (ClockTime, error) {
 	var response ClockTime
@@ -1736,6 +1750,39 @@ type GetQuotasRequest struct {
 type GetOperationRequest struct {
 	// The id of the operation. A scenario file gives the name of a background step.
 	ID int64 `json:"id"`
+}
+
+type LoadRequest struct {
+	// The text of a dump or of `kcat -J`, or its next part.
+	Data *string `json:"data,omitempty"`
+
+	// The same as bytes, in base64. A part may end anywhere.
+	DataBase64 *string `json:"data_base64,omitempty"`
+
+	// Whether another part follows. Nothing is loaded before the last one. The default is false.
+	More bool `json:"more,omitempty"`
+
+	// The id from the response to the previous part.
+	Transfer *int64 `json:"transfer,omitempty"`
+
+	// With the last part: whether the newest record gets the present time, and the others move with it. The
+	// default is false.
+	ShiftTimestamps bool `json:"shift_timestamps,omitempty"`
+
+	// With the last part: whether existing topics of the file are deleted first. The default is false.
+	Replace bool `json:"replace,omitempty"`
+}
+
+type DumpRequest struct {
+	// The topics to dump. Without any, all are dumped.
+	Topics []string `json:"topics,omitempty"`
+
+	// Whether to end all faults and close the brokers' ports first, as `serve --data` does at exit. The default
+	// is false.
+	ShutDown bool `json:"shut_down,omitempty"`
+
+	// The id from the previous page, instead of the other fields.
+	Transfer *int64 `json:"transfer,omitempty"`
 }
 
 type AdvanceRequest struct {
@@ -3244,6 +3291,43 @@ type Overview struct {
 type OperationState struct {
 	// The id while the operation goes on. Afterwards the response is that of the command itself.
 	Pending *int64 `json:"pending,omitempty"`
+}
+
+type LoadSummary struct {
+	// The id to send with the next part. Until the last, all counts are 0.
+	Transfer *int64 `json:"transfer,omitempty"`
+
+	// The number of topics.
+	Topics int64 `json:"topics"`
+
+	// The number of Kafka records and Pulsar messages.
+	Records int64 `json:"records"`
+
+	// The number of committed offsets.
+	CommittedOffsets int64 `json:"committed_offsets"`
+
+	// The number of Pulsar cursors.
+	Subscriptions int64 `json:"subscriptions"`
+
+	// The number of schema versions.
+	Schemas int64 `json:"schemas"`
+
+	// The number of ACLs.
+	Acls int64 `json:"acls"`
+
+	// The time that was added to the timestamps.
+	ShiftedMs int64 `json:"shifted_ms"`
+}
+
+type DumpPage struct {
+	// The next lines of the dump.
+	Data string `json:"data"`
+
+	// The id with which to ask for the next page. The last page has none.
+	Transfer *int64 `json:"transfer,omitempty"`
+
+	// On the last page, sentences that say what was left out.
+	Notes []string `json:"notes"`
 }
 
 type ClockTime struct {

@@ -1302,6 +1302,40 @@ class OperationState(TypedDict, total=False):
     pending: int
 
 
+class _LoadSummaryRequired(TypedDict):
+    # The number of topics.
+    topics: int
+    # The number of Kafka records and Pulsar messages.
+    records: int
+    # The number of committed offsets.
+    committed_offsets: int
+    # The number of Pulsar cursors.
+    subscriptions: int
+    # The number of schema versions.
+    schemas: int
+    # The number of ACLs.
+    acls: int
+    # The time that was added to the timestamps.
+    shifted_ms: int
+
+
+class LoadSummary(_LoadSummaryRequired, total=False):
+    # The id to send with the next part. Until the last, all counts are 0.
+    transfer: int
+
+
+class _DumpPageRequired(TypedDict):
+    # The next lines of the dump.
+    data: str
+    # On the last page, sentences that say what was left out.
+    notes: list[str]
+
+
+class DumpPage(_DumpPageRequired, total=False):
+    # The id with which to ask for the next page. The last page has none.
+    transfer: int
+
+
 class ClockTime(TypedDict):
     # The virtual time, since 1970.
     now_ms: int
@@ -3309,6 +3343,61 @@ class Api:
             "id": id,
         }
         return cast("OperationState", self._run("get_operation", fields))
+
+    def load(
+        self,
+        *,
+        data: str | None = None,
+        data_base64: str | None = None,
+        more: bool | None = None,
+        transfer: int | None = None,
+        shift_timestamps: bool | None = None,
+        replace: bool | None = None,
+    ) -> LoadSummary:
+        """
+        Loads a dump or the output of `kcat -J`. A file that is refused changes nothing.
+
+        :param data: The text of a dump or of `kcat -J`, or its next part.
+        :param data_base64: The same as bytes, in base64. A part may end anywhere.
+        :param more: Whether another part follows. Nothing is loaded before the last one. The default is
+        false.
+        :param transfer: The id from the response to the previous part.
+        :param shift_timestamps: With the last part: whether the newest record gets the present time, and the
+        others move with it. The default is false.
+        :param replace: With the last part: whether existing topics of the file are deleted first. The default
+        is false.
+        """
+        fields: dict[str, Any] = {
+            "data": data,
+            "data_base64": data_base64,
+            "more": more,
+            "transfer": transfer,
+            "shift_timestamps": shift_timestamps,
+            "replace": replace,
+        }
+        return cast("LoadSummary", self._run("load", fields))
+
+    def dump(
+        self,
+        *,
+        topics: list[str] | None = None,
+        shut_down: bool | None = None,
+        transfer: int | None = None,
+    ) -> DumpPage:
+        """
+        Returns the cluster's data as JSON Lines, in pages of a few MiB.
+
+        :param topics: The topics to dump. Without any, all are dumped.
+        :param shut_down: Whether to end all faults and close the brokers' ports first, as `serve --data` does
+        at exit. The default is false.
+        :param transfer: The id from the previous page, instead of the other fields.
+        """
+        fields: dict[str, Any] = {
+            "topics": topics,
+            "shut_down": shut_down,
+            "transfer": transfer,
+        }
+        return cast("DumpPage", self._run("dump", fields))
 
     def advance(
         self,

@@ -551,6 +551,16 @@ public final class Api {
     return new OperationState(call.apply("get_operation", request.fields()));
   }
 
+  /** Loads a dump or the output of {@code kcat -J}. A file that is refused changes nothing. */
+  public LoadSummary load(LoadRequest request) {
+    return new LoadSummary(call.apply("load", request.fields()));
+  }
+
+  /** Returns the cluster's data as JSON Lines, in pages of a few MiB. */
+  public DumpPage dump(DumpRequest request) {
+    return new DumpPage(call.apply("dump", request.fields()));
+  }
+
   /** Advances the virtual clock. */
   public ClockTime advance(AdvanceRequest request) {
     return new ClockTime(call.apply("advance", request.fields()));
@@ -2447,6 +2457,76 @@ public final class Api {
     /** {@code id}: The id of the operation. A scenario file gives the name of a background step. */
     public GetOperationRequest(long id) {
       set("id", id);
+    }
+  }
+
+  public static final class LoadRequest extends ApiObject {
+    public LoadRequest() {
+    }
+
+    /** The text of a dump or of {@code kcat -J}, or its next part. */
+    public LoadRequest data(String data) {
+      set("data", data);
+      return this;
+    }
+
+    /** The same as bytes, in base64. A part may end anywhere. */
+    public LoadRequest dataBase64(String dataBase64) {
+      set("data_base64", dataBase64);
+      return this;
+    }
+
+    /** Whether another part follows. Nothing is loaded before the last one. The default is false. */
+    public LoadRequest more(boolean more) {
+      set("more", more);
+      return this;
+    }
+
+    /** The id from the response to the previous part. */
+    public LoadRequest transfer(long transfer) {
+      set("transfer", transfer);
+      return this;
+    }
+
+    /**
+     * With the last part: whether the newest record gets the present time, and the others move with it. The
+     * default is false.
+     */
+    public LoadRequest shiftTimestamps(boolean shiftTimestamps) {
+      set("shift_timestamps", shiftTimestamps);
+      return this;
+    }
+
+    /** With the last part: whether existing topics of the file are deleted first. The default is false. */
+    public LoadRequest replace(boolean replace) {
+      set("replace", replace);
+      return this;
+    }
+  }
+
+  public static final class DumpRequest extends ApiObject {
+    public DumpRequest() {
+    }
+
+    /** The topics to dump. Without any, all are dumped. */
+    public DumpRequest topics(List<String> topics) {
+      set("topics", topics);
+      return this;
+    }
+
+    /**
+     * Whether to end all faults and close the brokers' ports first, as {@code serve --data} does at exit. The
+     * default is false.
+     */
+    public DumpRequest shutDown(boolean shutDown) {
+      set("shut_down", shutDown);
+      return this;
+    }
+
+    /** The id from the previous page, instead of the other fields. */
+    public DumpRequest transfer(long transfer) {
+      set("transfer", transfer);
+      return this;
     }
   }
 
@@ -5244,6 +5324,73 @@ public final class Api {
     /** The id while the operation goes on. Afterwards the response is that of the command itself. */
     public Long pending() {
       return get("pending", ApiObject::asLong);
+    }
+  }
+
+  public static final class LoadSummary extends ApiObject {
+    LoadSummary(Object json) {
+      super(json);
+    }
+
+    /** The id to send with the next part. Until the last, all counts are 0. */
+    public Long transfer() {
+      return get("transfer", ApiObject::asLong);
+    }
+
+    /** The number of topics. */
+    public long topics() {
+      return get("topics", ApiObject::asLong);
+    }
+
+    /** The number of Kafka records and Pulsar messages. */
+    public long records() {
+      return get("records", ApiObject::asLong);
+    }
+
+    /** The number of committed offsets. */
+    public long committedOffsets() {
+      return get("committed_offsets", ApiObject::asLong);
+    }
+
+    /** The number of Pulsar cursors. */
+    public long subscriptions() {
+      return get("subscriptions", ApiObject::asLong);
+    }
+
+    /** The number of schema versions. */
+    public long schemas() {
+      return get("schemas", ApiObject::asLong);
+    }
+
+    /** The number of ACLs. */
+    public long acls() {
+      return get("acls", ApiObject::asLong);
+    }
+
+    /** The time that was added to the timestamps. */
+    public long shiftedMs() {
+      return get("shifted_ms", ApiObject::asLong);
+    }
+  }
+
+  public static final class DumpPage extends ApiObject {
+    DumpPage(Object json) {
+      super(json);
+    }
+
+    /** The next lines of the dump. */
+    public String data() {
+      return get("data", ApiObject::asString);
+    }
+
+    /** The id with which to ask for the next page. The last page has none. */
+    public Long transfer() {
+      return get("transfer", ApiObject::asLong);
+    }
+
+    /** On the last page, sentences that say what was left out. */
+    public List<String> notes() {
+      return get("notes", listOf(ApiObject::asString));
     }
   }
 
