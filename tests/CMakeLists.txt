@@ -42,7 +42,7 @@ target_compile_options(unit_tests PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-un
 
 add_custom_target(corpora)  # The programs of the tests whose names begin with "fuzz.".
 wt_tier(fuzz)
-foreach(folder compat conformance consumer readme docs interop explore parity rdkafka skip browser scenario defects)
+foreach(folder compat conformance consumer data readme docs interop explore parity rdkafka skip browser scenario defects)
   add_subdirectory(${folder})
 endforeach()
 if(NOT WT_SANITIZE)

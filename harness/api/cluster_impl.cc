@@ -7,6 +7,7 @@
 #include "harness/api/display.h"
 #include "harness/config/config_file.h"
 #include "harness/explore/agent.h"
+#include "harness/system/data_files.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
@@ -114,6 +115,9 @@ ClusterImpl::ClusterImpl(const Options& options) : options_(options) {
   if (options.timeline) display_ = std::make_unique<Display>(*session_);
   for (const auto& [name, spec] : options.topics)
     unwrap(session_->execute_at_start(request_text(topic_request(name, spec))));
+  const auto execute = [this](std::string request) { return session_->execute_at_start(std::move(request)); };
+  for (const std::string& path : options.load)
+    unwrap(json::serialize(wt::harness::load_file(path, {options.shift_timestamps, false}, execute)));
 }
 
 ClusterImpl::~ClusterImpl() {

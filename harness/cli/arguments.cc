@@ -4,6 +4,7 @@
 #include <charconv>
 #include <optional>
 
+#include "harness/cli/data_arguments.h"
 #include "harness/cli/help_formatter.h"
 #include "harness/cli/scenario_arguments.h"
 #include "harness/config/config_file.h"
@@ -60,6 +61,8 @@ struct ServeFlags {
   std::vector<std::string> users;
   TlsOptions tls;
   std::string client_auth = "none";
+  DataArguments data;
+  ResumeArguments resume;
 };
 
 constexpr const char* kServeExamples =
@@ -70,6 +73,9 @@ constexpr const char* kServeExamples =
     "  wavetank serve --security-protocol SASL_SSL --sasl-user alice:secret\n"
     "  wavetank serve --set num.partitions=6 --set auto.create.topics.enable=false\n"
     "  wavetank serve --config server.properties\n"
+    "  wavetank serve --load shop.jsonl --shift-timestamps\n"
+    "  wavetank serve --port 9092 --data dev.jsonl\n"
+    "  wavetank serve --resume run.wtj --until 12.5s\n"
     "  wavetank serve --topic orders -- pytest tests/\n"
     "  wavetank serve --skip-idle -- pytest tests/\n"
     "\n"
@@ -170,7 +176,7 @@ Status take_security(const ServeFlags& flags, SessionOptions& session) {
   }
   const bool wants_tls = !flags.tls.certificate_file.empty() || !flags.tls.key_file.empty() ||
                          !flags.tls.client_ca_file.empty() || flags.client_auth != "none";
-  if (wants_tls && !security.tls()) {
+  if (wants_tls && !security.tls() && flags.resume.file.empty()) {
     return make_status(StatusCode::kInvalidArgument,
                        "The brokers do not speak TLS: --tls-… needs "
                        "--security-protocol SSL or SASL_SSL.");
@@ -318,6 +324,7 @@ void add_simulation(CLI::App& app, ServeFlags& flags) {
 void add_serve(CLI::App& app, ServeFlags& flags) {
   app.footer(kServeExamples);
   add_cluster(app, flags);
+  add_data_options(app, flags.data, flags.resume);
   add_storage(app, flags.storage);
   add_network(app, flags);
   add_simulation(app, flags);
@@ -412,6 +419,8 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
     if (!parsed.ok()) return parsed.status();
     out.topics.push_back(std::move(*parsed));
   }
+  out.data = flags.data;
+  out.resume = flags.resume;
   out.control_port = flags.control_port;
   out.ready_file = flags.ready_file;
   out.exit_with_parent = flags.exit_with_parent;
@@ -484,6 +493,7 @@ void add_other_commands(CLI::App& app, Arguments& out) {
   // This subcommand has a parser of its own, and is only listed here.
   app.add_subcommand("explore", "Find the faults that your service does not survive");
   add_clock_command(app, out.clock);
+  add_dump_command(app, out.dump);
   add_scenario_commands(app, out);
   CLI::App& version_app = *app.add_subcommand("version", "Print the version");
   version_app.footer("Examples:\n  wavetank version");
@@ -566,6 +576,8 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
         has_command(app, words.front()) ? words.front() + " " : "");
   }
   if (serve_app.parsed()) {
+    if (const Status fits = check_data_options(serve_app, serve.data, serve.resume); !fits.ok())
+      return usage_error(std::string(message_of(fits)));
     StatusOr<ServeArguments> parsed = serve_arguments(serve);
     if (!parsed.ok()) return usage_error(std::string(message_of(parsed.status())));
     if (serve.skip.is_on && command.empty()) {
@@ -583,6 +595,7 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
     out.clock.command = std::move(command);
     out.command = Arguments::Command::clock;
   }
+  if (app.got_subcommand("dump")) out.command = Arguments::Command::dump;
   if (app.got_subcommand("replay")) out.command = Arguments::Command::replay;
   if (app.got_subcommand("demo")) out.command = Arguments::Command::demo;
   if (app.got_subcommand("inspect")) out.command = Arguments::Command::inspect;

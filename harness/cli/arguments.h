@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/cli/clock_command.h"
+#include "harness/journal/resume_point.h"
 #include "harness/session/session.h"
 
 namespace wt::harness::cli {
@@ -16,8 +17,30 @@ struct TopicArgument {
   std::int32_t replication_factor = -1;  // -1: the cluster's default
 };
 
+struct DataArguments {
+  std::vector<std::string> load_files;
+  bool shift_timestamps = false;
+  std::string file;  // It is loaded at the start and written at exit.
+};
+
+struct ResumeArguments {
+  std::string file;  // Without one, a new cluster starts.
+  ResumeLimit limit;
+  // These say that the user has chosen a clock, or ports for clients.
+  bool has_clock = false;
+  bool has_addresses = false;
+};
+
+struct DumpArguments {
+  std::string control;
+  std::string out;
+  std::vector<std::string> topics;
+};
+
 struct ServeArguments {
   SessionOptions session;
+  DataArguments data;
+  ResumeArguments resume;
   std::uint16_t control_port = 0;
   std::vector<TopicArgument> topics;
   std::string ready_file;
@@ -97,6 +120,7 @@ struct Arguments {
     none,
     serve,
     clock,
+    dump,
     replay,
     demo,
     inspect,
@@ -114,6 +138,7 @@ struct Arguments {
   std::string error;
   ServeArguments serve;
   ClockArguments clock;
+  DumpArguments dump;
   ReplayArguments replay;
   DemoArguments demo;
   InspectArguments inspect;

@@ -9,6 +9,7 @@
 namespace wt::harness::cli {
 
 int serve(const ServeArguments& arguments);
+int dump(const DumpArguments& arguments);
 int replay(const ReplayArguments& arguments);
 int demo(const DemoArguments& arguments);
 int inspect(const InspectArguments& arguments);

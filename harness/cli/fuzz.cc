@@ -180,6 +180,7 @@ void tell(const FuzzArguments& arguments, std::uint64_t all, const Failure& fail
     out["shrinking_runs"] = found.runs;
     out["file"] = path;
     if (found.recorded) out["recording"] = recording;
+    if (found.recorded) out["resume"] = resume_command(recording);
     out["again"] = command_for(failure, all, arguments);
     out["format_version"] = kFuzzFormat;
     std::printf("%s\n", json::serialize(out).c_str());
@@ -193,7 +194,9 @@ void tell(const FuzzArguments& arguments, std::uint64_t all, const Failure& fail
     std::printf("%12.3f  %s\n", static_cast<double>(line.at_ns) / 1e9, line.text.c_str());
   std::printf("  %s\n  %s\n", found.problem.c_str(),
               path.empty() ? "The scenario could not be written." : printable(path).c_str());
-  if (found.recorded) std::printf("  %s (for wavetank replay and report)\n", printable(recording).c_str());
+  if (!found.recorded) return;
+  std::printf("  %s (for wavetank replay and report)\n  Inspect the cluster: %s\n",
+              printable(recording).c_str(), resume_command(recording).c_str());
 }
 
 StatusOr<scenario::Scenario> workload_of(const FuzzArguments& arguments) {

@@ -15,6 +15,8 @@
 #include "harness/cli/child.h"
 #include "harness/cli/commands.h"
 #include "harness/cli/follow.h"
+#include "harness/cli/serve_data.h"
+#include "harness/cli/serve_resume.h"
 #include "harness/config/client_login.h"
 #include "harness/explore/agent.h"
 #include "harness/http/http_server.h"
@@ -54,6 +56,9 @@ sigset_t ending_signals() {
   sigemptyset(&signals);
   sigaddset(&signals, SIGTERM);
   sigaddset(&signals, SIGINT);
+  // Closing the terminal must not cost the data of --data. Under nohup the signal stays ignored.
+  struct sigaction hangup = {};
+  if (::sigaction(SIGHUP, nullptr, &hangup) == 0 && hangup.sa_handler != SIG_IGN) sigaddset(&signals, SIGHUP);
   return signals;
 }
 
@@ -69,23 +74,11 @@ int complain(std::string_view sentence, int code = 1) {
   return code;
 }
 
-Status create_topics(Session& session, const std::vector<TopicArgument>& topics) {
-  for (const TopicArgument& topic : topics) {
-    json::object request;
-    request["do"] = "create_topic";
-    request["name"] = topic.name;
-    if (topic.partitions > 0) request["partitions"] = topic.partitions;
-    if (topic.replication_factor > 0) request["replication_factor"] = topic.replication_factor;
-    const std::string answer = session.execute_at_start(json::serialize(request));
-    const StatusOr<json::object> parsed = cluster::parse_object(answer);
-    if (parsed.ok() && parsed->contains("ok")) continue;
-    const json::value* error = parsed.ok() ? parsed->if_contains("error") : nullptr;
-    const json::value* message = error != nullptr ? error->get_object().if_contains("message") : nullptr;
-    return make_status(StatusCode::kInvalidArgument,
-                       "Cannot create the topic '" + topic.name + "': " +
-                           (message != nullptr ? std::string(cluster::view(message->as_string())) : answer));
-  }
-  return ok_status();
+// Returns the exit code of a start that has failed.
+int refuse_start(const Status& status) {
+  if (status.code() == StatusCode::kInvalidArgument) return complain(message_of(status), kExitUsage);
+  if (status.code() == StatusCode::kDataLoss) return complain(printable(message_of(status)), kExitDamaged);
+  return complain(message_of(status), status.code() == StatusCode::kAborted ? kExitDifference : 1);
 }
 
 // Each connection takes a descriptor, and the usual limit of 1,024 is there for programs that cannot count
@@ -229,7 +222,7 @@ bool wait_for_end(Session& session, const std::function<bool()>& over,
   Lookout lookout(session);
   for (;;) {
     const int got = wait_a_moment(signals);
-    if (got == SIGTERM || got == SIGINT || (over != nullptr && over())) break;
+    if ((got > 0 && got != SIGCHLD) || (over != nullptr && over())) break;
     lookout.look();  // and goes on after a finding, so that it can be looked at
   }
   if (before_stop != nullptr) before_stop();
@@ -279,18 +272,23 @@ int serve(const ServeArguments& arguments) {
   raise_descriptor_limit();
   SessionOptions options = arguments.session;
   options.spare_descriptors = 64;  // for the control API
+  const StatusOr<ServedData> data = ServedData::open(arguments.data);
+  if (!data.ok()) return complain(message_of(data.status()), kExitDamaged);
   explore::Agent agent(options);
+  std::optional<Resumption> resumption;
+  if (!arguments.resume.file.empty()) {
+    StatusOr<Resumption> prepared = prepare_resumption(arguments.resume, options);
+    if (!prepared.ok()) return refuse_start(prepared.status());
+    resumption = *std::move(prepared);
+  }
   StatusOr<std::unique_ptr<Session>> started = Session::start(std::move(options));
-  if (!started.ok()) {
-    (void)complain(message_of(started.status()));
-    return started.status().code() == StatusCode::kInvalidArgument ? kExitUsage : 1;
-  }
+  if (!started.ok()) return refuse_start(started.status());
   Session& session = **started;
-  SessionBackend backend(session);  // its story begins with the topics
-  if (Status created = create_topics(session, arguments.topics); !created.ok()) {
-    (void)complain(message_of(created));
-    return kExitUsage;
-  }
+  SessionBackend backend(session);  // Its timeline begins with the topics, or with the recorded run.
+  if (resumption) backend.follow_requests();
+  const Status filled = resumption ? resume(session, *std::exchange(resumption, std::nullopt))
+                                   : data->fill(session, arguments.topics);
+  if (!filled.ok()) return refuse_start(filled);
   HttpServerOptions http;
   http.port = arguments.control_port;
   http.host = arguments.session.listen;
@@ -325,11 +323,16 @@ int serve(const ServeArguments& arguments) {
     if (arguments.follow) follower.look();
     return (parent != 0 && ::getppid() != parent) || (child && child->exit_code());
   };
-  const bool fine = wait_for_end(session, over, [&agent] { agent.wait_for_ending(); });
+  Status saved;
+  const bool fine = wait_for_end(session, over, [&] {
+    agent.wait_for_ending();
+    saved = data->save(session);
+  });
   // The session has ended, so calls of the control API wait no more.
   (*control)->stop();
   follower.look_last();
   const int code = child ? child->end() : 0;
+  if (!saved.ok()) return complain(printable(message_of(saved)), code != 0 ? code : kExitDamaged);
   return fine ? code : std::max(code, 1);
 }
 

@@ -56,10 +56,36 @@ Status take_controller_ports(const SessionOptions& options, const SimulatedClust
   return ok_status();
 }
 
+// The brokers have advertised these addresses already. Where they listen is for the user to say, not for a
+// file.
+void take_recorded_listeners(const SessionOptions& options, SimulatedCluster& simulated,
+                             DriverOptions& driver) {
+  const std::vector<ListenerAddress>& recorded = options.resumed->listeners;
+  const std::vector<ListenerSpec> listeners = simulated.listeners();
+  for (std::size_t index = 0; index < listeners.size(); ++index) {
+    ListenerOptions& socket = driver.listeners[index];
+    socket.host = driver.host;
+    socket.tls = options.cluster.security.tls();
+    const auto address = std::ranges::find(recorded, listeners[index].name, &ListenerAddress::name);
+    socket.advertised_host = address == recorded.end() ? recorded.front().host : address->host;
+    if (address != recorded.end()) socket.port = address->port;
+  }
+  const std::vector<cluster::ListenerConfig> configs =
+      cluster::listeners_of(options.cluster.security).value();
+  for (std::size_t number = 0; number < configs.size(); ++number) {
+    for (std::size_t broker = 0; broker < static_cast<std::size_t>(options.cluster.brokers); ++broker)
+      driver.listeners[simulated.kafka_listener(number, broker)].tls =
+          cluster::uses_tls(configs[number].protocol);
+  }
+}
+
 }  // namespace
 
-Status take_listeners(const SessionOptions& options, const SimulatedCluster& simulated,
-                      DriverOptions& driver) {
+Status take_listeners(const SessionOptions& options, SimulatedCluster& simulated, DriverOptions& driver) {
+  if (options.resumed && !options.resumed->listeners.empty()) {
+    take_recorded_listeners(options, simulated, driver);
+    return ok_status();
+  }
   const cluster::SecurityOptions& security = options.cluster.security;
   if (security.configs.empty()) return ok_status();
   const std::vector<cluster::ListenerConfig> listeners = cluster::listeners_of(security).value();
@@ -74,6 +100,7 @@ Status take_listeners(const SessionOptions& options, const SimulatedCluster& sim
       const std::size_t index = simulated.kafka_listener(number, broker);
       ListenerOptions& socket = driver.listeners[index];
       if (Status taken = take_hosts(listener, driver, socket); !taken.ok()) return taken;
+      if (options.resumed) socket.host = driver.host;
       socket.port = port_of_broker(listener.port, broker);
       socket.advertised_port = port_of_broker(listener.advertised_port, broker);
       socket.tls = cluster::uses_tls(listener.protocol);

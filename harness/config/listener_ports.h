@@ -6,7 +6,6 @@
 namespace wt::harness {
 
 // Call it once `driver` has the ports of the session's other options. InvalidArgument has a sentence.
-Status take_listeners(const SessionOptions& options, const SimulatedCluster& simulated,
-                      DriverOptions& driver);
+Status take_listeners(const SessionOptions& options, SimulatedCluster& simulated, DriverOptions& driver);
 
 }  // namespace wt::harness

@@ -26,6 +26,7 @@ Status validate(const CoreOptions& options) {
 }
 
 void prepare(CoreOptions& options, WallClock& wall) {
+  if (options.resumed) return;
   options.cluster.static_configs = cluster::without_key_store_secrets(options.cluster.static_configs);
   // In virtual time only simulated clients could use Pulsar's side, so it must be asked for.
   const bool is_pulsar_wanted = options.clock != ClockMode::virtual_time || options.cluster.pulsar;
@@ -50,6 +51,8 @@ Status configure_runner(const CoreOptions& options, const SimulatedCluster& simu
                         RunnerOptions& runner) {
   runner.clock = options.clock;
   runner.rate = options.rate;
+  runner.resumes = options.resumed.has_value();
+  if (options.resumed) runner.output_window_bytes = options.resumed->output_window_bytes;
   runner.listen = options.clock != ClockMode::virtual_time;
   runner.options_json = cluster::to_json(simulated.cluster().options());
   if (cluster::parse_object(runner.options_json).ok()) return ok_status();

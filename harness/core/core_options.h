@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "harness/core/runner.h"
@@ -30,6 +31,9 @@ struct CoreOptions {
   bool with_registry = true;
   // Simulated clients record what they do and see in this history, which must outlive the session.
   clients::History* history = nullptr;
+  // This is the head of the recording that the session goes on with. `cluster` must have its options, and
+  // SessionCore::resume() takes the place of wait_until_ready().
+  std::optional<JournalHead> resumed;
 };
 
 // The status is InvalidArgument with a sentence.

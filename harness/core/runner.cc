@@ -45,6 +45,15 @@ Status Runner::start() {
   return ok_status();
 }
 
+void Runner::resume(absl::FunctionRef<void()> replay) {
+  const TimeNs start_ns = kernel_.now();
+  replay();
+  // The wall time that the replay took is not time of the run.
+  pacer_.jumped(start_ns - pacer_.target(start_ns));
+  pacer_.jumped(kernel_.now() - start_ns);
+  awaits_resume_ = false;
+}
+
 void Runner::finish() {
   finished_ = true;
   watchers_.clear();
@@ -72,6 +81,7 @@ void Runner::turn() {
 }
 
 void Runner::work() {
+  if (awaits_resume_) return host_.run_calls();
   if (!advancing_) boundary_.run_to(pacer_.target(kernel_.now()));
   if (!advancing_) note_skipped_time();
   host_.run_calls();
@@ -140,7 +150,7 @@ Status Runner::open_listeners() {
 }
 
 void Runner::update_ports() {
-  if (over_ || port_changes_ == streams_.port_changes()) return;
+  if (over_ || awaits_resume_ || port_changes_ == streams_.port_changes()) return;
   port_changes_ = streams_.port_changes();
   for (std::size_t i = 0; i < addresses_.size(); ++i) {
     if (!host_.set_listening(i, boundary_.simulated().listening(i))) port_changes_.reset();

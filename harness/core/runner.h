@@ -34,6 +34,7 @@ struct RunnerOptions {
   // The longest wall time for which a request stays parked while the clock is frozen.
   DurationNs park_release_wall_ns = 100 * kMillisecond_ns;
   std::string options_json = "{}";  // The options of the simulation, for the head of the recording.
+  bool resumes = false;             // The simulation stands still until Runner::resume() is called.
 };
 
 // Something that a client has done. The kind is `bytes`, `half_close` or `reset`.
@@ -71,6 +72,9 @@ class Runner final : private OutputReceiver {
   // --- the host's loop ---
   // Has the ports opened, writes the head of the recording and tells the simulation its addresses.
   Status start();
+  // Has `replay` bring the simulation to the instant from which the run goes on. With RunnerOptions::resumes,
+  // call it once after start(), between turns or inside Host::run_calls().
+  void resume(absl::FunctionRef<void()> replay);
   // Moves the clock, runs calls, lets the host serve its connections and then calls the callbacks that are
   // due. An advance takes about 20 ms of each turn until it is complete.
   void turn();
@@ -173,6 +177,7 @@ class Runner final : private OutputReceiver {
   std::optional<std::uint64_t> port_changes_;  // The simulation's count when the ports last followed it.
   bool over_ = false;                          // No more inputs are taken, after a finding or finish().
   bool finished_ = false;
+  bool awaits_resume_ = options_.resumes;
   DurationNs noted_skipped_ns_;
 
   std::deque<std::function<void()>> calls_;

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "harness/core/waiting_report.h"
+#include "harness/simulation/replay_session.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
 
@@ -86,6 +87,15 @@ void SessionCore::step_until_ready(DurationNs spent_ns, Callback<Status> done) {
 
 Status SessionCore::not_ready() {
   return make_status(StatusCode::kDeadlineExceeded, "The cluster did not become ready.\n" + waiting_report());
+}
+
+ReplayResult SessionCore::resume(JournalReader journal, const ResumePoint& point) {
+  ReplayOptions options;
+  options.resume_at = point;
+  options.recorder = runner_.recorder();
+  ReplayResult result;
+  runner_.resume([&] { result = replay_on(simulated_, std::move(journal), options); });
+  return result;
 }
 
 // --- commands ---

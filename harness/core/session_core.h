@@ -8,6 +8,7 @@
 #include <string>
 
 #include "harness/core/core_options.h"
+#include "harness/journal/replay.h"
 
 namespace wt::harness {
 
@@ -30,6 +31,10 @@ class SessionCore {
 
   // Completes once clients can be served. A frozen clock is advanced as far as that needs.
   void wait_until_ready(Callback<Status> done);
+
+  // Replays the recording of CoreOptions::resumed up to the point. The new recording begins with a copy of
+  // it.
+  ReplayResult resume(JournalReader journal, const ResumePoint& point);
 
   // Waits for a pending response for `wait_ns` of wall time, or five minutes with a virtual clock.
   void execute(std::string request, DurationNs wait_ns, Callback<std::string> done);

@@ -58,6 +58,7 @@ std::string finding_text(const Finding& finding, const std::string& language) {
   if (!example.steps.empty()) add("Then:     " + example.steps);
   if (example.recording.empty()) return text;
   add("Details:  " + (finding.page.empty() ? "wavetank report " : finding.page + ", ") + example.recording);
+  add("Resume:   " + resume_command(example.recording));
   return text;
 }
 

@@ -84,7 +84,7 @@ bool ExactComparison::begin_input(const Entry& entry) {
                       std::to_string(entry.step) + ", and now the simulation is at step " +
                       std::to_string(kernel_.steps()));
   }
-  if (boundary_.trace_hash_low() != entry.trace_hash_low) {
+  if (has_same_addresses_ && boundary_.trace_hash_low() != entry.trace_hash_low) {
     return differ(DifferenceKind::inside, entry,
                   "before input #" + std::to_string(entry.sequence) + " at step " +
                       std::to_string(entry.step) + " the trace was another");
@@ -183,8 +183,8 @@ bool ExactComparison::compare_checkpoint(const Entry& entry) {
       std::lower_bound(all.begin(), all.end(), was.step,
                        [](const Checkpoint& point, std::uint64_t step) { return point.step < step; });
   if (found == all.end() || found->step != was.step) return true;
-  const bool same = found->time_ns == was.time_ns && found->hash == was.hash && found->draws == was.draws &&
-                    found->digest == was.digest;
+  const bool same = found->time_ns == was.time_ns && found->draws == was.draws &&
+                    (!has_same_addresses_ || (found->hash == was.hash && found->digest == was.digest));
   if (same) {
     last_equal_step_ = std::max(last_equal_step_, was.step);
     return true;
@@ -204,7 +204,7 @@ bool ExactComparison::compare_end(const Entry& entry, const OutputHashes& hashes
     return differ(DifferenceKind::end, entry,
                   "the finding was \"" + was.finding + "\" and now is \"" + finding + "\"");
   }
-  if (kernel_.steps() != entry.step || kernel_.trace().hash() != was.trace_hash ||
+  if (kernel_.steps() != entry.step || (has_same_addresses_ && kernel_.trace().hash() != was.trace_hash) ||
       kernel_.total_draws() != was.draws) {
     return differ(DifferenceKind::end, entry,
                   "at the end the trace is another: " + count_text(entry.step, "steps") +

@@ -14,8 +14,13 @@ namespace wt::harness {
 
 class ExactComparison {
  public:
-  ExactComparison(Boundary& boundary, std::uint64_t start_step)
-      : boundary_(boundary), kernel_(boundary.kernel()), last_equal_step_(start_step) {}
+  // The brokers' addresses go into the trace and the digest. With other addresses than the recorded ones,
+  // only steps, times, random draws and responses are compared.
+  ExactComparison(Boundary& boundary, std::uint64_t start_step, bool has_same_addresses)
+      : boundary_(boundary),
+        kernel_(boundary.kernel()),
+        has_same_addresses_(has_same_addresses),
+        last_equal_step_(start_step) {}
 
   // Keeps an output of the replay until check() reaches its entry. `offset_bytes` is its place in everything
   // that the connection was sent.
@@ -53,6 +58,7 @@ class ExactComparison {
 
   Boundary& boundary_;
   Kernel& kernel_;
+  bool has_same_addresses_;
   std::deque<Produced> produced_;
   std::size_t bytes_compared_ = 0;  // marks of the front whose bytes were compared already
   std::uint64_t last_equal_step_;

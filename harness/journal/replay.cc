@@ -15,12 +15,6 @@ namespace {
 
 using Fed = InputFeeder::Fed;
 
-// A replay is exact only for the same code and libraries. Only then does a difference say something about the
-// run.
-bool is_of_another_release(const JournalHead& head) {
-  return head.code_version != code_version() || head.library_versions != library_versions();
-}
-
 std::string who_made(const JournalHead& head) {
   const bool other_libraries = head.library_versions != library_versions();
   return "the recording was made by version " + head.code_version +
@@ -40,7 +34,9 @@ class Replayer final : public OutputReceiver {
         boundary_(simulated, *this, journal_.head().output_window_bytes),
         kernel_(simulated.kernel()),
         hashes_(journal_.head().format),
-        exact_(boundary_, journal_.head().start_step),
+        // A run that had no sockets gets some when it is resumed.
+        exact_(boundary_, journal_.head().start_step,
+               !options.resume_at || !journal_.head().listeners.empty()),
         responses_(index_, journal_.head().format),
         feeder_(boundary_, journal_.head().format, foreign_ ? &index_ : nullptr, translator_,
                 [this](ConnectionId recorded, const std::string& listener) {
@@ -60,6 +56,8 @@ class Replayer final : public OutputReceiver {
   void follow(const Entry& entry);
   void unblock_readers(const Entry& entry);
   void sum_up_other_release(ReplayResult& result);
+  void record(const Entry& entry);
+  void hand_over();
 
   JournalReader journal_;
   const ReplayOptions& options_;
@@ -87,11 +85,13 @@ ReplayResult Replayer::run() {
   ReplayResult result;
   Entry entry;
   bool going = start();
-  while (going && journal_.next(entry)) {
+  const std::uint64_t end_sequence = options_.resume_at ? options_.resume_at->end_sequence : UINT64_MAX;
+  while (going && result.entries < end_sequence && journal_.next(entry)) {
     ++result.entries;
     last_entry_ns_ = entry.time_ns;
     going = process(entry);
   }
+  if (going && options_.resume_at) hand_over();
   result.difference = exact_.difference();
   result.exact = result.equal = is_exact();
   result.complete = going && journal_.complete();
@@ -116,6 +116,7 @@ bool Replayer::start() {
 
 void Replayer::on_outputs(std::vector<Output>& outputs) {
   if (options_.outputs != nullptr) options_.outputs->on_outputs(outputs);
+  if (options_.recorder != nullptr) options_.recorder->outputs(outputs);
   bool first_of_instant = true;
   for (const Output& output : outputs) {
     if (!output.bytes.empty()) {
@@ -152,7 +153,36 @@ bool Replayer::process(const Entry& entry) {
     obstacle_ = "the replay stopped at a violated invariant (" + kernel_.finding()->check + ")";
     return false;
   }
+  if (is_input(entry.kind) || entry.kind == EntryKind::executed) record(entry);
   return !is_input(entry.kind) || feed(entry);
+}
+
+void Replayer::record(const Entry& entry) {
+  if (options_.recorder == nullptr) return;
+  if (entry.first_of_batch) options_.recorder->begin_batch();
+  options_.recorder->received(entry.kind, entry.connection, entry.payload);
+}
+
+// The recorded clients are gone, and nobody waits for the end of an advance any more.
+void Replayer::hand_over() {
+  boundary_.run_to(options_.resume_at->time_ns);
+  if (kernel_.finding()) return;
+  Entry input;
+  input.first_of_batch = true;
+  if (boundary_.jumping()) {
+    input.kind = EntryKind::jump_ended;
+    record(input);
+    boundary_.end_jump();
+  }
+  input.kind = EntryKind::reset;
+  Simulated& simulated = boundary_.simulated();
+  for (const ConnectionId connection : simulated.streams().connections_of(simulated.outside_node())) {
+    if (!simulated.streams().exists(connection) || kernel_.finding()) continue;
+    input.connection = connection;
+    record(input);
+    boundary_.reset(connection);
+    boundary_.settle();
+  }
 }
 
 bool Replayer::goes_on_inexactly() {
@@ -245,6 +275,10 @@ void Replayer::sum_up_other_release(ReplayResult& result) {
 }
 
 }  // namespace
+
+bool is_of_another_release(const JournalHead& head) {
+  return head.code_version != code_version() || head.library_versions != library_versions();
+}
 
 ReplayResult replay(JournalReader journal, Simulated& simulated, const ReplayOptions& options) {
   if (options.trace != nullptr) simulated.kernel().trace().observe(options.trace);

@@ -12,6 +12,7 @@
 
 #include "harness/journal/reader.h"
 #include "harness/journal/recorder.h"
+#include "harness/journal/resume_point.h"
 #include "harness/journal/simulated.h"
 #include "harness/journal/translator.h"
 
@@ -86,7 +87,15 @@ struct ReplayOptions {
   Translator* translator = nullptr;
   // Sees every input just before it is fed.
   std::function<void(const Entry& input)> on_input;
+  // The replay stops here and resets the recorded connections, so that the run can go on with new inputs.
+  std::optional<ResumePoint> resume_at;
+  // It records the replay as a run of its own. That requires a recording of this release.
+  Recorder* recorder = nullptr;
 };
+
+// A replay is exact only for the same code and libraries. Only then does a difference say something about the
+// run.
+bool is_of_another_release(const JournalHead& head);
 
 // The simulation must be as it was when the recording began: same options, nothing run yet.
 ReplayResult replay(JournalReader journal, Simulated& simulated, const ReplayOptions& options = {});

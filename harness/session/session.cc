@@ -44,8 +44,10 @@ Session::~Session() {
 }
 
 StatusOr<std::unique_ptr<Session>> Session::start(SessionOptions options) {
-  if (Status settled = settle_pulsar_settings(options); !settled.ok()) return settled;
-  settle_key_stores(options);
+  if (!options.resumed) {
+    if (Status settled = settle_pulsar_settings(options); !settled.ok()) return settled;
+    settle_key_stores(options);
+  }
   if (Status valid = validate(options); !valid.ok()) return valid;
   std::unique_ptr<Session> session(new Session(std::move(options)));
   if (Status begun = session->begin(); !begun.ok()) return begun;
@@ -86,7 +88,7 @@ Status Session::begin() {
   core_ = std::make_unique<SessionCore>(options_, simulated_, driver_->runner());
   if (Status started = driver_->start(); !started.ok()) return started;
   addresses_ = client_addresses(simulated_, options_.cluster, driver_->addresses());
-  if (options_.cluster.start_stopped) return ok_status();
+  if (options_.cluster.start_stopped || options_.resumed) return ok_status();
   return driver_->complete<Status>([this](auto done) { core_->wait_until_ready(std::move(done)); });
 }
 
@@ -94,7 +96,8 @@ Status Session::take_addresses(DriverOptions& driver) const {
   driver.host = options_.listen;
   const std::string& told = options_.advertise;
   if (told.empty()) {
-    if (options_.listen != "0.0.0.0") return ok_status();
+    const bool has_advertised = options_.resumed && !options_.resumed->listeners.empty();
+    if (options_.listen != "0.0.0.0" || has_advertised) return ok_status();
     return make_status(StatusCode::kInvalidArgument,
                        "Listening on all addresses needs an advertised address (--advertise).");
   }

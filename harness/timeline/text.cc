@@ -1,5 +1,6 @@
 #include "harness/timeline/text.h"
 
+#include <absl/strings/ascii.h>
 #include <absl/strings/str_replace.h>
 
 #include <algorithm>
@@ -85,6 +86,14 @@ std::string shell_quoted(std::string_view text) {
   const std::string word(text);
   if (printable(word) == word) return "'" + absl::StrReplaceAll(word, {{"'", R"('\'')"}}) + "'";
   return "$'" + escaped(absl::StrReplaceAll(word, {{"\\", "\\\\"}, {"'", "\\'"}}), Form::shell) + "'";
+}
+
+std::string resume_command(std::string_view recording) {
+  const bool is_plain = std::ranges::all_of(recording, [](char letter) {
+    return absl::ascii_isalnum(static_cast<unsigned char>(letter)) ||
+           std::string_view("_-./").find(letter) != std::string_view::npos;
+  });
+  return "wavetank serve --resume " + (is_plain ? std::string(recording) : shell_quoted(recording));
 }
 
 std::string string_literal(std::string_view text) {

@@ -21,6 +21,8 @@ std::string printable_lines(std::string_view text);
 std::string xml_escaped(std::string_view text);
 // Returns one word for a shell. A text that is not printable gets the form $'…'.
 std::string shell_quoted(std::string_view text);
+// Returns the command line that serves the cluster of a recording.
+std::string resume_command(std::string_view recording);
 // Returns a string literal that means the same in C++, Go, Java, JavaScript, JSON and Python. A byte that is
 // not UTF-8 becomes U+FFFD, because these languages share no escape for it.
 std::string string_literal(std::string_view text);

@@ -208,6 +208,13 @@ class WAVETANK_API Cluster {
   // Reads to the end, as a read_committed consumer does, one partition after the other. -1 means all.
   std::vector<TopicRecord> records(const std::string& topic, int partition = -1, std::int64_t from = 0) const;
 
+  // Loads a dump or the output of `kcat -J` (docs/data.md), and returns the number of its records. A file
+  // that is refused changes nothing.
+  std::int64_t load(const std::string& path, const LoadOptions& options = {});
+  // Writes the cluster's data to a file, with all topics or only these. Returns sentences that say what was
+  // left out, such as open transactions.
+  std::vector<std::string> dump(const std::string& path, const std::vector<std::string>& topics = {});
+
   // Of Pulsar clients, by partition and name. Throws Error{not_found} when there is no such topic.
   std::vector<Subscription> subscriptions(const std::string& topic) const;
 

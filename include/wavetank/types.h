@@ -103,6 +103,12 @@ struct TopicSpec {
   std::map<std::string, std::string> configs;
 };
 
+struct LoadOptions {
+  // The newest record gets the present time and the others move with it, so that retention keeps them.
+  bool shift_timestamps = false;
+  bool replace = false;  // Topics of the file that exist are deleted first.
+};
+
 struct Options {
   std::uint64_t seed = 1;
   int brokers = 3;  // 1 … 64
@@ -155,6 +161,10 @@ struct Options {
   bool start_stopped = false;  // The controller and the brokers start only on command.
 
   int controllers = 1;  // From 2 to 7 they form a KRaft quorum (docs/quorum.md).
+
+  // These dumps or outputs of `kcat -J` are loaded after `topics` are created (docs/data.md).
+  std::vector<std::string> load;
+  bool shift_timestamps = false;  // See LoadOptions.
 };
 
 // A record for Cluster::write, or from Cluster::records. Keys and values are any bytes.

@@ -45,6 +45,18 @@ func Replicated() Option { return Option{"--log-kind", "replicated"} }
 // Controllers sets the number of controllers. More than one form a KRaft quorum.
 func Controllers(count int) Option { return Option{"--controllers", fmt.Sprint(count)} }
 
+// Load starts the cluster with the data of dumps or outputs of `kcat -J`.
+func Load(files ...string) Option {
+	var option Option
+	for _, file := range files {
+		option = append(option, "--load", file)
+	}
+	return option
+}
+
+// ShiftTimestamps gives the newest record of each file of Load the present time, and moves the others with it.
+func ShiftTimestamps() Option { return Option{"--shift-timestamps"} }
+
 // Record writes the recording to a file, for `wavetank replay`.
 func Record(file string) Option { return Option{"--record", file} }
 

@@ -17,7 +17,7 @@ def missing_to_check():
 def make(place):
     folder = place.empty("node-package")
     source = place.sources / "node"
-    copy_files(source, folder, "index.js", "index.d.ts", "api.js", "api.d.ts", "explore.js", "README.md")
+    copy_files(source, folder, "index.js", "index.d.ts", "api.js", "api.d.ts", "data.js", "explore.js", "README.md")
     copy_files(place.unpacked, folder, "LICENSE", "THIRD-PARTY-NOTICES.txt")
     (folder / "bin").mkdir()
     copy_files(place.unpacked, folder / "bin", "wavetank")

@@ -22,6 +22,10 @@ export interface Options {
   logKind?: 'shared' | 'replicated';
   /** The number of controllers. More than one form a KRaft quorum. */
   controllers?: number;
+  /** A dump or an output of `kcat -J` to start with, or several. */
+  load?: string | string[];
+  /** Whether the newest loaded record gets the present time, and the others move with it. */
+  shiftTimestamps?: boolean;
   /** A file for the recording, for `wavetank replay`. */
   record?: string;
   /** More arguments of `wavetank serve`. */
@@ -249,6 +253,13 @@ export class Wavetank {
   clear(topic: string): Promise<void>;
   /** Removes all rules, restores links, ports and dead brokers, and clears all topics. */
   reset(): Promise<void>;
+  /**
+   * Loads a dump or the output of `kcat -J`, and returns the number of its records. With `replace`, existing topics of
+   * the file are deleted first. A file that is refused changes nothing.
+   */
+  load(file: string, options?: {shiftTimestamps?: boolean; replace?: boolean}): Promise<number>;
+  /** Writes the cluster's data to a file, with all topics or only these. Returns notes on what is left out. */
+  dump(file: string, topics?: string | string[]): Promise<string[]>;
   topics(): Promise<string[]>;
   partition(topic: string, partition?: number): Promise<Partition>;
   /** Writes records without a client, so past all rules of `kafka.*`. A value may be text, bytes, null or JSON. */

@@ -9,6 +9,7 @@ const {join} = require('node:path');
 // A test's fake timers replace the global ones.
 const {clearTimeout, setTimeout} = require('node:timers');
 const {Api} = require('./api.js');
+const {dumpToFile, loadFile} = require('./data.js');
 const {explored, runnerTimeout, withRunnerTimeout} = require('./explore.js');
 
 const PROGRAM = join(__dirname, 'bin', 'wavetank');
@@ -208,7 +209,8 @@ class Wavetank {
   static async start(given = {}) {
     if (process.env.WAVETANK_ATTACH) return Wavetank.attach(process.env.WAVETANK_ATTACH, given);
     const {topics = [], brokers = 3, clock = 'flow', rate = 1, seed = 1, settings = {}, record,
-           config, strict = false, logKind, controllers, arguments: more = []} = given;
+           config, strict = false, logKind, controllers, load = [], shiftTimestamps = false,
+           arguments: more = []} = given;
     const options = ['serve', '--exit-with-parent', '--brokers', brokers, '--clock', clock, '--seed', seed];
     if (clock === 'flow') options.push('--rate', rate);
     for (const topic of [topics].flat()) options.push('--topic', topic);
@@ -217,6 +219,8 @@ class Wavetank {
     if (strict) options.push('--strict');
     if (logKind) options.push('--log-kind', logKind);
     if (controllers !== undefined) options.push('--controllers', controllers);
+    for (const file of [load].flat()) options.push('--load', file);
+    if (shiftTimestamps) options.push('--shift-timestamps');
     if (record) options.push('--record', record);
     const tank = new Wavetank();
     tank.#options = given;
@@ -272,6 +276,8 @@ class Wavetank {
   async deleteTopic(name) { await this.call('DELETE', `/v1/topics/${quoted(name)}`); }
   async clear(topic) { await this.call('POST', '/v1/commands/clear_topic', {topic}); }
   async reset() { await this.call('POST', '/v1/reset'); }
+  load(file, options = {}) { return loadFile(this, file, options); }
+  dump(file, topics = []) { return dumpToFile(this, file, [topics].flat()); }
   async topics() { return (await this.call('GET', '/v1/topics')).topics.map(topic => topic.name); }
   partition(topic, partition = 0) { return this.call('GET', `/v1/topics/${quoted(topic)}/partitions/${partition}`); }
   async write(topic, values, {key, partition, headers, subject, keySubject} = {}) {

@@ -7,7 +7,7 @@ import re
 import tempfile
 import unittest
 
-from released import HERE, wavetank
+from released import HERE, serve, wavetank
 
 PARTITION_FIELDS = ["leader", "leader_epoch", "log_start", "leo", "hw", "lso"]
 
@@ -25,6 +25,15 @@ def facts_of(file):
 def data_of(page):
     packed = re.search(r'id="run">([^<]*)', page.read_text(encoding="utf-8"))[1]
     return json.loads(gzip.decompress(base64.b64decode(packed)))
+
+
+def known_part(now, then):
+    """Returns `now` without the fields that `then` lacks, because later releases may add some."""
+    if isinstance(now, dict) and isinstance(then, dict):
+        return {name: known_part(now.get(name), then[name]) for name in then}
+    if isinstance(now, list) and isinstance(then, list) and len(now) == len(then):
+        return list(map(known_part, now, then))
+    return now
 
 
 class Scratch(unittest.TestCase):
@@ -129,6 +138,17 @@ class OtherFiles(Scratch):
                 kept = [{field: new[field] for field in old} for old, new in zip(written[name], merged[name])]
                 self.assertEqual(kept, written[name])
 
+    def test_dumps_load(self):
+        for file in stored("dumps/*.jsonl"):
+            facts = facts_of(file)
+            with serve("--set", facts["setting"], "--load", str(file)) as cluster:
+                for path, expected in facts["responses"].items():
+                    status, response = cluster.call("GET", path)
+                    self.assertEqual((status, known_part(response, expected)), (200, expected), path)
+                lines = list(map(json.loads, cluster.call("POST", "/v1/dump", {})[1]["data"].splitlines()))
+                written = list(map(json.loads, file.read_text(encoding="utf-8").splitlines()))
+                self.assertEqual(known_part(lines[1:], written[1:]), written[1:])
+
     def test_newer_formats_are_rejected_as_such(self):
         recording = stored("recordings/*.wtj")[0].read_bytes()
         newer = [
@@ -136,6 +156,7 @@ class OtherFiles(Scratch):
             ([["judge"]], b'{"format_version":9}\n{"event":"not invented yet"}\n'),
             ([["fuzz", "--merge"]], b'{"format_version":9,"version":"9.0.0","something":"else"}\n'),
             ([["explore", "--merge"]], b'{"explore_format":9}\n'),
+            ([["serve", "--load"]], b'{"type":"wavetank_dump","format_version":9,"new":true}\n{"type":"new"}\n'),
         ]
         for commands, content in newer:
             (self.folder / "newer").write_bytes(content)

@@ -14,6 +14,8 @@ static int run(const Arguments& arguments) {
       return wt::harness::cli::serve(arguments.serve);
     case Arguments::Command::clock:
       return wt::harness::cli::run_on_clock(arguments.clock);
+    case Arguments::Command::dump:
+      return wt::harness::cli::dump(arguments.dump);
     case Arguments::Command::replay:
       return wt::harness::cli::replay(arguments.replay);
     case Arguments::Command::demo:

@@ -15,6 +15,7 @@ import weakref
 from typing import Any, Iterable, Literal, Mapping
 
 from .api import Api
+from .data import dump_to_file, load_file
 from .rules import RuleBuilder
 from .security import security_settings
 
@@ -83,6 +84,8 @@ class Wavetank:
     config     a server.properties or broker.conf, which `settings` override
     strict     whether a warning, such as one about a setting without effect, is an error
     log_kind   "shared" keeps one copy of the data; "replicated" keeps one on each replica and can lose records
+    load       a dump or an output of `kcat -J` to start with, or several
+    shift_timestamps  whether the newest loaded record gets the present time, and the others move with it
     record     a file for the recording, for `wavetank replay`
     arguments  more arguments of `wavetank serve`
     attach     the control address of a running cluster to use instead; the default is $WAVETANK_ATTACH
@@ -92,7 +95,9 @@ class Wavetank:
                  seed: int = 1, settings: Mapping[str, Any] | None = None, record: str | None = None,
                  arguments: Iterable[str] = (), config: str | os.PathLike[str] | None = None, strict: bool = False,
                  log_kind: Literal["shared", "replicated"] | None = None, attach: str | None = None,
-                 controllers: int = 1):
+                 controllers: int = 1, load: str | os.PathLike[str] | Iterable[str | os.PathLike[str]] = (),
+                 shift_timestamps: bool = False):
+        load = [load] if isinstance(load, (str, os.PathLike)) else list(load)
         topics = [topics] if isinstance(topics, str) else list(topics)
         arguments = list(arguments)
         self._arguments = [*map(str, arguments), *(f"{name}={value}" for name, value in (settings or {}).items())]
@@ -102,7 +107,8 @@ class Wavetank:
         if control := attach or os.environ.get("WAVETANK_ATTACH"):
             given = {"brokers": brokers != 3, "clock": clock != "flow", "rate": rate != 1, "seed": seed != 1,
                      "settings": settings, "record": record, "arguments": arguments, "config": config,
-                     "strict": strict, "log_kind": log_kind, "controllers": controllers != 1}
+                     "strict": strict, "log_kind": log_kind, "controllers": controllers != 1, "load": load,
+                     "shift_timestamps": shift_timestamps}
             self._attach(control, topics, [name for name, value in given.items() if value])
             return
         command = [runnable_program(), "serve", "--exit-with-parent", "--brokers", str(brokers), "--clock", clock,
@@ -121,6 +127,10 @@ class Wavetank:
             command += ["--log-kind", log_kind]
         if controllers != 1:
             command += ["--controllers", str(controllers)]
+        for path in load:
+            command += ["--load", os.fspath(path)]
+        if shift_timestamps:
+            command.append("--shift-timestamps")
         if record:
             command += ["--record", os.fspath(record)]
         try:
@@ -271,6 +281,15 @@ class Wavetank:
                     (one["name"], base64.b64decode(one["value_base64"]) if "value_base64" in one else one["value"])
                     for one in record["header_list"]]
         return found
+
+    def load(self, path: str | os.PathLike[str], *, shift_timestamps: bool = False, replace: bool = False) -> int:
+        """Loads a dump or the output of `kcat -J`, and returns the number of its records. With `replace`, existing
+        topics of the file are deleted first. A file that is refused changes nothing."""
+        return load_file(self.call, path, shift_timestamps=shift_timestamps, replace=replace)
+
+    def dump(self, path: str | os.PathLike[str], topics: str | Iterable[str] = ()) -> list[str]:
+        """Writes the cluster's data to a file, with all topics or only these. Returns notes on what is left out."""
+        return dump_to_file(self.call, path, [topics] if isinstance(topics, str) else list(topics))
 
     # --- groups ---
 

@@ -51,6 +51,8 @@ public final class Wavetank extends WavetankCluster
   @Override public Wavetank strict() { super.strict(); return this; }
   @Override public Wavetank controllers(int count) { super.controllers(count); return this; }
   @Override public Wavetank replicated() { super.replicated(); return this; }
+  @Override public Wavetank loadAtStart(Path file) { super.loadAtStart(file); return this; }
+  @Override public Wavetank shiftTimestamps() { super.shiftTimestamps(); return this; }
   @Override public Wavetank record(Path file) { super.record(file); return this; }
   @Override public Wavetank argument(String name, Object value) { super.argument(name, value); return this; }
   @Override public Wavetank arguments(String... more) { super.arguments(more); return this; }

@@ -91,6 +91,16 @@ public class WavetankCluster implements AutoCloseable {
     return arguments("--strict");
   }
 
+  /** Starts with the data of a dump or an output of {@code kcat -J}. It can be repeated. */
+  public WavetankCluster loadAtStart(Path file) {
+    return argument("--load", file);
+  }
+
+  /** Gives the newest record of each file of {@link #loadAtStart} the present time, and moves the others with it. */
+  public WavetankCluster shiftTimestamps() {
+    return arguments("--shift-timestamps");
+  }
+
   /** Sets the number of controllers. More than one form a KRaft quorum. */
   public WavetankCluster controllers(int count) {
     return argument("--controllers", Integer.toString(count));
@@ -305,6 +315,16 @@ public class WavetankCluster implements AutoCloseable {
   /** Removes all rules, restores links, ports and dead brokers, and clears all topics. */
   public void reset() {
     call("POST", "/v1/reset", null);
+  }
+
+  /** Loads a dump or the output of {@code kcat -J}, and returns the number of its records. */
+  public long load(Path file, LoadOption... options) {
+    return DataFiles.load(this, file, List.of(options));
+  }
+
+  /** Writes the cluster's data to a file, with all topics or only these. Returns notes on what is left out. */
+  public List<String> dump(Path file, String... topics) {
+    return DataFiles.dump(this, file, List.of(topics));
   }
 
   /** A partition as its leader has it. The numbers are -1 while nobody leads. */

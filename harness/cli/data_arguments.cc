@@ -1,0 +1,135 @@
+#include "harness/cli/data_arguments.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+namespace wt::harness::cli {
+namespace {
+
+constexpr const char* kDumpExamples =
+    "Examples:\n"
+    "  wavetank dump http://127.0.0.1:8080 -o shop.jsonl\n"
+    "  wavetank dump http://127.0.0.1:8080 --topic orders | grep '\"key\":\"a\"'\n"
+    "  wavetank serve --load shop.jsonl\n"
+    "\n"
+    "The exit code is 4 if the cluster cannot be reached or dumped, or the file cannot be written.";
+
+// Every other flag of `serve` describes the cluster, which a recording has fixed.
+constexpr auto kFlagsWithResume =
+    std::to_array<std::string_view>({"--resume",          "--until",    "--until-entry", "--control-port",
+                                     "--listen",          "--clock",    "--rate",        "--record",
+                                     "--no-record",       "--follow",   "--ready-file",  "--exit-with-parent",
+                                     "--skip-idle",       "--tls-cert", "--tls-key",     "--tls-ca",
+                                     "--tls-client-auth", "--port",     "--pulsar-port", "--admin-port",
+                                     "--registry-port"});
+
+// Reads "12.5", "12.5s", "500ms", "2m" or "1h" without floating point, which would round some milliseconds
+// down.
+std::optional<DurationNs> duration_in(std::string_view text) {
+  constexpr std::int64_t kMostUnits = 1'000'000'000;
+  DurationNs unit_ns = kSecond_ns;
+  for (const auto& [suffix, its_ns] : {std::pair<std::string_view, DurationNs>("ms", kMillisecond_ns),
+                                       {"s", kSecond_ns},
+                                       {"m", kMinute_ns},
+                                       {"h", 60 * kMinute_ns}}) {
+    if (!text.ends_with(suffix)) continue;
+    text.remove_suffix(suffix.size());
+    unit_ns = its_ns;
+    break;
+  }
+  const std::string_view whole = text.substr(0, text.find('.'));
+  std::int64_t units = 0;
+  const auto [end, error] = std::from_chars(whole.data(), whole.data() + whole.size(), units);
+  if (error != std::errc() || end != whole.data() + whole.size() || whole.starts_with('-'))
+    return std::nullopt;
+  if (units > kMostUnits || units >= kNever_ns / unit_ns) return kNever_ns;
+  DurationNs total_ns = units * unit_ns;
+  for (const char digit : text.substr(std::min(whole.size() + 1, text.size()))) {
+    if (digit < '0' || digit > '9') return std::nullopt;
+    unit_ns /= 10;
+    total_ns += (digit - '0') * unit_ns;
+  }
+  return total_ns;
+}
+
+std::string check_not_empty(const std::string& path) {
+  return path.empty() ? "The name of the file is empty." : "";
+}
+
+}  // namespace
+
+void add_data_options(CLI::App& serve, DataArguments& data, ResumeArguments& resume) {
+  serve.option_defaults()->group("Data");
+  CLI::Option* const load = serve
+                                .add_option("--load", data.load_files,
+                                            "Load a dump or the output of 'kcat -J' at the start. Repeatable")
+                                ->option_text("FILE");
+  serve
+      .add_flag("--shift-timestamps", data.shift_timestamps,
+                "Move the timestamps of each loaded file so that its newest is the present time")
+      ->needs(load);
+  serve
+      .add_option("--data", data.file,
+                  "Load this file at the start, and dump to it at exit. Once it exists, --load is skipped")
+      ->option_text("FILE")
+      ->check(check_not_empty);
+  CLI::Option* const recording =
+      serve
+          .add_option("--resume", resume.file,
+                      "Replay a recording, and then serve its cluster at the same ports")
+          ->option_text("RECORDING")
+          ->check(check_not_empty);
+  CLI::Option* const until =
+      serve
+          .add_option_function<std::string>(
+              "--until", [&resume](const std::string& text) { resume.limit.time_ns = duration_in(text); },
+              "Replay only up to this time of the timeline, such as 12.5s, 500ms or 2m")
+          ->option_text("TIME")
+          ->check([](const std::string& text) {
+            return duration_in(text) ? "" : "'" + text + "' is not a time such as 12.5s, 500ms or 2m.";
+          })
+          ->needs(recording);
+  serve
+      .add_option_function<std::uint64_t>(
+          "--until-entry", [&resume](std::uint64_t entry) { resume.limit.entry = entry; },
+          "Replay only the inputs before this entry of 'wavetank inspect', for a frozen clock")
+      ->option_text("NUMBER")
+      ->needs(recording)
+      ->excludes(until);
+}
+
+Status check_data_options(const CLI::App& serve, const DataArguments& data, ResumeArguments& resume) {
+  if (serve.count("--start-stopped") > 0 && (!data.file.empty() || !data.load_files.empty())) {
+    return make_status(
+        StatusCode::kInvalidArgument,
+        "--load and --data need running brokers, so they cannot be combined with --start-stopped.");
+  }
+  if (resume.file.empty()) return ok_status();
+  for (const CLI::Option* const option : serve.get_options()) {
+    const std::string name = option->get_name();
+    if (option->count() == 0) continue;
+    if (std::ranges::find(kFlagsWithResume, name) == kFlagsWithResume.end()) {
+      return make_status(
+          StatusCode::kInvalidArgument,
+          name + " cannot be combined with --resume, because the cluster is that of the recording.");
+    }
+    resume.has_clock = resume.has_clock || name == "--clock" || name == "--rate";
+    resume.has_addresses = resume.has_addresses || (name.ends_with("-port") && name != "--control-port");
+  }
+  return ok_status();
+}
+
+void add_dump_command(CLI::App& app, DumpArguments& dump) {
+  CLI::App& command = *app.add_subcommand("dump", "Write the data of a running cluster as JSON Lines");
+  command.footer(kDumpExamples);
+  command.add_option("control", dump.control,
+                     "The URL of the cluster's control API. The default is $WAVETANK_CONTROL");
+  command.add_option("-o,--out", dump.out, "The file to write. Without it, the dump goes to standard output")
+      ->option_text("FILE");
+  command.add_option("--topic", dump.topics, "Dump this topic and no others. Repeatable")
+      ->option_text("NAME")
+      ->allow_extra_args(false);
+}
+
+}  // namespace wt::harness::cli

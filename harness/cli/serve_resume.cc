@@ -1,0 +1,118 @@
+#include "harness/cli/serve_resume.h"
+
+#include <cstdio>
+#include <filesystem>
+#include <utility>
+
+#include "harness/journal/json_access.h"
+#include "harness/simulation/replay_session.h"
+#include "harness/timeline/text.h"
+
+namespace wt::harness::cli {
+namespace {
+
+// Brokers reject timestamps that are more than an hour ahead of their clock.
+constexpr DurationNs kToleratedLag_ns = 30 * kMinute_ns;
+constexpr const char* kAcceptAnyTimestamp =
+    R"({"do":"set_configs","type":"broker","configs":{"log.message.timestamp.after.max.ms":"9223372036854775807"}})";
+// A run without sockets has these addresses, and a response or the size of a request may depend on them.
+constexpr const char* kAddressAdvice =
+    ". If the run depends on the brokers' addresses, add --port 9092, and for Pulsar --pulsar-port 6650 "
+    "--admin-port 8080";
+
+Status cannot_resume(const std::string& path, StatusCode code, std::string_view reason) {
+  return make_status(
+      code, "Cannot resume '" + path + "': " + std::string(reason) + (reason.ends_with('.') ? "" : "."));
+}
+
+void print_note(const std::string& sentence) {
+  std::fprintf(stderr, "wavetank: note: %s\n", printable(sentence).c_str());
+}
+
+void tell_state(Session& session, const Resumption& resumption) {
+  const ResumePoint& point = resumption.point;
+  std::fprintf(
+      stderr,
+      "wavetank: resumed at %.3f s. The recorded connections are closed, and their group members stay "
+      "until their sessions end.\n",
+      static_cast<double>(point.time_ns - session.options().cluster.epoch_ns) / kSecond_ns);
+  if (!point.problem.empty()) print_note("The recording is partial: " + point.problem + ".");
+  if (!point.finding.empty())
+    print_note("The run ended with a violation of the invariant " + point.finding +
+               ". This is just before it.");
+  if (session.options().clock == ClockMode::frozen)
+    print_note("The clock is frozen; --clock flow lets it run.");
+  const cluster::json::object rules = cluster::parse_answer(session.query(R"({"get":"rules"})"));
+  if (!json_access::items(json_access::member(rules, "rules")).empty())
+    print_note("The run's fault rules are still in place. DELETE /v1/rules removes them.");
+}
+
+// The clock goes on from the recorded date, whereas clients stamp their records with today's.
+void accept_present_timestamps(Session& session) {
+  if (system_wall_clock().unix_ns() - session.now() < kToleratedLag_ns) return;
+  // The controller may be down at this point of the run, so its response is not awaited.
+  (void)session.driver().execute(kAcceptAnyTimestamp);
+  print_note(
+      "The clock goes on from the recorded date, so the controller is asked to lift "
+      "log.message.timestamp.after.max.ms for today's producers.");
+}
+
+}  // namespace
+
+StatusOr<Resumption> prepare_resumption(const ResumeArguments& arguments, SessionOptions& options) {
+  const std::string& path = arguments.file;
+  StatusOr<JournalReader> journal = JournalReader::open_file(path);
+  if (!journal.ok()) return cannot_resume(path, StatusCode::kDataLoss, message_of(journal.status()));
+  const JournalHead& head = journal->head();
+  StatusOr<cluster::ClusterOptions> recorded = recorded_options(head);
+  if (!recorded.ok()) return cannot_resume(path, StatusCode::kDataLoss, message_of(recorded.status()));
+  const StatusOr<ResumePoint> point = find_resume_point(*journal, arguments.limit);
+  const auto refuse = [&path](std::string_view reason) {
+    return cannot_resume(path, StatusCode::kInvalidArgument, reason);
+  };
+  if (!point.ok()) return refuse(message_of(point.status()));
+  if (arguments.has_addresses && !head.listeners.empty())
+    return refuse("Its brokers have advertised their ports already, so no other ones can be chosen.");
+
+  RecordingOptions& recording = options.recording;
+  const bool records_to_file = recording.where == RecordingOptions::Where::file;
+  std::error_code absent;
+  if (records_to_file && std::filesystem::equivalent(recording.path, path, absent))
+    return refuse("--record would overwrite it.");
+  // The inputs of another release are adapted on their way in, so a copy of them would not replay.
+  if (is_of_another_release(head)) {
+    if (records_to_file) return refuse("Another version has made it, so the resumed run cannot be recorded.");
+    recording.where = RecordingOptions::Where::off;
+  }
+  options.cluster = *std::move(recorded);
+  options.resumed = head;
+  // A clock that ran on would meet the violation again at once.
+  const bool stands_still = head.clock == ClockMode::frozen || !point->finding.empty();
+  if (!arguments.has_clock && stands_still) options.clock = ClockMode::frozen;
+  return Resumption{path, *std::move(journal), *point};
+}
+
+Status resume(Session& session, Resumption resumption) {
+  const StatusOr<ReplayResult> result = session.driver().call(
+      [&] { return session.core().resume(std::move(resumption.journal), resumption.point); });
+  if (!result.ok()) return result.status();
+  if (!result->finding.empty()) {
+    return cannot_resume(
+        resumption.path, StatusCode::kAborted,
+        "The replay violated an invariant (" + result->finding + "). Stop before that with --until.");
+  }
+  if (result->difference &&
+      (result->made_by.empty() || result->difference->kind == DifferenceKind::unusable)) {
+    const bool has_new_addresses = session.options().resumed->listeners.empty();
+    return cannot_resume(
+        resumption.path, StatusCode::kAborted,
+        "The replay differs: " + result->difference->text + (has_new_addresses ? kAddressAdvice : ""));
+  }
+  if (!result->exact)
+    print_note("The state may differ from the recorded one: " + other_release_notice(*result) + ".");
+  tell_state(session, resumption);
+  accept_present_timestamps(session);
+  return ok_status();
+}
+
+}  // namespace wt::harness::cli

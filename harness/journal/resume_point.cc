@@ -1,0 +1,42 @@
+#include "harness/journal/resume_point.h"
+
+#include "absl/strings/str_cat.h"
+#include "harness/journal/payloads.h"
+
+namespace wt::harness {
+
+StatusOr<ResumePoint> find_resume_point(JournalReader journal, const ResumeLimit& limit) {
+  const TimeNs epoch_ns = journal.head().epoch_ns;
+  const TimeNs until_ns = limit.time_ns ? saturating_add(epoch_ns, *limit.time_ns) : kNever_ns;
+  ResumePoint end{0, epoch_ns, "", ""};
+  ResumePoint last_batch{0, -1, "", ""};
+  std::uint64_t first_of_instant = 0;
+  Entry entry;
+  while (journal.next(entry)) {
+    if (entry.time_ns > until_ns) return ResumePoint{entry.sequence, until_ns, "", ""};
+    if (is_input(entry.kind) && entry.first_of_batch) {
+      last_batch = {entry.sequence, entry.time_ns, "", ""};
+      if (limit.entry && entry.sequence >= *limit.entry) return last_batch;
+    }
+    if (entry.time_ns > end.time_ns) first_of_instant = entry.sequence;
+    end.end_sequence = entry.sequence + 1;
+    end.time_ns = entry.time_ns;
+    EndPayload payload;
+    if (entry.kind == EntryKind::end && decode(entry.payload.bytes(), payload)) end.finding = payload.finding;
+  }
+  if ((limit.time_ns && until_ns > end.time_ns) || (limit.entry && *limit.entry >= end.end_sequence)) {
+    const std::int64_t end_ms = to_ms(end.time_ns - epoch_ns);
+    return make_status(
+        StatusCode::kInvalidArgument,
+        absl::StrCat("It ends earlier, after ", end_ms / 1000, ".", absl::Dec(end_ms % 1000, absl::kZeroPad3),
+                     " s and ", end.end_sequence, " entries."));
+  }
+  end.problem = journal.problem();
+  if (end.finding.empty()) return end;
+  // Either the last inputs have caused the violation, or a timer has.
+  if (last_batch.time_ns == end.time_ns)
+    return ResumePoint{last_batch.end_sequence, end.time_ns, end.finding, ""};
+  return ResumePoint{first_of_instant, end.time_ns - 1, end.finding, ""};
+}
+
+}  // namespace wt::harness

@@ -1,0 +1,65 @@
+// Passes files to the command `load`, and the pages of the command `dump` to a file (docs/data.md).
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "sim/cluster/json_fields.h"
+
+namespace wt::harness {
+
+// Carries out a command, and returns its final response.
+using ExecuteCommand = std::function<std::string(std::string request)>;
+// It is told the number of bytes so far, and returns false to cancel.
+using TransferProgress = std::function<bool(std::uint64_t bytes)>;
+
+struct LoadFileOptions {
+  bool shift_timestamps = false;
+  bool replace = false;
+};
+
+// Returns the response to the last part, or an error response whose message names the file.
+cluster::json::object load_file(const std::string& path, const LoadFileOptions& options,
+                                const ExecuteCommand& execute, const TransferProgress& progress = nullptr);
+
+// A file that is replaced as a whole, so that a crash or a full disk never damages its former contents. Only
+// one such object can exist for a file, also across processes. A pipe or a device is written directly.
+class DumpFile {
+ public:
+  // The errors of this class are sentences that name the file.
+  static StatusOr<std::unique_ptr<DumpFile>> open(const std::string& path);
+  DumpFile(const DumpFile&) = delete;
+  DumpFile& operator=(const DumpFile&) = delete;
+  ~DumpFile();
+
+  bool is_regular() const noexcept { return lock_ >= 0; }
+  // Dumps the cluster, beginning with this request. Returns the response to the last page without its data,
+  // or an error response.
+  cluster::json::object write(const cluster::json::object& request, const ExecuteCommand& execute,
+                              const TransferProgress& progress = nullptr);
+
+ private:
+  explicit DumpFile(std::string path) : path_(std::move(path)) {}
+  Status lock();
+  Status put_in_place(int descriptor, const std::string& written_path) const;
+  Status failure(const std::string& reason) const;
+
+  std::string path_;
+  std::string target_;  // It is the path without symbolic links.
+  int lock_ = -1;
+};
+
+// The same for a descriptor that is open, such as standard output. `name` is for errors.
+cluster::json::object write_dump(int descriptor, const std::string& name,
+                                 const cluster::json::object& request, const ExecuteCommand& execute,
+                                 const TransferProgress& progress = nullptr);
+
+// Returns the message of an error response, or an empty text for any other.
+std::string error_message_in(const cluster::json::object& response);
+
+}  // namespace wt::harness

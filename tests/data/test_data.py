@@ -1,0 +1,240 @@
+"""`wavetank dump` and `serve --load`, `--data` and `--resume`, with kcat as the client.
+
+samples/kcat.jsonl is what `kcat -C -J` printed for two topics of Apache Kafka 4.4.0.
+"""
+import contextlib
+import json
+import os
+import pathlib
+import re
+import resource
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+import urllib.request
+
+HERE = pathlib.Path(__file__).resolve().parent
+ROOT = HERE.parent.parent
+PROGRAM = str(pathlib.Path(os.environ.get("WT_BUILD_DIR", ROOT / "build" / "dev")).resolve() / "bin" / "wavetank")
+SAMPLE = HERE / "samples" / "kcat.jsonl"
+TIMEOUT_S = 180
+
+
+def wavetank(*arguments, **more):
+    return subprocess.run([PROGRAM, *map(str, arguments)], capture_output=True, text=True, timeout=TIMEOUT_S, **more)
+
+
+class Cluster:
+    def __init__(self, process, errors):
+        self.process, self.errors = process, errors
+        line = process.stdout.readline()
+        assert line, self.said()
+        self.addresses = json.loads(line)
+
+    def said(self):
+        self.errors.seek(0)
+        return self.errors.read().decode()
+
+    def call(self, path, body=None):
+        data = None if body is None else json.dumps(body).encode()
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with opener.open(self.addresses["control"] + path, data, timeout=TIMEOUT_S) as reply:
+            return json.load(reply) if "json" in reply.headers["content-type"] else reply.read().decode()
+
+    def kcat(self, *arguments, given=b""):
+        command = ["kcat", "-b", self.addresses["kafka"], "-q", "-m", str(TIMEOUT_S), *arguments]
+        return subprocess.run(command, input=given, stdout=subprocess.PIPE, check=True, timeout=TIMEOUT_S).stdout
+
+    def write(self, value):
+        self.call("/v1/topics/t/records", {"records": [{"value": value}]})
+
+    def values(self):
+        return [record["value"] for record in self.call("/v1/topics/t/records")["records"]]
+
+    def stop(self, how=signal.SIGTERM):
+        self.process.send_signal(how)
+        return self.process.wait(TIMEOUT_S)
+
+
+@contextlib.contextmanager
+def serve(*arguments, **more):
+    command = [PROGRAM, "serve", *map(str, arguments)]
+    with tempfile.TemporaryFile("a+b") as errors, \
+            subprocess.Popen(command, stdout=subprocess.PIPE, stderr=errors, **more) as process:
+        try:
+            yield Cluster(process, errors)
+        finally:
+            process.terminate()
+
+
+def without_brokers(output):
+    return sorted(re.sub(rb'"broker":\d+,', b"", line) for line in output.split(b"\n") if line)
+
+
+class Scratch(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.folder = pathlib.Path(scratch.name)
+
+    def assert_refused(self, code, reason, *arguments):
+        done = wavetank(*arguments)
+        self.assertEqual((done.returncode, done.stdout), (code, ""), done.stderr)
+        self.assertIn(reason, done.stderr)
+
+
+class Load(Scratch):
+    def test_the_output_of_a_real_kafka_reads_back_equal_also_after_a_dump(self):
+        source = SAMPLE
+        for kind in ("shared", "replicated"):
+            with serve("--log-kind", kind, "--set", "log.retention.ms=-1", "--load", source) as cluster:
+                read = b"".join(cluster.kcat("-C", "-e", "-J", "-t", topic) for topic in ("orders", "audit"))
+                self.assertEqual(without_brokers(read), without_brokers(SAMPLE.read_bytes()))
+                source = self.folder / f"{kind}.jsonl"
+                self.assertEqual(wavetank("dump", cluster.addresses["control"], "-o", source).returncode, 0)
+        self.assertEqual(source.read_bytes(), (self.folder / "shared.jsonl").read_bytes())
+
+    def test_a_group_continues_at_its_committed_offset(self):
+        group = ["-G", "g", "-X", "auto.offset.reset=earliest", "-f", "%o:%k:%s:%h\\n"]
+        with serve("--topic", "t") as cluster:
+            cluster.kcat("-P", "-t", "t", "-K", "=", "-H", "h=1", "-H", "h=2", given=b"a=1\nb=2\n")
+            self.assertEqual(cluster.kcat(*group, "-e", "t"), b"0:a:1:h=1,h=2\n1:b:2:h=1,h=2\n")
+            cluster.kcat("-P", "-t", "t", "-z", "zstd", given=b"\xff\x00\xfe\n")
+            dumped = wavetank("dump", env={**os.environ, "WAVETANK_CONTROL": cluster.addresses["control"]})
+        (self.folder / "dump").write_text(dumped.stdout, encoding="utf-16")
+        with serve("--load", self.folder / "dump") as cluster:
+            self.assertEqual(cluster.kcat(*group, "-e", "t"), b"2::\xff\x00\xfe:\n")
+
+    def test_old_records_raise_a_warning_unless_they_are_shifted(self):
+        with serve("--load", SAMPLE) as cluster:
+            self.assertIn("Retention can delete loaded records", cluster.said())
+        (self.folder / "old").write_text('{"type":"record","topic":"t","timestamp_ms":1000,"value":"a"}')
+        with serve("--strict", "--load", self.folder / "old", "--shift-timestamps") as cluster:
+            cluster.call("/v1/advance", {"ms": 600_000})
+            self.assertEqual(cluster.values(), ["a"])
+
+    def test_what_cannot_be_done_is_refused(self):
+        (self.folder / "cut").write_text('{"type":"wavetank_dump","format_version":1}\n{"type":"topic","topic":"t"}\n')
+        self.assert_refused(4, "line 2: The dump is cut off", "serve", "--load", self.folder / "cut")
+        self.assert_refused(4, "No such file", "serve", "--load", self.folder / "none")
+        (self.folder / "empty").write_text("\r\n", encoding="utf-16")
+        self.assert_refused(4, "it is empty", "serve", "--load", self.folder / "empty")
+        self.assert_refused(2, "--start-stopped", "serve", "--load", SAMPLE, "--start-stopped")
+        self.assert_refused(2, "not the address of a control API", "dump", "shop.jsonl")
+        with serve() as cluster:
+            self.assert_refused(4, "There is no topic 'x'", "dump", cluster.addresses["control"], "--topic", "x")
+
+
+class Data(Scratch):
+    def test_data_outlives_restarts_and_faults(self):
+        file, seed = self.folder / "data.jsonl", self.folder / "seed.jsonl"
+        seed.write_text('{"type":"record","topic":"t","value":"seed"}')
+        arguments = ["--data", file, "--topic", "t", "--load", seed]
+        with serve(*arguments, "--clock", "frozen") as cluster:
+            cluster.write("first")
+            self.assert_refused(4, "another cluster is using it", "serve", "--data", file)
+            for broker in (1, 2, 3):
+                cluster.call(f"/v1/brokers/{broker}/crash", {})
+            self.assertEqual(cluster.stop(), 0, cluster.said())
+        with serve(*arguments) as cluster:
+            cluster.write("lost")
+            cluster.stop(signal.SIGKILL)
+        with serve(*arguments, preexec_fn=lambda: signal.signal(signal.SIGHUP, signal.SIG_DFL)) as cluster:
+            cluster.write("second")
+            self.assertEqual(cluster.stop(signal.SIGHUP), 0)
+        with serve(*arguments) as cluster:
+            self.assertEqual(cluster.values(), ["seed", "first", "second"])
+        self.assertEqual(sorted(self.folder.iterdir()), [file, seed])
+
+    def test_a_failed_write_and_a_failed_load_leave_the_file_alone(self):
+        def with_full_disk():
+            signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
+            resource.setrlimit(resource.RLIMIT_FSIZE, (5000, 5000))
+
+        file = self.folder / "data.jsonl"
+        file.write_text(content := '{"type":"record","topic":"t","value":"kept"}')
+        with serve("--data", file, preexec_fn=with_full_disk) as cluster:
+            cluster.write("x" * 10_000)
+            self.assertEqual(cluster.stop(), 4)
+            self.assertIn("The file is unchanged.", cluster.said())
+        self.assertEqual((list(self.folder.iterdir()), file.read_text()), ([file], content))
+        file.write_text(content + "\n{")
+        self.assert_refused(4, "line 2", "serve", "--data", file)
+        self.assertEqual(file.read_text(), content + "\n{")
+
+    def test_a_symbolic_link_and_the_permissions_stay(self):
+        file, link = self.folder / "data.jsonl", self.folder / "link"
+        file.touch(0o600)
+        link.symlink_to(file.name)
+        self.assertEqual(wavetank("serve", "--data", link, "--topic", "t", "--", "true").returncode, 0)
+        self.assertEqual((link.is_symlink(), file.stat().st_mode & 0o777), (True, 0o600))
+        self.assertIn('"topic":"t"', file.read_text())
+
+
+class Resume(Scratch):
+    def test_a_run_goes_on_from_any_instant_and_is_recorded_whole(self):
+        first, second = self.folder / "first.wtj", self.folder / "second.wtj"
+        with serve("--topic", "t", "--record", first) as cluster:
+            recorded = cluster.addresses["kafka"]
+            cluster.kcat("-P", "-t", "t", given=b"early\n")
+            # This consumer is connected when the recording ends, and during the advance.
+            consumer = subprocess.Popen(["kcat", "-b", recorded, "-C", "-t", "t", "-u", "-q"], stdout=subprocess.PIPE)
+            with consumer:
+                consumer.stdout.readline()
+                cluster.call("/v1/advance", {"ms": 3_600_000})
+                cluster.write("late")
+                cluster.stop()
+                consumer.kill()
+        for limit, expected in ((["--until", "30m"], ["early"]), ([], ["early", "late"])):
+            with serve("--resume", first, *limit, "--record", second) as cluster:
+                self.assertEqual((cluster.addresses["kafka"], cluster.values()), (recorded, expected))
+                self.assertIn("Produce t-0", cluster.call("/v1/story"))
+                cluster.kcat("-P", "-t", "t", given=b"resumed\n")
+                self.assertEqual(cluster.kcat("-C", "-e", "-t", "t").decode().split(), [*expected, "resumed"])
+                self.assertEqual(cluster.stop(), 0)
+            replayed = wavetank("replay", second)
+            self.assertEqual(replayed.returncode, 0, replayed.stdout + replayed.stderr)
+        self.assert_refused(2, "It ends earlier", "serve", "--resume", first, "--until", "2h")
+        self.assert_refused(2, "would overwrite it", "serve", "--resume", first, "--record", first)
+        self.assert_refused(2, "advertised their ports", "serve", "--resume", first, "--port", "0")
+        self.assert_refused(2, "--brokers cannot be combined", "serve", "--resume", first, "--brokers", "1")
+        self.assert_refused(2, "is not a time", "serve", "--resume", first, "--until", "soon")
+        self.assert_refused(4, "Cannot resume", "serve", "--resume", SAMPLE)
+
+    def test_a_frozen_run_is_cut_by_entry_and_stays_frozen(self):
+        recording = self.folder / "run.wtj"
+        with serve("--clock", "frozen", "--log-kind", "replicated", "--topic", "t", "--record", recording) as cluster:
+            cluster.write("one")
+            cluster.write("two")
+        entry = re.search(r"^#(\d+) .*two", wavetank("inspect", recording).stdout, re.M)[1]
+        with serve("--resume", recording, "--until-entry", entry) as cluster:
+            self.assertEqual(cluster.values(), ["one"])
+            self.assertIn("The clock is frozen", cluster.said())
+
+    def test_the_command_of_a_fuzzing_finding_serves_its_cluster(self):
+        workload = self.folder / "workload.textproto"
+        workload.write_text('''name: "wrong"
+            step { create_topic { name: "t" } }
+            step { add_client { name: "reader" pulsar_consumer { topic: "t" subscription: "s" } } }
+            step { add_client { name: "writer" kafka_producer { idempotent: false } } }
+            step { send { client: "writer" topic: "t" value: "found" } }
+            step { partition { topic: "t" } expect { hw: 1 } }
+            step { judge {} }''')
+        done = wavetank("fuzz", "--sweep", "--workload", workload, "--stop", "--jobs", "1", "--shrink", "0",
+                        "--out", self.folder / "a folder")
+        command = shlex.split(re.search(r"Inspect the cluster: (.*)", done.stdout)[1])
+        with serve(*command[2:]) as cluster:
+            cluster.call("/v1/reset", {})
+            cluster.kcat("-P", "-t", "t", given=b"today\n")
+            self.assertEqual(cluster.values(), ["today"])
+            self.assertIn("found", cluster.call("/v1/story"))
+
+
+if __name__ == "__main__":
+    if not shutil.which("kcat"):
+        sys.exit(77)
+    unittest.main()
