@@ -193,6 +193,13 @@ void drop_outdated_elrs(Planner& planner) {
   });
 }
 
+void leave_elrs(Planner& planner, BrokerId broker) {
+  for_each_partition(planner, [&](const Uuid& topic_id, std::int32_t number, const PartitionState& state) {
+    if (is_among(state.elr, broker))
+      change_without(planner, topic_id, number, state, Unclean::as_configured, broker);
+  });
+}
+
 void distrust(Planner& planner, BrokerId broker) {
   for_each_partition(planner, [&](const Uuid& topic_id, std::int32_t number, const PartitionState& state) {
     if (!state.in_isr(broker) && !is_among(state.elr, broker)) return;

@@ -24,6 +24,7 @@ void change_replicated(Planner& planner, const Uuid& topic_id, std::int32_t numb
 void elect_missing_leaders(Planner& planner);
 // Empties the ELRs after the planned changes of min.insync.replicas, or after the feature was disabled.
 void drop_outdated_elrs(Planner& planner);
+void leave_elrs(Planner& planner, BrokerId broker);
 // A broker that may have lost data leaves every ISR and every ELR.
 void distrust(Planner& planner, BrokerId broker);
 

@@ -83,7 +83,7 @@ RegisterBroker::Response plan(Planner& planner, const RegisterBroker& request, b
     fence(planner, request.broker);
     if (planner.options().replicated && may_have_lost_data) distrust(planner, request.broker);
   } else if (planner.options().replicated) {
-    // A broker that was unregistered without the ELR can still be the last member of an ISR.
+    // A broker that was unregistered can still be in an ELR, or be the last member of an ISR.
     distrust(planner, request.broker);
   }
   RegisterBrokerRecord record;
@@ -135,8 +135,9 @@ UnregisterBroker::Response plan(Planner& planner, const UnregisterBroker& reques
     return response;
   }
   const std::int64_t broker_epoch = broker->broker_epoch;
+  // As in Kafka, the broker leaves its ELRs, but may enter others as it leaves their ISRs.
+  if (planner.options().replicated) leave_elrs(planner, request.broker);
   fence(planner, request.broker);
-  if (planner.options().replicated) distrust(planner, request.broker);
   planner.emit(UnregisterBrokerRecord{request.broker, broker_epoch});
   response.end_offset = planner.image().end_offset();
   return response;
