@@ -4,6 +4,10 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/kafka/handlers/handlers.h"
@@ -19,9 +23,15 @@ namespace {
 constexpr std::int32_t kOpeningEpoch = 0;
 constexpr std::int32_t kClosingEpoch = -1;
 constexpr std::size_t kMaxMemberId_bytes = 36;
+// A session reports further refused partitions once and forgets them.
+constexpr std::size_t kMaxRefusedPartitions = 10'000;
 
 using Acknowledgements = std::map<SharePartitionId, std::vector<Acknowledgement>>;
-using Codes = std::map<SharePartitionId, ErrorCode>;
+struct AcknowledgeResult {
+  ErrorCode code = ErrorCode::kNone;
+  std::optional<std::string> message;
+};
+using AcknowledgeResults = std::map<SharePartitionId, AcknowledgeResult>;
 using Acquisitions = std::map<SharePartitionId, ShareAcquisition>;
 
 // It ends the wait of a fetch when one of its logs or share partitions changes, or when the client leaves.
@@ -111,21 +121,37 @@ ErrorCode check_partition(const RequestContext& context, const SharePartitionId&
   return topic->partition(id.second) == nullptr ? ErrorCode::kUnknownTopicOrPartition : ErrorCode::kNone;
 }
 
-Task<Codes> acknowledge_all(RequestContext& context, ShareSession& session, const ShareSettings& settings,
-                            const Acknowledgements& all, bool renews) {
-  Codes codes;
+std::optional<std::string> message_of_acknowledgement(ErrorCode code) {
+  if (code == ErrorCode::kInvalidRecordState)
+    return "The member does not hold the locks of all these records.";
+  if (code == ErrorCode::kInvalidRequest) return "The offsets reach beyond the records that were acquired.";
+  return std::nullopt;
+}
+
+Task<AcknowledgeResults> acknowledge_all(RequestContext& context, ShareSession& session,
+                                         const ShareSettings& settings, const Acknowledgements& all,
+                                         bool renews) {
+  AcknowledgeResults results;
   for (const auto& entry : all) {
     ErrorCode code = check_partition(context, entry.first);
-    if (!are_well_formed(entry.second, renews)) code = ErrorCode::kInvalidRequest;
+    if (code != ErrorCode::kUnknownTopicId && !are_well_formed(entry.second, renews))
+      code = ErrorCode::kInvalidRequest;
     if (code == ErrorCode::kNone && !settings.may_renew && !are_well_formed(entry.second, false))
       code = ErrorCode::kInvalidRecordState;
+    // Only a fetch makes a broker load a share partition.
+    const ShareStateKey key{session.group, entry.first.first, entry.first.second};
+    if (code == ErrorCode::kNone && context.service.shares().partition(key) == nullptr) {
+      code = ErrorCode::kUnknownTopicOrPartition;
+      results[entry.first].message = general_message(code);
+    }
     if (code == ErrorCode::kNone) {
       const std::shared_ptr<SharePartition> partition = context.service.shares().use(session, entry.first);
       code = co_await partition->acknowledge(session.member, settings, entry.second);
+      results[entry.first].message = message_of_acknowledgement(code);
     }
-    codes[entry.first] = code;
+    results[entry.first].code = code;
   }
-  co_return codes;
+  co_return results;
 }
 
 // It returns the partitions that have records or an error. The first one rotates, so that none starves. With
@@ -200,17 +226,31 @@ auto& add_partition(const RequestContext& context, Response& response, const Sha
 // It returns the partitions that the response has to mention.
 Acquisitions update_session(const RequestContext& context, ShareSession& session) {
   const auto& request = context.body<ShareFetchRequest>();
-  Acquisitions mentioned;
+  std::set<SharePartitionId> added = std::exchange(session.refused, {});
   for (const auto& topic : request.topics) {
     for (const auto& partition : topic.partitions) {
       const SharePartitionId id(topic.topic_id, partition.partition_index);
-      if (session.partitions.contains(id)) continue;
-      const ErrorCode code = mentioned[id].code = check_partition(context, id);
-      if (code == ErrorCode::kNone) session.partitions[id] = context.service.shares().use(session, id);
+      if (!session.partitions.contains(id)) added.insert(id);
     }
   }
   for (const auto& topic : request.forgotten_topics_data) {
-    for (const std::int32_t number : topic.partitions) session.partitions.erase({topic.topic_id, number});
+    for (const std::int32_t number : topic.partitions) {
+      session.partitions.erase({topic.topic_id, number});
+      added.erase({topic.topic_id, number});
+    }
+  }
+  Acquisitions mentioned;
+  for (const auto& [id, partition] : session.partitions) {
+    if (const ErrorCode code = check_partition(context, id); code != ErrorCode::kNone)
+      mentioned[id].code = code;
+  }
+  for (const SharePartitionId& id : added) {
+    const ErrorCode code = mentioned[id].code = check_partition(context, id);
+    if (code == ErrorCode::kNone) {
+      session.partitions[id] = context.service.shares().use(session, id);
+    } else if (session.refused.size() < kMaxRefusedPartitions) {
+      session.refused.insert(id);
+    }
   }
   return mentioned;
 }
@@ -234,7 +274,7 @@ Task<Reply> handle_share_fetch(RequestContext& context) {
   if (session == nullptr) co_return answer_with(std::move(response));
   const ShareSettings settings = context.service.shares().settings(session->group);
   const Acknowledgements acknowledgements = acknowledgements_of(request);
-  Codes acknowledged =
+  AcknowledgeResults acknowledged =
       co_await acknowledge_all(context, *session, settings, acknowledgements, request.is_renew_ack);
   Acquisitions results;
   if (request.share_session_epoch == kClosingEpoch) {
@@ -244,17 +284,19 @@ Task<Reply> handle_share_fetch(RequestContext& context) {
     // Unlike a Fetch, a ShareFetch with a limit of 0 bytes does not get one batch anyway.
     if (request.max_records > 0 && request.max_bytes > 0)
       results = co_await acquire_or_wait(context, *session, settings);
-    results.merge(mentioned);
+    // A request that renews locks fetches nothing, and so has no errors of a fetch.
+    if (!request.is_renew_ack) results.merge(mentioned);
   }
-  for (const auto& [id, code] : acknowledged) results.try_emplace(id);
+  for (const auto& [id, result] : acknowledged) results.try_emplace(id);
   response.acquisition_lock_timeout_ms = settings.lock_duration_ms;
   for (auto& [id, result] : results) {
-    const ErrorCode acknowledge_code = acknowledged.try_emplace(id, ErrorCode::kNone).first->second;
+    const AcknowledgeResult& acknowledgement = acknowledged[id];
     auto& partition = add_partition(context, response, id,
                                     result.code == ErrorCode::kNotLeaderOrFollower ||
-                                        acknowledge_code == ErrorCode::kNotLeaderOrFollower);
+                                        acknowledgement.code == ErrorCode::kNotLeaderOrFollower);
     partition.error_code = result.code;
-    partition.acknowledge_error_code = acknowledge_code;
+    partition.acknowledge_error_code = acknowledgement.code;
+    partition.acknowledge_error_message = acknowledgement.message;
     partition.records = std::move(result.records);
     for (const ShareWindow::Range& range : result.ranges)
       partition.acquired_records.push_back({range.first_offset, range.last_offset, range.delivery_count});
@@ -269,12 +311,15 @@ Task<Reply> handle_share_acknowledge(RequestContext& context) {
   if (session == nullptr) co_return answer_with(std::move(response));
   const ShareSettings settings = context.service.shares().settings(session->group);
   const Acknowledgements acknowledgements = acknowledgements_of(request);
-  const Codes codes =
+  const AcknowledgeResults results =
       co_await acknowledge_all(context, *session, settings, acknowledgements, request.is_renew_ack);
   if (request.share_session_epoch == kClosingEpoch) co_await context.service.shares().close(session);
   response.acquisition_lock_timeout_ms = settings.lock_duration_ms;
-  for (const auto& [id, code] : codes)
-    add_partition(context, response, id, code == ErrorCode::kNotLeaderOrFollower).error_code = code;
+  for (const auto& [id, result] : results) {
+    auto& partition = add_partition(context, response, id, result.code == ErrorCode::kNotLeaderOrFollower);
+    partition.error_code = result.code;
+    partition.error_message = result.message;
+  }
   co_return answer_with(std::move(response));
 }
 

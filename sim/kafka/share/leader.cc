@@ -52,14 +52,18 @@ std::shared_ptr<SharePartition> ShareLeader::use(ShareSession& session, const Sh
 Task<void> ShareLeader::close(std::shared_ptr<ShareSession> session) {
   if (find(session->group, session->member) != session) co_return;
   sessions_.erase({session->group, session->member});
+  if (session->connection != 0) closed_sessions_[session->connection] = session;
   const auto used = session->used;
   for (const auto& entry : used) co_await entry.second->release(session->member, entry.second);
 }
 
 void ShareLeader::on_disconnect(ConnectionId connection) {
+  closed_sessions_.erase(connection);
   std::vector<std::shared_ptr<ShareSession>> ended;
   for (const auto& [key, session] : sessions_) {
-    if (session->connection == connection) ended.push_back(session);
+    if (session->connection != connection) continue;
+    session->connection = 0;
+    ended.push_back(session);
   }
   for (std::shared_ptr<ShareSession>& session : ended) broker_.process().spawn(close(std::move(session)));
 }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -15,9 +16,11 @@ namespace wt::kafka {
 struct ShareSession {
   std::string group;
   std::string member;
-  ConnectionId connection = 0;
+  ConnectionId connection = 0;  // It is 0 once the connection has closed.
   std::int32_t next_epoch = 1;
   std::map<SharePartitionId, std::shared_ptr<SharePartition>> partitions;  // from which it fetches
+  // These belong to the session too, but were unknown or denied so far. Each fetch tries them again.
+  std::set<SharePartitionId> refused;
   // A member may still acknowledge records of a partition that it fetches from no more.
   std::map<SharePartitionId, std::shared_ptr<SharePartition>> used;
 };
@@ -62,6 +65,8 @@ class ShareLeader final : public ProcessPart, public broker::PeerService<HighWat
   ShareCoordinator coordinator_;
   DeadLetterQueues dead_letters_;
   std::map<std::pair<std::string, std::string>, std::shared_ptr<ShareSession>> sessions_;
+  // As in Kafka, the last session of a connection keeps its partitions loaded until the connection closes.
+  std::map<ConnectionId, std::shared_ptr<ShareSession>> closed_sessions_;
   std::map<ShareStateKey, std::shared_ptr<SharePartition>> partitions_;
 };
 

@@ -20,13 +20,14 @@ ErrorCode for_client(ErrorCode code) {
   return fenced ? ErrorCode::kNotLeaderOrFollower : code;
 }
 
-// Adds the entries that hold acquired records to the response, and charges them to the budget.
+// Adds the entries from the first to the last acquired record to the response, and charges them to the
+// budget. Kafka sends one slice of its log, so clients must skip the records that they have not acquired.
 void attach(const std::vector<formats::Entry>& entries, ShareBudget& budget, ShareAcquisition& acquisition) {
-  auto range = acquisition.ranges.begin();
+  if (acquisition.ranges.empty()) return;
   for (const formats::Entry& entry : entries) {
-    while (range != acquisition.ranges.end() && range->last_offset < entry.header.base_offset) ++range;
-    if (range == acquisition.ranges.end()) break;
-    if (range->first_offset <= entry.header.last_offset()) formats::project_kafka(entry, acquisition.records);
+    if (entry.header.last_offset() >= acquisition.ranges.front().first_offset &&
+        entry.header.base_offset <= acquisition.ranges.back().last_offset)
+      formats::project_kafka(entry, acquisition.records);
   }
   for (const ShareWindow::Range& one : acquisition.ranges) {
     budget.records -= one.last_offset - one.first_offset + 1;

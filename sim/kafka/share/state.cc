@@ -65,8 +65,9 @@ ShareStatePlan plan_write(const ShareStateCall& call, ShareState state) {
     return outcome(given, true);
   }
   if (is_fenced(given.state_epoch, state.state_epoch)) return refusal(ErrorCode::kFencedStateEpoch);
+  const bool keeps_count = given.delivery_complete_count == -1 && given.start_offset == state.start_offset;
+  if (!keeps_count) state.delivery_complete_count = given.delivery_complete_count;
   if (given.start_offset != -1) state.start_offset = given.start_offset;
-  state.delivery_complete_count = given.delivery_complete_count;
   state.state_batches.insert(state.state_batches.end(), given.state_batches.begin(),
                              given.state_batches.end());
   state.state_batches = merge_batches(state.state_batches, state.start_offset);

@@ -28,9 +28,9 @@ std::int64_t throttled_size(const ShareWindow::Run& run, std::int32_t delivery_l
 bool are_well_formed(const std::vector<Acknowledgement>& acknowledgements, bool may_renew) {
   const auto last_type =
       static_cast<std::int8_t>(may_renew ? AcknowledgeType::renew : AcknowledgeType::reject);
-  std::int64_t previous = -1;
+  std::int64_t previous = 0;
   for (const Acknowledgement& batch : acknowledgements) {
-    if (batch.first_offset <= previous || batch.last_offset < batch.first_offset || batch.types.empty())
+    if (batch.first_offset < previous || batch.last_offset < batch.first_offset || batch.types.empty())
       return false;
     if (batch.types.size() > 1 && batch.last_offset - batch.first_offset != std::ssize(batch.types) - 1)
       return false;

@@ -23,7 +23,7 @@ struct Acknowledgement {
   std::vector<std::int8_t> types;  // one for all offsets, or one for each
 };
 
-// Whether the ranges ascend without overlap and have valid types.
+// Whether the ranges ascend and have valid types. As in Kafka, one may begin at the last offset of another.
 bool are_well_formed(const std::vector<Acknowledgement>& acknowledgements, bool may_renew);
 
 class ShareWindow {
