@@ -146,6 +146,8 @@ Task<Reply> handle_find_coordinator(RequestContext& context) {
     coordinator.key = key;
     fill(coordinator, known ? find_coordinator(context, type, key) : refused);
     if (!known) coordinator.error_message = kMalformed;
+    if (coordinator.error_code == ErrorCode::kClusterAuthorizationFailed)
+      coordinator.error_message = denial_message(coordinator.error_code);
   }
   co_return answer_with(std::move(response));
 }

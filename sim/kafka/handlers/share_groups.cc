@@ -297,13 +297,17 @@ Task<Reply> handle_alter_share_group_offsets(RequestContext& context) {
     for (const auto& wanted : request.topics) {
       ErrorCode code = ErrorCode::kNone;
       const controller::TopicState* topic = readable_topic(context, wanted.topic_name, code);
-      response.responses.push_back({wanted.topic_name, topic == nullptr ? Uuid() : topic->topic_id, {}});
+      // Kafka tells the id even of a topic that the client may not read.
+      const auto* named = context.broker.image().topic(controller::kafka_topic_name(wanted.topic_name));
+      response.responses.push_back({wanted.topic_name, named == nullptr ? Uuid() : named->topic_id, {}});
       if (topic != nullptr && !group.topics().contains(topic->topic_id))
         records.push_back(group_record(ShareTopicKey{request.group_id, topic->topic_id}, ShareTopicValue()));
       for (const auto& partition : wanted.partitions) {
         const bool exists = topic != nullptr && topic->partition(partition.partition_index) != nullptr;
         if (topic != nullptr) code = exists ? ErrorCode::kNone : ErrorCode::kUnknownTopicOrPartition;
-        response.responses.back().partitions.push_back({partition.partition_index, code, std::nullopt});
+        auto& result = response.responses.back().partitions.emplace_back();
+        result.partition_index = partition.partition_index;
+        set_error(Error(code, std::string(general_message(code))), result);
         if (!exists) continue;
         if (!group.has_started(topic->topic_id)) starting.insert(topic->topic_id);
         resets.push_back({ShareStateCall::Kind::reset,

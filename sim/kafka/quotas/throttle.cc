@@ -99,7 +99,7 @@ void remove_records(FetchResponse& response) {
   }
 }
 
-// The partitions that a request would create or delete.
+// The partitions that a request would create or delete. Kafka charges them even if it only validates.
 struct Mutations {
   bool strict = false;  // Clients of this version understand THROTTLING_QUOTA_EXCEEDED.
   std::vector<std::pair<std::string, std::int64_t>> partitions_by_topic;
@@ -115,7 +115,7 @@ Mutations mutations_of(const RequestContext& context) {
     if (partitions > 0) mutations.partitions_by_topic.emplace_back(topic, partitions);
   };
   const AnyMessage& body = context.request.body;
-  if (const auto* create = body.get<CreateTopicsRequest>(); create != nullptr && !create->validate_only) {
+  if (const auto* create = body.get<CreateTopicsRequest>()) {
     mutations.strict = context.version() >= 6;
     for (const auto& topic : create->topics) {
       std::int64_t count =
@@ -125,8 +125,7 @@ Mutations mutations_of(const RequestContext& context) {
       const bool is_valid = controller::validate_topic_name(topic.name, true).code == ErrorCode::kNone;
       if (is_valid && existing(topic.name) == 0) add(topic.name, count);
     }
-  } else if (const auto* grow = body.get<CreatePartitionsRequest>();
-             grow != nullptr && !grow->validate_only) {
+  } else if (const auto* grow = body.get<CreatePartitionsRequest>()) {
     mutations.strict = context.version() >= 3;
     for (const auto& topic : grow->topics) {
       if (existing(topic.name) > 0) add(topic.name, topic.count - existing(topic.name));

@@ -11,6 +11,7 @@
 #include "sim/formats/records/batch_header.h"
 #include "sim/kafka/faults/request_names.h"
 #include "sim/kafka/security/authorizer.h"
+#include "sim/kafka/security/denials.h"
 #include "sim/kafka/security/token_roles.h"
 #include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/classic_groups.h"
@@ -20,6 +21,7 @@
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/produce.h"
 #include "sim/kafka/wire/messages/share_groups.h"
+#include "sim/kafka/wire/messages/topics.h"
 
 namespace wt::kafka {
 namespace {
@@ -31,6 +33,7 @@ constexpr Version kFirstAddPartitionsOfBrokers = 4;
 constexpr Version kFirstSyncWithProtocol = 5;
 constexpr Version kFirstOffsetFetchWithGroups = 8;
 constexpr Version kFirstMetadataWithCreationFlag = 4;
+constexpr std::int8_t kLoggerResource = 8;
 
 // The operations that an API needs, in the order in which they are checked. `unknown` means none.
 struct Needs {
@@ -128,11 +131,10 @@ Needs needs_of(const Authorizer& authorizer, const RequestContext& context, cons
       !(sync->protocol_type && sync->protocol_name))
     return {};
   Needs needs = *row;
-  const bool names_transaction = !names.transactional_ids.empty();
   if (const auto* produce = context.request.body.get<ProduceRequest>();
-      produce != nullptr && !(names_transaction && has_transactional_records(*produce)))
+      produce != nullptr && !has_transactional_records(*produce))
     needs.transaction = kNone;
-  if (api == "InitProducerId" && !names_transaction) {
+  if (api == "InitProducerId" && names.transactional_ids.empty()) {
     needs.transaction = kNone;
     if (!authorizer.allows_on_some_topic(Op::write)) needs.cluster = Op::idempotent_write;
   }
@@ -150,7 +152,9 @@ ErrorCode denial_of_request(const Authorizer& authorizer, const RequestContext& 
   };
   if (denies(needs.cluster, Type::cluster, controller::kClusterResourceName))
     return ErrorCode::kClusterAuthorizationFailed;
-  if (denies(needs.transaction, Type::transactional_id, first_of(names.transactional_ids)))
+  const auto* produce = context.request.body.get<ProduceRequest>();
+  const bool lacks_id = produce != nullptr && needs.transaction != kNone && !produce->transactional_id;
+  if (lacks_id || denies(needs.transaction, Type::transactional_id, first_of(names.transactional_ids)))
     return ErrorCode::kTransactionalIdAuthorizationFailed;
   if (denies(needs.group, Type::group, first_of(names.groups))) return ErrorCode::kGroupAuthorizationFailed;
   const auto subscribes_to_denied = [&denies](const auto* heartbeat) {
@@ -175,10 +179,35 @@ bool may_auto_create(const Authorizer& authorizer, const RequestContext& context
          authorizer.check(Op::create, Type::topic, topic);
 }
 
+// A client that gives a topic's name must also be able to describe it, and then learns that it is unknown.
+TopicSet undeletable_topics(const Authorizer& authorizer, const RequestContext& context,
+                            const DeleteTopicsRequest& request) {
+  TopicSet denied;
+  const auto check_by_name = [&](const std::string& name) {
+    const bool exists = context.broker.image().topic(controller::kafka_topic_name(name)) != nullptr;
+    const bool is_visible = authorizer.allows(Op::describe, Type::topic, name);
+    if (((exists || !is_visible) && !authorizer.check(Op::remove, Type::topic, name)) ||
+        !authorizer.check(Op::describe, Type::topic, name))
+      denied.insert(name);
+  };
+  for (const std::string& name : request.topic_names) check_by_name(name);
+  for (const auto& topic : request.topics) {
+    if (topic.name && !topic.name->empty()) {
+      check_by_name(*topic.name);
+    } else if (const std::string name = context.broker.topic_name(topic.topic_id);
+               !name.empty() && !authorizer.check(Op::remove, Type::topic, name)) {
+      denied.insert(name);
+    }
+  }
+  return denied;
+}
+
 TopicSet denied_topics(const Authorizer& authorizer, const RequestContext& context, Op operation,
                        const FaultNames& names) {
   TopicSet denied;
   if (operation == kNone) return denied;
+  if (const auto* deletion = context.request.body.get<DeleteTopicsRequest>())
+    return undeletable_topics(authorizer, context, *deletion);
   const bool adds_partitions = std::string_view(context.request.api->name) == "AddPartitionsToTxn";
   std::string_view last;
   for (const FaultNames::Partition& named : names.partitions) {
@@ -210,9 +239,13 @@ Task<Reply> alter_allowed_configs(const Authorizer& authorizer, Handler handler,
   std::erase_if(body.resources, [&](const auto& resource) {
     const ErrorCode code =
         config_denial(authorizer, Op::alter_configs, resource.resource_type, resource.resource_name);
-    if (code != ErrorCode::kNone)
-      denied.push_back({code, denial_message(code), resource.resource_type, resource.resource_name});
-    return code != ErrorCode::kNone;
+    if (code == ErrorCode::kNone) return false;
+    denied.push_back({code, denial_message(code), resource.resource_type, resource.resource_name});
+    // Kafka's broker denies these two itself, and unlike the controller it gives no message.
+    if (resource.resource_type == static_cast<std::int8_t>(controller::ConfigResourceType::broker) ||
+        resource.resource_type == kLoggerResource)
+      denied.back().error_message.reset();
+    return true;
   });
   return run_and_add(handler, context, request_with(context, std::move(body)), &Response::responses,
                      std::move(denied));
@@ -258,6 +291,7 @@ Task<Reply> run_allowed(const Authorizer& authorizer, Handler handler, RequestCo
 Task<Reply> run_with_acls(Handler handler, RequestContext& context) {
   const Authorizer authorizer(context);
   Reply reply = co_await run_allowed(authorizer, handler, context);
+  if (reply.body) explain_denials(context, reply.body);
   co_return reply;
 }
 

@@ -28,6 +28,7 @@ namespace {
 using Op = AclOperation;
 using Type = AclResourceType;
 
+constexpr ErrorCode kDenied = ErrorCode::kTopicAuthorizationFailed;
 constexpr std::int32_t kNotRequested = std::numeric_limits<std::int32_t>::min();
 
 class Filter {
@@ -89,12 +90,12 @@ class Filter {
       topic.configs.emplace();
     }
   }
-  void apply(DescribeProducersResponse& response) const {
-    for (auto& topic : response.topics) {
-      for (auto& partition : topic.partitions) {
-        if (partition.error_code == ErrorCode::kTopicAuthorizationFailed)
-          partition.error_message = denial_message(partition.error_code);
-      }
+  // A client that has given a topic's id learns its name only if it may describe the topic.
+  void apply(DeleteTopicsResponse& response) const {
+    for (auto& result : response.responses) {
+      if (result.error_code != ErrorCode::kTopicAuthorizationFailed || result.name) continue;
+      const std::string name = context_.broker.topic_name(result.topic_id);
+      if (!hides(Type::topic, name)) result.name = name;
     }
   }
   void apply(DescribeConfigsResponse& response) const {
@@ -209,8 +210,7 @@ class Filter {
         if (!denies(Type::topic, topic.topic_name)) continue;
         topic.topic_id = Uuid();
         for (auto& partition : topic.partitions)
-          partition = {
-              partition.partition_index, -1, 0, -1, ErrorCode::kTopicAuthorizationFailed, std::nullopt};
+          partition = {partition.partition_index, -1, 0, -1, kDenied, denial_message(kDenied)};
       }
     }
   }
@@ -241,7 +241,7 @@ class Filter {
 void filter_response(const Authorizer& authorizer, const RequestContext& context, AnyMessage& response) {
   Filter(authorizer, context)
       .apply_to_any_of<MetadataResponse, DescribeTopicPartitionsResponse, DescribeClusterResponse,
-                       CreateTopicsResponse, DescribeConfigsResponse, DescribeProducersResponse,
+                       CreateTopicsResponse, DeleteTopicsResponse, DescribeConfigsResponse,
                        OffsetFetchResponse, DescribeGroupsResponse, ShareGroupDescribeResponse,
                        StreamsGroupDescribeResponse, ConsumerGroupDescribeResponse, ListGroupsResponse,
                        DescribeTransactionsResponse, ListTransactionsResponse,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -62,17 +63,27 @@ bool is_for(const std::string& claim, const std::vector<std::string>& audiences)
   return audiences.empty() || std::ranges::find_first_of(named, audiences) != named.end();
 }
 
+// Kafka's validator for identity providers also rejects a scope that is listed twice.
+bool is_scope(const boost::json::value& claim, TokenIssuer issuer) {
+  if (!claim.is_array()) return claim.is_string() || claim.is_null() || issuer != TokenIssuer::test;
+  std::set<std::string> distinct;
+  for (const boost::json::value& scope : claim.get_array()) distinct.insert(boost::json::serialize(scope));
+  return issuer == TokenIssuer::test || distinct.size() == claim.get_array().size();
+}
+
 // claims_of_token() gives every claim as text, in which 5 and "5" are the same.
-bool claims_have_their_types(std::string_view token, const std::string& subject_claim) {
+bool claims_have_their_types(std::string_view token, const std::string& subject_claim, TokenIssuer issuer) {
   const std::size_t start = token.find('.') + 1;
   const auto bytes = base64_decode(token.substr(start, token.find('.', start) - start), Base64Alphabet::kUrl);
   if (!bytes) return false;
   boost::system::error_code error;
   const boost::json::value body = boost::json::parse(std::string(bytes->begin(), bytes->end()), error);
   if (!body.is_object()) return false;
-  return std::ranges::all_of(body.get_object(), [&subject_claim](const boost::json::key_value_pair& claim) {
+  return std::ranges::all_of(body.get_object(), [&](const boost::json::key_value_pair& claim) {
     if (claim.key() == subject_claim) return claim.value().is_string();
-    const bool is_time = claim.key() == "exp" || claim.key() == "iat" || claim.key() == "nbf";
+    if (claim.key() == "scope") return is_scope(claim.value(), issuer);
+    const bool is_time =
+        claim.key() == "exp" || claim.key() == "iat" || (claim.key() == "nbf" && issuer != TokenIssuer::test);
     return !is_time || claim.value().is_number() || claim.value().is_null();
   });
 }
@@ -88,13 +99,14 @@ std::optional<Bearer> validate_bearer(std::string_view token, std::string_view k
                                       TokenIssuer issuer) {
   absl::StatusOr<json_text::Object> verified = claims_of_token(token, key);
   if (!verified.ok() && key.empty()) verified = claims_of_token(token, kDefaultTokenSecret);
-  if (!verified.ok() || !claims_have_their_types(token, settings.subject_claim)) return std::nullopt;
+  if (!verified.ok() || !claims_have_their_types(token, settings.subject_claim, issuer)) return std::nullopt;
   json_text::Object& claims = *verified;
   Bearer bearer;
   bearer.principal = claims[settings.subject_claim];
   bearer.expires_ms = time_ms_of(claims["exp"]);
   if (absl::StripAsciiWhitespace(bearer.principal).empty()) return std::nullopt;
   const bool is_provided = issuer == TokenIssuer::identity_provider;
+  if (is_provided) absl::StripAsciiWhitespace(&bearer.principal);
   const std::int64_t skew_ms = is_provided ? kClockSkew_ms : 0;
   if (*bearer.expires_ms + skew_ms <= now_ms) return std::nullopt;
   if (is_provided && (!claims.contains("iat") || time_ms_of(claims["nbf"]) - skew_ms > now_ms))
