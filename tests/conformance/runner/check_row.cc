@@ -1,6 +1,8 @@
 #include "absl/strings/str_cat.h"
 #include "tests/conformance/runner/message.h"
+#include "tests/conformance/runner/permissions.h"
 #include "tests/conformance/runner/run_row.h"
+#include "tests/conformance/runner/share_session.h"
 #include "tests/conformance/runner/variables.h"
 
 namespace wt::conformance {
@@ -37,6 +39,9 @@ void learn_names(const json::object& step, Variables& variables) {
 absl::Status check_step(const json::object& source, const Variables& variables) {
   const absl::StatusOr<json::value> step = variables.fill_in(json::value(source));
   if (!step.ok()) return step.status();
+  if (const json::value* needs = find(*step, "needs")) {
+    if (const auto principals = principals_for(*needs, ""); !principals.ok()) return principals.status();
+  }
   const json::value* api_name = find(*step, "api");
   if (api_name == nullptr || find(*step, "do") != nullptr) return absl::OkStatus();
   if (!api_name->is_string()) return absl::InvalidArgumentError("api is no name");
@@ -56,6 +61,8 @@ absl::Status check_step(const json::object& source, const Variables& variables) 
 
 absl::Status check_row(const Row& row) {
   Variables variables("r000000", 1'600'000'000'000);
+  variables.set("connection", "c1", "");
+  ShareSessionView().define(variables);
   for (std::size_t i = 0; i < row.steps().size(); ++i) {
     const json::object& step = row.steps()[i].get_object();
     learn_names(step, variables);

@@ -10,8 +10,8 @@ namespace wt::conformance {
 namespace {
 
 constexpr std::string_view kSortKeys[] = {
-    "nodeId",         "brokerId",  "apiKey",  "name",      "topic",           "topicId",   "index",
-    "partitionIndex", "partition", "groupId", "topicName", "transactionalId", "producerId"};
+    "nodeId", "brokerId",       "apiKey",    "name",    "topic",           "topicName", "topicId",
+    "index",  "partitionIndex", "partition", "groupId", "transactionalId", "producerId"};
 
 json::string_view key_of(std::string_view name) {
   return {name.data(), name.size()};

@@ -111,6 +111,8 @@ std::vector<StepDifference> Differential::compare(Row& row) {
                          [&](const StepDifference& other) { return other.path() == one.path(); });
     });
   }
+  // The row may be kept, so it should not have the responses that the reference has not repeated.
+  if (found.empty()) ask_reference(row, true);
   return found;
 }
 

@@ -9,6 +9,7 @@
 #include "sim/formats/text/base64.h"
 #include "sim/kafka/wire/codec.h"
 #include "sim/kafka/wire/json/from_json.h"
+#include "tests/conformance/runner/credentials.h"
 #include "tests/conformance/runner/records.h"
 #include "tests/conformance/runner/scram_final.h"
 
@@ -118,8 +119,8 @@ std::optional<absl::StatusOr<std::string>> build_description(const json::object&
   const json::string_view kind = object.begin()->key();
   if (kind == "subscription") return build<Subscription>(content);
   if (kind == "assignment" && content.is_object()) return build<Assignment>(content);
-  if (kind == "scram_final") {
-    absl::StatusOr<std::string> message = scram_final(content);
+  if (kind == "scram_final" || kind == "bearer") {
+    absl::StatusOr<std::string> message = kind == "bearer" ? bearer_message(content) : scram_final(content);
     if (!message.ok()) return message.status();
     return base64_of_text(*message);
   }

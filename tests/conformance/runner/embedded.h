@@ -4,6 +4,7 @@
 //           ConsumerProtocolSubscription and ConsumerProtocolAssignment; {"text": "…"}; {"hex": "…"}.
 //           {"scram_final": {"mechanism", "password", "first", "challenge"}}: what a SCRAM client sends last,
 //           after its message `first` (a text) and the server's `challenge` (as it stands in an answer).
+//           {"bearer": {"claims": {…}}}: what an OAUTHBEARER client sends first (credentials.h).
 // Read:     the same; no bytes stay "".
 #pragma once
 

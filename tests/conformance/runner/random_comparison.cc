@@ -36,11 +36,13 @@ void RandomComparison::work(const RandomRows& rows, std::uint64_t first, int cou
   for (int i = next_++; i < count; i = next_++) {
     Row row = rows.make(first + static_cast<std::uint64_t>(i));
     const std::vector<StepDifference> found = differential.compare(row);
-    if (const StepDifference* unknown = add(row, found)) {
+    const StepDifference* unknown = add(row, found);
+    if (unknown != nullptr && keep_ == Keep::shrunk_differences) {
       const std::vector<StepDifference> left = differential.shrink(row, found, *unknown);
-      keep(std::move(row), left);
+      keep(row, left);
     }
     const std::lock_guard lock(mutex_);
+    if (keep_ == Keep::all_rows) found_.push_back(std::move(row));
     ++done_;
     if ((i + 1) % kReportEvery_rows == 0)
       std::fprintf(stderr, "conformance: %s: %d of %d rows\n", rows.name().c_str(), i + 1, count);

@@ -14,8 +14,9 @@ class RandomComparison {
  public:
   // The reference by connections of its own, for one thread.
   using Reference = std::function<absl::StatusOr<std::unique_ptr<Target>>()>;
-  RandomComparison(Differential::Maker simulation, std::function<std::string()> next_run)
-      : simulation_(std::move(simulation)), next_run_(std::move(next_run)) {}
+  enum class Keep : std::uint8_t { shrunk_differences, all_rows };
+  RandomComparison(Differential::Maker simulation, std::function<std::string()> next_run, Keep keep)
+      : simulation_(std::move(simulation)), next_run_(std::move(next_run)), keep_(keep) {}
 
   // Rows of the seeds from `first` on. As many at once as their kind allows: a real broker mostly lets them
   // wait.
@@ -25,7 +26,7 @@ class RandomComparison {
   std::size_t steps() const { return steps_; }
   // Rows that the reference could not carry out to their end, by the reason.
   const std::map<std::string, int>& broken_rows() const { return broken_rows_; }
-  // How often each kind of difference was seen, and a row for each.
+  // How often each kind of difference was seen, and the rows that were kept.
   const std::map<std::string, int>& kinds() const { return kinds_; }
   const std::vector<Row>& found() const { return found_; }
 
@@ -36,6 +37,7 @@ class RandomComparison {
 
   Differential::Maker simulation_;
   std::function<std::string()> next_run_;
+  Keep keep_;
   std::atomic<int> next_ = 0;
   std::mutex mutex_;  // of all below
   int done_ = 0;

@@ -78,7 +78,7 @@ absl::StatusOr<RandomRows> RandomRows::read_file(const std::string& file, const 
   rows.of_100_ = static_cast<int>(number(fields, "of_100", 0));
   rows.at_once_ = static_cast<int>(number(fields, "at_once", 1));
   if (const json::value* cluster = field(fields, "cluster")) rows.source_["cluster"] = *cluster;
-  absl::StatusOr<ClusterSpec> spec = read_cluster(rows.source_);
+  absl::StatusOr<ClusterSpec> spec = read_cluster(rows.source_, named);
   if (!spec.ok()) return spec.status();
   rows.cluster_ = *std::move(spec);
   rows.cluster_.pulsar = flag(fields, "pulsar");

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "absl/strings/str_cat.h"
+#include "sim/kafka/server/listeners.h"
 
 extern char** environ;
 
@@ -63,7 +64,13 @@ absl::StatusOr<std::unique_ptr<RealCluster>> RealCluster::start(const std::strin
     words.emplace_back("--user");
     words.push_back(absl::StrCat(name, "=", password));
   }
-  words.insert(words.end(), spec.settings.begin(), spec.settings.end());
+  for (const auto& [name, protocol] : spec.listeners) {
+    words.emplace_back("--listener");
+    words.push_back(absl::StrCat(name, ":", protocol));
+  }
+  cluster->further_listeners_ = spec.listeners.size();
+  if (spec.single_controller) words.emplace_back("--single-controller");
+  for (std::string& setting : spec.resolved_settings()) words.push_back(std::move(setting));
   absl::StatusOr<std::string> printed = run_program(words);
   if (!printed.ok()) return printed.status();
   while (!printed->empty() && printed->back() == '\n') printed->pop_back();
@@ -75,7 +82,14 @@ absl::StatusOr<std::unique_ptr<RealCluster>> RealCluster::start(const std::strin
 }
 
 std::unique_ptr<SocketTarget> RealCluster::new_target() const {
-  return std::make_unique<SocketTarget>(addresses_, control_by_command(command_));
+  auto target = std::make_unique<SocketTarget>(addresses_, control_by_command(command_));
+  // The ports of the main listener are followed by the controllers' and then by those of the other listeners.
+  const int brokers = target->broker_count();
+  for (std::size_t listener = 1; listener <= further_listeners_; ++listener) {
+    const int first_port = addresses_.front().port + static_cast<int>(listener + 1) * brokers;
+    target->add(kafka::service_of_listener(listener), consecutive_addresses(first_port, brokers));
+  }
+  return target;
 }
 
 RealCluster::~RealCluster() {

@@ -13,7 +13,7 @@ namespace wt::conformance {
 // Runs `words` as a program; what it prints. Internal when it fails; its messages go to our stderr.
 absl::StatusOr<std::string> run_program(const std::vector<std::string>& words);
 
-// Crash and restart by running `command` with the words "crash" or "restart", and the broker's number.
+// Runs `command` with the word "crash", "stop" or "restart", and the broker's number.
 SocketTarget::Control control_by_command(std::vector<std::string> command);
 
 class RealCluster {
@@ -31,6 +31,7 @@ class RealCluster {
   RealCluster(std::vector<std::string> command) : command_(std::move(command)) {}
   std::vector<std::string> command_;
   std::vector<Address> addresses_;
+  std::size_t further_listeners_ = 0;
   std::unique_ptr<SocketTarget> target_;
 };
 

@@ -9,6 +9,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "tests/conformance/runner/credentials.h"
+#include "tests/conformance/runner/step_fields.h"
 #include "tests/conformance/runner/versions.h"
 
 namespace wt::conformance {
@@ -18,6 +20,16 @@ namespace {
 absl::Status bad(const std::string& file, std::string_view row, std::string_view what) {
   return absl::InvalidArgumentError(absl::StrCat(file, ": row ", absl::string_view(row.data(), row.size()),
                                                  ": ", absl::string_view(what.data(), what.size())));
+}
+
+bool read_texts(const json::value* from, std::map<std::string, std::string>& texts) {
+  if (from == nullptr) return true;
+  if (!from->is_object()) return false;
+  for (const auto& [name, value] : from->get_object()) {
+    if (!value.is_string()) return false;
+    texts.emplace(name, view(value.get_string()));
+  }
+  return true;
 }
 
 json::value with_names(const json::object& row, const json::object& named) {
@@ -38,7 +50,7 @@ absl::StatusOr<Row> read_entry(const json::value& value, const json::object& nam
   Row row;
   row.source = value.get_object();
   row.source["steps"] = *std::move(whole);
-  absl::StatusOr<ClusterSpec> cluster = read_cluster(row.source);
+  absl::StatusOr<ClusterSpec> cluster = read_cluster(row.source, named);
   if (!cluster.ok()) return cluster.status();
   row.cluster = *std::move(cluster);
   return row;
@@ -69,11 +81,14 @@ absl::Status read_file(const std::string& file, const json::object& named, std::
 
 }  // namespace
 
-absl::StatusOr<ClusterSpec> read_cluster(const json::object& row) {
+absl::StatusOr<ClusterSpec> read_cluster(const json::object& row, const json::object& named) {
   ClusterSpec spec;
   const json::value* cluster = row.if_contains("cluster");
   if (cluster == nullptr) return spec;
-  if (!cluster->is_object()) return absl::InvalidArgumentError("cluster is no object");
+  if (cluster->is_string()) cluster = named.if_contains(cluster->get_string());
+  if (cluster == nullptr || !cluster->is_object())
+    return absl::InvalidArgumentError("cluster is neither an object nor the name of one");
+  spec.single_controller = flag(cluster->get_object(), "single_controller");
   if (const json::value* brokers = cluster->get_object().if_contains("brokers")) {
     if (!brokers->is_int64()) return absl::InvalidArgumentError("brokers is no number");
     spec.brokers = static_cast<int>(brokers->get_int64());
@@ -82,14 +97,11 @@ absl::StatusOr<ClusterSpec> read_cluster(const json::object& row) {
     if (!replicated->is_bool()) return absl::InvalidArgumentError("replicated is neither true nor false");
     spec.replicated = replicated->get_bool();
   }
-  const json::value* users = cluster->get_object().if_contains("users");
-  if (users != nullptr && !users->is_object()) return absl::InvalidArgumentError("users is no object");
-  if (users != nullptr) {
-    for (const auto& [name, password] : users->get_object()) {
-      if (!password.is_string()) return absl::InvalidArgumentError("passwords are strings");
-      spec.users.emplace(name, view(password.get_string()));
-    }
-  }
+  if (!read_texts(find(*cluster, "users"), spec.users) ||
+      !read_texts(find(*cluster, "listeners"), spec.listeners))
+    return absl::InvalidArgumentError("users and listeners are objects of strings");
+  if (!spec.users.empty() && !spec.listeners.empty())
+    return absl::InvalidArgumentError("with listeners, users belong into a JAAS config");
   const json::value* config = cluster->get_object().if_contains("config");
   if (config != nullptr && !config->is_object()) return absl::InvalidArgumentError("config is no object");
   if (config != nullptr) {
@@ -109,7 +121,10 @@ absl::StatusOr<json::object> named_steps(const std::string& folder) {
   json::value* steps = content->is_object() ? content->get_object().if_contains("steps") : nullptr;
   if (steps == nullptr || !steps->is_object())
     return absl::InvalidArgumentError(file.string() + ": no object \"steps\"");
-  return std::move(steps->get_object());
+  json::object named = steps->get_object();
+  if (const json::value* clusters = find(*content, "clusters"); clusters != nullptr && clusters->is_object())
+    named.insert(clusters->get_object().begin(), clusters->get_object().end());
+  return named;
 }
 
 absl::StatusOr<json::array> whole_steps(const json::array& steps, const json::object& named) {
@@ -126,7 +141,26 @@ absl::StatusOr<json::array> whole_steps(const json::array& steps, const json::ob
 
 std::string ClusterSpec::text() const {
   return absl::StrCat(brokers, " brokers", settings.empty() ? "" : ", ", absl::StrJoin(settings, ", "),
-                      users.empty() ? "" : ", users", replicated ? ", a replicated log" : "");
+                      users.empty() ? "" : ", users", listeners.empty() ? "" : ", listeners",
+                      replicated ? ", a replicated log" : "");
+}
+
+std::vector<std::string> ClusterSpec::resolved_settings() const {
+  std::vector<std::string> resolved = settings;
+  for (std::string& setting : resolved) setting = with_credentials_folder(setting);
+  return resolved;
+}
+
+std::vector<std::string> ClusterSpec::listener_settings(const std::vector<int>& first_ports) const {
+  if (listeners.empty()) return {};
+  std::string addresses = "listeners=PLAINTEXT://127.0.0.1:0";
+  std::string protocols = "listener.security.protocol.map=PLAINTEXT:PLAINTEXT";
+  auto port = first_ports.begin();
+  for (const auto& [name, protocol] : listeners) {
+    absl::StrAppend(&addresses, ",", name, "://127.0.0.1:", *port++);
+    absl::StrAppend(&protocols, ",", name, ":", protocol);
+  }
+  return {protocols, addresses};
 }
 
 absl::StatusOr<std::vector<Row>> load_rows(const std::string& folder) {

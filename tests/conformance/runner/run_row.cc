@@ -1,17 +1,22 @@
 #include "tests/conformance/runner/run_row.h"
 
 #include "absl/strings/str_cat.h"
+#include "sim/kafka/server/listeners.h"
 #include "tests/conformance/runner/cluster_steps.h"
 #include "tests/conformance/runner/defaults.h"
 #include "tests/conformance/runner/exchange.h"
 #include "tests/conformance/runner/group_log.h"
+#include "tests/conformance/runner/permissions.h"
 #include "tests/conformance/runner/records.h"
+#include "tests/conformance/runner/share_session.h"
 #include "tests/conformance/runner/step_fields.h"
 #include "tests/conformance/runner/variables.h"
 
 namespace wt::conformance {
 
 namespace {
+
+constexpr std::string_view kListenerOfUsers = "TOKENS";
 
 // {"topics[0].errorCode": 0}, or {"brokers#": 2} for a length.
 bool holds(const json::value& condition, const json::value& answer) {
@@ -62,6 +67,7 @@ class RowRun {
 
  private:
   void differ(Difference difference) {
+    difference.path.insert(0, path_prefix_);
     result_.outcome = Outcome::kDiffers;
     result_.differences.push_back({step_, std::move(difference)});
   }
@@ -70,11 +76,17 @@ class RowRun {
     // The expectation is filled in later: it may name what this step saves.
     json::object request_part = source;
     request_part.erase("expect");
+    request_part.erase("withheld");
+    const std::string connection(text(source, "connection", "c1"));
+    variables_.set("connection", json::value(connection), "");
+    share_sessions_[connection].define(variables_);
     const absl::StatusOr<json::value> filled = variables_.fill_in(json::value(request_part));
     if (!filled.ok()) return filled.status();
     const json::object& step = filled->get_object();
+    if (field(step, "needs") != nullptr) return permissions_step(step, source);
     if (field(step, "api") != nullptr && field(step, "do") == nullptr) return request_step(step, source);
     const std::string_view what = text(step, "do");
+    if (what == "connect") return connect_step(step);
     if (what == "receive") return receive_step(step, source);
     if (what == "send_bytes") return bytes_step(step, source);
     if (what == "create_topic") return cluster_.create_topic(step);
@@ -87,6 +99,7 @@ class RowRun {
     }
     const auto broker = static_cast<int>(number(step, "broker", 0));
     if (what == "crash_broker") return target_.crash_broker(broker);
+    if (what == "stop_broker") return target_.stop_broker(broker);
     if (what == "restart_broker") return target_.restart_broker(broker);
     if (what == "move_leader") {
       return target_.move_leader(text(step, "topic"), static_cast<std::int32_t>(number(step, "partition", 0)),
@@ -119,7 +132,9 @@ class RowRun {
   }
 
   absl::StatusOr<ConnectionId> connection_of(const json::object& step) {
-    ConnectionId id{std::string(text(step, "connection", "c1")), default_broker_};
+    ConnectionId id{std::string(text(step, "connection", "c1"))};
+    if (const auto known = described_.find(id.name); known != described_.end()) id = known->second;
+    id.broker = default_broker_;
     const json::value* broker = field(step, "broker");
     if (broker == nullptr) return id;
     if (broker->is_int64()) {
@@ -127,6 +142,64 @@ class RowRun {
       return id;
     }
     return absl::InvalidArgumentError("broker is no number");
+  }
+
+  // Says how later steps make a connection. With `user`, it is made at once.
+  absl::Status connect_step(const json::object& step) {
+    ConnectionId id{std::string(text(step, "connection", "c1")), default_broker_};
+    id.source_address = text(step, "from");
+    id.subject = text(step, "subject");
+    const std::string_view user = text(step, "user");
+    if (const std::string name(text(step, "listener", user.empty() ? "" : kListenerOfUsers)); !name.empty()) {
+      const auto& listeners = row_.cluster.listeners;
+      const auto listener = listeners.find(name);
+      if (listener == listeners.end())
+        return absl::InvalidArgumentError(absl::StrCat("the cluster has no listener ", name));
+      const auto before = static_cast<std::size_t>(std::distance(listeners.begin(), listener));
+      id.service = kafka::service_of_listener(before + 1);
+      id.uses_tls = listener->second.ends_with("SSL");
+    }
+    described_[id.name] = id;
+    return user.empty() ? absl::OkStatus() : log_in(exchange_, id, user);
+  }
+
+  // ---- one request for each principal of permissions.h ----
+
+  absl::Status permissions_step(const json::object& step, json::object& source) {
+    const absl::StatusOr<std::vector<Principal>> principals =
+        principals_for(step.at("needs"), absl::StrCat(options_.run, "-", step_));
+    if (!principals.ok()) return principals.status();
+    absl::Status status = grant(exchange_, *principals);
+    json::object refused = step;
+    refused.erase("until");
+    refused.erase("save");
+    for (std::size_t i = 0; status.ok() && i + 1 < principals->size(); ++i) {
+      const std::string lacking(i == 0 ? "everything" : view(source.at("needs").at(i - 1).as_string()));
+      status = withhold(lacking, (*principals)[i].user, refused, source);
+    }
+    return status.ok() ? request_as(principals->back().user, step, source) : status;
+  }
+
+  absl::Status withhold(const std::string& lacking, const std::string& user, const json::object& step,
+                        json::object& source) {
+    json::value& withheld = source["withheld"];
+    if (!withheld.is_object()) withheld.emplace_object();
+    json::object expectation;
+    if (const json::value* known = field(withheld.get_object(), lacking))
+      expectation[*known == "closed" ? "expect_close" : "expect"] = *known;
+    path_prefix_ = absl::StrCat("without ", lacking, ": ");
+    absl::Status status = request_as(user, step, expectation);
+    path_prefix_.clear();
+    if (expectation.contains("expect_close")) withheld.get_object()[lacking] = "closed";
+    if (expectation.contains("expect")) withheld.get_object()[lacking] = expectation.at("expect");
+    return status;
+  }
+
+  absl::Status request_as(const std::string& user, json::object step, json::object& source) {
+    step["connection"] = user;
+    step["user"] = user;
+    const absl::Status connected = connect_step(step);
+    return connected.ok() ? request_step(step, source) : connected;
   }
 
   // ---- one request, one answer ----
@@ -154,10 +227,12 @@ class RowRun {
         if (flag(step, "no_answer")) exchange_.expect_nothing(*connection);
         return absl::OkStatus();
       }
-      const absl::StatusOr<Answer> answer = exchange_.receive(*connection, wait_of(step));
+      absl::StatusOr<Answer> answer = exchange_.receive(*connection, wait_of(step));
       if (!answer.ok()) return answer.status();
+      drop_incidental_parts(request_of(step).fields, *answer);
       const bool is_settled = until == nullptr || answer->kind != Reply::Kind::kFrame ||
                               holds(*until, answer->message) || target_.now_ms() > give_up_ms;
+      share_sessions_[connection->name].observe(request_of(step).fields, *answer);
       if (is_settled) return judge(step, source, *answer);
       target_.sleep_ms(kPollEvery_ms);
     }
@@ -302,6 +377,9 @@ class RowRun {
   RowResult result_;
   std::size_t step_ = 0;
   int default_broker_ = 1;
+  std::string path_prefix_;  // It names the withheld permission in the differences that are found meanwhile.
+  std::map<std::string, ConnectionId> described_;  // by the connection's name, as are the sessions
+  std::map<std::string, ShareSessionView> share_sessions_;
 };
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include <arpa/inet.h>
 #include <netdb.h>
 #include <netinet/tcp.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -13,6 +15,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/formats/byte_reader.h"
+#include "tests/conformance/runner/credentials.h"
 
 namespace wt::conformance {
 
@@ -20,7 +23,16 @@ namespace {
 
 constexpr std::size_t kLargestFrame_bytes = 256U << 20;
 
-int connect_to(const Address& address) {
+bool bind_to(int fd, const std::string& source_address) {
+  if (source_address.empty()) return true;
+  sockaddr_in source{};
+  source.sin_family = AF_INET;
+  return source_address.starts_with("127.") &&
+         inet_pton(AF_INET, source_address.c_str(), &source.sin_addr) == 1 &&
+         bind(fd, reinterpret_cast<const sockaddr*>(&source), sizeof source) == 0;
+}
+
+int connect_to(const Address& address, const std::string& source_address) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
@@ -28,7 +40,7 @@ int connect_to(const Address& address) {
   int fd = -1;
   for (const addrinfo* at = found; at != nullptr && fd < 0; at = at->ai_next) {
     fd = socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (fd >= 0 && connect(fd, at->ai_addr, at->ai_addrlen) != 0) {
+    if (fd >= 0 && (!bind_to(fd, source_address) || connect(fd, at->ai_addr, at->ai_addrlen) != 0)) {
       ::close(fd);
       fd = -1;
     }
@@ -69,7 +81,22 @@ struct SocketTarget::Connection {
     return true;
   }
 
+  ssize_t write(const std::uint8_t* bytes, std::size_t size) const {
+    if (tls == nullptr) return ::send(fd, bytes, size, MSG_NOSIGNAL);
+    return SSL_write(tls.get(), bytes, static_cast<int>(size));
+  }
+  // Adds what has arrived to `buffered`, and returns false at the end of the stream.
+  bool read() {
+    std::uint8_t piece[65536];
+    ERR_clear_error();
+    const ssize_t n =
+        tls == nullptr ? recv(fd, piece, sizeof piece, 0) : SSL_read(tls.get(), piece, sizeof piece);
+    if (n > 0) buffered.insert(buffered.end(), piece, piece + n);
+    return n > 0 || (tls != nullptr && SSL_get_error(tls.get(), static_cast<int>(n)) == SSL_ERROR_WANT_READ);
+  }
+
   int fd;
+  TlsSession tls;
   std::vector<std::uint8_t> buffered;
 };
 
@@ -93,6 +120,12 @@ absl::StatusOr<std::vector<Address>> parse_addresses(std::string_view text) {
   }
   if (out.empty()) return absl::InvalidArgumentError("no addresses");
   return out;
+}
+
+std::vector<Address> consecutive_addresses(int first_port, int brokers) {
+  std::vector<Address> addresses;
+  for (int port = first_port; port < first_port + brokers; ++port) addresses.push_back({"127.0.0.1", port});
+  return addresses;
 }
 
 SocketTarget::SocketTarget(std::vector<Address> brokers, Control control)
@@ -119,9 +152,15 @@ absl::StatusOr<SocketTarget::Connection*> SocketTarget::open(const ConnectionId&
   std::unique_ptr<Connection>& slot = connections_[id];
   if (slot != nullptr && slot->is_dead()) slot.reset();
   if (slot == nullptr) {
-    const int fd = connect_to(brokers[static_cast<std::size_t>(id.broker - 1)]);
+    const int fd = connect_to(brokers[static_cast<std::size_t>(id.broker - 1)], id.source_address);
     if (fd < 0) return absl::UnavailableError(absl::StrCat("cannot connect to broker ", id.broker));
-    slot = std::make_unique<Connection>(fd);
+    auto connection = std::make_unique<Connection>(fd);
+    if (id.uses_tls) {
+      absl::StatusOr<TlsSession> tls = start_tls(fd, id.subject);
+      if (!tls.ok()) return tls.status();
+      connection->tls = *std::move(tls);
+    }
+    slot = std::move(connection);
   }
   return slot.get();
 }
@@ -131,7 +170,7 @@ absl::Status SocketTarget::send(const ConnectionId& id, const SliceList& bytes) 
   if (!connection.ok()) return connection.status();
   const Slice all = flatten(bytes);
   for (std::size_t sent = 0; sent < all.size();) {
-    const ssize_t n = ::send((*connection)->fd, all.data() + sent, all.size() - sent, MSG_NOSIGNAL);
+    const ssize_t n = (*connection)->write(all.data() + sent, all.size() - sent);
     if (n <= 0) return absl::OkStatus();  // closed already: receive() will say so
     sent += static_cast<std::size_t>(n);
   }
@@ -148,20 +187,22 @@ Reply SocketTarget::receive(const ConnectionId& id, std::int64_t wait_ms) {
     if (connection.take_frame(reply.frame)) return reply;
     const std::int64_t left_ms = give_up_ms - now_ms();
     if (left_ms <= 0 || !wait_readable(connection.fd, left_ms)) return {Reply::Kind::kNothing, {}};
-    std::uint8_t piece[65536];
-    const ssize_t n = recv(connection.fd, piece, sizeof piece, 0);
-    if (n <= 0 || connection.buffered.size() > kLargestFrame_bytes) {
+    if (!connection.read() || connection.buffered.size() > kLargestFrame_bytes) {
       reply = {Reply::Kind::kClosed, Slice::copy_of(connection.buffered)};
       connections_.erase(found);
       return reply;
     }
-    connection.buffered.insert(connection.buffered.end(), piece, piece + n);
   }
 }
 
 absl::Status SocketTarget::crash_broker(int broker) {
   if (!control_) return absl::UnimplementedError("nobody can crash brokers of this target (--control)");
   return control_("crash", broker);
+}
+
+absl::Status SocketTarget::stop_broker(int broker) {
+  if (!control_) return absl::UnimplementedError("nobody can stop brokers of this target (--control)");
+  return control_("stop", broker);
 }
 
 absl::Status SocketTarget::restart_broker(int broker) {

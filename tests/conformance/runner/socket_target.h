@@ -20,9 +20,12 @@ struct Address {
 // "127.0.0.1:9092,127.0.0.1:9093": the brokers 1, 2, …
 absl::StatusOr<std::vector<Address>> parse_addresses(std::string_view text);
 
+// Returns the addresses of `brokers` brokers on the loopback interface, of which each takes the next port.
+std::vector<Address> consecutive_addresses(int first_port, int brokers);
+
 class SocketTarget : public Target {
  public:
-  // `control` carries out "crash" or "restart" of a broker; empty when nobody can.
+  // `control` carries out "crash", "stop" or "restart" of a broker; empty when nobody can.
   using Control = std::function<absl::Status(std::string_view action, int broker)>;
   SocketTarget(std::vector<Address> brokers, Control control);
   // Where its brokers serve others than Kafka's clients.
@@ -36,6 +39,7 @@ class SocketTarget : public Target {
   void close_all() override;
   void sleep_ms(std::int64_t duration_ms) override;
   absl::Status crash_broker(int broker) override;
+  absl::Status stop_broker(int broker) override;
   absl::Status restart_broker(int broker) override;
   // By the admin requests of Kafka: a new order of replicas, then an election of the preferred leader.
   absl::Status move_leader(std::string_view topic, std::int32_t partition, int broker) override;

@@ -20,6 +20,9 @@ struct ConnectionId {
   std::string name;
   int broker = 1;
   Service service = Service::kafka;
+  std::string source_address = {};  // It is a loopback address, or empty for the default one.
+  bool uses_tls = false;
+  std::string subject = {};  // It is that of the client's certificate, or empty without one.
   friend auto operator<=>(const ConnectionId&, const ConnectionId&) = default;
 };
 
@@ -47,6 +50,7 @@ class Target {
 
   // Actions. Unimplemented makes a row "not comparable" instead of different.
   virtual absl::Status crash_broker(int broker) = 0;
+  virtual absl::Status stop_broker(int) { return absl::UnimplementedError("nobody can stop these brokers"); }
   virtual absl::Status restart_broker(int broker) = 0;
   // Makes `broker`, a replica of the partition, its leader, while all replicas are alive.
   virtual absl::Status move_leader(std::string_view topic, std::int32_t partition, int broker) = 0;

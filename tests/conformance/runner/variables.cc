@@ -25,6 +25,17 @@ bool one_of(std::string_view name, std::initializer_list<std::string_view> names
   return false;
 }
 
+// Some denials print the broker's request object, and the wording for an acknowledgement that fails depends
+// on whether the broker tracks those records by batch or by offset.
+bool tells_of_internals(std::string_view message) {
+  for (const std::string_view start :
+       {"Request Request(", "Member is not the owner of", "Batch record not found",
+        "The batch cannot be acknowledged", "The offset cannot be acknowledged"}) {
+    if (message.starts_with(start)) return true;
+  }
+  return false;
+}
+
 // T+5 → 5.
 std::optional<std::int64_t> relative_time(std::string_view text) {
   if (text.size() < 3 || text[0] != 'T' || (text[1] != '+' && text[1] != '-')) return std::nullopt;
@@ -178,13 +189,15 @@ json::value Variables::generalise_text(std::string_view field, std::string_view 
   if (one_of(field, {"host"}) && !text.empty()) return text_value("$host");
   // Nonces and salts are in what SASL answers.
   if (one_of(field, {"clusterId", "authBytes"}) && !text.empty()) return text_value("$string");
+  if (is_message_field(field) && tells_of_internals(text)) return text_value("$string");
   std::string out(text);
   for (const auto& [name, known] : values_) {
     if (name == hidden_ || !known.value.is_string() || known.value.get_string().size() < kShortestName)
       continue;
     const std::string_view value = view(known.value.get_string());
     if (value == text) return text_value("${" + name + "}");
-    if (is_message_field(field)) replace_all(out, value, "${" + name + "}");
+    // The key of a share coordinator contains a topic's id.
+    if (is_message_field(field) || field == "key") replace_all(out, value, "${" + name + "}");
   }
   if (one_of(field, {"topicId", "memberId"}) && text.size() == kZeroId.size() && text != kZeroId &&
       !constants_.contains(out)) {
@@ -208,7 +221,9 @@ json::value Variables::generalise_number(std::string_view field, std::int64_t nu
   }
   if (field == "port" && number > 0) return text_value("$port");
   if (field == "controllerId" && number >= 0) return text_value("$broker");
-  if (field == "sessionId" && number > 0) return text_value("$positive");
+  if (one_of(field, {"sessionId", "throttleTimeMs"}) && number > 0) return text_value("$positive");
+  // A session that ends with its token is shorter in each run.
+  if (field == "sessionLifetimeMs" && number > kDay_ms) return text_value("$positive");
   if (field == "producerId" && number >= 0 && !constants_.contains(std::to_string(number))) {
     return text_value("$nonnegative");
   }

@@ -21,7 +21,7 @@ TEST_CASE("a pattern stands for one of its parts", "[conformance]") {
 TEST_CASE("random rows are the same for the same seed, and can be sent", "[conformance]") {
   const auto kinds = RandomRows::read(WT_SOURCE_DIR "/tests/conformance/kafka/rows");
   REQUIRE(kinds.ok());
-  CHECK(kinds->size() == 5);
+  CHECK(kinds->size() == 6);
   int all = 0;
   for (const RandomRows& rows : *kinds) {
     all += rows.share_of(100);

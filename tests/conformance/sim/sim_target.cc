@@ -1,12 +1,17 @@
 #include "tests/conformance/sim/sim_target.h"
 
 #include "absl/strings/str_split.h"
+#include "harness/config/session_options.h"
 #include "sim/cluster/option_table.h"
 #include "sim/config/warnings.h"
 #include "sim/formats/byte_reader.h"
+#include "sim/kafka/server/controls.h"
+#include "sim/kafka/server/listeners.h"
 
 namespace wt::conformance {
 namespace {
+
+constexpr std::int32_t kFirstListenerPort = 29'092;
 
 absl::Status apply(const std::string& setting, cluster::ClusterOptions& options) {
   const std::size_t equals = setting.find('=');
@@ -35,9 +40,31 @@ absl::Status apply(const std::string& setting, cluster::ClusterOptions& options)
   return absl::OkStatus();
 }
 
+// Settings that concern listeners are read as those of a broker's file are.
+absl::Status apply_with_listeners(const ClusterSpec& spec, cluster::ClusterOptions& options) {
+  harness::SessionOptions session;
+  session.cluster = options;
+  std::vector<std::string> settings = spec.listener_settings(std::vector<int>(spec.listeners.size()));
+  for (std::string& setting : spec.resolved_settings()) settings.push_back(std::move(setting));
+  for (const std::string& setting : settings) {
+    const std::pair<std::string, std::string> parts = absl::StrSplit(setting, absl::MaxSplits('=', 1));
+    absl::Status applied = harness::apply_broker_config(session, parts.first, parts.second);
+    if (!applied.ok()) return applied;
+  }
+  options = std::move(session.cluster);
+  return absl::OkStatus();
+}
+
 }  // namespace
 
-SimTarget::SimTarget(const cluster::ClusterOptions& options) : cluster_(options), commands_(cluster_) {
+SimTarget::SimTarget(const cluster::ClusterOptions& options, std::size_t further_listeners)
+    : cluster_(options), commands_(cluster_) {
+  // Outside the simulation, the sockets give these listeners the addresses that brokers advertise.
+  std::int32_t port = kFirstListenerPort;
+  for (std::size_t listener = 1; listener <= further_listeners; ++listener) {
+    for (std::int32_t broker = 1; broker <= options.brokers; ++broker)
+      cluster_.set_broker_address(broker, "127.0.0.1", port++, kafka::service_of_listener(listener));
+  }
   cluster_.start();
   cluster_.kernel().run_ready();
 }
@@ -50,17 +77,23 @@ absl::StatusOr<std::unique_ptr<SimTarget>> SimTarget::start(const ClusterSpec& s
   options.replicated = options.crash_by_session = spec.replicated;
   options.security.users = spec.users;
   if (!spec.users.empty()) options.security.protocol = cluster::SecurityProtocol::sasl_plaintext;
-  for (const std::string& setting : spec.settings) {
-    const absl::Status applied = apply(setting, options);
-    if (!applied.ok()) return applied;
+  if (spec.listeners.empty()) {
+    for (const std::string& setting : spec.settings) {
+      const absl::Status applied = apply(setting, options);
+      if (!applied.ok()) return applied;
+    }
+  } else if (absl::Status applied = apply_with_listeners(spec, options); !applied.ok()) {
+    return applied;
   }
-  return std::unique_ptr<SimTarget>(new SimTarget(options));
+  return std::unique_ptr<SimTarget>(new SimTarget(options, spec.listeners.size()));
 }
 
 absl::Status SimTarget::send(const ConnectionId& connection, const SliceList& bytes) {
+  if (connection.uses_tls) return absl::UnimplementedError("TLS exists only over sockets");
   Open& open = open_[connection];
   if (open.id != 0 && !open.closed) take(open);
   if (open.id == 0 || open.closed) {
+    cluster_.controls().next_client_host = connection.source_address;
     const auto id = cluster_.streams().external_connect(
         cluster_.outside_node(), cluster_.broker_node(connection.broker), connection.service);
     if (!id.ok()) return id.status();
@@ -133,6 +166,14 @@ absl::Status SimTarget::do_command(const std::string& command) {
 
 absl::Status SimTarget::crash_broker(int broker) {
   return do_command(R"({"do":"crash_broker","broker":)" + std::to_string(broker) + "}");
+}
+
+absl::Status SimTarget::stop_broker(int broker) {
+  absl::Status status = do_command(R"({"do":"stop_broker","broker":)" + std::to_string(broker) + "}");
+  // The other targets return only when the broker has ended.
+  constexpr std::int64_t kShutdown_ms = 1000;
+  sleep_ms(kShutdown_ms);
+  return status;
 }
 
 absl::Status SimTarget::restart_broker(int broker) {

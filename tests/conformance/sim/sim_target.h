@@ -23,6 +23,7 @@ class SimTarget final : public Target {
   void close_all() override;
   void sleep_ms(std::int64_t duration_ms) override;
   absl::Status crash_broker(int broker) override;
+  absl::Status stop_broker(int broker) override;
   absl::Status restart_broker(int broker) override;
   absl::Status move_leader(std::string_view topic, std::int32_t partition, int broker) override;
 
@@ -31,7 +32,7 @@ class SimTarget final : public Target {
   cluster::Cluster& cluster() { return cluster_; }
 
  private:
-  explicit SimTarget(const cluster::ClusterOptions& options);
+  SimTarget(const cluster::ClusterOptions& options, std::size_t further_listeners);
   struct Open {
     wt::ConnectionId id = 0;
     std::vector<std::uint8_t> buffered;

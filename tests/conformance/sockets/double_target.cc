@@ -1,9 +1,11 @@
 #include "tests/conformance/sockets/double_target.h"
 
 #include <functional>
+#include <random>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
+#include "sim/kafka/server/listeners.h"
 #include "sim/network/http_server.h"
 
 namespace wt::conformance {
@@ -30,11 +32,28 @@ DoubleTarget::DoubleTarget(std::unique_ptr<wavetank::Cluster> cluster, std::vect
     : SocketTarget(std::move(addresses), nullptr), cluster_(std::move(cluster)) {}
 
 absl::StatusOr<std::unique_ptr<DoubleTarget>> DoubleTarget::start(const ClusterSpec& spec) {
+  // The library tells only the ports of the main listener, so the others are chosen here, and may be taken.
+  constexpr int kAttempts = 10;
+  constexpr int kFirstPort = 21'000;
+  constexpr int kPorts = 10'000;
+  std::random_device random;
+  std::vector<int> ports(spec.listeners.size());
+  for (int attempt = 1;; ++attempt) {
+    for (int& port : ports) port = kFirstPort + static_cast<int>(random() % kPorts);
+    absl::StatusOr<std::unique_ptr<DoubleTarget>> target = start(spec, ports);
+    if (target.ok() || ports.empty() || attempt == kAttempts) return target;
+  }
+}
+
+absl::StatusOr<std::unique_ptr<DoubleTarget>> DoubleTarget::start(const ClusterSpec& spec,
+                                                                  const std::vector<int>& listener_ports) {
   wavetank::Options options;
   options.brokers = spec.brokers;
   options.log_kind = spec.replicated ? wavetank::LogKind::replicated : wavetank::LogKind::shared;
   options.crash_by_session = spec.replicated;
-  for (const std::string& setting : spec.settings) {
+  std::vector<std::string> settings = spec.listener_settings(listener_ports);
+  for (std::string& setting : spec.resolved_settings()) settings.push_back(std::move(setting));
+  for (const std::string& setting : settings) {
     const std::size_t equals = setting.find('=');
     if (equals == std::string::npos) return absl::InvalidArgumentError("no setting: " + setting);
     const std::string key = setting.substr(0, equals);
@@ -53,7 +72,7 @@ absl::StatusOr<std::unique_ptr<DoubleTarget>> DoubleTarget::start(const ClusterS
   if (!spec.users.empty()) options.security_protocol = wavetank::SecurityProtocol::sasl_plaintext;
   std::unique_ptr<wavetank::Cluster> cluster;
   const absl::Status started = guarded([&] { cluster = std::make_unique<wavetank::Cluster>(options); });
-  if (!started.ok()) return absl::UnimplementedError(started.message());
+  if (!started.ok()) return started;
   absl::StatusOr<std::vector<Address>> addresses = parse_addresses(cluster->kafka_bootstrap());
   if (!addresses.ok()) return addresses.status();
   const absl::StatusOr<std::vector<Address>> pulsar = parse_url(cluster->pulsar_url());
@@ -61,6 +80,8 @@ absl::StatusOr<std::unique_ptr<DoubleTarget>> DoubleTarget::start(const ClusterS
   auto target = std::unique_ptr<DoubleTarget>(new DoubleTarget(std::move(cluster), *std::move(addresses)));
   if (pulsar.ok()) target->add(Service::pulsar, *pulsar);
   if (admin.ok()) target->add(kHttpService, *admin);
+  for (std::size_t i = 0; i < listener_ports.size(); ++i)
+    target->add(kafka::service_of_listener(i + 1), consecutive_addresses(listener_ports[i], spec.brokers));
   return target;
 }
 
@@ -75,6 +96,10 @@ void DoubleTarget::sleep_ms(std::int64_t duration_ms) {
 
 absl::Status DoubleTarget::crash_broker(int broker) {
   return guarded([&] { cluster_->crash(broker); });
+}
+
+absl::Status DoubleTarget::stop_broker(int broker) {
+  return guarded([&] { cluster_->stop(broker); });
 }
 
 absl::Status DoubleTarget::restart_broker(int broker) {

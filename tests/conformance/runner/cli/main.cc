@@ -273,7 +273,9 @@ class Program {
     const absl::StatusOr<std::vector<RandomRows>> kinds = RandomRows::read(settings_.rows);
     if (!kinds.ok()) return trouble(kinds.status());
     const auto simulation = [](const ClusterSpec& spec) { return SimTarget::start(spec, 1); };
-    RandomComparison comparison(simulation, random_run);
+    using Keep = RandomComparison::Keep;
+    RandomComparison comparison(simulation, random_run,
+                                settings_.record ? Keep::all_rows : Keep::shrunk_differences);
     for (const RandomRows& rows : *kinds) {
       if (!has_word(rows.name(), settings_.filter)) continue;
       const int count = settings_.filter.empty() ? rows.share_of(settings_.random) : settings_.random;
@@ -372,7 +374,9 @@ class Program {
   }
   template <class Started>
   RowResult run_in(Row& row, const absl::StatusOr<std::unique_ptr<Started>>& target) const {
-    if (!target.ok()) return {Outcome::kNotComparable, std::string(target.status().message()), {}};
+    const std::string failure(target.status().message());
+    if (absl::IsUnimplemented(target.status())) return {Outcome::kNotComparable, failure, {}};
+    if (!target.ok()) return {Outcome::kDiffers, "", {{0, {"(start)", "a cluster", failure}}}};
     RowResult result = ask(row, **target);
     if (const std::string finding = (*target)->finding(); !finding.empty()) {
       result.outcome = Outcome::kDiffers;
@@ -451,7 +455,8 @@ int main(int argc, char** argv) {
       ->check(CLI::IsMember({"simulation", "sockets", "real-kafka"}))
       ->capture_default_str();
   app.add_option("--bootstrap", settings.bootstrap, "host:port of brokers 1, 2, …, separated by commas");
-  app.add_option("--control", settings.control, "command to which 'crash N' or 'restart N' is added");
+  app.add_option("--control", settings.control,
+                 "command to which 'crash N', 'stop N' or 'restart N' is added");
   app.add_option("--with", settings.with,
                  "key=value of server.properties that the brokers of --bootstrap have");
   app.add_option("--real-kafka", settings.starter, "program that starts a real Kafka")->capture_default_str();
@@ -462,7 +467,8 @@ int main(int argc, char** argv) {
   app.add_option("--random", settings.random,
                  "make this many rows by chance and compare the simulation with what --against names");
   app.add_option("--seed", settings.seed, "of the first random row")->capture_default_str();
-  app.add_option("--into", settings.into, "write the random rows that differ to this file");
+  app.add_option("--into", settings.into,
+                 "write the random rows that differ to this file, or with --record all");
   app.add_flag("--record", settings.record, "write what the target answers into the row files");
   app.add_flag("--tidy", settings.tidy, "write the row files again, without what may be left out");
   app.add_flag("--list", settings.list, "print the rows' names");
