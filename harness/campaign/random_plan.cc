@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/campaign/campaign.h"
+#include "harness/campaign/extensions.h"
 #include "harness/campaign/share_plan.h"
 #include "harness/campaign/storage_plan.h"
 #include "sim/faults/points.h"
@@ -629,8 +630,18 @@ class Plan {
 
 }  // namespace
 
+Scenario basic_plan(std::uint64_t seed) {
+  return with_share_consumers(Plan(seed).make(), seed);
+}
+
+Scenario extended(Scenario plan, std::uint64_t seed) {
+  for (const auto extend : {&with_streams_members, &with_outage, &with_table, &with_administration})
+    plan = extend(std::move(plan), seed);
+  return plan;
+}
+
 Trial random_trial(std::uint64_t seed) {
-  return {"seed " + std::to_string(seed), with_share_consumers(Plan(seed).make(), seed)};
+  return {"seed " + std::to_string(seed), extended(basic_plan(seed), seed)};
 }
 
 }  // namespace wt::harness::campaign

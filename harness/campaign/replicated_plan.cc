@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/campaign/campaign.h"
-#include "harness/campaign/plan_builder.h"
+#include "harness/campaign/extensions.h"
 #include "harness/journal/json_access.h"
 #include "sim/faults/points.h"
 
@@ -40,7 +40,7 @@ class ReplicatedPlan : PlanBuilder {
 
   Scenario make() {
     do {
-      plan() = random_trial(random().next() >> 1).scenario;
+      plan() = basic_plan(random().next() >> 1);
     } while (needs_shared_log(plan()));
     choose_cluster();
     for (Step& step : std::exchange(plan().steps, {})) {
@@ -156,7 +156,7 @@ class ReplicatedPlan : PlanBuilder {
 }  // namespace
 
 Trial replicated_trial(std::uint64_t seed) {
-  return {"seed " + std::to_string(seed), ReplicatedPlan(seed).make()};
+  return {"seed " + std::to_string(seed), extended(ReplicatedPlan(seed).make(), seed)};
 }
 
 }  // namespace wt::harness::campaign

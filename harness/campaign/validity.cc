@@ -17,6 +17,9 @@ namespace {
 
 using cluster::json::object;
 using cluster::json::value;
+using json_access::items;
+using json_access::member;
+using json_access::texts_at;
 using scenario::Scenario;
 using scenario::Step;
 using Flaws = std::set<std::string>;
@@ -36,21 +39,27 @@ class Inventory {
   struct Topic {
     std::int64_t partitions = 1;
     bool compacted = false;
+    std::int64_t requested_partitions = 0;  // CreatePartitions may raise the count to this.
   };
 
   explicit Inventory(const Scenario& scenario) : options_(scenario.options) {
+    const auto version = options_.features.find("transaction.version");
+    has_old_transactions_ = version != options_.features.end() && version->second < 2;
     for (const Step& step : scenario.steps) {
       const std::string name = text_at(step.call, "name");
       if (step.word() == "add_client") clients_.insert(name);
       if (step.word() == "create_topic")
         topics_.try_emplace(name, Topic{number_at(step.call, "partitions", options_.default_partitions)});
       if (scenario::compacts(step.call) && topics_.contains(name)) topics_.at(name).compacted = true;
+      note_client(step.call);
+      note_request(step.call);
     }
   }
 
   Flaws flaws_of(const Step& step) const {
     Flaws flaws;
     for_each_call(step.call, [&](const object& call) { check_partition(call, flaws); });
+    check_client(step.call, flaws);
     check_nodes(step.call, flaws);
     check_fault(step, flaws);
     return flaws;
@@ -72,6 +81,43 @@ class Inventory {
   }
 
  private:
+  static object body_of(const object& call, std::string_view api) {
+    if (text_at(call, "do") != "request" || text_at(call, "api") != api) return {};
+    return cluster::parse_object(text_at(call, "body")).value_or(object());
+  }
+  void note_request(const object& call) {
+    const object growth = body_of(call, "CreatePartitions");
+    for (const value& wanted : items(member(growth, "topics"))) {
+      const auto topic = topics_.find(text_at(wanted, "name"));
+      if (topic == topics_.end()) continue;
+      std::int64_t& count = topic->second.requested_partitions;
+      count = std::max(count, number_at(wanted, "count"));
+    }
+    const object features = body_of(call, "UpdateFeatures");
+    for (const value& update : items(member(features, "featureUpdates"))) {
+      if (text_at(update, "feature") == "transaction.version" && number_at(update, "maxVersionLevel") < 2)
+        has_old_transactions_ = true;
+    }
+  }
+  void note_client(const object& call) {
+    const value& consumer = member(call, "kafka_consumer");
+    if (text_at(consumer, "protocol") == "streams")
+      topologies_.try_emplace(text_at(consumer, "group"), texts_at(consumer, "topics"));
+    if (call.contains("pulsar_consumer")) subscribed_.insert(text_at(call.at("pulsar_consumer"), "topic"));
+  }
+  // The coordinator refuses a second topology, and a Pulsar consumer does not look for added partitions.
+  void check_client(const object& call, Flaws& flaws) const {
+    const value& consumer = member(call, "kafka_consumer");
+    const std::string group = text_at(consumer, "group");
+    if (text_at(consumer, "protocol") == "streams" && topologies_.at(group) != texts_at(consumer, "topics"))
+      flaws.insert("second topology of " + group);
+    const object growth = body_of(call, "CreatePartitions");
+    for (const value& wanted : items(member(growth, "topics"))) {
+      const std::string topic = text_at(wanted, "name");
+      if (subscribed_.contains(topic)) flaws.insert("partition without a subscription in " + topic);
+    }
+  }
+
   // A topic that no step creates is created by the first client that uses it.
   Topic topic_of(const object& call) const {
     const auto topic = topics_.find(text_at(call, "topic"));
@@ -90,7 +136,9 @@ class Inventory {
     if (name.empty()) return;
     const Topic topic = topic_of(call);
     const std::int64_t partition = number_at(call, "partition", 0);
-    if (partition >= topic.partitions) flaws.insert(absl::StrCat("missing partition ", name, "-", partition));
+    const bool is_single_send = text_at(call, "do") == "send" && call.contains("client");
+    if (partition >= std::max(topic.partitions, is_single_send ? topic.requested_partitions : 0))
+      flaws.insert(absl::StrCat("missing partition ", name, "-", partition));
     if (topic.compacted && text_at(call, "do") == "send" && !call.contains("key"))
       flaws.insert("missing key in " + name);
   }
@@ -128,8 +176,7 @@ class Inventory {
     if (loses_data != nullptr && *loses_data == true && options_.ack_quorum < 2)
       flaws.insert("loss of the only copy of an entry");
     // Before version 2 of transactions, a late EndTxn ends the next transaction, in Kafka too.
-    const auto version = options_.features.find("transaction.version");
-    if (version == options_.features.end() || version->second >= 2) return;
+    if (!has_old_transactions_) return;
     const std::string action = text_at(step.call, "action");
     const std::string api = text_at(step.call, "api");
     if (text_at(step.call, "point") == "kafka.request.received" && (action == "delay" || action == "hold") &&
@@ -140,6 +187,9 @@ class Inventory {
   const cluster::ClusterOptions& options_;
   std::map<std::string, Topic> topics_;
   std::set<std::string> clients_;
+  std::set<std::string> subscribed_;                            // These topics have Pulsar consumers.
+  std::map<std::string, std::vector<std::string>> topologies_;  // The first of each streams group counts.
+  bool has_old_transactions_ = false;
 };
 
 }  // namespace

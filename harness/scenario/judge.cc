@@ -141,10 +141,11 @@ class Ending {
       stage_.execute(object{{"do", "resume_client"}, {"client", client.at("name")}});
   }
 
-  // Also one that was still shutting down when everything else was healed.
+  // A broker may also finish its shutdown, or learn that it was unregistered, after everything was healed.
   void start_brokers() {
     for (const std::int32_t broker : cluster_.broker_ids()) {
       if (cluster_.status(broker) == cluster::BrokerStatus::down ||
+          cluster_.broker(broker)->follower().unregistered() ||
           (cluster_.storage().runs_with_overrides(broker) && !cluster_.broker(broker)->follower().ready()))
         stage_.execute(object{{"do", "restart_broker"}, {"broker", broker}});
     }

@@ -221,7 +221,7 @@ class Player {
     if (!stage_.outsiders_done()) stage_.wait([this] { return stage_.outsiders_done(); }, kNever_ns);
     check_rules();  // all of them are removed now
     for (const Background& one : background_) {
-      if (!one.answer) note_written(*one.step, one.begun, nullptr);
+      if (!one.answer) note_result(*one.step, one.begun, nullptr);
     }
     Judgement judgement = judge(stage_, history_, witness_.known(),
                                 step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns);
@@ -290,7 +290,7 @@ class Player {
     } else if (work.answer) {
       expect(step, line_, *work.answer);
     } else {
-      note_written(step, work.begun, nullptr);
+      note_result(step, work.begun, nullptr);
     }
   }
 
@@ -305,11 +305,11 @@ class Player {
   }
 
   void take(Background& work, object answer) {
-    note_written(*work.step, work.begun, &answer);
+    note_result(*work.step, work.begun, &answer);
     work.answer = std::move(answer);
   }
-  void note_written(const Step& step, clients::History::Moment begun, const object* answer) {
-    if (step.word() == "write_records") witness_.see_written(step, begun, answer, cluster_);
+  void note_result(const Step& step, clients::History::Moment begun, const object* answer) {
+    witness_.see_result(step, begun, answer, cluster_);
   }
   // Takes the answer when it is there by now.
   void look_for_answer(Background& work) {

@@ -5,6 +5,7 @@
 #include "harness/journal/json_access.h"
 #include "sim/broker/settings.h"
 #include "sim/cluster/commands/record_schema.h"
+#include "sim/clients/history_removals.h"
 #include "sim/controller/names.h"
 
 namespace wt::harness::scenario {
@@ -96,6 +97,17 @@ void Witness::see(const Step& step, const cluster::Cluster& cluster) {
   // What it has taken away stays away when the policy changes.
   if (step.word() == "set_configs") note_cleaners(cluster, history_.last, known_);
   if (compacts(step.call)) known_.compacted.insert(topic_at(step.call, "name"));
+}
+
+void Witness::see_result(const Step& step, History::Moment begun, const object* answer,
+                         cluster::Cluster& cluster) {
+  const std::string word = step.word();
+  if (word == "write_records") see_written(step, begun, answer, cluster);
+  if (word == "reset" && answer != nullptr && !answer->contains("error"))
+    known_.resets.push_back({begun, ++history_.last});
+  if (word != "compact_topic") return;
+  History::Moment& until = known_.copies_change_until[topic_at(step.call, "topic")];
+  until = std::max(until, answer == nullptr ? clients::kEndOfRun : ++history_.last);
 }
 
 void Witness::see_written(const Step& step, History::Moment begun, const object* answer,

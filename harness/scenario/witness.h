@@ -18,12 +18,15 @@ class Witness {
 
   // Before a step is carried out: which topics it deletes or has compacted.
   void see(const Step& step, const cluster::Cluster& cluster);
-  // Records that were written without a client since `begun`. `answer`: null when there is none.
-  void see_written(const Step& step, clients::History::Moment begun, const cluster::json::object* answer,
-                   cluster::Cluster& cluster);
+  // Notes what a step has done since `begun`. The answer is null if there is none yet.
+  void see_result(const Step& step, clients::History::Moment begun, const cluster::json::object* answer,
+                  cluster::Cluster& cluster);
   const clients::Audit& known() const noexcept { return known_; }
 
  private:
+  void see_written(const Step& step, clients::History::Moment begun, const cluster::json::object* answer,
+                   cluster::Cluster& cluster);
+
   clients::History& history_;
   clients::Audit known_;
   std::optional<std::uint32_t> outsider_;  // who writes without a client, in the history

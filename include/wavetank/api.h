@@ -134,7 +134,8 @@ struct KafkaConsumer {
   std::optional<std::string> instance_id{};
   // As `client.rack`.
   std::optional<std::string> rack{};
-  // As `group.protocol`. It is one of classic, consumer. The default is classic.
+  // As `group.protocol`. With `streams`, each partition is a stateless task. It is one of classic, consumer,
+  // streams. The default is classic.
   std::optional<std::string> protocol{};
   // As `isolation.level`. It is one of read_uncommitted, read_committed. The default is read_uncommitted.
   std::optional<std::string> isolation{};

@@ -81,8 +81,11 @@ export interface KafkaConsumer {
   instance_id?: string;
   /** As `client.rack`. */
   rack?: string;
-  /** As `group.protocol`. It is one of classic, consumer. The default is classic. */
-  protocol?: 'classic' | 'consumer';
+  /**
+   * As `group.protocol`. With `streams`, each partition is a stateless task. It is one of classic, consumer,
+   * streams. The default is classic.
+   */
+  protocol?: 'classic' | 'consumer' | 'streams';
   /** As `isolation.level`. It is one of read_uncommitted, read_committed. The default is read_uncommitted. */
   isolation?: 'read_uncommitted' | 'read_committed';
   /** As `auto.offset.reset`. It is one of earliest, latest, none. The default is earliest. */

@@ -61,6 +61,7 @@ class DeliveryJudge {
       check_compacted_reads(got);
       if (subscription.order != Order::none) check_order(subscription, got);
       if (subscription.from_start) check_completeness(subscription, got);
+      if (subscription.from_start) check_last_values(subscription, got);
     }
   }
 
@@ -267,6 +268,58 @@ class DeliveryJudge {
       found_.emplace("undelivered", "The subscription '" + name +
                                         "' has no backlog, and none of its consumers has got '" +
                                         std::string(value) + "' of " + where_ + ".");
+    }
+  }
+
+  // Returns the write that decides each key for Kafka's consumers, including tombstones that have expired. A
+  // key is left out if that write is unknown, was deleted, or came too late for a subscription.
+  std::map<std::string_view, const History::Write*> last_writes(std::int64_t end) const {
+    const auto start = audit_.log_starts.find(place_);
+    std::map<std::string_view, const History::Write*> last;
+    for (const auto& [offset, record] : removals_.records_in(place_)) {
+      const History::Write* const write = record.write;
+      if (write == nullptr) last.clear();  // It may have any key.
+      if (write == nullptr || !write->key) continue;
+      if (!record.audited_as_committed && writes_.fate_of(*write) != Fate::done) continue;
+      last[*write->key] = write;
+      if (offset >= end || (start != audit_.log_starts.end() && offset < start->second))
+        last.erase(*write->key);
+    }
+    for (const History::Write* const write : writes_.writes_in(place_)) {
+      const bool may_have_expired_unseen = write->tombstone && write->offset < 0;
+      if (write->key && may_have_expired_unseen) last.erase(*write->key);
+    }
+    return last;
+  }
+  // Pulsar's compaction removes a tombstone at once, and does not apply it to the other protocol's messages.
+  bool may_miss_deletion(const Delivery& one, const History::Write& deletion) const {
+    const History::Write* const write = write_of(one.value);
+    if (write == nullptr ||
+        history_.clients[write->client].publishes != history_.clients[deletion.client].publishes)
+      return true;
+    const auto until = audit_.copies_change_until.find(place_.first);
+    return until != audit_.copies_change_until.end() && (!one.by_owner || one.asked < until->second);
+  }
+
+  // A table that a subscription fills from a compacted topic must end like that of a Kafka consumer.
+  void check_last_values(const History::Subscription& subscription, const std::vector<const Delivery*>& got) {
+    const auto end = audit_.acknowledged.find({subscription.name, place_});
+    if (end == audit_.acknowledged.end() || !audit_.compacted.contains(place_.first)) return;
+    std::map<std::string_view, const Delivery*> table;
+    for (const Delivery* const one : got) {
+      if (!one->own_key) continue;
+      const Delivery*& last = table[*one->own_key];
+      if (last == nullptr || last->id <= one->id) last = one;
+    }
+    for (const auto& [key, write] : last_writes(end->second)) {
+      const Delivery* const last = table[key];
+      if (last == nullptr ? write->value.empty() : last->value == write->value) continue;
+      if (subscription.compacted && write->value.empty() && may_miss_deletion(*last, *write)) continue;
+      found_.emplace("stale", "The subscription '" + subscription.name + "' ends with " +
+                                  (last == nullptr ? "no value" : "'" + last->value + "'") +
+                                  " for the key '" + std::string(key) + "' of " + where_ +
+                                  ", and Kafka's consumers with " +
+                                  (write->tombstone ? "none." : "'" + write->value + "'."));
     }
   }
 

@@ -14,7 +14,6 @@ constexpr const char* kProtocolType = "consumer";
 constexpr const char* kAssignor = "range";
 constexpr std::int16_t kContentVersion = 0;
 constexpr std::int32_t kNoUserData = -1;
-constexpr std::int32_t kLeavingEpoch = -1;
 
 void write_text(ByteWriter& writer, const std::string& text) {
   writer.i16(static_cast<std::int16_t>(text.size()));
@@ -78,25 +77,30 @@ GroupMember::GroupMember(Process& process, const Surroundings& surroundings, con
 
 Task<void> GroupMember::run() {
   while (failure_ == ErrorCode::kNone && !left_) {
-    bool member = false;
-    if (options_.consumer_protocol) {
-      member = co_await report();
-    } else {
-      member = co_await join();
-    }
+    bool member = co_await call_in(false);
     while (member && !left_) {
       co_await process_.sleep(interval_ns_);
       if (left_) break;
-      if (options_.consumer_protocol) {
-        member = co_await report();
-      } else {
-        member = co_await beat();
-      }
+      member = co_await call_in(true);
     }
     placed_ = false;
     if (failure_ == ErrorCode::kNone) co_await process_.sleep(kRetryBackoff_ns);
   }
   changed_.notify_all();
+}
+
+Task<bool> GroupMember::call_in(bool is_member) {
+  if (options_.protocol == GroupProtocol::consumer) return report();
+  if (options_.protocol == GroupProtocol::streams) return report_tasks();
+  return is_member ? beat() : join();
+}
+
+void GroupMember::choose_id() {
+  if (!id_.empty()) return;
+  RandomStream& random = process_.random("client.member"_label);
+  const std::uint64_t high = random.next();
+  const std::uint64_t low = random.next();
+  id_ = Uuid::from_halves(high, low).text();
 }
 
 Task<bool> GroupMember::wait_for_partitions(TimeNs deadline_ns) {
@@ -121,7 +125,7 @@ void GroupMember::take_refusal(ErrorCode error) {
       break;  // it joins again as who it is
     case ErrorCode::kUnknownMemberId:
     case ErrorCode::kFencedMemberEpoch:
-      if (!options_.consumer_protocol) id_.clear();
+      if (options_.protocol == GroupProtocol::classic) id_.clear();
       generation_ = 0;
       partitions_.clear();
       break;
@@ -135,7 +139,11 @@ Task<void> GroupMember::leave(KafkaClient& client) {
   left_ = true;
   placed_ = false;
   if (id_.empty()) co_return;
-  if (options_.consumer_protocol) {
+  if (options_.protocol == GroupProtocol::streams) {
+    co_await leave_streams_group(client);
+    co_return;
+  }
+  if (options_.protocol == GroupProtocol::consumer) {
     kafka::ConsumerGroupHeartbeatRequest request;
     request.group_id = options_.group;
     request.member_id = id_;
@@ -287,12 +295,7 @@ Task<bool> GroupMember::finds_change() {
 // --- consumer protocol ---
 
 Task<bool> GroupMember::report() {
-  if (id_.empty()) {
-    RandomStream& random = process_.random("client.member"_label);
-    const std::uint64_t high = random.next();
-    const std::uint64_t low = random.next();
-    id_ = Uuid::from_halves(high, low).text();
-  }
+  choose_id();
   kafka::ConsumerGroupHeartbeatRequest request;
   request.group_id = options_.group;
   request.member_id = id_;

@@ -1,7 +1,8 @@
 // A member of a consumer group: joins, keeps its place with heartbeats, joins again when it must.
 //
 // With the classic protocol the member that leads the group assigns partitions by range; with the consumer
-// protocol (KIP-848) the broker assigns them.
+// protocol (KIP-848) the broker assigns them. A member of a streams group (KIP-1071) has a stateless topology
+// with one subtopology for each topic, so each of its tasks is one partition.
 #pragma once
 
 #include <map>
@@ -19,12 +20,14 @@ namespace wt::clients {
 
 using TopicPartition = std::pair<std::string, std::int32_t>;
 
+enum class GroupProtocol : std::uint8_t { classic, consumer, streams };
+
 struct MemberOptions {
   std::string client_id;
   std::string group;
   std::vector<std::string> topics;
   std::string instance_id;  // of a static member; empty: none
-  bool consumer_protocol = false;
+  GroupProtocol protocol = GroupProtocol::classic;
   std::int32_t session_timeout_ms = 45'000;
   std::int32_t rebalance_timeout_ms = 300'000;
 };
@@ -41,7 +44,7 @@ class GroupMember {
   Task<void> leave(KafkaClient& client);
 
   const std::string& id() const noexcept { return id_; }
-  // The generation, or with the consumer protocol the member's epoch.
+  // The generation, or outside a classic group the member's epoch.
   std::int32_t generation() const noexcept { return generation_; }
   // Whether it has its partitions and may use them.
   bool placed() const noexcept { return placed_; }
@@ -51,6 +54,11 @@ class GroupMember {
   kafka::ErrorCode failure() const noexcept { return failure_; }
 
  private:
+  static constexpr std::int32_t kLeavingEpoch = -1;
+
+  // Joins the group or sends a heartbeat. Returns whether it is a member afterwards.
+  Task<bool> call_in(bool is_member);
+  void choose_id();
   void take_refusal(kafka::ErrorCode error);
   void take_partitions(std::vector<TopicPartition> partitions);
 
@@ -63,6 +71,9 @@ class GroupMember {
   // Consumer protocol: one heartbeat, with which it also joins.
   Task<bool> report();
   Task<void> take_assignment(const kafka::ConsumerGroupAssignment& assignment);
+  // These two belong to the streams protocol.
+  Task<bool> report_tasks();
+  Task<void> leave_streams_group(KafkaClient& client);
 
   Process& process_;
   KafkaClient client_;

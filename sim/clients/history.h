@@ -86,6 +86,7 @@ struct History {
     // Each attempt to acknowledge it names its transaction, as `Write::transaction` does.
     std::vector<std::uint32_t> acknowledged_in = {};
     bool cumulative = false;  // One of those attempts also covered all earlier messages.
+    std::optional<std::string> own_key = std::nullopt;  // It is the key that a Kafka consumer sees.
   };
   // Pulsar's compaction of a partition has finished.
   struct Compaction {

@@ -68,6 +68,7 @@ class Judge {
     check_readers();
     check_groups();
     check_commits();
+    for (const Audit::Reset& reset : audit_.resets) check_reset(reset);
     for (Anomaly& one : check_deliveries(history_, audit_, writes_, removals_, committed_.logs))
       complain(one.kind.c_str(), std::move(one.what));
     return std::move(found_);
@@ -356,6 +357,27 @@ class Judge {
                                 text_of(where.second) + " after " + name(furthest->client) +
                                 " had committed " + std::to_string(furthest->offset) + ".");
       }
+    }
+  }
+
+  // A retry that arrives late may store a record again, so only its first copy or its only one counts.
+  void check_reset(const Audit::Reset& reset) {
+    const auto is_old = [&reset](const History::Write* write) {
+      return write != nullptr && write->fate == Fate::done && write->ended < reset.begun;
+    };
+    const auto report = [this](const auto& read) {
+      complain("uncleared", name(read.client) + " has read " + in_quotes(read.value) + " in " +
+                                text_of(read.place) + " after a reset that should have deleted it.");
+    };
+    for (const History::Read& read : history_.reads) {
+      if (read.client != writes_.reader_of_all() || read.seen < reset.ended) continue;
+      const History::Write* const write = writes_.write_at(read.place, read.offset, read.value);
+      if (is_old(write) && (write->offset == read.offset || writes_.is_kept_once(*write))) report(read);
+    }
+    for (const History::Delivery& one : history_.deliveries) {
+      if (one.asked < reset.ended) continue;
+      const History::Write* const write = writes_.only_write(one.place, one.value);
+      if (is_old(write) && (write->id == one.id || writes_.is_kept_once(*write))) report(one);
     }
   }
 

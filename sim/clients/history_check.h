@@ -23,6 +23,8 @@
 //   limit
 //   aborted-ack    a message left the backlog although only aborted transactions had acknowledged it
 //   uncompacted    a compacted read got a message that a finished compaction should have removed
+//   stale          a subscription ends with another value of a key than Kafka's consumers
+//   uncleared      a record that was acknowledged before a reset is still there after it
 //
 // A record that is skipped or missing is excused only as history_removals.h describes.
 #pragma once
@@ -98,6 +100,14 @@ struct Audit {
   std::int64_t duration_ms = 0;  // of the run
   // The history lacks some records of these partitions, because excuse_losses() has taken them out.
   std::set<History::Place> incomplete;
+
+  // Pulsar's compaction of the topic may have replaced its copy up to this moment.
+  std::map<std::string, History::Moment> copies_change_until;
+  struct Reset {
+    History::Moment begun = 0;
+    History::Moment ended = 0;
+  };
+  std::vector<Reset> resets;  // It lists those that have succeeded.
 };
 
 // At most one anomaly of each kind, in a fixed order.

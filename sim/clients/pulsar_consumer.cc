@@ -4,6 +4,7 @@
 #include <bit>
 #include <utility>
 
+#include "absl/strings/escaping.h"
 #include "sim/formats/records/record_batch.h"
 #include "sim/pulsar/cursors/ack_state.h"
 #include "sim/pulsar/schemas/parsed.h"
@@ -240,6 +241,9 @@ Received PulsarConsumer::take() {
                                     record.value.value_or(""),
                                     message.entry->asked,
                                     ++history_->last});
+    std::optional<std::string>& key = history_->deliveries.back().own_key;
+    key = record.key;
+    if (key && record.key_is_base64) absl::Base64Unescape(*record.key, &*key);
   }
   return record;
 }

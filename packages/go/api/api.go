@@ -808,7 +808,8 @@ type KafkaConsumer struct {
 	// As `client.rack`.
 	Rack *string `json:"rack,omitempty"`
 
-	// As `group.protocol`. It is one of classic, consumer. The default is classic.
+	// As `group.protocol`. With `streams`, each partition is a stateless task. It is one of classic, consumer,
+	// streams. The default is classic.
 	Protocol *string `json:"protocol,omitempty"`
 
 	// As `isolation.level`. It is one of read_uncommitted, read_committed. The default is read_uncommitted.

@@ -91,7 +91,8 @@ class KafkaConsumer(TypedDict, total=False):
     instance_id: str
     # As `client.rack`.
     rack: str
-    # As `group.protocol`. It is one of classic, consumer. The default is classic.
+    # As `group.protocol`. With `streams`, each partition is a stateless task. It is one of classic, consumer,
+    # streams. The default is classic.
     protocol: str
     # As `isolation.level`. It is one of read_uncommitted, read_committed. The default is read_uncommitted.
     isolation: str

@@ -15,6 +15,7 @@ constexpr std::array<std::string_view, 4> kAccessModes = {"Shared", "Exclusive",
 constexpr std::array<std::string_view, 4> kSubscriptionTypes = {"Exclusive", "Shared", "Failover",
                                                                 "Key_Shared"};
 constexpr std::array<std::string_view, 2> kInitialPositions = {"latest", "earliest"};
+constexpr std::array<std::string_view, 3> kGroupProtocols = {"classic", "consumer", "streams"};
 
 template <class Enum>
 void choose(Enum& out, std::span<const std::string_view> names, std::string_view name) {
@@ -73,7 +74,10 @@ struct KafkaConsumerSettings {
                 "The topics to subscribe to. Without them, each `poll` names its partition.");
     table.field("instance_id", instance_id, "As `group.instance.id`.");
     table.field("rack", rack, "As `client.rack`.");
-    table.field("protocol", protocol, "As `group.protocol`.").one_of({"classic", "consumer"});
+    table
+        .field("protocol", protocol,
+               "As `group.protocol`. With `streams`, each partition is a stateless task.")
+        .one_of({kGroupProtocols.begin(), kGroupProtocols.end()});
     table.field("isolation", isolation, "As `isolation.level`.")
         .one_of({"read_uncommitted", "read_committed"});
     table.field("auto_offset_reset", auto_offset_reset, "As `auto.offset.reset`.")
@@ -89,7 +93,7 @@ struct KafkaConsumerSettings {
     out.member.group = group.value_or("");
     out.member.topics = topics;
     out.member.instance_id = instance_id.value_or("");
-    out.member.consumer_protocol = protocol == "consumer";
+    choose(out.member.protocol, kGroupProtocols, protocol);
     out.member.session_timeout_ms = static_cast<std::int32_t>(session_timeout_ms);
     out.read_committed = isolation == "read_committed";
     out.rack = rack.value_or("");
@@ -299,6 +303,10 @@ Result<Nothing> add_client(const Context& context, const NewClientRequest& reque
   const controller::ImagePtr image = context.cluster.image();
   if (options.share_consumer && image != nullptr && !kafka::has_share_groups(*image))
     return invalid("A share consumer needs the feature 'share.version', which this cluster does not have.");
+  const bool streams =
+      options.consumer && options.consumer->member.protocol == clients::GroupProtocol::streams;
+  if (streams && image != nullptr && !image->features().contains("streams.version"))
+    return invalid("A streams group needs the feature 'streams.version', which this cluster does not have.");
   if (context.clients.find(request.name) != nullptr)
     return Failure{"already_exists", "There is a client '" + request.name + "'."};
   context.clients.add(options);

@@ -810,7 +810,10 @@ public final class Api {
       return this;
     }
 
-    /** As {@code group.protocol}. It is one of classic, consumer. The default is classic. */
+    /**
+     * As {@code group.protocol}. With {@code streams}, each partition is a stateless task. It is one of
+     * classic, consumer, streams. The default is classic.
+     */
     public KafkaConsumer protocol(String protocol) {
       set("protocol", protocol);
       return this;
