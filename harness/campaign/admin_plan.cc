@@ -81,8 +81,8 @@ class AdminPlan : PlanExtension {
     constexpr int kSafeDowngrade = 2;
     const std::int64_t highest = feature == kElr ? 1 : 2;
     const std::int64_t before = levels_[feature];
-    const std::int64_t level = levels_[feature] =
-        before == highest ? random().between(0, highest - 1) : highest;
+    // Level 0 of transactions would block the id of each producer that has learnt of level 2.
+    const std::int64_t level = levels_[feature] = before == highest ? highest - 1 : highest;
     array updates;
     updates.emplace_back(object{{"feature", feature},
                                 {"maxVersionLevel", level},

@@ -105,12 +105,15 @@ class Inventory {
       topologies_.try_emplace(text_at(consumer, "group"), texts_at(consumer, "topics"));
     if (call.contains("pulsar_consumer")) subscribed_.insert(text_at(call.at("pulsar_consumer"), "topic"));
   }
-  // The coordinator refuses a second topology, and a Pulsar consumer does not look for added partitions.
+  // A streams group refuses a second topology and members of other protocols. A Pulsar consumer does not look
+  // for added partitions.
   void check_client(const object& call, Flaws& flaws) const {
     const value& consumer = member(call, "kafka_consumer");
     const std::string group = text_at(consumer, "group");
-    if (text_at(consumer, "protocol") == "streams" && topologies_.at(group) != texts_at(consumer, "topics"))
-      flaws.insert("second topology of " + group);
+    if (const auto topology = topologies_.find(group); topology != topologies_.end()) {
+      if (text_at(consumer, "protocol") != "streams") flaws.insert("second protocol of " + group);
+      if (topology->second != texts_at(consumer, "topics")) flaws.insert("second topology of " + group);
+    }
     const object growth = body_of(call, "CreatePartitions");
     for (const value& wanted : items(member(growth, "topics"))) {
       const std::string topic = text_at(wanted, "name");

@@ -60,6 +60,46 @@ TEST_CASE("a step has a flaw only if its scenario lacks what it needs") {
   }
 }
 
+TEST_CASE("the requests of an operator and earlier clients decide what is a flaw") {
+  const auto flaws_with = [](const std::string& steps) { return flaws_of(parsed(kBeginning + steps)); };
+  const std::string growth = R"(step { request {
+      client: "c" api: "CreatePartitions" version: 3 body: '{"topics":[{"name":"t","count":3}]}' } })";
+  const std::string send = "topic: 't' partition: 2 key: 'k' value: 'a'";
+  CHECK(flaws_with(growth + "step { send { client: 'c' " + send + " } }").empty());
+  CHECK(flaws_with(growth + "step { run_program { client: 'c' operation { send { " + send + " } } } }") ==
+        Flaws{"missing partition t-2"});
+  CHECK(flaws_with(growth +
+                   "step { add_client { name: 'p' pulsar_consumer { topic: 't' subscription: 's' } } }") ==
+        Flaws{"partition without a subscription in t"});
+  CHECK(flaws_with(R"(
+      step { add_rule { point: "kafka.request.received" action: "hold" } }
+      step { request { client: "c" api: "UpdateFeatures" version: 1
+                       body: '{"featureUpdates":[{"feature":"transaction.version","maxVersionLevel":1}]}' } })") ==
+        Flaws{"late EndTxn"});
+  CHECK(flaws_with(R"(
+      step { add_client { name: "a" kafka_consumer { group: "g" protocol: "streams" topics: "t" } } }
+      step { add_client { name: "b" kafka_consumer { group: "g" protocol: "streams" topics: "u" } } })") ==
+        Flaws{"second topology of g"});
+  CHECK(flaws_with(R"(
+      step { add_client { name: "a" kafka_consumer { group: "g" topics: "t" } } }
+      step { add_client { name: "b" kafka_consumer { group: "g" protocol: "streams" topics: "t" } } })") ==
+        Flaws{"second protocol of g"});
+}
+
+TEST_CASE("generated scenarios of both log kinds have streams groups, outages and an operator") {
+  for (const Guide::Generator generate : {&random_trial, &replicated_trial}) {
+    std::set<std::string> missing = {"protocol: \"streams\"", "name: \"outage ",  "UpdateFeatures",
+                                     "UnregisterBroker",      "CreatePartitions", "reset {"};
+    if (generate == &random_trial) missing.insert("write_records {");
+    for (std::uint64_t seed = 1; seed <= 100 && !missing.empty(); ++seed) {
+      const std::string text = to_text(generate(seed).scenario);
+      std::erase_if(missing,
+                    [&text](const std::string& word) { return text.find(word) != std::string::npos; });
+    }
+    CHECK(missing == std::set<std::string>());
+  }
+}
+
 TEST_CASE("a step of another scenario is fitted to the topics of this one") {
   const scenario::Scenario other = parsed("step { send { client: 'c' topic: 'u' partition: 3 value: 'a' } }");
   CHECK(to_text(fitted(other.steps.front(), parsed(kBeginning))) ==
