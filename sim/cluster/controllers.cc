@@ -322,7 +322,8 @@ void Controllers::broker_died(std::int32_t broker) {
 
 bool Controllers::execute_fault(FaultAction action, const FaultSite& site) {
   if (action != FaultAction::crash && action != FaultAction::pause) return false;
-  if (!is_quorum() && (site.broker != kFirstControllerId || cluster_.has_broker(site.broker))) return false;
+  const bool is_at_port = site.broker == kFirstControllerId && !cluster_.has_broker(site.broker);
+  if (action == FaultAction::crash && !is_quorum() && !is_at_port) return false;
   // The points that name no process are those of the active controller.
   const std::int32_t id = site.broker == -1 ? slots_[latest_].id : site.broker;
   if (!check_id(id).ok()) return false;

@@ -129,6 +129,13 @@ bool names_one(std::string_view names, std::string_view name) {
   return false;
 }
 
+// An action on a leader needs a site that names its target.
+bool acts_at(const FaultPoint& point, FaultAction action) {
+  if (action == FaultAction::move_leader && !names_one(known_at(point), "partition")) return false;
+  if (action == FaultAction::crash_leader && !names_one(known_at(point), "broker")) return false;
+  return point.carries_out(action);
+}
+
 // The first filter of the rule that nothing could match at the point; empty: none.
 std::string_view unknown_filter(const FaultPoint& point, const FaultRule& rule) {
   const std::pair<std::string_view, bool> filters[] = {
@@ -266,7 +273,7 @@ std::vector<std::string_view> fault_actions_at(const FaultPoint& point) {
   for (const auto& [action, name] : kActionNames) {
     // Simulated clients neither wait for a throttle time nor recover from a damaged batch.
     if (action == FaultAction::throttle || action == FaultAction::corrupt) continue;
-    if (point.carries_out(action) && !is_client_action(action)) names.push_back(name);
+    if (acts_at(point, action) && !is_client_action(action)) names.push_back(name);
   }
   return names;
 }
@@ -282,9 +289,9 @@ std::vector<std::string_view> all_fault_actions_at(const FaultPoint& point) {
 bool has_effect(const FaultRule& rule) {
   return std::any_of(kFaultPoints.begin(), kFaultPoints.end(), [&rule](const FaultPoint& point) {
     if (!point_matches(rule.point, point.name)) return false;
-    if (rule.steps.empty()) return point.carries_out(rule.action);
+    if (rule.steps.empty()) return acts_at(point, rule.action);
     return std::all_of(rule.steps.begin(), rule.steps.end(),
-                       [&point](const FaultStep& step) { return point.carries_out(step.action); });
+                       [&point](const FaultStep& step) { return acts_at(point, step.action); });
   });
 }
 

@@ -35,6 +35,7 @@ Result<AddedRule> add_fault_rule(const Context& context, const RuleRequest& requ
   const bool is_effective = has_effect(*rule);
   const bool replicated = context.cluster.options().replicated;
   const bool is_unreachable = needs_other_log(*rule, replicated);
+  const std::string lack = missing_target(context.cluster.options(), *rule);
   if (const Status known = check_broker_filter(context.cluster, *rule); !known.ok())
     return invalid(message_of(known));
   const StatusOr<RuleId> id = context.cluster.rules().add(std::move(*rule));
@@ -44,21 +45,22 @@ Result<AddedRule> add_fault_rule(const Context& context, const RuleRequest& requ
     out.warning = "The rule never acts: no process passes the fault point '" + request.point +
                   "', because the metadata store has no sessions. Use 'controller.heartbeat' to end a "
                   "broker's session.";
-    warn(context.cluster.kernel(), request.point, *out.warning);
+  } else if (request.point == "objects.head") {
+    out.warning = "The rule never acts: no broker asks for an object's size alone. Use 'objects.get'.";
   } else if (is_unreachable) {
     out.warning = "The rule never acts: the fault point '" + request.point + "' needs --log-kind " +
                   (replicated ? "shared." : "replicated.");
-    warn(context.cluster.kernel(), request.point, *out.warning);
   } else if (const bool is_quorum = context.cluster.controllers().is_quorum();
              needs_other_controllers(request.point, is_quorum)) {
     out.warning = "The rule never acts: the fault point '" + request.point + "' needs " +
                   (is_quorum ? "a single controller." : "a quorum, such as --controllers 3.");
-    warn(context.cluster.kernel(), request.point, *out.warning);
   } else if (!is_effective) {
     out.warning = "The rule only counts its hits: the fault point '" + request.point +
                   "' has no partition whose leader could crash or move. Use 'crash' or 'crash_broker'.";
-    warn(context.cluster.kernel(), request.point, *out.warning);
+  } else if (!lack.empty()) {
+    out.warning = "The rule has no effect: " + lack + ".";
   }
+  if (out.warning) warn(context.cluster.kernel(), request.point, *out.warning);
   return out;
 }
 

@@ -108,6 +108,41 @@ Status check_broker_filter(const Cluster& cluster, const FaultRule& rule) {
   return replays_earlier_release ? ok_status() : never("there is no broker " + std::to_string(*rule.broker));
 }
 
+std::string missing_target(const ClusterOptions& options, const FaultRule& rule) {
+  const auto does = [&rule](FaultAction action) {
+    return rule.steps.empty() ? rule.action == action
+                              : std::ranges::count(rule.steps, action, &FaultStep::action) > 0;
+  };
+  if (options.replicated && rule.point.starts_with("metadata.")) {
+    const bool needs_partition =
+        does(FaultAction::crash_leader) || does(FaultAction::move_leader) || rule.names_partitions();
+    if (needs_partition || !options.registry)
+      return "with --log-kind replicated, only the schema registry uses the metadata store";
+  }
+  if (rule.point == "activation.installed" && (does(FaultAction::hold) || does(FaultAction::delay)))
+    return "nothing is left to wait for at the end of the activation; use 'activation.verified'";
+  if (!rule.api_key) return "";
+  if (const pulsar::CommandInfo* const command = pulsar::find_command(*rule.api_key);
+      command != nullptr && rule.point.starts_with("pulsar.command.")) {
+    const std::string name = std::string("the Pulsar command ") + command->name;
+    if (does(FaultAction::move_leader) && !pulsar::traits_of(*command).names_topic)
+      return name + " names no topic";
+    if (does(FaultAction::drop_request) && rule.point == "pulsar.command.answered" &&
+        pulsar::traits_of(*command).impossible.has(FaultAction::drop_answer))
+      return name + " has no response to drop";
+    if (does(FaultAction::expire_member) && command->type == pulsar::CommandType::connect)
+      return name + " comes before any consumer";
+  }
+  const kafka::ApiSpec* const api = kafka::find_api(static_cast<std::int16_t>(*rule.api_key));
+  if (api == nullptr || !rule.point.starts_with("kafka.request.")) return "";
+  const std::string request = std::string("a request of the API ") + api->name;
+  if (does(FaultAction::move_leader) && !can_name(*api->request, Entity::partition))
+    return request + " names no partition";
+  if (does(FaultAction::abort_transaction) && !can_name(*api->request, Entity::transaction))
+    return request + " names no transactional id";
+  return "";
+}
+
 std::string action_hint(std::string_view name) {
   NearestName nearest(name);
   for (const FaultPoint& point : kFaultPoints) {
