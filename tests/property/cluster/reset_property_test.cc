@@ -1,4 +1,6 @@
-// After any faults, a reset gives a cluster that responds like a new one, without any time passing.
+// After any faults, a reset gives a cluster that responds like a new one to Kafka's clients, Pulsar's clients
+// and those of the schema registry. No time passes during the reset, and on a frozen clock none passes after
+// it.
 #include <array>
 #include <catch2/catch.hpp>
 #include <cstdint>
@@ -34,13 +36,15 @@ cluster::ClusterOptions drawn_options(std::uint64_t seed) {
     options.bookies = 3;
     options.storage_profile = "BOOKKEEPER_WAL_ONLY";
   }
+  options.pulsar = !options.replicated;
+  options.registry = true;
   options.static_configs["auto.leader.rebalance.enable"] = "false";
   options.group_configs["offsets.topic.num.partitions"] = 2;
   options.group_configs["transaction.state.log.num.partitions"] = 2;
   return options;
 }
 
-// A cluster in which a transaction with records and offsets is open.
+// A cluster in which transactions of both protocols are open, with records, offsets and acknowledgements.
 class SharedCluster : public test::TransactionSim {
  public:
   explicit SharedCluster(const cluster::ClusterOptions& options)
@@ -52,6 +56,13 @@ class SharedCluster : public test::TransactionSim {
     REQUIRE(add("x", producer_) == ErrorCode::kNone);
     REQUIRE(produce("x", producer_, 0) == ErrorCode::kNone);
     REQUIRE(commit_offset("x", producer_, 1) == ErrorCode::kNone);
+    if (options.pulsar) begin_with_pulsar();
+  }
+
+  // The clients of a test end before the reset, and their requests may still be under way.
+  void end_test() {
+    for (const char* const client : {"writer", "reader"})
+      try_command(StrCat(R"({"do":"remove_client","client":")", client, R"("})"));
   }
 
   // Injects a fault, and starts some work without waiting for it.
@@ -62,11 +73,11 @@ class SharedCluster : public test::TransactionSim {
   }
 
   // Returns the responses of a fixed workload, without ids, epochs and offsets.
-  Lines respond_to_workload() {
+  Lines respond_to_workload(DurationNs pause_ns) {
     Lines lines;
     const auto note = [&](const char* request, ErrorCode code) {
       lines.push_back(StrCat(request, " ", static_cast<int>(code)));
-      run(cluster.options().link_latency.base_ns * 100);
+      run(cluster.options().link_latency.base_ns * 100 + pause_ns);
     };
     for (std::int32_t index = 0; index < kPartitions; ++index) note("Produce", produce("", {}, 0, index));
     const Begun begun = init("x");
@@ -85,6 +96,32 @@ class SharedCluster : public test::TransactionSim {
     return lines;
   }
 
+  // Returns the values that the former subscription and a new compacted one receive first.
+  Lines respond_to_pulsar() {
+    require(pulsar_client("writer", "producer", R"("transaction_timeout_ms":60000)"));
+    require(R"("send","client":"writer","key":"b","value":["plain"])");
+    require(R"("begin_transaction","client":"writer")");
+    require(R"("send","client":"writer","key":"c","value":["committed"])");
+    require(R"("commit_transaction","client":"writer")");
+    require(pulsar_client("reader", "consumer", R"("subscription":"s")"));
+    require(pulsar_client("table", "consumer", R"("subscription":"table","read_compacted":true)"));
+    Lines values;
+    for (const char* const client : {"reader", "table"}) {
+      const cluster::json::object polled = require(StrCat(R"("poll","count":2,"client":")", client, "\""));
+      for (const cluster::json::value& record : polled.at("records").as_array())
+        values.emplace_back(cluster::view(record.at("value").as_string()));
+      require(StrCat(R"("acknowledge","client":")", client, "\""));
+    }
+    require(R"("compact_topic","topic":"p")");
+    return values;
+  }
+
+  Lines respond_to_registry() {
+    const cluster::json::object added = require(registration("next", "int"));
+    const cluster::json::object listed = require(R"("registry_request","path":"/subjects/next/versions")");
+    return {cluster::json::serialize(added.at("status")), cluster::json::serialize(listed.at("response"))};
+  }
+
   Lines partitions() {
     Lines lines;
     for (std::int32_t index = 0; index < kPartitions; ++index) {
@@ -100,6 +137,44 @@ class SharedCluster : public test::TransactionSim {
  private:
   using ErrorCode = kafka::ErrorCode;
 
+  // Waits for the response of a command that must succeed.
+  cluster::json::object require(const std::string& command) {
+    std::string response = try_command(StrCat(R"({"do":)", command, "}"));
+    const cluster::json::object first = cluster::parse_answer(response);
+    if (const cluster::json::value* const pending = first.if_contains("pending")) {
+      const auto id = pending->to_number<std::uint64_t>();
+      cluster.kernel().run_until_condition([&] { return commands.answered(id); },
+                                           cluster.kernel().now() + kMinute_ns);
+      REQUIRE(commands.answered(id));
+      response = commands.query(StrCat(R"({"get":"operation","id":)", id, "}"));
+    }
+    INFO(command << ": " << response);
+    cluster::json::object result = cluster::parse_answer(response);
+    REQUIRE_FALSE(result.contains("error"));
+    return result;
+  }
+  static std::string pulsar_client(const char* name, const char* kind, const char* fields) {
+    return StrCat(R"("add_client","name":")", name, R"(","pulsar_)", kind, R"(":{"topic":"p",)", fields, "}");
+  }
+  static std::string registration(const std::string& subject, const char* type) {
+    return StrCat(R"("registry_request","method":"POST","path":"/subjects/)", subject,
+                  R"(/versions","body":{"schema":"\")", type, R"(\""})");
+  }
+
+  void begin_with_pulsar() {
+    require(R"("create_topic","name":"p","partitions":1)");
+    run(kSecond_ns);
+    require(pulsar_client("writer", "producer", R"("transaction_timeout_ms":600000)"));
+    require(pulsar_client("reader", "consumer", R"("subscription":"s","transaction_timeout_ms":600000)"));
+    require(R"("send","client":"writer","key":"a","value":["old","old"])");
+    require(R"("compact_topic","topic":"p")");
+    require(R"("begin_transaction","client":"writer")");
+    require(R"("send","client":"writer","key":"a","value":["old"])");
+    require(R"("poll","client":"reader","count":1)");
+    require(R"("begin_transaction","client":"reader")");
+    require(R"("acknowledge","client":"reader")");
+  }
+
   std::string one_of(const Lines& choices) { return choices.at(random_.below(choices.size())); }
   // A command may be rejected, such as one for a bookie in a cluster that has none.
   void act(const std::string& command) {
@@ -113,7 +188,6 @@ class SharedCluster : public test::TransactionSim {
       const FaultPoint& point = kFaultPoints.at(random_.below(kFaultPoints.size()));
       const bool is_passed = point.exists_with(options.replicated) &&
                              point.exists_with_controllers(options.controllers > 1) &&
-                             !point.name.starts_with("pulsar.") && !point.name.starts_with("registry.") &&
                              !point.name.starts_with("share.") && !point.name.starts_with("clean.");
       if (!is_passed) continue;
       const std::vector<std::string_view> actions = fault_actions_at(point);
@@ -121,7 +195,11 @@ class SharedCluster : public test::TransactionSim {
       std::string rule =
           StrCat(R"("add_rule","point":")", std::string(point.name), R"(","action":")", action, "\"");
       if (action == "delay") rule += R"(,"delay_us":600000000)";
-      if (action.starts_with("answer")) rule += R"(,"error_code":7)";
+      if (action.starts_with("answer")) {
+        rule += point.name.starts_with("pulsar.")     ? R"(,"error":"ServiceNotReady")"
+                : point.name.starts_with("registry.") ? R"(,"error_code":500)"
+                                                      : R"(,"error_code":7)";
+      }
       if (action == "crash_broker") rule += R"(,"target_broker":2)";
       // Unlimited crashes and moves can chase each other for ever at one instant.
       if (action.starts_with("crash") || action == "move_leader") rule += R"(,"count":3)";
@@ -132,6 +210,7 @@ class SharedCluster : public test::TransactionSim {
   std::string drawn_link() {
     const Lines senders = {"broker-1", "broker-2", "broker-3", "controller", "controllers"};
     const Lines others = {"metadata-store", "object-store", "metadata-log", "bookie-1"};
+    if (random_.below(8) == 0) return R"(,"from":"registry","to":"metadata-store")";
     std::string from = one_of(senders);
     std::string to = one_of(random_.below(3) == 0 ? others : senders);
     if (random_.below(2) == 0) std::swap(from, to);
@@ -153,12 +232,21 @@ class SharedCluster : public test::TransactionSim {
       return StrCat(name, R"(,"broker":)", 1 + random_.below(3));
     }
     return one_of({R"("crash_controller")", R"("pause_controller")", R"("restart_controller")", R"("heal")",
-                   R"("remove_rules")", R"("crash_bookie","bookie":1)",
+                   R"("crash_registry")", R"("pause_registry")", R"("remove_rules")",
+                   R"("crash_bookie","bookie":1)",
                    R"("damage","topic":"t","partition":0,"what":"binding_lost")",
                    R"("elect_leader","topic":"t","unclean":true)"});
   }
 
   void start_work() {
+    if (random_.below(5) == 0) return act(registration(StrCat("old-", random_.below(100)), "long"));
+    if (cluster.options().pulsar && random_.below(2) == 0) {
+      return act(
+          one_of({R"("send","client":"writer","key":"a","value":["old"])",
+                  R"("send","client":"writer","key":"d","value":["old"])",
+                  R"("commit_transaction","client":"writer")", R"("commit_transaction","client":"reader")",
+                  R"("compact_topic","topic":"p")", R"("move_leaders","topic":"p")"}));
+    }
     const std::uint64_t kind = random_.below(8);
     if (kind == 0)
       return act(StrCat(R"("move_leader","topic":"t","partition":)", random_.below(kPartitions)));
@@ -203,13 +291,20 @@ TEST_CASE("after random faults and a reset, a cluster responds like one that has
     for (std::uint64_t left = seed % 10; left > 0; --left) sim.disturb();
     INFO("seed " << seed << "\n" << cluster::to_json(sim.cluster.options()) << "\n" << sim.plan());
     REQUIRE(sim.finding().empty());
+    sim.end_test();
+    const bool is_frozen = seed % 3 != 0;
     const TimeNs start_ns = sim.cluster.kernel().now();
 
     REQUIRE(sim.try_command(R"({"do":"reset"})") == R"({"ok":true})");
 
     REQUIRE(sim.cluster.kernel().now() == start_ns);
-    REQUIRE(sim.respond_to_workload() == kResponses);
-    REQUIRE(sim.cluster.kernel().now() - start_ns <= sim.cluster.options().link_latency.base_ns * 2000);
+    REQUIRE(sim.respond_to_workload(is_frozen ? 0 : 700 * kMillisecond_ns) == kResponses);
+    if (sim.cluster.options().pulsar)
+      REQUIRE(sim.respond_to_pulsar() == Lines{"plain", "committed", "plain", "committed"});
+    REQUIRE(sim.respond_to_registry() == Lines{"200", "[1]"});
+    // Only the latency of the links has taken time.
+    if (is_frozen)
+      REQUIRE(sim.cluster.kernel().now() - start_ns <= sim.cluster.options().link_latency.base_ns * 2500);
     REQUIRE(sim.partitions() == kPartitionsAfterwards);
     // Nothing of the faults strikes later either.
     const controller::MetadataOffset metadata_end = sim.cluster.image()->end_offset();
