@@ -350,6 +350,8 @@ TEST_CASE("a trimmed or compacted log excuses only the messages that it may have
     story.audit.log_starts.clear();
     story.audit.compacted = {"t"};
     if (removes_b) story.history.writes[3].key = "b";
+    for (History::Delivery& one : story.history.deliveries)
+      one.own_key = story.history.writes.at(static_cast<std::size_t>(one.value.front() - 'a')).key;
     CHECK(story.kinds() == trimmed);
     return trimmed;
   };

@@ -20,7 +20,7 @@ namespace {
 
 using cluster::BrokerStatus;
 using cluster::ClusterOptions;
-// A course has a hash of each trace record and of each response to a command.
+// A course has hashes of the trace records, the responses to commands and the sizes of the stores.
 using Course = std::vector<std::uint64_t>;
 
 // A step is a command without its braces, a number of milliseconds to wait, or "login". Any step may fail.
@@ -77,7 +77,7 @@ const std::vector<Workload>& workloads() {
         R"("create_topic","name":"t","partitions":1,"configs":{"cleanup.policy":"compact","segment.ms":"50"})",
         kWrite, "100", kWrite, "500"}},
       {[](ClusterOptions& options) { add_bookies(options, "BOOKKEEPER_WAL_ONLY"); },
-       {kTopic, kWrite, kMove, kRead, "300"}},
+       {kTopic, kWrite, kMove, kRead, "300", R"("delete_topic","name":"t")", "1000"}},
       {[](ClusterOptions& options) { add_bookies(options, "BOOKKEEPER_WAL_ASYNC_OBJECT"); },
        {kTopic, kWrite, "5000"}},
       {&keep,
@@ -172,6 +172,16 @@ class Run : public TraceObserver {
     sim_.send(connection, 36, 2, kafka::SaslAuthenticateRequest{Slice::copy_of(login)});
     sim_.run(0);
   }
+  // The time of an event is all that shows of a call that times out and whose caller needs no response.
+  void wait(DurationNs duration_ns) {
+    Kernel& kernel = sim_.cluster.kernel();
+    const TimeNs end_ns = kernel.now() + duration_ns;
+    const auto is_shown = [this, &kernel] {
+      note(static_cast<std::uint64_t>(kernel.now()));
+      return has_effect();
+    };
+    if (!kernel.run_until_condition(is_shown, end_ns)) kernel.run_until(end_ns);
+  }
   void perform_steps() {
     Kernel& kernel = sim_.cluster.kernel();
     kernel.trace().observe(this);
@@ -182,13 +192,12 @@ class Run : public TraceObserver {
       } else if (step.starts_with('"')) {
         note(hash_text(sim_.try_command(R"({"do":)" + step + "}")));
       } else {
-        const TimeNs end_ns = kernel.now() + from_ms(std::stoi(step));
-        if (!kernel.run_until_condition([this] { return has_effect(); }, end_ns)) kernel.run_until(end_ns);
+        wait(from_ms(std::stoi(step)));
       }
+      note(hash_text(sim_.commands.query(R"({"get":"storage"})")));
     }
     // The trace has no record of some calls that fail or wait, nor of a command that ends late.
     note(kernel.steps());
-    note(hash_text(sim_.commands.query(R"({"get":"storage"})")));
     for (std::size_t id = 1; id <= workload_.steps.size(); ++id)
       note(hash_text(sim_.commands.query(absl::StrCat(R"({"get":"operation","id":)", id, "}"))));
   }
