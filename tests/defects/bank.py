@@ -20,14 +20,16 @@ import shutil
 import statistics
 import subprocess
 import sys
-import time
+import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 PAGE = ROOT / "docs/bug-bank.md"
-# The first one that finds it counts.
-SEARCHES = [["--seeds", "4000"], ["--sweep", "--passes", "2"], ["--seeds", "20000", "--first", "4001"]]
+# The first one that finds it counts. The second is the sweep's first run alone, which has no fault.
+SEARCHES = [["--seeds", "400"], ["--sweep", "--passes", "2", "--shard", "0/100000"], ["--seeds", "3600", "--first", "401"],
+            ["--sweep", "--passes", "2"], ["--seeds", "20000", "--first", "4001"]]
 REPLICATED_SEARCHES = [["--seeds", "24000", "--log-kind", "replicated"]]
+NOT_FOUND = "nothing yet"
 ROW = re.compile(r"^\| `([\w-]+)` \|")
 STEPS = re.compile(r"(\d+) → (\d+) \|$")
 PATCHED = re.compile(r"^\+\+\+ b/(\S+)", re.M)
@@ -39,25 +41,25 @@ The bug bank measures what [fuzzing](fuzzing.md) can find. Each defect is a patc
 earlier one of Wavetank, into the code. `tests/defects/bank.py --build build/dev` builds each patch, fuzzes until the first
 failure, shrinks it and writes this page. The shrunk scenario fails with the defect and passes without it. The step counts
 include every operation of a client's program. The defects named `replica-` are searched with `--log-kind replicated`. The
-seconds include shrinking, and come from machines that other work shared.
+runs are those of all searches up to the failure, and the CPU seconds of the `dev` build include shrinking.
 
-| Defect | What is wrong | Found by | Runs | Seconds | Failed check | Steps before → after shrinking |
+| Defect | What is wrong | Found by | Runs | CPU seconds | Failed check | Steps before → after shrinking |
 |---|---|---|---|---|---|---|
 """
 
 
-def apply(paths, folder, *arguments):
-    """Applies patches to the files below a folder; False when one does not fit."""
+def patch_copies(paths, home):
+    """Applies all patches to copies of their sources below a folder, and returns the names of these sources."""
+    names = sorted({name for path in paths for name in PATCHED.findall(path.read_text())})
+    for name in names:
+        (home / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(ROOT / name, home / name)
     # Without a repository above it, the folder is all that git knows.
-    alone = {**os.environ, "GIT_CEILING_DIRECTORIES": str(folder.parent)} if folder != ROOT else None
-    return subprocess.run(["git", "apply", "-C1", *arguments, *paths], cwd=folder, env=alone, check=False).returncode == 0
-
-
-def check(paths):
-    if apply(paths, ROOT, "--check"):
-        return 0
-    print("A patch does not apply any more: write it anew against today's code")
-    return 1
+    alone = {**os.environ, "GIT_CEILING_DIRECTORIES": str(home.parent)}
+    for path in paths:
+        if subprocess.run(["git", "apply", "-C1", path], cwd=home, env=alone, check=False).returncode != 0:
+            sys.exit(f"{path.name} does not apply: write it anew against today's code, apart from the lines of other patches")
+    return names
 
 
 def commands_of(build):
@@ -80,25 +82,20 @@ def with_defects(build, paths, jobs):
     """The program with all defects, each of them asleep."""
     home = build / "defects"
     shutil.rmtree(home, ignore_errors=True)
-    names = sorted({name for path in paths for name in PATCHED.findall(path.read_text())})
-    for name in names:
-        (home / name).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy(ROOT / name, home / name)
-    if not apply(paths, home):
-        raise ValueError("the patches do not apply")
+    names = patch_copies(paths, home)
     units, link = commands_of(build)
+    link = link.replace(".dir/./", ".dir/")
     objects, compiling = [], []
     for unit, command in sorted({units[name] for name in names}):
         text = unit.read_text() if build in unit.parents else f'#include "{unit}"\n'
         for name in names:
             text = text.replace(f'"{ROOT / name}"', f'"{home / name}"')
         copy = home / f"unit_{len(objects)}.cc"
-        copy.write_text(text)
+        copy.write_text(f'#include "{HERE}/defect.h"\n{text}')
         objects.append(str(copy.with_suffix(".o")))
         # The optimised sources are linked as objects, so the linker would find them twice.
         link = link.replace(" " + re.search(r" -o (\S+)", command).group(1) + " ", " ")
-        command = re.sub(r" -MD -MT \S+ -MF \S+", "", command)
-        compiling.append(re.sub(r" -o \S+ -c \S+$", f" -w -include {HERE}/defect.h -o {objects[-1]} -c {copy}", command))
+        compiling.append(re.sub(r" -MT \S+ -MF \S+ -o \S+ -c \S+$", f" -w -MF {copy}.d -o {objects[-1]} -c {copy}", command))
     with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
         list(pool.map(lambda command: subprocess.run(command, shell=True, cwd=build, check=True), compiling))
     program = home / "wavetank"
@@ -106,23 +103,32 @@ def with_defects(build, paths, jobs):
     return program
 
 
-def search(program, right_program, name, jobs):
-    """What the table says of how it was found, or None when nothing found it."""
+def cpu_seconds():
+    times = os.times()
+    return times.children_user + times.children_system
+
+
+def search(program, right_program, name, jobs, budget):
+    """Returns the cells that say how the defect was found, or how much was tried in vain."""
+    started, runs, seconds = cpu_seconds(), 0, 0
     for arguments in REPLICATED_SEARCHES if name.startswith("replica-") else SEARCHES:
-        started = time.monotonic()
-        run = subprocess.run([program, "fuzz", *arguments, "--jobs", str(jobs), "--stop", "--json",
+        left = int(budget - seconds) // jobs
+        if left < 1:
+            break
+        run = subprocess.run([program, "fuzz", *arguments, "--jobs", str(jobs), "--time", str(left), "--stop", "--json",
                               "--out", program.parent / "found" / name],
                              env={**os.environ, "WAVETANK_DEFECT": name}, capture_output=True, text=True, check=False)
-        seconds = time.monotonic() - started
+        seconds = cpu_seconds() - started
         answers = [json.loads(line) for line in run.stdout.splitlines()]
+        runs += answers[-1]["runs"]
         for found in (answer for answer in answers if "check" in answer):
             # 1: a fault that never happens, which is right when the defect had led there.
             if subprocess.run([right_program, "run", found["file"]], capture_output=True, check=False).returncode > 1:
                 print(f"{found['file']} fails without the defect, too", flush=True)
                 continue
-            return (f"`fuzz {arguments[0]}`: {found['first']} | {answers[-1]['runs']} | {seconds:.0f} | "
+            return (f"`fuzz {arguments[0]}`: {found['first']} | {runs} | {seconds:.0f} | "
                     f"`{found['check']}` | {found['steps_before']} → {found['steps']}")
-    return None
+    return f"{NOT_FOUND} | {runs} | {seconds:.0f} | | "
 
 
 def again(program, other, names):
@@ -162,25 +168,30 @@ def main():
     parser.add_argument("--build", type=pathlib.Path)
     parser.add_argument("--again", type=pathlib.Path)
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
+    parser.add_argument("--budget", type=int, default=1800, help="the most seconds that all jobs together search for one defect")
     parser.add_argument("names", nargs="*", metavar="NAME")
     arguments = parser.parse_args()
     paths = sorted(HERE.glob("*.patch"))
     if arguments.check or not arguments.build:
-        return check(paths)
+        with tempfile.TemporaryDirectory() as folder:
+            patch_copies(paths, pathlib.Path(folder))
+        return 0
     build = arguments.build.resolve()
     if arguments.again:
         other = with_defects(arguments.again.resolve(), paths, arguments.jobs)
         return min(1, again(build / "defects/wavetank", other, arguments.names or [path.stem for path in paths]))
     paths = [path for path in paths if not arguments.names or path.stem in arguments.names]
     program = with_defects(build, paths, arguments.jobs)
+    # A search takes long, and the build may change meanwhile.
+    right_program = shutil.copy(build / "bin/wavetank", program.with_name("without_defects"))
     missed = 0
     for path in paths:
         about = path.read_text().split("\n\n")[0].replace("\n", " ")
-        row = search(program, build / "bin/wavetank", path.stem, arguments.jobs)
-        missed += row is None
+        row = search(program, right_program, path.stem, arguments.jobs, arguments.budget)
+        missed += row.startswith(NOT_FOUND)
         known = PAGE.read_text().splitlines() if PAGE.exists() else []
         rows = {match.group(1): line for line in known if (match := ROW.match(line))}
-        rows[path.stem] = f"| `{path.stem}` | {about} | {row or 'nothing yet | | | | '} |"
+        rows[path.stem] = f"| `{path.stem}` | {about} | {row} |"
         print(rows[path.stem], flush=True)
         PAGE.write_text(HEAD + "\n".join(rows[name] for name in sorted(rows)) + "\n\n" + medians(rows.values()))
     print(medians(PAGE.read_text().splitlines()), end="")
