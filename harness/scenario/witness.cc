@@ -4,8 +4,8 @@
 
 #include "harness/journal/json_access.h"
 #include "sim/broker/settings.h"
-#include "sim/cluster/commands/record_schema.h"
 #include "sim/clients/history_removals.h"
+#include "sim/cluster/commands/record_schema.h"
 #include "sim/controller/names.h"
 
 namespace wt::harness::scenario {
