@@ -4,7 +4,11 @@ include_guard()
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
-add_compile_options(-fPIC)  # one setting for libraries and programs: they share the precompiled header
+if(EMSCRIPTEN)
+  add_compile_options(-fwasm-exceptions)
+else()
+  add_compile_options(-fPIC)  # one setting for libraries and programs: they share the precompiled header
+endif()
 set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${wavetank_BINARY_DIR}/bin)
@@ -21,9 +25,19 @@ elseif(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Dev CACHE STRING "" FORCE)
 endif()
 set(WT_HOT_SOURCES "")
+set(WT_HOT_OPTIMISATION -O1)
 if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL Dev AND WT_OPTIMISE_HOT)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/hot_sources.txt)
   file(STRINGS ${wavetank_SOURCE_DIR}/cmake/hot_sources.txt WT_HOT_SOURCES REGEX "^[^#]")
+endif()
+set(cluster_header pch_cluster.h)
+if(EMSCRIPTEN)
+  # The module is downloaded, so only what every record passes is optimised for speed, and the rest for size.
+  set(CMAKE_CXX_FLAGS_DEV "-Oz")
+  set(WT_HOT_OPTIMISATION -O2)
+  list(APPEND WT_HOT_SOURCES "sim/kafka/handlers/(produce|fetch)" "sim/broker/(producer|derived|transaction_index|segments)"
+       "sim/stream/tail" "harness/core/runner[.]" "harness/journal/(boundary|output_hash|recorder|writer)[.]")
+  set(cluster_header wasm/pch.h)
 endif()
 
 add_compile_options(-Wall -Wextra -Wshadow -Wno-missing-field-initializers
@@ -99,7 +113,7 @@ if(SKBUILD OR NOT PROJECT_IS_TOP_LEVEL)
 endif()
 
 find_program(WT_CCACHE ccache)
-if(WT_CCACHE AND PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
+if(WT_CCACHE AND PROJECT_IS_TOP_LEVEL AND NOT EMSCRIPTEN AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
   # With its cache of inodes it does not hash a precompiled header again for each unit.
   # Huge pages for its heap save clang a tenth of its time.
   set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864
@@ -124,5 +138,5 @@ function(wt_precompiled_header name header)
 endfunction()
 wt_precompiled_header(wt_pch pch.h)
 wt_precompiled_header(wt_pch_broker pch_broker.h)
-wt_precompiled_header(wt_pch_cluster pch_cluster.h)
-wt_precompiled_header(wt_pch_hot pch_broker.h -O1)
+wt_precompiled_header(wt_pch_cluster ${cluster_header})
+wt_precompiled_header(wt_pch_hot pch_broker.h ${WT_HOT_OPTIMISATION})

@@ -36,7 +36,7 @@ function(wt_library name)
   target_link_libraries(wt_${name} PUBLIC ${A_DEPS} ${A_LINK} absl::status absl::statusor)
   if(hot)
     add_library(wt_${name}_hot OBJECT ${hot})
-    target_compile_options(wt_${name}_hot PRIVATE -O1)
+    target_compile_options(wt_${name}_hot PRIVATE ${WT_HOT_OPTIMISATION})
     target_precompile_headers(wt_${name}_hot REUSE_FROM wt_pch_hot)
     target_link_libraries(wt_${name}_hot PRIVATE ${A_DEPS} ${A_LINK} absl::status absl::statusor)
     # The linker keeps the first copy of a template that it meets, and it meets objects before archives.

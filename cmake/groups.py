@@ -293,7 +293,8 @@ def run_compiler(command):
                 dependencies += file.read()
         with open(command[listed], "wb") as file:
             file.write(dependencies)
-        return subprocess.run(["ld", "-r", "-o", command[output], *objects], check=False).returncode
+        linker = "wasm-ld" if any(os.path.basename(word) == "em++" for word in command) else "ld"
+        return subprocess.run([linker, "-r", "-o", command[output], *objects], check=False).returncode
 
 
 if __name__ == "__main__":

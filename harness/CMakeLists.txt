@@ -1,7 +1,4 @@
 # The only door to the outside world: the public library, and the program around it.
-wt_library(embed FOLDERS journal simulation timeline report control core system gateway config session explore http api DEPS cluster LINK Threads::Threads OpenSSL::SSL)
-target_include_directories(wt_embed PUBLIC ${wavetank_SOURCE_DIR}/include)
-include(report/pages/embed.cmake)
 # Versions stay the same for months; the commit, as of the last configuration, tells builds apart.
 execute_process(COMMAND git describe --always --dirty --abbrev=12 --exclude "*" WORKING_DIRECTORY ${wavetank_SOURCE_DIR}
                 OUTPUT_VARIABLE commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
@@ -10,6 +7,14 @@ if(commit)
   string(REPLACE "-dirty" ".dirty" build "+${commit}")
 endif()
 set_source_files_properties(journal/build_info.cc PROPERTIES COMPILE_DEFINITIONS WT_VERSION="${PROJECT_VERSION}${build}")
+if(EMSCRIPTEN)
+  include(wasm/module.cmake)
+  return()
+endif()
+
+wt_library(embed FOLDERS journal simulation timeline report control core system gateway config session explore http api DEPS cluster LINK Threads::Threads OpenSSL::SSL)
+target_include_directories(wt_embed PUBLIC ${wavetank_SOURCE_DIR}/include)
+include(report/pages/embed.cmake)
 
 # Its objects and not its archive: what comes from archives is hidden (--exclude-libs).
 add_library(wavetank_shared SHARED $<TARGET_OBJECTS:wt_embed>)

@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """Makes the packages of `./dev package` into dist/ and tries each where nothing else is installed.
 
-  make.py --program FILE --scratch FOLDER [--library FOLDER] [--arch NAME --sysroot FOLDER]
-          [--check [--reference FILE]] [program|library|python|node|java|go|deb|container]...
+  make.py --program FILE --scratch FOLDER [--library FOLDER] [--module FILE] [--arch NAME --sysroot FOLDER]
+          [--check [--reference FILE]] [program|wasm|library|python|node|java|go|deb|container]...
 
-The program and the library are the portable ones, the library as an install tree. With --check each package is
+The program and the library are the portable ones, the library as an install tree. With the WebAssembly
+module, the packages of the languages contain it and run their tests on it too. With --check each package is
 installed by its ordinary client from dist/ and runs its tests; the last line counts them. A language whose tools
 are not here is skipped. That is a failure if its package was named and could not be made, or with CI=true."""
 import argparse
@@ -17,13 +18,13 @@ import time
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 sys.path.insert(0, os.path.join(sys.path[0], "..", "tools", "ci"))
 import skips  # noqa: E402
-from making import container, deb, go, java, library, node, program, python  # noqa: E402
+from making import container, deb, go, java, library, node, program, python, wasm  # noqa: E402
 from making.architecture import ARCHITECTURES  # noqa: E402
 from making.place import CannotBeHad, CheckFailed, Place, missing  # noqa: E402
 
-# The program is in all others, so it comes first.
-KINDS = {"program": program, "library": library, "python": python, "node": node, "java": java, "go": go, "deb": deb,
-         "container": container}
+# The program and the module are in the others, so they come first.
+KINDS = {"program": program, "wasm": wasm, "library": library, "python": python, "node": node, "java": java, "go": go,
+         "deb": deb, "container": container}
 # The trials of these run under qemu too. The others need a language's tools for the package's architecture.
 EMULATED = {"program", "library", "container"}
 
@@ -70,7 +71,8 @@ def treat(kind, module, place, and_check, is_named):
 
 def main():
     parser = argparse.ArgumentParser(usage=__doc__)
-    parser.add_argument("--program", type=pathlib.Path, required=True)
+    parser.add_argument("--program", type=pathlib.Path)
+    parser.add_argument("--module", type=pathlib.Path, help="wavetank.wasm, where its build has left it")
     parser.add_argument("--library", type=pathlib.Path)
     parser.add_argument("--scratch", type=pathlib.Path, required=True, help="a folder for trials, emptied first")
     parser.add_argument("--arch", choices=ARCHITECTURES, default=platform.machine())
@@ -81,13 +83,17 @@ def main():
     arguments = parser.parse_args()
     if "library" in arguments.kinds and arguments.library is None:
         parser.error("the package 'library' needs --library")
+    if "wasm" in arguments.kinds and arguments.module is None:
+        parser.error("the package 'wasm' needs --module")
+    if arguments.program is None and (arguments.kinds != ["wasm"] or arguments.check):
+        parser.error("--program is needed, except to make the package 'wasm' alone")
     place = Place(arguments)
     if arguments.check and place.architecture.is_foreign and missing(place.architecture.emulator):
         parser.error(f"--check needs {place.architecture.emulator}, from the package qemu-user-static")
-    possible = [kind for kind in KINDS if kind != "library" or arguments.library]
-    wanted = [kind for kind in possible if kind in arguments.kinds or not arguments.kinds]
+    possible = [kind for kind in KINDS if {"library": arguments.library, "wasm": arguments.module}.get(kind, True)]
+    wanted = [kind for kind in possible if kind in (*arguments.kinds, "wasm") or not arguments.kinds]
     counts = {"passed": 0, "failed": 0, "skipped": 0}
-    if "program" not in wanted:
+    if "program" not in wanted and arguments.program:
         program.make(place)
     for kind in wanted:
         counts[treat(kind, KINDS[kind], place, arguments.check, kind in arguments.kinds)] += 1

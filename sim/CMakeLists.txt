@@ -1,6 +1,10 @@
 # The simulation, bottom layer first (docs/architecture.md). Who may include whom is a rule of tests/source.
+set(crypto LINK OpenSSL::Crypto)
+if(EMSCRIPTEN)
+  set(crypto EXCEPT formats/crypto LINK)  # harness/wasm defines these functions.
+endif()
 wt_library(core FOLDERS kernel faults formats network metadata objects ledgers
-           LINK absl::flat_hash_map OpenSSL::Crypto PkgConfig::lz4 PkgConfig::xxhash PkgConfig::zstd
+           ${crypto} absl::flat_hash_map PkgConfig::lz4 PkgConfig::xxhash PkgConfig::zstd
                 ${WT_SNAPPY} ZLIB::ZLIB)
 wt_library(broker FOLDERS config stream controller broker DEPS core)
 wt_library(kafka FOLDERS kafka DEPS broker LINK re2)

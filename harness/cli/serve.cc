@@ -16,39 +16,20 @@
 #include "harness/cli/commands.h"
 #include "harness/cli/follow.h"
 #include "harness/cli/serve_data.h"
+#include "harness/cli/serve_messages.h"
 #include "harness/cli/serve_resume.h"
-#include "harness/config/client_login.h"
 #include "harness/explore/agent.h"
 #include "harness/http/http_server.h"
 #include "harness/http/session_backend.h"
-#include "harness/simulation/controller_listeners.h"
 #include "harness/system/shared_clock.h"
-#include "harness/timeline/text.h"
-#include "sim/cluster/json_fields.h"
-#include "sim/formats/text/utf8.h"
-#include "sim/formats/token/token.h"
-#include "sim/kafka/server/missing.h"
-#include "sim/kafka/server/not_built.h"
 
 namespace wt::harness::cli {
 namespace {
 
-namespace json = cluster::json;
-
-// A fixture cannot know the users of a JAAS config or a config file, so it gets a login with the ready line.
-// It reads that line from a pipe or a socket; a terminal or a log file gets no password.
-std::string with_login(const std::string& line, const cluster::SecurityOptions& security) {
-  const std::optional<ClientLogin> login = client_login(security);
+// A fixture reads the ready line from a pipe or a socket. A terminal or a log file gets no password.
+bool is_output_private() {
   struct stat output = {};
-  if (!login || ::fstat(STDOUT_FILENO, &output) != 0) return line;
-  if (!S_ISFIFO(output.st_mode) && !S_ISSOCK(output.st_mode)) return line;
-  if (!is_utf8(line)) return line;
-  json::object fields = cluster::parse_answer(line);
-  fields["sasl_mechanism"] = login->mechanism;
-  fields["sasl_username"] = login->users.front();
-  fields["sasl_password"] = security.users.at(login->users.front());
-  const std::string longer = json::serialize(fields);
-  return is_utf8(longer) ? longer : line;
+  return ::fstat(STDOUT_FILENO, &output) == 0 && (S_ISFIFO(output.st_mode) || S_ISSOCK(output.st_mode));
 }
 
 sigset_t ending_signals() {
@@ -69,16 +50,16 @@ int wait_a_moment(const sigset_t& signals) {
   return sigtimedwait(&signals, nullptr, &a_moment);
 }
 
-int complain(std::string_view sentence, int code = 1) {
-  std::fprintf(stderr, "wavetank: %.*s\n", static_cast<int>(sentence.size()), sentence.data());
-  return code;
+// No client knows the cluster yet, or none will be served any more, so a frozen clock may move.
+ExecuteCommand executor_of(Session& session) {
+  return [&session](std::string request) { return session.execute_at_start(std::move(request)); };
 }
 
-// Returns the exit code of a start that has failed.
-int refuse_start(const Status& status) {
-  if (status.code() == StatusCode::kInvalidArgument) return complain(message_of(status), kExitUsage);
-  if (status.code() == StatusCode::kDataLoss) return complain(printable(message_of(status)), kExitDamaged);
-  return complain(message_of(status), status.code() == StatusCode::kAborted ? kExitDifference : 1);
+Status resume_session(Session& session, Resumption resumption) {
+  Status resumed;
+  const Status called = session.driver().call(
+      [&] { resumed = resume(session.core(), system_wall_clock(), std::move(resumption)); });
+  return called.ok() ? resumed : called;
 }
 
 // Each connection takes a descriptor, and the usual limit of 1,024 is there for programs that cannot count
@@ -121,89 +102,28 @@ class Lookout {
     take(session_, *seen_);
     tell();
   }
-  bool found_nothing() const noexcept { return !finding_told_; }
 
  private:
   struct Seen {
-    std::optional<Finding> finding;
-    Status recording;
-    std::map<ConnectionId, std::string> confused;  // clients that speak another protocol than the listener
-    std::set<std::string> waited_for;              // by clients, in vain
-    std::uint64_t turned_away = 0;
+    Troubles troubles;
     std::atomic<bool> ready = false;
   };
 
-  // What a client does wrong that speaks another protocol; else empty.
-  static std::string sentence_on(const kafka::RefusedRequest& refused, std::int32_t broker) {
-    const std::string listener = "listener of broker " + std::to_string(broker);
-    if (refused.why == "kafka.refused.tls") return "a client speaks TLS to the plaintext " + listener;
-    if (refused.why != "kafka.refused.length") return "";
-    // The first four bytes were taken for a length.
-    std::string word;
-    for (int shift = 24; shift >= 0; shift -= 8) word += static_cast<char>(refused.detail >> shift & 0xFF);
-    const bool http = word == "GET " || word == "POST" || word == "PUT " || word == "HEAD" || word == "DELE";
-    return http ? "a client speaks HTTP to the Kafka " + listener + "; the control API has a port of its own"
-                : "";
-  }
-
   static void take(Session& session, Seen& seen) {
-    seen.finding = session.simulated().kernel().finding();
+    seen.troubles = troubles_of(session.simulated());
     if (session.recording().where == RecordingOptions::Where::file)
-      seen.recording = session.recording_problem();
-    seen.turned_away = session.driver().stats().connections_turned_away;
-    cluster::Cluster& simulated = session.simulated().cluster();
-    for (const std::int32_t id : simulated.broker_ids()) {
-      const kafka::KafkaService* const service = simulated.kafka_service(id);
-      if (service == nullptr) continue;
-      for (const kafka::RefusedRequest& refused : service->refusals()) {
-        const std::string sentence = sentence_on(refused, id);
-        if (!sentence.empty()) seen.confused[refused.connection] = sentence;
-        if (refused.why.starts_with(kafka::kMissing)) seen.waited_for.insert(refused.why);
-      }
-    }
-    for (const TurnedAway& away : session.driver().turned_away()) {
-      std::string owner = "broker " + std::to_string(session.simulated().broker_of(away.listener));
-      if (session.simulated().is_registry(away.listener)) owner = "the schema registry";
-      if (const auto controller = controller_of(session.simulated(), away.listener))
-        owner = "controller " + std::to_string(*controller);
-      seen.confused[away.connection] =
-          away.why == "gateway.refused.plain_text"
-              ? "a client speaks plain text to the TLS listener of " + owner
-              : "a client failed at the TLS listener of " + owner + " (" + away.why + ")";
-    }
+      seen.troubles.recording = session.recording_problem();
+    seen.troubles.is_crowded = session.driver().stats().connections_turned_away > 0;
+    for (const TurnedAway& away : session.driver().turned_away())
+      seen.troubles.confused[away.connection] = tls_complaint(session.simulated(), away.listener, away.why);
     seen.ready.store(true);
   }
-  void tell() {
-    if (seen_->turned_away > 0 && !std::exchange(crowd_told_, true)) {
-      (void)complain("connections are rejected: there are more than 'ulimit -n' or max.connections allows");
-    }
-    for (const auto& [connection, sentence] : seen_->confused) {
-      if (told_.size() < kMostTold && told_.insert(connection).second)
-        std::fprintf(stderr, "wavetank: %s\n", sentence.c_str());
-    }
-    for (const std::string& what : seen_->waited_for) {
-      if (waited_for_told_.insert(what).second) std::fprintf(stderr, "wavetank: %s\n", what.c_str());
-    }
-    if (seen_->finding && !std::exchange(finding_told_, true)) {
-      const Finding& found = *seen_->finding;
-      std::string text = "an invariant was violated: " + found.check + ": " + found.message;
-      if (!found.last_events.empty()) text += "\nthe last events:\n" + found.last_events;
-      (void)complain(text);
-    }
-    if (!seen_->recording.ok() && !std::exchange(recording_told_, true)) {
-      (void)complain("the recording is partial: " + std::string(message_of(seen_->recording)));
-    }
-  }
+  void tell() { teller_.tell(seen_->troubles); }
 
   Session& session_;
   std::shared_ptr<Seen> seen_;
   bool asked_ = false;
-  static constexpr std::size_t kMostTold = 10'000;
-  std::set<ConnectionId> told_;
-  std::set<std::string> waited_for_told_;
-  bool crowd_told_ = false;
-  bool finding_told_ = false;
-  bool recording_told_ = false;
+  TroubleTeller teller_;
 };
 
 }  // namespace
@@ -228,29 +148,13 @@ bool wait_for_end(Session& session, const std::function<bool()>& over,
   if (before_stop != nullptr) before_stop();
   session.stop();  // writes the end of the recording
   lookout.look_last();
-  const Warnings& warnings = session.simulated().kernel().warnings();
-  if (warnings.failures() > 0) (void)complain(printable(strict_refusal(warnings.last_failure())));
-  return lookout.found_nothing() && warnings.failures() == 0;
+  return has_ended_well(session.simulated().kernel());
 }
 
 std::string ready_line(Session& session, const std::string& control_url) {
-  json::object out = describe_addresses(session);
-  out["control"] = control_url;
-  if (session.recording().where == RecordingOptions::Where::file) {
-    out["recording"] = session.recording().path;
-  } else {
-    out["recording"] = nullptr;
-  }
-  // For whoever needs one at once: a token of the first user, who may do everything.
-  const auto& users = session.options().cluster.security.users;
-  const auto key = users.find(std::string(kTokenPrefix));
-  if (key != users.end() && !key->second.starts_with("-----BEGIN")) {
-    const broker::Access access = cluster::access(session.options().cluster.security);
-    if (!access.users.empty()) out["token"] = make_token(access.users.begin()->first, key->second);
-  }
-  if (const TlsFiles* files = session.tls_files()) out["tls_client"] = files->client();
-  out["seed"] = session.options().cluster.seed;
-  return json::serialize(out);
+  const TlsFiles* const files = session.tls_files();
+  return ready_line(describe_addresses(session), session.options(), control_url,
+                    files != nullptr ? files->client() : "");
 }
 
 std::vector<std::string> addresses_as_variables(const Session& session, const std::string& control_url) {
@@ -286,8 +190,8 @@ int serve(const ServeArguments& arguments) {
   Session& session = **started;
   SessionBackend backend(session);  // Its timeline begins with the topics, or with the recorded run.
   if (resumption) backend.follow_requests();
-  const Status filled = resumption ? resume(session, *std::exchange(resumption, std::nullopt))
-                                   : data->fill(session, arguments.topics);
+  const Status filled = resumption ? resume_session(session, *std::exchange(resumption, std::nullopt))
+                                   : data->fill(executor_of(session), arguments.topics);
   if (!filled.ok()) return refuse_start(filled);
   HttpServerOptions http;
   http.port = arguments.control_port;
@@ -311,7 +215,8 @@ int serve(const ServeArguments& arguments) {
   std::optional<Child> child;
   if (arguments.command.empty()) {
     const cluster::SecurityOptions& security = session.options().cluster.security;
-    std::printf("%s\n", (arguments.exit_with_parent ? with_login(line, security) : line).c_str());
+    const bool tells_login = arguments.exit_with_parent && is_output_private();
+    std::printf("%s\n", (tells_login ? with_login(line, security) : line).c_str());
     std::fflush(stdout);
   } else {
     // Standard output is the command's.
@@ -326,7 +231,8 @@ int serve(const ServeArguments& arguments) {
   Status saved;
   const bool fine = wait_for_end(session, over, [&] {
     agent.wait_for_ending();
-    saved = data->save(session);
+    if (!arguments.data.file.empty()) session.end_advance().IgnoreError();
+    saved = data->save(executor_of(session));
   });
   // The session has ended, so calls of the control API wait no more.
   (*control)->stop();

@@ -16,19 +16,15 @@ namespace json = cluster::json;
 
 constexpr auto kProgressInterval = std::chrono::seconds(2);
 
-// No client knows the cluster yet, or none will be served any more, so a frozen clock may move.
-ExecuteCommand executor_of(Session& session) {
-  return [&session](std::string request) { return session.execute_at_start(std::move(request)); };
-}
-
-Status create_topics(Session& session, const std::vector<TopicArgument>& topics, bool may_exist) {
+Status create_topics(const ExecuteCommand& execute, const std::vector<TopicArgument>& topics,
+                     bool may_exist) {
   for (const TopicArgument& topic : topics) {
     json::object request;
     request["do"] = "create_topic";
     request["name"] = topic.name;
     if (topic.partitions > 0) request["partitions"] = topic.partitions;
     if (topic.replication_factor > 0) request["replication_factor"] = topic.replication_factor;
-    const std::string answer = session.execute_at_start(json::serialize(request));
+    const std::string answer = execute(json::serialize(request));
     const json::object parsed = cluster::parse_object(answer).value_or(json::object());
     if (parsed.contains("ok")) continue;
     if (may_exist && json_access::text_at(json_access::member(parsed, "error"), "code") == "already_exists")
@@ -40,9 +36,9 @@ Status create_topics(Session& session, const std::vector<TopicArgument>& topics,
   return ok_status();
 }
 
-Status load_into(Session& session, const std::string& path, const LoadFileOptions& options) {
+Status load_into(const ExecuteCommand& execute, const std::string& path, const LoadFileOptions& options) {
   const std::string message =
-      error_message_in(load_file(path, options, executor_of(session), progress_of("loading " + path)));
+      error_message_in(load_file(path, options, execute, progress_of("loading " + path)));
   return message.empty() ? ok_status() : make_status(StatusCode::kDataLoss, message);
 }
 
@@ -79,25 +75,24 @@ StatusOr<ServedData> ServedData::open(const DataArguments& arguments) {
   return data;
 }
 
-Status ServedData::fill(Session& session, const std::vector<TopicArgument>& topics) const {
+Status ServedData::fill(const ExecuteCommand& execute, const std::vector<TopicArgument>& topics) const {
   std::error_code absent;
   const std::uintmax_t kept_bytes =
       file_ == nullptr ? 0 : std::filesystem::file_size(arguments_.file, absent);
   // The kept file has what the first start has loaded and created, and whatever has become of it since.
   if (kept_bytes > 0 && !absent) {
-    const Status loaded = load_into(session, arguments_.file, {});
-    return loaded.ok() ? create_topics(session, topics, true) : loaded;
+    const Status loaded = load_into(execute, arguments_.file, {});
+    return loaded.ok() ? create_topics(execute, topics, true) : loaded;
   }
-  Status status = create_topics(session, topics, false);
+  Status status = create_topics(execute, topics, false);
   for (const std::string& path : arguments_.load_files) {
-    if (status.ok()) status = load_into(session, path, {arguments_.shift_timestamps, false});
+    if (status.ok()) status = load_into(execute, path, {arguments_.shift_timestamps, false});
   }
   return status;
 }
 
-Status ServedData::save(Session& session) const {
+Status ServedData::save(const ExecuteCommand& execute) const {
   if (file_ == nullptr) return ok_status();
-  session.end_advance().IgnoreError();
   // A second signal must not cost the data, so it does not cancel.
   const TransferProgress progress = progress_of("saving " + arguments_.file);
   const auto never_cancels = [&progress](std::uint64_t bytes) {
@@ -106,7 +101,7 @@ Status ServedData::save(Session& session) const {
   };
   json::object request;
   request["shut_down"] = true;
-  const json::object last_page = file_->write(request, executor_of(session), never_cancels);
+  const json::object last_page = file_->write(request, execute, never_cancels);
   print_dump_notes(last_page);
   const std::string message = error_message_in(last_page);
   return message.empty() ? ok_status()

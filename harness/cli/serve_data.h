@@ -20,9 +20,9 @@ class ServedData {
   static StatusOr<ServedData> open(const DataArguments& arguments);
 
   // Creates the topics of --topic and loads the files. An error is a sentence.
-  Status fill(Session& session, const std::vector<TopicArgument>& topics) const;
-  // Writes the file of --data, if there is one. Call it just before the session stops.
-  Status save(Session& session) const;
+  Status fill(const ExecuteCommand& execute, const std::vector<TopicArgument>& topics) const;
+  // Writes the file of --data, if there is one. Call it between advances, just before the session stops.
+  Status save(const ExecuteCommand& execute) const;
 
  private:
   DataArguments arguments_;

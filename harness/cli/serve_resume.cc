@@ -29,29 +29,28 @@ void print_note(const std::string& sentence) {
   std::fprintf(stderr, "wavetank: note: %s\n", printable(sentence).c_str());
 }
 
-void tell_state(Session& session, const Resumption& resumption) {
+void tell_state(SessionCore& core, const Resumption& resumption) {
   const ResumePoint& point = resumption.point;
   std::fprintf(
       stderr,
       "wavetank: resumed at %.3f s. The recorded connections are closed, and their group members stay "
       "until their sessions end.\n",
-      static_cast<double>(point.time_ns - session.options().cluster.epoch_ns) / kSecond_ns);
+      static_cast<double>(point.time_ns - core.options().cluster.epoch_ns) / kSecond_ns);
   if (!point.problem.empty()) print_note("The recording is partial: " + point.problem + ".");
   if (!point.finding.empty())
     print_note("The run ended with a violation of the invariant " + point.finding +
                ". This is just before it.");
-  if (session.options().clock == ClockMode::frozen)
-    print_note("The clock is frozen; --clock flow lets it run.");
-  const cluster::json::object rules = cluster::parse_answer(session.query(R"({"get":"rules"})"));
+  if (core.options().clock == ClockMode::frozen) print_note("The clock is frozen; --clock flow lets it run.");
+  const cluster::json::object rules = cluster::parse_answer(core.simulated().query(R"({"get":"rules"})"));
   if (!json_access::items(json_access::member(rules, "rules")).empty())
     print_note("The run's fault rules are still in place. DELETE /v1/rules removes them.");
 }
 
 // The clock goes on from the recorded date, whereas clients stamp their records with today's.
-void accept_present_timestamps(Session& session) {
-  if (system_wall_clock().unix_ns() - session.now() < kToleratedLag_ns) return;
+void accept_present_timestamps(SessionCore& core, WallClock& wall) {
+  if (wall.unix_ns() - core.simulated().kernel().now() < kToleratedLag_ns) return;
   // The controller may be down at this point of the run, so its response is not awaited.
-  (void)session.driver().execute(kAcceptAnyTimestamp);
+  core.runner().execute(kAcceptAnyTimestamp, [](const StatusOr<std::string>& /*response*/) {});
   print_note(
       "The clock goes on from the recorded date, so the controller is asked to lift "
       "log.message.timestamp.after.max.ms for today's producers.");
@@ -92,26 +91,23 @@ StatusOr<Resumption> prepare_resumption(const ResumeArguments& arguments, Sessio
   return Resumption{path, *std::move(journal), *point};
 }
 
-Status resume(Session& session, Resumption resumption) {
-  const StatusOr<ReplayResult> result = session.driver().call(
-      [&] { return session.core().resume(std::move(resumption.journal), resumption.point); });
-  if (!result.ok()) return result.status();
-  if (!result->finding.empty()) {
+Status resume(SessionCore& core, WallClock& wall, Resumption resumption) {
+  const ReplayResult result = core.resume(std::move(resumption.journal), resumption.point);
+  if (!result.finding.empty()) {
     return cannot_resume(
         resumption.path, StatusCode::kAborted,
-        "The replay violated an invariant (" + result->finding + "). Stop before that with --until.");
+        "The replay violated an invariant (" + result.finding + "). Stop before that with --until.");
   }
-  if (result->difference &&
-      (result->made_by.empty() || result->difference->kind == DifferenceKind::unusable)) {
-    const bool has_new_addresses = session.options().resumed->listeners.empty();
+  if (result.difference && (result.made_by.empty() || result.difference->kind == DifferenceKind::unusable)) {
+    const bool has_new_addresses = core.options().resumed->listeners.empty();
     return cannot_resume(
         resumption.path, StatusCode::kAborted,
-        "The replay differs: " + result->difference->text + (has_new_addresses ? kAddressAdvice : ""));
+        "The replay differs: " + result.difference->text + (has_new_addresses ? kAddressAdvice : ""));
   }
-  if (!result->exact)
-    print_note("The state may differ from the recorded one: " + other_release_notice(*result) + ".");
-  tell_state(session, resumption);
-  accept_present_timestamps(session);
+  if (!result.exact)
+    print_note("The state may differ from the recorded one: " + other_release_notice(result) + ".");
+  tell_state(core, resumption);
+  accept_present_timestamps(core, wall);
   return ok_status();
 }
 

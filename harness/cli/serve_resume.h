@@ -15,6 +15,7 @@ struct Resumption {
 // Opens the recording, and gives `options` its cluster, addresses and clock. Errors are sentences.
 StatusOr<Resumption> prepare_resumption(const ResumeArguments& arguments, SessionOptions& options);
 // Replays the recording in a session with those options, and tells the user what to expect of the cluster.
-Status resume(Session& session, Resumption resumption);
+// Call it on the thread of the core.
+Status resume(SessionCore& core, WallClock& wall, Resumption resumption);
 
 }  // namespace wt::harness::cli

@@ -1,6 +1,7 @@
 #include "harness/config/listener_ports.h"
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 #include <string>
 #include <utility>
@@ -79,7 +80,38 @@ void take_recorded_listeners(const SessionOptions& options, SimulatedCluster& si
   }
 }
 
-}  // namespace
+// A host is a name, or an address with four numbers.
+bool is_host(const std::string& text) {
+  return !text.empty() && text.find_first_not_of(
+                              "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+                              "0123456789.-_") == std::string::npos;
+}
+
+Status take_addresses(const SessionOptions& options, DriverOptions& driver) {
+  driver.host = options.listen;
+  const std::string& told = options.advertise;
+  if (told.empty()) {
+    const bool has_advertised = options.resumed && !options.resumed->listeners.empty();
+    if (options.listen != "0.0.0.0" || has_advertised) return ok_status();
+    return make_status(StatusCode::kInvalidArgument,
+                       "Listening on all addresses needs an advertised address (--advertise).");
+  }
+  const std::size_t colon = std::min(told.rfind(':'), told.size());
+  driver.advertised_host = told.substr(0, colon);
+  if (!is_host(driver.advertised_host))
+    return make_status(StatusCode::kInvalidArgument,
+                       "'" + told + "' is not a HOST or HOST:PORT: write a name or an IPv4 address.");
+  if (colon == told.size()) return ok_status();
+  int port = 0;
+  const auto [end, error] = std::from_chars(told.data() + colon + 1, told.data() + told.size(), port);
+  const bool whole = error == std::errc() && end == told.data() + told.size();
+  if (!whole || port < 1 || port + options.cluster.brokers - 1 > 65'535) {
+    return make_status(StatusCode::kInvalidArgument,
+                       "'" + told + "' is not a HOST or HOST:PORT with room for the ports of all brokers.");
+  }
+  driver.advertised_port = static_cast<std::uint16_t>(port);
+  return ok_status();
+}
 
 Status take_listeners(const SessionOptions& options, SimulatedCluster& simulated, DriverOptions& driver) {
   if (options.resumed && !options.resumed->listeners.empty()) {
@@ -118,6 +150,34 @@ Status take_listeners(const SessionOptions& options, SimulatedCluster& simulated
     }
   }
   return take_controller_ports(options, simulated, driver);
+}
+
+}  // namespace
+
+Status take_sockets(const SessionOptions& options, SimulatedCluster& simulated, DriverOptions& driver) {
+  if (Status addresses = take_addresses(options, driver); !addresses.ok()) return addresses;
+  const auto brokers = static_cast<std::size_t>(options.cluster.brokers);
+  driver.ports = options.ports;
+  driver.ports.resize(brokers);
+  driver.ports.insert(driver.ports.end(), options.pulsar_ports.begin(), options.pulsar_ports.end());
+  driver.ports.resize(2 * brokers);
+  driver.ports.insert(driver.ports.end(), options.admin_ports.begin(), options.admin_ports.end());
+  driver.ports.resize((options.cluster.pulsar ? 3 : 1) * brokers);
+  if (options.cluster.registry) driver.ports.push_back(options.registry_port);
+  driver.tls_by_default = options.cluster.security.tls();
+  return take_listeners(options, simulated, driver);
+}
+
+std::optional<TlsOptions> tls_of(const SessionOptions& options, const DriverOptions& driver) {
+  TlsOptions tls = options.tls;
+  bool is_needed = driver.tls_by_default;
+  for (const auto& [index, listener] : driver.listeners) {
+    is_needed = is_needed || listener.tls;
+    if (listener.tls) tls.names.push_back(listener.advertised_host);
+  }
+  if (!is_needed) return std::nullopt;
+  if (!driver.advertised_host.empty()) tls.names.push_back(driver.advertised_host);
+  return tls;
 }
 
 }  // namespace wt::harness

@@ -1,11 +1,17 @@
-// Turns the configs `listeners` and `advertised.listeners` into the sockets of a session.
+// Turns a session's ports and addresses, and the configs `listeners` and `advertised.listeners`, into
+// sockets.
 #pragma once
+
+#include <optional>
 
 #include "harness/config/session_options.h"
 
 namespace wt::harness {
 
-// Call it once `driver` has the ports of the session's other options. InvalidArgument has a sentence.
-Status take_listeners(const SessionOptions& options, SimulatedCluster& simulated, DriverOptions& driver);
+// The status is InvalidArgument with a sentence.
+Status take_sockets(const SessionOptions& options, SimulatedCluster& simulated, DriverOptions& driver);
+
+// Returns the options with the names that a generated certificate needs, or nothing if no socket has TLS.
+std::optional<TlsOptions> tls_of(const SessionOptions& options, const DriverOptions& driver);
 
 }  // namespace wt::harness

@@ -1,13 +1,10 @@
 #include "harness/config/pulsar_settings.h"
 
 #include <arpa/inet.h>
-#include <openssl/err.h>
-#include <openssl/pem.h>
 
 #include <algorithm>
 #include <cstdint>
 #include <fstream>
-#include <memory>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -15,6 +12,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
+#include "harness/config/key_types.h"
 #include "sim/cluster/option_table.h"
 #include "sim/config/values.h"
 #include "sim/formats/text/base64.h"
@@ -84,14 +82,8 @@ Status check_public_key(const std::string& pem, std::string algorithm) {
   absl::AsciiStrToUpper(&algorithm);
   if (std::ranges::count(kAlgorithms, algorithm) == 0)
     return bad("'tokenPublicAlg' is RS, PS or ES followed by 256, 384 or 512, not '" + algorithm + "'.");
-  const std::unique_ptr<BIO, decltype(&BIO_free)> source(
-      BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), &BIO_free);
-  const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key(
-      PEM_read_bio_PUBKEY(source.get(), nullptr, nullptr, nullptr), &EVP_PKEY_free);
-  ERR_clear_error();
   const bool is_ecdsa = algorithm.starts_with("ES");
-  if (key != nullptr && EVP_PKEY_base_id(key.get()) == (is_ecdsa ? EVP_PKEY_EC : EVP_PKEY_RSA))
-    return ok_status();
+  if (type_of_public_key(pem) == (is_ecdsa ? KeyType::ec : KeyType::rsa)) return ok_status();
   return bad("'tokenPublicKey' is not the " + std::string(is_ecdsa ? "EC" : "RSA") +
              " public key that tokenPublicAlg=" + algorithm + " needs.");
 }

@@ -5,6 +5,8 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "harness/gateway/socket_settings.h"
+
 namespace wt::harness {
 
 namespace {
@@ -69,20 +71,12 @@ Status Driver::start() {
 }
 
 StatusOr<ListenerAddress> Driver::open_listener(std::size_t index, const ListenerSpec& spec) {
-  ListenerOptions socket;
-  socket.host = options_.host;
-  socket.advertised_host = options_.advertised_host;
-  if (index < options_.ports.size()) socket.port = options_.ports[index];
-  if (options_.advertised_port != 0)
-    socket.advertised_port = static_cast<std::uint16_t>(options_.advertised_port + index);
-  if (const auto own = options_.listeners.find(index); own != options_.listeners.end()) socket = own->second;
+  const ListenerOptions socket = socket_of(options_, index);
   StatusOr<std::unique_ptr<Listener>> listener = Listener::bind(index, socket.host, socket.port);
   if (!listener.ok()) return listener.status();
   // A port that cannot be listened on is an error now, not when the broker comes up.
   if (Status listens = (*listener)->listen(poller_); !listens.ok()) return listens;
-  ListenerAddress address{spec.name, socket.host, (*listener)->port()};
-  if (!socket.advertised_host.empty()) address.host = socket.advertised_host;
-  if (socket.advertised_port != 0) address.port = socket.advertised_port;
+  ListenerAddress address = advertised_address(socket, spec, (*listener)->port());
   const std::lock_guard lock(addresses_mutex_);
   addresses_.push_back(address);
   listeners_.push_back(std::move(*listener));

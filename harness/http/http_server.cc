@@ -16,6 +16,7 @@
 #include <optional>
 #include <thread>
 
+#include "harness/control/http_rules.h"
 #include "harness/http/workers.h"
 
 namespace wt::harness {
@@ -57,28 +58,6 @@ struct Shared {
 
 std::string_view view(beast::string_view text) {
   return {text.data(), text.size()};
-}
-
-// The host's name in "name:port", or in an origin "http://name:port".
-std::string_view host_in(std::string_view text) {
-  if (const auto scheme = text.find("://"); scheme != std::string_view::npos) text.remove_prefix(scheme + 3);
-  if (text.starts_with('[')) return text.substr(0, text.find(']') + 1);
-  return text.substr(0, text.find(':'));
-}
-
-bool is_this_machine(std::string_view host) {
-  return host == "localhost" || host.ends_with(".localhost") || host == "[::1]" || host.starts_with("127.");
-}
-
-// A page from elsewhere names its own origin; or it has made its name point to this machine, and then that
-// name is the host. Names without a dot are of private networks only.
-bool comes_from_here(std::string_view host_field, std::string_view origin, std::string_view own_name) {
-  const std::string_view host = host_in(host_field);
-  const bool is_number = !host.empty() && host.find_first_not_of("0123456789.") == std::string_view::npos;
-  const bool is_private = host.find('.') == std::string_view::npos || is_number || is_this_machine(host) ||
-                          (!own_name.empty() && host == own_name);
-  const bool same = origin.ends_with(host_field) && origin.size() == host_field.size() + 7;  // "http://"
-  return is_private && (origin.empty() || same || is_this_machine(host_in(origin)));
 }
 
 // One client: reads a request, has it carried out, writes the response, and again.
@@ -165,18 +144,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
     request.target = std::string(message.target());
     request.body = message.body();
     const bool keep_alive = message.keep_alive();
-    // A page's plain requests name no origin, but browsers say where they come from. A link may lead here.
-    const bool from_elsewhere =
-        message["Sec-Fetch-Site"] == "cross-site" && message["Sec-Fetch-Mode"] != "navigate";
-    if (from_elsewhere ||
-        !comes_from_here(view(message[http::field::host]), view(message[http::field::origin]),
-                         shared_.options.advertised_host)) {
-      return write(error_response(403, "forbidden",
-                                  "Pages of other hosts cannot call the control API. To reach it under a "
-                                  "name with a dot, such as "
-                                  "host.docker.internal, start wavetank with --advertise NAME."),
-                   false);
-    }
+    const RequestSource source{view(message[http::field::host]), view(message[http::field::origin]),
+                               view(message["Sec-Fetch-Site"]), view(message["Sec-Fetch-Mode"])};
+    if (const auto refusal = refuse_foreign_page(source, shared_.options.advertised_host))
+      return write(*refusal, false);
     stream_.expires_never();
     request.client_gone = notice_end();
     ++shared_.unanswered;
@@ -219,20 +190,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
     message_ = {};
     message_.version(11);
     message_.result(static_cast<unsigned>(response.status));
-    message_.set(http::field::server, "wavetank");
-    message_.set(http::field::content_type, response.is_page   ? "text/html; charset=utf-8"
-                                            : response.is_text ? "text/plain; charset=utf-8"
-                                                               : "application/json");
-    message_.set(http::field::cache_control, "no-store");
-    // Other pages get nothing of it: not as a script, an image or a frame.
-    message_.set("X-Content-Type-Options", "nosniff");
-    message_.set("Cross-Origin-Resource-Policy", "same-origin");
-    message_.set("Content-Security-Policy",
-                 "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; "
-                 "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
-    if (!response.allow.empty()) message_.set(http::field::allow, response.allow);
+    for (const auto& [name, value] : response_headers(response)) message_.set(name, value);
     message_.keep_alive(keep_alive);
-    message_.body() = response.is_text || response.is_page ? response.body : response.body + "\n";
+    message_.body() = response_body(response);
     message_.prepare_payload();
     stream_.expires_after(std::chrono::milliseconds(shared_.options.read_limit_ms));
     ++shared_.writing;

@@ -1,7 +1,6 @@
 #include "harness/session/session.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 
 #include "harness/config/key_stores.h"
@@ -22,13 +21,6 @@ SessionOptions prepared(SessionOptions options) {
 }
 
 namespace {
-
-// A name, or an address with four numbers.
-bool is_host(const std::string& text) {
-  return !text.empty() && text.find_first_not_of(
-                              "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                              "0123456789.-_") == std::string::npos;
-}
 
 void print_warning(const Warning& warning) {
   std::fprintf(stderr, "wavetank: warning: %s\n", printable(warning.message).c_str());
@@ -68,16 +60,7 @@ Status Session::begin() {
   }
   DriverOptions driver;
   driver.drive = options_.drive;
-  driver.ports = options_.ports;
-  if (Status addresses = take_addresses(driver); !addresses.ok()) return addresses;
-  driver.ports.resize(static_cast<std::size_t>(options_.cluster.brokers));
-  driver.ports.insert(driver.ports.end(), options_.pulsar_ports.begin(), options_.pulsar_ports.end());
-  driver.ports.resize(2 * static_cast<std::size_t>(options_.cluster.brokers));
-  driver.ports.insert(driver.ports.end(), options_.admin_ports.begin(), options_.admin_ports.end());
-  const std::size_t ports_per_broker = options_.cluster.pulsar ? 3 : 1;
-  driver.ports.resize(ports_per_broker * static_cast<std::size_t>(options_.cluster.brokers));
-  if (options_.cluster.registry) driver.ports.push_back(options_.registry_port);
-  if (Status listeners = take_listeners(options_, simulated_, driver); !listeners.ok()) return listeners;
+  if (Status taken = take_sockets(options_, simulated_, driver); !taken.ok()) return taken;
   driver.spare_descriptors = options_.spare_descriptors;
   // The brokers enforce max.connections, each for itself. This limit is for all ports together.
   driver.max_connections = std::max(driver.max_connections, options_.cluster.max_connections);
@@ -92,42 +75,10 @@ Status Session::begin() {
   return driver_->complete<Status>([this](auto done) { core_->wait_until_ready(std::move(done)); });
 }
 
-Status Session::take_addresses(DriverOptions& driver) const {
-  driver.host = options_.listen;
-  const std::string& told = options_.advertise;
-  if (told.empty()) {
-    const bool has_advertised = options_.resumed && !options_.resumed->listeners.empty();
-    if (options_.listen != "0.0.0.0" || has_advertised) return ok_status();
-    return make_status(StatusCode::kInvalidArgument,
-                       "Listening on all addresses needs an advertised address (--advertise).");
-  }
-  const std::size_t colon = std::min(told.rfind(':'), told.size());
-  driver.advertised_host = told.substr(0, colon);
-  if (!is_host(driver.advertised_host))
-    return make_status(StatusCode::kInvalidArgument,
-                       "'" + told + "' is not a HOST or HOST:PORT: write a name or an IPv4 address.");
-  if (colon == told.size()) return ok_status();
-  int port = 0;
-  const auto [end, error] = std::from_chars(told.data() + colon + 1, told.data() + told.size(), port);
-  const bool whole = error == std::errc() && end == told.data() + told.size();
-  if (!whole || port < 1 || port + options_.cluster.brokers - 1 > 65'535) {
-    return make_status(StatusCode::kInvalidArgument,
-                       "'" + told + "' is not a HOST or HOST:PORT with room for the ports of all brokers.");
-  }
-  driver.advertised_port = static_cast<std::uint16_t>(port);
-  return ok_status();
-}
-
 Status Session::begin_tls(DriverOptions& driver) {
-  TlsOptions tls = options_.tls;
-  bool needed = driver.tls_by_default = options_.cluster.security.tls();
-  for (const auto& [index, listener] : driver.listeners) {
-    needed = needed || listener.tls;
-    if (listener.tls) tls.names.push_back(listener.advertised_host);
-  }
-  if (!needed || !driver.listen) return ok_status();
-  if (!driver.advertised_host.empty()) tls.names.push_back(driver.advertised_host);
-  StatusOr<std::shared_ptr<TlsContext>> context = TlsContext::create(tls);
+  const std::optional<TlsOptions> tls = tls_of(options_, driver);
+  if (!tls || !driver.listen) return ok_status();
+  StatusOr<std::shared_ptr<TlsContext>> context = TlsContext::create(*tls);
   if (!context.ok()) return context.status();
   driver.tls = *context;
   if ((*context)->certificates().ca.empty()) return ok_status();

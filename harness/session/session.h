@@ -73,7 +73,6 @@ class Session {
  private:
   explicit Session(SessionOptions options);
   Status begin();
-  Status take_addresses(DriverOptions& driver) const;
   Status begin_tls(DriverOptions& driver);
   std::string with_turned_away(const std::string& refusals) const;
   Status call_core(Status (SessionCore::*function)());

@@ -48,6 +48,7 @@ class DumpFile {
   Status lock();
   Status put_in_place(int descriptor, const std::string& written_path) const;
   Status failure(const std::string& reason) const;
+  static cluster::json::object response_of(const Status& failed);
 
   std::string path_;
   std::string target_;  // It is the path without symbolic links.

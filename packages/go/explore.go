@@ -44,7 +44,7 @@ func Explore(t *testing.T, test func(t *testing.T, tank *Tank), options ...Optio
 	}
 	// The cache of `go test` notices a change only in a variable that the test has read.
 	os.Getenv("WAVETANK_EXPLORE_OPTIONS")
-	program, err := Program()
+	words, err := command()
 	if err != nil {
 		t.Fatalf("wavetank: %v", err)
 	}
@@ -54,7 +54,7 @@ func Explore(t *testing.T, test func(t *testing.T, tank *Tank), options ...Optio
 	}
 	arguments = append(append(arguments, "--", binary), argumentsFor(t)...)
 	output := &exploreOutput{test: t.Name()}
-	explore := exec.Command(program, arguments...)
+	explore := exec.Command(words[0], append(words[1:], arguments...)...)
 	explore.Stdout, explore.Stderr = output, output
 	if err := explore.Run(); err != nil {
 		t.Fatalf("wavetank explore: %v\n%s%s", err, output.report, output.partial)

@@ -6,7 +6,7 @@ import (
 	"runtime"
 )
 
-// Program is the path of the program that comes with this package, unpacked once into the user's cache; or of the
+// Program is the path of the native program that comes with this package, unpacked once into the user's cache; or of the
 // one that WAVETANK_PROGRAM names.
 func Program() (string, error) {
 	if named := os.Getenv("WAVETANK_PROGRAM"); named != "" {

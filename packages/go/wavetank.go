@@ -49,8 +49,10 @@ type Tank struct {
 
 	t       testing.TB
 	process *exec.Cmd
-	errors  errorText
-	client  http.Client
+	// Closing it ends the WebAssembly module's host, also on Windows, which has no SIGTERM.
+	input  io.Closer
+	errors errorText
+	client http.Client
 	// An attached cluster may have had failures in strict mode before this test.
 	earlierFailures int
 }
@@ -61,19 +63,23 @@ func Start(t testing.TB, options ...Option) *Tank {
 	if control := os.Getenv("WAVETANK_ATTACH"); control != "" {
 		return Attach(t, control, options...)
 	}
-	program, err := Program()
+	words, err := command()
 	if err != nil {
 		t.Fatalf("wavetank: %v", err)
 	}
-	arguments := []string{"serve", "--exit-with-parent"}
+	arguments := append(words[1:], "serve", "--exit-with-parent")
 	for _, option := range options {
 		arguments = append(arguments, option...)
 	}
-	tank := &Tank{t: t, process: exec.Command(program, arguments...)}
+	tank := &Tank{t: t, process: exec.Command(words[0], arguments...)}
 	// HTTP mocking libraries replace the default transport.
 	tank.client.Transport = &http.Transport{}
 	tank.process.Stderr = &tank.errors
 	output, err := tank.process.StdoutPipe()
+	if err == nil && len(words) > 1 {
+		tank.process.Env = append(os.Environ(), "WAVETANK_STOP_ON_INPUT=1")
+		tank.input, err = tank.process.StdinPipe()
+	}
 	if err == nil {
 		err = tank.process.Start()
 	}
@@ -155,7 +161,11 @@ func (tank *Tank) end() {
 	}
 	tank.client.CloseIdleConnections()
 	if tank.process != nil {
-		tank.process.Process.Signal(syscall.SIGTERM)
+		if tank.input != nil {
+			tank.input.Close()
+		} else {
+			tank.process.Process.Signal(syscall.SIGTERM)
+		}
 		tank.process.Wait()
 	}
 }

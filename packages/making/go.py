@@ -2,6 +2,7 @@
 import gzip
 import shutil
 
+from . import wasm
 from .place import copy_files, missing, run
 
 
@@ -20,6 +21,7 @@ def make(place):
     copy_files(place.unpacked, module, "LICENSE", "THIRD-PARTY-NOTICES.txt")
     program = (place.unpacked / "wavetank").read_bytes()
     (module / "program.gz").write_bytes(gzip.compress(program, 9, mtime=0))
+    wasm.write_archive(place, module / "engine/wasm.zip")
     return [module]
 
 
@@ -29,3 +31,5 @@ def check(place):
     place.follow("docs/go.md", folder, GOFLAGS="-count=1")
     shutil.copytree(place.sources / "go/tests", folder / "tests")
     run("go", "test", "-count=1", "./tests/...", folder=folder)
+    if place.module:
+        run("go", "test", "-count=1", "-skip", "Explor", "./tests/...", folder=folder, WAVETANK_ENGINE="wasm")

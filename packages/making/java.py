@@ -2,6 +2,7 @@
 import pathlib
 import shutil
 
+from . import wasm
 from .place import CannotBeHad, CheckFailed, missing, run
 
 
@@ -31,6 +32,7 @@ def make(place):
     resources = folder / "src/main/resources"
     (resources / "wavetank/program").mkdir(parents=True)
     shutil.copy2(place.unpacked / "wavetank", resources / f"wavetank/program/linux-{place.architecture.java}")
+    wasm.write_archive(place, resources / "wavetank/program/wasm.zip")
     for licence in ("LICENSE", "THIRD-PARTY-NOTICES.txt"):
         shutil.copy2(place.unpacked / licence, resources / "META-INF" / licence)
     repository = place.dist / "maven"
@@ -47,4 +49,7 @@ def check(place):
     output = place.follow("docs/java.md", place.empty("java-page"))
     if "Failures: 0" not in output:
         raise CheckFailed(f"the test of docs/java.md did not run:\n{output[-4000:]}")
-    maven(f"-Dwavetank.repository={place.dist / 'maven'}", f"-Dwavetank.version={place.version}", "test", folder=folder)
+    words = [f"-Dwavetank.repository={place.dist / 'maven'}", f"-Dwavetank.version={place.version}", "test"]
+    maven(*words, folder=folder)
+    if place.module:
+        maven(*words, "-Dtest=!ExploreTest*", folder=folder, WAVETANK_ENGINE="wasm")

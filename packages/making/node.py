@@ -3,6 +3,7 @@ import json
 import os
 import shutil
 
+from . import wasm
 from .place import copy_files, examples, fetch, missing, run
 
 
@@ -17,7 +18,10 @@ def missing_to_check():
 def make(place):
     folder = place.empty("node-package")
     source = place.sources / "node"
-    copy_files(source, folder, "index.js", "index.d.ts", "api.js", "api.d.ts", "data.js", "explore.js", "README.md")
+    copy_files(source, folder, "index.js", "index.d.ts", "api.js", "api.d.ts", "data.js", "explore.js", "program.js",
+               "cli.js", "README.md")
+    if wasm.folder_of(place):
+        shutil.copytree(wasm.folder_of(place), folder / "wasm")
     copy_files(place.unpacked, folder, "LICENSE", "THIRD-PARTY-NOTICES.txt")
     (folder / "bin").mkdir()
     copy_files(place.unpacked, folder / "bin", "wavetank")
@@ -33,7 +37,13 @@ def check(place):
     run("npm", "pkg", "set", "type=module", folder=folder)
     fetch("npm", "install", "--no-audit", "--no-fund", "typescript@5", "@types/node@20", folder=folder)
     shutil.copytree(place.sources / "node/test", folder / "test")
+    if not place.module:
+        (folder / "test/wasm.test.js").unlink()
     (folder / "test/readme.test.js").write_text(examples(place.sources / "node/README.md", "js")[0])
     run("node_modules/.bin/tsc", "--noEmit", "--strict", "--target", "es2022", "--module", "nodenext", "--lib",
         "es2022,esnext.disposable", "test/types.ts", folder=folder)
     run("node", "--test", "test/", folder=folder, PATH=f"{folder / 'node_modules/.bin'}:{os.environ['PATH']}")
+    if place.module:
+        tests = [path for path in sorted((folder / "test").glob("*.test.js")) if path.name != "explore.test.js"]
+        run("node", "--test", *tests, folder=folder, WAVETANK_ENGINE="wasm",
+            PATH=f"{folder / 'node_modules/.bin'}:{os.environ['PATH']}")

@@ -28,7 +28,8 @@ class Place:
         self.architecture = ARCHITECTURES[arguments.arch]
         # The npm package, the Go module and the Maven artifact have the same names for every architecture.
         self.dist = ROOT / "dist" / (self.architecture.name if self.architecture.is_foreign else "")
-        self.program = arguments.program.resolve()
+        self.program = arguments.program and arguments.program.resolve()
+        self.module = arguments.module and arguments.module.resolve()
         self.library = arguments.library and arguments.library.resolve()
         self.reference = arguments.reference and arguments.reference.resolve()
         self.sysroot = arguments.sysroot.resolve()

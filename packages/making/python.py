@@ -4,6 +4,7 @@ import shutil
 import subprocess
 import sys
 
+from . import wasm
 from .place import CheckFailed, examples, missing, run
 
 
@@ -22,6 +23,7 @@ def make(place):
     wheel = subprocess.run([sys.executable, "-B", "-c", "import backend, sys; print(backend.build_wheel(sys.argv[1]))",
                             place.dist], cwd=place.sources / "python", check=True, text=True, stdout=subprocess.PIPE,
                            env={**os.environ, "WAVETANK_PROGRAM": str(place.unpacked / "wavetank"),
+                                "WAVETANK_WASM": str(wasm.folder_of(place) or ""),
                                 "WAVETANK_ARCHITECTURE": place.architecture.name}).stdout.strip()
     return [place.dist / wheel]
 
@@ -39,7 +41,7 @@ def check_readme(place):
 
 
 def check_other_systems(place, folder):
-    """pip accepts the wheel on the systems where a fixture can only attach."""
+    """pip accepts the wheel on the systems that have no native program."""
     wheel = next(place.dist.glob(f"wavetank-{place.version}-*.whl"))
     for platform in ("macosx_14_0_arm64", "win_amd64"):
         run(folder / ".venv/bin/pip", "download", "--no-index", "--no-deps", "--platform", platform, "--dest",
@@ -52,6 +54,11 @@ def check(place):
     place.follow("docs/python.md", folder)
     check_other_systems(place, folder)
     shutil.copytree(place.sources / "python/tests", folder / "tests")
+    if not place.module:
+        (folder / "tests/test_wasm.py").unlink()
     (folder / "tests/test_package_readme.py").write_text(examples(place.sources / "python/README.md", "python")[0])
     path = f"{folder / '.venv/bin'}:{os.environ['PATH']}"
     run(folder / ".venv/bin/pytest", "-q", "tests", folder=folder, PATH=path)
+    if place.module:
+        run(folder / ".venv/bin/pytest", "-q", "tests", "--ignore=tests/test_exploring.py", "--ignore=tests/test_on_ray.py",
+            folder=folder, PATH=path, WAVETANK_ENGINE="wasm")

@@ -96,13 +96,12 @@ function runnerTimeout(self, context, test) {
 }
 
 /**
- * @param {string} program
- * @param {string[]} words
+ * @param {string[]} line the program and its arguments
  * @param {boolean} blocks
  * @param {number | undefined} timeoutMs of the test function in each run
  * @returns {Promise<Ending>}
  */
-function run(program, words, blocks, timeoutMs) {
+function run([program, ...words], blocks, timeoutMs) {
   // With this variable, node:test would write a binary report for a parent runner.
   const env = {...process.env, NODE_TEST_CONTEXT: undefined, [TIMEOUT_VARIABLE]: timeoutMs?.toString()};
   return new Promise((resolve, reject) => {
@@ -150,7 +149,7 @@ function withRunnerTimeout(test) {
 }
 
 /**
- * @param {() => string} program returns the program's path, or throws if there is none
+ * @param {() => string[]} program returns the words that start the program, or throws if there is none
  * @param {ExploreOptions} options
  * @param {() => Promise<void>} once the test on a cluster of its own
  * @returns {() => Promise<void>}
@@ -169,7 +168,7 @@ function explored(program, {explore = [], command}, once) {
                       '`command` to a command that runs only this test.');
     }
     const {status, output} = await run(
-      program(), ['explore', '--test-name', rerun?.name ?? words.join(' '), '--language', 'node', ...explore, '--', ...words],
+      [...program(), 'explore', '--test-name', rerun?.name ?? words.join(' '), '--language', 'node', ...explore, '--', ...words],
       rerun?.blocks ?? false, rerun?.liftsTimeout ? timeoutMs : undefined);
     if (status !== 0) throw new Error(`wavetank explore ended with exit code ${status}\n${output}`);
     console.log(output);

@@ -28,6 +28,8 @@ export interface Options {
   shiftTimestamps?: boolean;
   /** A file for the recording, for `wavetank replay`. */
   record?: string;
+  /** Runs the cluster as WebAssembly on a thread of this process, instead of in a child process. */
+  inProcess?: boolean;
   /** More arguments of `wavetank serve`. */
   arguments?: string[];
 }

@@ -2,18 +2,16 @@
 // CommonJS, because Jest loads nothing else without a flag; `import` finds the names in the last line.
 'use strict';
 const {spawn, spawnSync} = require('node:child_process');
-const {closeSync, existsSync, openSync, readFileSync, readSync} = require('node:fs');
+const {existsSync, readFileSync} = require('node:fs');
 const http = require('node:http');
 const https = require('node:https');
-const {join} = require('node:path');
 // A test's fake timers replace the global ones.
 const {clearTimeout, setTimeout} = require('node:timers');
 const {Api} = require('./api.js');
 const {dumpToFile, loadFile} = require('./data.js');
 const {explored, runnerTimeout, withRunnerTimeout} = require('./explore.js');
+const {ATTACH_INSTEAD, WASM_MAIN, checkModule, nativeProgram} = require('./program.js');
 
-const PROGRAM = join(__dirname, 'bin', 'wavetank');
-const ATTACH_INSTEAD = 'Start the container image and set WAVETANK_ATTACH to its control address.';
 // The fixture's timer must be due before the runner's, which has started a moment earlier.
 const TIMEOUT_MARGIN_MS = 25;
 
@@ -25,20 +23,17 @@ class WavetankError extends Error {
   }
 }
 
-// Node would hand a program for another processor to the shell, so the ELF header's machine field is checked first.
-function fitsThisMachine(path) {
-  if (process.platform !== 'linux' || !existsSync(path)) return false;
-  const machine = Buffer.alloc(2);
-  const file = openSync(path);
-  readSync(file, machine, 0, 2, 18);
-  closeSync(file);
-  return machine.readUInt16LE() === {x64: 62, arm64: 183}[process.arch];
+function orNotStarted(choose) {
+  try {
+    return choose();
+  } catch (error) {
+    throw new WavetankError('not_started', error.message);
+  }
 }
 
-function program() {
-  if (process.env.WAVETANK_PROGRAM) return process.env.WAVETANK_PROGRAM;
-  if (fitsThisMachine(PROGRAM)) return PROGRAM;
-  throw new WavetankError('not_started', `This package has no program for this machine. ${ATTACH_INSTEAD}`);
+function command() {
+  const native = orNotStarted(nativeProgram);
+  return native ? [native] : [process.execPath, WASM_MAIN];
 }
 
 class Rule {
@@ -183,6 +178,7 @@ function securitySettings(addresses, {arguments: more = [], settings = {}}) {
 class Wavetank {
   #options = {};
   #process;
+  #worker;
   #errors = '';
   #reportedFailures = 0;
   api = new Api((name, request) => this.call('POST', `/v1/commands/${name}`, withBase64(request)));
@@ -210,7 +206,7 @@ class Wavetank {
     if (process.env.WAVETANK_ATTACH) return Wavetank.attach(process.env.WAVETANK_ATTACH, given);
     const {topics = [], brokers = 3, clock = 'flow', rate = 1, seed = 1, settings = {}, record,
            config, strict = false, logKind, controllers, load = [], shiftTimestamps = false,
-           arguments: more = []} = given;
+           inProcess = false, arguments: more = []} = given;
     const options = ['serve', '--exit-with-parent', '--brokers', brokers, '--clock', clock, '--seed', seed];
     if (clock === 'flow') options.push('--rate', rate);
     for (const topic of [topics].flat()) options.push('--topic', topic);
@@ -224,13 +220,39 @@ class Wavetank {
     if (record) options.push('--record', record);
     const tank = new Wavetank();
     tank.#options = given;
-    await tank.#run([...options, ...more].map(String));
+    const words = [...options, ...more].map(String);
+    await (inProcess ? tank.#runInProcess(words) : tank.#run(words));
     await tank.call('POST', '/v1/requests', {on: true});
     return tank;
   }
 
+  #runInProcess(words) {
+    orNotStarted(checkModule);
+    return new Promise((resolve, reject) => {
+      const decoder = new TextDecoder();
+      this.#worker = new (require('./wasm/host.js').Run)(words, event => {
+        if (event.event === 'print') this.#errors += decoder.decode(event.bytes, {stream: true});
+        if (event.event !== 'ready') return;
+        if (event.readyFile || event.command.length > 0) {
+          this.#errors += '--ready-file and a command need a process of their own; leave out inProcess.';
+          this.#worker.stop();
+          return;
+        }
+        this.addresses = JSON.parse(event.privateLine);
+        this.#worker.unref();
+        resolve();
+      });
+      this.#worker.ended.then(() => reject(new WavetankError('not_started', this.#errors.trim())));
+    });
+  }
+
   #run(options) {
-    this.#process = spawn(program(), options, {stdio: ['ignore', 'pipe', 'pipe']});
+    const [program, ...first] = command();
+    // The test's own options for Node, such as a debugger's port, are not meant for the module's host.
+    const env = {...process.env, NODE_OPTIONS: '', WAVETANK_STOP_ON_INPUT: '1'};
+    this.#process = first.length === 0 ? spawn(program, options, {stdio: ['ignore', 'pipe', 'pipe']}) :
+      spawn(program, [...first, ...options], {env, windowsHide: true});
+    this.#process.stdin?.on('error', () => {});  // The host may have ended already.
     this.#process.stderr.on('data', text => { this.#errors += text; });
     return new Promise((resolve, reject) => {
       let output = '';
@@ -250,6 +272,7 @@ class Wavetank {
   // A test runner may end without close(): the cluster ends with it.
   #unref() {
     this.#process.unref();
+    this.#process.stdin?.unref();
     this.#process.stdout.unref();
     this.#process.stderr.unref();
   }
@@ -375,11 +398,18 @@ class Wavetank {
   }
 
   async close() {
-    if (!this.#process || this.#process.exitCode !== null || this.#process.signalCode !== null) return;
-    this.#process.ref();
-    const ended = new Promise(resolve => { this.#process.on('exit', resolve); });
-    this.#process.kill('SIGTERM');
-    await ended;
+    if (this.#worker) {
+      const ended = this.#worker.stop();
+      this.#worker = undefined;
+      await ended;
+    } else {
+      if (!this.#process || this.#process.exitCode !== null || this.#process.signalCode !== null) return;
+      this.#process.ref();
+      const ended = new Promise(resolve => { this.#process.on('exit', resolve); });
+      if (this.#process.stdin) this.#process.stdin.end('\n');
+      else this.#process.kill('SIGTERM');
+      await ended;
+    }
     if (this.#errors.trim()) process.stderr.write(this.#errors);
   }
   async [Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose')]() { await this.close(); }
@@ -462,10 +492,11 @@ function withWavetank(options, test) {
 // The same test, run once for each fault.
 function explore(options, test) {
   if (typeof options === 'function') return explore({}, options);
+  if (options.inProcess) throw new WavetankError('invalid_argument', 'explore() needs the native program for Linux; leave out inProcess.');
   const cluster = {...options};
   delete cluster.explore;
   delete cluster.command;
-  return explored(program, options, withWavetank(cluster, withRunnerTimeout(test)));
+  return explored(command, options, withWavetank(cluster, withRunnerTimeout(test)));
 }
 
 module.exports = {Wavetank, WavetankError, attach, explore, start, withWavetank};

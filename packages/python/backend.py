@@ -1,7 +1,8 @@
 """Builds the wheel of `./dev package python` around a finished program; needs nothing but Python 3.11.
 
 The program is the file that WAVETANK_PROGRAM names, its licences lie beside it. WAVETANK_ARCHITECTURE names its
-processor, if that is not this machine's. The version is that of the project."""
+processor, if that is not this machine's. WAVETANK_WASM names the folder of the WebAssembly module, if there is one.
+The version is that of the project."""
 import base64
 import hashlib
 import os
@@ -13,7 +14,7 @@ import zipfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 ARCHITECTURE = os.environ.get("WAVETANK_ARCHITECTURE") or platform.machine()
-# On macOS and Windows the fixture attaches to a running cluster, so a whole team can install the same file.
+# On macOS and Windows the fixture starts the WebAssembly module or attaches, so a whole team can install the same file.
 # packages/making/elf.py holds the program to this version of the C library.
 PLATFORMS = ["macosx_10_9_universal2", f"manylinux_2_34_{ARCHITECTURE}", "win_amd64", "win_arm64"]
 DATE = (2026, 1, 1, 0, 0, 0)  # of all files: the same sources make the same wheel
@@ -48,6 +49,9 @@ def contents(version):
         if path.is_file():
             yield f"wavetank/{path.name}", path.read_bytes(), 0o644
     yield "wavetank/bin/wavetank", program.read_bytes(), 0o755
+    if wasm := os.environ.get("WAVETANK_WASM"):
+        for path in sorted(pathlib.Path(wasm).iterdir()):
+            yield f"wavetank/wasm/{path.name}", path.read_bytes(), 0o644
     for licence in ("LICENSE", "THIRD-PARTY-NOTICES.txt"):
         yield f"{info}/licenses/{licence}", (program.parent / licence).read_bytes(), 0o644
     yield f"{info}/METADATA", metadata(project, version).encode(), 0o644

@@ -27,6 +27,32 @@ constexpr std::uint32_t step_by_table(std::uint32_t state, std::uint8_t byte) {
   return kByteSteps[(state ^ byte) & 0xFF] ^ state >> 8;
 }
 
+std::uint64_t word_at(const std::uint8_t* bytes) {
+  std::uint64_t word = 0;
+  std::memcpy(&word, bytes, sizeof word);
+  return word;
+}
+
+// Table n has the effect of a byte that n zeros follow, so that eight bytes take one step.
+constexpr std::array<ByteTable, 8> kWordSteps = [] {
+  std::array<ByteTable, 8> tables{kByteSteps};
+  for (std::size_t zeros = 1; zeros < tables.size(); ++zeros) {
+    for (std::size_t byte = 0; byte < 256; ++byte)
+      tables[zeros][byte] = step_by_table(tables[zeros - 1][byte], 0);
+  }
+  return tables;
+}();
+
+std::uint32_t extend_by_tables(std::uint32_t state, Bytes bytes) {
+  for (; bytes.size() >= 8; bytes = bytes.subspan(8)) {
+    const std::uint64_t word = word_at(bytes.data()) ^ state;
+    state = 0;
+    for (std::size_t i = 0; i < 8; ++i) state ^= kWordSteps[7 - i][word >> 8 * i & 0xFF];
+  }
+  for (const std::uint8_t byte : bytes) state = step_by_table(state, byte);
+  return state;
+}
+
 #if defined(__x86_64__) || defined(__ARM_FEATURE_CRC32)
 
 // The instruction takes three cycles but can start in every cycle, so three stripes are summed side by side.
@@ -48,12 +74,6 @@ constexpr std::array<ByteTable, 4> kStripeSteps = [] {
 std::uint32_t skip_stripe(std::uint32_t state) {
   return kStripeSteps[0][state & 0xFF] ^ kStripeSteps[1][state >> 8 & 0xFF] ^
          kStripeSteps[2][state >> 16 & 0xFF] ^ kStripeSteps[3][state >> 24];
-}
-
-std::uint64_t word_at(const std::uint8_t* bytes) {
-  std::uint64_t word = 0;
-  std::memcpy(&word, bytes, sizeof word);
-  return word;
 }
 
 // Assembly needs no compiler flag for the whole unit, which would let the instruction spread to other code.
@@ -98,12 +118,11 @@ std::uint32_t extend_by_instruction(std::uint32_t state, Bytes bytes) {
 }  // namespace
 
 std::uint32_t crc32c_extend(std::uint32_t crc, std::span<const std::uint8_t> bytes) noexcept {
-  std::uint32_t state = ~crc;
+  const std::uint32_t state = ~crc;
 #if defined(__x86_64__) || defined(__ARM_FEATURE_CRC32)
   if (has_instruction()) return ~extend_by_instruction(state, bytes);
 #endif
-  for (const std::uint8_t byte : bytes) state = step_by_table(state, byte);
-  return ~state;
+  return ~extend_by_tables(state, bytes);
 }
 
 std::uint32_t crc32c(const SliceList& slices) noexcept {

@@ -83,8 +83,11 @@ test('a machine without the program can only attach', withWavetank(async tank =>
     process.env = {...env, WAVETANK_PROGRAM: '/no/such/program'};
     await assert.rejects(start(), /cannot run here.*WAVETANK_ATTACH/);
     process.env.WAVETANK_PROGRAM = '';
+    process.env.WAVETANK_ENGINE = 'other';
+    await assert.rejects(start(), /WAVETANK_ENGINE is 'other'; set it to native or wasm/);
+    process.env.WAVETANK_ENGINE = 'native';
     Object.defineProperty(process, 'arch', {value: 's390x'});
-    await assert.rejects(start(), /no program for this machine.*WAVETANK_ATTACH/);
+    await assert.rejects(start(), /no native program for this machine.*WAVETANK_ATTACH/);
     process.env.WAVETANK_ATTACH = tank.control;
     assert.equal((await start()).bootstrap, tank.bootstrap);
   } finally {

@@ -122,8 +122,12 @@ def test_a_machine_without_the_program_can_only_attach(wavetank, monkeypatch, tm
     with pytest.raises(WavetankError, match="cannot run here.*WAVETANK_ATTACH"):
         start()
     monkeypatch.delenv("WAVETANK_PROGRAM")
+    monkeypatch.setenv("WAVETANK_ENGINE", "other")
+    with pytest.raises(WavetankError, match="WAVETANK_ENGINE is 'other'; set it to native or wasm"):
+        start()
+    monkeypatch.setenv("WAVETANK_ENGINE", "native")
     monkeypatch.setattr(sys, "platform", "darwin")
-    with pytest.raises(WavetankError, match="no program for this machine.*WAVETANK_ATTACH"):
+    with pytest.raises(WavetankError, match="no native program for this machine.*WAVETANK_ATTACH"):
         start()
     monkeypatch.setenv("WAVETANK_ATTACH", wavetank.control)
     with start() as attached:

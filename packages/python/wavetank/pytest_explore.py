@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from .tank import runnable_program
+from .tank import program_command
 
 # It tells the pytest of a run which test to keep.
 _TEST_VARIABLE = "WAVETANK_EXPLORE_TEST"
@@ -40,7 +40,7 @@ class Exploration(pytest.Item):
         marker = self.get_closest_marker("wavetank_explore")
         options = [str(option) for option in marker.args] if marker else []
         with tempfile.TemporaryDirectory() as cache, subprocess.Popen(
-                [runnable_program(), "explore", "--test-name", self.nodeid, *options, "--", *self._command(cache)],
+                [*program_command(), "explore", "--test-name", self.nodeid, *options, "--", *self._command(cache)],
                 cwd=self.config.invocation_params.dir, env={**os.environ, _TEST_VARIABLE: self.nodeid},
                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace") as explore:
             try:

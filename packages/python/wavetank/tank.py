@@ -2,10 +2,12 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import datetime
 import http.client
 import json
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -54,11 +56,26 @@ def program() -> str:
 _ATTACH_INSTEAD = "Start the container image and set WAVETANK_ATTACH to its control address."
 
 
-def runnable_program() -> str:
-    """Returns program(), or raises WavetankError with advice if the package has none for this machine."""
-    if not os.environ.get("WAVETANK_PROGRAM") and (sys.platform != "linux" or not os.path.exists(program())):
-        raise WavetankError("not_started", f"This package has no program for this machine. {_ATTACH_INSTEAD}")
-    return program()
+def program_command() -> list[str]:
+    """Returns the words that start the native program or, where there is none, Node with the WebAssembly module."""
+    engine = os.environ.get("WAVETANK_ENGINE")
+    if os.environ.get("WAVETANK_PROGRAM"):
+        return [program()]
+    if engine and engine not in ("native", "wasm"):
+        raise WavetankError("not_started", f"WAVETANK_ENGINE is '{engine}'; set it to native or wasm.")
+    if engine != "wasm" and sys.platform == "linux" and os.path.exists(program()):
+        return [program()]
+    if engine == "native":
+        raise WavetankError("not_started", f"This package has no native program for this machine. {_ATTACH_INSTEAD}")
+    host = os.path.join(os.path.dirname(os.path.abspath(__file__)), "wasm", "main.js")
+    if not os.path.exists(host):
+        raise WavetankError("not_started", "This package has no program for this machine, and was made without the "
+                                           f"WebAssembly module. {_ATTACH_INSTEAD}")
+    node = shutil.which("node")
+    if node is None:
+        raise WavetankError("not_started", "Wavetank runs as WebAssembly here, which needs Node. Install Node 18 or "
+                                           "later, so that `node` is on PATH.")
+    return [node, host]
 
 
 def start(**options: Any) -> Wavetank:
@@ -111,7 +128,9 @@ class Wavetank:
                      "shift_timestamps": shift_timestamps}
             self._attach(control, topics, [name for name, value in given.items() if value])
             return
-        command = [runnable_program(), "serve", "--exit-with-parent", "--brokers", str(brokers), "--clock", clock,
+        launch = program_command()
+        is_wasm = len(launch) > 1
+        command = [*launch, "serve", "--exit-with-parent", "--brokers", str(brokers), "--clock", clock,
                    "--seed", str(seed)]
         if clock == "flow":
             command += ["--rate", str(rate)]
@@ -134,15 +153,16 @@ class Wavetank:
         if record:
             command += ["--record", os.fspath(record)]
         try:
-            self._process = subprocess.Popen([*command, *arguments], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                                             stderr=self._errors)
+            self._process = subprocess.Popen(
+                [*command, *arguments], stdin=subprocess.PIPE if is_wasm else subprocess.DEVNULL, stdout=subprocess.PIPE,
+                stderr=self._errors, env={**os.environ, "WAVETANK_STOP_ON_INPUT": "1"} if is_wasm else None)
         except OSError as error:
             self._errors.close()
             raise WavetankError("not_started", f"The program cannot run here: {error}. {_ATTACH_INSTEAD}") from error
         with self._process.stdout as output:
             first = output.readline()
         if not first:
-            self._process.wait()
+            self._end_process()
             raise WavetankError("not_started", self._said() or f"{command[0]} did not start.")
         self.addresses = json.loads(first, object_hook=Answer)
         running.add(self)
@@ -429,12 +449,20 @@ class Wavetank:
             return
         running.discard(self)
         if self._process is not None:
-            self._process.terminate()
-            self._process.wait()
+            self._end_process()
         said = self._said()
         self._errors.close()
         if said:
             print(said, file=sys.stderr)
+
+    def _end_process(self) -> None:
+        # On Windows, terminate() would not let the module's host complete the recording.
+        if self._process.stdin is None:
+            self._process.terminate()
+        else:
+            with contextlib.suppress(OSError), self._process.stdin as stop:
+                stop.write(b"\n")
+        self._process.wait()
 
     def __enter__(self) -> Wavetank:
         return self
@@ -463,6 +491,9 @@ class Wavetank:
         """What the program wrote to standard error."""
         if self._errors.closed or self._process is None:
             return ""
+        if not hasattr(os, "pread"):  # Windows
+            self._errors.seek(0)
+            return self._errors.read().decode(errors="replace").strip()
         size = os.fstat(self._errors.fileno()).st_size
         return os.pread(self._errors.fileno(), size, 0).decode(errors="replace").strip()
 

@@ -306,6 +306,8 @@ TEST_CASE("pages of other hosts cannot call") {
   CHECK(status("Host: localhost\r\nOrigin: http://localhost:3000\r\n") == "200");
   CHECK(status("Host: wavetank:8080\r\nOrigin: http://wavetank:8080\r\n") == "200");
   CHECK(status("Host: 127.0.0.1\r\nOrigin: http://evil.example\r\n") == "403");
+  CHECK(status("Host: 127.0.0.1\r\nOrigin: http://127.evil.example\r\n") == "403");
+  CHECK(status("Host: 127.evil.example\r\n") == "403");
   CHECK(status("Host: 127.0.0.1\r\nOrigin: null\r\n") == "403");
   CHECK(status("Host: evil.example:8080\r\n") == "403");  // a name that was made to point here
   // An image or a script in a page names no origin.

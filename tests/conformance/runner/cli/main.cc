@@ -20,6 +20,7 @@
 #include "tests/conformance/runner/run_row.h"
 #include "tests/conformance/sim/sim_target.h"
 #include "tests/conformance/sockets/double_target.h"
+#include "tests/conformance/sockets/program_target.h"
 
 namespace wt::conformance {
 namespace {
@@ -41,6 +42,7 @@ struct Settings {
   std::vector<std::string> filter;
   std::string against = "simulation";
   std::string bootstrap;
+  std::vector<std::string> program;
   std::vector<std::string> control;
   std::vector<std::string> with;
   int port = 19092;
@@ -370,6 +372,7 @@ class Program {
   }
   RowResult run_alone(Row& row) const {
     if (settings_.against == "simulation") return run_in(row, SimTarget::start(row.cluster, 1));
+    if (!settings_.program.empty()) return run_in(row, ProgramTarget::start(settings_.program, row.cluster));
     return run_in(row, DoubleTarget::start(row.cluster));
   }
   template <class Started>
@@ -454,6 +457,9 @@ int main(int argc, char** argv) {
   app.add_option("--against", settings.against, "what answers: simulation, sockets or real-kafka")
       ->check(CLI::IsMember({"simulation", "sockets", "real-kafka"}))
       ->capture_default_str();
+  app.add_option("--program", settings.program,
+                 "with --against sockets: a wavetank command to start for each row")
+      ->needs("--against");
   app.add_option("--bootstrap", settings.bootstrap, "host:port of brokers 1, 2, …, separated by commas");
   app.add_option("--control", settings.control,
                  "command to which 'crash N', 'stop N' or 'restart N' is added");

@@ -82,7 +82,8 @@ final class ExploreExtension implements InvocationInterceptor {
 
   private static List<String> command(ExtensionContext context, Path properties) throws URISyntaxException {
     String name = context.getRequiredTestClass().getSimpleName() + "." + context.getRequiredTestMethod().getName();
-    List<String> command = new ArrayList<>(List.of(Program.path(), "explore", "--test-name", name));
+    List<String> command = new ArrayList<>(Program.command());
+    command.addAll(List.of("explore", "--test-name", name));
     AnnotationSupport.findAnnotation(context.getRequiredTestMethod(), Explore.class)
         .ifPresent(explore -> command.addAll(List.of(explore.value())));
     // A run is too short to gain from the optimising compiler.
@@ -116,7 +117,7 @@ final class ExploreExtension implements InvocationInterceptor {
   private static void explore(List<String> command) throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     // This spares each run the unpacking of the program.
-    builder.environment().put("WAVETANK_PROGRAM", Program.path());
+    if (Program.command().size() == 1) builder.environment().put("WAVETANK_PROGRAM", Program.command().get(0));
     Process process = builder.start();
     StringBuilder report = new StringBuilder();
     try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {

@@ -11,25 +11,36 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
 
-/** The program that comes in this artifact, unpacked once for each Java process. */
+/** The native program or the WebAssembly module that comes in this artifact, unpacked once for each Java process. */
 final class Program {
+  private static final String ATTACH_INSTEAD = "Start the container image and set WAVETANK_ATTACH to its control address.";
   private static Path unpacked;
 
   private Program() {}
 
-  static synchronized String path() {
+  /** Returns the native program's path alone, or else Node and its arguments. */
+  static synchronized List<String> command() {
     String named = System.getenv("WAVETANK_PROGRAM");
-    if (named != null && !named.isEmpty()) return named;
-    if (unpacked == null) unpacked = unpack();
-    return unpacked.toString();
+    if (named != null && !named.isEmpty()) return List.of(named);
+    String engine = System.getenv().getOrDefault("WAVETANK_ENGINE", "");
+    if (!List.of("", "native", "wasm").contains(engine))
+      throw new WavetankException("not_started", "WAVETANK_ENGINE is '" + engine + "'; set it to native or wasm.");
+    String platform = (System.getProperty("os.name") + "-" + System.getProperty("os.arch")).toLowerCase(Locale.ROOT);
+    URL program = engine.equals("wasm") ? null : Program.class.getResource("program/" + platform);
+    if (program != null) {
+      if (unpacked == null) unpacked = unpack(program);
+      return List.of(unpacked.toString());
+    }
+    if (engine.equals("native"))
+      throw new WavetankException("not_started", "There is no native program for " + platform + ". " + ATTACH_INSTEAD);
+    URL archive = Program.class.getResource("program/wasm.zip");
+    if (archive == null) throw new WavetankException("not_started", "There is no program for " + platform
+        + ", and this artifact was made without the WebAssembly module. " + ATTACH_INSTEAD);
+    return WasmHost.command(archive);
   }
 
   /** Tries a second folder, because hardened machines mount the temporary one with noexec. */
-  private static Path unpack() {
-    String platform = (System.getProperty("os.name") + "-" + System.getProperty("os.arch")).toLowerCase(Locale.ROOT);
-    URL program = Program.class.getResource("program/" + platform);
-    if (program == null) throw new WavetankException("not_started", "There is no program for " + platform
-        + ". Start the container image and set WAVETANK_ATTACH to its control address.");
+  private static Path unpack(URL program) {
     StringBuilder failures = new StringBuilder();
     for (Path folder : List.of(Path.of(System.getProperty("java.io.tmpdir")),
                                Path.of(System.getProperty("user.home"), ".cache", "wavetank"))) {

@@ -36,6 +36,7 @@ public class WavetankCluster implements AutoCloseable {
 
   private final List<String> arguments = new ArrayList<>(List.of("serve", "--exit-with-parent"));
   private Process process;
+  private boolean isWasm;
   private Path errors;
   private Answer addresses;
   private long reportedFailures;
@@ -134,12 +135,15 @@ public class WavetankCluster implements AutoCloseable {
   public synchronized WavetankCluster start() {
     if (addresses != null) return this;
     if (attachTo != null && !attachTo.isEmpty()) return connect();
-    List<String> command = new ArrayList<>(List.of(Program.path()));
+    List<String> command = new ArrayList<>(Program.command());
+    isWasm = command.size() > 1;
     command.addAll(arguments);
     try {
       errors = Files.createTempFile("wavetank", ".log");
-      process = new ProcessBuilder(command).redirectError(errors.toFile()).start();
-      try (BufferedReader output = process.inputReader()) {
+      ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
+      if (isWasm) builder.environment().put("WAVETANK_STOP_ON_INPUT", "1");
+      process = builder.start();
+      try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
         String line = output.readLine();
         if (line == null) {
           String why = said();
@@ -208,7 +212,9 @@ public class WavetankCluster implements AutoCloseable {
     wasClosed |= addresses != null && process != null;
     try {
       if (process != null) {
-        process.destroy();
+        // On Windows, destroy() would not let the module's host complete the recording.
+        if (isWasm) process.getOutputStream().close();
+        else process.destroy();
         process.waitFor();
       }
       if (addresses != null) System.err.print(said());

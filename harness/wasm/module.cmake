@@ -1,0 +1,30 @@
+# The WebAssembly module bin/wavetank.wasm. It has no generated JavaScript: packages/node/wasm/engine.js loads it.
+wt_library(embed FOLDERS journal simulation timeline report control core DEPS cluster)
+include(report/pages/embed.cmake)
+
+# These sources of the native program need no thread, socket or OpenSSL. refusals.cc stands in for their neighbours.
+file(GLOB shared CONFIGURE_DEPENDS config/*.cc)
+list(FILTER shared EXCLUDE REGEX "/key_(sets|stores|types)[.]cc$")
+foreach(name checks client_warnings history_reader json_access kafka_tap pulsar_tap record_identity roles share_tap
+             stored_records)
+  list(APPEND shared explore/${name}.cc)
+endforeach()
+add_library(wt_shared STATIC ${shared} cli/replay_command.cc cli/serve_data.cc cli/serve_messages.cc
+            cli/serve_resume.cc cli/version.cc gateway/principal_rules.cc system/data_files.cc system/memory_sink.cc)
+wt_precompile(wt_shared cluster)
+target_link_libraries(wt_shared PUBLIC wt_embed)
+
+# CLI11 takes long to compile, so the sources that include it are a unit of their own.
+add_library(wt_arguments OBJECT cli/arguments.cc cli/data_arguments.cc wasm/refusals.cc)
+wt_precompile(wt_arguments cluster)
+
+add_executable(wavetank wasm/connections.cc wasm/crypto.cc wasm/dump_file.cc wasm/exports.cc wasm/files.cc
+               wasm/server.cc)
+wt_precompile(wavetank cluster)
+target_link_libraries(wavetank PRIVATE wt_arguments wt_shared md)
+set_target_properties(wavetank PROPERTIES SUFFIX .wasm)
+# From -O2 on, Emscripten runs Binaryen, whose version in conda-forge is too old for it.
+target_link_options(wavetank PRIVATE -O1 --no-entry -fwasm-exceptions -sSUPPORT_LONGJMP=0 -sASSERTIONS=0
+                    -sALLOW_MEMORY_GROWTH -sMAXIMUM_MEMORY=2GB -sINITIAL_HEAP=8MB -sSTACK_SIZE=8MB
+                    -sAUTO_JS_LIBRARIES=0 -sAUTO_NATIVE_LIBRARIES=0 -sERROR_ON_UNDEFINED_SYMBOLS=0
+                    -Wno-version-check LINKER:--stack-first,--strip-all,--compress-relocations)

@@ -1,0 +1,110 @@
+// This file also takes the place of the sources that declare Linux's commands and that read keys with
+// OpenSSL.
+#include "harness/wasm/refusals.h"
+
+#include <algorithm>
+#include <array>
+
+#include "absl/strings/str_cat.h"
+#include "harness/cli/scenario_arguments.h"
+#include "harness/config/key_sets.h"
+#include "harness/config/key_stores.h"
+#include "harness/journal/json_access.h"
+#include "sim/cluster/key_store_configs.h"
+
+namespace wt::harness {
+namespace {
+
+struct NativeCommand {
+  const char* name;
+  const char* reason;
+};
+constexpr const char* kReadsScenarios = "scenario files are read with the Protobuf library";
+constexpr std::array kNativeCommands = {
+    NativeCommand{"explore", "it follows and signals the processes of your service"},
+    NativeCommand{"clock", "it replaces the clock of other processes"},
+    NativeCommand{"fuzz", "it forks worker processes"},
+    NativeCommand{"demo", "its clients run on threads"},
+    NativeCommand{"dump", "it opens a connection of its own; --data and the fixtures can dump"},
+    NativeCommand{"run", kReadsScenarios},
+    NativeCommand{"explain", kReadsScenarios},
+    NativeCommand{"fmt", kReadsScenarios},
+    NativeCommand{"judge", "it is a part of the scenario runner"}};
+constexpr const char* kNativeOnly = "Needs the native program for Linux";
+
+Status needs_native(const std::string& what, const char* reason) {
+  return make_status(StatusCode::kInvalidArgument,
+                     absl::StrCat(what, " needs the native program for Linux, because ", reason,
+                                  ". This is the WebAssembly module; the container image has that program."));
+}
+
+bool signals_client(const boost::json::value& rule) {
+  const std::string action = json_access::text_at(rule, "action");
+  return action == "kill_client" || action == "kill_client_after" || action == "pause_client";
+}
+
+std::string without_effect(const std::string& name, const char* what) {
+  return absl::StrCat("The broker config '", name,
+                      "' has no effect, because the WebAssembly module reads no ", what, ".");
+}
+
+}  // namespace
+
+Status wasm::check_command(const std::vector<std::string>& words) {
+  for (const NativeCommand& command : kNativeCommands) {
+    if (!words.empty() && words.front() == command.name)
+      return needs_native(absl::StrCat("'", command.name, "'"), command.reason);
+  }
+  return ok_status();
+}
+
+Status wasm::check_serve(const cli::ServeArguments& arguments) {
+  if (arguments.skip.is_on) return needs_native("--skip-idle", "it replaces the clock of other processes");
+  return ok_status();
+}
+
+Status wasm::check_request(const std::string& request) {
+  if (request.find("add_rule") == std::string::npos) return ok_status();
+  const StatusOr<boost::json::object> rule = cluster::parse_object(request);
+  if (!rule.ok() || json_access::text_at(*rule, "do") != "add_rule") return ok_status();
+  const boost::json::array& steps = json_access::items(json_access::member(*rule, "steps"));
+  if (!signals_client(*rule) && std::none_of(steps.begin(), steps.end(), signals_client)) return ok_status();
+  return needs_native("A rule that kills or pauses a client", "it looks up the process behind a connection");
+}
+
+void cli::add_skip_options(CLI::App& app, SkipArguments& out) {
+  CLI::Option* const skip_idle = app.add_flag("--skip-idle", out.is_on, kNativeOnly);
+  app.add_option("--exempt-peer", out.exempt_peers, kNativeOnly)->needs(skip_idle);
+}
+
+void cli::add_clock_command(CLI::App& app, ClockArguments& /*out*/) {
+  app.add_subcommand("clock");
+}
+
+// This is called after all other commands have been added.
+void cli::add_scenario_commands(CLI::App& app, Arguments& /*out*/) {
+  for (const NativeCommand& command : kNativeCommands) {
+    const auto is_it = [&command](const CLI::App* known) { return known->get_name() == command.name; };
+    const std::vector<CLI::App*> known = app.get_subcommands(std::function<bool(CLI::App*)>(is_it));
+    (known.empty() ? app.add_subcommand(command.name) : known.front())->description(kNativeOnly);
+  }
+}
+
+Status cli::take_scenario_command(const CLI::App& /*app*/, Arguments& /*out*/) {
+  return ok_status();
+}
+
+void take_key_set(cluster::ClusterOptions& options, const std::string& name, const std::string& url) {
+  options.warnings.erase(name);
+  if (!url.empty()) options.warnings[name] = without_effect(name, "key set; use --token-key");
+}
+
+void settle_key_stores(SessionOptions& options) {
+  for (const auto& [name, value] : options.cluster.static_configs) {
+    if (cluster::key_store_config(name).empty()) continue;
+    options.cluster.warnings.try_emplace(name,
+                                         without_effect(name, "key store; use --tls-cert and --tls-ca"));
+  }
+}
+
+}  // namespace wt::harness

@@ -1,0 +1,46 @@
+// Chooses between the native program and the WebAssembly module.
+'use strict';
+const {closeSync, existsSync, openSync, readSync} = require('node:fs');
+const {join} = require('node:path');
+
+const NATIVE = join(__dirname, 'bin', 'wavetank');
+const WASM_MAIN = join(__dirname, 'wasm', 'main.js');
+const ATTACH_INSTEAD = 'Start the container image and set WAVETANK_ATTACH to its control address.';
+/** @type {Record<string, {machine: number, loader: string}>} */
+const PROCESSORS = {x64: {machine: 62, loader: '/lib64/ld-linux-x86-64.so.2'},
+                    arm64: {machine: 183, loader: '/lib/ld-linux-aarch64.so.1'}};
+
+// Node would hand a program for another processor to the shell, so the ELF header's machine field is checked first.
+// Alpine lacks the loader of the C library.
+function hasNativeProgram() {
+  const processor = PROCESSORS[process.arch];
+  if (process.platform !== 'linux' || !processor || !existsSync(processor.loader) || !existsSync(NATIVE)) return false;
+  const machine = Buffer.alloc(2);
+  const file = openSync(NATIVE, 'r');
+  readSync(file, machine, 0, 2, 18);
+  closeSync(file);
+  return machine.readUInt16LE() === processor.machine;
+}
+
+/** Throws an error with advice unless the package has the module. */
+function checkModule() {
+  if (existsSync(join(__dirname, 'wasm', 'wavetank.wasm'))) return;
+  throw new Error(`This package has no program for this machine, and was made without the WebAssembly module. ${ATTACH_INSTEAD}`);
+}
+
+/**
+ * Returns the path of the native program, or nothing if the module is to be used. It throws an error with advice if
+ * neither can run.
+ * @returns {string | undefined}
+ */
+function nativeProgram() {
+  const {WAVETANK_PROGRAM: named, WAVETANK_ENGINE: engine} = process.env;
+  if (named) return named;
+  if (engine && engine !== 'native' && engine !== 'wasm') throw new Error(`WAVETANK_ENGINE is '${engine}'; set it to native or wasm.`);
+  if (engine !== 'wasm' && hasNativeProgram()) return NATIVE;
+  if (engine === 'native') throw new Error(`This package has no native program for this machine. ${ATTACH_INSTEAD}`);
+  checkModule();
+  return undefined;
+}
+
+module.exports = {ATTACH_INSTEAD, WASM_MAIN, checkModule, nativeProgram};

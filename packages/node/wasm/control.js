@@ -1,0 +1,52 @@
+// The HTTP server of the control API. The routes, and the check of where a request comes from, are the module's.
+'use strict';
+const http = require('node:http');
+
+const MOST_BODY_BYTES = 1024 * 1024;
+const IDLE_MS = 30_000;
+
+/**
+ * @param {http.ServerResponse} response
+ * @param {number} status
+ * @param {string} code
+ * @param {string} message
+ */
+function refuse(response, status, code, message) {
+  response.writeHead(status, {'Content-Type': 'application/json', 'Connection': 'close'});
+  response.end(`${JSON.stringify({error: {code, message}})}\n`);
+}
+
+/**
+ * @param {import('./engine.js').Engine} engine
+ * @param {import('./sockets.js').Sockets} sockets
+ * @param {Promise<unknown>} started
+ */
+function createControlServer(engine, sockets, started) {
+  const server = http.createServer({requestTimeout: IDLE_MS, headersTimeout: IDLE_MS, noDelay: true}, (request, response) => {
+    /** @type {Buffer[]} */
+    const parts = [];
+    let size = 0;
+    request.on('data', part => {
+      size += part.length;
+      if (size <= MOST_BODY_BYTES) parts.push(part);
+    });
+    request.on('end', async () => {
+      if (size > MOST_BODY_BYTES) return refuse(response, 413, 'too_large', `The body is longer than ${MOST_BODY_BYTES} bytes.`);
+      await started;
+      const head = {method: request.method, target: request.url, headers: request.headers};
+      try {
+        response.on('close', engine.request(head, Buffer.concat(parts), async ({status, headers, body}) => {
+          // The response to a restart promises an open port.
+          await sockets.settled;
+          response.writeHead(status, {...headers, 'Content-Length': body.length}).end(body);
+        }));
+      } catch (error) {
+        refuse(response, 503, 'stopped', /** @type {Error} */ (error).message);
+      }
+    });
+  });
+  server.keepAliveTimeout = IDLE_MS;
+  return server;
+}
+
+module.exports = {createControlServer};

@@ -1,0 +1,104 @@
+// The thread that runs the module with its sockets and files, so that a test which blocks cannot stop the cluster.
+'use strict';
+const fs = require('node:fs');
+const {parentPort, workerData} = require('node:worker_threads');
+const {DataFile} = require('./data_file.js');
+const {Engine} = require('./engine.js');
+const {Sockets, listen} = require('./sockets.js');
+
+const EXIT_USAGE = 2;
+const parent = /** @type {import('node:worker_threads').MessagePort} */ (parentPort);
+/** @type {Int32Array} Its one number becomes 1 when the recording is complete and temporary files are gone. */
+const hasEnded = workerData;
+/** @type {import('./tls.js').TlsEdge | undefined} */
+let tlsEdge;
+let isStarted = false;
+const dataFile = new DataFile();
+
+/** @type {import('./engine.js').System['verify']} The numbers are those of sim/formats/crypto/crypto.h. */
+function verify(scheme, digest, pem, data, signature) {
+  const crypto = require('node:crypto');
+  const [RSA_PSS, ECDSA] = [1, 2];
+  try {
+    const key = crypto.createPublicKey(pem);
+    if (!pem.includes('-----BEGIN PUBLIC KEY-----') || key.asymmetricKeyType !== (scheme === ECDSA ? 'ec' : 'rsa')) return false;
+    const padding = scheme === RSA_PSS ? crypto.constants.RSA_PKCS1_PSS_PADDING : undefined;
+    return crypto.verify(['md5', 'sha256', 'sha384', 'sha512'][digest], data, {key, padding, dsaEncoding: 'ieee-p1363'}, signature);
+  } catch {
+    return false;
+  }
+}
+
+/** @type {import('./engine.js').System['keyType']} */
+function keyType(bytes, isPem) {
+  const [UNREADABLE, RSA, EC, OTHER] = [0, 1, 2, 3];
+  const key = Buffer.from(bytes);
+  // Node would also derive a public key from a private one or from a certificate.
+  if (isPem && !key.includes('-----BEGIN PUBLIC KEY-----')) return UNREADABLE;
+  try {
+    const type = require('node:crypto').createPublicKey({key, format: isPem ? 'pem' : 'der', type: 'spki'}).asymmetricKeyType;
+    return type === 'rsa' ? RSA : type === 'ec' ? EC : OTHER;
+  } catch {
+    return UNREADABLE;
+  }
+}
+
+/** @type {import('./engine.js').System['print']} */
+const print = (descriptor, bytes) => parent.postMessage({event: 'print', descriptor, bytes});
+
+const engine = new Engine({
+  print, verify, keyType, dataFile, defer: setImmediate,
+  sleep: ms => { Atomics.wait(hasEnded, 0, 0, ms); },
+  // Node closes a worker's files and sockets when the worker ends.
+  files: {
+    open: (path, forWriting, mode) => fs.openSync(path, forWriting ? 'w' : 'r', mode),
+    stat: file => typeof file === 'number' ? fs.fstatSync(file) : fs.statSync(file),
+    read: (descriptor, into) => fs.readSync(descriptor, into),
+    write: (descriptor, bytes) => fs.writeSync(descriptor, bytes),
+    close: fs.closeSync,
+  },
+  onEvent(event) {
+    // The ready line promises open ports.
+    if (event.event === 'ready') sockets.settled.then(() => parent.postMessage(event));
+    else parent.postMessage(event);
+    if (event.event === 'listen') queueMicrotask(() => serve(event));
+    // The last responses are written first.
+    if (event.event === 'exit') setImmediate(end);
+  },
+});
+const sockets = engine.network = new Sockets(engine, sentence => print(2, new TextEncoder().encode(`wavetank: ${sentence}\n`)));
+
+function end() {
+  dataFile.release();
+  tlsEdge?.close();
+  Atomics.store(hasEnded, 0, 1);
+  Atomics.notify(hasEnded, 0);
+  process.exit();
+}
+
+/** @param {import('./engine.js').Listen} wanted */
+async function serve(wanted) {
+  try {
+    // Loading Node's TLS would delay the start of every cluster.
+    if (wanted.tls) tlsEdge = new (require('./tls.js').TlsEdge)(wanted.tls, engine);
+  } catch (error) {
+    return engine.exit(EXIT_USAGE, /** @type {Error} */ (error).message);
+  }
+  let begin = () => {};
+  const started = new Promise(resolve => { begin = () => resolve(undefined); });
+  try {
+    const ports = await sockets.open(wanted, tlsEdge?.handshake, started);
+    const control = require('./control.js').createControlServer(engine, sockets, started).on('error', () => {});
+    engine.start({ports, control_port: await listen(control, wanted.control), ...tlsEdge?.files});
+    isStarted = true;
+    begin();
+  } catch (error) {
+    engine.exit(1, /** @type {Error} */ (error).message);
+  }
+}
+
+parent.on('message', (/** @type {{compiled: WebAssembly.Module, words: string[]} | 'stop'} */ message) => {
+  if (message !== 'stop') engine.run(message.compiled, message.words);
+  else if (isStarted) engine.stop();
+  else engine.exit(0);
+});

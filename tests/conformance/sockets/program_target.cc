@@ -1,0 +1,160 @@
+#include "tests/conformance/sockets/program_target.h"
+
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <csignal>
+#include <cstdlib>
+#include <iostream>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "harness/journal/json_access.h"
+#include "sim/network/http_server.h"
+
+namespace wt::conformance {
+namespace {
+
+using harness::json_access::member;
+using harness::json_access::number_at;
+using harness::json_access::text_at;
+
+void add_serve_arguments(const ClusterSpec& spec, std::vector<std::string>& words) {
+  words.insert(words.end(), {"serve", "--exit-with-parent", "--brokers", std::to_string(spec.brokers)});
+  if (spec.replicated) words.insert(words.end(), {"--log-kind", "replicated", "--crash-by-session"});
+  if (!spec.users.empty()) words.insert(words.end(), {"--security-protocol", "SASL_PLAINTEXT"});
+  for (const auto& [name, password] : spec.users)
+    words.insert(words.end(), {"--sasl-user", absl::StrCat(name, ":", password)});
+  for (const std::string& setting : spec.settings) words.insert(words.end(), {"--set", setting});
+}
+
+// Reads to the end of the stream, or of the first line.
+std::string read_from(int descriptor, bool one_line) {
+  std::string text;
+  std::array<char, 4096> piece{};
+  while (!one_line || !text.ends_with('\n')) {
+    const ssize_t size = ::read(descriptor, piece.data(), piece.size());
+    if (size <= 0) break;
+    text.append(piece.data(), static_cast<std::size_t>(size));
+  }
+  return text;
+}
+
+// Returns the first line of output. Standard error is dropped, because rows provoke warnings.
+std::string spawn_server(std::vector<std::string> words, pid_t& process) {
+  std::vector<char*> arguments(words.size() + 1);
+  for (std::size_t i = 0; i < words.size(); ++i) arguments[i] = words[i].data();
+  std::array<int, 2> ends{};
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  const bool has_pipe = ::pipe2(ends.data(), O_CLOEXEC) == 0;
+  posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
+  posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+  // The connections of other rows must end when those rows close them.
+  posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
+  if (!has_pipe || posix_spawnp(&process, arguments[0], &actions, nullptr, arguments.data(), environ) != 0) {
+    std::cerr << "conformance: cannot start " << words[0] << "\n";
+    std::_Exit(2);
+  }
+  posix_spawn_file_actions_destroy(&actions);
+  ::close(ends[1]);
+  std::string line = read_from(ends[0], true);
+  ::close(ends[0]);
+  return line;
+}
+
+absl::StatusOr<std::vector<Address>> addresses_in(const std::string& url) {
+  const std::size_t slashes = url.find("//");
+  return parse_addresses(slashes == std::string::npos ? url : url.substr(slashes + 2));
+}
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<ProgramTarget>> ProgramTarget::start(std::vector<std::string> program,
+                                                                    const ClusterSpec& spec) {
+  add_serve_arguments(spec, program);
+  pid_t process = 0;
+  const absl::StatusOr<json::object> ready = cluster::parse_object(spawn_server(program, process));
+  if (!ready.ok()) {
+    int status = 0;
+    ::waitpid(process, &status, 0);
+    if (WIFEXITED(status) && WEXITSTATUS(status) == 2)
+      return absl::UnimplementedError("the program refuses the settings");
+    // A row that is not comparable does not fail, so a broken program would pass them all.
+    std::cerr << "conformance: " << program[0] << " has ended without a ready line\n";
+    std::_Exit(2);
+  }
+  std::unique_ptr<ProgramTarget> target(
+      new ProgramTarget(process, addresses_in(text_at(*ready, "control")).value().front(),
+                        addresses_in(text_at(*ready, "kafka")).value()));
+  if (spec.replicated) return target;
+  target->add(Service::pulsar, addresses_in(text_at(*ready, "pulsar")).value());
+  target->add(kHttpService, addresses_in(text_at(*ready, "admin")).value());
+  return target;
+}
+
+ProgramTarget::ProgramTarget(pid_t process, Address control, std::vector<Address> brokers)
+    : SocketTarget(std::move(brokers), nullptr), process_(process), control_(std::move(control)) {}
+
+ProgramTarget::~ProgramTarget() {
+  ::kill(process_, SIGTERM);
+  ::waitpid(process_, nullptr, 0);
+}
+
+absl::StatusOr<json::object> ProgramTarget::call(std::string_view route, const json::object& body) const {
+  const std::string text = body.empty() ? "" : json::serialize(body);
+  const std::string request =
+      absl::StrCat(std::string(route), " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n",
+                   "Content-Length: ", text.size(), "\r\n\r\n", text);
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_port = htons(static_cast<std::uint16_t>(control_.port));
+  ::inet_pton(AF_INET, control_.host.c_str(), &address.sin_addr);
+  const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const bool is_sent = ::connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
+                       ::send(socket, request.data(), request.size(), MSG_NOSIGNAL) == std::ssize(request);
+  const std::string response = is_sent ? read_from(socket, false) : "";
+  ::close(socket);
+  const std::size_t head_end = response.find("\r\n\r\n");
+  if (head_end == std::string::npos) return absl::UnavailableError("the control API does not respond");
+  absl::StatusOr<json::object> fields = cluster::parse_object(response.substr(head_end + 4));
+  if (!fields.ok() || !fields->contains("error")) return fields;
+  return absl::InternalError(text_at(member(*fields, "error"), "message"));
+}
+
+std::int64_t ProgramTarget::now_ms() {
+  return to_ms(number_at(call("GET /v1/status").value(), "time_ns"));
+}
+
+// Members that are not heard of meanwhile are silent, as against a real broker.
+void ProgramTarget::sleep_ms(std::int64_t duration_ms) {
+  call("POST /v1/advance", {{"ms", duration_ms}, {"silence_counts", true}}).IgnoreError();
+}
+
+absl::Status ProgramTarget::crash_broker(int broker) {
+  return call(absl::StrCat("POST /v1/brokers/", broker, "/crash")).status();
+}
+
+absl::Status ProgramTarget::restart_broker(int broker) {
+  return call(absl::StrCat("POST /v1/brokers/", broker, "/restart")).status();
+}
+
+absl::Status ProgramTarget::move_leader(std::string_view topic, std::int32_t partition, int broker) {
+  return call("POST /v1/commands/move_leader",
+              {{"topic", std::string(topic)}, {"partition", partition}, {"to", broker}})
+      .status();
+}
+
+std::string ProgramTarget::finding() const {
+  const absl::StatusOr<json::object> response = call("GET /v1/finding");
+  if (!response.ok()) return std::string(response.status().message());
+  const json::value& found = member(*response, "finding");
+  return found.is_object() ? json::serialize(found) : "";
+}
+
+}  // namespace wt::conformance
