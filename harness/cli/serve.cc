@@ -22,6 +22,7 @@
 #include "harness/http/http_server.h"
 #include "harness/http/session_backend.h"
 #include "harness/system/shared_clock.h"
+#include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
 namespace {
