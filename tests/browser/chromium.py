@@ -44,11 +44,11 @@ class Page:
         self.look(width, height, dark)
         self.open(address)
 
-    def open(self, address, first_script=""):
+    def open(self, address, first_script="", seconds=30):
         """Goes to another address, where `first_script` runs before the page's own."""
         added = self._call("Page.addScriptToEvaluateOnNewDocument", source=first_script)
         self._call("Page.navigate", url=address)
-        self.eventually("document.readyState === 'complete'")
+        self.eventually("document.readyState === 'complete'", seconds)
         self._call("Page.removeScriptToEvaluateOnNewDocument", identifier=added["identifier"])
 
     def __enter__(self):

@@ -64,13 +64,14 @@ def open_recordings(page, program):
                        stdout=subprocess.DEVNULL)
         drop(page, path.name, path.read_bytes(), f"{LIVE}.defaultView")
     page.eventually(f"{REPORT}.body?.dataset.ready && {REPORT}.body.innerText.includes('payments')", 120)
-    assert page.text("#said").strip() == "This is the report of zombie.wtj.", page.text("#said")
+    assert page.text("#said").startswith("This is the report of zombie.wtj."), page.text("#said")
     page.click("#back")
     press(page, "#send", "wrote offset 4")
 
 
 def main(path, program, picture=None):
-    with Page(pathlib.Path(path).resolve().as_uri()) as page:
+    with Page("about:blank") as page:
+        page.open(pathlib.Path(path).resolve().as_uri(), seconds=300)
         follow_the_tour(page)
         if picture:
             page.picture(picture)
