@@ -7,6 +7,7 @@ import {join} from 'node:path';
 import test from 'node:test';
 import {withWavetank} from 'wavetank';
 
+const NEEDS_LINUX = process.env.WAVETANK_ENGINE === 'wasm' && 'explore needs the native program';
 const HANGS = `withWavetank({topics: ['orders']}, tank => tank.wait({topic: 'orders', leo: 9, timeoutMs: 60_000}))`;
 const EACH = `test.each([7])('each', withWavetank((tank, row) => tank.wait({group: 'row-' + row})), 1500);`;
 const REQUIRE = `const {explore, withWavetank} = require('wavetank');`;
@@ -44,11 +45,11 @@ test('node:test', () => {
   assert.match(failing([], 'hangs.cjs', `${REQUIRE} require('node:test')('hangs', {timeout: 1500}, ${HANGS});`), REPORT);
 });
 
-test('node:test explores a declared service', () => {
+test('node:test explores a declared service', {skip: NEEDS_LINUX}, () => {
   assert.match(failing([], 'feeds.cjs', `${REQUIRE} require('node:test')('feeds', ${FEEDS});`), FINDING);
 });
 
-test('a run of an exploration keeps the timeout that the runner had for the test', () => {
+test('a run of an exploration keeps the timeout that the runner had for the test', {skip: NEEDS_LINUX}, () => {
   // This stands in for Mocha's `this`.
   const mocha = `{test: {fullTitle: () => 'hangs', file: __filename}, timeout: () => 300}`;
   const hangs = `explore({command: [process.execPath, __filename]}, () => new Promise(() => {}))`;
@@ -77,7 +78,7 @@ for (const {runner, options, name, source, feeds} of [
     assert.match(output, REPORT);
     if (source.includes(EACH)) assert.match(output, /timeout of 1500 ms\.\s+waited in vain for {"group":"row-7"}/);
   });
-  test(`${runner} explores a declared service`, {skip: !existsSync(path) && 'it is not installed'}, () => {
+  test(`${runner} explores a declared service`, {skip: NEEDS_LINUX || (!existsSync(path) && 'it is not installed')}, () => {
     assert.match(failing(runner === 'vitest' ? [path, 'run'] : [path], feeds[0], feeds[1]), FINDING);
   });
 }
