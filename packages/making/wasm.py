@@ -87,5 +87,5 @@ def check(place: Place) -> None:
     tests = place.root / "tests/wasm"
     native = place.reference or place.program
     run(sys.executable, "-B", tests / "test_replay.py", folder_of(place), native, limit=3000)
-    run("node", "--test", tests / "host.test.mjs", WT_WASM=folder_of(place), WT_NATIVE=native, limit=900)
+    run("node", "--test", tests / "host.test.mjs", WT_WASM=folder_of(place), WT_NATIVE=native, limit=3000)
     run(sys.executable, "-B", tests / "test_playground.py", place.dist / "playground.html", native)

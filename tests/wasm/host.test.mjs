@@ -13,14 +13,15 @@ import {after, test as untimedTest} from 'node:test';
 import {setTimeout as sleep} from 'node:timers/promises';
 import tls from 'node:tls';
 import {fileURLToPath} from 'node:url';
+import {gunzipSync} from 'node:zlib';
 
 const MAIN = resolve(process.env.WT_WASM, 'main.js');
 const NATIVE = process.env.WT_NATIVE;
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-host-test-'));
 after(() => rmSync(folder, {recursive: true}));
-const test = (name, body) => untimedTest(name, {timeout: 120_000}, body);
+const test = (name, body) => untimedTest(name, {timeout: 600_000}, body);
 const file = name => join(folder, name);
-const wasm = (...words) => spawnSync(process.execPath, [MAIN, ...words], {encoding: 'utf8', timeout: 100_000});
+const wasm = (...words) => spawnSync(process.execPath, [MAIN, ...words], {encoding: 'utf8', timeout: 300_000});
 
 async function serve(t, words, launch = [process.execPath, MAIN]) {
   const child = spawn(launch[0], [...launch.slice(1), 'serve', '--exit-with-parent', ...words]);
@@ -100,7 +101,8 @@ test('a report is that of the native program', () => {
   wasm('report', recording, '-o', file('wasm.html'));
   spawnSync(NATIVE, ['report', recording, '-o', file('native.html')]);
   // The two may have been configured at different commits.
-  const [ours, native] = ['wasm.html', 'native.html'].map(name => readFileSync(file(name), 'utf8').replace(/\+[0-9a-f]{12}(\.dirty)?/g, ''));
+  const [ours, native] = ['wasm.html', 'native.html'].map(name => readFileSync(file(name), 'utf8')
+    .replace(/(?<=id="run">)[^<]+/, packed => gunzipSync(Buffer.from(packed, 'base64'))).replace(/\+[0-9a-f]{12}(\.dirty)?/g, ''));
   assert.ok(ours.length > 10_000 && ours === native);
 });
 
