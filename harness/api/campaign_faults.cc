@@ -10,6 +10,7 @@
 #include "harness/simulation/single_faults.h"
 #include "harness/timeline/text.h"
 #include "sim/faults/points.h"
+#include "sim/faults/retired.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -129,6 +130,7 @@ std::vector<Fault> counters_of(const Options& options) {
   // A rule at any other point would raise a warning, and in strict mode an error.
   for (const wt::FaultPoint& point : wt::kFaultPoints) {
     if (!point.exists_with(replicated) || !point.exists_with_controllers(options.controllers > 1)) continue;
+    if (point.name == wt::kUnusedFaultPoint) continue;
     counters.push_back({std::string(point.name), "observe", 0});
     for (const Protocol& protocol : kProtocols) {
       if (point.name != protocol.received) continue;

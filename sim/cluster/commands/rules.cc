@@ -45,7 +45,7 @@ Result<AddedRule> add_fault_rule(const Context& context, const RuleRequest& requ
     out.warning = "The rule never acts: no process passes the fault point '" + request.point +
                   "', because the metadata store has no sessions. Use 'controller.heartbeat' to end a "
                   "broker's session.";
-  } else if (request.point == "objects.head") {
+  } else if (request.point == kUnusedFaultPoint) {
     out.warning = "The rule never acts: no broker asks for an object's size alone. Use 'objects.get'.";
   } else if (is_unreachable) {
     out.warning = "The rule never acts: the fault point '" + request.point + "' needs --log-kind " +
