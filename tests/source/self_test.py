@@ -96,6 +96,8 @@ ROWS = [
 
 # What only the whole repository shows. Each row: bad text of a file in sim/, good text.
 UNUSED = [
+    ("void f() {\n}\n", "WT_EXPORT(run) void f() {\n}\n"),
+    ("int f(int a);\nint f(int a) {\n}\n", "int f(int a) __asm__(\"g\");\nint f(int a) {\n}\n"),
     ("int f() {\n}\n", "int f() {\n}\nint x = f();\n"),
     ("struct S {\n  const T& f() const;\n};\nconst T& S::f() const {\n}\n", "// unused-ok: for the next profile\nint f();\n"),
     ("std::vector<int> f(int a);\n", "std::vector<int> f(int a);\nauto g = &f;\n"),

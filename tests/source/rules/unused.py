@@ -21,6 +21,8 @@ _IMPLIED = re.compile(r"await_\w+|get_return_object\w*|initial_suspend|final_sus
 
 # What is called by the name that its base gives it.
 _OVERRIDES = re.compile(r"[^;{}]*\)[^;{}()]*\boverride\b")
+# What the host of the WebAssembly module or the linker calls by another name.
+_RENAMED = re.compile(r"^WT_EXPORT\(\w+\) [^(\n]*\b(\w+)\(|\b(\w+)\([^()]*\) __asm__\(", re.MULTILINE)
 
 
 def _is_declared(code, start):
@@ -42,6 +44,9 @@ def check(sources):
             continue
         for word in _WORD.findall(source.code):
             mentions[word] = mentions.get(word, 0) + 1
+        if "WT_EXPORT" in source.code or "__asm__" in source.code:
+            for exported, labelled in _RENAMED.findall(source.code):
+                mentions[exported or labelled] += 1
         for match in _CALLED.finditer(source.code):
             if _is_declared(source.code, match.start()) and not _OVERRIDES.match(source.code, match.end()):
                 declared.setdefault(match.group(1), []).append((source, match.start(1)))
