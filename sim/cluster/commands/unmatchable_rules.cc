@@ -13,6 +13,7 @@
 #include "sim/faults/points.h"
 #include "sim/formats/error_code.h"
 #include "sim/formats/text/nearest_name.h"
+#include "sim/kafka/profiles/release_profile.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/pulsar/handlers/command_fields.h"
 #include "sim/registry/server.h"
@@ -23,6 +24,7 @@ namespace {
 using schema::Entity;
 
 constexpr std::int64_t kProduceKey = 0;
+constexpr std::int16_t kShareFetchApiKey = 78;
 
 Status never(const std::string& why) {
   return make_status(StatusCode::kInvalidArgument, "The rule can never match, because " + why + ".");
@@ -65,6 +67,25 @@ Status check_topic_filter(const std::string& topic) {
       controller::validate_topic_name(topic, false).ok())
     return ok_status();
   return never("no topic can have the name '" + topic + "'");
+}
+
+bool is_newer_than_profile(const ClusterOptions& options, std::int16_t api_key) {
+  return kafka::default_profile().find(api_key) != nullptr &&
+         kafka::find_profile(options.profile)->find(api_key) == nullptr;
+}
+
+// Returns which part of a cluster would pass the point, if this cluster lacks it, or else an empty string.
+std::string missing_part(const ClusterOptions& options, std::string_view point) {
+  constexpr std::string_view kOfFollowers[] = {"replica.fetch", "replica.appended", "replica.truncated",
+                                               "isr.alter.call"};
+  if (options.bookies == 0 && (point.starts_with("ledgers.") || point.starts_with("offload.")))
+    return "the cluster has no bookies; use --bookies and a storage profile with BookKeeper";
+  if (point.starts_with("kafka.sasl.") && !options.security.sasl()) return "no listener uses SASL";
+  if (options.brokers == 1 && std::ranges::count(kOfFollowers, point) > 0)
+    return "a single broker has no followers";
+  if (point.starts_with("share.") && is_newer_than_profile(options, kShareFetchApiKey))
+    return "the profile " + options.profile + " has no share groups";
+  return "";
 }
 
 }  // namespace
@@ -113,6 +134,9 @@ std::string missing_target(const ClusterOptions& options, const FaultRule& rule)
     return rule.steps.empty() ? rule.action == action
                               : std::ranges::count(rule.steps, action, &FaultStep::action) > 0;
   };
+  if (std::string part = missing_part(options, rule.point); !part.empty()) return part;
+  if (std::ranges::count(rule.topic, '*') > 1)
+    return "only the first * of the topic filter stands for any text";
   if (options.replicated && rule.point.starts_with("metadata.")) {
     const bool needs_partition =
         does(FaultAction::crash_leader) || does(FaultAction::move_leader) || rule.names_partitions();
@@ -136,8 +160,10 @@ std::string missing_target(const ClusterOptions& options, const FaultRule& rule)
   const kafka::ApiSpec* const api = kafka::find_api(static_cast<std::int16_t>(*rule.api_key));
   if (api == nullptr || !rule.point.starts_with("kafka.request.")) return "";
   const std::string request = std::string("a request of the API ") + api->name;
-  if (does(FaultAction::move_leader) && !can_name(*api->request, Entity::partition))
-    return request + " names no partition";
+  if (is_newer_than_profile(options, api->key))
+    return "the profile " + options.profile + " has no API " + api->name;
+  const bool needs_partition = does(FaultAction::move_leader) || rule.partition.value_or(-1) >= 0;
+  if (needs_partition && !can_name(*api->request, Entity::partition)) return request + " names no partition";
   if (does(FaultAction::abort_transaction) && !can_name(*api->request, Entity::transaction))
     return request + " names no transactional id";
   return "";

@@ -498,3 +498,23 @@ TEST_CASE("requests are listed once asked for, the last ones, and leave no mark 
   }
   CHECK(hashes[0] == hashes[1]);
 }
+
+TEST_CASE("A rule gets a warning if the cluster or the request lacks what it needs") {
+  const auto [fields, reason] = GENERATE(table<std::string, std::string>(
+      {{R"("point":"ledgers.add")", "has no bookies"},
+       {R"("point":"offload.*")", "has no bookies"},
+       {R"("point":"kafka.sasl.authenticated")", "no listener uses SASL"},
+       {R"("point":"replica.fetch")", "a single broker has no followers"},
+       {R"("point":"share.acquired")", "kafka-4.0 has no share groups"},
+       {R"("point":"kafka.request.received","api":"ShareFetch")", "kafka-4.0 has no API ShareFetch"},
+       {R"("point":"kafka.request.received","topic":"*orders*")", "only the first *"},
+       {R"("point":"kafka.request.received","api":"Metadata","partition":0)", "names no partition"}}));
+  cluster::ClusterOptions options = one_broker();
+  options.profile = "kafka-4.0";
+  options.replicated = fields.find("replica.") != std::string::npos;
+  KafkaSim sim(options);
+  const std::string start = R"({"do":"add_rule","action":"observe",)";
+  CHECK_THAT(sim.try_command(start + fields + "}"), Catch::Contains(reason));
+  CHECK_THAT(sim.try_command(start + R"("point":"kafka.fetch.received","topic":"o*","partition":0})"),
+             Catch::Contains(R"("ok":true)") && !Catch::Contains("warning"));
+}
