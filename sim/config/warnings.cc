@@ -6,6 +6,7 @@
 #include "sim/config/catalog.h"
 #include "sim/config/listener_prefix.h"
 #include "sim/config/rows.h"
+#include "sim/config/values.h"
 
 namespace wt::config {
 namespace {
@@ -31,6 +32,14 @@ std::optional<std::string> ignored_value_warning(std::string_view name, std::str
   return described(ResourceType::broker, name) + " has no effect for " + ignored.front() + why;
 }
 
+// A replication rate is a dynamic config only, and a broker stores any text as its value.
+std::optional<std::string> ignored_rate_warning(std::string_view name, std::string_view value, SetAt when) {
+  const std::string config = described(ResourceType::broker, name);
+  if (when == SetAt::start) return config + " has an effect only when it is set at run time.";
+  if (parse_whole(value)) return std::nullopt;
+  return config + " has no effect, because '" + std::string(value) + "' is no number of bytes per second.";
+}
+
 }  // namespace
 
 std::optional<std::string> warning_about(ResourceType type, std::string_view name, std::string_view value,
@@ -50,6 +59,9 @@ std::optional<std::string> warning_about(ResourceType type, std::string_view nam
     case Effect::removed:
       return described(type, name) + " belongs to an older release of Kafka and has no effect.";
   }
+  if (name == broker::kLeaderReplicationThrottledRate.name ||
+      name == broker::kFollowerReplicationThrottledRate.name)
+    return ignored_rate_warning(name, value, when);
   return ignored_value_warning(name, value);
 }
 

@@ -1,6 +1,7 @@
 // A partition that moves to another broker takes its records along.
 #include <catch2/catch.hpp>
 
+#include "sim/config/warnings.h"
 #include "sim/kafka/wire/messages/replica_moves.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
@@ -43,6 +44,17 @@ TEST_CASE("records stay when a partition moves to another broker") {
   REQUIRE(fetched);
   CHECK(fetched->responses.at(0).partitions.at(0).high_watermark == 2);
   CHECK(sim.finding() == "");
+}
+
+TEST_CASE("a replication rate that slows no reassignment raises a warning") {
+  const std::string name =
+      GENERATE("leader.replication.throttled.rate", "follower.replication.throttled.rate");
+  const auto warning = [&name](const char* value, config::SetAt when) {
+    return config::warning_about(config::ResourceType::broker, name, value, when, true).value_or("");
+  };
+  CHECK(warning("1000", config::SetAt::run_time).empty());
+  CHECK_THAT(warning("10M", config::SetAt::run_time), Catch::Contains("'10M' is no number"));
+  CHECK_THAT(warning("1000", config::SetAt::start), Catch::Contains("only when it is set at run time"));
 }
 
 }  // namespace
