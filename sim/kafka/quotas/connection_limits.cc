@@ -22,7 +22,10 @@ constexpr std::size_t kMaxHosts = 10'000;  // Beyond it, the measurement of anot
 // Returns the quota connection_creation_rate of the host, or else that of the default host.
 std::int64_t rate_of_host(const controller::MetadataImage& image, const std::string& host) {
   if (image.quotas().empty()) return kNoLimit;
-  for (const std::optional<std::string>& name : {std::optional(host), std::optional<std::string>()}) {
+  // Kafka resolves a quota's host, and "localhost" is the only name that the controller accepts.
+  const std::string alias = host == "127.0.0.1" ? "localhost" : host;
+  for (const std::optional<std::string>& name :
+       {std::optional(host), std::optional(alias), std::optional<std::string>()}) {
     const auto entity = image.quotas().find(controller::QuotaEntity{{"ip", name}});
     if (entity == image.quotas().end()) continue;
     const auto bits = entity->second.find("connection_creation_rate");

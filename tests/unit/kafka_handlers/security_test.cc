@@ -558,3 +558,17 @@ TEST_CASE("random requests of a client without ACLs get responses and change no 
     }
   }
 }
+
+TEST_CASE("A quota for localhost limits the connections from 127.0.0.1") {
+  const std::string host = GENERATE("127.0.0.1", "localhost", "127.0.0.2");
+  KafkaSim sim(configured({}, {}));
+  auto admin = sim.connect(1);
+  AlterClientQuotasRequest quotas;
+  quotas.entries.push_back({{{"ip", host}}, {{"connection_creation_rate", 1, false}}});
+  REQUIRE(sim.call<AlterClientQuotasResponse>(admin, 49, 1, quotas).value().entries.at(0).error_code ==
+          ErrorCode::kNone);
+  for (int i = 0; i < 20; ++i) sim.connect(1);
+  auto late = sim.connect(1);
+  sim.receive(late, 2 * kSecond_ns);
+  CHECK(late.closed == (host != "127.0.0.2"));
+}
