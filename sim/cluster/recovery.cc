@@ -29,6 +29,8 @@ bool end_backoffs(Kernel& kernel) {
 bool end_timeouts(Kernel& kernel) {
   const std::uint64_t steps = kernel.steps();
   const std::size_t watchdogs = kernel.expire_all(TimerKind::watchdog);
+  // The caller of a lost call may pause before it tries again, and that pause has to end too.
+  kernel.run_ready();
   for (const Kernel::Parked& timer : kernel.parked()) {
     if (timer.tag == 0) kernel.expire_park(timer.id);
   }

@@ -12,6 +12,7 @@
 #include "sim/controller/names.h"
 #include "sim/controller/plans.h"
 #include "sim/controller/storage_profiles.h"
+#include "sim/kernel/warnings.h"
 
 namespace wt::controller {
 namespace {
@@ -209,6 +210,22 @@ Error check_min_isr(const Planner& planner, const IncrementalAlterConfigs::Resou
   return check_single_replica(planner, after);
 }
 
+// Kafka takes a group's dead-letter topic at any level of share.version, and ignores it below 2.
+Error warn_of_dead_letter_topic(const Planner& planner, const IncrementalAlterConfigs::Resource& resource) {
+  constexpr std::string_view kKey = config::group::kErrorsDeadletterqueueTopicName.name;
+  const auto names_topic = [kKey](const auto& op) {
+    return op.key == kKey && static_cast<AlterOp>(op.op) == AlterOp::set && !op.value->empty();
+  };
+  const auto level = planner.image().features().find("share.version");
+  const bool has_effect = level != planner.image().features().end() && level->second >= 2;
+  Warnings* const warnings = planner.options().warnings;
+  if (has_effect || warnings == nullptr || std::ranges::none_of(resource.ops, names_topic)) return {};
+  const std::string warning =
+      "The group config '" + std::string(kKey) + "' has an effect only with the feature share.version=2.";
+  warnings->add(kKey, warning, planner.now(), warnings->strict());
+  return warnings->strict() ? Error(ErrorCode::kInvalidConfig, strict_refusal(warning)) : Error();
+}
+
 Error alter_resource(Planner& planner, const IncrementalAlterConfigs::Resource& resource,
                      BrokerId asked_broker) {
   const auto type = static_cast<ConfigResourceType>(resource.type);
@@ -235,6 +252,7 @@ Error alter_resource(Planner& planner, const IncrementalAlterConfigs::Resource& 
     error = check_storage_profile_change(type, resource.name, planner.options().has_bookies, before, after);
   if (error.ok() && type == ConfigResourceType::broker) error = check_min_isr(planner, resource, after);
   if (error.ok()) error = warn_of_configs(planner.options(), planner.now(), type, before, after);
+  if (error.ok() && type == ConfigResourceType::group) error = warn_of_dead_letter_topic(planner, resource);
   if (!error.ok()) return error;
   for (const auto& [key, value] : after) {
     const auto found = before.find(key);

@@ -1,6 +1,7 @@
 // The dead-letter queues of share groups. The records and the errors are those of Kafka 4.4.0.
 #include <catch2/catch.hpp>
 
+#include "sim/cluster/json_fields.h"
 #include "sim/kafka/wire/messages/configs.h"
 #include "tests/unit/kafka_handlers/share_rig.h"
 
@@ -182,6 +183,28 @@ TEST_CASE("no dead letter is written before share.version 2, or for a record fro
   if (resets) rig.sim.do_command(R"({"do":"reset"})");
   rig.sim.run(31 * kSecond_ns);
   CHECK(rig.sim.cluster.partition("dlq.jobs", 0)->leo == 0);
+  CHECK((rig.warnings().find("only with the feature share.version=2") == std::string::npos) == resets);
+}
+
+TEST_CASE("a dead letter whose write was lost does not outlast a reset", "[dead_letters]") {
+  DeadLetterRig rig;
+  rig.write("v");
+  Worker worker(rig, "a", kSource);
+  worker.fetch();
+  const std::int32_t source = rig.sim.leader("jobs", kSource);
+  const auto coordinator = cluster::parse_object(rig.state())->at("partitions").at(kSource).at("coordinator");
+  std::int32_t target = 1;
+  while (target == source || target == coordinator.to_number<std::int32_t>()) ++target;
+  rig.sim.do_command(R"({"do":"create_topic","name":"dlq.jobs","replicas":[)" + std::to_string(target) +
+                     R"(],"configs":{"errors.deadletterqueue.group.enable":"true"}})");
+  rig.sim.do_command(R"({"do":"block","from":"broker-)" + std::to_string(source) + R"(","to":"broker-)" +
+                     std::to_string(target) + R"("})");
+  REQUIRE(worker.acknowledge(0, AcknowledgeType::reject) == ErrorCode::kNone);
+  REQUIRE_THAT(rig.state(), Catch::Contains("archiving"));
+  rig.sim.do_command(R"({"do":"reset"})");
+  rig.sim.run(kMinute_ns);
+  const auto queue = rig.sim.cluster.partition("dlq.jobs", 0).value();
+  CHECK(queue.log_start == queue.leo);
 }
 
 }  // namespace
