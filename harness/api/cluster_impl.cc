@@ -105,6 +105,12 @@ json::object unwrap(const std::string& answer) {
 
 ClusterImpl::ClusterImpl(const Options& options) : options_(options) {
   check_callable(true);
+  for (const std::string& path : options.load) {
+    if (options.recording.where == Recording::Where::file &&
+        wt::harness::is_same_file(path, options.recording.path))
+      throw Error(ErrorCode::invalid_argument,
+                  "Cannot load '" + path + "': the recording would overwrite it.");
+  }
   wt::harness::SessionOptions session_options = to_session_options(options);
   agent_ = std::make_unique<wt::harness::explore::Agent>(session_options);
   wt::StatusOr<std::unique_ptr<wt::harness::Session>> session =

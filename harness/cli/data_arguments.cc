@@ -4,6 +4,9 @@
 #include <array>
 #include <charconv>
 
+#include "absl/strings/str_cat.h"
+#include "harness/system/data_files.h"
+
 namespace wt::harness::cli {
 namespace {
 
@@ -57,6 +60,20 @@ std::string check_not_empty(const std::string& path) {
   return path.empty() ? "The name of the file is empty." : "";
 }
 
+Status check_inputs_survive(const CLI::App& serve) {
+  for (const char* const input : {"--load", "--data", "--resume"}) {
+    for (const std::string& path : serve.get_option(input)->results()) {
+      for (const char* const output : {"--record", "--ready-file"}) {
+        const std::vector<std::string>& written = serve.get_option(output)->results();
+        if (written.empty() || !is_same_file(path, written.back())) continue;
+        return make_status(StatusCode::kInvalidArgument,
+                           absl::StrCat(input, " names '", path, "', and ", output, " would overwrite it."));
+      }
+    }
+  }
+  return ok_status();
+}
+
 }  // namespace
 
 void add_data_options(CLI::App& serve, DataArguments& data, ResumeArguments& resume) {
@@ -105,6 +122,7 @@ Status check_data_options(const CLI::App& serve, const DataArguments& data, Resu
         StatusCode::kInvalidArgument,
         "--load and --data need running brokers, so they cannot be combined with --start-stopped.");
   }
+  if (Status survive = check_inputs_survive(serve); !survive.ok()) return survive;
   if (resume.file.empty()) return ok_status();
   for (const CLI::Option* const option : serve.get_options()) {
     const std::string name = option->get_name();

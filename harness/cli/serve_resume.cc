@@ -1,7 +1,6 @@
 #include "harness/cli/serve_resume.h"
 
 #include <cstdio>
-#include <filesystem>
 #include <utility>
 
 #include "harness/journal/json_access.h"
@@ -75,9 +74,6 @@ StatusOr<Resumption> prepare_resumption(const ResumeArguments& arguments, Sessio
 
   RecordingOptions& recording = options.recording;
   const bool records_to_file = recording.where == RecordingOptions::Where::file;
-  std::error_code absent;
-  if (records_to_file && std::filesystem::equivalent(recording.path, path, absent))
-    return refuse("--record would overwrite it.");
   // The inputs of another release are adapted on their way in, so a copy of them would not replay.
   if (is_of_another_release(head)) {
     if (records_to_file) return refuse("Another version has made it, so the resumed run cannot be recorded.");

@@ -4,6 +4,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
 
 #include "absl/strings/escaping.h"
@@ -47,6 +48,17 @@ bool write_whole(int descriptor, std::string_view text) {
 }
 
 }  // namespace
+
+bool is_same_file(const std::string& first, const std::string& second) {
+  namespace fs = std::filesystem;
+  if (first.empty() || second.empty()) return false;
+  std::error_code error;
+  if (fs::exists(first, error))
+    return fs::is_regular_file(first, error) && fs::equivalent(first, second, error);
+  const auto folder_of = [](const fs::path& path) { return path.parent_path() / "."; };
+  return fs::path(first).filename() == fs::path(second).filename() &&
+         fs::equivalent(folder_of(first), folder_of(second), error);
+}
 
 std::string error_message_in(const json::object& response) {
   if (!response.contains("error")) return "";

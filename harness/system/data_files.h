@@ -60,6 +60,9 @@ cluster::json::object write_dump(int descriptor, const std::string& name,
                                  const cluster::json::object& request, const ExecuteCommand& execute,
                                  const TransferProgress& progress = nullptr);
 
+// Whether both paths name one regular file, or would once it is created.
+bool is_same_file(const std::string& first, const std::string& second);
+
 // Returns the message of an error response, or an empty text for any other.
 std::string error_message_in(const cluster::json::object& response);
 

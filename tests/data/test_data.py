@@ -166,6 +166,18 @@ class Data(Scratch):
         self.assert_refused(4, "line 2", "serve", "--data", file)
         self.assertEqual(file.read_text(), content + "\n{")
 
+    def test_no_output_overwrites_an_input(self):
+        file, link, absent = self.folder / "data.jsonl", self.folder / "link", self.folder / "absent"
+        file.write_text(content := '{"type":"record","topic":"t","value":"kept"}')
+        link.symlink_to(file.name)
+        for output in ("--record", "--ready-file"):
+            for source in ("--load", "--data", "--resume"):
+                self.assert_refused(2, f"{output} would overwrite it", "serve", source, file, output, link,
+                                    "--", "true")
+            self.assert_refused(2, "would overwrite it", "serve", "--data", absent, output, f"{self.folder}/./absent",
+                                "--", "true")
+        self.assertEqual((file.read_text(), absent.exists()), (content, False))
+
     def test_a_symbolic_link_and_the_permissions_stay(self):
         file, link = self.folder / "data.jsonl", self.folder / "link"
         file.touch(0o600)

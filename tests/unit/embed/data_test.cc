@@ -32,6 +32,8 @@ TEST_CASE("a dump starts another cluster, whose recording replays without the fi
   options.load = {file};
   options.real_delays = true;
   options.recording.where = wavetank::Recording::Where::file;
+  options.recording.path = file;
+  CHECK_THROWS_WITH(wavetank::Cluster(options), Catch::Contains("the recording would overwrite it"));
   options.recording.path = stem + ".wtj";
   {
     const wavetank::Cluster loaded(options);
