@@ -217,6 +217,15 @@ class Resume(Scratch):
         self.assert_refused(2, "is not a time", "serve", "--resume", first, "--until", "soon")
         self.assert_refused(4, "Cannot resume", "serve", "--resume", SAMPLE)
 
+    def test_a_run_that_saved_its_data_goes_on_from_before_its_shutdown(self):
+        recording = self.folder / "run.wtj"
+        with serve("--data", self.folder / "data.jsonl", "--topic", "t", "--record", recording) as cluster:
+            cluster.write("kept")
+            cluster.call("/v1/rules", {"point": "kafka.produce.appended", "action": "observe"})
+        with serve("--resume", recording) as cluster:
+            self.assertEqual(len(cluster.call("/v1/rules")["rules"]), 1)
+            self.assertEqual(cluster.kcat("-C", "-e", "-t", "t"), b"kept\n")
+
     def test_a_frozen_run_is_cut_by_entry_and_stays_frozen(self):
         recording = self.folder / "run.wtj"
         with serve("--clock", "frozen", "--log-kind", "replicated", "--topic", "t", "--record", recording) as cluster:
