@@ -178,6 +178,20 @@ class Data(Scratch):
                                 "--", "true")
         self.assertEqual((file.read_text(), absent.exists()), (content, False))
 
+    def test_a_power_failure_spares_loaded_data_and_the_dump_tells_of_the_rest(self):
+        file = self.folder / "data.jsonl"
+        file.write_text('{"type":"record","topic":"t","value":"kept"}\n'
+                        '{"type":"committed_offset","group":"g","topic":"t","offset":1}')
+        with serve("--data", file, "--log-kind", "replicated", "--clock", "frozen") as cluster:
+            cluster.write("unflushed")
+            for broker in (1, 2, 3):
+                cluster.call("/v1/commands/power_off", {"broker": broker})
+            self.assertEqual(cluster.stop(), 0)
+            self.assertIn("lacks acknowledged records that the cluster has lost, for example in t-0", cluster.said())
+        lines = [json.loads(line) for line in file.read_text().splitlines()]
+        self.assertEqual([line["value"] for line in lines if line["type"] == "record"], ["kept"])
+        self.assertEqual([line["offset"] for line in lines if line["type"] == "committed_offset"], [1])
+
     def test_a_symbolic_link_and_the_permissions_stay(self):
         file, link = self.folder / "data.jsonl", self.folder / "link"
         file.touch(0o600)

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/cluster/dump/metadata.h"
 #include "sim/cluster/dump/registry_lines.h"
+#include "sim/cluster/replication.h"
 #include "sim/controller/names.h"
 #include "sim/formats/records/pulsar_entry.h"
 #include "sim/kafka/groups/options.h"
@@ -40,6 +41,17 @@ bool is_coordinator_ready(const Cluster& cluster, std::int32_t broker, std::int3
   const auto& shards = cluster.group_coordinator(broker)->shards();
   const auto shard = shards.find(index);
   return shard != shards.end() && shard->second->state() == kafka::GroupShard::State::ready;
+}
+
+// `serve --data` makes such a loss permanent, so a dump must not keep quiet about it.
+void note_losses(Cluster& cluster, const std::set<Uuid>& topic_ids, std::vector<std::string>& notes) {
+  if (cluster.replication() == nullptr) return;
+  for (const broker::replicated::Loss& loss : cluster.replication()->oracle().losses()) {
+    if (loss.acknowledged == 0 || !topic_ids.contains(loss.topic_id)) continue;
+    notes.push_back("The dump lacks acknowledged records that the cluster has lost, for example in " +
+                    label_of({loss.topic, loss.partition}) + ".");
+    return;
+  }
 }
 
 }  // namespace
@@ -84,14 +96,17 @@ void Dumper::begin() {
   append_registry_lines(text_, cluster_);
   const controller::ImagePtr image = cluster_.image();
   bool has_compacted_copy = false;
+  std::set<Uuid> topic_ids;
   image->for_each_topic([&](const controller::TopicState& topic) {
     if (!includes(topic.name)) return;
+    topic_ids.insert(topic.topic_id);
     append_topic_line(text_, *image, topic);
     for (std::int32_t index = 0; index < topic.partition_count(); ++index)
       add_log(topic, index, has_compacted_copy);
   });
   append_pulsar_schema_lines(text_, cluster_, topics_);
   append_committed_offsets();
+  note_losses(cluster_, topic_ids, notes_);
   if (has_compacted_copy) notes_.emplace_back("The copies that Pulsar's compaction has made are left out.");
   const auto open =
       std::ranges::find_if(logs_, [](const Log& log) { return !log.transactions.open().empty(); });
@@ -129,7 +144,10 @@ void Dumper::append_committed_offsets() {
     }
   }
   if (has_share_groups)
-    notes_.emplace_back("Share groups are left out, so they will get their records again.");
+    notes_.emplace_back(
+        "Share groups are left out. After a load they start at share.auto.offset.reset, so they skip or "
+        "repeat "
+        "records.");
 }
 
 // Writes what needs no reading, and starts the next read unless the page is full.

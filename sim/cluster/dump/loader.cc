@@ -10,7 +10,9 @@
 #include "sim/cluster/dump/pulsar_lines.h"
 #include "sim/cluster/dump/registry_lines.h"
 #include "sim/cluster/dump/steps.h"
+#include "sim/cluster/replication.h"
 #include "sim/kafka/groups/offsets.h"
+#include "sim/kafka/groups/options.h"
 #include "sim/kernel/warnings.h"
 
 namespace wt::cluster::dump {
@@ -229,6 +231,22 @@ class Loader : public std::enable_shared_from_this<Loader> {
       first = end;
     }
     for_each_commit([this](OffsetLines lines) { return start_commit(lines); });
+    if (cluster_.replication() != nullptr) steps_.add({}, [this] { return flush_logs(); });
+  }
+
+  // Loaded data stands for what was there before the test, so a power failure must not take it.
+  bool flush_logs() {
+    const controller::ImagePtr image = cluster_.image();
+    for (const std::int32_t id : cluster_.broker_ids()) {
+      for (const auto& [key, log] : cluster_.replication()->disk(id).logs) {
+        const auto& [topic_id, index] = key;
+        const controller::TopicState* const topic = image->topic(topic_id);
+        if (topic == nullptr) continue;
+        const bool has_commits = topic->name == kafka::kOffsetsTopic && !contents_.offsets_by_group.empty();
+        if (has_commits || contents_.logs.contains({topic->name, index})) log->flush();
+      }
+    }
+    return true;
   }
 
   void for_each_commit(const std::function<bool(OffsetLines)>& attempt) {
