@@ -117,6 +117,11 @@ class Load(Scratch):
             cluster.call("/v1/advance", {"ms": 600_000})
             self.assertEqual(cluster.values(), ["a"])
 
+    def test_an_implied_offset_has_the_limit_of_a_given_one(self):
+        file = self.folder / "last.jsonl"
+        file.write_text(f'{{"type":"record","topic":"t","offset":{2**42 - 1}}}\n{{"type":"record","topic":"t"}}')
+        self.assert_refused(4, f"line 2: Offsets must be below {2**42}", "serve", "--load", file, "--", "true")
+
     def test_what_cannot_be_done_is_refused(self):
         (self.folder / "cut").write_text('{"type":"wavetank_dump","format_version":1}\n{"type":"topic","topic":"t"}\n')
         self.assert_refused(4, "line 2: The dump is cut off", "serve", "--load", self.folder / "cut")

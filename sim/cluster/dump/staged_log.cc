@@ -88,6 +88,7 @@ void append_gap(std::vector<formats::Entry>& entries, std::int64_t begin, std::i
 }
 
 Status StagedLog::place(std::int64_t offset) {
+  if (offset >= kMaxOffset) return invalid_line(absl::StrCat("Offsets must be below ", kMaxOffset, "."));
   if (offset >= next_offset_ || record_count_ == 0) return ok_status();
   return invalid_line(absl::StrCat("The offset ", offset, " follows the offset ", next_offset_ - 1,
                                    " of the same partition. Offsets must ascend."));
