@@ -6,7 +6,7 @@ endif()
 add_library(rdkafka_services OBJECT services.c)
 target_include_directories(rdkafka_services SYSTEM PRIVATE ${WT_RDKAFKA_INCLUDE})
 
-add_executable(rdkafka_tests library_test.cc twins_test.cc)
+add_executable(rdkafka_tests library_test.cc samples_test.cc twins_test.cc)
 target_link_libraries(rdkafka_tests PRIVATE rdkafka_services wavetank::rdkafka rapidcheck wt_catch Threads::Threads)
 foreach(part library twins)
   add_test(NAME unit.rdkafka_${part} COMMAND rdkafka_tests [${part}] --warn NoTests)

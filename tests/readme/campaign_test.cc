@@ -1,0 +1,21 @@
+// sample: campaign
+// campaign_test.cc
+#include <wavetank/campaign.h>
+#include <catch2/catch.hpp>
+
+namespace sim = wavetank::sim;
+
+static void shipping(sim::Run& run) {
+  run.cluster().create_topic("orders");
+  sim::Producer shop(run);
+  const bool accepted = shop.send("orders", "order 1").has_value();
+  run.heal();  // Remove all faults and wait until the cluster has recovered.
+  run.expect(!accepted || !run.records("orders").empty(), "order.lost");
+}
+
+TEST_CASE("No accepted order is lost") {
+  const sim::Result result = sim::Campaign().run(shipping);
+  INFO(result.report());
+  REQUIRE(result.ok());
+}
+// end of sample

@@ -1,0 +1,23 @@
+// sample: fencing
+// fencing_test.cc
+#include <wavetank/campaign.h>
+#include <catch2/catch.hpp>
+
+namespace sim = wavetank::sim;
+
+TEST_CASE("Under any fault, a zombie is fenced and Pulsar never shows its record") {
+  const sim::Result result = sim::Campaign().run([](sim::Run& run) {
+    run.cluster().create_topic("orders");
+    sim::Producer zombie(run, "shop");  // Both Kafka producers have this transactional id.
+    const bool wrote = zombie.begin() && zombie.send("orders", "stale");
+    sim::Producer successor(run, "shop");
+    if (wrote && successor.begin()) run.expect(!zombie.commit(), "zombie.committed");
+
+    run.heal();
+    sim::PulsarConsumer audit(run, "orders", "audit");
+    run.expect(audit.poll().empty(), "zombie.visible");
+  });
+  INFO(result.report());
+  REQUIRE(result.ok());
+}
+// end of sample

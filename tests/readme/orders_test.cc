@@ -1,0 +1,31 @@
+// sample: first_test
+// orders_test.cc
+#include <librdkafka/rdkafka.h>
+#include <wavetank/cluster.h>
+#include <catch2/catch.hpp>
+
+static void produce(const wavetank::Cluster& sim, const char* topic, std::string value) {
+  rd_kafka_conf_t* conf = rd_kafka_conf_new();
+  for (const auto& [key, setting] : sim.client_config())
+    rd_kafka_conf_set(conf, key.c_str(), setting.c_str(), nullptr, 0);
+  rd_kafka_conf_set(conf, "enable.idempotence", "true", nullptr, 0);
+  rd_kafka_t* producer = rd_kafka_new(RD_KAFKA_PRODUCER, conf, nullptr, 0);
+  rd_kafka_producev(producer, RD_KAFKA_V_TOPIC(topic), RD_KAFKA_V_VALUE(value.data(), value.size()),
+                    RD_KAFKA_V_END);
+  rd_kafka_flush(producer, 60'000);
+  rd_kafka_destroy(producer);
+}
+
+TEST_CASE("A record survives a leader crash") {
+  wavetank::Cluster sim;  // Three brokers are listening when the constructor returns.
+  sim.create_topic("orders");
+  // Crash the leader after it appends the record and before it responds.
+  auto crash = sim.on("kafka.produce.appended").topic("orders").once().crash_leader();
+
+  produce(sim, "orders", "a");
+
+  CHECK(crash.hits() == 1);
+  CHECK(sim.partition("orders").leader_epoch == 1);
+  CHECK(sim.records("orders").size() == 1);
+}
+// end of sample
