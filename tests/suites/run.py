@@ -13,6 +13,8 @@ All take --bootstrap HOST:PORT --as NAME: another cluster than a double, results
 """
 import argparse
 import os
+import re
+import subprocess
 import sys
 import tempfile
 import time
@@ -67,11 +69,19 @@ def open_server(options, suite):
     return servers.Double(options.program, *suite.FLAGS, *settings)
 
 
+def version_of(options):
+    """Returns the version of the program, or nothing for another server."""
+    if options.name != "wavetank":
+        return None
+    printed = subprocess.run([options.program, "version"], check=True, text=True, stdout=subprocess.PIPE).stdout
+    return re.search(r"\d+\.\d+\.\d+", printed).group()
+
+
 def report(options, found, log):
     for name, (state, seconds) in sorted(found.items()):
         print(f"{state:8} {seconds:7.1f} s  {name}" + (f"   {log}" if state == "failed" else ""), flush=True)
     if not options.dry:
-        results.save(options.suite, options.name, found)
+        results.save(options.suite, options.name, found, version=version_of(options))
 
 
 def run_librdkafka(options):
