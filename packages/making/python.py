@@ -28,16 +28,14 @@ def make(place):
     return [place.dist / wheel]
 
 
-def check_readme(place):
-    """The example passes as printed, and fails in the way that the README shows once idempotence is off."""
-    folder = place.empty("readme")
-    place.follow("README.md", folder)
+def check_failure(folder):
+    """The first test fails in the way that its page shows once idempotence is off."""
     test = folder / "test_orders.py"
     test.write_text(test.read_text().replace("enable_idempotence=True", "enable_idempotence=False"))
     output = run("bash", "-c", "! .venv/bin/pytest test_orders.py", folder=folder)
     for expected in ("assert ['a', 'a'] == ['a']", "what the cluster saw", "kafka.produce.appended: crash_leader"):
         if expected not in output:
-            raise CheckFailed(f"without idempotence, the README's example does not print {expected!r}:\n{output}")
+            raise CheckFailed(f"without idempotence, the first test does not print {expected!r}:\n{output}")
 
 
 def check_other_systems(place, folder):
@@ -49,9 +47,9 @@ def check_other_systems(place, folder):
 
 
 def check(place):
-    check_readme(place)
     folder = place.empty("python")
     place.follow("docs/python.md", folder)
+    check_failure(folder)
     check_other_systems(place, folder)
     shutil.copytree(place.sources / "python/tests", folder / "tests")
     if not place.module:

@@ -1,4 +1,4 @@
-"""Checks the links and anchors of all Markdown files, and that the README lists every page of docs/."""
+"""Checks the links and anchors of all Markdown files, and that docs/contents.md lists every page."""
 import pathlib
 import re
 import tempfile
@@ -6,6 +6,7 @@ import unittest
 import urllib.parse
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+CODE = ("cmake", "harness", "packages", "sim", "tests", "tools")
 FENCED = re.compile(r"^```.*?^```$", re.DOTALL | re.MULTILINE)
 LINK = re.compile(r"\]\(([^)\s]+)\)|\b(?:src|srcset|href)=\"([^\"]+)\"")
 
@@ -39,17 +40,19 @@ def links_of(page):
 
 def problems_in(root):
     manual = sorted(root.glob("docs/**/*.md"))
-    pages = [*root.glob("*.md"), *manual, *root.glob("packages/*/README.md"), *root.glob("tests/*/README.md")]
+    beside_code = [page for folder in CODE for page in root.glob(f"{folder}/**/README.md")]
+    pages = [*root.glob("*.md"), *manual, *beside_code]
     for page in pages:
         for link, target, anchor in links_of(page):
             if not target.exists():
                 yield f"{page.relative_to(root)}: {link}: no such file"
             elif anchor and target.suffix == ".md" and anchor not in anchors_of(target):
                 yield f"{page.relative_to(root)}: {link}: no such heading"
-    listed = {target for _, target, _ in links_of(root / "README.md")}
+    contents = root / "docs/contents.md"
+    listed = {contents, *(target for _, target, _ in links_of(contents))}
     for page in manual:
         if page not in listed:
-            yield f"README.md: add {page.relative_to(root)} to the table of pages"
+            yield f"add {page.relative_to(root)} to tools/site/mkdocs.yml, and run ./dev generate"
 
 
 class Links(unittest.TestCase):
@@ -67,8 +70,10 @@ class Links(unittest.TestCase):
                 '<img src="gone.png"> `[e](code.md)` [f](https://example.com/gone)\n')
             (root / "docs/a.md").write_text("# Kafka's `set_x`\n## Kafka's `set_x`\n```sh\n# comment\n```\n")
             (root / "docs/b.md").write_text("# B\n[self](#b)\n")
+            (root / "docs/contents.md").write_text("[a](a.md)\n")
             self.assertEqual(["README.md: docs/a.md#comment: no such heading", "README.md: gone.md: no such file",
-                              "README.md: gone.png: no such file", "README.md: add docs/b.md to the table of pages"],
+                              "README.md: gone.png: no such file",
+                              "add docs/b.md to tools/site/mkdocs.yml, and run ./dev generate"],
                              list(problems_in(root)))
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Writes the files that follow from the definitions of the control commands, or checks that they are current.
+"""Writes the files that follow from the control commands, the sources and the tests, or checks that they are current.
 
-The definitions come from a running program, so build it first. `./dev generate` does both."""
+The commands' definitions come from a running program, so build it first. `./dev generate` does both."""
 from __future__ import annotations
 
 import argparse
@@ -13,10 +13,13 @@ import urllib.request
 
 import cpp_api
 import go_api
+import interface_pages
 import java_api
+import limits_page
 import node_api
 import python_api
 import reference_pages
+import samples
 import scenario_schema
 from model import Schema, read_api
 
@@ -55,6 +58,18 @@ def generated_files(document: Schema, points: Schema) -> dict[str, str]:
     }
 
 
+def manual_pages(program: str) -> dict[str, str]:
+    return {
+        "docs/contents.md": interface_pages.render_contents(ROOT),
+        "docs/reference/cli.md": interface_pages.render_command_line(program),
+        "docs/reference/limits.md": limits_page.render(ROOT),
+        "docs/reference/methods.md": interface_pages.render_methods(ROOT),
+        "docs/reference/options.md": interface_pages.render_options(ROOT),
+        "docs/reference/pulsar-settings.md": interface_pages.render_pulsar_settings(ROOT),
+        **samples.filled_pages(ROOT),
+    }
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--program", required=True, help="the wavetank program that was built from these sources")
@@ -62,6 +77,10 @@ def main() -> int:
     arguments = parser.parse_args()
 
     files = generated_files(*fetch(arguments.program, ["/v1/openapi.json", "/v1/points"]))
+    try:
+        files.update(manual_pages(arguments.program))
+    except ValueError as mistake:
+        sys.exit(f"generate: {mistake}")
     stale = [name for name, text in files.items()
              if not (ROOT / name).is_file() or (ROOT / name).read_text(encoding="utf-8") != text]
     for name in stale:

@@ -1,5 +1,5 @@
 // Each of Kafka's configs has an effect or raises a warning. With WT_UPDATE_DOCS=1, the test of the manual
-// rewrites the tables in docs/configuration.md.
+// rewrites the tables in docs/reference/kafka-configs.md.
 #include <unistd.h>
 
 #include <array>
@@ -161,7 +161,7 @@ TEST_CASE("a broker config raises a warning exactly when its row has no effect")
 }
 
 TEST_CASE("the manual lists the configs as the rows have them") {
-  const std::string path = WT_SOURCE_DIR "/docs/configuration.md";
+  const std::string path = WT_SOURCE_DIR "/docs/reference/kafka-configs.md";
   std::ostringstream text;
   text << std::ifstream(path).rdbuf();
   const std::string page = text.str();

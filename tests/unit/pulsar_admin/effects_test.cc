@@ -63,9 +63,9 @@ struct Sim : test::AdminSim {
   }
 };
 
-std::string manual() {
+std::string manual(const std::string& page) {
   std::ostringstream text;
-  text << std::ifstream(WT_SOURCE_DIR "/docs/pulsar.md").rdbuf();
+  text << std::ifstream(WT_SOURCE_DIR "/docs/" + page).rdbuf();
   return text.str();
 }
 
@@ -93,7 +93,7 @@ TEST_CASE("every Pulsar broker setting is documented as having an effect, or rai
           (setting_warning(def, "other").value_or("").find(def.name) == std::string::npos));
   }
   CHECK(setting_defs().size() == 574);
-  CHECK(with_effect == names_between(manual(), "| Subject | Settings |", "\n\n"));
+  CHECK(with_effect == names_between(manual("reference/pulsar-settings.md"), "| Setting |", "\n\n"));
 }
 
 TEST_CASE("the manual lists exactly the Pulsar policies that have no effect") {
@@ -101,7 +101,7 @@ TEST_CASE("the manual lists exactly the Pulsar policies that have no effect") {
   for (const PolicyRow& row : policy_rows()) {
     if (!has_effect(row)) without.emplace(row.name_space);
   }
-  CHECK(without == names_between(manual(), "These policies are stored", "\n\n"));
+  CHECK(without == names_between(manual("differences.md"), "These policies are stored", "\n\n"));
 }
 
 TEST_CASE("what Pulsar's admin API accepts without effect raises a warning, which strict mode refuses") {

@@ -1,0 +1,65 @@
+"""Opens the built site from its files in a headless Chromium: built_site.py FOLDER. `./dev docs --check` runs this."""
+import json
+import pathlib
+import re
+import sys
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "browser"))
+import chromium  # noqa: E402
+
+RESULTS = "[...document.querySelectorAll('.md-search-result__link')].map(link => link.pathname.split('/').pop())"
+
+
+class Site(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.page = chromium.Page("about:blank")
+        cls.addClassCleanup(cls.page.__exit__)
+
+    def open(self, name):
+        self.page.open((SITE / name).as_uri(), seconds=120)
+        self.page.eventually(f"location.pathname.endsWith({json.dumps(name)}) && document.readyState === 'complete'")
+
+    def search(self, word):
+        self.page.click(".md-search__input")
+        self.page.run("document.querySelector('.md-search__input').value = ''")
+        self.page.press(*word)
+
+    def test_the_search_finds_the_pages_of_a_word(self):
+        self.open("index.html")
+        for word, name in (("zombie", "explore.html"), ("LSO", "transactions.html"), ("unclean", "replication.html")):
+            with self.subTest(word):
+                self.search(word)
+                marked = f"/^{word}/i.test(document.querySelector('.md-search-result mark')?.textContent)"
+                self.page.eventually(f"{marked} && {RESULTS}.includes('{name}')", 60)
+        self.search("xyzzy")
+        self.page.eventually(f"{RESULTS}.length === 0")
+        self.assertEqual([], self.page.complaints)
+
+    def test_a_sample_has_a_tab_for_each_language(self):
+        self.open("faults.html")
+        labels = self.page.run("[...document.querySelector('.tabbed-labels').children].map(tab => tab.textContent)")
+        self.assertEqual(["C++", "Python", "Java", "Node", "Go"], labels)
+        self.assertIn("sim.on(", self.page.text(".tabbed-content"))
+        self.page.click(".tabbed-labels label", "Go")
+        self.page.eventually("document.querySelector('.tabbed-content').innerText.includes('tank.On(')")
+
+    def test_every_page_links_the_playground(self):
+        self.open("reference/limits.html")
+        link = self.page.run("[...document.querySelectorAll('.md-tabs a')].find(a => /Playg/.test(a.text)).pathname")
+        self.assertTrue(pathlib.Path(link).is_file(), link)
+
+    def test_no_page_loads_anything_from_the_network(self):
+        pages = [page for page in SITE.rglob("*.html") if page.name != "playground.html"]
+        self.assertGreater(len(pages), 50)
+        for page in pages:
+            remote = re.findall(r'<(?:script|link|img|source)\b[^>]*="(?:https?:)?//[^>]*>', page.read_text())
+            self.assertEqual([], remote, page)
+
+
+if __name__ == "__main__":
+    SITE = pathlib.Path(sys.argv.pop(1)).resolve()
+    if not chromium.find():
+        sys.exit("there is no Chromium; './dev setup' installs it")
+    unittest.main()

@@ -1,0 +1,126 @@
+#!/usr/bin/env python3
+"""Builds the manual into a site that works without a network. `./dev docs` runs this.
+
+The Markdown is written to be read in the repository, so a copy of it is adapted first: the README becomes the home
+page, folded samples become tabs, and each linked file outside docs/ becomes a page below source/."""
+from __future__ import annotations
+
+import argparse
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import textwrap
+
+HERE = pathlib.Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+DOCS = ROOT / "docs"
+PLAYGROUND = ROOT / "dist/playground.html"
+RENAMED = {ROOT / "README.md": "index.md", ROOT / "CHANGELOG.md": "changelog.md"}
+LEXERS = {".h": "cpp", ".cc": "cpp", ".c": "c", ".java": "java", ".proto": "protobuf", ".py": "python"}
+NOT_SEARCHED = "---\nsearch:\n  exclude: true\n---\n"
+WITHOUT_PLAYGROUND = f"""{NOT_SEARCHED}# The playground
+
+[The playground](wasm.md#the-playground) runs a cluster in the browser. To put it here, run `./dev package wasm`
+and then `./dev docs`.
+"""
+
+# Code is matched first, so that nothing in it is taken for a link.
+LINK = re.compile(r'^```(?s:.*?)^```$|`[^`\n]*`|\[(?P<text>[^\[\]]*)\]\((?P<link>[^):\s]+)\)|'
+                  r'\b(?P<attribute>src|srcset)="(?P<picture>[^":]+)"', re.MULTILINE)
+SAMPLE = re.compile(r"^<!-- sample: \w+ -->\n(.*?)^<!-- end of sample -->$", re.DOTALL | re.MULTILINE)
+FOLDED = re.compile(r"<details><summary>(.+?)</summary>\n\n(.*?)\n\n</details>\n", re.DOTALL)
+
+
+def place_of(path: pathlib.Path) -> str:
+    """Returns the path in the site's sources for a file of the repository."""
+    if DOCS in path.parents:
+        return str(path.relative_to(DOCS))
+    return RENAMED.get(path) or f"source/{path.relative_to(ROOT)}{'' if path.suffix == '.md' else '.md'}"
+
+
+def with_tabs(sample: re.Match[str]) -> str:
+    others = FOLDED.findall(sample[1])
+    if not others:
+        return sample[1]
+    tabs = [("C++", FOLDED.sub("", sample[1]).rstrip()), *others]
+    return "\n".join(f'=== "{title}"\n\n{textwrap.indent(code, "    ")}\n' for title, code in tabs)
+
+
+def adapted(page: pathlib.Path, linked: list[pathlib.Path]) -> str:
+    """Returns a file as a page of the site, and appends the files that it links to."""
+    text = page.read_text(encoding="utf-8")
+    if page.suffix != ".md":
+        return f"{NOT_SEARCHED}# {page.relative_to(ROOT)}\n\n````{LEXERS.get(page.suffix, 'text')}\n{text}````\n"
+
+    def relink(found: re.Match[str]) -> str:
+        name, mark, anchor = (found["link"] or found["picture"] or "").partition("#")
+        if not name:
+            return found[0]
+        target = (page.parent / name).resolve()
+        if target.is_dir():
+            return f"`{target.relative_to(ROOT)}/`"
+        address = os.path.relpath(place_of(target), os.path.dirname(place_of(page)) or ".")
+        if found["picture"]:
+            return f'{found["attribute"]}="{address}"'
+        linked.append(target)
+        return f"[{found['text']}]({address}{mark}{anchor})"
+
+    head = NOT_SEARCHED if place_of(page).startswith(("source/", "changelog", "contents")) else ""
+    # MkDocs takes a page's title from its first line.
+    return head + SAMPLE.sub(with_tabs, LINK.sub(relink, re.sub(r"\A<!--.*-->\n", "", text)))
+
+
+def prepare(folder: pathlib.Path) -> None:
+    """Writes mkdocs.yml and the pages into an empty folder."""
+    pages = folder / "docs"
+    shutil.copytree(DOCS / "pictures", pages / "pictures")
+    shutil.copy(HERE / "iframe-worker.js", pages)
+    waiting = [*RENAMED, *DOCS.rglob("*.md")]
+    while waiting:
+        page = waiting.pop()
+        copy = pages / place_of(page)
+        # MkDocs reports a link to a missing file.
+        if page.is_file() and not copy.exists():
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            copy.write_text(adapted(page, waiting), encoding="utf-8")
+    (pages / "playground.md").write_text(WITHOUT_PLAYGROUND, encoding="utf-8")
+    shutil.copy(HERE / "mkdocs.yml", folder)
+
+
+def installed_mkdocs(tools: pathlib.Path) -> pathlib.Path:
+    """Returns MkDocs in a virtual environment, which is made anew when it moves or the requirements change."""
+    wanted = f"{tools}\n{(HERE / 'requirements.txt').read_text(encoding='utf-8')}"
+    marker = tools / ".installed"
+    if not marker.exists() or marker.read_text(encoding="utf-8") != wanted:
+        print(f"installing the tools of tools/site/requirements.txt into {tools}", flush=True)
+        subprocess.run([sys.executable, "-m", "venv", "--clear", tools], check=True)
+        subprocess.run([tools / "bin/pip", "install", "--quiet", "--no-compile", "--only-binary=:all:", "-r",
+                        HERE / "requirements.txt"], check=True)
+        marker.write_text(wanted, encoding="utf-8")
+    return tools / "bin/mkdocs"
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("build", type=pathlib.Path, help="the folder that gets site/, site-sources/ and site-tools/")
+    build = parser.parse_args().build.resolve()
+    sources = build / "site-sources"
+    shutil.rmtree(sources, ignore_errors=True)
+    prepare(sources)
+    try:
+        subprocess.run([installed_mkdocs(build / "site-tools"), "build", "--strict", "--config-file",
+                        sources / "mkdocs.yml", "--site-dir", build / "site"], check=True,
+                       env={**os.environ, "NO_MKDOCS_2_WARNING": "1"})
+    except subprocess.CalledProcessError as failure:
+        sys.exit(f"docs: {pathlib.Path(failure.cmd[0]).name} failed; its output is above")
+    if PLAYGROUND.exists():
+        shutil.copy(PLAYGROUND, build / "site")
+    print(f"open {build / 'site/index.html'}")
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
