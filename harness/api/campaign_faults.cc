@@ -7,10 +7,12 @@
 #include <span>
 #include <string_view>
 
+#include "harness/simulation/rule_request.h"
 #include "harness/simulation/single_faults.h"
 #include "harness/timeline/text.h"
+#include "sim/cluster/commands/rule_request.h"
+#include "sim/cluster/commands/unmatchable_rules.h"
 #include "sim/faults/points.h"
-#include "sim/faults/retired.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -124,19 +126,24 @@ std::string site_of(const Fault& fault) {
   return fault.api.empty() ? fault.point : fault.point + " for " + fault.api;
 }
 
-std::vector<Fault> counters_of(const Options& options) {
-  const bool replicated = options.log_kind == LogKind::replicated;
+std::vector<Fault> counters_of(const wt::cluster::ClusterOptions& options) {
   std::vector<Fault> counters;
-  // A rule at any other point would raise a warning, and in strict mode an error.
   for (const wt::FaultPoint& point : wt::kFaultPoints) {
-    if (!point.exists_with(replicated) || !point.exists_with_controllers(options.controllers > 1)) continue;
-    if (point.name == wt::kUnusedFaultPoint) continue;
     counters.push_back({std::string(point.name), "observe", 0});
     for (const Protocol& protocol : kProtocols) {
       if (point.name != protocol.received) continue;
       for (const ApiRow& row : protocol.apis) counters.push_back(counter_of(protocol, row.name));
     }
   }
+  // In strict mode a warning would be an error.
+  std::erase_if(counters, [&options](const Fault& counter) {
+    namespace commands = wt::cluster::commands;
+    wt::cluster::json::object fields = wt::harness::rule_request(rule_of(counter)).value();
+    fields.erase("do");
+    const wt::FaultRule rule =
+        commands::to_fault_rule(*commands::read<commands::RuleRequest>(fields)).value();
+    return commands::warning_about(options, rule).has_value();
+  });
   return counters;
 }
 

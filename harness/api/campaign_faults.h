@@ -9,6 +9,10 @@
 #include "sim/cluster/json_fields.h"
 #include "wavetank/campaign.h"
 
+namespace wt::cluster {
+struct ClusterOptions;
+}  // namespace wt::cluster
+
 namespace wavetank {
 inline namespace v1 {
 namespace sim {
@@ -16,7 +20,7 @@ namespace sim {
 // Returns the name under which the passes of the fault's point and API are counted.
 std::string site_of(const Fault& fault);
 // Returns the rules that count the passes of every site which a cluster with these options has.
-std::vector<Fault> counters_of(const Options& options);
+std::vector<Fault> counters_of(const wt::cluster::ClusterOptions& options);
 
 // Both take the passes of a run by site_of(), and return each fault at `per_site` of them. The first knows
 // only points, and the second has the faults of the Kafka APIs and Pulsar commands that the run has used.

@@ -29,7 +29,8 @@ RunImpl::RunImpl(const Options& options, std::vector<Fault> faults)
     : cluster_(options),
       random_(options.seed),
       faults_(std::move(faults)),
-      counters_(faults_.empty() ? counters_of(options) : std::vector<Fault>()),
+      counters_(faults_.empty() ? counters_of(detail::ClusterImpl::of(cluster_).session().options().cluster)
+                                : std::vector<Fault>()),
       began_(cluster_.now()),
       last_call_(began_) {}
 

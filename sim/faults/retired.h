@@ -1,4 +1,4 @@
-// The fault points of earlier releases that no process passes. A rule may still name them, and never acts.
+// The fault point of an earlier release that no code passes. A rule may still name it, and never acts.
 #pragma once
 
 #include <string_view>
@@ -6,7 +6,5 @@
 namespace wt {
 
 inline constexpr std::string_view kRetiredFaultPoint = "metadata.session";
-// The object store's client has this point in a call that no broker makes.
-inline constexpr std::string_view kUnusedFaultPoint = "objects.head";
 
 }  // namespace wt

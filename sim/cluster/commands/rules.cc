@@ -4,7 +4,6 @@
 #include "sim/cluster/commands/unmatchable_rules.h"
 #include "sim/cluster/controllers.h"
 #include "sim/faults/points.h"
-#include "sim/faults/retired.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/pulsar/handlers/command_fields.h"
 #include "sim/pulsar/wire/command_types.h"
@@ -32,34 +31,12 @@ Result<AddedRule> add_fault_rule(const Context& context, const RuleRequest& requ
   if (!rule.ok()) return invalid(message_of(rule.status()));
   if (request.target_broker >= 0 && !context.cluster.has_broker(request.target_broker))
     return no_broker(request.target_broker);
-  const bool is_effective = has_effect(*rule);
-  const bool replicated = context.cluster.options().replicated;
-  const bool is_unreachable = needs_other_log(*rule, replicated);
-  const std::string lack = missing_target(context.cluster.options(), *rule);
+  std::optional<std::string> warning = warning_about(context.cluster.options(), *rule);
   if (const Status known = check_broker_filter(context.cluster, *rule); !known.ok())
     return invalid(message_of(known));
   const StatusOr<RuleId> id = context.cluster.rules().add(std::move(*rule));
   if (!id.ok()) return invalid(std::string(message_of(id.status())) + point_hint(request.point));
-  AddedRule out{*id};
-  if (request.point == kRetiredFaultPoint) {
-    out.warning = "The rule never acts: no process passes the fault point '" + request.point +
-                  "', because the metadata store has no sessions. Use 'controller.heartbeat' to end a "
-                  "broker's session.";
-  } else if (request.point == kUnusedFaultPoint) {
-    out.warning = "The rule never acts: no broker asks for an object's size alone. Use 'objects.get'.";
-  } else if (is_unreachable) {
-    out.warning = "The rule never acts: the fault point '" + request.point + "' needs --log-kind " +
-                  (replicated ? "shared." : "replicated.");
-  } else if (const bool is_quorum = context.cluster.controllers().is_quorum();
-             needs_other_controllers(request.point, is_quorum)) {
-    out.warning = "The rule never acts: the fault point '" + request.point + "' needs " +
-                  (is_quorum ? "a single controller." : "a quorum, such as --controllers 3.");
-  } else if (!is_effective) {
-    out.warning = "The rule only counts its hits: the fault point '" + request.point +
-                  "' has no partition whose leader could crash or move. Use 'crash' or 'crash_broker'.";
-  } else if (!lack.empty()) {
-    out.warning = "The rule has no effect: " + lack + ".";
-  }
+  AddedRule out{*id, std::move(warning)};
   if (out.warning) warn(context.cluster.kernel(), request.point, *out.warning);
   return out;
 }

@@ -11,6 +11,7 @@
 #include "sim/cluster/controllers.h"
 #include "sim/controller/names.h"
 #include "sim/faults/points.h"
+#include "sim/faults/retired.h"
 #include "sim/formats/error_code.h"
 #include "sim/formats/text/nearest_name.h"
 #include "sim/kafka/profiles/release_profile.h"
@@ -88,6 +89,47 @@ std::string missing_part(const ClusterOptions& options, std::string_view point) 
   return "";
 }
 
+// Returns why the passes that the rule selects give its action nothing to act on, or an empty string.
+std::string missing_target(const ClusterOptions& options, const FaultRule& rule) {
+  const auto does = [&rule](FaultAction action) {
+    return rule.steps.empty() ? rule.action == action
+                              : std::ranges::count(rule.steps, action, &FaultStep::action) > 0;
+  };
+  if (std::string part = missing_part(options, rule.point); !part.empty()) return part;
+  if (std::ranges::count(rule.topic, '*') > 1)
+    return "only the first * of the topic filter stands for any text";
+  if (options.replicated && rule.point.starts_with("metadata.")) {
+    const bool needs_partition =
+        does(FaultAction::crash_leader) || does(FaultAction::move_leader) || rule.names_partitions();
+    if (needs_partition || !options.registry)
+      return "with --log-kind replicated, only the schema registry uses the metadata store";
+  }
+  if (rule.point == "activation.installed" && (does(FaultAction::hold) || does(FaultAction::delay)))
+    return "nothing is left to wait for at the end of the activation; use 'activation.verified'";
+  if (!rule.api_key) return "";
+  if (const pulsar::CommandInfo* const command = pulsar::find_command(*rule.api_key);
+      command != nullptr && rule.point.starts_with("pulsar.command.")) {
+    const std::string name = std::string("the Pulsar command ") + command->name;
+    if (does(FaultAction::move_leader) && !pulsar::traits_of(*command).names_topic)
+      return name + " names no topic";
+    if (does(FaultAction::drop_request) && rule.point == "pulsar.command.answered" &&
+        pulsar::traits_of(*command).impossible.has(FaultAction::drop_answer))
+      return name + " has no response to drop";
+    if (does(FaultAction::expire_member) && command->type == pulsar::CommandType::connect)
+      return name + " comes before any consumer";
+  }
+  const kafka::ApiSpec* const api = kafka::find_api(static_cast<std::int16_t>(*rule.api_key));
+  if (api == nullptr || !rule.point.starts_with("kafka.request.")) return "";
+  const std::string request = std::string("a request of the API ") + api->name;
+  if (is_newer_than_profile(options, api->key))
+    return "the profile " + options.profile + " has no API " + api->name;
+  const bool needs_partition = does(FaultAction::move_leader) || rule.partition.value_or(-1) >= 0;
+  if (needs_partition && !can_name(*api->request, Entity::partition)) return request + " names no partition";
+  if (does(FaultAction::abort_transaction) && !can_name(*api->request, Entity::transaction))
+    return request + " names no transactional id";
+  return "";
+}
+
 }  // namespace
 
 Status check_matchable(const json::object& fields) {
@@ -129,44 +171,26 @@ Status check_broker_filter(const Cluster& cluster, const FaultRule& rule) {
   return replays_earlier_release ? ok_status() : never("there is no broker " + std::to_string(*rule.broker));
 }
 
-std::string missing_target(const ClusterOptions& options, const FaultRule& rule) {
-  const auto does = [&rule](FaultAction action) {
-    return rule.steps.empty() ? rule.action == action
-                              : std::ranges::count(rule.steps, action, &FaultStep::action) > 0;
-  };
-  if (std::string part = missing_part(options, rule.point); !part.empty()) return part;
-  if (std::ranges::count(rule.topic, '*') > 1)
-    return "only the first * of the topic filter stands for any text";
-  if (options.replicated && rule.point.starts_with("metadata.")) {
-    const bool needs_partition =
-        does(FaultAction::crash_leader) || does(FaultAction::move_leader) || rule.names_partitions();
-    if (needs_partition || !options.registry)
-      return "with --log-kind replicated, only the schema registry uses the metadata store";
-  }
-  if (rule.point == "activation.installed" && (does(FaultAction::hold) || does(FaultAction::delay)))
-    return "nothing is left to wait for at the end of the activation; use 'activation.verified'";
-  if (!rule.api_key) return "";
-  if (const pulsar::CommandInfo* const command = pulsar::find_command(*rule.api_key);
-      command != nullptr && rule.point.starts_with("pulsar.command.")) {
-    const std::string name = std::string("the Pulsar command ") + command->name;
-    if (does(FaultAction::move_leader) && !pulsar::traits_of(*command).names_topic)
-      return name + " names no topic";
-    if (does(FaultAction::drop_request) && rule.point == "pulsar.command.answered" &&
-        pulsar::traits_of(*command).impossible.has(FaultAction::drop_answer))
-      return name + " has no response to drop";
-    if (does(FaultAction::expire_member) && command->type == pulsar::CommandType::connect)
-      return name + " comes before any consumer";
-  }
-  const kafka::ApiSpec* const api = kafka::find_api(static_cast<std::int16_t>(*rule.api_key));
-  if (api == nullptr || !rule.point.starts_with("kafka.request.")) return "";
-  const std::string request = std::string("a request of the API ") + api->name;
-  if (is_newer_than_profile(options, api->key))
-    return "the profile " + options.profile + " has no API " + api->name;
-  const bool needs_partition = does(FaultAction::move_leader) || rule.partition.value_or(-1) >= 0;
-  if (needs_partition && !can_name(*api->request, Entity::partition)) return request + " names no partition";
-  if (does(FaultAction::abort_transaction) && !can_name(*api->request, Entity::transaction))
-    return request + " names no transactional id";
-  return "";
+std::optional<std::string> warning_about(const ClusterOptions& options, const FaultRule& rule) {
+  if (rule.point == kRetiredFaultPoint)
+    return "The rule never acts: no process passes the fault point '" + rule.point +
+           "', because the metadata store has no sessions. Use 'controller.heartbeat' to end a "
+           "broker's session.";
+  // The object store's client has this point in a call that no broker makes.
+  if (rule.point == "objects.head")
+    return "The rule never acts: no broker asks for an object's size alone. Use 'objects.get'.";
+  if (needs_other_log(rule, options.replicated))
+    return "The rule never acts: the fault point '" + rule.point + "' needs --log-kind " +
+           (options.replicated ? "shared." : "replicated.");
+  if (const bool is_quorum = options.controllers > 1; needs_other_controllers(rule.point, is_quorum))
+    return "The rule never acts: the fault point '" + rule.point + "' needs " +
+           (is_quorum ? "a single controller." : "a quorum, such as --controllers 3.");
+  if (!has_effect(rule))
+    return "The rule only counts its hits: the fault point '" + rule.point +
+           "' has no partition whose leader could crash or move. Use 'crash' or 'crash_broker'.";
+  const std::string lack = missing_target(options, rule);
+  if (lack.empty()) return std::nullopt;
+  return "The rule has no effect: " + lack + ".";
 }
 
 std::string action_hint(std::string_view name) {

@@ -2,6 +2,7 @@
 // happened.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -16,8 +17,8 @@ Status check_matchable(const json::object& fields);
 // Returns InvalidArgument if the rule is for a broker that the cluster lacks. A broker that is down counts.
 Status check_broker_filter(const Cluster& cluster, const FaultRule& rule);
 
-// Returns why the passes that the rule selects give its action nothing to act on, or an empty string.
-std::string missing_target(const ClusterOptions& options, const FaultRule& rule);
+// Returns why a valid rule cannot act in such a cluster.
+std::optional<std::string> warning_about(const ClusterOptions& options, const FaultRule& rule);
 
 // Each returns " Did you mean 'NAME'?" or an empty string. That of a known point is empty.
 std::string action_hint(std::string_view name);
