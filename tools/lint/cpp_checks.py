@@ -126,7 +126,9 @@ def clang_tidy(workspace: Workspace, names: list[str]) -> list[str]:
     tests = [path for path in sources if path.startswith(f"{workspace.root}/tests/")]
     # Tests have a configuration of their own, and GoogleTest's macros have the same names as Catch2's.
     google = [path for path in tests if "gtest.h>" in groups.Text.of(path).text]
-    units = _group([path for path in sources if path not in tests]) + _group(google)
+    # The WebAssembly host has its own definitions of some native functions.
+    wasm = [path for path in sources if path.startswith(f"{workspace.root}/harness/wasm/")]
+    units = _group([path for path in sources if path not in tests and path not in wasm]) + _group(wasm) + _group(google)
     units += _group([path for path in tests if path not in google])
     units += [[path] for path in paths if path.endswith(".c")]
     included = {header for path in sources for header in groups.Text.of(path).headers}
