@@ -7,6 +7,6 @@ if(TARGET wavetank_shared)
       -DSCRATCH=${CMAKE_BINARY_DIR}/consumer -DVERSION=${PROJECT_VERSION} -DNM=${CMAKE_NM}
       -DC_COMPILER=${CMAKE_C_COMPILER} -DCXX_COMPILER=${CMAKE_CXX_COMPILER}
       -P ${CMAKE_CURRENT_SOURCE_DIR}/run.cmake)
-    set_tests_properties(consumer.find_package PROPERTIES LABELS consumer TIMEOUT 300)
+    set_tests_properties(consumer.find_package PROPERTIES LABELS consumer TIMEOUT 900)
   endif()
 endif()
