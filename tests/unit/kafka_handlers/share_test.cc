@@ -22,7 +22,6 @@ using namespace wt::kafka;
 using share_test::Deliveries;
 using share_test::ShareRig;
 using share_test::Worker;
-using test::KafkaSim;
 
 namespace {
 
