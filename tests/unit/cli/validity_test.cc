@@ -60,6 +60,18 @@ TEST_CASE("a step has a flaw only if its scenario lacks what it needs") {
   }
 }
 
+TEST_CASE("A downgrade of transactions is a flaw only beside a zombie") {
+  const std::string second_id = GENERATE("x", "y");
+  const scenario::Scenario scenario = parsed(R"(
+    step { add_client { name: 'ops' kafka_admin {} } }
+    step { add_client { name: 'a' kafka_producer { transactional_id: 'x' } } }
+    step { request { client: 'ops' api: 'UpdateFeatures' version: 1
+      body: '{"featureUpdates":[{"feature":"transaction.version","maxVersionLevel":1,"upgradeType":2}]}' } }
+    step { add_client { name: 'b' kafka_producer { transactional_id: ')" +
+                                             second_id + "' } } }");
+  CHECK(flaws_of(scenario) == (second_id == "x" ? Flaws{"zombie with a newer protocol"} : Flaws()));
+}
+
 TEST_CASE("the requests of an operator and earlier clients decide what is a flaw") {
   const auto flaws_with = [](const std::string& steps) { return flaws_of(parsed(kBeginning + steps)); };
   const std::string growth = R"(step { request {
