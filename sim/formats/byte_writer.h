@@ -81,6 +81,7 @@ class ByteWriter {
     store_big_endian<kBytes>(extend(kBytes), value);
   }
   void unsigned_varlong(std::uint64_t value) {
+    if (value < 0x80) return u8(static_cast<std::uint8_t>(value));
     // Not a byte more than needed: a buffer that was reserved for the whole must not grow at its end.
     const auto bits = static_cast<std::size_t>(std::bit_width(value | 1));
     std::uint8_t* at = extend((bits + 6) / 7);

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <new>
+#include <utility>
 
 namespace wt {
 
@@ -22,58 +23,55 @@ constexpr std::size_t kClass_bytes = 64;
 constexpr std::size_t kClasses = 32;  // frames up to 2 KiB
 constexpr std::size_t kMaxKeptPerClass = 4096;
 
-// Free blocks of this thread. A cache only: nothing that a run does can depend on it.
-class FramePool {
- public:
-  FramePool() = default;
-  FramePool(const FramePool&) = delete;
-  FramePool& operator=(const FramePool&) = delete;
-  ~FramePool() {
-    for (FreeBlock*& block : heads_) {
-      while (block != nullptr) ::operator delete(std::exchange(block, block->next));
-    }
-    closed_ = true;
-  }
-
-  void* allocate(std::size_t size_bytes) {
-    const std::size_t index = (size_bytes - 1) / kClass_bytes;
-    if (index >= kClasses || heads_[index] == nullptr) {
-      return ::operator new(index < kClasses ? (index + 1) * kClass_bytes : size_bytes);
-    }
-    FreeBlock* block = heads_[index];
-    heads_[index] = block->next;
-    --counts_[index];
-    return block;
-  }
-
-  void free(void* frame, std::size_t size_bytes) noexcept {
-    const std::size_t index = (size_bytes - 1) / kClass_bytes;
-    if (index >= kClasses || counts_[index] >= kMaxKeptPerClass || closed_) {
-      ::operator delete(frame);
-      return;
-    }
-    heads_[index] = new (frame) FreeBlock{heads_[index]};
-    ++counts_[index];
-  }
-
- private:
-  struct FreeBlock {
-    FreeBlock* next;
-  };
-  std::array<FreeBlock*, kClasses> heads_{};
-  std::array<std::size_t, kClasses> counts_{};
-  bool closed_ = false;
+struct FreeBlock {
+  FreeBlock* next;
+};
+struct FreeList {
+  FreeBlock* first = nullptr;
+  std::size_t room = 0;  // It stays 0 unless a ListOwner will free the blocks.
 };
 
-thread_local FramePool pool;
+// Free blocks of this thread. A cache only: nothing that a run does can depend on it. The lists have no
+// constructor or destructor, which every access would have to check for.
+thread_local constinit std::array<FreeList, kClasses> lists{};
+
+class ListOwner {
+ public:
+  ListOwner() {
+    for (FreeList& list : lists) list.room = kMaxKeptPerClass;
+  }
+  ListOwner(const ListOwner&) = delete;
+  ListOwner& operator=(const ListOwner&) = delete;
+  ~ListOwner() {
+    for (FreeList& list : lists) {
+      while (list.first != nullptr) ::operator delete(std::exchange(list.first, list.first->next));
+      list.room = 0;
+    }
+  }
+};
+
+[[gnu::noinline]] void* new_block(std::size_t index) {
+  thread_local const ListOwner owner;
+  return ::operator new((index + 1) * kClass_bytes);
+}
 
 }  // namespace
 
 void* allocate_frame(std::size_t size_bytes) {
-  return pool.allocate(size_bytes);
+  const std::size_t index = (size_bytes - 1) / kClass_bytes;
+  if (index >= kClasses) return ::operator new(size_bytes);
+  FreeList& list = lists[index];
+  if (list.first == nullptr) return new_block(index);
+  ++list.room;
+  return std::exchange(list.first, list.first->next);
 }
+
 void free_frame(void* frame, std::size_t size_bytes) noexcept {
-  pool.free(frame, size_bytes);
+  const std::size_t index = (size_bytes - 1) / kClass_bytes;
+  if (index >= kClasses || lists[index].room == 0) return ::operator delete(frame);
+  FreeList& list = lists[index];
+  list.first = new (frame) FreeBlock{list.first};
+  --list.room;
 }
 
 #endif

@@ -42,11 +42,6 @@ Process& Kernel::create_process(std::string name) {
   return *processes_.back();
 }
 
-Process* Kernel::process(ProcessId id) noexcept {
-  if (id == 0 || id >= processes_.size() || !processes_[id] || !processes_[id]->alive_) return nullptr;
-  return processes_[id].get();
-}
-
 std::string_view Kernel::process_name(ProcessId id) const noexcept {
   return id < process_names_.size() ? std::string_view(process_names_[id]) : std::string_view("?");
 }
@@ -112,7 +107,7 @@ void Kernel::resume(ProcessId id) {
 // Keeps an event of a paused process for later.
 bool Kernel::put_aside(std::uint32_t slot) {
   EventNode& node = slab_[slot];
-  if (paused_.empty() || process(node.process) == nullptr) return false;
+  if (process(node.process) == nullptr) return false;
   auto found = paused_.find(node.process);
   if (found == paused_.end()) return false;
   if (node.kind == TimerKind::park) parked_.erase(node.sequence);
@@ -146,8 +141,9 @@ std::uint32_t Kernel::new_node(ProcessId process, EventFunction run, void* conte
   return slot;
 }
 
-EventId Kernel::schedule_at(ProcessId process, TimeNs due_ns, TimerKind kind, EventFunction run,
-                            void* context, std::uint64_t argument, std::uint64_t park_tag) {
+[[gnu::flatten]] EventId Kernel::schedule_at(ProcessId process, TimeNs due_ns, TimerKind kind,
+                                             EventFunction run, void* context, std::uint64_t argument,
+                                             std::uint64_t park_tag) {
   const std::uint32_t slot = new_node(process, run, context, argument);
   EventNode& node = slab_[slot];
   node.kind = kind;
@@ -222,23 +218,19 @@ void Kernel::advance_clock(TimeNs to_ns) {
   steps_at_instant_ = 0;
 }
 
-// Takes the first event of a heap, moving the clock to it.
+// Takes the first event of the heap that due_heap() has returned, moving the clock to it.
 std::uint32_t Kernel::take(EventHeap& heap) {
-  const auto slot = static_cast<std::uint32_t>(heap.peek());
   advance_clock(&heap == &silent_ ? silent_top_due() : heap.top_due());
-  heap.pop();
+  const std::uint32_t slot = heap.pop();
   slab_[slot].state = EventState::ready;
   return slot;
 }
 
-// Moves every event that is due at the earliest instant into the ready list.
-void Kernel::gather_ready(TimeNs limit_ns) {
-  drop_dead_ready();
-  if (ready_head_ < ready_.size()) limit_ns = now_ns_;
-  while (EventHeap* heap = due_heap(limit_ns)) {
+// Moves every event that is due now into the ready list.
+void Kernel::gather_ready() {
+  while (EventHeap* heap = due_heap(now_ns_)) {
     const std::uint32_t slot = take(*heap);
     ready_.push_back({slot, slab_[slot].sequence});
-    limit_ns = now_ns_;
   }
 }
 
@@ -271,10 +263,21 @@ void Kernel::drop_dead_ready() {
   return first.slot;
 }
 
-std::int64_t Kernel::next_slot(TimeNs limit_ns) {
-  if (policy_.is_fifo()) return next_fifo(limit_ns);
-  gather_ready(limit_ns);
-  return choose_ready();
+[[gnu::flatten]] std::int64_t Kernel::next_by_policy(TimeNs limit_ns) {
+  drop_dead_ready();
+  if (ready_.empty()) {
+    EventHeap* const heap = due_heap(limit_ns);
+    if (heap == nullptr) return -1;
+    const std::uint32_t slot = take(*heap);
+    if (!may_have_work(now_ns_)) return slot;  // An event that is alone at its instant leaves no choice.
+    ready_.push_back({slot, slab_[slot].sequence});
+  }
+  gather_ready();
+  if (ready_.size() - ready_head_ > 1) return choose_ready();
+  const std::uint32_t slot = ready_[ready_head_].slot;
+  ready_.clear();
+  ready_head_ = 0;
+  return slot;
 }
 
 std::int64_t Kernel::choose_ready() {
@@ -282,7 +285,6 @@ std::int64_t Kernel::choose_ready() {
     return !slab_.waits(ref.slot, ref.sequence, EventState::ready);
   });
   ready_head_ = 0;  // what was before it is dead and gone
-  if (ready_.empty()) return -1;
   std::size_t index = 0;
   if (ready_.size() > 1) {
     owners_.clear();
@@ -303,18 +305,19 @@ bool Kernel::run_next(TimeNs limit_ns, SilenceClock silence) {
 
 bool Kernel::run_next(TimeNs limit_ns) {
   if (finding_) return false;
-  const std::int64_t slot = next_slot(limit_ns);
+  const std::int64_t slot = policy_.is_fifo() ? next_fifo(limit_ns) : next_by_policy(limit_ns);
   if (slot < 0) return false;
   run_node(static_cast<std::uint32_t>(slot));
   return !finding_;
 }
 
 void Kernel::run_node(std::uint32_t slot) {
-  if (put_aside(slot)) return;
+  if (!paused_.empty() && put_aside(slot)) return;
   const EventNode node = slab_[slot];
   if (node.kind == TimerKind::park) parked_.erase(node.sequence);
   slab_.release(slot);
-  if (node.process != 0 && process(node.process) == nullptr) return;
+  Process* const owner = process(node.process);
+  if (node.process != 0 && owner == nullptr) return;
   ++steps_;
   trace_.fold_event(now_ns_, node.sequence);
   if (++steps_at_instant_ > options_.max_events_at_once) {
@@ -324,18 +327,18 @@ void Kernel::run_node(std::uint32_t slot) {
            node.process);
     return;
   }
-  running_ = node.process != 0 ? processes_[node.process].get() : nullptr;
+  running_ = owner;
   try {
     WT_INVARIANT(node.due_ns <= (node.kind == TimerKind::silence ? silence_now() : now_ns_),
                  "kernel.event.early", "an event runs before it is due");
     node.run(node.context, node.argument);
-    settle();
+    if (!finished_roots_.empty()) settle();
   } catch (const InvariantViolation& violation) {
     report(violation.check, violation.message, running_id());
   } catch (const std::exception& error) {
     report("kernel.unexpected_exception", error.what(), running_id());
   }
-  bury();
+  if (!doomed_.empty()) bury();
   running_ = nullptr;
   if (steps_ >= next_checkpoint_step_) checkpoint();
 }

@@ -54,7 +54,10 @@ class Kernel {
   // --- processes ---
   Process& create_process(std::string name);
   // Null when the process is dead or was never created.
-  Process* process(ProcessId id) noexcept;
+  Process* process(ProcessId id) noexcept {
+    Process* const found = id < processes_.size() ? processes_[id].get() : nullptr;
+    return found != nullptr && found->alive_ ? found : nullptr;
+  }
   // See process.h. Killing a dead process does nothing.
   void kill(ProcessId id);
   std::string_view process_name(ProcessId id) const noexcept;
@@ -176,9 +179,9 @@ class Kernel {
   bool run_next(TimeNs limit_ns, SilenceClock silence);
   bool run_next(TimeNs limit_ns);
   std::uint32_t take(EventHeap& heap);
-  void gather_ready(TimeNs limit_ns);
+  void gather_ready();
   std::int64_t next_fifo(TimeNs limit_ns);
-  std::int64_t next_slot(TimeNs limit_ns);
+  std::int64_t next_by_policy(TimeNs limit_ns);
   std::int64_t choose_ready();
   void run_node(std::uint32_t slot);
   bool put_aside(std::uint32_t slot);

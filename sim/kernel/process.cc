@@ -65,7 +65,7 @@ EventId Process::resume_soon(std::coroutine_handle<> frame) {
                               reinterpret_cast<std::uintptr_t>(&kernel_));
 }
 
-void Process::cancel(EventId& id) {
+void Process::cancel_scheduled(EventId& id) {
   kernel_.cancel(id);
 }
 

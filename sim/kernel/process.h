@@ -83,7 +83,9 @@ class Process {
   EventId schedule_now(EventFunction run, void* context, std::uint64_t argument = 0);
   // Resumes a suspended frame of this process as an event of its own.
   EventId resume_soon(std::coroutine_handle<> frame);
-  void cancel(EventId& id);
+  void cancel(EventId& id) {
+    if (id) cancel_scheduled(id);
+  }
 
   // `co_await process.sleep(5 * kSecond_ns)`.
   class SleepAwaiter;
@@ -100,6 +102,7 @@ class Process {
   friend void task_detail::set_next(Process&, std::coroutine_handle<>) noexcept;
   friend void task_detail::root_finished(task_detail::PromiseBase&) noexcept;
 
+  void cancel_scheduled(EventId& id);
   void unlink_root(task_detail::PromiseBase& promise) noexcept;
   // Destroys frames newest first, then parts newest first.
   void destroy_contents() noexcept;

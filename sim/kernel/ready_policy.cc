@@ -44,7 +44,8 @@ std::size_t ReadyPolicy::choose(const std::vector<std::uint32_t>& processes, std
 
 std::size_t ReadyPolicy::choose_pct(const std::vector<std::uint32_t>& processes, std::uint64_t step) {
   for (const std::uint32_t process : processes) {
-    if (priorities_.contains(process)) continue;
+    if (process >= priorities_.size()) priorities_.resize(std::size_t{process} + 1);
+    if (priorities_[process]) continue;
     const std::uint64_t draw = random_.next();
     priorities_[process] = kHighPriorityFloor + draw % (1ULL << 32);
   }
@@ -58,7 +59,7 @@ std::size_t ReadyPolicy::choose_pct(const std::vector<std::uint32_t>& processes,
 std::size_t ReadyPolicy::highest(const std::vector<std::uint32_t>& processes) {
   std::size_t best = 0;
   for (std::size_t i = 1; i < processes.size(); ++i) {
-    if (priorities_[processes[i]] > priorities_[processes[best]]) best = i;
+    if (*priorities_[processes[i]] > *priorities_[processes[best]]) best = i;
   }
   return best;
 }

@@ -4,7 +4,7 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
+#include <optional>
 #include <vector>
 
 #include "sim/kernel/random.h"
@@ -43,7 +43,7 @@ class ReadyPolicy {
 
   ReadyPolicyOptions options_;
   RandomStream random_;
-  std::map<std::uint32_t, std::uint64_t> priorities_;
+  std::vector<std::optional<std::uint64_t>> priorities_;  // by process
   std::vector<std::uint64_t> change_points_;
   std::uint64_t next_low_priority_ = 1'000'000;
   std::size_t script_at_ = 0;

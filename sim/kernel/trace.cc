@@ -28,11 +28,6 @@ void Trace::record(const TraceRecord& record) {
   for (TraceObserver* observer : observers_) observer->on_record(record);
 }
 
-void Trace::fold_event(TimeNs time_ns, std::uint64_t sequence) noexcept {
-  if (!hashing_) return;
-  hash_ = fold64(hash_, static_cast<std::uint64_t>(time_ns) ^ (sequence << 1));
-}
-
 std::vector<TraceRecord> Trace::last() const {
   if (records_ <= ring_capacity_) return ring_;
   std::vector<TraceRecord> ordered;

@@ -53,7 +53,9 @@ class Trace {
   // The hash of a text for a record; observers learn the text.
   std::uint64_t hash_of(std::string_view text) const;
   // Folds the running event itself: its time and its sequence number.
-  void fold_event(TimeNs time_ns, std::uint64_t sequence) noexcept;
+  void fold_event(TimeNs time_ns, std::uint64_t sequence) noexcept {
+    if (hashing_) hash_ = fold64(hash_, static_cast<std::uint64_t>(time_ns) ^ (sequence << 1));
+  }
 
   std::uint64_t hash() const noexcept { return hash_; }
   std::uint64_t records() const noexcept { return records_; }

@@ -60,7 +60,7 @@ class Calls::AnswerAwaiter {
   ~AnswerAwaiter() {
     process_.cancel(timer_);
     process_.cancel(wake_);
-    calls_.pending_.erase(id_);
+    stop_waiting();
   }
   bool await_ready() const noexcept { return false; }
   void await_suspend(std::coroutine_handle<> frame) {
@@ -71,7 +71,7 @@ class Calls::AnswerAwaiter {
 
   void finish(StatusOr<BodyPtr> answer) {
     answer_ = std::move(answer);
-    calls_.pending_.erase(id_);
+    stop_waiting();
     process_.cancel(timer_);
     // The frame may have run on at once, and this with it be gone.
     const EventId event = process_.kernel().resume_in(process_, frame_);
@@ -79,6 +79,9 @@ class Calls::AnswerAwaiter {
   }
 
  private:
+  void stop_waiting() {
+    if (std::exchange(is_waiting_, false)) calls_.pending_.erase(id_);
+  }
   void start_timer() {
     timer_ = process_.schedule_at(deadline_ns_, TimerKind::watchdog, &AnswerAwaiter::on_timeout, this);
   }
@@ -94,7 +97,7 @@ class Calls::AnswerAwaiter {
     if (self.process_.now() < self.deadline_ns_ && self.can_be_answered()) return self.start_timer();
     self.timer_ = {};
     self.answer_ = make_status(StatusCode::kDeadlineExceeded, "no answer in time");
-    self.calls_.pending_.erase(self.id_);
+    self.stop_waiting();
     self.process_.kernel().resume(self.frame_);
   }
 
@@ -106,6 +109,7 @@ class Calls::AnswerAwaiter {
   std::coroutine_handle<> frame_;
   EventId timer_;
   EventId wake_;
+  bool is_waiting_ = true;
   StatusOr<BodyPtr> answer_;
 };
 
@@ -187,7 +191,11 @@ void Calls::deliver_event(void* calls, std::uint64_t id) {
                                   [id](const Delivery& delivery) { return delivery.id == id; });
   if (found == self.deliveries_.end()) return;
   Delivery delivery = std::move(*found);
-  self.deliveries_.erase(found);
+  if (found == self.deliveries_.begin()) {
+    self.deliveries_.pop_front();
+  } else {
+    self.deliveries_.erase(found);
+  }
   delivery.target->on_call(delivery.from, id, std::move(delivery.request));
 }
 

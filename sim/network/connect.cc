@@ -1,3 +1,4 @@
+#include <optional>
 #include <utility>
 
 #include "sim/network/byte_stream.h"
@@ -17,7 +18,7 @@ class Streams::ConnectAwaiter {
     streams_.connecting_.erase(attempt_);
     process_.cancel(event_);
   }
-  bool await_ready() const noexcept { return finished_; }
+  bool await_ready() const noexcept { return result_.has_value(); }
   void await_suspend(std::coroutine_handle<> frame) {
     frame_ = frame;
     event_ = process_.schedule_at(
@@ -30,10 +31,12 @@ class Streams::ConnectAwaiter {
         },
         this);
   }
-  StatusOr<ByteStream> await_resume() { return std::move(result_); }
+  StatusOr<ByteStream> await_resume() {
+    if (!result_) return make_status(StatusCode::kDeadlineExceeded, "no answer to connect in time");
+    return *std::move(result_);
+  }
   void finish(StatusOr<ByteStream> result) {
-    result_ = std::move(result);
-    finished_ = true;
+    result_.emplace(std::move(result));
     streams_.connecting_.erase(attempt_);
     if (!frame_) return;
     process_.cancel(event_);
@@ -45,10 +48,9 @@ class Streams::ConnectAwaiter {
   Process& process_;
   std::uint64_t attempt_;
   DurationNs timeout_ns_;
-  bool finished_ = false;
   std::coroutine_handle<> frame_;
   EventId event_;
-  StatusOr<ByteStream> result_ = make_status(StatusCode::kDeadlineExceeded, "no answer to connect in time");
+  std::optional<StatusOr<ByteStream>> result_;
 };
 
 Task<StatusOr<ByteStream>> Streams::connect(Process& process, NodeId from, NodeId to, DurationNs timeout_ns,

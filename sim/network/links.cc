@@ -25,9 +25,31 @@ Process* Links::process_at(NodeId node) const {
   return kernel_.process(processes_[node - 1]);
 }
 
-const Links::Link* Links::find(NodeId from, NodeId to) const {
-  auto found = links_.find({from, to});
-  return found == links_.end() ? nullptr : &found->second;
+Links::Link& Links::add_link(NodeId from, NodeId to) {
+  if (from >= by_nodes_.size()) by_nodes_.resize(std::size_t{from} + 1);
+  std::vector<Link*>& outgoing = by_nodes_[from];
+  if (to >= outgoing.size()) outgoing.resize(std::size_t{to} + 1);
+  outgoing[to] = &links_[{from, to}];
+  return *outgoing[to];
+}
+
+Links::Parcel& Links::add_parcel() {
+  if (free_places_.empty()) {
+    const std::uint64_t place = parcels_.size();
+    Parcel& added = parcels_.emplace_back();
+    added.id = place;
+    return added;
+  }
+  const std::uint32_t place = free_places_.back();
+  free_places_.pop_back();
+  return parcels_[place];
+}
+
+Links::Deliver Links::take(std::uint64_t id) {
+  Parcel& taken = parcel(id);
+  taken.id += std::uint64_t{1} << 32;
+  free_places_.push_back(static_cast<std::uint32_t>(id));
+  return std::move(taken.deliver);
 }
 
 void Links::set_latency(NodeId from, NodeId to, const LinkLatency& latency) {
@@ -121,7 +143,7 @@ bool Links::release(std::uint64_t id) {
 
 bool Links::discard(std::uint64_t id) {
   if (std::erase(held_, id) == 0) return false;
-  parcels_.take(id);
+  take(id);
   return true;
 }
 
@@ -142,14 +164,15 @@ bool Links::clear(NodeId from, NodeId to) const {
   return state->has_latency ? state->latency.is_zero() : default_latency_.is_zero();
 }
 
-void Links::transmit(NodeId from, NodeId to, Label kind, WhenBlocked when_blocked, Deliver deliver) {
+void Links::transmit(NodeId from, NodeId to, Label kind, WhenBlocked when_blocked, Deliver&& deliver) {
   Link& path = link(from, to);
   if (path.blocked && when_blocked == WhenBlocked::drop) {
     kernel_.record(0, "network.dropped"_label, from, to, kind.hash());
     return;
   }
-  const std::uint64_t id = next_parcel_++;
-  Parcel& sent = parcels_.add(id);
+  Parcel& sent = add_parcel();
+  const std::uint64_t id = sent.id;
+  sent.state = Parcel::State::stopped;
   sent.path = &path;
   sent.from = from;
   sent.to = to;
@@ -164,8 +187,9 @@ void Links::transmit(NodeId from, NodeId to, Label kind, WhenBlocked when_blocke
 }
 
 void Links::drop(std::uint64_t id) {
-  const Parcel lost = parcels_.take(id);
+  const Parcel& lost = parcel(id);
   kernel_.record(0, "network.dropped"_label, lost.from, lost.to, lost.kind->hash);
+  take(id);
 }
 
 // What a link that has just been blocked holds back from parcels that cannot wait.
@@ -195,7 +219,8 @@ void Links::launch(std::uint64_t id, Parcel& sent) {
   const LinkLatency& latency = path.has_latency ? path.latency : default_latency_;
   DurationNs delay_ns = latency.base_ns;
   if (latency.tail_ppm > 0) {
-    RandomStream& random = kernel_.random("network.latency"_label);
+    if (latency_random_ == nullptr) latency_random_ = &kernel_.random("network.latency"_label);
+    RandomStream& random = *latency_random_;
     if (random.chance_ppm(latency.tail_ppm)) {
       delay_ns = saturating_add(delay_ns, random.exponential(latency.tail_mean_ns));
     }
@@ -229,8 +254,8 @@ void Links::restart(Link& path) {
 
 void Links::arrive_event(void* links, std::uint64_t id) {
   auto& self = *static_cast<Links*>(links);
-  Parcel* arrived = self.parcels_.find(id);
-  if (arrived == nullptr) return;
+  Parcel* const arrived = &self.parcel(id);
+  if (arrived->id != id) return;
   Link& path = *arrived->path;
   if (path.blocked && arrived->when_blocked == WhenBlocked::drop) {
     path.queue.erase_if([id](std::uint64_t queued) { return queued == id; });
@@ -247,12 +272,12 @@ void Links::deliver_first(Link& path) {
   if (path.blocked || path.clogged || path.queue.empty()) return;
   const std::uint64_t first = path.queue.front();
   if (parcel(first).state != Parcel::State::landed) return;
-  Parcel landed = parcels_.take(first);
+  Deliver deliver = take(first);
   path.queue.pop_front();
   if (!path.queue.empty() && parcel(path.queue.front()).state == Parcel::State::landed) {
     schedule_arrival(kernel_.now(), path.queue.front());
   }
-  landed.deliver();
+  deliver();
 }
 
 }  // namespace wt

@@ -14,7 +14,6 @@
 
 #include "absl/functional/any_invocable.h"
 #include "sim/kernel/kernel.h"
-#include "sim/kernel/lookup_map.h"
 #include "sim/kernel/queue.h"
 
 namespace wt {
@@ -83,11 +82,13 @@ class Links {
   // Runs once, or is destroyed when the parcel is lost.
   using Deliver = absl::AnyInvocable<void()>;
   // Sends a parcel; `deliver` runs as an event of the world when it arrives, unless it was dropped.
-  void transmit(NodeId from, NodeId to, Label kind, WhenBlocked when_blocked, Deliver deliver);
+  void transmit(NodeId from, NodeId to, Label kind, WhenBlocked when_blocked, Deliver&& deliver);
 
  private:
   struct Link;
   struct Parcel {
+    // The low half is the index in `parcels_`, and the high half counts the parcels that had that place.
+    std::uint64_t id = 0;
     Link* path = nullptr;
     NodeId from = 0;
     NodeId to = 0;
@@ -109,11 +110,20 @@ class Links {
   };
   using LinkKey = std::pair<NodeId, NodeId>;
 
-  const Link* find(NodeId from, NodeId to) const;
-  Link& link(NodeId from, NodeId to) { return links_[{from, to}]; }
+  Link* find(NodeId from, NodeId to) const {
+    return from < by_nodes_.size() && to < by_nodes_[from].size() ? by_nodes_[from][to] : nullptr;
+  }
+  Link& link(NodeId from, NodeId to) {
+    Link* const known = find(from, to);
+    return known != nullptr ? *known : add_link(from, to);
+  }
+  Link& add_link(NodeId from, NodeId to);
   // Of a parcel that is known.
-  Parcel& parcel(std::uint64_t id) { return *parcels_.find(id); }
-  const Parcel& parcel(std::uint64_t id) const { return *parcels_.find(id); }
+  Parcel& parcel(std::uint64_t id) { return parcels_[static_cast<std::uint32_t>(id)]; }
+  const Parcel& parcel(std::uint64_t id) const { return parcels_[static_cast<std::uint32_t>(id)]; }
+  Parcel& add_parcel();
+  // Frees the parcel's place. What it carries is destroyed only after that, because it may send in turn.
+  Deliver take(std::uint64_t id);
   void dispatch(std::uint64_t id, Parcel& parcel);
   void launch(std::uint64_t id, Parcel& parcel);
   void restart(Link& link);
@@ -127,10 +137,12 @@ class Links {
   const LinkLatency default_latency_;
   std::vector<std::string> names_;
   std::vector<ProcessId> processes_;
-  std::map<LinkKey, Link> links_;  // parcels point into it: no link goes
-  LookupMap<std::uint64_t, Parcel> parcels_;
+  std::map<LinkKey, Link> links_;             // parcels point into it: no link goes
+  std::vector<std::vector<Link*>> by_nodes_;  // It finds a link by sender and receiver.
+  std::vector<Parcel> parcels_;
+  std::vector<std::uint32_t> free_places_;  // in `parcels_`
   std::vector<std::uint64_t> held_;
-  std::uint64_t next_parcel_ = 1;
+  RandomStream* latency_random_ = nullptr;
 };
 
 }  // namespace wt

@@ -21,11 +21,16 @@ constexpr auto kHexPairs = [] {
 }();
 
 template <int kDigits>
-void add_hex(std::string& text, std::uint64_t value) {
+void write_hex(char* digits, std::uint64_t value) {
   static_assert(kDigits % 2 == 0);
-  char digits[kDigits];
   for (int at = kDigits - 2; at >= 0; at -= 2, value >>= 8)
     std::memcpy(digits + at, kHexPairs[value & 255].data(), 2);
+}
+
+template <int kDigits>
+void add_hex(std::string& text, std::uint64_t value) {
+  char digits[kDigits];
+  write_hex<kDigits>(digits, value);
   text.append(digits, kDigits);
 }
 
@@ -107,9 +112,10 @@ StreamKeys::StreamKeys(std::string_view cluster_id, StreamId stream)
 std::string StreamKeys::prefix(char kind) const {
   std::string text;
   text.reserve(cluster_.size() + 48);
-  text.append(cluster_).append({kind, '/'});
-  add_hex<kStreamDigits>(text, stream_);
-  text.push_back('/');
+  char rest[2 + kStreamDigits + 1] = {kind, '/'};
+  write_hex<kStreamDigits>(rest + 2, stream_);
+  rest[sizeof rest - 1] = '/';
+  text.append(cluster_).append(rest, sizeof rest);
   return text;
 }
 
