@@ -24,7 +24,6 @@
 namespace wt::harness::scenario {
 namespace {
 
-using cluster::json::array;
 using cluster::json::object;
 
 constexpr DurationNs kLook_ns = 100 * kMillisecond_ns;
@@ -94,8 +93,11 @@ class Ending {
     note_losses(cluster_, audit_);
     return clients::effects_of_losses(history_, audit_);
   }
-  object ask(const object& request) {
-    return cluster::parse_answer(request.contains("get") ? stage_.query(request) : stage_.execute(request));
+  // Returns the response if it is an error or pending. The records of a poll are not read: the history has
+  // them.
+  object outcome_of(const object& request) {
+    const std::string response = request.contains("get") ? stage_.query(request) : stage_.execute(request);
+    return cluster::is_result(response) ? object() : cluster::parse_answer(response);
   }
   bool wait(const std::function<bool()>& done) {
     const Kernel& kernel = cluster_.kernel();
@@ -137,8 +139,8 @@ class Ending {
       if (audit_.commands_lost) stage_.execute(object{{"do", "close_port"}, {"broker", broker}});
       stage_.execute(object{{"do", "open_port"}, {"broker", broker}});
     }
-    for (const auto& client : clients())
-      stage_.execute(object{{"do", "resume_client"}, {"client", client.at("name")}});
+    for (const std::string& name : client_names())
+      stage_.execute(object{{"do", "resume_client"}, {"client", name}});
   }
 
   // A broker may also finish its shutdown, or learn that it was unregistered, after everything was healed.
@@ -151,30 +153,32 @@ class Ending {
     }
   }
 
-  array clients() { return ask(object{{"get", "clients"}}).at("clients").as_array(); }
-  static bool is_busy(const cluster::json::value& client) {
-    return client.at("waiting").to_number<int>() > 0;
+  std::vector<std::string> client_names() const {
+    std::vector<std::string> names;
+    names.reserve(stage_.clients().all().size());
+    for (const auto& [name, client] : stage_.clients().all()) names.push_back(name);
+    return names;
+  }
+  std::vector<std::string> busy_clients() const {
+    std::vector<std::string> names;
+    for (const auto& [name, client] : stage_.clients().all()) {
+      if (!client.waiting.empty()) names.push_back(name);
+    }
+    return names;
   }
   // A loss of committed records can take away a client's group or leave a transaction hanging for good.
   void remove_stalled_clients() {
     const clients::LossEffects effects = losses();
-    for (const auto& client : clients()) {
-      const std::string name = client.at("name").as_string().c_str();
-      if (!is_busy(client) || !effects.stalled_clients.contains(name)) continue;
+    for (const std::string& name : busy_clients()) {
+      if (!effects.stalled_clients.contains(name)) continue;
       stage_.execute(object{{"do", "remove_client"}, {"client", name}});
       removed_.insert(name);
     }
   }
-  bool idle() {
-    const array all = clients();
-    return std::none_of(all.begin(), all.end(), is_busy) && stage_.outsiders_done();
-  }
+  bool idle() { return busy_clients().empty() && stage_.outsiders_done(); }
   std::string busy() {
     std::string out;
-    for (const auto& client : clients()) {
-      if (is_busy(client))
-        out += "  client " + std::string(client.at("name").as_string().c_str()) + " is not done\n";
-    }
+    for (const std::string& name : busy_clients()) out += "  client " + name + " is not done\n";
     return out;
   }
 
@@ -225,7 +229,7 @@ class Ending {
     std::map<std::string, const clients::History::Client*> latest;  // a name may have been used before
     for (const clients::History::Client& known : history_.clients) latest[known.name] = &known;
     std::vector<clients::History::Client> out;
-    for (const auto& client : clients()) out.push_back(*latest.at(client.at("name").as_string().c_str()));
+    for (const std::string& name : client_names()) out.push_back(*latest.at(name));
     return out;
   }
   std::map<std::string, Group> groups() {
@@ -243,7 +247,7 @@ class Ending {
   // none.
   bool has_read_all(const std::string& id, const Group& group, const clients::LossEffects& effects) {
     std::set<clients::History::Place> done;
-    const object state = ask(object{{"get", "group"}, {"group", id}});
+    const object state = cluster::parse_answer(stage_.query(object{{"get", "group"}, {"group", id}}));
     if (const auto* offsets = state.if_contains("offsets")) {
       for (const auto& offset : offsets->as_array()) {
         const auto* lag = offset.as_object().if_contains("lag");
@@ -267,14 +271,14 @@ class Ending {
     std::map<std::string, object> answers;
     std::map<std::string, std::uint64_t> pending;
     for (const std::string& name : group.members) {
-      answers[name] = ask(object{{"do", word}, {"client", name}});
+      answers[name] = outcome_of(object{{"do", word}, {"client", name}});
       if (const auto* const operation = answers[name].if_contains("pending"))
         pending[name] = operation->to_number<std::uint64_t>();
     }
     const auto answered = [this](const auto& operation) { return stage_.answered(operation.second); };
     if (!wait([&] { return std::all_of(pending.begin(), pending.end(), answered); })) return std::nullopt;
     for (const auto& [name, operation] : pending)
-      answers[name] = ask(object{{"get", "operation"}, {"id", operation}});
+      answers[name] = outcome_of(object{{"get", "operation"}, {"id", operation}});
     return answers;
   }
   // Without a commit such a member waits for its application to say where to begin (auto_offset_reset none).
@@ -417,11 +421,11 @@ class Ending {
       stage_.execute(
           object{{"do", "seek"}, {"client", name}, {"topic", topic}, {"partition", number}, {"offset", 0}});
     });
-    object answer = ask(object{{"do", "poll"}, {"client", name}, {"wait_ms", kLongestAudit_ms}});
+    object answer = outcome_of(object{{"do", "poll"}, {"client", name}, {"wait_ms", kLongestAudit_ms}});
     if (const auto* pending = answer.if_contains("pending")) {
       const auto operation = pending->to_number<std::uint64_t>();
       if (!wait([&] { return stage_.answered(operation); })) problem_ = "the logs cannot be read";
-      answer = ask(object{{"get", "operation"}, {"id", operation}});
+      answer = outcome_of(object{{"get", "operation"}, {"id", operation}});
     }
     if (answer.contains("error")) problem_ = "the logs cannot be read: " + describe_outcome(answer);
     if (problem_.empty())

@@ -82,7 +82,8 @@ std::string useless(const Step& step) {
 }  // namespace
 
 std::string Step::word() const {
-  const auto* word = call.if_contains(looks() ? "get" : "do");
+  const auto* word = call.if_contains("get");
+  if (word == nullptr) word = call.if_contains("do");
   return word == nullptr ? std::string() : std::string(cluster::view(word->as_string()));
 }
 

@@ -22,6 +22,7 @@ class Stage {
   virtual std::string execute(const cluster::json::object& call) = 0;
   virtual std::string query(const cluster::json::object& question) const = 0;
   virtual bool answered(std::uint64_t operation) const = 0;
+  virtual const cluster::Clients& clients() const = 0;
 
   // Time passes, for everybody.
   virtual void pass(DurationNs by_ns) = 0;
@@ -52,6 +53,7 @@ class SimulatedStage final : public Stage {
     return commands_.query(question);
   }
   bool answered(std::uint64_t operation) const override { return commands_.answered(operation); }
+  const cluster::Clients& clients() const override { return commands_.clients(); }
   void pass(DurationNs by_ns) override;
   void jump(DurationNs by_ns) override { pass(by_ns); }
   void wait(const std::function<bool()>& done, TimeNs limit_ns) override;
@@ -78,6 +80,7 @@ class SocketStage final : public Stage {
   std::string execute(const cluster::json::object& call) override;
   std::string query(const cluster::json::object& question) const override;
   bool answered(std::uint64_t operation) const override { return session_.simulated().answered(operation); }
+  const cluster::Clients& clients() const override { return session_.simulated().clients(); }
   void pass(DurationNs by_ns) override;
   void jump(DurationNs by_ns) override { (void)session_.advance(by_ns); }
   void wait(const std::function<bool()>& done, TimeNs limit_ns) override;

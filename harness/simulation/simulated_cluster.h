@@ -24,6 +24,7 @@ class SimulatedCluster final : public Simulated {
   // Only looks. On the thread that drives the simulation, between two steps.
   std::string query(std::string_view request) const { return commands_.query(request); }
   bool answered(std::uint64_t operation) const { return commands_.answered(operation); }
+  const cluster::Clients& clients() const noexcept { return commands_.clients(); }
   // For a clock that refuses sockets; before the first step.
   void start_without_listeners();
 

@@ -39,6 +39,7 @@ class Commands {
   std::string query(const boost::json::object& request) const;
   // Whether a pending call has its answer by now.
   bool answered(std::uint64_t operation) const { return operations_.done(operation); }
+  const Clients& clients() const noexcept { return clients_; }
 
  private:
   Cluster& cluster_;

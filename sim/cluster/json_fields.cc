@@ -11,6 +11,7 @@ constexpr std::size_t kMaxText_bytes = 64 * 1024 * 1024;
 }  // namespace
 
 const json::value* Fields::find(std::string_view name) {
+  if (known_.empty()) known_.reserve(object_.size());
   known_.emplace_back(name);
   return object_.if_contains({name.data(), name.size()});
 }
@@ -109,6 +110,10 @@ StatusOr<json::object> parse_object(std::string_view text) {
 
 json::object parse_answer(std::string_view answer) {
   return std::move(json::parse({answer.data(), answer.size()}).as_object());
+}
+
+bool is_result(std::string_view answer) {
+  return answer.starts_with(R"({"ok":true)") && !answer.starts_with(R"({"ok":true,"pending":)");
 }
 
 std::string ok_answer(const json::object& fields) {

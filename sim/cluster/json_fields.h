@@ -60,6 +60,9 @@ StatusOr<json::object> parse_object(std::string_view text);
 // What Commands has answered: always an object, and as long as the records in it.
 json::object parse_answer(std::string_view answer);
 
+// Whether a response of Commands is neither an error nor pending.
+bool is_result(std::string_view answer);
+
 std::string ok_answer(const json::object& fields = {});
 std::string error_answer(std::string_view code, std::string_view message);
 

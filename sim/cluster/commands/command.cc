@@ -1,5 +1,9 @@
 #include "sim/cluster/commands/command.h"
 
+#include <array>
+
+#include "sim/kernel/lookup_map.h"
+
 namespace wt::cluster::commands {
 
 Failure invalid(std::string_view message) {
@@ -67,12 +71,17 @@ std::span<const Subject> subjects() {
 }
 
 const Command* find(Command::Kind kind, std::string_view name) {
-  for (const Subject& subject : subjects()) {
-    for (const Command& one : subject.commands) {
-      if (one.kind == kind && one.name == name) return &one;
+  using Index = std::array<LookupMap<std::string_view, const Command*>, 3>;
+  static const Index* const kByKind = [] {
+    auto* const index = new Index;
+    for (const Subject& subject : subjects()) {
+      for (const Command& one : subject.commands)
+        index->at(static_cast<std::size_t>(one.kind)).insert(one.name, &one);
     }
-  }
-  return nullptr;
+    return index;
+  }();
+  const Command* const* const found = kByKind->at(static_cast<std::size_t>(kind)).find(name);
+  return found == nullptr ? nullptr : *found;
 }
 
 StatusOr<json::object> prepare(const Command& command, const json::object& fields) {

@@ -290,6 +290,10 @@ json::value write(const Type& type, const void* from) {
 }
 
 StatusOr<json::object> expand_shorthands(const Type& type, const json::object& from) {
+  const auto is_given_shorthand = [&from](const Field& field) {
+    return field.expand != nullptr && from.contains(json_view(field.name));
+  };
+  if (std::ranges::none_of(type.fields, is_given_shorthand)) return from;
   json::object out;
   json::object origins;
   for (const auto& given : from) {

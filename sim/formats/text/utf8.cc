@@ -1,6 +1,7 @@
 #include "sim/formats/text/utf8.h"
 
 #include <cstdint>
+#include <cstring>
 
 namespace wt {
 
@@ -31,10 +32,21 @@ std::size_t utf8_length(std::string_view text) noexcept {
 
 namespace {
 
+bool begins_with_ascii_word(std::string_view text) noexcept {
+  std::uint64_t word = 0;
+  if (text.size() < sizeof word) return false;
+  std::memcpy(&word, text.data(), sizeof word);
+  return (word & 0x8080808080808080ULL) == 0;
+}
+
 // How much of the text's beginning is well-formed.
 std::size_t good_length(std::string_view text) noexcept {
   std::size_t good = 0;
   while (good < text.size()) {
+    if (begins_with_ascii_word(text.substr(good))) {
+      good += sizeof(std::uint64_t);
+      continue;
+    }
     const std::size_t length = utf8_length(text.substr(good));
     if (length == 0) break;
     good += length;
