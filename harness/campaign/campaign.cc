@@ -12,6 +12,7 @@ namespace {
 using cluster::json::array;
 using cluster::json::object;
 using scenario::Played;
+using scenario::Story;
 
 constexpr std::size_t kMostLabels = 8;
 
@@ -20,7 +21,7 @@ Played play_watched(const Trial& trial, const Guide& guide, object& out) {
   clients::History history;
   scenario::SimulatedStage stage(scenario::simulated_options(trial.scenario), history);
   const Coverage coverage(stage.cluster().kernel());
-  Played played = scenario::play(trial.scenario, stage, history);
+  Played played = scenario::play(trial.scenario, stage, history, Story::left_out);
   array news;
   for (const std::uint32_t bit : guide.news(coverage.bits())) news.emplace_back(bit);
   out["news"] = std::move(news);
@@ -29,9 +30,11 @@ Played play_watched(const Trial& trial, const Guide& guide, object& out) {
 
 object run_trial(const Trial& trial, const Guide* guide, bool twice) {
   object out;
-  const Played played = guide == nullptr ? scenario::play(trial.scenario) : play_watched(trial, *guide, out);
+  const Played played =
+      guide == nullptr ? scenario::play(trial.scenario, Story::left_out) : play_watched(trial, *guide, out);
   const bool fails = played.end != Played::End::good;
-  const std::uint64_t hash_again = twice || fails ? scenario::play(trial.scenario).hash : played.hash;
+  const std::uint64_t hash_again =
+      twice || fails ? scenario::play(trial.scenario, Story::left_out).hash : played.hash;
   out["hash"] = std::to_string(played.hash);
   out["events"] = played.events;
   out["label"] = trial.label;

@@ -26,7 +26,9 @@ std::optional<std::string> check_of(const Scenario& scenario, const Wanted& want
     check = told.value_or("process");
     return true;
   };
-  const auto play = [&scenario](std::uint64_t) { return scenario::play(scenario).check; };
+  const auto play = [&scenario](std::uint64_t) {
+    return scenario::play(scenario, scenario::Story::left_out).check;
+  };
   return share_out(1, 1, play, take, wanted).ok() ? check : std::nullopt;
 }
 

@@ -183,15 +183,20 @@ int run_file(const RunArguments& arguments, const File& file) {
     if (arguments.json) report_damaged(file, parsed.status());
     return kExitDamaged;
   }
-  Played played = scenario::play(*parsed);
+  using scenario::Story;
+  Played played = scenario::play(*parsed, arguments.story ? Story::written : Story::left_out);
   int code = exit_code_of(played.end);
-  const StatusOr<Played> again =
-      arguments.record.empty() ? scenario::play(*parsed) : scenario::play_recorded(*parsed, arguments.record);
+  const Story story = code == 0 || arguments.story ? Story::left_out : Story::written;
+  const StatusOr<Played> again = arguments.record.empty()
+                                     ? scenario::play(*parsed, story)
+                                     : scenario::play_recorded(*parsed, arguments.record);
   if (again.ok() && again->hash != played.hash) {
     code = kExitDifference;
     played.check = "repeatable";
     played.problem = "the run is not deterministic; a second run had the hash " + hash_text(again->hash);
   }
+  if (code != 0 && !arguments.story)
+    played.story = again.ok() && !again->story.empty() ? again->story : scenario::play(*parsed).story;
   report(arguments, file, *parsed, played, code);
   return again.ok() ? code : failed(again.status(), std::max(code, kExitDamaged));
 }

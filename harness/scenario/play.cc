@@ -60,11 +60,11 @@ class Player {
   Player(const Player&) = delete;
   Player& operator=(const Player&) = delete;
 
-  Played run() {
+  Played run(Story story) {
     stage_.begin();
-    timeline_ = std::make_unique<Timeline>(
-        cluster_,
-        TimelineOptions{.most_events = scenario_.steps.size() + kMostOtherEvents, .faults_only = true});
+    const TimelineOptions listed{.most_events = scenario_.steps.size() + kMostOtherEvents,
+                                 .faults_only = true};
+    if (story == Story::written) timeline_ = std::make_unique<Timeline>(cluster_, listed);
     Kernel& kernel = cluster_.kernel();
     bool prepared = false;
     for (const Step& step : scenario_.steps) {
@@ -89,7 +89,7 @@ class Player {
     check_warnings();
     for (const Warning& warning : kernel.warnings().all())
       played_.warnings.push_back(printable(warning.message));
-    played_.story = timeline_lines();
+    if (timeline_) played_.story = timeline_lines();
     played_.hash = kernel.trace().hash();
     played_.events = kernel.steps();
     played_.duration_ns = kernel.now() - kernel.epoch();
@@ -170,7 +170,7 @@ class Player {
     return true;
   }
   void leave_out(const std::string& sentence) {
-    timeline_->events().add(TimelineEvent::Kind::warning, "judge", sentence);
+    if (timeline_) timeline_->events().add(TimelineEvent::Kind::warning, "judge", sentence);
     played_.not_judged.push_back(printable(sentence));
   }
 
@@ -194,7 +194,7 @@ class Player {
     const std::string word = step.word();
     position_ = &step - scenario_.steps.data();
     note_disruption();
-    line_ = timeline_->add_command(step.call);
+    if (timeline_) line_ = timeline_->add_command(step.call);
     if (word == "advance") {
       cluster::Fields fields(step.call);
       const std::int64_t by_ms = fields.number("ms", 0, 0, to_ms(kLongestJump_ns));
@@ -233,8 +233,10 @@ class Player {
     if (step.expect) {
       const std::string wanted = text_at(*step.expect, "error");
       const auto is_it = [&wanted](const clients::Anomaly& one) { return "history." + one.kind == wanted; };
-      if (std::ranges::any_of(judgement.anomalies, is_it))
-        return timeline_->set_outcome(line_, wanted + ", as expected", false);
+      if (std::ranges::any_of(judgement.anomalies, is_it)) {
+        if (timeline_) timeline_->set_outcome(line_, wanted + ", as expected", false);
+        return;
+      }
       miss(step, "The history checker has not found " + wanted + ".", "");
     } else if (!judgement.anomalies.empty()) {
       const clients::Anomaly& first = judgement.anomalies.front();
@@ -301,7 +303,7 @@ class Player {
     const std::string& name = step.name.empty() ? place : step.name;
     const bool acts = !step.call.contains("action") || step.call.at("action") != "observe";
     rules_.push_back({name, rule.to_number<std::uint64_t>(), acts && !step.may_fail, step.may_disrupt});
-    timeline_->name_rule(rule.to_number<RuleId>(), name);
+    if (timeline_) timeline_->name_rule(rule.to_number<RuleId>(), name);
   }
 
   void take(Background& work, object answer) {
@@ -371,7 +373,7 @@ class Player {
 
   void expect(const Step& step, std::uint64_t line, const object& answer) {
     if (cluster_.kernel().finding()) return;
-    timeline_->set_outcome(line, outcome_in_words(answer, step), answer.contains("error"));
+    if (timeline_) timeline_->set_outcome(line, outcome_in_words(answer, step), answer.contains("error"));
     const std::string problem = difference(answer, step.expect.value_or(object()));
     if (problem.empty()) return;
     // A wrong result counts under any fault. A failure, or a wait in vain, may be the fault's own effect.
@@ -427,10 +429,10 @@ cluster::ClusterOptions simulated_options(const Scenario& scenario) {
   return options;
 }
 
-Played play(const Scenario& scenario) {
+Played play(const Scenario& scenario, Story story) {
   clients::History history;
   SimulatedStage stage(simulated_options(scenario), history);
-  return Player(scenario, stage, history).run();
+  return Player(scenario, stage, history).run(story);
 }
 
 StatusOr<Played> play_recorded(const Scenario& scenario, const std::string& path) {
@@ -445,14 +447,14 @@ StatusOr<Played> play_recorded(const Scenario& scenario, const std::string& path
   Recorder recorder(std::move(*sink), {});
   clients::History history;
   SimulatedStage stage(simulated_options(scenario), history, &recorder);
-  Played played = Player(scenario, stage, history).run();
+  Played played = Player(scenario, stage, history).run(Story::written);
   recorder.finish();
   if (!recorder.intact()) return recorder.status();
   return played;
 }
 
-Played play(const Scenario& scenario, Stage& stage, clients::History& history) {
-  return Player(scenario, stage, history).run();
+Played play(const Scenario& scenario, Stage& stage, clients::History& history, Story story) {
+  return Player(scenario, stage, history).run(story);
 }
 
 }  // namespace wt::harness::scenario

@@ -38,11 +38,14 @@ struct Played {
 // Without sockets brokers have a side for Pulsar only where the story has such clients.
 cluster::ClusterOptions simulated_options(const Scenario& scenario);
 
+// Writing the timeline changes nothing in a run, but takes time. Without it, `Played::story` is empty.
+enum class Story : std::uint8_t { written, left_out };
+
 // In virtual time, without sockets.
-Played play(const Scenario& scenario);
+Played play(const Scenario& scenario, Story story = Story::written);
 // The same run, and a recording of it in that file. An error says why there is none.
 StatusOr<Played> play_recorded(const Scenario& scenario, const std::string& path);
 // `history` is that of the clients inside the simulation. The cluster has the scenario's options.
-Played play(const Scenario& scenario, Stage& stage, clients::History& history);
+Played play(const Scenario& scenario, Stage& stage, clients::History& history, Story story = Story::written);
 
 }  // namespace wt::harness::scenario

@@ -56,6 +56,23 @@ TEST_CASE("a story ends at the first step that is not as told") {
   CHECK(unhit.problem.find("never hit") != std::string::npos);
 }
 
+TEST_CASE("a run without its timeline is the same run") {
+  const Scenario scenario =
+      parse_scenario(
+          "step { create_topic { name: 't' partitions: 1 } }"
+          "step { add_client { name: 'p' kafka_producer {} } }"
+          "step { add_rule { point: 'append.head.committed' action: 'crash_leader' nth: 1 } }"
+          "step { send { client: 'p' topic: 't' value: 'a' } expect { base_offset: 7 } }")
+          .value();
+  const Played written = play(scenario);
+  const Played left_out = play(scenario, Story::left_out);
+  CHECK(written.story.size() > 4);
+  CHECK(left_out.story.empty());
+  CHECK(left_out.hash == written.hash);
+  CHECK(left_out.end == Played::End::missed);
+  CHECK(left_out.problem == written.problem);
+}
+
 TEST_CASE("a request that cannot be sent or checked is a mistake of its file") {
   const std::pair<std::string, const char*> rows[] = {
       {"request { api: 'Metdata' version: 1 }", "no API 'Metdata'"},
