@@ -52,7 +52,7 @@ bool CommitRows::is_current(const StreamKeys& keys, metadata::Version head_versi
 }
 
 metadata::Version CommitRows::add(const StreamKeys& keys, const CommitRecord& commit,
-                                  std::span<const formats::Entry> entries, const StreamHead& head,
+                                  std::span<formats::Entry> entries, const StreamHead& head,
                                   std::uint64_t mark) {
   Kept& kept = streams_.try_emplace(keys.stream(), keys).first->second;
   objects_.note(mark);
@@ -60,17 +60,17 @@ metadata::Version CommitRows::add(const StreamKeys& keys, const CommitRecord& co
   kept.head_version = metadata_.note(head_mark(mark));
   kept.head = head;
   kept.has_head = true;
+  const metadata::Version version = metadata_.note(index_mark(mark));
+  const CommitNumbers numbers{commit.attempt,        commit.previous,
+                              commit.previous_start, commit.cumulative_size_bytes,
+                              commit.commit_version, version};
+  for (formats::Entry& entry : entries) entry.payload = kept.payloads.pack(std::move(entry.payload));
   CommitRow& row = kept.rows.emplace_back();
   row.entry = entries.front();
-  row.more_count = static_cast<std::uint32_t>(entries.size() - 1);
-  if (row.more_count > 0) row.more = std::make_unique<formats::Entry[]>(row.more_count);
-  std::copy(entries.begin() + 1, entries.end(), row.more.get());
-  row.attempt = commit.attempt;
-  row.previous = commit.previous;
-  row.previous_start = commit.previous_start;
-  row.cumulative_size_bytes = commit.cumulative_size_bytes;
-  row.commit_version = commit.commit_version;
-  row.version = metadata_.note(index_mark(mark));
+  if (entries.size() > 1 || kept.runs.empty() || !row.join(kept.runs.back(), numbers)) {
+    kept.runs.push_back({numbers, {entries.begin() + 1, entries.end()}});
+    row.begin(kept.runs.back());
+  }
   row.parts = kWhole;
   ++added_;
   return kept.head_version;
@@ -122,7 +122,7 @@ CommitRows::Usage CommitRows::usage() const {
       entries.assign(1, row.entry);
       entries.insert(entries.end(), row.others().begin(), row.others().end());
       total.object_bytes +=
-          static_cast<std::int64_t>(encode_wal({{row.attempt, &entries}}, scratch).size_bytes);
+          static_cast<std::int64_t>(encode_wal({{row.numbers().attempt, &entries}}, scratch).size_bytes);
     }
   }
   return total;
@@ -131,9 +131,9 @@ CommitRows::Usage CommitRows::usage() const {
 // --- what the stores ask ---
 
 std::string CommitRows::key_of(Part part, const Kept& kept, const CommitRow& row) {
-  if (part == kCommit) return kept.keys.commit(row.attempt, row.entry.header.base_offset);
+  if (part == kCommit) return kept.keys.commit(row.numbers().attempt, row.entry.header.base_offset);
   if (part == kIndex) return kept.keys.index(row.last().header.next_offset());
-  return kept.keys.wal_object(row.attempt);
+  return kept.keys.wal_object(row.numbers().attempt);
 }
 
 template <class Use>
@@ -204,8 +204,9 @@ std::size_t CommitRows::hand_over(std::string_view from, std::string_view to, st
 void CommitRows::give(const Kept& kept, CommitRow& row) {
   std::vector<formats::Entry> entries(row.others().begin(), row.others().end());
   entries.insert(entries.begin(), row.entry);
+  const CommitNumbers numbers = row.numbers();
   CommitRecord commit;
-  commit.attempt = row.attempt;
+  commit.attempt = numbers.attempt;
   commit.start = entries.front().header.base_offset;
   commit.end = entries.back().header.next_offset();
   commit.ordinal_start = entries.front().header.base_ordinal;
@@ -213,24 +214,22 @@ void CommitRows::give(const Kept& kept, CommitRow& row) {
   commit.entry_count = static_cast<std::int32_t>(entries.size());
   for (const formats::Entry& entry : entries)
     commit.size_bytes += static_cast<std::int64_t>(entry.payload.size());
-  commit.cumulative_size_bytes = row.cumulative_size_bytes;
-  commit.commit_version = row.commit_version;
-  commit.previous = row.previous;
-  commit.previous_start = row.previous_start;
+  commit.cumulative_size_bytes = numbers.cumulative_size_bytes;
+  commit.commit_version = numbers.commit_version;
+  commit.previous = numbers.previous;
+  commit.previous_start = numbers.previous_start;
   std::vector<WalSlice> slices;
   slices.push_back({commit.attempt, &entries});
   WalObject wal = encode_wal(slices, scratch_);
   commit.target.object_bytes = wal.size_bytes;
   commit.target.checksum = wal.checksum;
   const Slice bytes = encode_commit(commit);
-  if ((row.parts & kCommit) != 0) metadata_.restore(key_of(kCommit, kept, row), bytes, row.version - 2);
-  if ((row.parts & kIndex) != 0) metadata_.restore(key_of(kIndex, kept, row), bytes, row.version);
+  if ((row.parts & kCommit) != 0) metadata_.restore(key_of(kCommit, kept, row), bytes, numbers.version - 2);
+  if ((row.parts & kIndex) != 0) metadata_.restore(key_of(kIndex, kept, row), bytes, numbers.version);
   if ((row.parts & kObject) != 0)
     objects_.restore(key_of(kObject, kept, row), std::move(wal.bytes), wal.checksum);
   row.parts = 0;
-  row.entry.payload = {};
-  row.more.reset();
-  row.more_count = 0;
+  row.drop_payloads();
 }
 
 void CommitRows::give_head(Kept& kept) {
@@ -294,6 +293,8 @@ void CommitRows::prune(StreamId stream) {
     rows.pop_front();
     for (std::size_t& lost : kept->second.lost) lost -= std::min<std::size_t>(lost, 1);
   }
+  std::list<CommitRun>& runs = kept->second.runs;
+  while (!runs.empty() && (rows.empty() || rows.front().run() != &runs.front())) runs.pop_front();
   if (rows.empty() && !kept->second.has_head) streams_.erase(kept);
 }
 

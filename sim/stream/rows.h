@@ -11,8 +11,8 @@
 #include <array>
 #include <cstdint>
 #include <deque>
+#include <list>
 #include <map>
-#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -21,10 +21,12 @@
 #include "absl/functional/function_ref.h"
 #include "sim/faults/rules.h"
 #include "sim/formats/byte_writer.h"
+#include "sim/formats/slice_packer.h"
 #include "sim/kernel/hash.h"
 #include "sim/metadata/store.h"
 #include "sim/network/links.h"
 #include "sim/objects/store.h"
+#include "sim/stream/commit_row.h"
 #include "sim/stream/keys.h"
 #include "sim/stream/types.h"
 
@@ -49,24 +51,6 @@ constexpr std::uint64_t index_mark(std::uint64_t mark) noexcept {
   return fold64(mark, 3);
 }
 
-// One append.
-struct CommitRow {
-  formats::Entry entry;
-  std::unique_ptr<formats::Entry[]>
-      more;  // that were appended with it; a vector would add a tenth to each row
-  AppendAttemptId attempt;
-  AppendAttemptId previous;
-  std::int64_t previous_start = -1;
-  std::int64_t cumulative_size_bytes = 0;
-  std::int64_t commit_version = 0;
-  metadata::Version version = 0;  // of the index record; that of the commit is two less
-  std::uint8_t parts = 0;         // what of it is still here (CommitRows::Part); a row without any is dead
-  std::uint32_t more_count = 0;
-
-  std::span<const formats::Entry> others() const noexcept { return {more.get(), more_count}; }
-  const formats::Entry& last() const noexcept { return more_count == 0 ? entry : others().back(); }
-};
-
 class CommitRows final : public metadata::KeyFamily, public objects::ObjectFamily {
  public:
   // For the streams of one cluster.
@@ -81,9 +65,10 @@ class CommitRows final : public metadata::KeyFamily, public objects::ObjectFamil
 
   // Whether the head of the stream has that version: nobody else has moved it.
   bool is_current(const StreamKeys& keys, metadata::Version head_version) const;
-  // An append: object, intent, head and index. Returns the new version of the head.
-  metadata::Version add(const StreamKeys& keys, const CommitRecord& commit,
-                        std::span<const formats::Entry> entries, const StreamHead& head, std::uint64_t mark);
+  // An append: object, intent, head and index. Returns the new version of the head. A small payload is
+  // replaced by the copy that is kept here.
+  metadata::Version add(const StreamKeys& keys, const CommitRecord& commit, std::span<formats::Entry> entries,
+                        const StreamHead& head, std::uint64_t mark);
 
   // Shows the entries that are kept here, from the one that covers `position` on, until there is a gap or
   // `visit` says false; `position` moves behind what was shown. False when there was nothing.
@@ -118,6 +103,8 @@ class CommitRows final : public metadata::KeyFamily, public objects::ObjectFamil
     explicit Kept(const StreamKeys& of) : keys(of) {}
     StreamKeys keys;
     std::deque<CommitRow> rows;
+    std::list<CommitRun> runs;  // The rows point into it.
+    SlicePacker payloads;
     bool has_head = false;
     StreamHead head;
     metadata::Version head_version = 0;

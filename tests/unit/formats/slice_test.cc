@@ -5,6 +5,7 @@
 
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
+#include "sim/formats/slice_packer.h"
 
 using namespace wt;
 
@@ -172,4 +173,22 @@ TEST_CASE("a length can be patched in later") {
   in.u8();
   CHECK(in.i32() == -2);
   CHECK(in.u8() == 9);
+}
+
+TEST_CASE("packed slices keep their bytes and share blocks, and large ones stay where they are") {
+  SlicePacker packer;
+  std::vector<std::pair<std::string, Slice>> kept;
+  for (std::size_t i = 0; i < 2000; ++i) {
+    std::string text(i % (SlicePacker::kLargestSlice_bytes + 1), static_cast<char>(i));
+    Slice packed = packer.pack(Slice::copy_of(text));
+    kept.emplace_back(std::move(text), std::move(packed));
+  }
+  int adjacent = 0;
+  for (std::size_t i = 1; i < kept.size(); ++i) {
+    REQUIRE(kept[i].second.text() == kept[i].first);
+    if (Slice(kept[i - 1].second).join(kept[i].second)) ++adjacent;
+  }
+  CHECK(adjacent > 1800);
+  const Slice large = Slice::copy_of(std::string(SlicePacker::kLargestSlice_bytes + 1, 'x'));
+  CHECK(packer.pack(large).data() == large.data());
 }

@@ -72,6 +72,24 @@ TEST_CASE("the fast way leaves the trace, the steps and the stores of the slow o
   CHECK(fast.contents == slow.contents);
 }
 
+TEST_CASE("rows keep their numbers where the distance to an earlier row does not fit") {
+  const auto write = [](bool fast_paths) {
+    World world;
+    world.fast_paths = fast_paths;
+    StreamPtr stream = world.lead(0, 1);
+    for (int i = 0; i < 300; ++i) REQUIRE(world.append(0, stream, std::to_string(i))->ok());
+    for (int i = 0; i < 5; ++i) REQUIRE(world.append(0, stream, std::string(30'000, 'x'))->ok());
+    for (int i = 0; i < 3; ++i) REQUIRE(world.append(0, stream, "many records", 70'000)->ok());
+    REQUIRE(world.run(0, stream->append(several("a", "b", "c")))->ok());
+    REQUIRE(world.append(0, stream, "after several")->ok());
+    REQUIRE(world.run(0, stream->trim(270))->ok());
+    world.settle();
+    CHECK(world.rows.added() == (fast_paths ? 310u : 0u));
+    return look_at(world);
+  };
+  CHECK((write(true) == write(false)));
+}
+
 TEST_CASE("what somebody names of a row is there, and the rest stays a row") {
   World world;
   world.limits.index_page = 2;
