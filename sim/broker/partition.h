@@ -180,6 +180,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
   // Before the first records of a transaction: a guard to be shown with them, once its coordinator has said
   // that the transaction is open. Nothing when the partition knows that it is, or does not lead.
   std::optional<GuardNumber> begin_verification(const VerificationRequest& request);
+  bool has_open_transaction(std::int64_t producer_id, std::int16_t epoch) const;
   // Writes the marker that ends a transaction here; also where it wrote nothing.
   Task<ProduceResult> end_transaction(const TransactionEnd& end, const AdmissionOptions& options);
   // Appends what another front end than Kafka's has judged: all of it, one behind the other, or nothing. The

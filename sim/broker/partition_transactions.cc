@@ -13,9 +13,12 @@ bool is_open(const ProducerStates& known, std::int64_t producer_id, std::int16_t
 
 }  // namespace
 
+bool Partition::has_open_transaction(std::int64_t producer_id, std::int16_t epoch) const {
+  return is_open(state_.producers(), producer_id, epoch);
+}
+
 std::optional<GuardNumber> Partition::begin_verification(const VerificationRequest& request) {
-  const bool open = is_open(state_.producers(), request.producer_id, request.epoch);
-  if (role_ != Role::leader || open) return std::nullopt;
+  if (role_ != Role::leader || has_open_transaction(request.producer_id, request.epoch)) return std::nullopt;
   return guards_.take(request, to_ms(process_.now()));
 }
 

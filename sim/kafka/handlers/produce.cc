@@ -73,14 +73,20 @@ PartitionWork work_of(const ProduceRequest::PartitionProduceData& data, Version 
   return work;
 }
 
+// Partitions in this order have no twins.
+bool is_ascending(const std::vector<ProduceRequest::PartitionProduceData>& partitions) {
+  const auto is_out_of_order = [](const auto& first, const auto& next) { return first.index >= next.index; };
+  return std::adjacent_find(partitions.begin(), partitions.end(), is_out_of_order) == partitions.end();
+}
+
 // The request by topic and partition, in its order. Of twins the last one counts, in the place of the first.
 std::vector<TopicWork> sort_out(const ProduceRequest& request, Version version) {
   std::vector<TopicWork> work;
-  // Nearly every request of a client that does not batch: nothing to look for.
-  if (request.topic_data.size() == 1 && request.topic_data.front().partition_data.size() == 1) {
+  if (request.topic_data.size() == 1 && is_ascending(request.topic_data.front().partition_data)) {
     const auto& topic = request.topic_data.front();
     work.push_back({topic.name, topic.topic_id, {}});
-    work.back().partitions.push_back(work_of(topic.partition_data.front(), version));
+    work.back().partitions.reserve(topic.partition_data.size());
+    for (const auto& data : topic.partition_data) work.back().partitions.push_back(work_of(data, version));
     return work;
   }
   std::map<std::pair<std::string, Uuid>, std::size_t> topics;
@@ -351,6 +357,7 @@ Task<void> admit_transactional(RequestContext& context, std::vector<TopicWork>& 
 std::shared_ptr<Parts> parts_of(const RequestContext& context, const std::vector<TopicWork>& work) {
   const bool spoilt = lacks_transactional_id(context.body<ProduceRequest>(), work);
   auto parts = std::make_shared<Parts>(context);
+  if (!work.empty()) parts->all().reserve(work.front().partitions.size());
   for (const TopicWork& topic : work) {
     for (const PartitionWork& partition : topic.partitions) {
       broker::Found found;
@@ -395,6 +402,7 @@ Task<Reply> handle_produce(RequestContext& context) {
     auto& answers = response.responses.emplace_back();
     answers.name = topic.name;
     answers.topic_id = topic.topic_id;
+    answers.partition_responses.reserve(topic.partitions.size());
     for (std::size_t i = 0; i < topic.partitions.size(); ++i, ++part) {
       if (part->answer.error_code == ErrorCode::kRequestTimedOut && part->appended.base_offset >= 0) {
         part->answer = answer_of(part->appended, part->answer.index);
@@ -422,9 +430,14 @@ ProduceNow::ProduceNow(broker::Broker& broker, const SingleProduce& request)
       form_(formats::check_produce_records(request.records, request.version)) {}
 
 bool ProduceNow::is_possible() const {
-  return (request_.acks == 1 || request_.acks == -1) && form_.ok() && !form_.header.transactional() &&
-         found_.partition != nullptr && !found_.is_internal && found_.partition->settings().entry_format &&
-         found_.partition->is_clear();
+  if ((request_.acks != 1 && request_.acks != -1) || !form_.ok() || found_.partition == nullptr) return false;
+  // The first records of a transaction wait for its coordinator.
+  const formats::BatchHeader& header = form_.header;
+  if (header.transactional() &&
+      !(request_.transactional_id &&
+        found_.partition->has_open_transaction(header.producer_id, header.producer_epoch)))
+    return false;
+  return !found_.is_internal && found_.partition->settings().entry_format && found_.partition->is_clear();
 }
 
 Slice ProduceNow::carry_out(ConnectionId connection, ByteWriter& scratch) const {

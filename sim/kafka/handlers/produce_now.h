@@ -13,6 +13,11 @@ class ProduceNow {
 
   // Whether the records would reach their partition, and that is clear. Else handle_produce() has to do it.
   bool is_possible() const;
+  // These say what an authorizer must allow.
+  std::string_view topic() const noexcept { return found_.topic; }
+  std::optional<std::string_view> transactional_id() const noexcept {
+    return form_.header.transactional() ? request_.transactional_id : std::nullopt;
+  }
   // Does what handle_produce() does; gives the frame of its answer.
   Slice carry_out(ConnectionId connection, ByteWriter& scratch) const;
 

@@ -53,6 +53,20 @@ bool Authorizer::allows(AclOperation operation, AclResourceType type, std::strin
                     context_.service.options().authorizer->allow_without_acls);
 }
 
+bool acls_allow_produce(const broker::Broker& broker, const KafkaService& service,
+                        const ConnectionState& connection, std::string_view topic,
+                        std::optional<std::string_view> transactional_id) {
+  const AuthorizerSettings& settings = *service.options().authorizer;
+  const std::string principal = principal_of(connection);
+  if (settings.super_users.contains(principal)) return true;
+  const auto may_write = [&](AclResourceType type, std::string_view name) {
+    return acls_allow(broker.image(), {principal, connection.host, AclOperation::write, type}, name,
+                      settings.allow_without_acls);
+  };
+  return (!transactional_id || may_write(AclResourceType::transactional_id, *transactional_id)) &&
+         may_write(AclResourceType::topic, topic);
+}
+
 TopicFilter describable_topics(const RequestContext& context) {
   const std::optional<AuthorizerSettings>& settings = context.service.options().authorizer;
   if (!settings) return {};

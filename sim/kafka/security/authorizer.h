@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -38,6 +39,10 @@ class Authorizer {
   bool is_super_user_;
 };
 
+// Whether run_with_acls() would let the client produce to the topic, in that transaction if it names one.
+bool acls_allow_produce(const broker::Broker& broker, const KafkaService& service,
+                        const ConnectionState& connection, std::string_view topic,
+                        std::optional<std::string_view> transactional_id);
 // Returns a filter for the topics that the client may describe. It may outlive the request and the
 // connection.
 TopicFilter describable_topics(const RequestContext& context);

@@ -48,7 +48,7 @@ SaslSession::Admission SaslSession::admit(std::int16_t api_key, Process& process
         state_ = State::handshake;
         return Admission::pass;
       }
-      return process.now() > expires_ns_ ? Admission::expired : Admission::pass;
+      return is_valid(process.now()) ? Admission::pass : Admission::expired;
   }
   return Admission::unauthenticated;
 }

@@ -47,6 +47,7 @@ class SaslSession {
   Admission admit(std::int16_t api_key, Process& process);
 
   bool complete() const noexcept { return state_ == State::complete; }
+  bool is_valid(TimeNs now_ns) const noexcept { return complete() && now_ns <= expires_ns_; }
   bool again() const noexcept { return again_; }  // this is not the first time
   // The next frame is no request but a message of the mechanism.
   bool awaits_bare_message() const noexcept { return state_ == State::bare_messages; }

@@ -104,10 +104,10 @@ void hide_foreign(const RequestContext& context, Reply& reply) {
 }
 
 // A user with a password may do everything, wherever the cluster knows him from.
-bool is_user(const RequestContext& context, const std::string& role) {
-  if (context.broker.access().is_superuser(context.broker.image(), role)) return true;
+bool is_user(const broker::Broker& broker, const std::string& role) {
+  if (broker.access().is_superuser(broker.image(), role)) return true;
   for (const sasl::Mechanism mechanism : {sasl::Mechanism::scram_sha_256, sasl::Mechanism::scram_sha_512}) {
-    if (context.broker.image().scram(role, sasl::scram_type(mechanism)) != nullptr) return true;
+    if (broker.image().scram(role, sasl::scram_type(mechanism)) != nullptr) return true;
   }
   return false;
 }
@@ -152,9 +152,9 @@ Task<Reply> run_without_topics(Handler handler, RequestContext& context, const F
   co_return with_refused(context, is_refused, code, names, std::move(reply));
 }
 
-bool is_limited(const RequestContext& context) {
-  const SaslSession* session = context.connection.sasl.get();
-  return session != nullptr && session->complete() && !is_user(context, session->role());
+bool is_limited(const broker::Broker& broker, const ConnectionState& connection) {
+  const SaslSession* session = connection.sasl.get();
+  return session != nullptr && session->complete() && !is_user(broker, session->role());
 }
 
 bool may_consume(const RequestContext& context, std::string_view topic) {
@@ -167,7 +167,7 @@ bool may_consume(const RequestContext& context, std::string_view topic) {
                                          controller::kClusterResourceName)
                       : authorizer.check(AclOperation::read, AclResourceType::topic, topic);
   }
-  return !is_limited(context) || may(context, topic, Right::consume);
+  return !is_limited(context.broker, context.connection) || may(context, topic, Right::consume);
 }
 
 Task<Reply> run_limited(Handler handler, RequestContext& context) {

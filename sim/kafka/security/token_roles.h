@@ -31,7 +31,7 @@ Task<Reply> run_without_topics(Handler handler, RequestContext& context, const F
                                const TopicSet& refused, ErrorCode code);
 
 // Whether there is anything that the client may not do.
-bool is_limited(const RequestContext& context);
+bool is_limited(const broker::Broker& broker, const ConnectionState& connection);
 // Does what such a client may have done; its other topics are answered with TOPIC_AUTHORIZATION_FAILED.
 Task<Reply> run_limited(Handler handler, RequestContext& context);
 

@@ -235,18 +235,26 @@ bool KafkaServer::is_taken(const ConnectionState& connection, const RequestPrefi
   return false;
 }
 
+// Whether authentication and authorization would pass the produce on unchanged. It leaves no mark.
+bool KafkaServer::is_permitted(const ConnectionState& connection, const ProduceNow& produce) const {
+  if (connection.sasl && (!connection.sasl->is_valid(process_.now()) || OwnNames::are_used_by(connection)))
+    return false;
+  if (!service_.options().authorizer) return !is_limited(broker_, connection);
+  // The first request of a connection takes over the subject of its certificate.
+  return !service_.controls()->certificate_subjects.contains(connection.id) &&
+         acls_allow_produce(broker_, service_, connection, produce.topic(), produce.transactional_id());
+}
+
 // handle_frame() for the usual Produce, while nobody watches and no rule can act. False, and no mark left,
 // for all else.
 bool KafkaServer::answer_now(ByteStream& stream, const ConnectionState& connection, const Slice& frame) {
   Controls* controls = service_.controls();
-  if (connection.sasl || controls == nullptr || controls->is_watched() ||
-      broker_.rules().armed(FaultPath::kafka))
-    return false;
-  if (service_.options().authorizer || !broker_.image().quotas().empty()) return false;
+  if (controls == nullptr || controls->is_watched() || broker_.rules().armed(FaultPath::kafka)) return false;
+  if (!broker_.image().quotas().empty()) return false;
   const std::optional<SingleProduce> request = read_single_produce(frame);
   if (!request || !takes(kProduceKey, request->version) || !stream.open()) return false;
   const ProduceNow produce(broker_, *request);
-  if (!produce.is_possible()) return false;
+  if (!produce.is_possible() || !is_permitted(connection, produce)) return false;
   process_.trace("kafka.request"_label, connection.id, call_of(kProduceKey, request->version),
                  static_cast<std::uint32_t>(request->correlation_id));
   Slice answer = produce.carry_out(connection.id, scratch_);
@@ -403,7 +411,7 @@ Task<Reply> KafkaServer::run_handler(RequestContext& context) {
   if (needs_active_controller(context)) inner = &refuse_as_standby;
   if (service_.options().authorizer) {
     reply = co_await run_with_acls(inner, context);
-  } else if (is_limited(context)) {
+  } else if (is_limited(broker_, context.connection)) {
     reply = co_await run_limited(inner, context);
   } else {
     reply = co_await inner(context);

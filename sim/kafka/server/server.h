@@ -20,6 +20,7 @@ namespace wt::kafka {
 
 class ByteQuotas;
 class OwnNames;
+class ProduceNow;
 
 struct ServerOptions {
   std::int64_t max_request_bytes = 0;                   // socket.request.max.bytes
@@ -68,6 +69,7 @@ class KafkaServer final : public ProcessPart, public Acceptor {
   Task<bool> handle_bare_message(ByteStream& stream, ConnectionState& connection, const Slice& message);
   bool takes(std::int16_t api_key, Version version) const;
   bool is_taken(const ConnectionState& connection, const RequestPrefix& prefix);
+  bool is_permitted(const ConnectionState& connection, const ProduceNow& produce) const;
   bool answer_now(ByteStream& stream, const ConnectionState& connection, const Slice& frame);
   Task<bool> handle_frame(ByteStream& stream, ConnectionState& connection, const Slice& frame);
   // `own_names`: those of the client, for the answer; null: it has none.

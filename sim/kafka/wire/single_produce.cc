@@ -1,6 +1,7 @@
 #include "sim/kafka/wire/single_produce.h"
 
 #include <algorithm>
+#include <limits>
 
 #include "sim/formats/byte_reader.h"
 
@@ -30,7 +31,11 @@ constexpr std::int32_t kNull = -1;
 
   request.correlation_id = in.i32();
   in.take(static_cast<std::size_t>(std::max<int>(in.i16(), 0)));  // the client's id
-  if (has_tags() || text_length() != kNull) return std::nullopt;  // a transactional id
+  if (has_tags()) return std::nullopt;
+  if (const std::int64_t id_bytes = text_length(); id_bytes != kNull) {
+    if (id_bytes > std::numeric_limits<std::int16_t>::max()) return std::nullopt;
+    request.transactional_id = in.take_text(static_cast<std::size_t>(id_bytes));
+  }
   request.acks = in.i16();
   in.i32();  // the time-out
   if (length() != 1) return std::nullopt;

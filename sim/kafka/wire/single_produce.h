@@ -11,10 +11,11 @@
 
 namespace wt::kafka {
 
-// Records for one partition, outside a transaction. Views are of the frame.
+// Records for one partition. Views are of the frame.
 struct SingleProduce {
   schema::Version version = 0;
   std::int32_t correlation_id = 0;
+  std::optional<std::string_view> transactional_id;
   std::int16_t acks = 0;
   std::string_view topic;        // or, where the version has that instead,
   std::optional<Uuid> topic_id;  // its id

@@ -16,6 +16,7 @@ std::string usual_frame(Version version, RandomStream& random) {
   header.client_id = std::string(random.below(4), 'c');
   if (random.below(3) == 0) header.client_id.reset();
   ProduceRequest request;
+  if (random.below(2) == 0) request.transactional_id = std::string(random.below(3) * 70, 'i');
   request.acks = static_cast<std::int16_t>(random.next());
   auto& topic = request.topic_data.emplace_back();
   topic.name.assign(random.below(2) == 0 ? 3 : 200, 't');
@@ -34,7 +35,8 @@ bool compare(const std::string& text) {
   const auto decoded = decode_request(frame);
   REQUIRE(decoded.ok());
   const ProduceRequest& request = *decoded->body.get<ProduceRequest>();
-  REQUIRE((!request.transactional_id && request.topic_data.size() == 1));
+  REQUIRE((single->transactional_id == request.transactional_id));
+  REQUIRE(request.topic_data.size() == 1);
   const auto& topic = request.topic_data.front();
   REQUIRE(topic.partition_data.size() == 1);
   REQUIRE(single->acks == request.acks);
