@@ -41,6 +41,7 @@ class Connection final : public PollSource {
   // Reads until nothing is left or `limit_bytes` came.
   ReadEnd read(ReadBuffer& buffer, std::size_t limit_bytes, std::vector<Slice>& pieces);
   // Whether the last read stopped at its limit: the rest need not be where the poller can see it.
+  std::size_t frame_bytes() const noexcept { return frames_.frame_bytes(); }
   bool more_to_read() const noexcept { return more_to_read_; }
   // Something to send has come of reading: TLS answers by itself.
   bool wants_to_send() const noexcept { return !wire_.empty(); }

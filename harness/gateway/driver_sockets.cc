@@ -113,7 +113,8 @@ bool Driver::introduce(Connection& connection) {
 
 void Driver::read_from(Connection& connection) {
   pieces_.clear();
-  const std::size_t limit_bytes = std::min(connection.portion.size_bytes(), options_.read_limit_bytes);
+  const std::size_t limit_bytes =
+      std::min(connection.portion.size_bytes(connection.frame_bytes()), options_.read_limit_bytes);
   Connection::ReadEnd end = connection.read(read_buffer_, limit_bytes, pieces_);
   if (!pieces_.empty() && !connection.introduced && !introduce(connection)) {
     pieces_.clear();

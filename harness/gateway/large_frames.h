@@ -21,6 +21,8 @@ class LargeFrames {
   std::span<std::uint8_t> room(ReadBuffer& shared) { return own_room_.empty() ? shared.room() : own_room_; }
   // Appends the first bytes of the room, which were filled.
   void take(ReadBuffer& shared, std::size_t size_bytes, std::vector<Slice>& pieces);
+  // The size of the latest frame with its length field, as far as the client has announced it.
+  std::size_t frame_bytes() const noexcept { return length_bytes_ == 0 ? sizeof length_ + length_ : 0; }
 
  private:
   std::size_t follow(std::span<const std::uint8_t> bytes) noexcept;

@@ -17,8 +17,14 @@ class Portion {
   static constexpr DurationNs kAim_ns = 150 * kMicrosecond_ns;
   static constexpr std::size_t kFirst_bytes = 32;
   static constexpr std::size_t kLeast_bytes = 16;
+  static constexpr std::size_t kSmallFrame_bytes = 2048;
 
   std::size_t size_bytes() const noexcept { return size_bytes_; }
+  // The same for a client whose frames have this size. Cutting a small frame only adds reads, because all its
+  // work comes at its end. One more byte shows whether anything follows.
+  std::size_t size_bytes(std::size_t frame_bytes) const noexcept {
+    return frame_bytes < kSmallFrame_bytes ? std::max(size_bytes_, frame_bytes + 1) : size_bytes_;
+  }
 
   // So many bytes took so long on the wall clock. Costs of before count less and less. A part of a frame
   // costs nothing until its end comes, so a portion grows by steps.

@@ -82,6 +82,13 @@ TEST_CASE("clients that take no answers get no more of them made than one window
   reader.join();
 }
 
+TEST_CASE("a portion does not cut a small frame, and does not grow for a large one") {
+  const Portion portion;
+  CHECK(portion.size_bytes(200) == 201);
+  CHECK(portion.size_bytes(10) == Portion::kFirst_bytes);
+  CHECK(portion.size_bytes(Portion::kSmallFrame_bytes) == Portion::kFirst_bytes);
+}
+
 TEST_CASE("a portion follows what a client's bytes cost") {
   constexpr std::size_t kMost_bytes = 256 * 1024;
   Portion portion;
