@@ -15,7 +15,7 @@ if(NOT PROJECT_IS_TOP_LEVEL)
   set(grouped ${Python3_FOUND})
 endif()
 option(WT_GROUPED "Compile sources in groups: a build from nothing takes half the time" ${grouped})
-option(WT_OPTIMISE_HOT "Optimise the sources of cmake/hot_sources.txt in a Dev build" ON)
+option(WT_OPTIMISE_HOT "Optimise the sources of cmake/hot_sources.txt more than the others" ON)
 set(WT_SANITIZE "" CACHE STRING "Sanitizers, as given to -fsanitize=")
 
 if((WT_TESTS OR WT_BENCHES) AND NOT WT_PROGRAM)
