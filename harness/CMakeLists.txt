@@ -33,16 +33,20 @@ wt_library(tools FOLDERS scenario campaign skip cli EXCEPT cli/program DEPS embe
 include(scenario/schema.cmake)
 include(skip/preload.cmake)
 
+# Without optimisation it would be slower than malloc.
+add_library(wt_small_objects OBJECT cli/program/small_objects.cc)
+target_compile_options(wt_small_objects PRIVATE -O2)
+
 add_executable(wavetank cli/program/main.cc)
 wt_precompile(wavetank)
-target_link_libraries(wavetank PRIVATE wt_tools)
+target_link_libraries(wavetank PRIVATE wt_tools wt_small_objects)
 wt_install_program(wavetank)
 
 # The same program and library for other machines (cmake/link_portable.py). `./dev package` asks for them.
 if(NOT WT_SANITIZE)
   add_executable(wavetank_portable EXCLUDE_FROM_ALL cli/program/main.cc cli/program/portable/stand_ins.cc)
   wt_precompile(wavetank_portable)
-  target_link_libraries(wavetank_portable PRIVATE wt_tools)
+  target_link_libraries(wavetank_portable PRIVATE wt_tools wt_small_objects)
   # Every test starts this program, and relocating it would cause over a third of the page faults of that start.
   target_link_options(wavetank_portable PRIVATE -no-pie)
 

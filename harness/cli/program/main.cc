@@ -5,10 +5,14 @@
 
 #include "harness/cli/commands.h"
 #include "harness/cli/explore.h"
+#include "harness/cli/program/small_objects.h"
 
 using wt::harness::cli::Arguments;
 
 static int run(const Arguments& arguments) {
+  const bool plays_in_virtual_time = arguments.command == Arguments::Command::fuzz ||
+                                     (arguments.command == Arguments::Command::run && !arguments.run.sockets);
+  if (plays_in_virtual_time) wt::harness::cli::pool_small_objects();
   switch (arguments.command) {
     case Arguments::Command::serve:
       return wt::harness::cli::serve(arguments.serve);
