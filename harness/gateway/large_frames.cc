@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstring>
 #include <memory>
 
 namespace wt::harness {
@@ -15,8 +16,13 @@ void populate([[maybe_unused]] std::span<std::uint8_t> memory) noexcept {
 #ifdef MADV_POPULATE_WRITE
   void* start = memory.data();
   std::size_t size_bytes = memory.size();
-  if (std::align(static_cast<std::size_t>(::getpagesize()), 1, start, size_bytes) != nullptr)
-    ::madvise(start, size_bytes, MADV_POPULATE_WRITE);
+  const auto page_bytes = static_cast<std::size_t>(::getpagesize());
+  if (std::align(page_bytes, 1, start, size_bytes) == nullptr) return;
+  // Memory that retention has freed has its pages, and one of them stands for all.
+  void* const middle = static_cast<std::uint8_t*>(start) + size_bytes / 2 / page_bytes * page_bytes;
+  unsigned char is_resident = 0;
+  if (::mincore(middle, 1, &is_resident) == 0 && (is_resident & 1) != 0) return;
+  ::madvise(start, size_bytes, MADV_POPULATE_WRITE);
 #endif
 }
 
@@ -32,7 +38,7 @@ void LargeFrames::take(ReadBuffer& shared, std::size_t size_bytes, std::vector<S
   if (begin == 0 || missing_bytes_ == 0 || !is_large) return pieces.push_back(std::move(piece));
   pieces.push_back(piece.sub(0, begin));
   begin_own();
-  std::ranges::copy(piece.bytes().subspan(begin), own_room_.begin());
+  std::memcpy(own_room_.data(), piece.data() + begin, size_bytes - begin);
   if (begin < size_bytes) pieces.push_back(take_own(size_bytes - begin));
 }
 
