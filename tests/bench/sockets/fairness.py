@@ -50,12 +50,21 @@ def frame(api, version, body):
     return struct.pack(">i", len(whole)) + whole
 
 
-def produce(topic, size):
+def record_batch(size, attributes=0, producer=(-1, -1), sequence=-1):
+    """Returns a batch of one record. `producer` is an id and an epoch."""
     record = b"\0" + varint(0) + varint(0) + varint(-1) + varint(size) + b"x" * size + varint(0)
-    checked = struct.pack(">hiqqqhii", 0, 0, 0, 0, -1, -1, -1, 1) + varint(len(record)) + record
-    batch = struct.pack(">qiibI", 0, 9 + len(checked), -1, 2, crc32c(checked)) + checked
-    return frame(0, 7, struct.pack(">hhii", -1, 1, 30000, 1) + text(topic) +
-                 struct.pack(">iii", 1, 0, len(batch)) + batch)
+    checked = struct.pack(">hiqqqhii", attributes, 0, 0, 0, *producer, sequence, 1) + varint(len(record)) + record
+    return struct.pack(">qiibI", 0, 9 + len(checked), -1, 2, crc32c(checked)) + checked
+
+
+def produce_batch(topic, batch, partitions=1, transactional_id=None):
+    head = struct.pack(">h", -1) if transactional_id is None else text(transactional_id)
+    data = b"".join(struct.pack(">ii", partition, len(batch)) + batch for partition in range(partitions))
+    return frame(0, 7, head + struct.pack(">hii", 1, 30000, 1) + text(topic) + struct.pack(">i", partitions) + data)
+
+
+def produce(topic, size):
+    return produce_batch(topic, record_batch(size))
 
 
 def fetch(topic, most):
