@@ -14,17 +14,15 @@
 package wavetank
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"os"
-	"os/exec"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 
 	"wavetank/api"
@@ -47,12 +45,11 @@ type Tank struct {
 	// Security holds the credentials and certificates of a secured cluster.
 	Security Security
 
-	t       testing.TB
-	process *exec.Cmd
-	// Closing it ends the WebAssembly module's host, also on Windows, which has no SIGTERM.
-	input  io.Closer
-	errors errorText
-	client http.Client
+	t             testing.TB
+	server        *server // It is nil if the cluster is attached.
+	startingSpare sync.WaitGroup
+	errors        errorText
+	client        http.Client
 	// An attached cluster may have had failures in strict mode before this test.
 	earlierFailures int
 }
@@ -67,40 +64,55 @@ func Start(t testing.TB, options ...Option) *Tank {
 	if err != nil {
 		t.Fatalf("wavetank: %v", err)
 	}
-	arguments := append(words[1:], "serve", "--exit-with-parent")
-	for _, option := range options {
-		arguments = append(arguments, option...)
-	}
-	tank := &Tank{t: t, process: exec.Command(words[0], arguments...)}
+	tank := &Tank{t: t}
 	// HTTP mocking libraries replace the default transport.
 	tank.client.Transport = &http.Transport{}
-	tank.process.Stderr = &tank.errors
-	output, err := tank.process.StdoutPipe()
-	if err == nil && len(words) > 1 {
-		tank.process.Env = append(os.Environ(), "WAVETANK_STOP_ON_INPUT=1")
-		tank.input, err = tank.process.StdinPipe()
-	}
-	if err == nil {
-		err = tank.process.Start()
-	}
-	if err != nil {
-		t.Fatalf("wavetank: %v; set WAVETANK_PROGRAM to a program that can run here, or start the container image "+
-			"and set WAVETANK_ATTACH", err)
-	}
 	t.Cleanup(tank.end)
-	line, err := bufio.NewReader(output).ReadBytes('\n')
+	planned := newLaunch(words, options)
+	taken, isRepeated := takeSpare(planned)
+	// Something may have killed the spare.
+	if taken == nil || tank.adopt(taken, options) != nil {
+		started, err := planned.start("")
+		if err != nil {
+			t.Fatalf("wavetank: %v; set WAVETANK_PROGRAM to a program that can run here, or start the container image "+
+				"and set WAVETANK_ATTACH", err)
+		}
+		if err := tank.adopt(started, options); err != nil {
+			t.Fatal(err)
+		}
+	}
+	// Nobody reads a spare's standard error, so one with many warnings could never get ready.
+	if isRepeated && tank.errors.String() == "" {
+		tank.startingSpare.Add(1)
+		go func() {
+			defer tank.startingSpare.Done()
+			startSpare(planned)
+		}()
+	}
+	return tank
+}
+
+// adopt makes the server this tank's, or stops it and says why it is of no use.
+func (tank *Tank) adopt(server *server, options []Option) error {
+	tank.server = server
+	line, err := server.awaitReady(&tank.errors)
 	if err != nil {
-		tank.process.Wait()
-		t.Fatalf("%s", tank.errors.String())
+		server.wait()
+		return errors.New(tank.errors.String())
 	}
 	var ready addresses
 	if err := json.Unmarshal(line, &ready); err != nil {
-		t.Fatalf("wavetank: %v in %s", err, line)
+		server.stop()
+		return fmt.Errorf("wavetank: %v in %s", err, line)
 	}
 	tank.Control = ready.Control
 	tank.takeAddresses(ready, options)
-	tank.Call("POST", "/v1/requests", fields{"on": true}, nil)
-	return tank
+	if _, err := tank.request("POST", "/v1/requests", fields{"on": true}); err != nil {
+		tank.Control = ""
+		server.stop()
+		return fmt.Errorf("wavetank: %v", err)
+	}
+	return nil
 }
 
 // These are the fields of the ready line and of GET /v1/addresses.
@@ -160,14 +172,10 @@ func (tank *Tank) end() {
 		}
 	}
 	tank.client.CloseIdleConnections()
-	if tank.process != nil {
-		if tank.input != nil {
-			tank.input.Close()
-		} else {
-			tank.process.Process.Signal(syscall.SIGTERM)
-		}
-		tank.process.Wait()
+	if tank.server != nil {
+		tank.server.stop()
 	}
+	tank.startingSpare.Wait()
 }
 
 // Brokers are the addresses in Bootstrap, as franz-go, sarama and kafka-go take them.
