@@ -7,6 +7,7 @@
 #include "sim/controller/policies.h"
 #include "sim/kernel/kernel.h"
 #include "sim/pulsar/compaction/compaction.h"
+#include "sim/pulsar/policies/care_needs.h"
 #include "sim/stream/keys.h"
 
 namespace wt::pulsar {
@@ -166,15 +167,24 @@ void Topics::on_metadata(const controller::ImagePtr& before, const controller::I
                          given.number("brokerPublisherThrottlingMaxByteRate"), 1});
   dispatch_limiter_->set(
       {given.number("dispatchThrottlingRateInMsg"), given.number("dispatchThrottlingRateInByte"), 1});
+  CareNeeds needs(*now, options_.settings);
+  const auto update = [&](const TopicState& topic) {
+    take_policies(*now, topic);
+    if (needs.needs_care(topic)) {
+      cared_for_.insert(topic.topic_id);
+      start_to_care();
+    } else {
+      cared_for_.erase(topic.topic_id);
+    }
+  };
   MetadataImage::for_each_changed_topic(*before, *now, [&](const TopicState* old, const TopicState* present) {
     if (present == nullptr) {
       forget(*old);
     } else if (old == nullptr || old->properties != present->properties) {
-      take_policies(*now, *present);
+      update(*present);
     }
   });
-  controller::for_each_topic_with_new_settings(*before, *now,
-                                               [&](const TopicState& topic) { take_policies(*now, topic); });
+  controller::for_each_topic_with_new_settings(*before, *now, update);
   // A tenant names administrators, who need no grant.
   MetadataImage::for_each_changed_config(*before, *now, [&](const controller::ConfigResource& resource) {
     if (!resource.second.starts_with(controller::tenant_resource(""))) return;
@@ -185,17 +195,11 @@ void Topics::on_metadata(const controller::ImagePtr& before, const controller::I
 }
 
 void Topics::take_policies(const controller::MetadataImage& image, const controller::TopicState& topic) {
-  const TopicLimits limits = limits_for(image, topic);
+  std::optional<TopicLimits> limits;
   for (auto mine = loaded_.lower_bound({topic.topic_id, 0});
        mine != loaded_.end() && mine->first.first == topic.topic_id; ++mine) {
-    mine->second->set_limits(limits);
-  }
-  if ((limits.need_care() || limits.compaction_threshold_bytes > 0) &&
-      !controller::is_internal_topic(topic.name)) {
-    cared_for_.insert(topic.topic_id);
-    start_to_care();
-  } else {
-    cared_for_.erase(topic.topic_id);
+    if (!limits) limits = limits_for(image, topic);
+    mine->second->set_limits(*limits);
   }
 }
 
