@@ -75,45 +75,60 @@ std::string server_name(const Kernel& kernel, ProcessId process) {
   return name == "controller" || name == "registry" ? std::string(name) : "";
 }
 
-void ClusterEvents::on_record(const TraceRecord& record) {
+bool ClusterEvents::on_record(const TraceRecord& record) {
   switch (record.label->hash) {
     case ("process.start"_label).hash():
-      return add_process(record.actor, "starts");
+      add_process(record.actor, "starts");
+      return true;
     case ("process.kill"_label).hash():
-      return add_process(record.actor, "is down");
+      add_process(record.actor, "is down");
+      return true;
     case ("process.pause"_label).hash():
-      return add_process(record.actor, "is paused");
+      add_process(record.actor, "is paused");
+      return true;
     case ("process.resume"_label).hash():
-      return add_process(record.actor, "resumes");
+      add_process(record.actor, "resumes");
+      return true;
     case ("fault.hit"_label).hash():
-      return add_hit(record);
+      add_hit(record);
+      return true;
     case ("quorum.active"_label).hash():
       add_process(record.actor, "leads the quorum in epoch " + std::to_string(record.a));
       // It may have committed changes that its predecessor left unfinished.
-      return compare_metadata();
+      compare_metadata();
+      return true;
     case ("quorum.resigned"_label).hash():
-      return add_process(record.actor, "stops leading the quorum");
+      add_process(record.actor, "stops leading the quorum");
+      return true;
     case ("controller.batch.applied"_label).hash():
-      return compare_metadata();
+      compare_metadata();
+      return true;
     case ("replica.loss"_label).hash():
-      return add_loss(record, false);
+      add_loss(record, false);
+      return true;
     case ("replica.loss.grown"_label).hash():
-      return add_loss(record, true);
+      add_loss(record, true);
+      return true;
     case ("replica.truncated"_label).hash():
-      return add_partition(record, "is truncated to offset " + std::to_string(record.b));
+      add_partition(record, "is truncated to offset " + std::to_string(record.b));
+      return true;
     case ("disk.failed"_label).hash():
-      return add_process(record.actor, "cannot write to its disk and halts");
+      add_process(record.actor, "cannot write to its disk and halts");
+      return true;
     case ("partition.retention"_label).hash():
-      return add_partition(record, "begins at offset " + std::to_string(record.b) + ": retention");
+      add_partition(record, "begins at offset " + std::to_string(record.b) + ": retention");
+      return true;
     case ("pulsar.producer.kafka_format"_label).hash():
-      return add_partition(record, "has the format kafka: no Pulsar producer should write there");
+      add_partition(record, "has the format kafka: no Pulsar producer should write there");
+      return true;
     case ("pulsar.entry.unconvertible"_label).hash():
-      return add_partition(record,
-                           "receives a Pulsar message that cannot be decoded: Kafka consumers skip it");
+      add_partition(record, "receives a Pulsar message that cannot be decoded: Kafka consumers skip it");
+      return true;
     case ("pulsar.entry.chunked"_label).hash():
-      return add_partition(record, "receives a chunked Pulsar message: Kafka consumers cannot reassemble it");
+      add_partition(record, "receives a chunked Pulsar message: Kafka consumers cannot reassemble it");
+      return true;
     default:
-      return;
+      return false;
   }
 }
 

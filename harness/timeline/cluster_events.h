@@ -21,7 +21,8 @@ class ClusterEvents {
   ClusterEvents(cluster::Cluster& cluster, EventList& events, bool faults_only)
       : cluster_(cluster), events_(events), faults_only_(faults_only), image_(cluster.image()) {}
 
-  void on_record(const TraceRecord& record);
+  // Returns false if records with that label never matter here.
+  bool on_record(const TraceRecord& record);
   // The rule's events show this name instead of its number.
   void name_rule(RuleId rule, std::string_view name);
   std::uint64_t leader_changes() const noexcept { return leader_changes_; }

@@ -43,33 +43,41 @@ std::string name_of_member(const kafka::Group& group, const std::string& member_
 
 }  // namespace
 
-void CoordinatorEvents::on_record(const TraceRecord& record, const TracedTexts& texts) {
+bool CoordinatorEvents::on_record(const TraceRecord& record, const TracedTexts& texts) {
   switch (record.label->hash) {
     case ("group.member.added"_label).hash():
     case ("group.streams.joined"_label).hash():
-      return add_member(record, texts, "joins");
+      add_member(record, texts, "joins");
+      return true;
     case ("group.member.removed"_label).hash():
     case ("group.consumer.left"_label).hash():
     case ("group.streams.left"_label).hash():
-      return add_member(record, texts, "leaves");
+      add_member(record, texts, "leaves");
+      return true;
     case ("group.member.expired"_label).hash():
     case ("group.member.late"_label).hash():
     case ("group.consumer.fenced"_label).hash():
     case ("group.streams.fenced"_label).hash():
-      return add_member(record, texts, "times out");
+      add_member(record, texts, "times out");
+      return true;
     case ("group.rebalance.preparing"_label).hash():
-      return add_group(texts.behind(record.a), "rebalances");
+      add_group(texts.behind(record.a), "rebalances");
+      return true;
     case ("group.stable"_label).hash():
-      return add_group(texts.behind(record.a), "is stable, generation " + std::to_string(record.c));
+      add_group(texts.behind(record.a), "is stable, generation " + std::to_string(record.c));
+      return true;
     case ("group.empty"_label).hash():
-      return add_group(texts.behind(record.a), "is empty");
+      add_group(texts.behind(record.a), "is empty");
+      return true;
     case ("group.consumer.epoch"_label).hash():
     case ("group.streams.epoch"_label).hash():
-      return add_group(texts.behind(record.a), "rebalances, epoch " + std::to_string(record.c));
+      add_group(texts.behind(record.a), "rebalances, epoch " + std::to_string(record.c));
+      return true;
     case ("transaction.state"_label).hash():
-      return add_transaction(texts.behind(record.a));
+      add_transaction(texts.behind(record.a));
+      return true;
     default:
-      return;
+      return false;
   }
 }
 

@@ -14,7 +14,8 @@ class CoordinatorEvents {
  public:
   CoordinatorEvents(cluster::Cluster& cluster, EventList& events) : cluster_(cluster), events_(events) {}
 
-  void on_record(const TraceRecord& record, const TracedTexts& texts);
+  // Returns false if records with that label never matter here.
+  bool on_record(const TraceRecord& record, const TracedTexts& texts);
 
  private:
   void add_group(const std::string& id, std::string_view what);

@@ -4,18 +4,22 @@
 
 namespace wt::harness {
 
-void CutLinks::on_record(const TraceRecord& record) {
+bool CutLinks::on_record(const TraceRecord& record) {
   switch (record.label->hash) {
     case ("network.block"_label).hash():
-      return set(record, &Cut::blocked, true);
+      set(record, &Cut::blocked, true);
+      return true;
     case ("network.unblock"_label).hash():
-      return set(record, &Cut::blocked, false);
+      set(record, &Cut::blocked, false);
+      return true;
     case ("network.clog"_label).hash():
-      return set(record, &Cut::clogged, true);
+      set(record, &Cut::clogged, true);
+      return true;
     case ("network.unclog"_label).hash():
-      return set(record, &Cut::clogged, false);
+      set(record, &Cut::clogged, false);
+      return true;
     default:
-      return;
+      return false;
   }
 }
 

@@ -11,7 +11,8 @@ namespace wt::harness {
 
 class CutLinks {
  public:
-  void on_record(const TraceRecord& record);
+  // Returns false if records with that label never matter here.
+  bool on_record(const TraceRecord& record);
   // Returns them as the field `links` of the live view has them.
   cluster::json::array describe(const Links& links) const;
 

@@ -101,7 +101,7 @@ std::string outcome_of(const AnyMessage& response, const pulsar::CommandFields& 
 
 }  // namespace
 
-void add_pulsar_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
+bool add_pulsar_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
                       EventList& events) {
   static constexpr std::array<std::string_view, 5> kStates = {"OPEN", "COMMITTING", "ABORTING", "COMMITTED",
                                                               "ABORTED"};
@@ -115,19 +115,22 @@ void add_pulsar_event(const Kernel& kernel, const TraceRecord& record, const Tra
   };
   switch (record.label->hash) {
     case ("pulsar.txn.state"_label).hash():
-      return add_transaction(record.c < kStates.size() ? kStates[record.c] : "changes its state");
+      add_transaction(record.c < kStates.size() ? kStates[record.c] : "changes its state");
+      return true;
     case ("pulsar.txn.timed_out"_label).hash():
-      return add_transaction("times out");
+      add_transaction("times out");
+      return true;
     case ("pulsar.txn.stray"_label).hash():
-      return add_transaction("is unknown to its coordinator, so a topic aborts its part");
+      add_transaction("is unknown to its coordinator, so a topic aborts its part");
+      return true;
     case ("pulsar.compacted"_label).hash():
       add_topic(" is compacted before entry " + std::to_string(record.b));
-      return;
+      return true;
     case ("pulsar.compacted.unreadable"_label).hash():
       add_topic(" has a compacted copy that cannot be read").failed = true;
-      return;
+      return true;
     default:
-      return;
+      return false;
   }
 }
 

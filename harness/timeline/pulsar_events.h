@@ -16,8 +16,8 @@
 
 namespace wt::harness {
 
-// Adds an event if the record is about a Pulsar transaction or compaction.
-void add_pulsar_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
+// Adds an event if the record is about a Pulsar transaction or compaction. Returns whether its label is.
+bool add_pulsar_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
                       EventList& events);
 
 class PulsarEvents final : public pulsar::CommandWatcher {

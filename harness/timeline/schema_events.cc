@@ -60,14 +60,15 @@ std::optional<Phrase> phrase_of(const TraceRecord& record, const TracedTexts& te
 
 }  // namespace
 
-void add_schema_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
+bool add_schema_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
                       EventList& events) {
   const std::optional<Phrase> phrase = phrase_of(record, texts);
-  if (!phrase) return;
+  if (!phrase) return false;
   TimelineEvent& event =
       events.add(TimelineEvent::Kind::schema, server_name(kernel, record.actor), phrase->what);
   event.failed = phrase->rejection.has_value();
   event.result = printable(phrase->rejection.value_or(""));
+  return true;
 }
 
 }  // namespace wt::harness

@@ -6,8 +6,8 @@
 
 namespace wt::harness {
 
-// Adds an event if the record is about a schema.
-void add_schema_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
+// Adds an event if the record is about a schema. Returns whether its label is.
+bool add_schema_event(const Kernel& kernel, const TraceRecord& record, const TracedTexts& texts,
                       EventList& events);
 
 }  // namespace wt::harness

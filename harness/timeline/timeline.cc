@@ -1,5 +1,6 @@
 #include "harness/timeline/timeline.h"
 
+#include <array>
 #include <utility>
 
 #include "harness/timeline/cluster_events.h"
@@ -28,11 +29,8 @@ class Timeline::Observer final : public TraceObserver {
 
   void on_text(std::uint64_t hash, std::string_view text) override { texts_.add(hash, text); }
   void on_record(const TraceRecord& record) override {
-    servers.on_record(record);
-    if (!faults_only_) links.on_record(record);
-    if (!faults_only_) coordinators_.on_record(record, texts_);
-    if (!faults_only_) add_pulsar_event(kernel_, record, texts_, events_);
-    add_schema_event(kernel_, record, texts_, events_);
+    const LabelInfo*& ignored = ignored_[record.label->hash % ignored_.size()];
+    if (ignored != record.label && !write(record)) ignored = record.label;
     texts_.clear();
   }
 
@@ -42,11 +40,23 @@ class Timeline::Observer final : public TraceObserver {
   CutLinks links;
 
  private:
+  // Returns whether any writer knows the record's label.
+  bool write(const TraceRecord& record) {
+    bool is_known = servers.on_record(record);
+    if (!faults_only_) is_known |= links.on_record(record);
+    if (!faults_only_) is_known |= coordinators_.on_record(record, texts_);
+    if (!faults_only_) is_known |= add_pulsar_event(kernel_, record, texts_, events_);
+    is_known |= add_schema_event(kernel_, record, texts_, events_);
+    return is_known;
+  }
+
   CoordinatorEvents coordinators_;
   const Kernel& kernel_;
   EventList& events_;
   bool faults_only_;
   TracedTexts texts_;
+  // Recent labels that no writer knows, by their hash. A produce traces about ten such records.
+  std::array<const LabelInfo*, 256> ignored_{};
 };
 
 Timeline::Timeline(cluster::Cluster& cluster, const TimelineOptions& options)
