@@ -1,5 +1,6 @@
 // `wavetank serve`
 #include <fcntl.h>
+#include <malloc.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -61,6 +62,14 @@ Status resume_session(Session& session, Resumption resumption) {
   const Status called = session.driver().call(
       [&] { resumed = resume(session.core(), system_wall_clock(), std::move(resumption)); });
   return called.ok() ? resumed : called;
+}
+
+// glibc grows the heap of every thread but the first by one page at a time, which costs the simulation's
+// thread a system call for every few records that it keeps.
+void share_one_heap() {
+#ifdef M_ARENA_MAX
+  ::mallopt(M_ARENA_MAX, 1);
+#endif
 }
 
 // Each connection takes a descriptor, and the usual limit of 1,024 is there for programs that cannot count
@@ -175,6 +184,7 @@ int serve(const ServeArguments& arguments) {
   // The parent's end must wake wait_for_end() at once, because a shared clock would jump past its next look.
   if (parent != 0) ::prctl(PR_SET_PDEATHSIG, SIGCHLD);
   raise_descriptor_limit();
+  share_one_heap();
   SessionOptions options = arguments.session;
   options.spare_descriptors = 64;  // for the control API
   const StatusOr<ServedData> data = ServedData::open(arguments.data);
