@@ -115,25 +115,25 @@ class Lookout {
 
  private:
   struct Seen {
-    Troubles troubles;
+    Problems problems;
     std::atomic<bool> ready = false;
   };
 
   static void take(Session& session, Seen& seen) {
-    seen.troubles = troubles_of(session.simulated());
+    seen.problems = problems_of(session.simulated());
     if (session.recording().where == RecordingOptions::Where::file)
-      seen.troubles.recording = session.recording_problem();
-    seen.troubles.is_crowded = session.driver().stats().connections_turned_away > 0;
+      seen.problems.recording = session.recording_problem();
+    seen.problems.is_crowded = session.driver().stats().connections_turned_away > 0;
     for (const TurnedAway& away : session.driver().turned_away())
-      seen.troubles.confused[away.connection] = tls_complaint(session.simulated(), away.listener, away.why);
+      seen.problems.confused[away.connection] = tls_complaint(session.simulated(), away.listener, away.why);
     seen.ready.store(true);
   }
-  void tell() { teller_.tell(seen_->troubles); }
+  void tell() { teller_.tell(seen_->problems); }
 
   Session& session_;
   std::shared_ptr<Seen> seen_;
   bool asked_ = false;
-  TroubleTeller teller_;
+  ProblemTeller teller_;
 };
 
 }  // namespace

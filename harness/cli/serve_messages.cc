@@ -72,19 +72,19 @@ std::string with_login(const std::string& line, const cluster::SecurityOptions& 
   return is_utf8(longer) ? longer : line;
 }
 
-Troubles troubles_of(SimulatedCluster& simulated) {
-  Troubles troubles;
-  troubles.finding = simulated.kernel().finding();
+Problems problems_of(SimulatedCluster& simulated) {
+  Problems problems;
+  problems.finding = simulated.kernel().finding();
   for (const std::int32_t id : simulated.cluster().broker_ids()) {
     const kafka::KafkaService* const service = simulated.cluster().kafka_service(id);
     if (service == nullptr) continue;
     for (const kafka::RefusedRequest& refused : service->refusals()) {
       const std::string sentence = sentence_on(refused, id);
-      if (!sentence.empty()) troubles.confused[refused.connection] = sentence;
-      if (refused.why.starts_with(kafka::kMissing)) troubles.waited_for.insert(refused.why);
+      if (!sentence.empty()) problems.confused[refused.connection] = sentence;
+      if (refused.why.starts_with(kafka::kMissing)) problems.waited_for.insert(refused.why);
     }
   }
-  return troubles;
+  return problems;
 }
 
 std::string tls_complaint(const SimulatedCluster& simulated, std::size_t listener, const std::string& why) {
@@ -97,24 +97,24 @@ std::string tls_complaint(const SimulatedCluster& simulated, std::size_t listene
              : "a client failed at the TLS listener of " + owner + " (" + why + ")";
 }
 
-void TroubleTeller::tell(const Troubles& troubles) {
+void ProblemTeller::tell(const Problems& problems) {
   constexpr std::size_t kMostTold = 10'000;
-  if (troubles.is_crowded && !std::exchange(is_crowd_told_, true))
+  if (problems.is_crowded && !std::exchange(is_crowd_told_, true))
     (void)complain("connections are rejected: there are more than 'ulimit -n' or max.connections allows");
-  for (const auto& [connection, sentence] : troubles.confused) {
+  for (const auto& [connection, sentence] : problems.confused) {
     if (confused_.size() < kMostTold && confused_.insert(connection).second) (void)complain(sentence);
   }
-  for (const std::string& what : troubles.waited_for) {
+  for (const std::string& what : problems.waited_for) {
     if (waited_for_.insert(what).second) (void)complain(what);
   }
-  if (troubles.finding && !std::exchange(is_finding_told_, true)) {
-    const Finding& found = *troubles.finding;
+  if (problems.finding && !std::exchange(is_finding_told_, true)) {
+    const Finding& found = *problems.finding;
     std::string text = "an invariant was violated: " + found.check + ": " + found.message;
     if (!found.last_events.empty()) text += "\nthe last events:\n" + found.last_events;
     (void)complain(text);
   }
-  if (!troubles.recording.ok() && !std::exchange(is_recording_told_, true))
-    (void)complain("the recording is partial: " + std::string(message_of(troubles.recording)));
+  if (!problems.recording.ok() && !std::exchange(is_recording_told_, true))
+    (void)complain("the recording is partial: " + std::string(message_of(problems.recording)));
 }
 
 bool has_ended_well(Kernel& kernel) {

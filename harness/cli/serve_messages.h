@@ -24,7 +24,7 @@ std::string ready_line(cluster::json::object addresses, const CoreOptions& optio
 // A fixture cannot know the users of a JAAS config or a config file, so it gets a login with the ready line.
 std::string with_login(const std::string& line, const cluster::SecurityOptions& security);
 
-struct Troubles {
+struct Problems {
   std::optional<Finding> finding;
   Status recording;
   std::map<ConnectionId, std::string> confused;  // These clients speak another protocol than the listener.
@@ -33,14 +33,14 @@ struct Troubles {
 };
 
 // Returns those that the simulation knows of. The host adds the others.
-Troubles troubles_of(SimulatedCluster& simulated);
+Problems problems_of(SimulatedCluster& simulated);
 // `why` is the name of a refusal, such as "gateway.refused.plain_text".
 std::string tls_complaint(const SimulatedCluster& simulated, std::size_t listener, const std::string& why);
 
-// Prints each trouble once.
-class TroubleTeller {
+// Prints each problem once.
+class ProblemTeller {
  public:
-  void tell(const Troubles& troubles);
+  void tell(const Problems& problems);
 
  private:
   std::set<ConnectionId> confused_;

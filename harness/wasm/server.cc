@@ -239,9 +239,9 @@ DurationNs Server::turn() {
 
 void Server::look(bool is_last) {
   next_look_wall_ns_ = host_clock.monotonic_ns() + kLookInterval_ns;
-  cli::Troubles troubles = cli::troubles_of(simulated_);
-  if (options_.recording.where == RecordingOptions::Where::file) troubles.recording = recorder_->status();
-  teller_.tell(troubles);
+  cli::Problems problems = cli::problems_of(simulated_);
+  if (options_.recording.where == RecordingOptions::Where::file) problems.recording = recorder_->status();
+  teller_.tell(problems);
   if (arguments_.follow && backend_) std::fputs(backend_->core().new_lines(is_last).c_str(), stderr);
 }
 

@@ -84,7 +84,7 @@ class Server final : private Host {
   std::vector<std::pair<RequestId, HttpRequest>> requests_;  // These wait for the next turn.
   // The flag says that the client has gone.
   std::map<RequestId, std::shared_ptr<std::atomic<bool>>> unanswered_;
-  cli::TroubleTeller teller_;
+  cli::ProblemTeller teller_;
   std::size_t tls_failures_ = 0;
   std::int64_t next_look_wall_ns_ = 0;
 };
