@@ -5,15 +5,16 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"sync"
 	"syscall"
 )
 
 // A server is a process of `wavetank serve`. It needs no goroutine until awaitReady is called, so a leak checker
 // that runs between tests finds nothing of a spare.
 type server struct {
-	process *exec.Cmd
-	stdout  *bufio.Reader
-	stderr  io.Reader
+	process   *exec.Cmd
+	readyLine func() ([]byte, error)
+	stderr    io.Reader
 	// Closing it ends the WebAssembly module's host, also on Windows, which has no SIGTERM.
 	input io.Closer
 	// It is nil before awaitReady, and is closed at the end of standard error.
@@ -50,7 +51,7 @@ func (planned launch) start(directory string) (*server, error) {
 	if err != nil {
 		return nil, err
 	}
-	started.stdout = bufio.NewReader(stdout)
+	started.readyLine = sync.OnceValues(func() ([]byte, error) { return bufio.NewReader(stdout).ReadBytes('\n') })
 	if started.stderr, err = process.StderrPipe(); err != nil {
 		return nil, err
 	}
@@ -73,7 +74,7 @@ func (server *server) awaitReady(errors io.Writer) ([]byte, error) {
 		defer close(server.stderrEnded)
 		io.Copy(errors, server.stderr)
 	}()
-	return server.stdout.ReadBytes('\n')
+	return server.readyLine()
 }
 
 // stop returns when the process has ended. It may be called again.

@@ -1,6 +1,8 @@
 package wavetank
 
 import (
+	"encoding/json"
+	"net/http"
 	"reflect"
 	"sync"
 	"time"
@@ -59,6 +61,16 @@ func takeSpare(planned launch) (taken *server, isRepeated bool) {
 	return taken, isRepeated
 }
 
+// warmUp makes a server's first call of the control API, which takes several times as long as a later one.
+func warmUp(readyLine []byte) error {
+	var ready addresses
+	if err := json.Unmarshal(readyLine, &ready); err != nil {
+		return err
+	}
+	caller := Tank{Control: ready.Control, client: http.Client{Transport: &http.Transport{DisableKeepAlives: true}}}
+	return caller.trackRequests()
+}
+
 // startSpare leaves a failure to the next test, which starts its own server and reports the error.
 func startSpare(planned launch) {
 	if !spare.starting.TryLock() {
@@ -70,7 +82,10 @@ func startSpare(planned launch) {
 		return
 	}
 	// A server that is ready has noted its parent. One that lost its parent earlier would never end.
-	_, err = started.stdout.Peek(1)
+	line, err := started.readyLine()
+	if err == nil {
+		err = warmUp(line)
+	}
 	spare.Lock()
 	// A parallel test may have asked for another launch meanwhile.
 	isWanted := err == nil && spare.server == nil && reflect.DeepEqual(planned, spare.latest)

@@ -107,12 +107,17 @@ func (tank *Tank) adopt(server *server, options []Option) error {
 	}
 	tank.Control = ready.Control
 	tank.takeAddresses(ready, options)
-	if _, err := tank.request("POST", "/v1/requests", fields{"on": true}); err != nil {
+	if err := tank.trackRequests(); err != nil {
 		tank.Control = ""
 		server.stop()
 		return fmt.Errorf("wavetank: %v", err)
 	}
 	return nil
+}
+
+func (tank *Tank) trackRequests() error {
+	_, err := tank.request("POST", "/v1/requests", fields{"on": true})
+	return err
 }
 
 // These are the fields of the ready line and of GET /v1/addresses.
