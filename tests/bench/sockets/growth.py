@@ -21,6 +21,8 @@ LIMIT = 15
 # The schema registry takes no more than this.
 MAX_VERSIONS = 5000
 MAX_CHAIN = 100
+# The first crash moves the broker's leaders, and the later ones only its replicas.
+RESTARTS = 3
 Cost = tuple[float, float]  # CPU seconds and MiB
 
 
@@ -51,11 +53,27 @@ def peak_mib(pid: int) -> float:
     return int(peak.split()[1]) / 1024
 
 
+def post(addresses: dict[str, str], path: str, body: dict[str, int]) -> dict[str, object]:
+    with urllib.request.urlopen(addresses["control"] + path, data=json.dumps(body).encode()) as response:
+        return dict(json.load(response))
+
+
 def move_leaders(program: str, _: Path, size: int) -> Cost:
     with serving(program, "--clock", "frozen", "--topic", f"orders:{size}") as (pid, addresses):
         before = cpu_seconds(pid)
-        with urllib.request.urlopen(addresses["control"] + "/v1/leaders/move", data=b"{}") as response:
-            assert json.load(response)["moved"] == size
+        assert post(addresses, "/v1/leaders/move", {})["moved"] == size
+        return cpu_seconds(pid) - before, peak_mib(pid)
+
+
+def restart(program: str, _: Path, size: int) -> Cost:
+    """A broker crashes, the others take over its topics, and it comes back."""
+    topics = [word for number in range(size) for word in ("--topic", f"t{number}")]
+    with serving(program, "--clock", "frozen", *topics) as (pid, addresses):
+        before = cpu_seconds(pid)
+        for _round in range(RESTARTS):
+            for command in ("crash_broker", "restart_broker"):
+                post(addresses, f"/v1/commands/{command}", {"broker": 1})
+                post(addresses, "/v1/advance", {"ms": 1000})
         return cpu_seconds(pid) - before, peak_mib(pid)
 
 
@@ -123,24 +141,34 @@ def schema_chain(kind: str, program: str, _: Path, size: int) -> Cost:
     return cost_of_registering(program, requests)
 
 
+Measure = Callable[[str, Path, int], Cost]
+MEASURES: dict[str, Measure] = {each.__name__: each for each in (move_leaders, restart, report, judge)}
+MEASURES |= {f"{each.__name__} {kind}": partial(each, kind)
+             for each in (schema_versions, schema_chain) for kind in ("AVRO", "JSON", "PROTOBUF")}
+
+
+def costs(measure: Measure, program: str, size: int) -> tuple[Cost, Cost]:
+    """Returns the cost at this size and at ten times this size."""
+    with tempfile.TemporaryDirectory() as folder:
+        return measure(program, Path(folder), size), measure(program, Path(folder), 10 * size)
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True, help="the folder of the wavetank program")
-    parser.add_argument("--size", type=int, default=1000, help="the usual number of partitions")
+    parser.add_argument("--size", type=int, default=1000, help="the usual number of partitions or topics")
+    parser.add_argument("--only", default="", help="measure only the operations whose name contains this")
     options = parser.parse_args()
-    program = os.path.join(options.bin, "wavetank")
-    measures: dict[str, Callable[[str, Path, int], Cost]] = {
-        each.__name__: each for each in (move_leaders, report, judge)}
-    measures |= {f"{each.__name__} {kind}": partial(each, kind)
-                 for each in (schema_versions, schema_chain) for kind in ("AVRO", "JSON", "PROTOBUF")}
+    names = [name for name in MEASURES if options.only in name]
+    if not names:
+        parser.error(f"no operation has '{options.only}' in its name; they are {', '.join(MEASURES)}")
     worst = 0.0
-    with tempfile.TemporaryDirectory() as folder:
-        for name, measure in measures.items():
-            usual, large = (measure(program, Path(folder), size) for size in (options.size, 10 * options.size))
-            cpu, memory = large[0] / usual[0], large[1] / usual[1]
-            print(f"{name:24} {usual[0]:7.3f} s to {large[0]:7.3f} s ({cpu:4.1f} times), "
-                  f"{usual[1]:4.0f} MiB to {large[1]:4.0f} MiB ({memory:4.1f} times)", flush=True)
-            worst = max(worst, cpu, memory)
+    for name in names:
+        usual, large = costs(MEASURES[name], os.path.join(options.bin, "wavetank"), options.size)
+        cpu, memory = large[0] / usual[0], large[1] / usual[1]
+        print(f"{name:24} {usual[0]:7.3f} s to {large[0]:7.3f} s ({cpu:4.1f} times), "
+              f"{usual[1]:4.0f} MiB to {large[1]:4.0f} MiB ({memory:4.1f} times)", flush=True)
+        worst = max(worst, cpu, memory)
     return int(worst > LIMIT)
 
 
