@@ -256,6 +256,11 @@ static struct reader new_reader(const struct options* options) {
   set(conf, "enable.partition.eof", "true");
   set(conf, "enable.auto.commit", "false");
   set(conf, "auto.offset.reset", "earliest");
+  /* With the defaults the rate would measure the client's waits: each pass ends in Fetches that wait 500 ms,
+     and a full queue stops the fetcher for up to a second, which a faster server brings about sooner. */
+  set(conf, "fetch.wait.max.ms", "1");
+  set(conf, "queued.min.messages", "10000000");
+  set(conf, "queued.max.messages.kbytes", "2000000");
   apply_settings(options, conf);
   struct reader reader;
   reader.client = rd_kafka_new(RD_KAFKA_CONSUMER, conf, problem, sizeof problem);
