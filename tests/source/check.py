@@ -18,7 +18,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from rules import configs, coroutines, cpp_text, determinism, files, layers, unused  # noqa: E402
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-BINARY = (".bin", ".png", ".ico", ".gz", ".pem", ".der", ".p12", ".jks")
+BINARY = (".bin", ".png", ".ico", ".gz", ".xz", ".pem", ".der", ".p12", ".jks")
 
 
 def listed_files(root):

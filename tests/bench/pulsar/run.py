@@ -90,6 +90,18 @@ class Command(Server):
             time.sleep(0.1)
 
 
+def run_load(python, server, name, seconds):
+    """Returns the messages a second and the server's CPU µs for each, or None if the load fails."""
+    before = cpu_s(server.pids[0])
+    ran = subprocess.run([python, "-B", os.path.join(HERE, "load.py"), server.bootstrap, name, str(seconds)],
+                         capture_output=True, text=True, timeout=60 + 10 * seconds, check=False)
+    if ran.returncode != 0 or not ran.stdout.split():
+        print(f"{name}: {(ran.stderr.strip().splitlines() or ['failed'])[-1]}", file=sys.stderr)
+        return None
+    messages, took = map(float, ran.stdout.split()[-2:])
+    return messages / took, (cpu_s(server.pids[0]) - before) / max(messages, 1) * 1e6
+
+
 def measure(start, python, seconds):
     """Of one new server."""
     began = time.monotonic()
@@ -97,14 +109,7 @@ def measure(start, python, seconds):
     started_s = time.monotonic() - began
 
     def load(name):
-        before = cpu_s(server.pids[0])
-        ran = subprocess.run([python, "-B", os.path.join(HERE, "load.py"), server.bootstrap, name, str(seconds)],
-                             capture_output=True, text=True, timeout=60 + 10 * seconds, check=False)
-        if ran.returncode != 0 or not ran.stdout.split():
-            print(f"{name}: {(ran.stderr.strip().splitlines() or ['failed'])[-1]}", file=sys.stderr)
-            return None
-        messages, took = map(float, ran.stdout.split()[-2:])
-        return messages / took, (cpu_s(server.pids[0]) - before) / max(messages, 1) * 1e6
+        return run_load(python, server, name, seconds)
 
     try:
         first = load("first")

@@ -14,11 +14,11 @@ import subprocess
 import sys
 
 HERE = os.path.dirname(os.path.abspath(__file__))
+sys.path.insert(0, os.path.join(HERE, "..", "sockets"))
+from targets import Unavailable  # noqa: E402
+
 PACKAGES = os.path.join(HERE, "..", "..", "..", "packages")
-
-
-class Unavailable(Exception):
-    pass
+ROUNDS = 6
 
 
 def run(command, folder, **variables):
@@ -85,7 +85,7 @@ def measure(start, names, rounds, processes):
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--bin", required=True)
-    parser.add_argument("--rounds", type=int, default=6)
+    parser.add_argument("--rounds", type=int, default=ROUNDS)
     parser.add_argument("--processes", type=int, help="for each side; the default is 1 for Java and 20 for Go")
     parser.add_argument("--only", choices=["go", "java"])
     options = parser.parse_args()

@@ -1,0 +1,79 @@
+#!/usr/bin/env python3
+"""Measures Wavetank's speed targets beside its peers, and prints each figure with its limit.
+
+  ./dev bench targets -- --baseline OLD/wavetank
+  ./dev bench targets -- --only raw --only pulsar
+
+Times and rates are medians of the rounds, in which the servers take turns, so use an idle machine. Instructions are
+counted once, because they do not vary. All rows take about ten minutes on two cores, and need valgrind, Go and pip.
+The exit code is 1 if a row could not be measured.
+"""
+from __future__ import annotations
+
+import argparse
+import os
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "sockets"))
+import fuzz_cost  # noqa: E402
+import rows  # noqa: E402
+import run as sockets  # noqa: E402
+import table  # noqa: E402
+from targets import Unavailable  # noqa: E402
+
+
+def positive(text: str) -> int:
+    if int(text) < 1:
+        raise argparse.ArgumentTypeError("it must be at least 1")
+    return int(text)
+
+
+def arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--bin", required=True, type=os.path.abspath, help="the folder with the built programs")
+    parser.add_argument("--only", action="append", choices=rows.GROUPS, help="measure only these rows; repeatable")
+    parser.add_argument("--baseline", help="version 0.2.0's program, with whose instructions the fuzzer's are compared")
+    parser.add_argument("--rounds", type=positive, default=5)
+    parser.add_argument("--seconds", type=float, default=1.0, help="the length of a round; Pulsar's are twice as long")
+    parser.add_argument("--plans", type=positive, default=fuzz_cost.PLANS, help="play only so many fuzzing plans")
+    parser.add_argument("--size", type=positive, default=1000, help="the smaller size of growth.py")
+    parser.add_argument("--cache", type=os.path.abspath, help="the folder in which the peers are built",
+                        default=os.path.join(tempfile.gettempdir(), "wavetank-bench-cache"))
+    parser.add_argument("--markdown", action="store_true")
+    parser.set_defaults(pin="auto")
+    options = parser.parse_args()
+    options.plans = min(options.plans, fuzz_cost.PLANS)
+    if options.baseline and not os.access(options.baseline, os.X_OK):
+        parser.error(f"{options.baseline} is no program")
+    return options
+
+
+def cells_of(row: rows.Row) -> list[str]:
+    limit = f"≥ {row.at_least:g}" if row.at_least else f"≤ {row.at_most:g}" if row.at_most else ""
+    figure = f"{row.figure:,.0f}" if row.figure >= 100 else f"{row.figure:.2f}"
+    return [row.what, figure, limit, limit and ("missed" if row.is_missed() else "met"), row.detail]
+
+
+def main() -> int:
+    options = arguments()
+    os.makedirs(options.cache, exist_ok=True)
+    about = sockets.machine(options)
+    lines = [["row", "figure", "limit", "", "from"]]
+    failures = []
+    for name in options.only or rows.GROUPS:
+        rows.note(f"measuring: {name}")
+        try:
+            for row in rows.GROUPS[name](options):
+                lines.append(cells_of(row))
+                rows.note(f"  {row.what}: {lines[-1][1]}")
+        except (Unavailable, RuntimeError, OSError, subprocess.SubprocessError) as error:
+            failures.append(f"not measured: {name}: {error}")
+    print(about, table.grid(lines, options.markdown), *failures, sep="\n")
+    return 1 if failures else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
