@@ -55,7 +55,7 @@ controller::TopicState any_topic(std::mt19937_64& random) {
 TEST_CASE("a topic needs care exactly if its own limits say so") {
   int cared_for_by_namespace = 0;
   int left_alone = 0;
-  for (const std::uint64_t seed : test::drawn_seeds(40)) {
+  for (const std::uint64_t seed : wt::test::drawn_seeds(40)) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     const controller::MetadataImage image = image_with_policies(random);

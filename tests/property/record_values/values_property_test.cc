@@ -164,7 +164,7 @@ void check_sample(SchemaType type, const std::string& schema, const std::string&
 }
 
 TEST_CASE("a value survives encoding and decoding in each format") {
-  for (const std::uint64_t seed : test::drawn_seeds(300)) {
+  for (const std::uint64_t seed : wt::test::drawn_seeds(300)) {
     INFO("seed " << seed);
     Samples samples(seed);
     const Sample avro = samples.avro(4);
