@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <cerrno>
 #include <cstdio>
 #include <fstream>
 #include <memory>
@@ -224,20 +225,22 @@ int serve(const ServeArguments& arguments) {
     return complain("Cannot write the file '" + arguments.ready_file + "'.");
   }
   std::optional<Child> child;
+  bool is_unread = false;
   if (arguments.command.empty()) {
     const cluster::SecurityOptions& security = session.options().cluster.security;
     const bool tells_login = arguments.exit_with_parent && is_output_private();
     std::printf("%s\n", (tells_login ? with_login(line, security) : line).c_str());
-    std::fflush(stdout);
+    is_unread = std::fflush(stdout) != 0 && errno == EPIPE;
   } else {
     // Standard output is the command's.
     StatusOr<Child> begun = Child::start(arguments.command, addresses_as_variables(session, url));
     if (!begun.ok()) return complain(message_of(begun.status()), kExitNoCommand);
     child = *begun;
   }
-  const auto over = [&child, &follower, &arguments, parent] {
+  const auto over = [&child, &follower, &arguments, parent, is_unread] {
     if (arguments.follow) follower.look();
-    return (parent != 0 && ::getppid() != parent) || (child && child->exit_code());
+    // A parent that has ended before this process noted it shows only by not reading the ready line.
+    return (parent != 0 && (is_unread || ::getppid() != parent)) || (child && child->exit_code());
   };
   Status saved;
   const bool fine = wait_for_end(session, over, [&] {

@@ -431,6 +431,27 @@ TEST_CASE("serve ends when the process that started it is killed") {
   ::close(ends[0]);
 }
 
+TEST_CASE("serve ends when the process that started it is gone before the ready line") {
+  int unread[2];
+  REQUIRE(::pipe(unread) == 0);
+  ::close(unread[0]);
+  const pid_t server = ::fork();
+  REQUIRE(server >= 0);
+  if (server == 0) {
+    ::dup2(unread[1], 1);
+    ::execl(kProgram.c_str(), "wavetank", "serve", "--no-record", "--exit-with-parent", nullptr);
+    ::_exit(127);
+  }
+  ::close(unread[1]);
+  int status = 0;
+  int waited_ms = 0;
+  for (; ::waitpid(server, &status, WNOHANG) == 0; waited_ms += 10) {
+    if (waited_ms == 20'000) ::kill(server, SIGKILL);
+    ::usleep(10'000);
+  }
+  CHECK((WIFEXITED(status) && WEXITSTATUS(status) == kExitDamaged));
+}
+
 TEST_CASE("clients are told the address that is advertised") {
   Child serve({"serve", "--brokers", "2", "--advertise", "kafka.test:19000"});
   const json::value first = json::parse(serve.line());
