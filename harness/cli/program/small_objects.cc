@@ -7,6 +7,7 @@ void wt::harness::cli::pool_small_objects() {}
 #else
 
 #include <sys/mman.h>
+#include <sys/resource.h>
 
 #include <algorithm>
 #include <array>
@@ -69,6 +70,11 @@ void* take_page(std::size_t size_class) {
   return block;
 }
 
+bool is_limited(int resource) {
+  rlimit limit{};
+  return ::getrlimit(resource, &limit) != 0 || limit.rlim_cur != RLIM_INFINITY;
+}
+
 void* allocate(std::size_t size_bytes) {
   if (size_bytes > kLargest_bytes) return allocate_unlisted(size_bytes);
   FreeBlock*& first = lists.by_class[class_of(size_bytes)];
@@ -85,6 +91,8 @@ void release(void* block) {
 }  // namespace
 
 void pool_small_objects() {
+  // The unused part of the region would count against these limits, and be missing for malloc.
+  if (is_limited(RLIMIT_AS) || is_limited(RLIMIT_DATA)) return;
   constexpr int kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE;
   void* const memory = ::mmap(nullptr, kRegion_bytes, PROT_READ | PROT_WRITE, kFlags, -1, 0);
   if (memory == MAP_FAILED) return;

@@ -8,7 +8,7 @@
 namespace wt::harness::cli {
 
 // From now on, the calling thread and its forked children use the lists. Call it once, before any other
-// thread exists. It does nothing under sanitizers or without the address space.
+// thread exists. It does nothing under sanitizers or with a limit on memory.
 void pool_small_objects();
 
 }  // namespace wt::harness::cli

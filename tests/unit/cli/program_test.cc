@@ -452,6 +452,21 @@ TEST_CASE("serve ends when the process that started it is gone before the ready 
   CHECK((WIFEXITED(status) && WEXITSTATUS(status) == kExitDamaged));
 }
 
+#ifndef WT_SANITIZED
+TEST_CASE("run reserves memory for small objects unless its address space is limited") {
+  // The program has begun when it opens its file, which is a named pipe.
+  const auto reserves = [](const std::string& limit_kib) {
+    const std::string script = "cd $(mktemp -d) && mkfifo file && ulimit -v " + limit_kib + " || exit 9; " +
+                               kProgram +
+                               " run file >/dev/null 2>&1 & exec 3>file; rm -r $PWD;"
+                               " exit $(awk '/^VmSize/ { print ($2 > 256 * 1024) }' /proc/$!/status)";
+    return WEXITSTATUS(std::system(script.c_str()));
+  };
+  CHECK(reserves("unlimited") == 1);
+  CHECK(reserves("1000000") == 0);
+}
+#endif
+
 TEST_CASE("clients are told the address that is advertised") {
   Child serve({"serve", "--brokers", "2", "--advertise", "kafka.test:19000"});
   const json::value first = json::parse(serve.line());
