@@ -1,5 +1,7 @@
 #include "harness/cli/scenario_arguments.h"
 
+#include <limits>
+
 namespace wt::harness::cli {
 namespace {
 
@@ -39,7 +41,8 @@ void add_fuzz(CLI::App& app, FuzzArguments& out) {
   CLI::Option* const sweep =
       what.add_flag("--sweep", out.sweep, "Inject one fault per run, for every fault point and action");
   CLI::Option* const seeds =
-      what.add_option("--seeds", out.seeds, "Run this many generated scenarios")->check(CLI::PositiveNumber);
+      what.add_option("--seeds", out.seeds, "Run this many generated scenarios")
+          ->check(CLI::Range(std::int64_t{1}, std::numeric_limits<std::int64_t>::max()));
   what.add_option("--merge", out.merged, "Run nothing, and merge the --json outputs of several shards")
       ->option_text("FILE...");
   what.require_option(1);
