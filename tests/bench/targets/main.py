@@ -31,13 +31,20 @@ def positive(text: str) -> int:
     return int(text)
 
 
+def seconds(text: str) -> float:
+    if not 0 < float(text) <= 60:
+        raise argparse.ArgumentTypeError("it must be above 0 and at most 60")
+    return float(text)
+
+
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--bin", required=True, type=os.path.abspath, help="the folder with the built programs")
     parser.add_argument("--only", action="append", choices=rows.GROUPS, help="measure only these rows; repeatable")
     parser.add_argument("--baseline", help="version 0.2.0's program, with whose instructions the fuzzer's are compared")
     parser.add_argument("--rounds", type=positive, default=5)
-    parser.add_argument("--seconds", type=float, default=1.0, help="the length of a round; Pulsar's are twice as long")
+    parser.add_argument("--seconds", type=seconds, default=1.0,
+                        help="the length of a round; Pulsar's are twice as long")
     parser.add_argument("--plans", type=positive, default=fuzz_cost.PLANS, help="play only so many fuzzing plans")
     parser.add_argument("--size", type=positive, default=1000, help="the smaller size of growth.py")
     parser.add_argument("--cache", type=os.path.abspath, help="the folder in which the peers are built",
@@ -46,8 +53,14 @@ def arguments() -> argparse.Namespace:
     parser.set_defaults(pin="auto")
     options = parser.parse_args()
     options.plans = min(options.plans, fuzz_cost.PLANS)
-    if options.baseline and not os.access(options.baseline, os.X_OK):
+    if options.baseline and not (os.path.isfile(options.baseline) and os.access(options.baseline, os.X_OK)):
         parser.error(f"{options.baseline} is no program")
+    if options.size < 100:
+        parser.error("--size must be at least 100, or the smaller cost cannot be measured")
+    try:
+        os.makedirs(options.cache, exist_ok=True)
+    except OSError as error:
+        parser.error(f"--cache: {error}")
     return options
 
 
@@ -59,7 +72,6 @@ def cells_of(row: rows.Row) -> list[str]:
 
 def main() -> int:
     options = arguments()
-    os.makedirs(options.cache, exist_ok=True)
     about = sockets.machine(options)
     lines = [["row", "figure", "limit", "", "from"]]
     failures = []
