@@ -20,7 +20,7 @@ DATE = (2026, 1, 1, 0, 0, 0)
 
 
 def missing_to_make() -> str | None:
-    return missing("emcc")
+    return None
 
 
 def missing_to_check() -> str | None:
@@ -43,7 +43,8 @@ def write_archive(place: Place, target: pathlib.Path) -> None:
 
 def notices(place: Place) -> str:
     sources = place.module.parents[2] / "wasm-sources"
-    emscripten = pathlib.Path(shutil.which("emcc") or "").resolve().parent
+    cache = (place.module.parents[1] / "CMakeCache.txt").read_text()
+    emscripten = pathlib.Path(re.findall(r"(?m)^CMAKE_TOOLCHAIN_FILE:\w+=(.+)/cmake/Modules/", cache)[0])
     boost = pathlib.Path("/usr/share/doc/libboost1.81-dev/copyright").read_text(errors="replace")
     texts = {
         **{name: (sources / name / "debian/copyright").read_text(errors="replace") for name in COMPILED_IN},

@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """`./dev setup` beside another package manager: it waits for the lock, and for nothing else.
+`./dev package wasm` shows Emscripten's folder only to the build of the module.
 
-Packages and root are played by small programs on PATH; nothing is installed.
+Packages, root and the build tools are played by small programs on PATH; nothing is installed.
 """
 import os
+import pathlib
 import subprocess
 import sys
 import tempfile
@@ -44,6 +46,22 @@ def setup(update, install):
         return done.returncode, done.stdout, count
 
 
+def builds_with_emscripten():
+    """Returns, for each build folder of `./dev package`, whether Emscripten is on the PATH of ninja."""
+    with tempfile.TemporaryDirectory() as play:
+        tools = "emscripten-4.0.9/bin"
+        programs = {"ninja": f'case "$PATH" in */{tools}*) echo "saw ${{2##*/}} yes" ;; *) echo "saw ${{2##*/}} no" ;; esac',
+                    "cmake": "", "python3": "", "emcmake": "", f"{tools}/emcc": ""}
+        pathlib.Path(play, tools).mkdir(parents=True)
+        for name, text in programs.items():
+            pathlib.Path(play, name).write_text(f"#!/bin/sh\n{text}\n", encoding="utf-8")
+            pathlib.Path(play, name).chmod(0o755)
+        environment = {**os.environ, "PATH": play + ":" + os.environ["PATH"], "WT_SKIP_SETUP": "1", "WT_BUILD_ROOT": play}
+        said = subprocess.run([os.path.join(ROOT, "dev"), "package", "--quick", "wasm", "program"], env=environment,
+                              text=True, stdout=subprocess.PIPE, check=False).stdout
+        return dict(line.split()[1:] for line in said.splitlines() if line.startswith("saw "))
+
+
 def main():
     failures = []
     code, said, calls = setup(update=LOCKED, install=LOCKED * 3)
@@ -52,6 +70,8 @@ def main():
     code, said, calls = setup(update="", install=BROKEN)
     if code == 0 or calls != 1 or BROKEN not in said:
         failures.append(f"an error that is no lock: exit code {code}, {calls} calls\n{said}")
+    if (seen := builds_with_emscripten()) != {"wasm": "yes", "dev": "no"}:
+        failures.append(f"Emscripten on the PATH of these builds: {seen}")
     print("\n".join(failures + [f"{len(failures)} failures"]))
     return 1 if failures else 0
 
