@@ -7,14 +7,17 @@ if(commit)
   string(REPLACE "-dirty" ".dirty" build "+${commit}")
 endif()
 set_source_files_properties(journal/build_info.cc PROPERTIES COMPILE_DEFINITIONS WT_VERSION="${PROJECT_VERSION}${build}")
+
+wt_library(session_core FOLDERS journal simulation timeline report control core DEPS cluster)
+include(report/pages/embed.cmake)
 if(EMSCRIPTEN)
   include(wasm/module.cmake)
   return()
 endif()
 
-wt_library(embed FOLDERS journal simulation timeline report control core system gateway config session explore http api DEPS cluster LINK Threads::Threads OpenSSL::SSL)
+wt_library(embed FOLDERS system gateway config session explore http api DEPS session_core cluster
+           LINK Threads::Threads OpenSSL::SSL)
 target_include_directories(wt_embed PUBLIC ${wavetank_SOURCE_DIR}/include)
-include(report/pages/embed.cmake)
 
 # Its objects and not its archive: what comes from archives is hidden (--exclude-libs).
 add_library(wavetank_shared SHARED $<TARGET_OBJECTS:wt_embed>)

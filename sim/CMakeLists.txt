@@ -3,6 +3,8 @@ set(crypto LINK OpenSSL::Crypto)
 if(EMSCRIPTEN)
   set(crypto EXCEPT formats/crypto LINK)  # harness/wasm defines these functions.
 endif()
+# A definition of its own also keeps this source out of the groups, so that only its object needs OpenSSL.
+set_source_files_properties(formats/crypto/openssl.cc PROPERTIES COMPILE_DEFINITIONS OPENSSL_NO_DEPRECATED)
 wt_library(core FOLDERS kernel faults formats network metadata objects ledgers
            ${crypto} absl::flat_hash_map PkgConfig::lz4 PkgConfig::xxhash PkgConfig::zstd
                 ${WT_SNAPPY} ZLIB::ZLIB)

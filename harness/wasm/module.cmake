@@ -1,6 +1,4 @@
 # The WebAssembly module bin/wavetank.wasm. It has no generated JavaScript: packages/node/wasm/engine.js loads it.
-wt_library(embed FOLDERS journal simulation timeline report control core DEPS cluster)
-include(report/pages/embed.cmake)
 
 # These sources of the native program need no thread, socket or OpenSSL. refusals.cc stands in for their neighbours.
 file(GLOB shared CONFIGURE_DEPENDS config/*.cc)
@@ -12,7 +10,7 @@ endforeach()
 add_library(wt_shared STATIC ${shared} cli/replay_command.cc cli/serve_data.cc cli/serve_messages.cc
             cli/serve_resume.cc cli/version.cc gateway/principal_rules.cc system/data_files.cc system/memory_sink.cc)
 wt_precompile(wt_shared cluster)
-target_link_libraries(wt_shared PUBLIC wt_embed)
+target_link_libraries(wt_shared PUBLIC wt_session_core)
 
 # CLI11 takes long to compile, so the sources that include it are a unit of their own.
 add_library(wt_arguments OBJECT cli/arguments.cc cli/data_arguments.cc wasm/refusals.cc)

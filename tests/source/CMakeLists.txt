@@ -13,6 +13,13 @@ endif()
 add_test(NAME source.dev COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/dev_test.py)
 add_test(NAME source.groups COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/groups_test.py)
 add_test(NAME source.summary COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/summary_test.py)
+get_property(portable DIRECTORY ${CMAKE_SOURCE_DIR}/sim PROPERTY BUILDSYSTEM_TARGETS)
+list(APPEND portable wt_session_core)
+list(TRANSFORM portable REPLACE ".+" "$<TARGET_OBJECTS:\\0>")
+add_test(NAME source.portable COMMAND_EXPAND_LISTS
+         COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/portable.py --openssl $<TARGET_FILE:OpenSSL::Crypto>
+                 --openssl $<TARGET_FILE:OpenSSL::SSL> ${portable})
+set_tests_properties(source.portable PROPERTIES LABELS source TIMEOUT 120)
 # The page of results is made from the results.
 add_test(NAME source.clients_page COMMAND ${python} ${CMAKE_SOURCE_DIR}/tests/suites/render.py --check)
 set_tests_properties(source.rules source.self_test source.dev source.groups source.summary source.clients_page
