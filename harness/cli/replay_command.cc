@@ -5,6 +5,7 @@
 #include "harness/cli/commands.h"
 #include "harness/report/run_report.h"
 #include "harness/simulation/replay_session.h"
+#include "harness/system/data_files.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
@@ -158,9 +159,13 @@ int print_storage(const std::string& file) {
 }  // namespace
 
 int report(const ReportArguments& arguments) {
+  const std::string path = arguments.out.empty() ? arguments.file + ".html" : arguments.out;
+  if (is_same_file(arguments.file, path)) {
+    std::fprintf(stderr, "wavetank: The report would overwrite the recording '%s'.\n", path.c_str());
+    return kExitUsage;
+  }
   const StatusOr<RunReport> page = report_run(arguments.file);
   if (!page.ok()) return unreadable(arguments.file, page.status());
-  const std::string path = arguments.out.empty() ? arguments.file + ".html" : arguments.out;
   std::ofstream out(path, std::ios::binary | std::ios::trunc);
   out << page->text;
   if (!out.flush()) {

@@ -181,6 +181,7 @@ class Data(Scratch):
                                     "--", "true")
             self.assert_refused(2, "would overwrite it", "serve", "--data", absent, output, f"{self.folder}/./absent",
                                 "--", "true")
+        self.assert_refused(2, "would overwrite the recording", "report", file, "-o", link)
         self.assertEqual((file.read_text(), absent.exists()), (content, False))
 
     def test_a_power_failure_spares_loaded_data_and_the_dump_tells_of_the_rest(self):
