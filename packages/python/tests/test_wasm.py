@@ -1,4 +1,5 @@
 """The WebAssembly module in the wheel. A wheel that was made without it leaves these tests out."""
+import os
 import subprocess
 import sys
 
@@ -25,3 +26,9 @@ def test_the_error_without_node_says_what_to_install(on_macos, monkeypatch, tmp_
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(WavetankError, match="Install Node 18 or later"):
         start()
+
+
+def test_the_command_starts_node_under_its_own_name(tmp_path):
+    (tmp_path / "name.js").write_text("console.log(require('path').basename(process.argv0)); process.exit()")
+    environment = {**os.environ, "WAVETANK_ENGINE": "wasm", "NODE_OPTIONS": f"--require {tmp_path / 'name.js'}"}
+    assert subprocess.check_output([sys.executable, "-m", "wavetank", "version"], env=environment) == b"node\n"
