@@ -6,6 +6,7 @@
 #include <array>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "harness/cli/scenario_arguments.h"
 #include "harness/config/key_sets.h"
 #include "harness/config/key_stores.h"
@@ -88,6 +89,8 @@ void cli::add_scenario_commands(CLI::App& app, Arguments& /*out*/) {
     const std::vector<CLI::App*> known = app.get_subcommands(std::function<bool(CLI::App*)>(is_it));
     (known.empty() ? app.add_subcommand(command.name) : known.front())->description(kNativeOnly);
   }
+  app.footer(absl::StrReplaceAll(app.get_footer(),
+                                 {{"  wavetank demo\n", ""}, {"  wavetank run scenarios/\n", ""}}));
 }
 
 Status cli::take_scenario_command(const CLI::App& /*app*/, Arguments& /*out*/) {

@@ -134,6 +134,11 @@ Status Server::open_recording() {
   } else if (recording.where == RecordingOptions::Where::file) {
     // A recording may hold passwords.
     const int descriptor = ::open(recording.path.c_str(), O_WRONLY | O_CREAT, 0600);
+    if (descriptor < 0 && errno == EBUSY)
+      return make_status(StatusCode::kUnavailable,
+                         absl::StrCat("cannot record to ", recording.path,
+                                      ": another run is writing it; if none is, remove the file '",
+                                      recording.path, ".wavetank-lock'"));
     if (descriptor < 0)
       return make_status(StatusCode::kUnavailable,
                          "cannot create " + recording.path + ": " + std::strerror(errno));

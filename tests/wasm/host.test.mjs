@@ -235,6 +235,28 @@ test('data is loaded, kept across starts and locked', async t => {
   }
 });
 
+test('only one run writes a recording', async t => {
+  const first = await serve(t, ['--topic', 'orders', '--record', file('locked.wtj')]);
+  const second = wasm('serve', '--record', file('locked.wtj'), '--', 'true');
+  assert.deepEqual([second.status, /another run is writing it/.test(second.stderr)], [1, true]);
+  await first.stop();
+  assertReplaysNatively(file('locked.wtj'));
+  assert.ok(!existsSync(file('locked.wtj.wavetank-lock')));
+  assert.equal(wasm('serve', '--record', file('locked.wtj'), '--', 'true').status, 0);
+});
+
+test('the control API explains what is no request', async t => {
+  const {control} = await serve(t, []);
+  const ask = async text => {
+    const socket = await connect(Number(new URL(control).port));
+    socket.write(text);
+    return Buffer.concat(await socket.toArray()).toString();
+  };
+  assert.match(await ask('\0\r\n\r\n'), /^HTTP.1.1 400 [^]*"code":"bad_request"/);
+  assert.match(await ask(`GET /v1 HTTP/1.1\r\nX: ${'a'.repeat(20_000)}\r\n\r\n`), /^HTTP.1.1 431 [^]*"code":"too_large"/);
+  assert.match(await ask('GET /v1/status HTTP/1.1\r\nConnection: close\r\n\r\n'), /^HTTP.1.1 200 /);
+});
+
 test('a recording is resumed, and recorded further', async t => {
   const first = await serve(t, ['--topic', 'orders:1:3', '--record', file('first.wtj')]);
   kcat(first, 'a\n', '-P', '-t', 'orders');
@@ -258,6 +280,7 @@ test('what needs Linux is refused with the reason', async t => {
     assert.match(stderr, /needs the native program for Linux, because/);
   }
   assert.match(wasm('--help').stdout, /explore +Needs the native program/);
+  assert.doesNotMatch(wasm('--help').stdout, /wavetank (demo|run)/);
   const tank = await serve(t, ['--security-protocol', 'SSL', '--set', 'ssl.keystore.location=/no/such/store']);
   for (const rule of [{action: 'kill_client'}, {action: 'pause_client'}, {steps: [{action: 'observe'}, {action: 'kill_client_after'}]}]) {
     const {status, text} = await tank.http('POST', '/v1/rules', {point: 'kafka.request.received', ...rule});
@@ -277,14 +300,36 @@ test('files, commands and mistakes end as they do natively', async t => {
   for (const words of [['serve', '--config', file('missing')], ['serve', '--config', folder], ['serve', '--brokers', '0'], ['serve', '--topic', 'a/b'],
                        ['serve', '--load', file('missing')], ['serve', '--data', folder], ['serve', '--resume', file('missing')],
                        ['serve', '--record', file('no/folder')], ['replay', file('server.properties')], ['replay', file('missing')],
+                       ['serve', '--listen', '::1', '--', 'true'], ['serve', '--listen', 'localhost', '--', 'true'],
+                       ['report', file('server.properties'), '-o', file('server.properties')],
                        ['serve', '--', 'sh', '-c', 'test -n "$KAFKA_BOOTSTRAP_SERVERS" && echo yes; exit 9']]) {
     const result = ({status, stdout, stderr}) => ({words, status, stdout, stderr});
     assert.deepEqual(result(wasm(...words)), result(spawnSync(NATIVE, words, {encoding: 'utf8'})));
   }
-  assert.equal(wasm('serve', '--', file('missing')).status, 127);
+  for (const [program, reason] of [[file('missing'), 'no such file or directory'], [file('server.properties/x'), 'not a directory']]) {
+    const {status, stderr} = wasm('serve', '--', program);
+    assert.deepEqual([status, stderr], [127, `wavetank: Cannot run '${program}': ${reason}.\n`]);
+  }
   const taken = wasm('serve', '--port', String(tank.port(1)));
   assert.equal(taken.status, 1);
   assert.match(taken.stderr, /Cannot listen on 127.0.0.1:\d+: address already in use/);
+});
+
+test('an output that cannot be written costs no recording', async t => {
+  const child = spawn(process.execPath, [MAIN, 'serve', '--exit-with-parent', '--follow', '--record', file('unread.wtj'), '--topic', 'orders']);
+  const ended = once(child, 'close');
+  t.after(() => child.kill());
+  child.stderr.destroy();
+  const [line] = await once(createInterface({input: child.stdout}), 'line');
+  kcat(JSON.parse(line), 'a\n', '-P', '-t', 'orders');
+  child.kill();
+  assert.equal((await ended)[0], 0);
+  assertReplaysNatively(file('unread.wtj'));
+  const replay = (...launch) => {
+    const {status, stderr} = spawnSync('sh', ['-c', '"$@" >/dev/full', 'sh', ...launch, 'replay', file('unread.wtj')], {encoding: 'utf8'});
+    return {status, stderr};
+  };
+  assert.deepEqual(replay(process.execPath, MAIN), replay(NATIVE));
 });
 
 test('the end of the memory is an error that says so', async t => {

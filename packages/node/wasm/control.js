@@ -6,6 +6,12 @@ const MOST_BODY_BYTES = 1024 * 1024;
 const IDLE_MS = 30_000;
 
 /**
+ * @param {string} code
+ * @param {string} message
+ */
+const errorBody = (code, message) => `${JSON.stringify({error: {code, message}})}\n`;
+
+/**
  * @param {http.ServerResponse} response
  * @param {number} status
  * @param {string} code
@@ -13,7 +19,20 @@ const IDLE_MS = 30_000;
  */
 function refuse(response, status, code, message) {
   response.writeHead(status, {'Content-Type': 'application/json', 'Connection': 'close'});
-  response.end(`${JSON.stringify({error: {code, message}})}\n`);
+  response.end(errorBody(code, message));
+}
+
+/**
+ * Node's own response to what it cannot parse has no body.
+ * @param {Error & {code?: string, reason?: string}} error
+ * @param {import('node:stream').Duplex} socket
+ */
+function refuseMalformed(error, socket) {
+  if (!error.code?.startsWith('HPE_') || !socket.writable) return void socket.destroy();
+  const [status, body] = error.code === 'HPE_HEADER_OVERFLOW' ? [431, errorBody('too_large', 'The header is too long.')] :
+    [400, errorBody('bad_request', `This is no HTTP request: ${error.reason}.`)];
+  socket.end(`HTTP/1.1 ${status} ${http.STATUS_CODES[status]}\r\nContent-Type: application/json\r\nConnection: close\r\n` +
+             `Content-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`, () => socket.destroy());
 }
 
 /**
@@ -22,7 +41,8 @@ function refuse(response, status, code, message) {
  * @param {Promise<unknown>} started
  */
 function createControlServer(engine, sockets, started) {
-  const server = http.createServer({requestTimeout: IDLE_MS, headersTimeout: IDLE_MS, noDelay: true}, (request, response) => {
+  const options = {requestTimeout: IDLE_MS, headersTimeout: IDLE_MS, noDelay: true, requireHostHeader: false};
+  const server = http.createServer(options, (request, response) => {
     /** @type {Buffer[]} */
     const parts = [];
     let size = 0;
@@ -46,7 +66,7 @@ function createControlServer(engine, sockets, started) {
     });
   });
   server.keepAliveTimeout = IDLE_MS;
-  return server;
+  return server.on('clientError', refuseMalformed);
 }
 
 module.exports = {createControlServer};

@@ -20,7 +20,7 @@ let failureCode = 0;
 let endCommand;
 
 const run = new Run(process.argv.slice(2), event => {
-  if (event.event === 'print') output(event.descriptor).write(event.bytes);
+  if (event.event === 'print') (event.descriptor === 1 ? process.stdout : process.stderr).write(event.bytes);
   if (event.event === 'listen') watchForEnd(event.exitWithParent);
   if (event.event === 'ready') announce(event);
 });
@@ -30,21 +30,19 @@ run.ended.then(async code => {
   if (process.env.WAVETANK_STOP_ON_INPUT) process.stdin.destroy();
 });
 
-/** @param {number} descriptor */
-function output(descriptor) {
-  const stream = descriptor === 1 ? process.stdout : process.stderr;
-  if (stream.listenerCount('error') === 0) {
-    stream.on('error', () => { if (descriptor === 1) process.exitCode = failureCode = EXIT_DAMAGED; });
-  }
-  return stream;
-}
+process.stderr.on('error', () => {});
+process.stdout.on('error', (/** @type {NodeJS.ErrnoException} */ error) => {
+  // A reader such as `head` has only had enough.
+  if (error.code !== 'EPIPE' && !failureCode) process.stderr.write('wavetank: standard output could not be written\n');
+  process.exitCode = failureCode = EXIT_DAMAGED;
+});
 
 /**
  * @param {string} sentence
  * @param {number} code
  */
 function fail(sentence, code) {
-  output(2).write(`wavetank: ${sentence}\n`);
+  process.stderr.write(`wavetank: ${sentence}\n`);
   failureCode = code;
   run.stop();
 }
@@ -79,7 +77,7 @@ function announce({line, privateLine, readyFile, command}) {
   if (command.length > 0) return startCommand(command, JSON.parse(line));
   // A fixture reads from a pipe or a socket. A terminal or a log file gets no password.
   const status = fstatSync(1);
-  output(1).write(`${status.isFile() || status.isCharacterDevice() ? line : privateLine}\n`);
+  process.stdout.write(`${status.isFile() || status.isCharacterDevice() ? line : privateLine}\n`);
 }
 
 /**
@@ -89,21 +87,25 @@ function announce({line, privateLine, readyFile, command}) {
 function startCommand([program, ...words], {kafka, pulsar, registry, control}) {
   const env = {...process.env, KAFKA_BOOTSTRAP_SERVERS: kafka, SPRING_KAFKA_BOOTSTRAP_SERVERS: kafka,
                PULSAR_SERVICE_URL: pulsar, SCHEMA_REGISTRY_URL: registry, WAVETANK_CONTROL: control};
-  const child = require('node:child_process').spawn(program, words, {env, stdio: 'inherit'});
+  /** @type {import('node:child_process').ChildProcess | undefined} */
+  let child;
+  // Node throws some errors of a start, and emits the others.
   /** @type {Promise<number>} */
-  const ended = new Promise(resolve => {
-    child.on('error', error => {
-      fail(`Cannot start '${program}': ${error.message}.`, EXIT_NO_COMMAND);
-      resolve(EXIT_NO_COMMAND);
-    });
-    child.on('exit', (code, signal) => {
+  const ended = new Promise((resolve, reject) => {
+    child = require('node:child_process').spawn(program, words, {env, stdio: 'inherit'});
+    child.on('error', reject).on('exit', (code, signal) => {
       run.stop();
       resolve(signal ? 128 + require('node:os').constants.signals[signal] : code ?? 0);
     });
+  }).catch(error => {
+    const reason = require('node:util').getSystemErrorMap().get(error.errno)?.[1] ?? error.message;
+    const advice = process.platform === 'win32' ? " Write 'cmd /c' before a script such as npm or mvn." : '';
+    fail(`Cannot run '${program}': ${reason}.${advice}`, EXIT_NO_COMMAND);
+    return EXIT_NO_COMMAND;
   });
   endCommand = () => {
-    child.kill();
-    setTimeout(() => child.kill('SIGKILL'), KILL_AFTER_MS).unref();
+    child?.kill();
+    setTimeout(() => child?.kill('SIGKILL'), KILL_AFTER_MS).unref();
     return ended;
   };
 }

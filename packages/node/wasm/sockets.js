@@ -34,7 +34,6 @@ function listen(server, {host, port}) {
       server.off('listening', onListening);
       reject(new Error(`Cannot listen on ${host}:${port}: ${error.message.replace(/^listen \w+: | [\d.:]+$/g, '')}.`));
     };
-    if (!net.isIP(host)) throw new Error(`Cannot listen on '${host}', which is no IP address.`);
     server.once('error', onError).once('listening', onListening).listen({host, port, exclusive: true, backlog: 4096});
   });
 }

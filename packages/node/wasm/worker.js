@@ -1,9 +1,11 @@
 // The thread that runs the module with its sockets and files, so that a test which blocks cannot stop the cluster.
 'use strict';
 const fs = require('node:fs');
+const {isIPv4} = require('node:net');
 const {parentPort, workerData} = require('node:worker_threads');
 const {DataFile} = require('./data_file.js');
 const {Engine} = require('./engine.js');
+const {Locks} = require('./locks.js');
 const {Sockets, listen} = require('./sockets.js');
 
 const EXIT_USAGE = 2;
@@ -13,7 +15,7 @@ const hasEnded = workerData;
 /** @type {import('./tls.js').TlsEdge | undefined} */
 let tlsEdge;
 let isStarted = false;
-const dataFile = new DataFile();
+const locks = new Locks();
 
 /** @type {import('./engine.js').System['verify']} The numbers are those of sim/formats/crypto/crypto.h. */
 function verify(scheme, digest, pem, data, signature) {
@@ -47,11 +49,11 @@ function keyType(bytes, isPem) {
 const print = (descriptor, bytes) => parent.postMessage({event: 'print', descriptor, bytes});
 
 const engine = new Engine({
-  print, verify, keyType, dataFile, defer: setImmediate,
+  print, verify, keyType, dataFile: new DataFile(locks), defer: setImmediate,
   sleep: ms => { Atomics.wait(hasEnded, 0, 0, ms); },
   // Node closes a worker's files and sockets when the worker ends.
   files: {
-    open: (path, forWriting, mode) => fs.openSync(path, forWriting ? 'w' : 'r', mode),
+    open: (path, forWriting, mode) => forWriting ? locks.create(path, mode) : fs.openSync(path, 'r'),
     stat: file => typeof file === 'number' ? fs.fstatSync(file) : fs.statSync(file),
     read: (descriptor, into) => fs.readSync(descriptor, into),
     write: (descriptor, bytes) => fs.writeSync(descriptor, bytes),
@@ -69,7 +71,7 @@ const engine = new Engine({
 const sockets = engine.network = new Sockets(engine, sentence => print(2, new TextEncoder().encode(`wavetank: ${sentence}\n`)));
 
 function end() {
-  dataFile.release();
+  locks.release();
   tlsEdge?.close();
   Atomics.store(hasEnded, 0, 1);
   Atomics.notify(hasEnded, 0);
@@ -78,6 +80,8 @@ function end() {
 
 /** @param {import('./engine.js').Listen} wanted */
 async function serve(wanted) {
+  const foreign = [...wanted.listeners, wanted.control].find(({host}) => !isIPv4(host));
+  if (foreign) return engine.exit(EXIT_USAGE, `not an IPv4 address: ${foreign.host}`);
   try {
     // Loading Node's TLS would delay the start of every cluster.
     if (wanted.tls) tlsEdge = new (require('./tls.js').TlsEdge)(wanted.tls, engine);
