@@ -69,6 +69,21 @@ def open_recordings(page, program):
     press(page, "#send", "wrote offset 4")
 
 
+def leave_the_tour(page):
+    """The buttons go on working after a transaction timeout, and with only one broker."""
+    response = page.run("""wavetankHost.request('POST', '/v1/advance', '{"ms": 120000}')""")
+    assert response["status"] == 200, response
+    press(page, "#commit", "billing-3 takes its place")
+    for _ in range(2):
+        leader = page.text("#leader")
+        press(page, "#crash", f"Broker {leader} has crashed")
+        page.eventually(f"!['{leader}', '–'].includes(document.querySelector('#leader').innerText)", 120)
+    press(page, "#crash", "No other broker")
+    press(page, "#send", "billing-3 wrote offset 6")
+    press(page, "#commit", "commit marker")
+    expect(page, hw=8, lso=8)
+
+
 def main(path, program, picture=None):
     with Page("about:blank") as page:
         page.open(pathlib.Path(path).resolve().as_uri(), seconds=300)
@@ -76,6 +91,7 @@ def main(path, program, picture=None):
         if picture:
             page.picture(picture)
         open_recordings(page, program)
+        leave_the_tour(page)
         # The page's policy forbids every request, and the browser complains of each attempt.
         assert not page.complaints, page.complaints
         for document in ("document", LIVE, REPORT):

@@ -11,8 +11,6 @@ const compiledModule = Promise.resolve().then(() => compileModule(byId('module')
 let cluster;
 const producer = {number: 1, isInTransaction: false};
 const producerName = () => `billing-${producer.number}`;
-/** @type {Set<number>} */
-const crashedBrokers = new Set();
 
 /**
  * @param {string} sentence
@@ -40,49 +38,68 @@ async function command(name, fields) {
 const payments = () => command('get_partition', {topic: 'payments', partition: 0});
 const addProducer = () => command('add_client', {name: producerName(), kafka_producer: {transactional_id: 'billing'}});
 
-async function beginTransaction() {
-  if (!producer.isInTransaction) await command('begin_transaction', {client: producerName()});
-  producer.isInTransaction = true;
+/**
+ * @param {boolean} isDown
+ * @returns {Promise<number[]>}
+ */
+async function brokerIds(isDown) {
+  const {brokers} = /** @type {{brokers: {id: number, status: string}[]}} */ (await command('get_brokers', {}));
+  return brokers.filter(({status}) => (status === 'down') === isDown).map(({id}) => id);
 }
 
+async function replaceProducer() {
+  producer.number += 1;
+  producer.isInTransaction = false;
+  await addProducer();
+}
+
+/**
+ * A transactional producer stays unusable after an error, so a new one takes its place.
+ * @param {() => Promise<string>} action
+ */
+const withProducer = action => () => action().catch(async error => {
+  const failed = producerName();
+  await command('remove_client', {client: failed});
+  await replaceProducer();
+  throw new Error(`${failed} got ${error.code}, so ${producerName()} takes its place. A transaction fails if it stays open ` +
+                  'for a minute, or if no broker responds.');
+});
+
 async function sendInTransaction() {
-  await beginTransaction();
+  if (!producer.isInTransaction) await command('begin_transaction', {client: producerName()});
+  producer.isInTransaction = true;
   const sent = await command('send', {client: producerName(), topic: 'payments', value: ['paid']});
   return `${producerName()} wrote offset ${sent.base_offset}. The LSO stays behind it, so read_committed consumers do not see it yet.`;
 }
 
 /** @type {Record<string, () => Promise<string>>} Each returns what the visitor is told. */
 const actions = {
-  send: sendInTransaction,
-  async commit() {
+  send: withProducer(sendInTransaction),
+  commit: withProducer(async () => {
     if (!producer.isInTransaction) return 'No transaction is open. Send a record first.';
     producer.isInTransaction = false;
     await command('commit_transaction', {client: producerName()});
     return 'The commit marker takes an offset of its own, and the LSO moves up to the HW.';
-  },
-  async fence() {
+  }),
+  fence: withProducer(async () => {
     if (!producer.isInTransaction) await sendInTransaction();
     const zombie = producerName();
-    producer.number += 1;
-    producer.isInTransaction = false;
-    await addProducer();
-    await beginTransaction();
+    await replaceProducer();
+    // A producer takes over the id with its first transaction, and an empty one writes no marker.
+    for (const name of ['begin_transaction', 'commit_transaction']) await command(name, {client: producerName()});
     const outcome = await command('commit_transaction', {client: zombie}).then(() => 'no error', error => error.code);
     await command('remove_client', {client: zombie});
     return `${producerName()} took over the transactional id, which aborted the open transaction and moved the LSO. ` +
       `${zombie} then tried to commit, and got ${outcome}.`;
-  },
+  }),
   async crash() {
-    if (crashedBrokers.size === 2) return 'Only one broker is left. Restart the others first.';
+    if ((await brokerIds(false)).length < 2) return 'No other broker could take over. Restart the brokers first.';
     const {leader} = await payments();
     await command('crash_broker', {broker: leader});
-    crashedBrokers.add(leader);
     return `Broker ${leader} has crashed. Another one takes over the partition, and an open transaction survives that.`;
   },
   async restart() {
-    const {brokers} = await command('get_brokers', {});
-    for (const {id, status} of brokers) if (status === 'down') await command('restart_broker', {broker: id});
-    crashedBrokers.clear();
+    for (const broker of await brokerIds(true)) await command('restart_broker', {broker});
     return 'All brokers are running.';
   },
 };
@@ -119,7 +136,9 @@ async function repeat(work, pauseMs) {
 }
 
 async function startCluster() {
-  cluster = startCommand(await compiledModule, ['serve', '--topic', 'payments:1:3', '--topic', 'orders:3:3', '--keep-bytes', '1000000']);
+  // Transactions must go on after the visitor has crashed two of the three brokers.
+  cluster = startCommand(await compiledModule, ['serve', '--topic', 'payments:1:3', '--topic', 'orders:3:3', '--keep-bytes', '1000000',
+                                                '--set', 'transaction.state.log.min.isr=1']);
   cluster.ended.then(({errors}) => say(`The cluster has ended. ${errors}`, true));
   await cluster.ready;
   Object.assign(window, {wavetankHost: cluster});
