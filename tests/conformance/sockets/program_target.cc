@@ -7,14 +7,17 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <csignal>
 #include <cstdlib>
 #include <iostream>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "harness/journal/json_access.h"
+#include "sim/kafka/server/listeners.h"
 #include "sim/network/http_server.h"
 
 namespace wt::conformance {
@@ -24,13 +27,19 @@ using harness::json_access::member;
 using harness::json_access::number_at;
 using harness::json_access::text_at;
 
+// Other rows have the same cluster as these, but do not use its key store or its key set.
+constexpr std::array<std::string_view, 4> kRowsWithKeys = {"certificate-acls", "certificate-subjects",
+                                                           "listener-sasl-over-tls", "oauth-signed"};
+
 void add_serve_arguments(const ClusterSpec& spec, std::vector<std::string>& words) {
   words.insert(words.end(), {"serve", "--exit-with-parent", "--brokers", std::to_string(spec.brokers)});
   if (spec.replicated) words.insert(words.end(), {"--log-kind", "replicated", "--crash-by-session"});
   if (!spec.users.empty()) words.insert(words.end(), {"--security-protocol", "SASL_PLAINTEXT"});
   for (const auto& [name, password] : spec.users)
     words.insert(words.end(), {"--sasl-user", absl::StrCat(name, ":", password)});
-  for (const std::string& setting : spec.settings) words.insert(words.end(), {"--set", setting});
+  for (const std::string& setting : spec.listener_settings(std::vector<int>(spec.listeners.size())))
+    words.insert(words.end(), {"--set", setting});
+  for (const std::string& setting : spec.resolved_settings()) words.insert(words.end(), {"--set", setting});
 }
 
 // Reads to the end of the stream, or of the first line.
@@ -76,7 +85,8 @@ absl::StatusOr<std::vector<Address>> addresses_in(const std::string& url) {
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<ProgramTarget>> ProgramTarget::start(std::vector<std::string> program,
-                                                                    const ClusterSpec& spec) {
+                                                                    const Row& row) {
+  const ClusterSpec& spec = row.cluster;
   add_serve_arguments(spec, program);
   pid_t process = 0;
   const absl::StatusOr<json::object> ready = cluster::parse_object(spawn_server(program, process));
@@ -92,6 +102,15 @@ absl::StatusOr<std::unique_ptr<ProgramTarget>> ProgramTarget::start(std::vector<
   std::unique_ptr<ProgramTarget> target(
       new ProgramTarget(process, addresses_in(text_at(*ready, "control")).value().front(),
                         addresses_in(text_at(*ready, "kafka")).value()));
+  if (std::ranges::find(kRowsWithKeys, row.name) != kRowsWithKeys.end() &&
+      absl::StrContains(json::serialize(target->call("GET /v1/warnings").value()),
+                        "the WebAssembly module reads no key"))
+    return absl::UnimplementedError("the WebAssembly module reads no key store and no key set");
+  std::size_t number = 0;
+  for (const auto& [name, protocol] : spec.listeners) {
+    target->add(kafka::service_of_listener(++number),
+                addresses_in(text_at(member(*ready, "listeners"), name)).value());
+  }
   if (spec.replicated) return target;
   target->add(Service::pulsar, addresses_in(text_at(*ready, "pulsar")).value());
   target->add(kHttpService, addresses_in(text_at(*ready, "admin")).value());

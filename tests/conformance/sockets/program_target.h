@@ -14,9 +14,10 @@ namespace wt::conformance {
 
 class ProgramTarget final : public SocketTarget {
  public:
-  // The status is Unimplemented if the program refuses the settings.
+  // The status is Unimplemented if the program refuses the settings, or warns that it cannot read the row's
+  // keys.
   static absl::StatusOr<std::unique_ptr<ProgramTarget>> start(std::vector<std::string> program,
-                                                              const ClusterSpec& spec);
+                                                              const Row& row);
   ~ProgramTarget() override;
 
   std::int64_t now_ms() override;

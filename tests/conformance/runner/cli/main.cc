@@ -372,7 +372,7 @@ class Program {
   }
   RowResult run_alone(Row& row) const {
     if (settings_.against == "simulation") return run_in(row, SimTarget::start(row.cluster, 1));
-    if (!settings_.program.empty()) return run_in(row, ProgramTarget::start(settings_.program, row.cluster));
+    if (!settings_.program.empty()) return run_in(row, ProgramTarget::start(settings_.program, row));
     return run_in(row, DoubleTarget::start(row.cluster));
   }
   template <class Started>
