@@ -1,7 +1,7 @@
 """pulsar-client-go's own tests of package pulsar against a double, a process for each test.
 
-Their addresses are fixed, pulsar://localhost:6650 and http://localhost:8080, so nothing else may listen there. Only
-tests that a real broker passes are run, and all tests of transactions, which also need the ports 6651 and 8443."""
+Their addresses are fixed, pulsar://localhost:6650 and http://localhost:8080, so nothing else may listen there. The
+tests that have a result for the real broker are run. Those of transactions also need the ports 6651 and 8443."""
 import contextlib
 import os
 import re
@@ -26,8 +26,7 @@ TRANSACTION_TIMEOUT_S = 180
 
 
 def run(checkout, pattern, timeout_s, log):
-    names = [name for name, (state, _) in results.load(SUITE, REAL).items()
-             if state == "ok" and not name.startswith(TRANSACTIONS) and re.search(pattern, name)]
+    names = [name for name in results.load(SUITE, REAL) if not name.startswith(TRANSACTIONS) and re.search(pattern, name)]
     return run_tests(checkout, names, timeout_s, log)
 
 
