@@ -247,6 +247,8 @@ struct reader {
   rd_kafka_queue_t* queue;
   rd_kafka_topic_partition_list_t* partition;
   long record_bytes;
+  long records; /* in the partition */
+  long read;    /* in this pass */
 };
 
 static struct reader new_reader(const struct options* options) {
@@ -270,6 +272,8 @@ static struct reader new_reader(const struct options* options) {
   reader.partition = rd_kafka_topic_partition_list_new(1);
   rd_kafka_topic_partition_list_add(reader.partition, options->topic, 0)->offset = RD_KAFKA_OFFSET_BEGINNING;
   reader.record_bytes = options->record_bytes;
+  reader.records = options->records;
+  reader.read = 0;
   rd_kafka_assign(reader.client, reader.partition);
   return reader;
 }
@@ -278,7 +282,10 @@ static struct reader new_reader(const struct options* options) {
 static long read_some(struct reader* reader, bool* end) {
   rd_kafka_message_t* messages[kBatch];
   long records = 0;
-  const ssize_t count = rd_kafka_consume_batch_queue(reader->queue, 100, messages, kBatch);
+  /* The call waits until it has all that is asked for, so the last one asks only for the rest and the end. */
+  const long left = reader->read < reader->records ? reader->records - reader->read + 1 : 1;
+  const ssize_t count =
+      rd_kafka_consume_batch_queue(reader->queue, 100, messages, (size_t)(left < kBatch ? left : kBatch));
   for (ssize_t i = 0; i < count; ++i) {
     if (messages[i]->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
       *end = true;
@@ -291,6 +298,7 @@ static long read_some(struct reader* reader, bool* end) {
     }
     rd_kafka_message_destroy(messages[i]);
   }
+  reader->read = *end ? 0 : reader->read + records;
   return records;
 }
 
