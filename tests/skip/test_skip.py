@@ -291,9 +291,10 @@ class Endings(Case):
 
     def test_sigterm_reaches_the_command(self):
         process = self.start_program("clock", "--", *python("""
-            signal.signal(signal.SIGTERM, lambda *_: os._exit(7))
+            signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
             print()
-            sys.stdin.read()
+            signal.sigwait([signal.SIGTERM])
+            os._exit(7)
         """))
         process.stdout.readline()
         process.terminate()
