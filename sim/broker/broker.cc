@@ -149,7 +149,8 @@ void Broker::update_partition(const controller::MetadataImage& image, const cont
   if (!state.has_replica(id())) {
     if (mine == partitions_.end()) return;
     traffic_.forget(topic.topic_id, number);
-    mine->second->shut();
+    const std::shared_ptr<Partition> partition = mine->second;  // The log store still needs it.
+    partition->shut();
     partitions_.erase(mine);
     if (log_store_ != nullptr) log_store_->remove(topic.topic_id, number);
     return;
