@@ -61,6 +61,8 @@ class Search {
       explain_failures();
       return std::move(result_);
     }
+    if (singles_.empty())
+      warn("The campaign tries no fault, because its function uses no client and never calls run.fault().");
     const std::uint64_t count = 1 + singles_.size() + (singles_.empty() ? 0 : campaign_.pairs);
     if (campaign_.only && *campaign_.only >= count)
       throw Error(ErrorCode::invalid_argument, "There is no run " + std::to_string(*campaign_.only) +
@@ -87,9 +89,11 @@ class Search {
     check_faults(chosen);
     const std::vector<Fault> struck = play(0, chosen);
     for (const Fault& fault : faults) {
-      if (!fault.action.empty() || std::ranges::find(struck, fault) != struck.end()) continue;
+      if (std::ranges::find(struck, fault) != struck.end()) continue;
       result_.unreached.push_back(fault);
-      if (!names_ever_passed().contains(fault.point)) report_unknown_name(fault.point);
+      if (fault.action.empty() && !names_ever_passed().contains(fault.point))
+        warn("The fault '" + fault.point +
+             "' has no effect, because no run has passed a point with this name.");
     }
     explain_failures();
     if (!result_.ok()) delete_superseded_recording(program_, result_.failures.front());
@@ -97,9 +101,7 @@ class Search {
   }
 
  private:
-  void report_unknown_name(const std::string& name) {
-    const std::string message =
-        "The fault '" + name + "' has no effect, because no run has passed a point with this name.";
+  void warn(const std::string& message) {
     if (!campaign_.cluster.strict) {
       std::fprintf(stderr, "wavetank: warning: %s\n", wt::harness::printable(message).c_str());
     } else if (result_.ok()) {
@@ -208,7 +210,7 @@ class Search {
     return options;
   }
 
-  // Returns the faults of the program's own that have struck.
+  // Returns the faults that have struck.
   std::vector<Fault> play(std::uint64_t number, const Trial& one) {
     RunImpl run(options_of(one), without_counters(one.faults));
     run.play(program_);
@@ -263,8 +265,8 @@ std::string to_string(const Failure& failure) {
 }
 
 std::string Result::report() const {
-  std::string text =
-      std::to_string(runs) + " runs, " + std::to_string(failures.size()) + " kinds of failures\n";
+  std::string text = absl::StrCat(wt::harness::counted(static_cast<std::int64_t>(runs), "run"), ", ",
+                                  wt::harness::counted(std::ssize(failures), "kind"), " of failure\n");
   for (const Failure& failure : failures) text += to_string(failure);
   for (const Fault& fault : unreached) text += "The run did not reach this fault: " + in_words(fault) + "\n";
   return text;

@@ -46,6 +46,7 @@ void RunImpl::play(const std::function<void(Run&)>& program) {
   } catch (...) {
     note_failure("exception", "The program threw what is no std::exception.");
   }
+  note_hits();
   const wt::Warnings& warnings = detail::ClusterImpl::of(cluster_).session().simulated().kernel().warnings();
   if (warnings.failures() > 0) note_failure("strict", warnings.last_failure());
   if (const std::optional<Finding> found = cluster_.finding()) {
@@ -91,7 +92,22 @@ void RunImpl::arm() {
   for (const Fault& fault : faults_.empty() ? counters_ : faults_) {
     if (fault.action.empty()) continue;  // the program's own
     const auto answer = call(wt::harness::rule_request(rule_of(fault)).value());
-    if (answer && faults_.empty()) observers_[site_of(fault)] = answer->at("rule").to_number<std::int64_t>();
+    if (!answer) continue;
+    const auto rule = answer->at("rule").to_number<std::int64_t>();
+    if (faults_.empty()) {
+      observers_[site_of(fault)] = rule;
+    } else {
+      armed_faults_.emplace(rule, fault);
+    }
+  }
+}
+
+// A rule that the program has removed cannot tell any more, and is not reported as unreached.
+void RunImpl::note_hits() {
+  for (const auto& [rule, fault] : std::exchange(armed_faults_, {})) {
+    const json::object answer = ask({{"get", "rule"}, {"rule", rule}});
+    const json::value* hits = answer.if_contains("hits");
+    if (hits == nullptr || *hits != 0) struck_.push_back(fault);
   }
 }
 
@@ -105,6 +121,7 @@ void RunImpl::count_passes() {
 void RunImpl::heal() {
   healed_ = true;
   count_passes();
+  note_hits();
   cluster_.remove_rules();
   cluster_.execute(R"({"do":"heal"})");
   // A member would wait five minutes for the response to a JoinGroup. bring_back() opens the ports again.

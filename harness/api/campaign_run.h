@@ -41,7 +41,7 @@ class RunImpl {
   // How often each fault point was passed, and each fault of the program's own.
   const std::map<std::string, std::uint64_t>& passes() const noexcept { return passes_; }
   const std::map<std::string, std::uint64_t>& own_passes() const noexcept { return own_passes_; }
-  // These faults of the program's own have struck.
+  // These of the run's faults have struck.
   const std::vector<Fault>& struck() const noexcept { return struck_; }
   const std::vector<ProgramEvent>& events() const noexcept { return events_; }
 
@@ -68,6 +68,7 @@ class RunImpl {
   struct Ended {};  // thrown through the program
 
   void count_passes();
+  void note_hits();
   void bring_back();
   bool is_well();
   json::object ask(const json::object& question);
@@ -77,6 +78,7 @@ class RunImpl {
   std::vector<Fault> faults_;
   std::vector<Fault> counters_;  // A run without faults arms these instead.
   std::vector<Fault> struck_;
+  std::map<std::int64_t, Fault> armed_faults_;  // by rule, until its hits are known
   std::vector<ProgramEvent> events_;
   bool armed_ = false;
   bool healed_ = false;

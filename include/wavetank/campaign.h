@@ -221,7 +221,7 @@ struct Failure {
 struct WAVETANK_API Result {
   std::uint64_t runs = 0;
   std::vector<Failure> failures;  // one for each check
-  // Campaign::run_with was given these faults of the program's own, and the run did not reach their passes.
+  // Campaign::run_with was given these faults, and the run did not reach their passes.
   std::vector<Fault> unreached{};
   [[nodiscard]] bool ok() const { return failures.empty(); }
   std::string report() const;

@@ -128,6 +128,31 @@ TEST_CASE("A fault of the program's own is listed even if only a recovery passes
                     Catch::Contains("Prodce"));
 }
 
+TEST_CASE("A fault of the cluster is unreached unless its rule has fired, however the run ends") {
+  sim::Campaign campaign;
+  campaign.explain = false;
+  const std::string ending = GENERATE("returns", "heals", "fails", "removes the rules");
+  CAPTURE(ending);
+  const auto program = [&ending](sim::Run& run) {
+    run.cluster().create_topic("orders");
+    (void)sim::Producer(run).send("orders", "a");
+    if (ending == "heals") run.heal();
+    if (ending == "removes the rules") run.cluster().remove_rules();
+    run.expect(ending != "fails", "planted");
+  };
+  const std::vector unreached =
+      ending == "removes the rules" ? std::vector<sim::Fault>() : std::vector{refused_send(9)};
+  CHECK(campaign.run_with(program, {refused_send(1), refused_send(9)}).unreached == unreached);
+}
+
+TEST_CASE("A campaign that has no fault to try says so") {
+  sim::Campaign campaign;
+  const auto does_nothing = [](sim::Run&) {};
+  CHECK(campaign.run(does_nothing).report() == "1 run, 0 kinds of failure\n");
+  campaign.cluster.strict = true;
+  CHECK_THROWS_WITH(campaign.run(does_nothing), Catch::Contains("tries no fault"));
+}
+
 TEST_CASE("A strict campaign accepts neither a misspelt fault nor a rule without an action") {
   sim::Campaign campaign;
   campaign.explain = false;
