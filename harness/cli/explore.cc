@@ -111,6 +111,12 @@ Summary introduce(const ExploreArguments& arguments, const explore::Exploration&
   summary.language = arguments.language.empty() ? explore::language_of(command_lines) : arguments.language;
   summary.shard = arguments.shard;
   summary.shards = arguments.shards;
+  if (!arguments.serve_options.empty() && !exploration.uses_first_cluster()) {
+    summary.warnings.push_back(
+        "'" + absl::StrJoin(arguments.serve_options, " ") +
+        "' has no effect, because the test starts its own cluster. Give these options to "
+        "its fixture.");
+  }
   return summary;
 }
 

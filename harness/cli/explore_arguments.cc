@@ -33,8 +33,9 @@ constexpr const char* kExploreExamples =
     "Exit codes: 0 the service survived the faults that were tried; 1 the test fails under a fault; 2 wrong\n"
     "usage; 4 the test, the service or the check fails without faults; 5 records are lost, duplicated or\n"
     "reordered, or wrongly read or committed, or the output of the check differs; 6 the service is stuck;\n"
-    "7 Wavetank itself failed; 8 the command never connects; 9 it never ends; 10 no service was seen at\n"
-    "work; 11 the result is inconclusive; 127 the command cannot be started; 130 interrupted.";
+    "7 Wavetank itself failed; 8 the command never connects; 9 it never ends, or --time is over before\n"
+    "the first fault; 10 no service was seen at work; 11 the result is inconclusive; 127 the command cannot\n"
+    "be started; 130 interrupted.";
 
 void take_shard(const std::string& text, ExploreArguments& out) {
   const std::size_t slash = text.find('/');
@@ -119,7 +120,7 @@ void add_verdict_options(CLI::App& app, ExploreArguments& out) {
 }
 
 void add_cluster_options(CLI::App& app, ExploreArguments& out) {
-  app.option_defaults()->group("Cluster, as for 'wavetank serve'");
+  app.option_defaults()->group("Cluster, unless the test starts its own");
   const auto add = [&app, &out](const std::string& name, const char* placeholder, const char* help) {
     const auto pass_on = [&out, name](const std::vector<std::string>& values) {
       for (const std::string& value : values)

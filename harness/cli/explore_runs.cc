@@ -218,6 +218,7 @@ bool ExploreRuns::perform(explore::Sweep& sweep, const std::string& language) {
   const auto finish = [&](std::size_t run, const explore::Job& job) {
     const Outcome outcome = collect(run, sweep.trial(job));
     ++finished;
+    last_finish_ = Clock::now();
     if (!sweep.finish(job, outcome)) return;
     clear_progress();
     std::fputs(printable_lines(explore::sighting_text(outcome, language)).c_str(), stderr);
@@ -251,10 +252,12 @@ void ExploreRuns::show_progress(const explore::Sweep& sweep, std::size_t finishe
   last_progress_ = now;
   std::optional<std::int64_t> left_s;
   if (finished > 0) {
-    auto left = (now - start) * static_cast<std::int64_t>(sweep.runs_left() + pool_.running()) /
-                static_cast<std::int64_t>(finished);
-    if (arguments_.time_s > 0) left = std::min(left, began_ + seconds(arguments_.time_s) - now);
-    left_s = left / seconds(1);
+    const auto runs_left = static_cast<std::int64_t>(sweep.runs_left() + pool_.running());
+    Clock::time_point end =
+        last_finish_ + (last_finish_ - start) * runs_left / static_cast<std::int64_t>(finished);
+    if (arguments_.time_s > 0) end = std::min(end, began_ + seconds(arguments_.time_s));
+    // A run that outlasts the estimate gives no new one.
+    if (end > now) left_s = (end - now) / seconds(1);
   }
   std::fprintf(stderr, terminal ? "\r\033[K%s" : "%s\n", explore::progress_text(sweep, left_s).c_str());
 }

@@ -58,6 +58,7 @@ class ExploreRuns {
   explore::ClockLog clock_log_{scratch_.path() + "/clocks"};
   const Clock::time_point began_ = Clock::now();
   Clock::time_point last_progress_ = began_;
+  Clock::time_point last_finish_ = began_;
   explore::RunPool pool_;
   std::size_t runs_ = 0;
   DurationNs usual_ns_ = 0;

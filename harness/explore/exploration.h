@@ -52,6 +52,10 @@ class Exploration {
   Summary introduction() const;
   // Those of the client processes, with the test's first.
   const std::vector<std::vector<std::string>>& command_lines() const noexcept { return command_lines_; }
+  // Whether clients have used the first cluster, which is the one that a command finds in its environment.
+  bool uses_first_cluster() const noexcept {
+    return !cluster_numbers_.empty() && cluster_numbers_.front() == 0;
+  }
   // Returns NotFound when a choice names a fault, client or topic that the test does not have.
   StatusOr<std::vector<Trial>> trials() const;
 

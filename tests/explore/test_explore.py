@@ -46,7 +46,8 @@ class Explore(unittest.TestCase):
         self.assertEqual(result["roles"], [
             "service   greeter.py, client rdkafka: reads signups as greeter, writes greetings",
             "test      greets_everybody.py, client rdkafka: writes signups, reads greetings as reader"])
-        self.assertIn("commits a record of signups before it writes that key to greetings", result["warnings"][0])
+        [warning] = result["warnings"]
+        self.assertIn("commits a record of signups before it writes that key to greetings", warning)
         [finding] = result["findings"]
         self.assertEqual((finding["verdict"], finding["topic"], finding["recurrences"]), ("lost", "greetings", 1))
         self.assertIn("(key 'bo')", finding["message"])
@@ -70,6 +71,11 @@ class Explore(unittest.TestCase):
         self.assertEqual((result["warnings"], result["findings"]), ([], []))
         verdicts = {run["fault"].split()[0]: run["verdict"] for run in result["runs"]}
         self.assertEqual(verdicts, {"kill": "passed", "zombie": "redelivered"})
+
+    def test_warns_that_its_cluster_options_miss_a_cluster_that_the_command_starts(self):
+        command = [PROGRAM, "serve", *CLUSTER, "--", *TEST, "corrected"]
+        done = self.explore("--jobs", "2", "--log-kind", "replicated", "--list", "--", *command, code=0)
+        self.assertIn("warning   '--log-kind replicated' has no effect", done.stdout)
 
     def test_restarts_a_service_that_changes_its_folder_and_title(self):
         self.assertIn("greeter.py  is started again", self.kill(*TEST, "buggy", code=5, habit="disguise").stdout)
