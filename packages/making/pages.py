@@ -11,10 +11,14 @@ BLOCK = re.compile(r"^```(\w*)\n(.*?)^```$", re.DOTALL | re.MULTILINE)
 FILE_NAME = re.compile(r"(?:#|//|<!--) ([\w./-]+\.\w+)(?: -->)?\n")
 
 
-def script_of(page: pathlib.Path) -> str:
-    """Returns the bash script of a page. Raises ValueError for a block that is neither a command nor a file."""
+def script_of(page: pathlib.Path, section: str = "") -> str:
+    """Returns the bash script of a page, or of its section with that heading.
+
+    Raises ValueError for a block that is neither a command nor a file."""
+    whole = page.read_text()
+    part = whole.partition(f"\n## {section}\n")[2].partition("\n## ")[0] if section else whole
     steps = []
-    for language, text in BLOCK.findall(page.read_text()):
+    for language, text in BLOCK.findall(part):
         if language == "sh":
             # ./dev works on the checkout, and it is what runs this script.
             steps += [line for line in text.splitlines() if not line.startswith("./dev ")]

@@ -5,6 +5,7 @@ import subprocess
 import sys
 
 from . import wasm
+from .pages import script_of
 from .place import CheckFailed, examples, missing, run
 
 
@@ -38,6 +39,15 @@ def check_failure(folder):
             raise CheckFailed(f"without idempotence, the first test does not print {expected!r}:\n{output}")
 
 
+def check_exploration(place, path):
+    """The first exploration finds the loss that its page shows. All of its faults would take minutes."""
+    script = script_of(place.root / "docs/explore.md", "A first exploration")
+    output = run("bash", "-c", 'bash -c "$0"; test $? = 5', script, folder=place.empty("exploration"), PATH=path,
+                 WAVETANK_EXPLORE_OPTIONS="--repeats 0 --only 'kill before Produce invoices by billing #1'")
+    if "LOST      invoices lacks 'invoice for tea'" not in output:
+        raise CheckFailed(f"the first exploration does not report the lost invoice:\n{output}")
+
+
 def check_other_systems(place, folder):
     """pip accepts the wheel on the systems that have no native program."""
     wheel = next(place.dist.glob(f"wavetank-{place.version}-*.whl"))
@@ -56,6 +66,7 @@ def check(place):
         (folder / "tests/test_wasm.py").unlink()
     (folder / "tests/test_package_readme.py").write_text(examples(place.sources / "python/README.md", "python")[0])
     path = f"{folder / '.venv/bin'}:{os.environ['PATH']}"
+    check_exploration(place, path)
     run(folder / ".venv/bin/pytest", "-q", "tests", folder=folder, PATH=path)
     if place.module:
         run(folder / ".venv/bin/pytest", "-q", "tests", "--ignore=tests/test_exploring.py", "--ignore=tests/test_on_ray.py",
