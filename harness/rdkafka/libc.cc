@@ -2,6 +2,7 @@
 // these definitions first. They act on virtual time on the thread of a run, and pass every other call on.
 #include <dlfcn.h>
 #include <pthread.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <unistd.h>
 
@@ -25,6 +26,10 @@ template <class Function>
 Function* next_definition(const char* name) {
   return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
 }
+
+// AddressSanitizer reads the clock while its allocator is locked, and dlsym uses that allocator. So the
+// lookup cannot wait for the first call. The pointer is null until this library has been initialised.
+const auto next_clock_gettime = next_definition<int(clockid_t, timespec*)>("clock_gettime");
 
 bool is_wall_clock(clockid_t clock) {
   return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
@@ -72,8 +77,8 @@ extern "C" {
 int clock_gettime(clockid_t clock, timespec* time) noexcept {
   ClientPort* const port = port_for(clock);
   if (port == nullptr) {
-    static const auto next = next_definition<int(clockid_t, timespec*)>("clock_gettime");
-    return next(clock, time);
+    return next_clock_gettime != nullptr ? next_clock_gettime(clock, time)
+                                         : static_cast<int>(::syscall(SYS_clock_gettime, clock, time));
   }
   const wt::TimeNs now_ns = read_clock(*port, clock);
   *time = {now_ns / wt::kSecond_ns, now_ns % wt::kSecond_ns};
