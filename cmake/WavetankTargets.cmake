@@ -48,6 +48,9 @@ endfunction()
 # The Catch2 program <tier>_tests from the folders below tests/<tier>, all unless named, and a test <tier>.<folder> for each.
 function(wt_tests tier)
   cmake_parse_arguments(A "" "TIMEOUT" "FOLDERS;DEPS;LINK" ${ARGN})
+  if(WT_SANITIZE)  # Tests that run whole clusters then take up to ten times as long.
+    math(EXPR A_TIMEOUT "3 * ${A_TIMEOUT}")
+  endif()
   set(home ${wavetank_SOURCE_DIR}/tests/${tier})
   if(NOT A_FOLDERS)
     file(GLOB A_FOLDERS RELATIVE ${home} CONFIGURE_DEPENDS ${home}/*)
