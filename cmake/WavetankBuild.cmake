@@ -57,8 +57,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # Sources of a group count as headers here, which should not use unnamed namespaces in types that others see.
     add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wno-subobject-linkage>)
   endif()
-  # Collecting garbage while there is memory costs g++ a seventh of its time.
-  add_compile_options("SHELL:--param ggc-min-expand=1000" "SHELL:--param ggc-min-heapsize=1500000")
+  # Collecting garbage often costs g++ a seventh of its time. It collects when its heap has grown by the percentage
+  # beyond the larger of this size, in KiB, and what the last collection left.
+  add_compile_options("SHELL:--param ggc-min-expand=30" "SHELL:--param ggc-min-heapsize=800000")
 else()
   add_compile_options("SHELL:-Xclang -fno-pch-timestamp" -Wno-missing-braces -Wno-unused-command-line-argument
                       $<$<COMPILE_LANGUAGE:CXX>:-Wno-mismatched-tags>)

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Says which sources are compiled together as one unit, so that a build from nothing reads each header less often.
 
-  groups.py SOURCES GROUPS     SOURCES has a line for each source: target, tab, absolute path
+  groups.py SOURCES GROUPS [--sanitized]
+                               SOURCES has a line for each source: target, tab, absolute path
                                GROUPS gets a line for each source: target, number of the group (0: alone), path;
                                the folder groups beside it gets what is compiled: target_number.cc
   groups.py --compile COMMAND  runs a compiler; a group that cannot be compiled as one unit is no error
@@ -22,6 +23,7 @@ import zlib
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 MAX_BYTES = 450_000  # of source text; what fits takes less than the limit of a unit, see tests/source/compile_times.py
+SANITIZED_MAX_BYTES = 225_000  # Instrumented code takes the compiler twice the memory, and a job has 2 GB.
 CHANGED_AT_MOST = 40  # with more changed sources, new groups cost less than so many units alone
 
 _ALONE = re.compile(r"(?m)^// slow-unit-ok: ")  # heavy headers in one place
@@ -172,8 +174,8 @@ class Group:
                 yield name
         yield from (name for name in source.fixed if meets_any(source, name, self.headers - source.headers))
 
-    def takes(self, source):
-        return self.size_bytes + source.counted_bytes <= MAX_BYTES and not any(self.clashes(source))
+    def takes(self, source, max_bytes: int):
+        return self.size_bytes + source.counted_bytes <= max_bytes and not any(self.clashes(source))
 
     def add(self, path, source):
         self.paths.append(path)
@@ -200,7 +202,7 @@ def unit(paths):
     return "\n".join(lines) + "\n"
 
 
-def grouped(paths):
+def grouped(paths, max_bytes: int = MAX_BYTES):
     """Path → number of its group, from 1; 0 for one that is compiled alone."""
     groups, numbers = [], {}
     for path in paths:
@@ -208,7 +210,7 @@ def grouped(paths):
         source = Text.of(path)
         if _ALONE.search(source.text):
             continue
-        home = next((group for group in groups if group.takes(source)), None)
+        home = next((group for group in groups if group.takes(source, max_bytes)), None)
         if home is None:
             home = Group()
             groups.append(home)
@@ -244,7 +246,7 @@ def write(path, text):
             file.write(text)
 
 
-def main(sources_path, groups_path):
+def main(sources_path, groups_path, max_bytes: int = MAX_BYTES):
     sources = read_rows(sources_path)
     targets = kept(groups_path, sources)
     units = os.path.join(os.path.dirname(groups_path), "groups")
@@ -252,7 +254,7 @@ def main(sources_path, groups_path):
     rows = []
     for target in sorted({target for target, _ in sources}):
         paths = [path for of, path in sources if of == target]
-        numbers = targets.get(target) or grouped(paths)
+        numbers = targets.get(target) or grouped(paths, max_bytes)
         rows += [f"{target}\t{numbers.get(path, 0)}\t{path}\n" for path in paths]
         for number in set(numbers.values()) - {0}:
             members = [path for path in paths if numbers.get(path) == number]
@@ -300,4 +302,4 @@ def run_compiler(command):
 if __name__ == "__main__":
     if sys.argv[1] == "--compile":
         sys.exit(run_compiler(sys.argv[2:]))
-    main(*sys.argv[1:])
+    main(sys.argv[1], sys.argv[2], SANITIZED_MAX_BYTES if sys.argv[3:] == ["--sanitized"] else MAX_BYTES)

@@ -54,9 +54,10 @@ def write(path, text, changed_s=0):
     os.utime(path, (changed_s, changed_s))
 
 
-def rows_of(folder, *names):
+def rows_of(folder, *names, options=()):
     write(os.path.join(folder, "sources"), "".join(f"t\t{os.path.join(folder, name)}\n" for name in names))
-    groups.main(os.path.join(folder, "sources"), os.path.join(folder, "groups.txt"))
+    files = [os.path.join(folder, name) for name in ("sources", "groups.txt")]
+    subprocess.run([sys.executable, "-B", groups.__file__, *files, *options], check=True)
     with open(os.path.join(folder, "groups.txt"), encoding="utf-8") as file:
         return [int(line.split("\t")[1]) for line in file]
 
@@ -97,6 +98,13 @@ def main():
         then = rows_of(folder, "a", "b", "c")
         if (first, then) != ([1, 1, 1], [1, 0, 1]):
             failures.append(f"a source that changed leaves its group: {first}, then {then}")
+    for options, expected in ((), [1, 1, 1, 1]), (["--sanitized"], [1, 1, 2, 2]):
+        with tempfile.TemporaryDirectory() as folder:
+            for name in "abcd":
+                write(os.path.join(folder, name), "int f();\n" * 11_000)
+            found = rows_of(folder, *"abcd", options=options)
+            if found != expected:
+                failures.append(f"four sources of 99 kB with {options}: {found}")
     clash = compiled("static int s = 1;\nint f() { return s; }\n", "static int s = 2;\nint g() { return s; }\n")
     if clash != (["f()", "g()", "s", "s"], True):
         failures.append(f"sources that clash are compiled alone, and joined: {clash}")
