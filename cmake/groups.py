@@ -174,7 +174,7 @@ class Group:
                 yield name
         yield from (name for name in source.fixed if meets_any(source, name, self.headers - source.headers))
 
-    def takes(self, source, max_bytes: int):
+    def takes(self, source, max_bytes: int = MAX_BYTES):
         return self.size_bytes + source.counted_bytes <= max_bytes and not any(self.clashes(source))
 
     def add(self, path, source):
