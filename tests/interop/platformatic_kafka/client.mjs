@@ -69,6 +69,7 @@ class Member {
   constructor() {
     this.progress = new Progress(flags, (positions) => this.commit(positions))
     this.restarting = false
+    this.started = new Promise((resolve) => { this.noteStarted = resolve })
   }
 
   held() {
@@ -84,6 +85,7 @@ class Member {
       if (consumer === this.consumer && !String(error).includes('FENCED')) this.startAgain(error)
     })
     await this.read(consumer)
+    this.noteStarted()
   }
 
   noteAssignment(consumer) {
@@ -142,8 +144,9 @@ class Member {
   }
 
   async run() {
-    // The coordinator may die before this consumer has joined.
-    await this.start().catch((error) => this.startAgain(error))
+    // The coordinator may die before this consumer has joined. The first start then fails or never ends.
+    this.start().catch((error) => this.startAgain(error))
+    await this.started
     // Under the consumer protocol no event tells what changes.
     if (flags.protocol === 'consumer') setInterval(() => this.noteAssignment(this.consumer), 10).unref()
     await this.progress.untilEnded()
