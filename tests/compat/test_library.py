@@ -24,7 +24,9 @@ class Library(unittest.TestCase):
     maxDiff = None
 
     def test_no_exported_symbol_is_gone(self):
-        symbols = {line.split(" ", 2)[2] for line in output_of("nm", "-DC", "--defined-only", LIBRARY).splitlines()}
+        rows = [line.split(" ", 2) for line in output_of("nm", "-DC", "--defined-only", LIBRARY).splitlines()]
+        # A weak function is a template that this build has not inlined. Programs have their own copy.
+        symbols = {name for _, kind, name in rows if kind != "W"}
         self.assertEqual(gone("symbols", symbols), [])
 
     @unittest.skipUnless(platform.machine() == "x86_64", "the layouts are those of x86-64")

@@ -36,6 +36,8 @@ CALLS = [
                    "addresses", "losses", "quorum", "registry", "storage", "warnings"]),
     ("GET /v1/topics/{name}/partitions/{n}/storage", "/topics/orders/partitions/0/storage", None),
     ("GET /v1/topics/{name}/subscriptions/{subscription}", "/topics/orders/subscriptions/s", None),
+    ("POST /v1/dump", "/dump", {}),
+    ("POST /v1/load", "/load", {"data": '{"topic": "loaded", "partition": 0, "offset": 0, "payload": "1"}'}),
     ("POST /v1/advance", "/advance", {"ms": 1}),
     ("GET an unknown topic", "/topics/nothing", None),
 ]

@@ -6,6 +6,7 @@ import pathlib
 import re
 import tempfile
 import unittest
+import urllib.parse
 
 from released import HERE, serve, wavetank
 
@@ -148,6 +149,16 @@ class OtherFiles(Scratch):
                 lines = list(map(json.loads, cluster.call("POST", "/v1/dump", {})[1]["data"].splitlines()))
                 written = list(map(json.loads, file.read_text(encoding="utf-8").splitlines()))
                 self.assertEqual(known_part(lines[1:], written[1:]), written[1:])
+
+    def test_loads_have_their_counts_and_values(self):
+        for file in stored("loads/*.jsonl"):
+            facts = facts_of(file)
+            with self.subTest(file.name), serve("--set", "log.retention.ms=-1") as cluster:
+                status, loaded = cluster.call("POST", "/v1/load", {"data_base64": base64.b64encode(file.read_bytes()).decode()})
+                self.assertEqual((status, known_part(loaded, facts["load"])), (200, facts["load"]))
+                for topic, values in facts["decoded"].items():
+                    records = cluster.call("GET", f"/v1/topics/{urllib.parse.quote(topic, safe='')}/records")[1]["records"]
+                    self.assertEqual([record["value_json"] for record in records], values)
 
     def test_newer_formats_are_rejected_as_such(self):
         recording = stored("recordings/*.wtj")[0].read_bytes()
