@@ -27,7 +27,7 @@ func command() ([]string, error) {
 		return nil, fmt.Errorf("WAVETANK_ENGINE is '%s'; set it to native or wasm", engine)
 	}
 	if engine != "wasm" {
-		if program, err := Program(); engine == "native" || !errors.Is(err, errNoProgram) {
+		if program, err := Program(); engine == "native" || !needsModule() {
 			return []string{program}, err
 		}
 	}
@@ -41,6 +41,16 @@ func command() ([]string, error) {
 	}
 	return []string{node, filepath.Join(folder, "main.js")}, nil
 }
+
+// needsModule reports whether the native program is missing or cannot start, as on Alpine or with an old glibc.
+var needsModule = sync.OnceValue(func() bool {
+	program, err := ownProgram()
+	if _, absent := fs.Stat(engineFiles, "engine/wasm.zip"); absent != nil {
+		// Without a fallback, the program's own failure says most.
+		return errors.Is(err, errNoProgram)
+	}
+	return err != nil || exec.Command(program, "version").Run() != nil
+})
 
 // wasmFolder unpacks into the user's cache. Without one it takes a new temporary folder, which no other user can have
 // prepared.

@@ -1,5 +1,6 @@
 """The Go module, with the program in it: a folder that `go mod edit -replace` can point to."""
 import gzip
+import re
 import shutil
 
 from . import wasm
@@ -11,7 +12,10 @@ def missing_to_make():
 
 
 def missing_to_check():
-    return missing("go")
+    # The client of the trial needs this version, and Debian 12 has 1.19.
+    if missing("go") or int(re.search(r"go1\.(\d+)", run("go", "version"))[1]) < 24:
+        return "Go 1.24 or later"
+    return None
 
 
 def make(place):
@@ -33,3 +37,7 @@ def check(place):
     run("go", "test", "-count=1", "./tests/...", folder=folder)
     if place.module:
         run("go", "test", "-count=1", "-skip", "Explor", "./tests/...", folder=folder, WAVETANK_ENGINE="wasm")
+        module = shutil.copytree(place.dist / "go/wavetank", place.empty("go-unstartable") / "wavetank")
+        (module / "program.gz").write_bytes(gzip.compress(wasm.unstartable_program(place), 1))
+        run("go", "mod", "edit", f"-replace=wavetank={module}", folder=folder)
+        run("go", "test", "-count=1", ".", folder=folder)

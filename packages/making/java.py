@@ -53,3 +53,8 @@ def check(place):
     maven(*words, folder=folder)
     if place.module:
         maven(*words, "-Dtest=!ExploreTest*", folder=folder, WAVETANK_ENGINE="wasm")
+        # The tests' resources come before the artifact on the class path.
+        program = folder / f"src/test/resources/wavetank/program/linux-{place.architecture.java}"
+        program.parent.mkdir(parents=True)
+        program.write_bytes(wasm.unstartable_program(place))
+        maven(*words, "-Dtest=DataTest", folder=folder)

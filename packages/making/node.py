@@ -47,3 +47,5 @@ def check(place):
         tests = [path for path in sorted((folder / "test").glob("*.test.js")) if path.name != "explore.test.js"]
         run("node", "--test", *tests, folder=folder, WAVETANK_ENGINE="wasm",
             PATH=f"{folder / 'node_modules/.bin'}:{os.environ['PATH']}")
+        (folder / "node_modules/wavetank/bin/wavetank").write_bytes(wasm.unstartable_program(place))
+        run("node", "--test", "test/data.test.js", folder=folder)

@@ -49,11 +49,13 @@ def check_exploration(place, path):
 
 
 def check_other_systems(place, folder):
-    """pip accepts the wheel on the systems that have no native program."""
+    """pip accepts the wheel on the systems that have no native program exactly if it has the module."""
     wheel = next(place.dist.glob(f"wavetank-{place.version}-*.whl"))
-    for platform in ("macosx_14_0_arm64", "win_amd64"):
-        run(folder / ".venv/bin/pip", "download", "--no-index", "--no-deps", "--platform", platform, "--dest",
-            place.empty("other-system"), wheel)
+    for platform in ("macosx_14_0_arm64", "win_amd64", "musllinux_1_2_x86_64", "manylinux2014_aarch64"):
+        done = subprocess.run([folder / ".venv/bin/pip", "download", "--no-index", "--no-deps", "--platform", platform,
+                               "--dest", place.empty("other-system"), wheel], capture_output=True, text=True)
+        if (done.returncode == 0) != bool(place.module):
+            raise CheckFailed(f"pip {'refuses' if place.module else 'accepts'} the wheel for {platform}\n{done.stderr}")
 
 
 def check(place):
@@ -71,3 +73,5 @@ def check(place):
     if place.module:
         run(folder / ".venv/bin/pytest", "-q", "tests", "--ignore=tests/test_exploring.py", "--ignore=tests/test_on_ray.py",
             folder=folder, PATH=path, WAVETANK_ENGINE="wasm")
+        next(folder.glob(".venv/lib/*/site-packages/wavetank/bin/wavetank")).write_bytes(wasm.unstartable_program(place))
+        run(folder / ".venv/bin/pytest", "-q", "tests/test_data.py", folder=folder, PATH=path)

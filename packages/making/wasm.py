@@ -41,6 +41,14 @@ def write_archive(place: Place, target: pathlib.Path) -> None:
             archive.writestr(zipfile.ZipInfo(path.name, DATE), path.read_bytes(), zipfile.ZIP_DEFLATED)
 
 
+def unstartable_program(place: Place) -> bytes:
+    """Returns the native program as it is for a machine whose glibc is too old, to try the fallback to the module."""
+    program: bytes = (place.unpacked / "wavetank").read_bytes()
+    if b"GLIBC_2.34" not in program:
+        raise CheckFailed("the program no longer needs glibc 2.34, which the trial of the fallback replaces")
+    return program.replace(b"GLIBC_2.34", b"GLIBC_9.99")
+
+
 def notices(place: Place) -> str:
     sources = place.module.parents[2] / "wasm-sources"
     cache = (place.module.parents[1] / "CMakeCache.txt").read_text()
@@ -88,5 +96,6 @@ def check(place: Place) -> None:
     tests = place.root / "tests/wasm"
     native = place.reference or place.program
     run(sys.executable, "-B", tests / "test_replay.py", folder_of(place), native, limit=3000)
+    run(place.root / "dev", "smoke", folder_of(place))
     run("node", "--test", tests / "host.test.mjs", WT_WASM=folder_of(place), WT_NATIVE=native, limit=3000)
     run(sys.executable, "-B", tests / "test_playground.py", place.dist / "playground.html", native)

@@ -1,5 +1,6 @@
 // Chooses between the native program and the WebAssembly module.
 'use strict';
+const {spawnSync} = require('node:child_process');
 const {closeSync, existsSync, openSync, readSync} = require('node:fs');
 const {join} = require('node:path');
 
@@ -22,9 +23,22 @@ function hasNativeProgram() {
   return machine.readUInt16LE() === processor.machine;
 }
 
+/** @type {boolean | undefined} */
+let starts;
+
+// Only a start shows whether the machine's C library is new enough.
+function nativeProgramStarts() {
+  starts ??= spawnSync(NATIVE, ['version'], {stdio: 'ignore'}).status === 0;
+  return starts;
+}
+
+function hasModule() {
+  return existsSync(join(__dirname, 'wasm', 'wavetank.wasm'));
+}
+
 /** Throws an error with advice unless the package has the module. */
 function checkModule() {
-  if (existsSync(join(__dirname, 'wasm', 'wavetank.wasm'))) return;
+  if (hasModule()) return;
   throw new Error(`This package has no program for this machine, and was made without the WebAssembly module. ${ATTACH_INSTEAD}`);
 }
 
@@ -37,7 +51,8 @@ function nativeProgram() {
   const {WAVETANK_PROGRAM: named, WAVETANK_ENGINE: engine} = process.env;
   if (named) return named;
   if (engine && engine !== 'native' && engine !== 'wasm') throw new Error(`WAVETANK_ENGINE is '${engine}'; set it to native or wasm.`);
-  if (engine !== 'wasm' && hasNativeProgram()) return NATIVE;
+  // Without a fallback, the program's own failure says most.
+  if (engine !== 'wasm' && hasNativeProgram() && (engine === 'native' || !hasModule() || nativeProgramStarts())) return NATIVE;
   if (engine === 'native') throw new Error(`This package has no native program for this machine. ${ATTACH_INSTEAD}`);
   checkModule();
   return undefined;

@@ -4,6 +4,7 @@ from __future__ import annotations
 import base64
 import contextlib
 import datetime
+import functools
 import http.client
 import json
 import os
@@ -56,18 +57,29 @@ def program() -> str:
 _ATTACH_INSTEAD = "Start the container image and set WAVETANK_ATTACH to its control address."
 
 
+@functools.lru_cache(maxsize=None)
+def _starts(path: str) -> bool:
+    """Returns whether this machine has the program's processor and C library."""
+    try:
+        return subprocess.run([path, "version"], stdin=subprocess.DEVNULL, capture_output=True).returncode == 0
+    except OSError:
+        return False
+
+
 def program_command() -> list[str]:
-    """Returns the words that start the native program or, where there is none, Node with the WebAssembly module."""
+    """Returns the words that start the native program or, where it cannot start, Node with the WebAssembly module."""
     engine = os.environ.get("WAVETANK_ENGINE")
     if os.environ.get("WAVETANK_PROGRAM"):
         return [program()]
     if engine and engine not in ("native", "wasm"):
         raise WavetankError("not_started", f"WAVETANK_ENGINE is '{engine}'; set it to native or wasm.")
+    host = os.path.join(os.path.dirname(os.path.abspath(__file__)), "wasm", "main.js")
     if engine != "wasm" and sys.platform == "linux" and os.path.exists(program()):
-        return [program()]
+        # Without a fallback, the program's own failure says most.
+        if engine == "native" or not os.path.exists(host) or _starts(program()):
+            return [program()]
     if engine == "native":
         raise WavetankError("not_started", f"This package has no native program for this machine. {_ATTACH_INSTEAD}")
-    host = os.path.join(os.path.dirname(os.path.abspath(__file__)), "wasm", "main.js")
     if not os.path.exists(host):
         raise WavetankError("not_started", "This package has no program for this machine, and was made without the "
                                            f"WebAssembly module. {_ATTACH_INSTEAD}")

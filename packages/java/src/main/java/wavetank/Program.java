@@ -15,6 +15,7 @@ import java.util.Locale;
 final class Program {
   private static final String ATTACH_INSTEAD = "Start the container image and set WAVETANK_ATTACH to its control address.";
   private static Path unpacked;
+  private static Boolean starts;
 
   private Program() {}
 
@@ -27,16 +28,30 @@ final class Program {
       throw new WavetankException("not_started", "WAVETANK_ENGINE is '" + engine + "'; set it to native or wasm.");
     String platform = (System.getProperty("os.name") + "-" + System.getProperty("os.arch")).toLowerCase(Locale.ROOT);
     URL program = engine.equals("wasm") ? null : Program.class.getResource("program/" + platform);
-    if (program != null) {
+    URL archive = Program.class.getResource("program/wasm.zip");
+    // Without a fallback, the program's own failure says most.
+    if (program != null && (engine.equals("native") || archive == null || starts(program))) {
       if (unpacked == null) unpacked = unpack(program);
       return List.of(unpacked.toString());
     }
     if (engine.equals("native"))
       throw new WavetankException("not_started", "There is no native program for " + platform + ". " + ATTACH_INSTEAD);
-    URL archive = Program.class.getResource("program/wasm.zip");
     if (archive == null) throw new WavetankException("not_started", "There is no program for " + platform
         + ", and this artifact was made without the WebAssembly module. " + ATTACH_INSTEAD);
     return WasmHost.command(archive);
+  }
+
+  /** Returns whether this machine can run the program, which Alpine and an old glibc cannot. */
+  private static boolean starts(URL program) {
+    if (starts != null) return starts;
+    try {
+      unpacked = unpack(program);
+      starts = new ProcessBuilder(unpacked.toString(), "version").redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().onExit().join().exitValue() == 0;
+    } catch (IOException | UncheckedIOException error) {
+      starts = false;
+    }
+    return starts;
   }
 
   /** Tries a second folder, because hardened machines mount the temporary one with noexec. */
