@@ -4,6 +4,7 @@ include_guard()
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_UNITY_BUILD OFF)  # wt_unity_build names the targets that are fit for it.
 if(EMSCRIPTEN)
   add_compile_options(-fwasm-exceptions)
 else()
@@ -27,7 +28,7 @@ endif()
 set(WT_HOT_SOURCES "")
 set(WT_HOT_OPTIMISATION -O1)
 if(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-  # g++ stops inlining when a unit has grown by 40%, which a group of sources soon has.
+  # g++ stops inlining when a unit has grown by 40%, which a batch of sources soon has.
   set(WT_HOT_OPTIMISATION -O3 --param=inline-unit-growth=200)
 endif()
 if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE MATCHES "^(Dev|Release)$" AND WT_OPTIMISE_HOT)
@@ -53,8 +54,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
                       -Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread)
   # At -O2 it also takes the second release of a counted reference for a use after free.
   add_compile_options($<$<CONFIG:Release>:-Wno-use-after-free>)
-  if(WT_GROUPED)
-    # Sources of a group count as headers here, which should not use unnamed namespaces in types that others see.
+  if(WT_UNITY_BUILD)
+    # Sources of a batch count as headers here, which should not use unnamed namespaces in types that others see.
     add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wno-subobject-linkage>)
   endif()
   # Collecting garbage often costs g++ a seventh of its time. It collects when its heap has grown by the percentage
@@ -64,7 +65,7 @@ else()
   add_compile_options("SHELL:-Xclang -fno-pch-timestamp" -Wno-missing-braces -Wno-unused-command-line-argument
                       $<$<COMPILE_LANGUAGE:CXX>:-Wno-mismatched-tags>)
   if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 18)
-    # Later versions name some of Abseil's templates differently from g++ 12, which has built Debian's library.
+    # Later versions name some of Abseil's templates differently from g++, which has built the distribution's library.
     add_compile_options(-fclang-abi-compat=17)
     # libstdc++ 12 calls a deprecated function in std::stable_sort, and these versions blame the caller.
     add_compile_options(-Wno-deprecated-declarations)
@@ -76,19 +77,14 @@ endif()
 if(WT_SANITIZE)
   add_compile_options(-fsanitize=${WT_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer -g1)
   add_link_options(-fsanitize=${WT_SANITIZE})
-  add_compile_definitions(WT_SANITIZED=1)
-  # AddressSanitizer reports what these find as well, and they cost a fifth of the build.
-  add_compile_options(-fno-sanitize=null,object-size,vptr)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  add_compile_definitions(WT_SANITIZED=1 _GLIBCXX_ASSERTIONS)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
     # clang 14 cannot assemble coroutines in comdat sections with this check.
     add_compile_options(-fno-sanitize=function)
-    # Nobody asks for this check, which is off at run time, and every function pays for it.
-    add_compile_options(-fsanitize-address-use-after-return=never
-                        -fsanitize-ignorelist=${wavetank_SOURCE_DIR}/cmake/sanitizers.txt)
   endif()
 else()
-  # Abseil and Boost check themselves in the sanitizer build only. Our invariants are on in every one.
-  add_compile_definitions(NDEBUG)
+  # Abseil and Boost check themselves under sanitizers and in a Debug build. Our invariants are on in every build.
+  add_compile_definitions($<$<NOT:$<CONFIG:Debug>>:NDEBUG>)
   add_compile_options(-ffunction-sections)  # for the order below
 endif()
 # lld links in a quarter of the time. g++ looks for it under its plain name, which Debian keeps in LLVM's folder.
@@ -124,12 +120,6 @@ if(WT_CCACHE AND PROJECT_IS_TOP_LEVEL AND NOT EMSCRIPTEN AND NOT DEFINED CMAKE_C
   set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
       CCACHE_DEPEND=1 CCACHE_INODECACHE=1 CCACHE_BASEDIR=${wavetank_SOURCE_DIR} ${WT_CCACHE})
-endif()
-if(WT_GROUPED)
-  find_package(Python3 COMPONENTS Interpreter REQUIRED)
-  # The interpreter itself: it may stand behind a script that picks one, which would be run for each source.
-  execute_process(COMMAND ${Python3_EXECUTABLE} -c "import sys; print(sys.executable, end='')" OUTPUT_VARIABLE python)
-  list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER ${python} -ISB ${wavetank_SOURCE_DIR}/cmake/groups.py --compile)
 endif()
 
 # wt_precompiled_header(name header [option…]): targets take it over with REUSE_FROM, and need the same options.

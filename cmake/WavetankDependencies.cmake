@@ -17,8 +17,10 @@ macro(wt_need found package)
 endmacro()
 
 find_package(Threads REQUIRED)
-find_package(absl QUIET)
-wt_need(absl_FOUND libabsl-dev)
+if(NOT TARGET absl::statusor)  # The including project may build an Abseil of its own.
+  find_package(absl QUIET)
+  wt_need(absl_FOUND libabsl-dev)
+endif()
 find_package(OpenSSL 3 QUIET)
 wt_need(OpenSSL_FOUND libssl-dev)
 find_package(Boost 1.81 QUIET)
@@ -27,8 +29,12 @@ find_package(ZLIB QUIET)
 wt_need(ZLIB_FOUND zlib1g-dev)
 find_library(WT_SNAPPY snappy)  # Its CMake package has absolute paths, which do not work in a sysroot.
 wt_need(WT_SNAPPY libsnappy-dev)
+find_path(WT_SNAPPY_INCLUDE snappy.h)
+wt_need(WT_SNAPPY_INCLUDE libsnappy-dev)
 find_library(WT_RE2 re2)  # Its pkg-config file asks for -pthread, which the precompiled header lacks.
 wt_need(WT_RE2 libre2-dev)
+find_path(WT_RE2_INCLUDE re2/re2.h)
+wt_need(WT_RE2_INCLUDE libre2-dev)
 find_package(PkgConfig QUIET)
 wt_need(PKG_CONFIG_FOUND pkg-config)
 foreach(library zstd lz4 xxhash)
@@ -47,9 +53,20 @@ if(WT_PROGRAM)
   wt_need(Protobuf_PROTOC_EXECUTABLE protobuf-compiler)
 endif()
 
+if(WT_TESTS)
+  find_package(Catch2 QUIET)
+  wt_need(Catch2_FOUND catch2)
+  find_package(rapidcheck QUIET)
+  wt_need(rapidcheck_FOUND librapidcheck-dev)
+endif()
+
 if(wt_missing)
+  list(REMOVE_DUPLICATES wt_missing)
   list(JOIN wt_missing " " wt_missing)
   message(FATAL_ERROR "Wavetank needs packages that are not installed. On Debian 12, install them with:\n"
                       "  sudo apt-get install ${wt_missing}\n"
                       "On another distribution, install their equivalents.")
 endif()
+
+# The precompiled headers read these too, so all targets get the same folders.
+include_directories(SYSTEM ${Boost_INCLUDE_DIRS} ${WT_SNAPPY_INCLUDE} ${WT_RE2_INCLUDE})

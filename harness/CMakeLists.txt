@@ -15,6 +15,9 @@ if(EMSCRIPTEN)
   return()
 endif()
 
+# Beast and Protobuf's reflection would take a batch over its share of memory.
+set_source_files_properties(http/http_server.cc scenario/schema.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
 wt_library(embed FOLDERS system gateway config session explore http api DEPS session_core cluster
            LINK Threads::Threads OpenSSL::SSL)
 target_include_directories(wt_embed PUBLIC ${wavetank_SOURCE_DIR}/include)
@@ -45,8 +48,9 @@ wt_precompile(wavetank)
 target_link_libraries(wavetank PRIVATE wt_tools wt_small_objects)
 wt_install_program(wavetank)
 
-# The same program and library for other machines (cmake/link_portable.py). `./dev package` asks for them.
-if(NOT WT_SANITIZE)
+# The same program and library for other machines (packages/making/link_portable.py). `./dev package` asks for them.
+find_package(Python3 COMPONENTS Interpreter QUIET)
+if(Python3_FOUND AND NOT WT_SANITIZE)
   add_executable(wavetank_portable EXCLUDE_FROM_ALL cli/program/main.cc cli/program/portable/stand_ins.cc)
   wt_precompile(wavetank_portable)
   target_link_libraries(wavetank_portable PRIVATE wt_tools wt_small_objects)
@@ -60,11 +64,10 @@ if(NOT WT_SANITIZE)
     LIBRARY_OUTPUT_DIRECTORY portable INSTALL_RPATH "$ORIGIN/wavetank" BUILD_WITH_INSTALL_RPATH ON)
   wt_install_public(wavetank_portable_library wavetank_portable EXCLUDE_FROM_ALL)
 
-  find_package(Python3 COMPONENTS Interpreter REQUIRED)
   set_property(TARGET wavetank_portable wavetank_portable_library APPEND PROPERTY
-               LINK_DEPENDS ${wavetank_SOURCE_DIR}/cmake/link_portable.py)
+               LINK_DEPENDS ${wavetank_SOURCE_DIR}/packages/making/link_portable.py)
   set_target_properties(wavetank_portable wavetank_portable_library PROPERTIES
-    RULE_LAUNCH_LINK "${Python3_EXECUTABLE} -B ${wavetank_SOURCE_DIR}/cmake/link_portable.py")
+    RULE_LAUNCH_LINK "${Python3_EXECUTABLE} -B ${wavetank_SOURCE_DIR}/packages/making/link_portable.py")
 endif()
 if(SKBUILD)
   wt_install_in_wheel(wavetank_portable)

@@ -6,8 +6,8 @@
 
 The program and the library are the portable ones, the library as an install tree. With the WebAssembly
 module, the packages of the languages contain it and run their tests on it too. With --check each package is
-installed by its ordinary client from dist/ and runs its tests; the last line counts them. A language whose tools
-are not here is skipped. That is a failure if its package was named and could not be made, or with CI=true."""
+installed by its ordinary client from dist/ and runs its tests; the last line counts them. A package that cannot be
+made is a failure. A trial whose tools are not here is skipped, which is a failure with CI=true."""
 import argparse
 import os
 import pathlib
@@ -52,7 +52,7 @@ def attempt(kind, what, work, place):
     return "passed"
 
 
-def treat(kind, module, place, and_check, is_named):
+def treat(kind, module, place, and_check):
     """Makes one package, and tries it where that is wanted."""
     steps = [("made", module.missing_to_make, module.make)]
     if and_check and place.architecture.is_foreign and kind not in EMULATED:
@@ -62,7 +62,7 @@ def treat(kind, module, place, and_check, is_named):
     for what, missing_tool, work in steps:
         tool = missing_tool()
         outcome = skip(kind, f"not {what}, there is no {tool} here") if tool else attempt(kind, what, work, place)
-        if outcome == "skipped" and what == "made" and is_named:
+        if outcome == "skipped" and what == "made":
             return "failed"
         if outcome != "passed":
             return outcome
@@ -96,7 +96,7 @@ def main():
     if "program" not in wanted and arguments.program:
         program.make(place)
     for kind in wanted:
-        counts[treat(kind, KINDS[kind], place, arguments.check, kind in arguments.kinds)] += 1
+        counts[treat(kind, KINDS[kind], place, arguments.check)] += 1
     if arguments.check:
         print("{passed} passed, {failed} failed, {skipped} skipped".format(**counts))
     sys.exit(1 if counts["failed"] else 0)

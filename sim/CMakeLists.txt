@@ -3,13 +3,14 @@ set(crypto LINK OpenSSL::Crypto)
 if(EMSCRIPTEN)
   set(crypto EXCEPT formats/crypto LINK)  # harness/wasm defines these functions.
 endif()
-# A definition of its own also keeps this source out of the groups, so that only its object needs OpenSSL.
+# A definition of its own also keeps this source out of the batches, so that only its object needs OpenSSL.
 set_source_files_properties(formats/crypto/openssl.cc PROPERTIES COMPILE_DEFINITIONS OPENSSL_NO_DEPRECATED)
+set_source_files_properties(faults/points.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # It changes with each new point.
 wt_library(core FOLDERS kernel faults formats network metadata objects ledgers
            ${crypto} absl::flat_hash_map PkgConfig::lz4 PkgConfig::xxhash PkgConfig::zstd
                 ${WT_SNAPPY} ZLIB::ZLIB)
 wt_library(broker FOLDERS config stream controller broker DEPS core)
-wt_library(kafka FOLDERS kafka DEPS broker LINK re2)
-wt_library(registry FOLDERS registry DEPS broker LINK re2)
+wt_library(kafka FOLDERS kafka DEPS broker LINK ${WT_RE2})
+wt_library(registry FOLDERS registry DEPS broker LINK ${WT_RE2})
 wt_library(pulsar FOLDERS pulsar DEPS registry)
 wt_library(cluster FOLDERS clients cluster DEPS kafka pulsar)

@@ -21,28 +21,38 @@ if(NOT WT_TESTS)
 endif()
 add_compile_options($<$<CONFIG:Release>:-Og>)  # What follows is no bench.
 
-find_package(Catch2 2 REQUIRED)
-find_package(Protobuf REQUIRED)
-find_package(rapidcheck REQUIRED)
 pkg_check_modules(rdkafka IMPORTED_TARGET rdkafka)
 
-# All of Catch2 is in its main, which is compiled here only where the system has none.
-add_library(wt_catch_main STATIC EXCLUDE_FROM_ALL catch_main.cc)
-target_compile_options(wt_catch_main PRIVATE -fno-sanitize=all)
-target_link_libraries(wt_catch_main PUBLIC Catch2::Catch2)
 add_library(wt_catch INTERFACE)
-target_include_directories(wt_catch INTERFACE catch)
-target_link_libraries(wt_catch INTERFACE $<IF:$<TARGET_EXISTS:Catch2::Catch2WithMain>,Catch2::Catch2WithMain,wt_catch_main>)
+if(TARGET Catch2::Catch2WithMain)
+  target_link_libraries(wt_catch INTERFACE Catch2::Catch2WithMain)
+else()  # Catch2 2 has that library only as an option.
+  add_library(wt_catch_main STATIC catch_main.cc)
+  target_link_libraries(wt_catch_main PUBLIC Catch2::Catch2)
+  target_link_libraries(wt_catch INTERFACE wt_catch_main)
+endif()
 
-wt_tests(property TIMEOUT 900 FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf)
+wt_tests(property TIMEOUT 900 BATCH_BYTES 200000 FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf)
 wt_tests(unit TIMEOUT 600 FOLDERS ${WT_UNIT} DEPS tools echo LINK rapidcheck $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka>)
 set_target_properties(unit_tests PROPERTIES LINK_DEPENDS $<TARGET_FILE:wavetank>)  # some cases run it
 # With -Og g++ 12 mistrusts <regex> (GCC bug 105562).
 target_compile_options(unit_tests PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
+add_subdirectory(conformance)
+add_subdirectory(scenario)
+# The programs of `./dev test`.
+add_custom_target(quick_tests)
+add_dependencies(quick_tests wavetank unit_tests property_tests conformance conformance_tests)
+if(NOT WT_ALL_TESTS)
+  return()
+endif()
+
+add_library(wt_corpus_main OBJECT fuzz/corpus_main.cc)
+wt_precompile(wt_corpus_main)
+target_link_libraries(wt_corpus_main PRIVATE absl::status absl::statusor)
 add_custom_target(corpora)  # The programs of the tests whose names begin with "fuzz.".
 wt_tier(fuzz)
-foreach(folder compat conformance consumer data readme docs interop explore parity rdkafka skip browser scenario defects)
+foreach(folder compat consumer data readme docs interop explore parity rdkafka skip browser defects)
   add_subdirectory(${folder})
 endforeach()
 if(NOT WT_SANITIZE)

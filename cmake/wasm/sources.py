@@ -26,7 +26,7 @@ def archives() -> list[str]:
     return sorted(set(subprocess.run(query, check=True, capture_output=True, text=True).stdout.splitlines()))
 
 
-def download(state: pathlib.Path, chosen: list[str]) -> bool:
+def download(state: pathlib.Path, chosen: list[str], errors: int | None = None) -> bool:
     """Downloads the source packages into `state`, where apt also keeps its lists, so that the machine's stay."""
     shutil.rmtree(state, ignore_errors=True)
     for folder in ("lists/partial", "archives/partial", "parts"):
@@ -41,13 +41,13 @@ def download(state: pathlib.Path, chosen: list[str]) -> bool:
     }
     apt = ["apt-get", "-qq", *(f"-o{name}={value}" for name, value in options.items())]
     commands = (["update"], ["source", "--download-only", *PACKAGES])
-    return all(subprocess.run([*apt, *command], cwd=state, check=False).returncode == 0 for command in commands)
+    return all(subprocess.call([*apt, *command], cwd=state, stderr=errors) == 0 for command in commands)
 
 
 def download_newest(state: pathlib.Path) -> None:
     """Prefers the sources with security updates, which some mirrors do not carry."""
     known = archives()
-    if download(state, known):
+    if download(state, known, errors=subprocess.DEVNULL):
         return
     print("sources: taking the sources without Debian's security updates, which cannot be downloaded", file=sys.stderr)
     if not download(state, [archive for archive in known if not archive.endswith("-security")]):

@@ -21,7 +21,8 @@ using scenario::Step;
 constexpr std::array<const char*, 7> kPoints = {
     "share.acquired",   "share.acknowledged",   "share.expired",       "share.state.call",
     "share.state.call", "share.state.prepared", "share.state.appended"};
-constexpr std::array<const char*, 3> kRequests = {"ShareFetch", "ShareAcknowledge", "ShareGroupHeartbeat"};
+constexpr std::array<const char*, 3> kShareRequests = {"ShareFetch", "ShareAcknowledge",
+                                                       "ShareGroupHeartbeat"};
 constexpr const char* kGroup = "workers";
 
 class SharePlan : PlanBuilder {
@@ -103,7 +104,7 @@ class SharePlan : PlanBuilder {
     object call{{"do", "add_rule"}, {"point", kPoints[random().below(kPoints.size())]}};
     if (one_in(3)) {
       call["point"] = one_in(2) ? "kafka.request.received" : "kafka.request.answered";
-      call["api"] = kRequests[random().below(kRequests.size())];
+      call["api"] = kShareRequests[random().below(kShareRequests.size())];
     }
     const std::vector<std::string_view> actions =
         fault_actions_at(*find_fault_point(cluster::view(call.at("point").as_string())));

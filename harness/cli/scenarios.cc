@@ -88,7 +88,7 @@ bool replace_file(const std::string& path, const std::string& text) {
 }
 
 // "FILE:12:3: what is wrong there"
-void complain(const File& file, const Status& status) {
+void complain_about(const File& file, const Status& status) {
   std::fprintf(stderr, "%s:%s\n", printable(file.path).c_str(), printable_lines(message_of(status)).c_str());
 }
 
@@ -179,7 +179,7 @@ int run_file(const RunArguments& arguments, const File& file) {
   if (parsed.ok() && parsed->steps.empty())
     parsed = make_status(StatusCode::kInvalidArgument, "1:1: The scenario has no step.");
   if (!parsed.ok()) {
-    complain(file, parsed.status());
+    complain_about(file, parsed.status());
     if (arguments.json) report_damaged(file, parsed.status());
     return kExitDamaged;
   }
@@ -213,7 +213,7 @@ void end_with_command(int signal_number) {
 int run_behind_sockets(const RunArguments& arguments, const File& file) {
   const StatusOr<scenario::Scenario> parsed = scenario::parse_scenario(file.text);
   if (!parsed.ok()) {
-    complain(file, parsed.status());
+    complain_about(file, parsed.status());
     return kExitDamaged;
   }
   signal(SIGPIPE, SIG_IGN);
@@ -298,7 +298,7 @@ int explain(const RunArguments& arguments) {
   for (const File& file : files) {
     const StatusOr<scenario::Scenario> parsed = scenario::parse_scenario(file.text);
     if (!parsed.ok()) {
-      complain(file, parsed.status());
+      complain_about(file, parsed.status());
       return kExitDamaged;
     }
     std::printf("%s\n%s\n\n", printable(parsed->name).c_str(), printable_lines(parsed->about).c_str());
@@ -320,7 +320,7 @@ int format(const FormatArguments& arguments) {
   for (const File& file : files) {
     const StatusOr<std::string> text = scenario::format_scenario(file.text);
     if (!text.ok()) {
-      complain(file, text.status());
+      complain_about(file, text.status());
       code = kExitDamaged;
     } else if (*text != file.text && arguments.check) {
       std::printf("%s is not in the usual form\n", printable(file.path).c_str());

@@ -24,7 +24,7 @@
 namespace wt::harness {
 namespace {
 
-Status bad(const std::string& message) {
+Status bad_config(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
 }
 
@@ -39,7 +39,7 @@ Status set_rack(cluster::ClusterOptions& options, std::string_view brokers, cons
   const auto [end, error] = std::from_chars(brokers.data(), brokers.data() + brokers.size(), broker);
   const bool is_number = error == std::errc() && end == brokers.data() + brokers.size();
   if (!is_number || broker < options.first_broker_id || broker - options.first_broker_id >= options.brokers)
-    return bad("There is no broker '" + std::string(brokers) + "'.");
+    return bad_config("There is no broker '" + std::string(brokers) + "'.");
   options.racks[static_cast<std::size_t>(broker - options.first_broker_id)] = rack;
   return ok_status();
 }
@@ -106,7 +106,7 @@ StatusOr<bool> apply_kafka_config(SessionOptions& options, const std::string& ke
                                         key == config::broker::kTransactionStateLogReplicationFactor.name ||
                                         key == config::broker::kTransactionStateLogMinIsr.name;
   if (counts_internal_replicas && options.cluster.single_replica && value != "1")
-    return bad("'" + key + "' must be 1 in a cluster with a single replica.");
+    return bad_config("'" + key + "' must be 1 in a cluster with a single replica.");
   const config::PrefixedName parts = config::split_listener_prefix(key);
   // A config of another release is still validated.
   const config::Def* const def =
@@ -124,9 +124,9 @@ StatusOr<bool> apply_kafka_config(SessionOptions& options, const std::string& ke
     if (taken.ok() && *taken && key.find("listener") != std::string::npos) take_listener_configs(options);
     if (!taken.ok() || (*taken && error.ok())) return taken;
   }
-  if (!error.ok()) return bad("'" + key + "': " + error.message);
+  if (!error.ok()) return bad_config("'" + key + "': " + error.message);
   if (key == config::broker::kMinInsyncReplicas.name && options.cluster.single_replica && value != "1")
-    return bad("'min.insync.replicas' must be 1 in a cluster with a single replica.");
+    return bad_config("'min.insync.replicas' must be 1 in a cluster with a single replica.");
   if (def == nullptr &&
       config::effect_of(config::ResourceType::broker, parts.name) != config::Effect::removed)
     return false;
@@ -157,7 +157,8 @@ StatusOr<bool> apply_known_config(SessionOptions& options, const std::string& ke
       colon != std::string::npos || name == config::broker::kBrokerRack.name) {
     const std::string of = colon == std::string::npos ? std::string() : name.substr(0, colon);
     if (colon != std::string::npos && name.substr(colon + 1) != config::broker::kBrokerRack.name)
-      return bad("Only 'broker.rack' can be set for one broker, not '" + name.substr(colon + 1) + "'.");
+      return bad_config("Only 'broker.rack' can be set for one broker, not '" + name.substr(colon + 1) +
+                        "'.");
     if (Status set = set_rack(options.cluster, of, text); !set.ok()) return set;
     return true;
   }
@@ -177,7 +178,8 @@ Status apply_broker_config(SessionOptions& options, const std::string& key, cons
   const StatusOr<bool> known = apply_known_config(options, key, value);
   if (!known.ok()) return known.status();
   if (*known) return ok_status();
-  return bad("Kafka has no broker config '" + key + "', and Pulsar has no such setting." + setting_hint(key));
+  return bad_config("Kafka has no broker config '" + key + "', and Pulsar has no such setting." +
+                    setting_hint(key));
 }
 
 std::string setting_hint(const std::string& name) {

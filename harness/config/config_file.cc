@@ -14,7 +14,7 @@ namespace {
 constexpr std::string_view kBlanks = " \t\f";
 constexpr std::size_t kMaxFile_bytes = std::size_t{1} << 20;
 
-Status bad(const std::string& message) {
+Status bad_config_file(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
 }
 
@@ -50,7 +50,7 @@ StatusOr<std::string> unescaped(std::string_view text) {
       const std::string_view digits = text.substr(at + 1, 4);
       std::uint32_t code = 0;
       if (std::from_chars(digits.data(), digits.data() + digits.size(), code, 16).ptr - digits.data() != 4)
-        return bad("\\u must be followed by four hexadecimal digits");
+        return bad_config_file("\\u must be followed by four hexadecimal digits");
       append_utf8(code, out);
       at += 4;
     } else {
@@ -74,7 +74,7 @@ Status take_property(std::string_view text, std::uint64_t line, std::map<std::st
   const StatusOr<std::string> value = unescaped(rest);
   if (!name.ok() || !value.ok()) {
     const Status& problem = name.ok() ? value.status() : name.status();
-    return bad("line " + std::to_string(line) + ": " + std::string(message_of(problem)));
+    return bad_config_file("line " + std::to_string(line) + ": " + std::string(message_of(problem)));
   }
   out[*name] = {*value, line};
   return ok_status();
@@ -100,7 +100,7 @@ StatusOr<std::map<std::string, Property>> read_properties(std::istream& input) {
   std::size_t size_bytes = 0;
   while (reader.next_line(line)) {
     size_bytes += line.size() + 1;
-    if (size_bytes > kMaxFile_bytes) return bad("it is larger than 1 MiB");
+    if (size_bytes > kMaxFile_bytes) return bad_config_file("it is larger than 1 MiB");
     const std::string_view text = after_blanks(line);
     if (joined.empty()) {
       if (text.empty() || text.starts_with('#') || text.starts_with('!')) continue;
@@ -122,7 +122,7 @@ StatusOr<std::map<std::string, Property>> read_properties(std::istream& input) {
 
 Status apply_config_file(SessionOptions& options, const std::string& path) {
   const auto unreadable = [&path](const Status& status) {
-    return bad(printable("Cannot read '" + path + "': " + std::string(message_of(status)) + "."));
+    return bad_config_file(printable("Cannot read '" + path + "': " + std::string(message_of(status)) + "."));
   };
   std::ifstream file;
   if (const Status opened = open_text_file(path, file); !opened.ok()) return unreadable(opened);
@@ -133,9 +133,10 @@ Status apply_config_file(SessionOptions& options, const std::string& path) {
   for (const auto& [name, property] : *properties) {
     const std::string place = path + ":" + std::to_string(property.line) + ": ";
     if (!is_setting_name(name))
-      return bad(printable(place + "'" + shortened(name, 60) + "' is not the name of a setting."));
+      return bad_config_file(
+          printable(place + "'" + shortened(name, 60) + "' is not the name of a setting."));
     const StatusOr<bool> known = apply_known_config(options, name, property.value);
-    if (!known.ok()) return bad(printable(place + std::string(message_of(known.status()))));
+    if (!known.ok()) return bad_config_file(printable(place + std::string(message_of(known.status()))));
     if (!*known)
       options.cluster.warnings[name] =
           "The setting '" + name + "' is unknown and has no effect." + setting_hint(name);

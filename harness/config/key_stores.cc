@@ -24,7 +24,7 @@ constexpr std::size_t kMostStore_bytes = std::size_t{4} << 20;
 
 using Bio = std::unique_ptr<BIO, decltype(&BIO_free)>;
 using PrivateKey = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
-using Certificate = std::unique_ptr<X509, decltype(&X509_free)>;
+using StoredCertificate = std::unique_ptr<X509, decltype(&X509_free)>;
 
 struct StoreRows {
   const config::Def& type;
@@ -56,13 +56,13 @@ std::string written_to(const Bio& sink) {
   return size > 0 ? std::string(data, static_cast<std::size_t>(size)) : std::string();
 }
 
-std::string pem_of(X509* certificate) {
+std::string to_pem(X509* certificate) {
   const Bio sink(BIO_new(BIO_s_mem()), &BIO_free);
   if (certificate != nullptr) PEM_write_bio_X509(sink.get(), certificate);
   return written_to(sink);
 }
 
-std::string pem_of(EVP_PKEY* key) {
+std::string to_pem(EVP_PKEY* key) {
   const Bio sink(BIO_new(BIO_s_mem()), &BIO_free);
   if (key != nullptr) PEM_write_bio_PrivateKey(sink.get(), key, nullptr, nullptr, 0, nullptr, nullptr);
   return written_to(sink);
@@ -95,11 +95,11 @@ StoreContents read_pem(const std::string& text, std::string key_password) {
   StoreContents contents;
   const Bio certificates = source_of(pem);
   while (X509* const next = PEM_read_bio_X509(certificates.get(), nullptr, nullptr, key_password.data()))
-    contents.certificates += pem_of(Certificate(next, &X509_free).get());
+    contents.certificates += to_pem(StoredCertificate(next, &X509_free).get());
   // With a password given, even an empty one, OpenSSL does not ask on the terminal.
   const PrivateKey key(PEM_read_bio_PrivateKey(source_of(pem).get(), nullptr, nullptr, key_password.data()),
                        &EVP_PKEY_free);
-  contents.key = pem_of(key.get());
+  contents.key = to_pem(key.get());
   return contents;
 }
 
@@ -114,9 +114,9 @@ StatusOr<StoreContents> read_pkcs12(const std::string& bytes, const std::string&
   STACK_OF(X509)* others = nullptr;
   if (PKCS12_parse(store.get(), password.c_str(), &key, &own, &others) != 1)
     return unusable("its password is wrong, or the file is encrypted with an obsolete cipher");
-  StoreContents contents{pem_of(Certificate(own, &X509_free).get()),
-                         pem_of(PrivateKey(key, &EVP_PKEY_free).get())};
-  for (int i = 0; i < sk_X509_num(others); ++i) contents.certificates += pem_of(sk_X509_value(others, i));
+  StoreContents contents{to_pem(StoredCertificate(own, &X509_free).get()),
+                         to_pem(PrivateKey(key, &EVP_PKEY_free).get())};
+  for (int i = 0; i < sk_X509_num(others); ++i) contents.certificates += to_pem(sk_X509_value(others, i));
   sk_X509_pop_free(others, X509_free);
   return contents;
 }

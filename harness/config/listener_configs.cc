@@ -23,7 +23,7 @@ namespace {
 
 constexpr std::string_view kMechanisms = config::broker::kSaslEnabledMechanisms.name;
 constexpr std::string_view kJaas = config::broker::kSaslJaasConfig.name;
-constexpr std::string_view kClientAuth = config::broker::kSslClientAuth.name;
+constexpr std::string_view kClientAuthKey = config::broker::kSslClientAuth.name;
 constexpr std::string_view kTlsProtocols = config::broker::kSslEnabledProtocols.name;
 constexpr std::string_view kCipherSuites = config::broker::kSslCipherSuites.name;
 constexpr std::string_view kPrincipalRules = config::broker::kSslPrincipalMappingRules.name;
@@ -104,7 +104,7 @@ void take_client_auth(SessionOptions& options, const std::string& key, const std
                       const std::vector<cluster::SecurityProtocol>& protocols) {
   if (std::ranges::none_of(protocols, cluster::uses_tls)) {
     warn_at_start(options, key, " without the security protocol SSL or SASL_SSL");
-  } else if (key == kClientAuth && std::ranges::count(protocols, cluster::SecurityProtocol::ssl) == 0) {
+  } else if (key == kClientAuthKey && std::ranges::count(protocols, cluster::SecurityProtocol::ssl) == 0) {
     warn_at_start(options, key, " with SASL_SSL, as in Kafka; set listener.name.sasl_ssl.ssl.client.auth");
   } else if (value == "none") {
     options.tls.client_auth = ClientAuth::none;
@@ -138,7 +138,7 @@ void take_listener_config(SessionOptions& options, const std::string& key, const
   options.cluster.security.configs.erase(key);
   if (protocols.empty() && !parts.listener.empty()) {
     options.cluster.warnings[key] = config::unknown_listener_warning(key);
-  } else if (parts.name == kClientAuth) {
+  } else if (parts.name == kClientAuthKey) {
     take_client_auth(options, key, value, protocols);
   } else if (is_tls_option(parts.name)) {
     take_tls_option(options, key, value, protocols);
@@ -169,7 +169,7 @@ class SharedLines {
     for (const auto& [key, value] : lines_) {
       const std::string_view name = config::split_listener_prefix(key).name;
       if (holds_plain_users(key)) warn_of_users(key, plain_users(value));
-      if ((name == kClientAuth || is_tls_option(name)) && key == applied_key(name))
+      if ((name == kClientAuthKey || is_tls_option(name)) && key == applied_key(name))
         warn_of_tls(*config::find_def(config::ResourceType::broker, name), key, value);
     }
   }
@@ -192,7 +192,7 @@ class SharedLines {
       const config::Resolver configs = config::Resolver(lines_).with_listener(listener.name);
       // In Kafka, only a line with the prefix makes a listener with SASL ask for certificates.
       const std::optional<config::Origin> own =
-          has_sasl && def.name == kClientAuth ? configs.find_with_prefix(def) : configs.find(def);
+          has_sasl && def.name == kClientAuthKey ? configs.find_with_prefix(def) : configs.find(def);
       if (value != (own ? own->value : def.default_text.value_or("")))
         add(key, listener.name, own ? " in place of '" + std::string(own->key) + "'" : "");
     }
@@ -225,7 +225,7 @@ class SharedLines {
 
 bool depends_on_listeners(std::string_view key) {
   const config::PrefixedName parts = config::split_listener_prefix(key);
-  return !parts.listener.empty() || key == kClientAuth || key == kJaas || key == kMechanisms ||
+  return !parts.listener.empty() || key == kClientAuthKey || key == kJaas || key == kMechanisms ||
          is_tls_option(key);
 }
 

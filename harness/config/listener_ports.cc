@@ -14,7 +14,7 @@
 namespace wt::harness {
 namespace {
 
-Status bad(const std::string& message) {
+Status bad_port(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
 }
 
@@ -27,7 +27,7 @@ Status take_hosts(const cluster::ListenerConfig& listener, const DriverOptions& 
   socket.host = listener.host.empty() ? driver.host : listener.host;
   if (socket.host == "localhost") socket.host = "127.0.0.1";
   if (socket.host.find_first_not_of("0123456789.") != std::string::npos) {
-    return bad(
+    return bad_port(
         "The listener " + listener.name + " cannot listen on '" + socket.host +
         "'. Give it an IPv4 address, localhost or no host, and put the name into 'advertised.listeners'.");
   }
@@ -36,8 +36,8 @@ Status take_hosts(const cluster::ListenerConfig& listener, const DriverOptions& 
   if (socket.advertised_host.empty())
     socket.advertised_host = listener.host.empty() ? socket.host : listener.host;
   if (socket.advertised_host != "0.0.0.0") return ok_status();
-  return bad("The listener " + listener.name +
-             " listens on all addresses, so 'advertised.listeners' must name a host for it.");
+  return bad_port("The listener " + listener.name +
+                  " listens on all addresses, so 'advertised.listeners' must name a host for it.");
 }
 
 // The controllers have the hosts and the protocol of the main listener.
@@ -47,7 +47,7 @@ Status take_controller_ports(const SessionOptions& options, const SimulatedClust
   if (!first) return ok_status();
   const auto controllers = static_cast<std::size_t>(options.cluster.controllers);
   if (*first + controllers - 1 > UINT16_MAX)
-    return bad("There are not enough ports above that of the first controller for all controllers.");
+    return bad_port("There are not enough ports above that of the first controller for all controllers.");
   for (std::size_t i = 0; i < controllers; ++i) {
     ListenerOptions socket = driver.listeners.at(simulated.kafka_listener(0, 0));
     socket.port = port_of_broker(*first, i);
@@ -126,8 +126,8 @@ Status take_listeners(const SessionOptions& options, SimulatedCluster& simulated
   for (std::size_t number = 0; number < listeners.size(); ++number) {
     const cluster::ListenerConfig& listener = listeners[number];
     if (std::max(listener.port, listener.advertised_port) + brokers - 1 > UINT16_MAX)
-      return bad("There are not enough ports above that of the listener " + listener.name +
-                 " for all brokers.");
+      return bad_port("There are not enough ports above that of the listener " + listener.name +
+                      " for all brokers.");
     for (std::size_t broker = 0; broker < brokers; ++broker) {
       const std::size_t index = simulated.kafka_listener(number, broker);
       ListenerOptions& socket = driver.listeners[index];
@@ -143,7 +143,7 @@ Status take_listeners(const SessionOptions& options, SimulatedCluster& simulated
       if (socket.port == 0) continue;
       const auto [user, is_first] = users.try_emplace({socket.host, socket.port}, listener.name);
       if (is_first) continue;
-      return bad(
+      return bad_port(
           "The listeners " + user->second + " and " + listener.name + " both need the port " +
           std::to_string(socket.port) +
           ", because each broker takes the next port. Leave more room between them, or start one broker.");

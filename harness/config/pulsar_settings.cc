@@ -26,7 +26,7 @@ constexpr std::size_t kMostKey_bytes = 65'536;
 constexpr std::string_view kTokenProvider =
     "org.apache.pulsar.broker.authentication.AuthenticationProviderToken";
 
-Status bad(const std::string& message) {
+Status bad_setting(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
 }
 
@@ -47,15 +47,16 @@ StatusOr<std::string> key_in_file(const std::string& path, const std::string& na
   std::string bytes(kMostKey_bytes + 1, '\0');
   file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
   bytes.resize(static_cast<std::size_t>(file.gcount()));
-  if (bytes.empty()) return bad(name + ": the file '" + path + "' cannot be read or is empty.");
-  if (bytes.size() > kMostKey_bytes) return bad(name + ": the file '" + path + "' is larger than 64 KiB.");
+  if (bytes.empty()) return bad_setting(name + ": the file '" + path + "' cannot be read or is empty.");
+  if (bytes.size() > kMostKey_bytes)
+    return bad_setting(name + ": the file '" + path + "' is larger than 64 KiB.");
   return token_key_of(bytes);
 }
 
 StatusOr<std::string> key_in_base64(std::string_view text, const std::string& name) {
   const auto bytes = base64_decode(text, Base64Alphabet::kStandard);
   if (!bytes || bytes->empty())
-    return bad(name + " is neither a file:PATH nor a data:;base64,KEY with valid Base64.");
+    return bad_setting(name + " is neither a file:PATH nor a data:;base64,KEY with valid Base64.");
   return token_key_of(std::string(bytes->begin(), bytes->end()));
 }
 
@@ -81,11 +82,12 @@ Status check_public_key(const std::string& pem, std::string algorithm) {
   if (algorithm.empty()) algorithm = kAlgorithms[0];
   absl::AsciiStrToUpper(&algorithm);
   if (std::ranges::count(kAlgorithms, algorithm) == 0)
-    return bad("'tokenPublicAlg' is RS, PS or ES followed by 256, 384 or 512, not '" + algorithm + "'.");
+    return bad_setting("'tokenPublicAlg' is RS, PS or ES followed by 256, 384 or 512, not '" + algorithm +
+                       "'.");
   const bool is_ecdsa = algorithm.starts_with("ES");
   if (type_of_public_key(pem) == (is_ecdsa ? KeyType::ec : KeyType::rsa)) return ok_status();
-  return bad("'tokenPublicKey' is not the " + std::string(is_ecdsa ? "EC" : "RSA") +
-             " public key that tokenPublicAlg=" + algorithm + " needs.");
+  return bad_setting("'tokenPublicKey' is not the " + std::string(is_ecdsa ? "EC" : "RSA") +
+                     " public key that tokenPublicAlg=" + algorithm + " needs.");
 }
 
 Status settle_authentication(SessionOptions& options) {
@@ -119,7 +121,7 @@ Status settle_authentication(SessionOptions& options) {
     warn_if_given(options, "proxyRoles", "without authorizationEnabled=true");
   if (!has_own && !is_enabled) {
     if (given(options, "authorizationEnabled") == "true")
-      return bad("'authorizationEnabled' needs authenticationEnabled=true.");
+      return bad_setting("'authorizationEnabled' needs authenticationEnabled=true.");
     for (const char* const name : {"superUserRoles", "anonymousUserRole", "authenticationProviders",
                                    "authorizationAllowWildcardsMatching", "authenticateMetricsEndpoint",
                                    "tokenAuthClaim", "tokenAudienceClaim", "tokenAudience",
@@ -128,12 +130,12 @@ Status settle_authentication(SessionOptions& options) {
     return ok_status();
   }
   if (!has_own && !settings.contains("tokenSecretKey") && !settings.contains("tokenPublicKey")) {
-    return bad(
+    return bad_setting(
         "'authenticationEnabled' needs 'tokenSecretKey' or 'tokenPublicKey', because Wavetank "
         "implements only Pulsar's token provider.");
   }
   if (settings.contains("tokenAudienceClaim") && !settings.contains("tokenAudience"))
-    return bad("'tokenAudienceClaim' needs 'tokenAudience'.");
+    return bad_setting("'tokenAudienceClaim' needs 'tokenAudience'.");
   for (const std::string& provider : cluster::split_config(given(options, "authenticationProviders"), ',')) {
     if (provider != kTokenProvider) warn_if_given(options, "authenticationProviders", "for " + provider);
   }
@@ -150,7 +152,8 @@ Status settle_ports(SessionOptions& options, const std::string& plain, std::vect
   std::int32_t first = 0;
   if (!absl::SimpleAtoi(given(options, name), &first) || first == 0) return ok_status();
   if (first < 0 || first > 65'536 - options.cluster.brokers)
-    return bad("'" + name + "' must be between 0 and 65535 and leave room for the ports of all brokers.");
+    return bad_setting("'" + name +
+                       "' must be between 0 and 65535 and leave room for the ports of all brokers.");
   if (options.cluster.replicated) {
     warn_if_given(options, name, "with the replicated log, which has no Pulsar ports");
   } else if (ports.empty()) {

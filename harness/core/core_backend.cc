@@ -50,7 +50,7 @@ struct StateLook {
   bool reached = false;
 };
 
-std::string state_text(SessionCore& core, const StateWait& wait, const json::object& state) {
+std::string awaited_state_text(SessionCore& core, const StateWait& wait, const json::object& state) {
   if (const json::value* const error = state.if_contains("error"))
     return std::string(cluster::view(error->at("message").as_string()));
   const json::object query = json::parse(wait.query).as_object();
@@ -67,7 +67,7 @@ std::string state_response(SessionCore& core, const StateWait& wait, const State
   json::object fields = look.state.contains("error") ? json::object() : look.state;
   fields["reached"] = look.reached;
   if (!look.reached)
-    fields["report"] = as_utf8(state_text(core, wait, look.state) + "\n") + core.waiting_report();
+    fields["report"] = as_utf8(awaited_state_text(core, wait, look.state) + "\n") + core.waiting_report();
   return cluster::ok_answer(fields);
 }
 

@@ -13,7 +13,7 @@ namespace {
 
 // Encrypted and not sent: no more than this is made ahead.
 constexpr std::size_t kMostAhead_bytes = 256 * 1024;
-constexpr int kMostRounds = 1;  // of encrypting and sending before the others have their turn
+constexpr int kMaxTlsRounds = 1;  // of encrypting and sending before the others have their turn
 // The longest record, with its head: less at a time could not be decrypted.
 constexpr std::size_t kRecord_bytes = 17 * 1024;
 
@@ -77,7 +77,7 @@ Connection::ReadEnd Connection::read_tls(ReadBuffer& buffer, std::size_t limit_b
 
 bool Connection::send_tls() {
   for (int round = 0;; ++round) {
-    if (round == kMostRounds) {
+    if (round == kMaxTlsRounds) {
       more_to_send_ = true;
       return true;
     }

@@ -30,7 +30,7 @@ std::string last_error() {
   return reason == nullptr ? "unknown error" : reason;
 }
 
-Status bad(const std::string& what) {
+Status tls_error(const std::string& what) {
   return make_status(StatusCode::kInvalidArgument, what + ": " + last_error());
 }
 
@@ -165,7 +165,7 @@ Status TlsContext::restrict_handshakes(const TlsOptions& options) {
   if (!has_13) SSL_CTX_set_max_proto_version(context_, TLS1_2_VERSION);
   const bool is_set = (suites_12.empty() || SSL_CTX_set_cipher_list(context_, suites_12.c_str()) == 1) &&
                       (suites_13.empty() || SSL_CTX_set_ciphersuites(context_, suites_13.c_str()) == 1);
-  return is_set ? ok_status() : bad("'ssl.cipher.suites' cannot be used");
+  return is_set ? ok_status() : tls_error("'ssl.cipher.suites' cannot be used");
 }
 
 Status TlsContext::use_own(const TlsOptions& options) {
@@ -173,13 +173,13 @@ Status TlsContext::use_own(const TlsOptions& options) {
   if (!made.ok()) return made.status();
   certificates_ = std::move(*made);
   const bool used = use_pem_texts(context_, certificates_.server_certificate, certificates_.server_key);
-  return used ? ok_status() : bad("The own certificate cannot be used");
+  return used ? ok_status() : tls_error("The own certificate cannot be used");
 }
 
 Status TlsContext::use_given(const TlsOptions& options) {
   if (is_pem_text(options.certificate_file)) {
     const bool used = use_pem_texts(context_, options.certificate_file, options.key_file);
-    return used ? ok_status() : bad("The key store cannot be used");
+    return used ? ok_status() : tls_error("The key store cannot be used");
   }
   if (SSL_CTX_use_certificate_chain_file(context_, options.certificate_file.c_str()) != 1)
     return bad_file("certificate", options.certificate_file, kCertificateLabel);

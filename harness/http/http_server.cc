@@ -1,4 +1,3 @@
-// slow-unit-ok: the only unit that includes Boost.Beast
 #include "harness/http/http_server.h"
 
 #include <sys/socket.h>

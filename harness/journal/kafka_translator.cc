@@ -12,27 +12,26 @@
 namespace wt::harness {
 namespace {
 
-using schema::Field;
 using schema::FieldType;
 
 constexpr std::size_t kLengthPrefix_bytes = 4;
 
 // Field tables do not say what an id identifies, but the protocol names these fields consistently.
-bool is_member_id(const Field& field) {
+bool is_member_id(const schema::Field& field) {
   return field.type == FieldType::kString && std::string_view(field.name) == "member_id";
 }
-bool is_producer_id(const Field& field) {
+bool is_producer_id(const schema::Field& field) {
   return field.type == FieldType::kInt64 && std::string_view(field.name).ends_with("producer_id");
 }
-bool is_topic_id(const Field& field) {
+bool is_topic_id(const schema::Field& field) {
   return field.type == FieldType::kUuid && std::string_view(field.name) == "topic_id";
 }
-bool is_session_id(const Field& field) {
+bool is_session_id(const schema::Field& field) {
   return field.type == FieldType::kInt32 && std::string_view(field.name) == "session_id";
 }
 
 // The id in a field as text, or nothing if the field holds the protocol's value for "none".
-std::string id_text(const Field& field, const void* value) {
+std::string id_text(const schema::Field& field, const void* value) {
   if (is_member_id(field)) return schema::as<std::string>(value);
   if (is_topic_id(field)) return schema::as<Uuid>(value).is_zero() ? "" : schema::as<Uuid>(value).text();
   if (is_producer_id(field) && schema::as<std::int64_t>(value) >= 0)
@@ -42,7 +41,7 @@ std::string id_text(const Field& field, const void* value) {
   return "";
 }
 
-void store_id(const Field& field, void* value, const std::string& id) {
+void store_id(const schema::Field& field, void* value, const std::string& id) {
   if (is_member_id(field)) schema::as<std::string>(value) = id;
   if (is_topic_id(field)) schema::as<Uuid>(value) = Uuid::from_text(id).value_or(Uuid());
   if (is_producer_id(field)) schema::as<std::int64_t>(value) = std::stoll(id);
@@ -50,7 +49,7 @@ void store_id(const Field& field, void* value, const std::string& id) {
 }
 
 template <class Kind>
-Kind kind_of(const Field& field) {
+Kind kind_of(const schema::Field& field) {
   if (is_member_id(field)) return Kind::member;
   if (is_producer_id(field)) return Kind::producer;
   return is_topic_id(field) ? Kind::topic : Kind::fetch_session;
@@ -58,14 +57,14 @@ Kind kind_of(const Field& field) {
 
 // Calls `visit` with each struct that a field holds.
 template <class Visit>
-void for_each_struct(const Field& field, const void* value, const Visit& visit) {
+void for_each_struct(const schema::Field& field, const void* value, const Visit& visit) {
   if (field.array == nullptr) return visit(value);
   const schema::Elements elements = schema::elements_of(field, value);
   for (std::size_t i = 0; i < elements.count; ++i) visit(elements[i]);
 }
 
 std::string transactional_id_of(const schema::AnyMessage& request) {
-  for (const Field& field : request.table().all()) {
+  for (const schema::Field& field : request.table().all()) {
     const void* const value = schema::value_of(field, request.object());
     const bool is_text = value != nullptr && field.type == FieldType::kString && field.array == nullptr;
     if (is_text && std::string_view(field.name).ends_with("transactional_id"))
@@ -124,7 +123,7 @@ std::string KafkaTranslator::on_output(ConnectionId connection, const SliceList&
 // other clients. Topic ids are learned wherever they appear.
 void KafkaTranslator::note_assigned(const schema::Table& table, const void* object, const Sender& sender,
                                     bool as_recorded, bool top_level) {
-  for (const Field& field : table.all()) {
+  for (const schema::Field& field : table.all()) {
     const void* const value = schema::value_of(field, object);
     if (value == nullptr) continue;
     if (field.type == FieldType::kStruct) {
@@ -233,7 +232,7 @@ SliceList KafkaTranslator::translate_request(ConnectionId connection, Connection
 
 bool KafkaTranslator::translate_fields(const schema::Table& table, void* object, const Sender& sender) {
   bool changed = false;
-  for (const Field& field : table.all()) {
+  for (const schema::Field& field : table.all()) {
     // The walkers of field tables give constant values, but these belong to `object`.
     void* const value = const_cast<void*>(schema::value_of(field, object));
     if (value == nullptr) continue;

@@ -25,7 +25,7 @@ constexpr std::uint64_t kUntold = std::numeric_limits<std::uint64_t>::max();  //
 // A ledger and an entry become one number, in which both can still be read.
 constexpr std::int64_t kEntriesOfLedger = 1'000'000'000;
 
-class Reader {
+class EventReader {
  public:
   // One line; a sentence when it makes no sense.
   std::string take(object line) {
@@ -370,7 +370,7 @@ StatusOr<WrittenHistory> read_history(std::istream& input) {
   const auto bad = [](std::uint64_t number, std::string_view problem) {
     return make_status(StatusCode::kInvalidArgument, std::to_string(number) + ": " + std::string(problem));
   };
-  Reader reader;
+  EventReader reader;
   TextReader text(input);
   for (std::string line; text.next_line(line);) {
     if (line.find_first_not_of(" \t") == std::string::npos) continue;

@@ -23,7 +23,7 @@ struct StoredRecord {
   bool read_with_committed = false;
 };
 
-struct StoredLog {
+struct ModelledLog {
   std::int64_t start = 0;
   std::int64_t end = 0;
   std::map<std::int64_t, StoredRecord> records;
@@ -37,7 +37,7 @@ struct StoredLog {
 // Walks a log from its head backwards, so that the end of each transaction comes before its records.
 class LogWalk {
  public:
-  LogWalk(cluster::Cluster& cluster, StoredLog& log) : cluster_(cluster), log_(log) {}
+  LogWalk(cluster::Cluster& cluster, ModelledLog& log) : cluster_(cluster), log_(log) {}
 
   // What is wrong; empty: nothing.
   std::string run(const stream::PartitionKey& partition) {
@@ -143,7 +143,7 @@ class LogWalk {
   }
 
   cluster::Cluster& cluster_;
-  StoredLog& log_;
+  ModelledLog& log_;
   std::int64_t position_ = 0;
   std::map<std::int64_t, bool> commits_;  // by producer: whether its next marker does
   std::map<std::pair<std::int64_t, std::int16_t>, bool> pulsar_commits_;  // The same by Pulsar transaction.
@@ -156,17 +156,17 @@ std::string at_offset(const History::Place& place, std::int64_t offset) {
   return " at offset " + std::to_string(offset) + " of " + name_of(place);
 }
 
-using StoredLogs = std::map<History::Place, StoredLog>;
+using StoredLogs = std::map<History::Place, ModelledLog>;
 
 // Null where the model says nothing.
-StoredLog* log_with(StoredLogs& logs, const History::Place& place, std::int64_t offset) {
+ModelledLog* log_with(StoredLogs& logs, const History::Place& place, std::int64_t offset) {
   const auto log = logs.find(place);
   return log == logs.end() || offset < log->second.start ? nullptr : &log->second;
 }
 
 std::optional<Anomaly> check_writes(StoredLogs& logs, const History& history) {
   for (const History::Write& write : history.writes) {
-    StoredLog* const log = log_with(logs, write.place, write.offset);
+    ModelledLog* const log = log_with(logs, write.place, write.offset);
     if (write.fate != clients::Fate::done || log == nullptr ||
         log->find(write.offset, write.value) != nullptr)
       continue;
@@ -178,7 +178,7 @@ std::optional<Anomaly> check_writes(StoredLogs& logs, const History& history) {
 
 std::optional<Anomaly> check_reads(StoredLogs& logs, const History& history, const clients::Audit& audit) {
   for (const History::Read& read : history.reads) {
-    StoredLog* const log = log_with(logs, read.place, read.offset);
+    ModelledLog* const log = log_with(logs, read.place, read.offset);
     if (log == nullptr) continue;
     const History::Client& client = history.clients[read.client];
     StoredRecord* const stored = log->find(read.offset, read.value);
@@ -205,7 +205,7 @@ std::optional<Anomaly> check_storage(cluster::Cluster& cluster, const History& h
     stream::PartitionKey key;
     key.topic = topic->topic_id;
     key.partition = place.second;
-    StoredLog& log = logs[place];
+    ModelledLog& log = logs[place];
     std::string damage = LogWalk(cluster, log).run(key);
     if (damage.empty() && log.end < end) damage = "it ends before its leader's high watermark";
     if (!damage.empty()) return Anomaly{"damaged", name_of(place) + " in the storage: " + damage};

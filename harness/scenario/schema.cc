@@ -1,10 +1,8 @@
-// slow-unit-ok: the heavy headers of protobuf in one place
 #include "harness/scenario/schema.h"
 
 #include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/dynamic_message.h>
 #include <google/protobuf/io/tokenizer.h>
-#include <google/protobuf/stubs/strutil.h>
 #include <google/protobuf/text_format.h>
 #include <google/protobuf/util/message_differencer.h>
 
@@ -12,6 +10,7 @@
 #include <cstdlib>
 #include <map>
 
+#include "absl/strings/escaping.h"
 #include "harness/journal/build_info.h"
 
 namespace wt::harness::scenario {
@@ -28,14 +27,26 @@ constexpr int kMaxNesting = 100;
 // Keeps the first error.
 class Errors final : public pb::io::ErrorCollector {
  public:
-  void AddError(int line, int column, const std::string& message) override {
-    if (!first_.empty()) return;
-    if (line >= 0) first_ = std::to_string(line + 1) + ":" + std::to_string(column + 1) + ": ";
-    first_ += message;
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+  void RecordError(int line, int column, absl::string_view message) override {
+    add(line, column, message);
   }
-  const std::string& first() const noexcept { return first_; }
+#else
+  void AddError(int line, int column, const std::string& message) override {
+    add(line, column, message);
+  }
+#endif
+  const std::string& first() const noexcept {
+    return first_;
+  }
 
  private:
+  void add(int line, int column, absl::string_view message) {
+    if (!first_.empty()) return;
+    if (line >= 0) first_ = std::to_string(line + 1) + ":" + std::to_string(column + 1) + ": ";
+    first_ += std::string(message);
+  }
+
   std::string first_;
 };
 
@@ -61,10 +72,10 @@ Schema& schema() {
 
 // Every field has a name for JSON; one with a capital letter was made up by protoc.
 std::string name_of(const pb::FieldDescriptor& field) {
-  const std::string& name = field.json_name();
+  const std::string name(field.json_name());
   const bool given =
       std::none_of(name.begin(), name.end(), [](char letter) { return letter >= 'A' && letter <= 'Z'; });
-  return given ? name : field.name();
+  return given ? name : std::string(field.name());
 }
 
 // `index`: of a repeated field; -1: the only value.
@@ -113,9 +124,9 @@ std::string scalar_text(const value& from) {
 
 std::string field_text(const pb::FieldDescriptor& field, const value& from) {
   if (field.cpp_type() != pb::FieldDescriptor::CPPTYPE_MESSAGE)
-    return field.name() + ": " + scalar_text(from);
+    return std::string(field.name()) + ": " + scalar_text(from);
   const std::string inside = to_text(from.as_object(), *field.message_type());
-  return field.name() + (inside.empty() ? " {}" : " { " + inside + " }");
+  return std::string(field.name()) + (inside.empty() ? " {}" : " { " + inside + " }");
 }
 
 // A command has two steps if its released one takes no fields. The second step is for calls that have some.
@@ -152,7 +163,7 @@ Status check_format(std::string_view text, const pb::Descriptor& type) {
 }  // namespace
 
 std::string in_quotes(std::string_view text) {
-  return "\"" + pb::strings::Utf8SafeCEscape(std::string(text)) + "\"";
+  return "\"" + absl::Utf8SafeCEscape(std::string(text)) + "\"";
 }
 
 const pb::Descriptor* message_type(const std::string& name) {
@@ -227,18 +238,19 @@ std::string to_text(const object& from, const pb::Descriptor& type) {
     const pb::FieldDescriptor& field = *type.field(i);
     const pb::OneofDescriptor* const choice = field.containing_oneof();
     if (choice == nullptr && type.oneof_decl_count() > 0) continue;
-    const value* const found = from.if_contains(choice != nullptr ? choice->name() : name_of(field));
+    const value* const found =
+        from.if_contains(choice != nullptr ? std::string(choice->name()) : name_of(field));
     if (found == nullptr) continue;
     if (choice != nullptr) {
       if (found->as_string() == name_of(field) && &field == step_for(from, *choice))
         add(field_text(field, from));
     } else if (field.is_map()) {
       for (const auto& entry : found->as_object())
-        add(field.name() + " { key: " + scalar_text(entry.key()) + " value: " + scalar_text(entry.value()) +
-            " }");
+        add(std::string(field.name()) + " { key: " + scalar_text(entry.key()) +
+            " value: " + scalar_text(entry.value()) + " }");
     } else if (field.is_repeated()) {
       for (const value& item : found->as_array()) add(field_text(field, item));
-      if (found->as_array().empty() && type.name() == "Expect") add(field.name() + ": []");
+      if (found->as_array().empty() && type.name() == "Expect") add(std::string(field.name()) + ": []");
     } else {
       add(field_text(field, *found));
     }

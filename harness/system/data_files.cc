@@ -21,21 +21,20 @@ namespace json = cluster::json;
 // Other calls are served between two parts.
 constexpr std::size_t kLoadPart_bytes = std::size_t{256} << 10;
 
-json::object error_response(const std::string& code, const std::string& message) {
+json::object file_error(const std::string& code, const std::string& message) {
   return cluster::parse_answer(cluster::error_answer(code, as_utf8(message)));
 }
 
 json::object response_in(const std::string& text) {
   boost::system::error_code error;
   json::value value = json::parse(text, error);
-  if (error || !value.is_object()) return error_response("stopped", "The response is not that of a cluster.");
+  if (error || !value.is_object()) return file_error("stopped", "The response is not that of a cluster.");
   return std::move(value.get_object());
 }
 
 // Keeps the code of an error response, and says what has failed.
 json::object with_context(const std::string& context, const json::object& response) {
-  return error_response(json_access::text_at(response.at("error"), "code"),
-                        context + error_message_in(response));
+  return file_error(json_access::text_at(response.at("error"), "code"), context + error_message_in(response));
 }
 
 bool write_whole(int descriptor, std::string_view text) {
@@ -71,8 +70,8 @@ json::object load_file(const std::string& path, const LoadFileOptions& options, 
   const std::string context = "Cannot load '" + path + "': ";
   std::ifstream file;
   if (const Status opened = open_text_file(path, file); !opened.ok()) {
-    return error_response(opened.code() == StatusCode::kNotFound ? "not_found" : "invalid_argument",
-                          context + std::string(message_of(opened)) + ".");
+    return file_error(opened.code() == StatusCode::kNotFound ? "not_found" : "invalid_argument",
+                      context + std::string(message_of(opened)) + ".");
   }
   std::string part;
   std::string transfer;
@@ -80,8 +79,7 @@ json::object load_file(const std::string& path, const LoadFileOptions& options, 
     part.resize(kLoadPart_bytes);
     file.read(part.data(), kLoadPart_bytes);
     part.resize(static_cast<std::size_t>(file.gcount()));
-    if (file.bad())
-      return error_response("invalid_argument", context + "reading it failed. Nothing was loaded.");
+    if (file.bad()) return file_error("invalid_argument", context + "reading it failed. Nothing was loaded.");
     const char* const last = file.eof() ? "" : R"(,"more":true)";
     json::object response = response_in(execute(absl::StrCat(
         R"({"do":"load")", transfer, last, options.shift_timestamps ? R"(,"shift_timestamps":true)" : "",
@@ -92,7 +90,7 @@ json::object load_file(const std::string& path, const LoadFileOptions& options, 
     transfer = absl::StrCat(R"(,"transfer":)", json_access::number_at(response, "transfer"));
     total_bytes += part.size();
     if (progress != nullptr && !progress(total_bytes))
-      return error_response("interrupted", context + "it was interrupted. Nothing was loaded.");
+      return file_error("interrupted", context + "it was interrupted. Nothing was loaded.");
   }
 }
 
@@ -105,14 +103,14 @@ json::object write_dump(int descriptor, const std::string& name, const json::obj
     json::object page = response_in(execute(json::serialize(next)));
     if (page.contains("error")) return with_context(context, page);
     const json::string* const data = json_access::member(page, "data").if_string();
-    if (data == nullptr) return error_response("stopped", context + "The response is not that of a cluster.");
+    if (data == nullptr) return file_error("stopped", context + "The response is not that of a cluster.");
     if (!write_whole(descriptor, cluster::view(*data)))
-      return error_response("invalid_argument", context + std::strerror(errno) + ".");
+      return file_error("invalid_argument", context + std::strerror(errno) + ".");
     total_bytes += data->size();
     page.erase("data");
     if (!page.contains("transfer")) return page;
     if (progress != nullptr && !progress(total_bytes))
-      return error_response("interrupted", context + "it was interrupted.");
+      return file_error("interrupted", context + "it was interrupted.");
     next.clear();
     next["transfer"] = page.at("transfer");
   }
@@ -123,7 +121,7 @@ Status DumpFile::failure(const std::string& reason) const {
 }
 
 json::object DumpFile::response_of(const Status& failed) {
-  return error_response("invalid_argument", std::string(message_of(failed)));
+  return file_error("invalid_argument", std::string(message_of(failed)));
 }
 
 }  // namespace wt::harness

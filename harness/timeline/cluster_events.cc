@@ -46,7 +46,7 @@ struct Changes {
 };
 
 // The first few, and how many more.
-std::string joined(const std::vector<std::string>& sentences) {
+std::string joined_sentences(const std::vector<std::string>& sentences) {
   constexpr std::size_t kMost = 3;
   std::string out;
   for (std::size_t i = 0; i < std::min(kMost, sentences.size()); ++i)
@@ -194,13 +194,13 @@ void ClusterEvents::compare_metadata() {
   }
   image_ = std::move(now);
   if (!changes.topics.empty() && !faults_only_)
-    events_.add(Kind::topic, "controller", joined(changes.topics));
+    events_.add(Kind::topic, "controller", joined_sentences(changes.topics));
   if (changes.leaders.empty()) return;
   // Only the first few are named, and those should be the user's partitions.
   std::stable_partition(changes.leaders.begin(), changes.leaders.end(),
                         [](const std::string& one) { return !one.starts_with("__"); });
   ++leader_changes_;
-  events_.add(Kind::leader, "controller", joined(changes.leaders));
+  events_.add(Kind::leader, "controller", joined_sentences(changes.leaders));
 }
 
 // The record has the partition's number and the hash of its topic's name.

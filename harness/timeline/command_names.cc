@@ -18,7 +18,7 @@ namespace {
 using cluster::json::object;
 using cluster::json::value;
 
-std::optional<std::int64_t> take_number(object& call, const char* field) {
+std::optional<std::int64_t> take_number_field(object& call, const char* field) {
   const std::optional<std::int64_t> number = json_access::optional_number(json_access::member(call, field));
   if (number) call.erase(field);
   return number;
@@ -38,7 +38,7 @@ std::string error_text(std::int64_t code, const std::string& point) {
 
 void use_milliseconds(object& call) {
   for (const std::string name : {"delay", "base", "tail"}) {
-    if (const std::optional<std::int64_t> time_us = take_number(call, (name + "_us").c_str()))
+    if (const std::optional<std::int64_t> time_us = take_number_field(call, (name + "_us").c_str()))
       call[name + "_ms"] =
           *time_us % 1000 == 0 ? value(*time_us / 1000) : value(static_cast<double>(*time_us) / 1000);
   }
@@ -67,14 +67,14 @@ void name_steps(object& rule, const std::string& point) {
 
 // "once", "at pass 3", "2 times, at 1 of 5 passes"
 std::string passes_text(object& rule) {
-  std::int64_t count = take_number(rule, "count").value_or(-1);
-  count = take_number(rule, "times").value_or(count);
+  std::int64_t count = take_number_field(rule, "count").value_or(-1);
+  count = take_number_field(rule, "times").value_or(count);
   if (const value* const once = rule.if_contains("once"); once != nullptr && *once == true) count = 1;
   rule.erase("once");
-  const std::int64_t skip = take_number(rule, "skip").value_or(0);
-  const std::int64_t every = take_number(rule, "every").value_or(1);
+  const std::int64_t skip = take_number_field(rule, "skip").value_or(0);
+  const std::int64_t every = take_number_field(rule, "every").value_or(1);
   std::vector<std::string> parts;
-  if (const std::optional<std::int64_t> nth = take_number(rule, "nth")) {
+  if (const std::optional<std::int64_t> nth = take_number_field(rule, "nth")) {
     parts.push_back(absl::StrCat("at pass ", *nth));
   } else if (count == 1 && skip > 0 && every == 1) {
     parts.push_back(absl::StrCat("at pass ", static_cast<std::uint64_t>(skip) + 1));
@@ -83,7 +83,7 @@ std::string passes_text(object& rule) {
     if (skip > 0) parts.push_back(absl::StrCat("after pass ", skip));
   }
   if (every != 1) parts.push_back(absl::StrCat("at 1 of ", every, " passes"));
-  if (const std::optional<std::int64_t> ppm = take_number(rule, "probability_ppm"))
+  if (const std::optional<std::int64_t> ppm = take_number_field(rule, "probability_ppm"))
     parts.push_back(absl::StrCat("with a chance of ", static_cast<double>(*ppm) / 10'000, "%"));
   return absl::StrJoin(parts, ", ");
 }
@@ -101,9 +101,10 @@ std::optional<object> with_names(const object& call) {
   name_api(named, point);
   use_milliseconds(named);
   if (!is_rule) return named;
-  if (const std::optional<std::int64_t> code = take_number(named, "error_code"))
+  if (const std::optional<std::int64_t> code = take_number_field(named, "error_code"))
     named["error"] = error_text(*code, point);
-  if (const std::optional<std::int64_t> broker = take_number(named, "to")) named["target_broker"] = *broker;
+  if (const std::optional<std::int64_t> broker = take_number_field(named, "to"))
+    named["target_broker"] = *broker;
   name_steps(named, point);
   const std::string when = passes_text(named);
   named["when"] = when;

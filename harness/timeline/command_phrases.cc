@@ -119,7 +119,7 @@ std::string_view name_of(const cluster::json::key_value_pair& field) {
   return {field.key().data(), field.key().size()};
 }
 
-std::string in_words(std::string_view name) {
+std::string name_in_words(std::string_view name) {
   std::string words(name);
   std::replace(words.begin(), words.end(), '_', ' ');
   return words;
@@ -140,11 +140,11 @@ std::string joined(const std::vector<std::string>& parts) {
 }
 
 std::string field_text(std::string_view name, const value& content) {
-  if (is_secret(name)) return in_words(name) + " (hidden)";
-  if (content.is_bool()) return in_words(name) + (content.get_bool() ? "" : ": no");
+  if (is_secret(name)) return name_in_words(name) + " (hidden)";
+  if (content.is_bool()) return name_in_words(name) + (content.get_bool() ? "" : ": no");
   if (name.ends_with("_ms"))
-    return in_words(name.substr(0, name.size() - 3)) + " " + text_of(content) + " ms";
-  return in_words(name) + " " + text_of(content);
+    return name_in_words(name.substr(0, name.size() - 3)) + " " + text_of(content) + " ms";
+  return name_in_words(name) + " " + text_of(content);
 }
 
 std::string text_of(const value& from) {
@@ -314,7 +314,7 @@ CommandPhrase describe_command(const object& given) {
   const bool has_phrase = std::ranges::any_of(kPhrases, [&](const Phrase& phrase) {
     return phrase.command == command && wording.fill(phrase.text, what);
   });
-  if (!has_phrase) what = (is_query ? "check " : "") + in_words(command);
+  if (!has_phrase) what = (is_query ? "check " : "") + name_in_words(command);
   const std::string rest = shortened(wording.unmentioned(), kMostMessage_bytes);
   if (!rest.empty()) what += " (" + rest + ")";
   return {client.empty() ? std::string(kTestActor) : printable(client), printable(what)};

@@ -28,7 +28,7 @@ bool needs_escape(std::uint32_t point) {
 }
 
 // These forms differ in how they write a character that needs an escape.
-enum class Form : std::uint8_t { line, lines, shell, literal };
+enum class TextForm : std::uint8_t { line, lines, shell, literal };
 
 std::string hex_escape(const char* format, std::uint32_t value) {
   std::array<char, 16> text{};
@@ -36,19 +36,19 @@ std::string hex_escape(const char* format, std::uint32_t value) {
   return text.data();
 }
 
-std::string escape_of(std::string_view character, Form form) {
-  if (character == "\n") return form == Form::lines ? "\n" : "\\n";
+std::string escape_of(std::string_view character, TextForm form) {
+  if (character == "\n") return form == TextForm::lines ? "\n" : "\\n";
   if (character == "\r") return "\\r";
   if (character == "\t") return "\\t";
   // What a shell makes of \u depends on its locale.
-  if (form == Form::literal || (form != Form::shell && character.size() > 1))
+  if (form == TextForm::literal || (form != TextForm::shell && character.size() > 1))
     return hex_escape("\\u%04x", code_point_of(character));
   std::string out;
   for (const char byte : character) out += hex_escape("\\x%02x", static_cast<std::uint8_t>(byte));
   return out;
 }
 
-std::string escaped(std::string_view text, Form form) {
+std::string escaped(std::string_view text, TextForm form) {
   // Nearly every text is plain ASCII, and the timeline of a busy cluster sees millions of them.
   if (std::ranges::all_of(text, [](char byte) { return byte >= ' ' && byte <= '~'; }))
     return std::string(text);
@@ -70,11 +70,11 @@ std::string escaped(std::string_view text, Form form) {
 }  // namespace
 
 std::string printable(std::string_view text) {
-  return escaped(text, Form::line);
+  return escaped(text, TextForm::line);
 }
 
 std::string printable_lines(std::string_view text) {
-  return escaped(text, Form::lines);
+  return escaped(text, TextForm::lines);
 }
 
 std::string xml_escaped(std::string_view text) {
@@ -85,7 +85,7 @@ std::string xml_escaped(std::string_view text) {
 std::string shell_quoted(std::string_view text) {
   const std::string word(text);
   if (printable(word) == word) return "'" + absl::StrReplaceAll(word, {{"'", R"('\'')"}}) + "'";
-  return "$'" + escaped(absl::StrReplaceAll(word, {{"\\", "\\\\"}, {"'", "\\'"}}), Form::shell) + "'";
+  return "$'" + escaped(absl::StrReplaceAll(word, {{"\\", "\\\\"}, {"'", "\\'"}}), TextForm::shell) + "'";
 }
 
 std::string resume_command(std::string_view recording) {
@@ -98,7 +98,8 @@ std::string resume_command(std::string_view recording) {
 
 std::string string_literal(std::string_view text) {
   const std::string valid = as_utf8(std::string(text));
-  return "\"" + escaped(absl::StrReplaceAll(valid, {{"\\", "\\\\"}, {"\"", "\\\""}}), Form::literal) + "\"";
+  return "\"" + escaped(absl::StrReplaceAll(valid, {{"\\", "\\\\"}, {"\"", "\\\""}}), TextForm::literal) +
+         "\"";
 }
 
 std::string shortened(std::string text, std::size_t most_bytes) {

@@ -9,15 +9,18 @@ foreach(name checks client_warnings history_reader json_access kafka_tap pulsar_
 endforeach()
 add_library(wt_shared STATIC ${shared} cli/replay_command.cc cli/serve_data.cc cli/serve_messages.cc
             cli/serve_resume.cc cli/version.cc gateway/principal_rules.cc system/data_files.cc system/memory_sink.cc)
+wt_unity_build(wt_shared)
 wt_precompile(wt_shared cluster)
 target_link_libraries(wt_shared PUBLIC wt_session_core)
 
 # CLI11 takes long to compile, so the sources that include it are a unit of their own.
 add_library(wt_arguments OBJECT cli/arguments.cc cli/data_arguments.cc wasm/refusals.cc)
+wt_unity_build(wt_arguments)
 wt_precompile(wt_arguments cluster)
 
 add_executable(wavetank wasm/connections.cc wasm/crypto.cc wasm/dump_file.cc wasm/exports.cc wasm/files.cc
                wasm/server.cc)
+wt_unity_build(wavetank)
 wt_precompile(wavetank cluster)
 target_link_libraries(wavetank PRIVATE wt_arguments wt_shared md)
 set_target_properties(wavetank PROPERTIES SUFFIX .wasm)

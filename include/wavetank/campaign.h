@@ -51,8 +51,8 @@ class WAVETANK_API Run {
     using Header = TopicRecord::Header;  // Pulsar calls it a property.
     int partition = 0;
     std::int64_t offset = -1;  // A Pulsar consumer gets `entry` and `batch_index` instead.
-    std::string key;
-    std::string value;
+    std::string key{};
+    std::string value{};
     bool has_key = false;
     bool has_value = true;  // A tombstone has none.
     std::vector<Header> headers{};
@@ -73,7 +73,7 @@ class WAVETANK_API Run {
 using Record = Run::Record;
 
 struct OutgoingRecord {
-  std::string value;
+  std::string value{};
   std::optional<std::string> key{};
   std::vector<Record::Header> headers{};
   // With -1 the key chooses as in Kafka's Java producer, for which the topic must exist. No key means 0.
@@ -197,8 +197,8 @@ class WAVETANK_API PulsarConsumer : public SimulatedClient {
 
 // One fault: an action at one pass of a fault point.
 struct Fault {
-  std::string point;
-  std::string action;         // It is empty for a fault of the program's own, see Run::fault.
+  std::string point{};
+  std::string action{};       // It is empty for a fault of the program's own, see Run::fault.
   std::uint64_t nth = 1;      // The passes count from 1.
   std::string api{};          // Only requests of this Kafka API or Pulsar command count as passes.
   std::string error{};        // An action that responds gives this error, or else a retriable one.
@@ -206,9 +206,9 @@ struct Fault {
 };
 
 struct Failure {
-  std::string check;
-  std::string what;
-  std::string faults;       // of the first run that failed so
+  std::string check{};
+  std::string what{};
+  std::string faults{};     // of the first run that failed so
   std::uint64_t run = 0;    // … and its number, see Campaign::only
   std::uint64_t times = 0;  // how many failed so
   // These describe the first run that failed so. The last two are empty without Campaign::explain.
@@ -220,7 +220,7 @@ struct Failure {
 
 struct WAVETANK_API Result {
   std::uint64_t runs = 0;
-  std::vector<Failure> failures;  // one for each check
+  std::vector<Failure> failures{};  // one for each check
   // Campaign::run_with was given these faults, and the run did not reach their passes.
   std::vector<Fault> unreached{};
   [[nodiscard]] bool ok() const { return failures.empty(); }
@@ -231,12 +231,12 @@ struct WAVETANK_API Result {
 // with every action that makes sense there, at some of its passes, and the faults of each API that its
 // clients use. Then random pairs of them.
 struct WAVETANK_API Campaign {
-  Options cluster;                    // of each run; clock, drive and recording are set here
-  int passes = 2;                     // of each point, that get a fault
-  std::uint64_t pairs = 0;            // random runs, each with a seed of its own
-  std::optional<std::uint64_t> only;  // this one run, to look at it
-  bool explain = true;                // A failing run is played again for its timeline and its recording.
-  std::string recording_folder{};     // If it is empty, recordings go to the folder for temporary files.
+  Options cluster{};                    // of each run; clock, drive and recording are set here
+  int passes = 2;                       // of each point, that get a fault
+  std::uint64_t pairs = 0;              // random runs, each with a seed of its own
+  std::optional<std::uint64_t> only{};  // this one run, to look at it
+  bool explain = true;                  // A failing run is played again for its timeline and its recording.
+  std::string recording_folder{};       // If it is empty, recordings go to the folder for temporary files.
   // Throws Error when the program has no run of the number `only`.
   [[nodiscard]] Result run(const std::function<void(Run&)>& program) const;
   // The single faults that run() would try, and those of the program's own that it passes only after another

@@ -20,13 +20,13 @@ inline namespace v1 {
 
 // The members from `only` on are the options of `wavetank explore` with the same names.
 struct ExploreOptions {
-  Options cluster;  // Each run gets such a cluster. It needs sockets and Drive::thread.
+  Options cluster{};  // Each run gets such a cluster. It needs sockets and Drive::thread.
   bool print_progress = true;
-  std::vector<std::string> only;
-  std::vector<std::string> spare;
-  std::vector<std::string> target;
-  std::vector<std::string> allow;
-  std::vector<std::string> exactly_once;
+  std::vector<std::string> only{};
+  std::vector<std::string> spare{};
+  std::vector<std::string> target{};
+  std::vector<std::string> allow{};
+  std::vector<std::string> exactly_once{};
   bool pairs = false;
   int repeats = 2;
   Duration time{0};  // Zero means no limit.
@@ -35,23 +35,23 @@ struct ExploreOptions {
       service;  // A shell command that starts the service, which finds the cluster in its environment.
   // It returns what the service has done outside topics, such as the rows of a table, as lines of text. It is
   // called after the test, once the input is consumed, and possibly more than once.
-  std::function<std::string(Cluster&)> check;
+  std::function<std::string(Cluster&)> check{};
 };
 
 // A confirmed failure that no known defect of a client library explains.
 struct ExploreFinding {
-  std::string verdict;  // "lost", "duplicate", "stuck" and so on
-  std::string topic;
-  std::string message;
-  std::string fault;      // It is a value for ExploreOptions::only.
-  std::string recording;  // The path is empty when the file could not be written.
+  std::string verdict{};  // "lost", "duplicate", "stuck" and so on
+  std::string topic{};
+  std::string message{};
+  std::string fault{};      // It is a value for ExploreOptions::only.
+  std::string recording{};  // The path is empty when the file could not be written.
 };
 
 struct ExploreResult {
   std::size_t faults_planned = 0;
   std::size_t faults_tried = 0;  // It is lower than faults_planned when the time ran out.
-  std::vector<ExploreFinding> findings;
-  std::string report;  // It is the text that `wavetank explore` prints.
+  std::vector<ExploreFinding> findings{};
+  std::string report{};  // It is the text that `wavetank explore` prints.
   // It is false when the service has survived no fault, or when it could not be started again in some run.
   bool conclusive = true;
 

@@ -74,9 +74,9 @@ enum class ClientAuth { none, requested, required };
 
 // PEM files. Without a certificate the cluster makes its own: Cluster::tls_ca_file().
 struct Tls {
-  std::string certificate_file;
-  std::string key_file;
-  std::string client_ca_file;  // who signs the clients' certificates; empty: the cluster's own authority
+  std::string certificate_file{};
+  std::string key_file{};
+  std::string client_ca_file{};  // who signs the clients' certificates; empty: the cluster's own authority
   ClientAuth client_auth = ClientAuth::none;
 };
 
@@ -87,7 +87,7 @@ enum class Silence { stands, counts };
 struct Recording {
   enum class Where { off, memory, file };
   Where where = Where::memory;
-  std::string path;
+  std::string path{};
   std::uint64_t limit_bytes = 64ULL * 1024 * 1024;
 
   static Recording off() { return {Where::off, {}, 0}; }
@@ -100,7 +100,7 @@ struct Recording {
 struct TopicSpec {
   int partitions = -1;          // -1: the default
   int replication_factor = -1;  // -1: the default
-  std::map<std::string, std::string> configs;
+  std::map<std::string, std::string> configs{};
 };
 
 struct LoadOptions {
@@ -116,18 +116,18 @@ struct Options {
   Clock clock = Clock::flow;
   double rate = 1.0;  // of time in flow
   Drive drive = Drive::thread;
-  std::vector<std::uint16_t> ports;  // by broker; 0 or missing: any free one
-  std::string listen = "127.0.0.1";  // IPv4 address of this machine; "0.0.0.0": all
+  std::vector<std::uint16_t> ports{};  // by broker; 0 or missing: any free one
+  std::string listen = "127.0.0.1";    // IPv4 address of this machine; "0.0.0.0": all
   // What clients are told to connect to, HOST or HOST:PORT of the first broker (the others on the next
   // ports), where they come through a proxy or from elsewhere. Empty: where the brokers listen.
-  std::string advertise;
-  Recording recording;
+  std::string advertise{};
+  Recording recording{};
 
   SecurityProtocol security_protocol = SecurityProtocol::plaintext;
-  std::vector<std::string> sasl_mechanisms;       // empty: PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512
-  std::map<std::string, std::string> sasl_users;  // passwords by name
-  Duration sasl_session_lifetime{0};              // then clients must log in again; 0: never
-  Tls tls;
+  std::vector<std::string> sasl_mechanisms{};       // empty: PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512
+  std::map<std::string, std::string> sasl_users{};  // passwords by name
+  Duration sasl_session_lifetime{0};                // then clients must log in again; 0: never
+  Tls tls{};
 
   int default_partitions = 1;
   int default_replication_factor = -1;  // -1: min(3, brokers)
@@ -139,18 +139,19 @@ struct Options {
   std::int64_t kept_bytes = 0;    // of each partition: what is more goes at once, oldest first; 0: all stays
   bool crash_by_session = false;  // a crash is noticed when the session expires, not at once
   bool real_delays = false;       // links between brokers and services take time
-  std::string profile;            // release to behave like; empty: the newest
-  std::map<std::string, int> features;  // levels to begin with where they are not the release's; 0: without
-  std::string cluster_id;               // empty: drawn from the seed
+  std::string profile{};          // release to behave like; empty: the newest
+  std::map<std::string, int> features{};  // levels to begin with where they are not the release's; 0: without
+  std::string cluster_id{};               // empty: drawn from the seed
   bool advertise_only_implemented = false;
-  std::map<std::string, std::string> broker_configs;  // as in server.properties
+  std::map<std::string, std::string> broker_configs{};  // as in server.properties
 
-  std::map<std::string, TopicSpec> topics;  // These exist when the constructor returns.
+  std::map<std::string, TopicSpec> topics{};  // These exist when the constructor returns.
   bool timeline = true;        // Without it requests cost less, but timeline() and page_url() throw.
   bool print_timeouts = true;  // wait_until() reports to standard error when its time is over
   // A setting without effect is refused, instead of being accepted with a warning (docs/configuration.md).
   bool strict = false;
-  std::vector<std::string> config_files;  // server.properties or broker.conf; `broker_configs` override them
+  std::vector<std::string>
+      config_files{};  // server.properties or broker.conf; `broker_configs` override them
 
   // These are the options of shared storage (docs/storage.md).
   std::string storage_profile = "OBJECT_WAL";  // This is the default for new topics.
@@ -163,14 +164,14 @@ struct Options {
   int controllers = 1;  // From 2 to 7 they form a KRaft quorum (docs/quorum.md).
 
   // These dumps or outputs of `kcat -J` are loaded after `topics` are created (docs/data.md).
-  std::vector<std::string> load;
+  std::vector<std::string> load{};
   bool shift_timestamps = false;  // See LoadOptions.
 };
 
 // A record for Cluster::write, or from Cluster::records. Keys and values are any bytes.
 struct TopicRecord {
   struct Header {
-    std::string name;                    // It is UTF-8.
+    std::string name{};                  // It is UTF-8.
     std::optional<std::string> value{};  // It is any bytes.
     friend bool operator==(const Header& one, const Header& other) {
       return one.name == other.name && one.value == other.value;
@@ -178,8 +179,8 @@ struct TopicRecord {
     friend bool operator!=(const Header& one, const Header& other) { return !(one == other); }
   };
   struct Schema {
-    std::string registry;  // It is "kafka" or "pulsar".
-    std::string type;      // An example is "AVRO".
+    std::string registry{};  // It is "kafka" or "pulsar".
+    std::string type{};      // An example is "AVRO".
     std::int64_t version = 0;
     int id = -1;  // Only Kafka's registry has ids and subjects.
     std::string subject{};
@@ -222,46 +223,46 @@ struct TopicRecord {
 
 // A partition as its leader has it; offsets are -1 while nobody leads.
 struct Partition {
-  std::string topic;
+  std::string topic{};
   int partition = 0;
-  std::string topic_id;
+  std::string topic_id{};
   int leader = -1;
   int leader_epoch = -1;
   std::int64_t log_start = -1;
   std::int64_t leo = -1;  // log end offset
   std::int64_t hw = -1;   // high watermark
   std::int64_t lso = -1;  // last stable offset
-  std::vector<int> isr;
-  std::vector<int> replicas;
+  std::vector<int> isr{};
+  std::vector<int> replicas{};
   bool writable = false;  // the leader has opened its log
 };
 
 // A group of consumers as its coordinator has it.
 struct Group {
   struct Assigned {
-    std::string topic;
+    std::string topic{};
     int partition = 0;
   };
   struct Member {
-    std::string member_id;
-    std::string instance_id;  // empty: none
-    std::string client_id;
-    std::vector<Assigned> partitions;  // that it reads
+    std::string member_id{};
+    std::string instance_id{};  // empty: none
+    std::string client_id{};
+    std::vector<Assigned> partitions{};  // that it reads
   };
   struct Offset {
-    std::string topic;
+    std::string topic{};
     int partition = 0;
     std::int64_t offset = -1;  // -1: a member reads the partition, and nothing is committed
-    std::string metadata;
+    std::string metadata{};
     std::int64_t lag = -1;  // records behind it; -1: nobody leads the partition
   };
-  std::string id;
-  std::string kind;   // "classic", "consumer", "share" or "streams"; empty: there is no such group
-  std::string state;  // "Empty", "Stable", …
-  std::string protocol_type;
+  std::string id{};
+  std::string kind{};   // "classic", "consumer", "share" or "streams"; empty: there is no such group
+  std::string state{};  // "Empty", "Stable", …
+  std::string protocol_type{};
   int coordinator = -1;  // broker
-  std::vector<Member> members;
-  std::vector<Offset> offsets;
+  std::vector<Member> members{};
+  std::vector<Offset> offsets{};
   // It is false before the group reads a partition, and while one of its partitions has no leader or no share
   // coordinator.
   bool is_lag_known = false;
@@ -286,37 +287,37 @@ struct Group {
 // A transactional id as its coordinator has it.
 struct Transaction {
   struct Partition {
-    std::string topic;
+    std::string topic{};
     int partition = 0;
     bool ended = false;  // once the end is decided: the marker that says so is written
   };
-  std::string id;
-  std::string state;     // "Ongoing", "PrepareCommit", …; empty: nobody has used the id
+  std::string id{};
+  std::string state{};   // "Ongoing", "PrepareCommit", …; empty: nobody has used the id
   int coordinator = -1;  // broker
   std::int64_t producer_id = -1;
   int epoch = -1;
   // Of an open transaction, until its time is over. The coordinator looks every ten seconds.
-  std::optional<Duration> left;
-  std::vector<Partition> partitions;  // in the transaction
+  std::optional<Duration> left{};
+  std::vector<Partition> partitions{};  // in the transaction
 };
 
 // A subscription of Pulsar clients to one partition of a topic. Positions are entry ids.
 struct Subscription {
   struct Consumer {
-    std::string name;
+    std::string name{};
     std::int64_t permits = 0;
     std::int64_t unacked = 0;  // messages that it holds (Shared and Key_Shared)
   };
-  std::string name;
+  std::string name{};
   int partition = 0;
-  std::string type;  // "Exclusive", "Shared", "Failover", "Key_Shared"; "None" without consumers
+  std::string type{};  // "Exclusive", "Shared", "Failover", "Key_Shared"; "None" without consumers
   bool durable = true;
   // This is the first entry that is not acknowledged. Pulsar's mark-delete position is the one before.
   std::int64_t next_unacked = 0;
   std::int64_t backlog = 0;  // entries that are not acknowledged
   std::int64_t unacked = 0;  // messages that are with consumers
   std::int64_t delayed = 0;  // messages that wait for their time
-  std::vector<Consumer> consumers;
+  std::vector<Consumer> consumers{};
   // This is above every real backlog, as Group::kUnknownLag is above every lag. See View::backlog.
   static constexpr std::int64_t kUnknownBacklog = INT64_MAX;
 };
@@ -325,20 +326,20 @@ enum class BrokerStatus { running, paused, down };
 
 // A violated invariant of the simulation itself: a bug in Wavetank, with what is needed to report it.
 struct Finding {
-  std::string check;
-  std::string message;
+  std::string check{};
+  std::string message{};
   std::uint64_t step = 0;
-  TimePoint time;
-  std::string last_events;
+  TimePoint time{};
+  std::string last_events{};
 };
 
 // A request that was answered by closing its connection.
 struct Refusal {
   int broker = -1;
   std::uint64_t connection = 0;
-  std::string why;
+  std::string why{};
   std::int64_t detail = 0;
-  TimePoint time;
+  TimePoint time{};
 };
 
 // What one of the next requests gets (RuleBuilder::answers).
@@ -346,24 +347,24 @@ struct Turn {
   Turn(const char* error_name) : error(error_name) {}             // NOLINT: a list of names reads best
   Turn(std::string error_name) : error(std::move(error_name)) {}  // NOLINT
   Turn(std::string error_name, Duration later) : error(std::move(error_name)), delay(later) {}
-  std::string error;  // "NOT_COORDINATOR", "NONE", "close" or "drop"
+  std::string error{};  // "NOT_COORDINATOR", "NONE", "close" or "drop"
   Duration delay = Duration::zero();
 };
 
 // A request that reached a broker (Cluster::requests).
 struct Request {
   std::uint64_t number = 0;  // from 1, in the order in which they came
-  TimePoint time;
+  TimePoint time{};
   int broker = -1;
   std::uint64_t connection = 0;
   int api_key = -1;
-  std::string api;
+  std::string api{};
   int version = -1;
-  std::string client_id;
-  std::string topic;  // the first that it names
+  std::string client_id{};
+  std::string topic{};  // the first that it names
   int partition = -1;
-  std::string group;
-  std::string transactional_id;
+  std::string group{};
+  std::string transactional_id{};
 };
 
 // A recording repeated without sockets.
@@ -372,7 +373,7 @@ struct Replay {
   bool complete = false;  // the recording reaches its end
   std::uint64_t hash = 0;
   std::uint64_t events = 0;
-  std::string text;  // the first difference, or why it is not complete, or the finding that ended the run
+  std::string text{};  // the first difference, or why it is not complete, or the finding that ended the run
 };
 
 }  // namespace v1

@@ -10,6 +10,8 @@ from .place import CheckFailed, Place, copy_files, missing, run
 from .root import add_system_libraries, run_inside, system_library
 
 SYSTEM = C_LIBRARY | CPP_RUNTIME
+DOCUMENTED_PARTS = ("libwavetank.so", "libwavetank-c.so", "libwavetank-rdkafka.so", "wavetank.pc", "wavetank-c.pc",
+                    "wavetank-rdkafka.pc", "wavetankConfig.cmake")
 
 
 def missing_to_make() -> str | None:
@@ -23,6 +25,8 @@ def missing_to_check() -> str | None:
 def assemble(place: Place, prefix: pathlib.Path) -> None:
     """Copies the installed library to `prefix`, with the shared libraries that a machine may lack."""
     shutil.copytree(place.library, prefix, symlinks=True)
+    if lacking := [name for name in DOCUMENTED_PARTS if not any(prefix.rglob(name))]:
+        raise CheckFailed(f"the build has left out {', '.join(lacking)}; wavetank::rdkafka needs librdkafka-dev")
     library = next(prefix.rglob("libwavetank.so"))
     private = library.parent / "wavetank"
     private.mkdir()

@@ -9,7 +9,7 @@
 namespace wt::broker {
 namespace {
 
-constexpr std::size_t kContentLimit_bytes = std::size_t{64} << 20;
+constexpr std::size_t kCleanedContentLimit_bytes = std::size_t{64} << 20;
 
 std::string_view text_of(std::span<const std::uint8_t> bytes) {
   return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
@@ -22,7 +22,7 @@ void for_each_key(const formats::Entry& entry, const Use& use) {
   const Slice batch = is_pulsar ? formats::kafka_batch_of_pulsar_entry(entry) : entry.payload;
   const auto header = formats::parse_batch_header(batch.bytes());
   if (!header.ok() || header->control()) return;
-  const auto records = formats::BatchRecords::open(batch, *header, kContentLimit_bytes);
+  const auto records = formats::BatchRecords::open(batch, *header, kCleanedContentLimit_bytes);
   if (!records.ok()) return;
   formats::RecordReader reader(*header, records->bytes());
   formats::RecordView record;

@@ -9,7 +9,7 @@ namespace wt::broker {
 namespace {
 
 constexpr std::size_t kReadChunk_bytes = std::size_t{1} << 20;
-constexpr std::size_t kContentLimit_bytes = std::size_t{64} << 20;
+constexpr std::size_t kReplayedContentLimit_bytes = std::size_t{64} << 20;
 constexpr DurationNs kReadRetry_ns = 50 * kMillisecond_ns;
 
 WriteOutcome outcome_of(Refusal refusal) {
@@ -122,7 +122,7 @@ void ReplayedLog::replay(const formats::Entry& entry) {
   if (entry.header.next_offset() <= applied_) return;
   const auto header = formats::parse_batch_header(entry.payload.bytes());
   if (entry.header.kind == formats::PayloadKind::kKafkaBatch && header.ok()) {
-    const auto records = formats::BatchRecords::open(entry.payload, *header, kContentLimit_bytes);
+    const auto records = formats::BatchRecords::open(entry.payload, *header, kReplayedContentLimit_bytes);
     if (records.ok()) replay_records(*header, records->bytes(), entry.header.base_offset);
   }
   applied_ = entry.header.next_offset();

@@ -19,7 +19,7 @@ constexpr std::int16_t kShareFetch = 78;
 constexpr std::int16_t kShareAcknowledge = 79;
 constexpr std::int8_t kGroupResource = 32;
 constexpr std::int32_t kFinalEpoch = -1;
-constexpr std::size_t kMaxBatch_bytes = 64UL * 1024 * 1024;
+constexpr std::size_t kMaxShareBatch_bytes = 64UL * 1024 * 1024;
 // A member without partitions asks for them sooner than the coordinator suggests.
 constexpr DurationNs kUnassignedInterval_ns = 500 * kMillisecond_ns;
 
@@ -27,7 +27,7 @@ ErrorCode heartbeat_error(const kafka::ShareGroupHeartbeatResponse& response) {
   return response.error_code;
 }
 
-std::optional<std::string> text_of(const std::optional<std::span<const std::uint8_t>>& bytes) {
+std::optional<std::string> optional_text(const std::optional<std::span<const std::uint8_t>>& bytes) {
   if (!bytes) return std::nullopt;
   return std::string(bytes->begin(), bytes->end());
 }
@@ -259,15 +259,15 @@ void ShareConsumer::take(std::int32_t broker, const PartitionId& id, const Sourc
   for (const Slice& batch : formats::split_batches(flatten(data.records)).batches) {
     const auto header = formats::parse_batch_header(batch.bytes());
     if (!header.ok() || header->control()) continue;
-    const auto content = formats::BatchRecords::open(batch, *header, kMaxBatch_bytes);
+    const auto content = formats::BatchRecords::open(batch, *header, kMaxShareBatch_bytes);
     if (!content.ok()) continue;
     formats::RecordReader reader(*header, content->bytes());
     for (formats::RecordView record; reader.next(record);) {
       const auto held = acquired.find(header->base_offset + record.offset_delta);
       if (held == acquired.end()) continue;
       held->second.is_gap = false;
-      held->second.record.key = text_of(record.key);
-      held->second.record.value = text_of(record.value);
+      held->second.record.key = optional_text(record.key);
+      held->second.record.value = optional_text(record.value);
       held->second.record.headers = copy_headers(record);
     }
   }

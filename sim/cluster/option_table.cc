@@ -82,7 +82,7 @@ constexpr OptionRow kRows[] = {
     option<&O::max_events_at_once>("max_events_at_once").at_least(1),
 };
 
-Status bad(const std::string& message) {
+Status bad_option(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
 }
 
@@ -93,7 +93,7 @@ std::string between(std::int64_t low, std::int64_t high) {
 Status take(const OptionRow& row, const std::string& value, ClusterOptions& options) {
   if (row.is_truth) {
     if (value != "true" && value != "false")
-      return bad("'" + std::string(row.config) + "' is true or false, not '" + value + "'.");
+      return bad_option("'" + std::string(row.config) + "' is true or false, not '" + value + "'.");
     row.set(options, value == "true" ? 1 : 0);
     return ok_status();
   }
@@ -102,7 +102,8 @@ Status take(const OptionRow& row, const std::string& value, ClusterOptions& opti
   std::int64_t number = 0;
   const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
   if (error != std::errc() || end != value.data() + value.size() || number < low || number > high)
-    return bad("'" + std::string(row.config) + "' is " + between(low, high) + ", not '" + value + "'.");
+    return bad_option("'" + std::string(row.config) + "' is " + between(low, high) + ", not '" + value +
+                      "'.");
   row.set(options, number * row.unit);
   return ok_status();
 }

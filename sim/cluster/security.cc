@@ -23,19 +23,20 @@ constexpr std::size_t kSalt_bytes = 16;
 constexpr std::size_t kMaxUsers = 1000;
 constexpr std::size_t kMaxName_bytes = 255;
 
-Status bad(const std::string& message) {
+Status bad_security(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
 }
 
 Status check_user(const std::string& name, const std::string& password) {
-  if (name == kTokenPrefix) return password.empty() ? bad("The key of tokens is empty.") : ok_status();
+  if (name == kTokenPrefix)
+    return password.empty() ? bad_security("The key of tokens is empty.") : ok_status();
   if (name == kAnonymousUser && password.empty())
-    return bad("The role of clients that do not log in is empty.");
+    return bad_security("The role of clients that do not log in is empty.");
   const auto fits = [](const std::string& text) {
     return !text.empty() && text.size() <= kMaxName_bytes && text.find('\0') == std::string::npos;
   };
   if (!fits(name) || !fits(password))
-    return bad("A SASL user has a name and a password, both of 1 to 255 bytes.");
+    return bad_security("A SASL user has a name and a password, both of 1 to 255 bytes.");
   return ok_status();
 }
 
@@ -72,8 +73,8 @@ Status check_mechanisms(const SecurityOptions& options) {
   if (has_any && enabled(options.mechanisms).empty()) return ok_status();
   for (const std::string& name : has_any ? options.mechanisms : of_listeners) {
     if (kafka::sasl::mechanism_from_name(name)) continue;
-    return bad("There is no SASL mechanism '" + name +
-               "'; there are: PLAIN SCRAM-SHA-256 SCRAM-SHA-512 OAUTHBEARER.");
+    return bad_security("There is no SASL mechanism '" + name +
+                        "'; there are: PLAIN SCRAM-SHA-256 SCRAM-SHA-512 OAUTHBEARER.");
   }
   return ok_status();
 }
@@ -104,13 +105,13 @@ StatusOr<SecurityProtocol> protocol_from_name(std::string_view name) {
   for (const SecurityProtocol protocol : kProtocols) {
     if (protocol_name(protocol) == name) return protocol;
   }
-  return bad("There is no security protocol '" + std::string(name) +
-             "'; there are: PLAINTEXT SASL_PLAINTEXT SSL SASL_SSL.");
+  return bad_security("There is no security protocol '" + std::string(name) +
+                      "'; there are: PLAINTEXT SASL_PLAINTEXT SSL SASL_SSL.");
 }
 
 Status add_user(SecurityOptions& options, std::string_view name_and_password) {
   const std::size_t colon = name_and_password.find(':');
-  if (colon == std::string_view::npos) return bad("A SASL user is written NAME:PASSWORD.");
+  if (colon == std::string_view::npos) return bad_security("A SASL user is written NAME:PASSWORD.");
   const std::string name(name_and_password.substr(0, colon));
   const std::string password(name_and_password.substr(colon + 1));
   if (Status checked = check_user(name, password); !checked.ok()) return checked;
@@ -122,17 +123,18 @@ Status validate(const SecurityOptions& options) {
   if (const auto listeners = listeners_of(options); !listeners.ok()) return listeners.status();
   if (Status checked = check_mechanisms(options); !checked.ok()) return checked;
   if (options.users.size() > kMaxUsers)
-    return bad("There can be at most " + std::to_string(kMaxUsers) + " SASL users.");
+    return bad_security("There can be at most " + std::to_string(kMaxUsers) + " SASL users.");
   for (const auto& [name, password] : options.users) {
     if (Status checked = check_user(name, password); !checked.ok()) return checked;
   }
-  if (options.max_reauth_ns < 0) return bad("The time until a client authenticates again is not negative.");
+  if (options.max_reauth_ns < 0)
+    return bad_security("The time until a client authenticates again is not negative.");
   const bool given = !options.users.empty() || !options.mechanisms.empty();
   if (given && !options.sasl()) {
-    return bad("SASL users and mechanisms need the security protocol SASL_PLAINTEXT or SASL_SSL.");
+    return bad_security("SASL users and mechanisms need the security protocol SASL_PLAINTEXT or SASL_SSL.");
   }
   if (options.sasl() && options.users.empty() && !has_token_endpoint(options))
-    return bad("SASL needs at least one user (--sasl-user).");
+    return bad_security("SASL needs at least one user (--sasl-user).");
   return ok_status();
 }
 

@@ -3,15 +3,15 @@
 namespace wt::cluster {
 namespace {
 
-Status bad(const std::string& message) {
+Status bad_field(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
 }
 
 Status take_mechanisms(const json::value& from, SecurityOptions& options) {
   const json::array* names = from.if_array();
-  if (names == nullptr) return bad("'sasl_mechanisms' must be a list of names.");
+  if (names == nullptr) return bad_field("'sasl_mechanisms' must be a list of names.");
   for (const json::value& name : *names) {
-    if (!name.is_string()) return bad("'sasl_mechanisms' must be a list of names.");
+    if (!name.is_string()) return bad_field("'sasl_mechanisms' must be a list of names.");
     options.mechanisms.emplace_back(view(name.get_string()));
   }
   return ok_status();
@@ -19,23 +19,23 @@ Status take_mechanisms(const json::value& from, SecurityOptions& options) {
 
 Status take_users(const json::value& from, SecurityOptions& options) {
   const json::object* users = from.if_object();
-  if (users == nullptr) return bad("'sasl_users' must be an object of passwords by name.");
+  if (users == nullptr) return bad_field("'sasl_users' must be an object of passwords by name.");
   for (const auto& user : *users) {
-    if (!user.value().is_string()) return bad("'sasl_users' must be an object of passwords by name.");
+    if (!user.value().is_string()) return bad_field("'sasl_users' must be an object of passwords by name.");
     options.users[std::string(user.key().data(), user.key().size())] = view(user.value().get_string());
   }
   return ok_status();
 }
 
 Status take_configs(const json::value& from, SecurityOptions& options) {
-  if (!from.is_object()) return bad("'security_configs' must be an object of strings.");
+  if (!from.is_object()) return bad_field("'security_configs' must be an object of strings.");
   for (const auto& config : from.get_object()) {
-    if (!config.value().is_string()) return bad("'security_configs' must be an object of strings.");
+    if (!config.value().is_string()) return bad_field("'security_configs' must be an object of strings.");
     const std::string key(config.key().data(), config.key().size());
     const StatusOr<bool> taken =
         take_security_config(options, key, std::string(view(config.value().get_string())));
     if (!taken.ok()) return taken.status();
-    if (!*taken) return bad("'security_configs' cannot contain '" + key + "'.");
+    if (!*taken) return bad_field("'security_configs' cannot contain '" + key + "'.");
   }
   return ok_status();
 }
@@ -59,7 +59,7 @@ void add_to_json(const SecurityOptions& options, json::object& out) {
 Status take_from_json(const json::object& from, SecurityOptions& options) {
   Fields fields(from);
   const std::string name = fields.text("security_protocol", std::string(protocol_name(options.protocol)));
-  if (!fields.ok()) return bad(fields.error());
+  if (!fields.ok()) return bad_field(fields.error());
   const StatusOr<SecurityProtocol> protocol = protocol_from_name(name);
   if (!protocol.ok()) return protocol.status();
   options.protocol = *protocol;

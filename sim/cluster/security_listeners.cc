@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t kMaxListeners = 16;
 constexpr std::string_view kAllAddresses = "0.0.0.0";
 
-Status bad(const std::string& message) {
+Status bad_listener(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
 }
 
@@ -24,7 +24,7 @@ std::string upper(std::string_view text) {
 
 StatusOr<ListenerConfig> parse_address(const std::string& key, const std::string& text) {
   Status malformed =
-      bad("'" + key + "': '" + text + "' is not NAME://HOST:PORT with a name or an IPv4 address.");
+      bad_listener("'" + key + "': '" + text + "' is not NAME://HOST:PORT with a name or an IPv4 address.");
   const std::size_t slashes = text.find("://");
   const std::size_t colon = text.rfind(':');
   if (slashes == 0 || slashes == std::string::npos || colon == slashes) return malformed;
@@ -56,8 +56,9 @@ StatusOr<std::vector<ListenerConfig>> parse_addresses(const SecurityOptions& opt
     if (!listener.ok()) return listener.status();
     if (std::ranges::find(controllers, listener->name) != controllers.end()) continue;
     if (std::ranges::find(listeners, listener->name, &ListenerConfig::name) != listeners.end())
-      return bad("'" + key + "' has two listeners with the name " + listener->name + ".");
-    if (listeners.size() == kMaxListeners) return bad("'" + key + "' may have at most 16 listeners.");
+      return bad_listener("'" + key + "' has two listeners with the name " + listener->name + ".");
+    if (listeners.size() == kMaxListeners)
+      return bad_listener("'" + key + "' may have at most 16 listeners.");
     listeners.push_back(std::move(*listener));
   }
   return listeners;
@@ -69,14 +70,14 @@ StatusOr<SecurityProtocol> protocol_of(const SecurityOptions& options, const std
   for (const std::string& pair : split_config(upper(map ? map->value : ""), ',')) {
     const std::vector<std::string> sides = split_config(pair, ':');
     if (sides.size() != 2)
-      return bad("'listener.security.protocol.map': '" + pair + "' is not NAME:PROTOCOL.");
+      return bad_listener("'listener.security.protocol.map': '" + pair + "' is not NAME:PROTOCOL.");
     if (sides.front() == name) return protocol_from_name(sides.back());
   }
   StatusOr<SecurityProtocol> own = protocol_from_name(name);
   if (own.ok()) return own;
-  return bad("The listener " + name +
-             " has no security protocol. Add it to 'listener.security.protocol.map', as in " + name +
-             ":PLAINTEXT.");
+  return bad_listener("The listener " + name +
+                      " has no security protocol. Add it to 'listener.security.protocol.map', as in " + name +
+                      ":PLAINTEXT.");
 }
 
 Status take_advertised(const SecurityOptions& options, std::vector<ListenerConfig>& listeners) {
@@ -86,10 +87,10 @@ Status take_advertised(const SecurityOptions& options, std::vector<ListenerConfi
   for (const ListenerConfig& address : *advertised) {
     const auto listener = std::ranges::find(listeners, address.name, &ListenerConfig::name);
     if (listener == listeners.end())
-      return bad("'advertised.listeners' names the listener " + address.name +
-                 ", which 'listeners' does not have.");
+      return bad_listener("'advertised.listeners' names the listener " + address.name +
+                          ", which 'listeners' does not have.");
     if (address.host == kAllAddresses)
-      return bad("'advertised.listeners' cannot use 0.0.0.0, because no client can connect to it.");
+      return bad_listener("'advertised.listeners' cannot use 0.0.0.0, because no client can connect to it.");
     listener->advertised_host = address.host;
     listener->advertised_port = address.port;
   }
@@ -105,7 +106,7 @@ StatusOr<std::vector<ListenerConfig>> listeners_of(const SecurityOptions& option
   const std::string protocol_text(protocol_name(options.protocol));
   if (listeners.empty()) {
     if (options.configs.contains(config::broker::kListeners.name))
-      return bad("'listeners' has no listener for clients.");
+      return bad_listener("'listeners' has no listener for clients.");
     listeners.emplace_back().name = protocol_text;
   }
   for (ListenerConfig& listener : listeners) {
@@ -117,7 +118,8 @@ StatusOr<std::vector<ListenerConfig>> listeners_of(const SecurityOptions& option
   if (options.protocol == SecurityProtocol::plaintext) return parsed;
   const auto main = std::ranges::find(listeners, options.protocol, &ListenerConfig::protocol);
   if (main == listeners.end())
-    return bad("The security protocol is " + protocol_text + ", but 'listeners' has no listener with it.");
+    return bad_listener("The security protocol is " + protocol_text +
+                        ", but 'listeners' has no listener with it.");
   std::rotate(listeners.begin(), main, main + 1);
   return parsed;
 }

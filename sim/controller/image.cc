@@ -9,7 +9,7 @@
 namespace wt::controller {
 namespace {
 
-bool contains(const std::vector<BrokerId>& list, BrokerId broker) {
+bool has_broker(const std::vector<BrokerId>& list, BrokerId broker) {
   return std::find(list.begin(), list.end(), broker) != list.end();
 }
 
@@ -32,11 +32,11 @@ void check_partition(const PartitionState& partition) {
 }  // namespace
 
 bool PartitionState::has_replica(BrokerId broker) const noexcept {
-  return contains(replicas, broker);
+  return has_broker(replicas, broker);
 }
 
 bool PartitionState::in_isr(BrokerId broker) const noexcept {
-  return contains(isr, broker);
+  return has_broker(isr, broker);
 }
 
 const PartitionState* TopicState::partition(std::int32_t number) const noexcept {

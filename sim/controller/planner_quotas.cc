@@ -37,7 +37,7 @@ constexpr bool is_whole(std::uint64_t bits) {
   return (bits & ((std::uint64_t{1} << (kMantissaBits - exponent)) - 1)) == 0;
 }
 
-Error invalid_request(std::string why) {
+Error invalid_quota(std::string why) {
   return Error(ErrorCode::kInvalidRequest, std::move(why));
 }
 
@@ -45,7 +45,7 @@ Error duplicate(const QuotaEntity& entity) {
   std::string text;
   for (const auto& [type, name] : entity)
     text += (text.empty() ? "" : ", ") + type + "=" + name.value_or("null");
-  return invalid_request("Ignoring duplicate entity ClientQuotaEntity(entries={" + text + "})");
+  return invalid_quota("Ignoring duplicate entity ClientQuotaEntity(entries={" + text + "})");
 }
 
 // Addresses only: no simulated broker resolves names.
@@ -68,33 +68,33 @@ bool is_address(std::string_view text) {
 }
 
 Error check_entity(const QuotaEntity& entity) {
-  if (entity.empty()) return invalid_request("Invalid empty client quota entity");
+  if (entity.empty()) return invalid_quota("Invalid empty client quota entity");
   for (const auto& [type, name] : entity) {
     if (type != kUser && type != kClientId && type != kIp)
-      return invalid_request("Unhandled client quota entity type: " + type);
-    if (name && name->empty()) return invalid_request("Empty " + type + " not supported");
+      return invalid_quota("Unhandled client quota entity type: " + type);
+    if (name && name->empty()) return invalid_quota("Empty " + type + " not supported");
   }
   const auto ip = entity.find(std::string(kIp));
   if (ip == entity.end()) return {};
   if (entity.size() > 1) {
-    return invalid_request(
+    return invalid_quota(
         "Invalid quota entity combination, IP entity shouldnot be combined with User or ClientId");
   }
   if (ip->second && !is_address(*ip->second))
-    return invalid_request(*ip->second + " is not a valid IP or resolvable host.");
+    return invalid_quota(*ip->second + " is not a valid IP or resolvable host.");
   return {};
 }
 
 Error check_value(const QuotaEntity& entity, const std::string& key, std::uint64_t value_bits) {
   const QuotaType type = quota_type(entity, key);
-  if (type == QuotaType::none) return invalid_request("Invalid configuration key " + key);
-  if (is_negative_or_zero(value_bits)) return invalid_request("Quota " + key + " must be greater than 0");
+  if (type == QuotaType::none) return invalid_quota("Invalid configuration key " + key);
+  if (is_negative_or_zero(value_bits)) return invalid_quota("Quota " + key + " must be greater than 0");
   if (type == QuotaType::fraction) return {};
   if (type == QuotaType::integer && exponent_of(value_bits) > 30)
-    return invalid_request("Proposed value for " + key + " is too large for an INT.");
+    return invalid_quota("Proposed value for " + key + " is too large for an INT.");
   if (exponent_of(value_bits) > 63)
-    return invalid_request("Proposed value for " + key + " is too large for a LONG.");
-  if (!is_whole(value_bits)) return invalid_request(key + " cannot be a fractional value.");
+    return invalid_quota("Proposed value for " + key + " is too large for a LONG.");
+  if (!is_whole(value_bits)) return invalid_quota(key + " cannot be a fractional value.");
   return {};
 }
 

@@ -13,7 +13,7 @@ namespace {
 
 using Brokers = std::vector<BrokerId>;
 
-bool contains(const Brokers& list, BrokerId broker) {
+bool has_replica(const Brokers& list, BrokerId broker) {
   return std::find(list.begin(), list.end(), broker) != list.end();
 }
 
@@ -21,13 +21,13 @@ bool contains(const Brokers& list, BrokerId broker) {
 Brokers without(const Brokers& list, const Brokers& others) {
   Brokers rest;
   std::copy_if(list.begin(), list.end(), std::back_inserter(rest),
-               [&others](BrokerId broker) { return !contains(others, broker); });
+               [&others](BrokerId broker) { return !has_replica(others, broker); });
   return rest;
 }
 
 bool has_all(const Brokers& list, const Brokers& wanted) {
   return std::all_of(wanted.begin(), wanted.end(),
-                     [&list](BrokerId broker) { return contains(list, broker); });
+                     [&list](BrokerId broker) { return has_replica(list, broker); });
 }
 
 struct ReplicaLists {
@@ -58,10 +58,10 @@ void change_replicas(Planner& planner, const Uuid& topic_id, std::int32_t number
   change.leader_epoch = partition.leader_epoch;
   change.partition_epoch = partition.partition_epoch + 1;
   BrokerId leader = partition.leader;
-  if (!contains(lists.isr, leader)) {
+  if (!has_replica(lists.isr, leader)) {
     leader = kNoBroker;
     for (const BrokerId replica : lists.replicas) {
-      if (leader == kNoBroker && contains(lists.isr, replica)) leader = replica;
+      if (leader == kNoBroker && has_replica(lists.isr, replica)) leader = replica;
     }
   }
   // A replica that goes must not be taken for one by whoever knows the old list.
@@ -130,7 +130,7 @@ Error start_reassignment(Planner& planner, const TopicState& topic, std::int32_t
   Brokers isr = planner.image().partition(topic.topic_id, number)->isr;
   for (const BrokerId replica : lists.replicas) {
     if (planner.options().replicated) break;
-    if (!contains(isr, replica) && planner.image().is_active(replica)) isr.push_back(replica);
+    if (!has_replica(isr, replica) && planner.image().is_active(replica)) isr.push_back(replica);
   }
   change_partition(planner, topic.topic_id, number, std::move(isr));
   finish_reassignment(planner, topic.topic_id, number);

@@ -1,5 +1,5 @@
 // A fault point: a place in the product's own code at which a rule can act, and which actions it can take
-// there. points.h has the list.
+// there. points.inc has the list.
 #pragma once
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 //
 // Product code names its points: `co_await rules.at(process, site)`. Without an armed rule that
 // matches, a point costs one comparison, suspends nothing, draws nothing and takes no sequence
-// number, so arming a rule leaves the rest of a run alone. points.h lists the points.
+// number, so arming a rule leaves the rest of a run alone. points.inc lists the points.
 #pragma once
 
 #include <array>

@@ -8,7 +8,7 @@
 namespace wt::formats {
 namespace {
 
-using Bytes = std::span<const std::uint8_t>;
+using ByteSpan = std::span<const std::uint8_t>;
 using ByteTable = std::array<std::uint32_t, 256>;
 
 constexpr std::uint32_t kReflectedPolynomial = 0x82F63B78;
@@ -43,7 +43,7 @@ constexpr std::array<ByteTable, 8> kWordSteps = [] {
   return tables;
 }();
 
-std::uint32_t extend_by_tables(std::uint32_t state, Bytes bytes) {
+std::uint32_t extend_by_tables(std::uint32_t state, ByteSpan bytes) {
   for (; bytes.size() >= 8; bytes = bytes.subspan(8)) {
     const std::uint64_t word = word_at(bytes.data()) ^ state;
     state = 0;
@@ -95,7 +95,7 @@ std::uint32_t step_by_word(std::uint32_t state, const std::uint8_t* bytes) {
 }
 #endif
 
-std::uint32_t extend_by_instruction(std::uint32_t state, Bytes bytes) {
+std::uint32_t extend_by_instruction(std::uint32_t state, ByteSpan bytes) {
   const std::uint8_t* next = bytes.data();
   std::size_t left_bytes = bytes.size();
   for (; left_bytes >= 3 * kStripe_bytes; left_bytes -= 3 * kStripe_bytes, next += 3 * kStripe_bytes) {

@@ -15,7 +15,7 @@
 namespace wt::stream {
 namespace {
 
-constexpr std::int32_t kMaxBackoffShift = 6;
+constexpr std::int32_t kMaxCollectBackoffShift = 6;
 // More than these are left to the next session.
 constexpr std::size_t kMaxLateRetirements = 1024;
 
@@ -68,7 +68,7 @@ Task<void> Stream::collect(std::shared_ptr<Stream> stream) {
       continue;
     }
     const DurationNs backoff_ns = self.context_.limits.recovery_backoff_ns
-                                  << std::min(failures, kMaxBackoffShift);
+                                  << std::min(failures, kMaxCollectBackoffShift);
     ++failures;
     co_await self.process().back_off(backoff_ns);
   }

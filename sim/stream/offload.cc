@@ -14,7 +14,7 @@
 namespace wt::stream {
 namespace {
 
-constexpr std::int32_t kMaxBackoffShift = 6;
+constexpr std::int32_t kMaxOffloadBackoffShift = 6;
 
 }  // namespace
 
@@ -104,7 +104,7 @@ Task<void> Stream::keep_offloading(std::shared_ptr<Stream> stream) {
       continue;
     }
     const DurationNs backoff_ns = self.context_.limits.recovery_backoff_ns << failures;
-    failures = std::min(failures + 1, kMaxBackoffShift);
+    failures = std::min(failures + 1, kMaxOffloadBackoffShift);
     co_await self.process().back_off(backoff_ns);
   }
   self.offloading_ = false;

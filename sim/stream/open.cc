@@ -8,7 +8,7 @@
 namespace wt::stream {
 namespace {
 
-constexpr std::int32_t kTries = 8;
+constexpr std::int32_t kOpenTries = 8;
 constexpr std::int32_t kPendingPage = 64;
 
 Status refuse(const Session& held, std::int64_t authority) {
@@ -23,7 +23,7 @@ Status refuse(const Session& held, std::int64_t authority) {
 // older one is refused; the same one belongs to the broker that holds it until its session expires.
 Task<Status> Stream::acquire(std::int64_t authority) {
   Session mine;
-  for (std::int32_t tries = 0; tries < kTries; ++tries) {
+  for (std::int32_t tries = 0; tries < kOpenTries; ++tries) {
     Status fresh = co_await refresh();
     if (!fresh.ok()) {
       if (fresh.code() == StatusCode::kDeadlineExceeded) continue;

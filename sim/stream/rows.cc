@@ -11,14 +11,14 @@
 namespace wt::stream {
 namespace {
 
-constexpr std::size_t kStreamDigits = 8;
+constexpr std::size_t kStreamIdDigits = 8;
 
 // The stream that a key behind `family` belongs to; 0 when the key does not say.
 StreamId stream_of(std::string_view family, std::string_view key) {
   StreamId id = 0;
-  if (!key.starts_with(family) || key.size() < family.size() + kStreamDigits) return id;
+  if (!key.starts_with(family) || key.size() < family.size() + kStreamIdDigits) return id;
   const char* digits = key.data() + family.size();
-  std::from_chars(digits, digits + kStreamDigits, id, 16);
+  std::from_chars(digits, digits + kStreamIdDigits, id, 16);
   return id;
 }
 

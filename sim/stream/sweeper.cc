@@ -8,7 +8,7 @@
 namespace wt::stream {
 namespace {
 
-constexpr std::int32_t kPage = 256;
+constexpr std::int32_t kSweepPage = 256;
 
 }  // namespace
 
@@ -44,7 +44,7 @@ Task<Status> Sweeper::sweep() {
   std::string after;
   for (;;) {
     StatusOr<metadata::ListResponse> page =
-        co_await metadata.list(proof_prefix(options_.cluster_id), after, kPage);
+        co_await metadata.list(proof_prefix(options_.cluster_id), after, kSweepPage);
     if (!page.ok()) co_return page.status();
     for (std::size_t i = 0; i < page->items.size(); ++i) {
       const std::optional<PartitionKey> found = parse_proof_key(options_.cluster_id, page->items[i].key);

@@ -9,7 +9,7 @@ namespace wt::stream {
 namespace {
 
 constexpr std::size_t kKeptCheckpoints = 2;
-constexpr std::int32_t kTries = 8;
+constexpr std::int32_t kTrimTries = 8;
 constexpr std::int32_t kCheckpointPage = 64;
 
 struct FoundBinding {
@@ -129,7 +129,7 @@ Task<Status> Stream::save_checkpoint(std::int64_t offset, SliceList state) {
   StatusOr<objects::PutResponse> put =
       co_await objects_.put(mine.object_key, std::move(state), mine.checksum);
   if (!put.ok()) co_return put.status();
-  for (std::int32_t tries = 0; tries < kTries; ++tries) {
+  for (std::int32_t tries = 0; tries < kTrimTries; ++tries) {
     Binding next = binding_;
     std::erase(next.checkpoints, mine);
     // A former leader may come late with an old one.

@@ -113,7 +113,7 @@ Slice range_of(const SliceList& object, std::uint64_t offset, std::uint64_t size
   return {};
 }
 
-Status damaged(const char* what) {
+Status damaged_object(const char* what) {
   return make_status(StatusCode::kDataLoss, std::string("WAL object: ") + what);
 }
 
@@ -186,16 +186,16 @@ WalObject encode_wal(const std::vector<WalSlice>& slices, ByteWriter& scratch) {
 
 StatusOr<WalDirectory> decode_wal_directory(const SliceList& object) {
   const std::uint64_t size_bytes = total_size(object);
-  if (size_bytes < kHeader_bytes + kFooter_bytes) return damaged("too short");
+  if (size_bytes < kHeader_bytes + kFooter_bytes) return damaged_object("too short");
   const Slice head = range_of(object, 0, kHeader_bytes);
   ByteReader header(head.bytes());
   const bool right = header.u32() == kMagic && header.u16() == kVersion;
   const std::size_t parts = header.u16();
   const std::uint64_t front_bytes = header.u32();
-  if (!right || header.u64() != size_bytes) return damaged("not one, or cut");
+  if (!right || header.u64() != size_bytes) return damaged_object("not one, or cut");
   const bool fits =
       front_bytes >= kHeader_bytes + parts * kMinPart_bytes && front_bytes <= size_bytes - kFooter_bytes;
-  if (!fits) return damaged("directory cut");
+  if (!fits) return damaged_object("directory cut");
   const Slice front = range_of(object, 0, front_bytes);
   ByteReader in(front.from(kHeader_bytes).bytes());
 
@@ -212,26 +212,27 @@ StatusOr<WalDirectory> decode_wal_directory(const SliceList& object) {
     part.index_bytes = in.unsigned_varint();
     part.index_crc = in.u32();
     part.payload_offset = payload_end;
-    if (!in.ok() || part.payload_bytes > size_bytes - payload_end) return damaged("payload out of place");
+    if (!in.ok() || part.payload_bytes > size_bytes - payload_end)
+      return damaged_object("payload out of place");
     payload_end += part.payload_bytes;
     directory.parts.push_back(part);
   }
-  if (in.remaining() != 0) return damaged("directory with a rest");
+  if (in.remaining() != 0) return damaged_object("directory with a rest");
   std::uint64_t index_end = payload_end;
   for (WalDirectory::Part& part : directory.parts) {
     part.index_offset = index_end;
     const bool placed = part.index_bytes <= size_bytes - index_end &&
                         part.entry_count <= part.index_bytes / kMinIndexEntry_bytes;
-    if (!placed) return damaged("index out of place");
+    if (!placed) return damaged_object("index out of place");
     index_end += part.index_bytes;
   }
-  if (size_bytes - index_end != kFooter_bytes) return damaged("index out of place");
+  if (size_bytes - index_end != kFooter_bytes) return damaged_object("index out of place");
   const Slice back = range_of(object, payload_end, size_bytes - payload_end);
   ByteReader footer(back.from(back.size() - kFooter_bytes).bytes());
   directory.checksum = footer.u32();
   const std::uint32_t crc =
       formats::crc32c_extend(formats::crc32c(front.bytes()), back.bytes().first(back.size() - kFooter_bytes));
-  if (footer.u32() != kMagic || crc != directory.checksum) return damaged("checksum");
+  if (footer.u32() != kMagic || crc != directory.checksum) return damaged_object("checksum");
   return directory;
 }
 
@@ -239,11 +240,11 @@ StatusOr<std::vector<Entry>> decode_wal_slice(const SliceList& object, std::uint
                                               const AppendAttemptId& attempt) {
   StatusOr<WalDirectory> directory = decode_wal_directory(object);
   if (!directory.ok()) return directory.status();
-  if (slice >= directory->parts.size()) return damaged("no such slice");
+  if (slice >= directory->parts.size()) return damaged_object("no such slice");
   const WalDirectory::Part& part = directory->parts[slice];
-  if (part.attempt != attempt) return damaged("slice of another append");
+  if (part.attempt != attempt) return damaged_object("slice of another append");
   const Slice index = range_of(object, part.index_offset, part.index_bytes);
-  if (formats::crc32c(index.bytes()) != part.index_crc) return damaged("index checksum");
+  if (formats::crc32c(index.bytes()) != part.index_crc) return damaged_object("index checksum");
   ByteReader in(index.bytes());
   std::vector<Entry> entries;
   entries.reserve(part.entry_count);
@@ -252,18 +253,18 @@ StatusOr<std::vector<Entry>> decode_wal_slice(const SliceList& object, std::uint
   for (std::uint32_t i = 0; i < part.entry_count; ++i) {
     const IndexEntry found = read_index_entry(in);
     const bool placed = found.good && found.size_bytes <= part.payload_offset + part.payload_bytes - at;
-    if (!placed) return damaged("entry out of place");
+    if (!placed) return damaged_object("entry out of place");
     Entry entry;
     entry.header = found.header;
     entry.header.base_offset = relative;
     entry.payload = range_of(object, at, found.size_bytes);
-    if (!payload_proved(entry, found.check)) return damaged("payload checksum");
+    if (!payload_proved(entry, found.check)) return damaged_object("payload checksum");
     at += found.size_bytes;
     relative += found.header.record_count;
     entries.push_back(std::move(entry));
   }
   if (at != part.payload_offset + part.payload_bytes || in.remaining() != 0)
-    return damaged("payload without entry");
+    return damaged_object("payload without entry");
   return entries;
 }
 

@@ -1,4 +1,5 @@
 # Rows recorded from real brokers, what plays them, and its own tests.
+set_source_files_properties(pulsar/commands.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # It includes Protobuf.
 wt_library(conformance FOLDERS runner pulsar sim sockets EXCEPT runner/cli DEPS embed LINK protobuf::libprotobuf)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS pulsar/commands.proto)
 set(descriptors ${CMAKE_CURRENT_BINARY_DIR}/commands.pb)
@@ -9,7 +10,7 @@ wt_tests(conformance TIMEOUT 300 FOLDERS self DEPS conformance)
 
 add_executable(conformance runner/cli/main.cc)
 wt_precompile(conformance cluster)
-target_link_libraries(conformance PRIVATE wt_conformance)
+target_link_libraries(conformance PRIVATE wt_conformance CLI11::CLI11)
 target_compile_definitions(conformance PRIVATE WT_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
 add_test(NAME conformance.rows COMMAND conformance --check)

@@ -1,12 +1,30 @@
-# A user's project: installs the library into a scratch prefix, then finds, builds against and runs it.
-if(TARGET wavetank_shared)
-  # The consumer is built without sanitizers; a sanitized library would not load into it.
-  if(NOT WT_SANITIZE)
-    add_test(NAME consumer.find_package COMMAND ${CMAKE_COMMAND}
-      -DBUILD=${CMAKE_BINARY_DIR} -DSOURCE=${CMAKE_CURRENT_SOURCE_DIR}/project
-      -DSCRATCH=${CMAKE_BINARY_DIR}/consumer -DVERSION=${PROJECT_VERSION} -DNM=${CMAKE_NM}
-      -DC_COMPILER=${CMAKE_C_COMPILER} -DCXX_COMPILER=${CMAKE_CXX_COMPILER}
-      -P ${CMAKE_CURRENT_SOURCE_DIR}/run.cmake)
-    set_tests_properties(consumer.find_package PROPERTIES LABELS consumer TIMEOUT 900)
-  endif()
+# Users' projects. They are built without sanitizers, so a sanitized library would not load into them.
+if(WT_SANITIZE)
+  return()
 endif()
+
+# It installs the library into a scratch prefix, then finds, builds against and runs it.
+add_test(NAME consumer.find_package COMMAND ${CMAKE_COMMAND}
+  -DBUILD=${CMAKE_BINARY_DIR} -DSOURCE=${CMAKE_CURRENT_SOURCE_DIR}/project
+  -DSCRATCH=${CMAKE_BINARY_DIR}/consumer -DVERSION=${PROJECT_VERSION} -DNM=${CMAKE_NM}
+  -DC_COMPILER=${CMAKE_C_COMPILER} -DCXX_COMPILER=${CMAKE_CXX_COMPILER}
+  -P ${CMAKE_CURRENT_SOURCE_DIR}/run.cmake)
+set_tests_properties(consumer.find_package PROPERTIES LABELS consumer TIMEOUT 900 FIXTURES_SETUP installed)
+
+function(add_own_libraries name)
+  add_test(NAME ${name} COMMAND ${CMAKE_CTEST_COMMAND}
+    --build-and-test ${CMAKE_CURRENT_SOURCE_DIR}/own_libraries ${CMAKE_CURRENT_BINARY_DIR}/${name}
+    --build-generator ${CMAKE_GENERATOR} --build-target own_libraries --build-noclean
+    --build-options -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} ${ARGN} --test-command own_libraries)
+endfunction()
+add_own_libraries(consumer.own_libraries -DCMAKE_PREFIX_PATH=${CMAKE_BINARY_DIR}/consumer/prefix)
+set_tests_properties(consumer.own_libraries PROPERTIES LABELS consumer TIMEOUT 900 FIXTURES_REQUIRED installed)
+# It compiles the library once more, so it runs with the slow clients. The build type None does not optimise.
+add_own_libraries(interop.fetch_content -DWAVETANK_SOURCE=${wavetank_SOURCE_DIR} -DCMAKE_C_COMPILER=${CMAKE_C_COMPILER}
+                  -DCMAKE_BUILD_TYPE=None)
+set_tests_properties(interop.fetch_content PROPERTIES LABELS "consumer;registry;extended" TIMEOUT 3600 RUN_SERIAL ON)
+
+find_package(Python3 COMPONENTS Interpreter REQUIRED)
+add_test(NAME consumer.warnings COMMAND_EXPAND_LISTS COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_warnings.py
+         "$<TARGET_PROPERTY:Catch2::Catch2,INTERFACE_INCLUDE_DIRECTORIES>")
+set_tests_properties(consumer.warnings PROPERTIES LABELS consumer TIMEOUT 900 SKIP_RETURN_CODE 77)

@@ -57,6 +57,8 @@ if(Python3_FOUND AND TARGET wavetank)
     add_interop(record_decoding_${language} "interop;registry"
                 ${CMAKE_CURRENT_SOURCE_DIR}/record_decoding/test_record_decoding.py ${language})
   endforeach()
+  # `./dev test` has one real client of each protocol.
+  set_tests_properties(interop.kcat interop.pulsar_python PROPERTIES LABELS "interop;smoke")
   # Only `.ci/run --full` has time for these: docs/checks.md.
   foreach(test rust_rdkafka pulsar_rust confluent_kafka_go java_2_1_1 java_3_4_1 pulsar_java_2_8 pulsar_java_3_0
                platformatic_kafka kafka_go pulsar_schemas_go pulsar_schemas_java pulsar_transactions_go kafka_tools

@@ -9,6 +9,7 @@ find_package(Python3 COMPONENTS Interpreter REQUIRED)
 
 file(GLOB programs CONFIGURE_DEPENDS programs/*.cc)
 add_library(parity_programs OBJECT stage.cc ${programs})
+wt_unity_build(parity_programs)
 target_include_directories(parity_programs PUBLIC ${wavetank_SOURCE_DIR}/include ${rdkafka_INCLUDE_DIRS})
 
 add_executable(parity_real real_main.cc)

@@ -2,18 +2,26 @@
 // generators.
 #pragma once
 
-#include <rapidcheck/detail/Configuration.h>
+#include <rapidcheck.h>
 
 #include <cstdint>
 #include <numeric>
+#include <optional>
 #include <vector>
 
 namespace wt::test {
 
 // Consecutive seeds that follow from RapidCheck's: new in each run, and repeated with RC_PARAMS=seed=N.
 inline std::vector<std::uint64_t> drawn_seeds(std::size_t count) {
+  static const std::uint64_t kFirst = [] {
+    std::optional<std::uint64_t> first;
+    rc::check("a seed is drawn", [&first] {
+      if (!first) first = *rc::gen::resize(rc::kNominalSize, rc::gen::arbitrary<std::uint64_t>());
+    });
+    return first.value();
+  }();
   std::vector<std::uint64_t> seeds(count);
-  std::iota(seeds.begin(), seeds.end(), rc::detail::configuration().testParams.seed);
+  std::iota(seeds.begin(), seeds.end(), kFirst);
   return seeds;
 }
 

@@ -9,8 +9,7 @@ target_include_directories(rdkafka_services SYSTEM PRIVATE ${WT_RDKAFKA_INCLUDE}
 add_executable(rdkafka_tests library_test.cc samples_test.cc twins_test.cc)
 target_link_libraries(rdkafka_tests PRIVATE rdkafka_services wavetank::rdkafka rapidcheck wt_catch Threads::Threads)
 foreach(part library twins)
-  add_test(NAME unit.rdkafka_${part} COMMAND rdkafka_tests [${part}] --warn NoTests)
-  set_tests_properties(unit.rdkafka_${part} PROPERTIES LABELS unit TIMEOUT 1200)
+  wt_catch_test(rdkafka.${part} rdkafka 1200 rdkafka_tests [${part}])
 endforeach()
 
 add_executable(rdkafka_bench_simulated bench_simulated.cc)

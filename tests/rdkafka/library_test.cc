@@ -3,11 +3,11 @@
 #include <malloc.h>
 #include <unistd.h>
 
-#include <catch2/catch.hpp>
 #include <condition_variable>
 #include <filesystem>
 #include <thread>
 
+#include "tests/catch.h"
 #include "tests/rdkafka/twins.h"
 
 namespace {

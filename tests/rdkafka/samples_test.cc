@@ -1,10 +1,10 @@
 // The samples of docs/rdkafka.md and of RapidCheck in docs/campaigns.md.
 #include <rapidcheck.h>
 
-#include <catch2/catch.hpp>
 #include <set>
 #include <string>
 
+#include "tests/catch.h"
 #include "tests/rdkafka/services.h"
 #include "tests/rdkafka/twins.h"
 #include "wavetank/rapidcheck.h"

@@ -1,11 +1,9 @@
 // The property of docs/rdkafka.md finds the bug of each faulty twin, and nothing in the corrected one.
 #include "tests/rdkafka/twins.h"
 
-#include <rapidcheck/detail/TestListenerAdapter.h>
-
-#include <catch2/catch.hpp>
 #include <iostream>
 
+#include "tests/catch.h"
 #include "wavetank/rapidcheck.h"
 
 namespace {
@@ -21,17 +19,17 @@ class Property {
   // Returns the shrunk failure, if RapidCheck finds one.
   std::optional<wavetank::sim::Failure> check(std::uint64_t seed, int cases) const {
     std::optional<wavetank::sim::Failure> found;
-    rc::detail::TestParams parameters;
-    parameters.seed = seed;
-    parameters.maxSuccess = cases;
-    rc::detail::TestListenerAdapter silent;
-    const auto property = [&] {
-      const wavetank::sim::Result result = campaign_.run_with(program_, *lists_);
-      if (result.ok()) return;
-      found = result.failures.front();
-      RC_FAIL(result.report());
+    const auto fails = [&](const std::vector<Fault>& faults) {
+      const wavetank::sim::Result result = campaign_.run_with(program_, faults);
+      if (!result.ok()) found = result.failures.front();
+      return !result.ok();
     };
-    rc::detail::checkTestable(property, rc::detail::TestMetadata(), parameters, silent);
+    // rc::check takes its seed only from the environment.
+    rc::Random random(seed);
+    for (int i = 0; i < cases && !found; ++i) {
+      const rc::Shrinkable<std::vector<Fault>> drawn = lists_(random.split());
+      if (fails(drawn.value())) rc::shrinkable::findLocalMin(drawn, fails);
+    }
     return found;
   }
 

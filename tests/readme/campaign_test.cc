@@ -1,7 +1,7 @@
 // sample: campaign
 // campaign_test.cc
 #include <wavetank/campaign.h>
-#include <catch2/catch.hpp>
+#include <wavetank/catch2.h>
 
 namespace sim = wavetank::sim;
 

@@ -1,9 +1,9 @@
-#include <catch2/catch.hpp>
 #include <chrono>
 #include <filesystem>
 #include <string>
 #include <thread>
 
+#include "tests/catch.h"
 #include "tests/rdkafka/services.h"
 #include "wavetank/explore.h"
 

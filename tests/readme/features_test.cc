@@ -1,8 +1,8 @@
 // The C++ tabs of the manual. Each package has the same tests in its own language.
-#include <catch2/catch.hpp>
 #include <chrono>
 #include <string>
 
+#include "tests/catch.h"
 #include "wavetank/api.h"
 #include "wavetank/cluster.h"
 

@@ -1,8 +1,8 @@
 // sample: first_test
 // orders_test.cc
 #include <librdkafka/rdkafka.h>
+#include <wavetank/catch2.h>
 #include <wavetank/cluster.h>
-#include <catch2/catch.hpp>
 
 static void produce(const wavetank::Cluster& sim, const char* topic, std::string value) {
   rd_kafka_conf_t* conf = rd_kafka_conf_new();

@@ -4,14 +4,8 @@ set(python ${Python3_EXECUTABLE} -B)
 
 add_test(NAME source.rules COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/check.py)
 add_test(NAME source.self_test COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/check.py --self-test)
-# The limits are for the build of every day. A release is optimised further.
-if(NOT CMAKE_BUILD_TYPE STREQUAL Release)
-  add_test(NAME source.compile_times COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/compile_times.py ${CMAKE_BINARY_DIR})
-  set_tests_properties(source.compile_times PROPERTIES LABELS source TIMEOUT 900)
-endif()
 # ./dev itself, where a mistake shows on somebody else's machine only.
 add_test(NAME source.dev COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/dev_test.py)
-add_test(NAME source.groups COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/groups_test.py)
 add_test(NAME source.summary COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/summary_test.py)
 get_property(portable DIRECTORY ${CMAKE_SOURCE_DIR}/sim PROPERTY BUILDSYSTEM_TARGETS)
 list(APPEND portable wt_session_core)
@@ -22,7 +16,7 @@ add_test(NAME source.portable COMMAND_EXPAND_LISTS
 set_tests_properties(source.portable PROPERTIES LABELS source TIMEOUT 120)
 # The page of results is made from the results.
 add_test(NAME source.clients_page COMMAND ${python} ${CMAKE_SOURCE_DIR}/tests/suites/render.py --check)
-set_tests_properties(source.rules source.self_test source.dev source.groups source.summary source.clients_page
+set_tests_properties(source.rules source.self_test source.dev source.summary source.clients_page
                      PROPERTIES LABELS source TIMEOUT 60)
 add_test(NAME source.generated COMMAND ${python} ${CMAKE_SOURCE_DIR}/tools/generate/main.py --check --program $<TARGET_FILE:wavetank>)
 set_tests_properties(source.generated PROPERTIES LABELS source TIMEOUT 120)

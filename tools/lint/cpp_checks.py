@@ -1,7 +1,7 @@
 """clang-tidy on groups of files.
 
 Nearly all of clang-tidy's time goes into the headers, so many sources are concatenated into one translation unit.
-cmake/groups.py, which does this for the build, decides which sources fit together and renames their private names.
+The sources of one target fit together, because the unity build needs that too.
 The text is pasted and not included, because some checks only look at the main file.
 """
 from __future__ import annotations
@@ -11,71 +11,81 @@ import os
 import re
 import shlex
 import shutil
-import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import diagnostics
-from source_tree import HERE
 from workspace import ToolError, Workspace
-
-sys.path.insert(0, str(HERE.parent.parent / "cmake"))
-import groups
 
 _DIAGNOSTIC = re.compile(r"(?m)^(?:(?P<file>/\S+):(?P<line>\d+):\d+: )?(?:error|warning): .*")
 _COMPILE_ERROR = "[clang-diagnostic-error]"
-_PASTED_SOURCE = re.compile(r'#include "(/.*)"')
+_INCLUDE = re.compile(r'(?m)^#include ["<]([^">]+)[">]')
+_TARGET = re.compile(r" -o \S*CMakeFiles/(\S+?)\.dir/")
+_MAX_UNIT_BYTES = 450_000
 # Every program defines one of these, and a unit may hold several programs.
 _ENTRY_POINT = re.compile(r"(?m)^((?:extern \"C\" )?int (?:main|LLVMFuzzerTestOneInput))\(")
 _RENAMED = re.compile(r"(?<=\w)_\d{7,10}\b")
 _CONFIGS = (".clang-tidy", "tests/.clang-tidy")
 
 
-def _preprocessor_flags(workspace: Workspace) -> list[str]:
-    """Returns the include paths and macros of all targets together, so that any files can share a unit."""
+def _compile_commands(workspace: Workspace) -> list[dict[str, str]]:
     database = workspace.build / "compile_commands.json" if workspace.build else None
     if database is None or not database.exists():
         raise ToolError("--build must name a configured build folder that has a compile_commands.json")
+    return list(json.loads(database.read_text(encoding="utf-8")))
+
+
+def _preprocessor_flags(workspace: Workspace) -> list[str]:
+    """Returns the include paths and macros of all targets together, so that any files can share a unit."""
     flags: dict[str, str] = {}
-    for entry in json.loads(database.read_text(encoding="utf-8")):
+    for entry in _compile_commands(workspace):
         for flag in shlex.split(entry["command"].replace("-isystem ", "-isystem")):
             if flag.startswith(("-I", "-isystem", "-D")):
                 flags.setdefault(flag.partition("=")[0], flag)
     return list(flags.values())
 
 
-def _group(paths: list[str]) -> list[list[str]]:
-    units: list[groups.Group] = []
-    for path in paths:
-        source = groups.Text.of(path)
-        unit = next((unit for unit in units if unit.takes(source)), None)
-        if unit is None:
-            unit = groups.Group()
-            units.append(unit)
-        unit.add(path, source)
-    return [unit.paths for unit in units]
+def _text(path: str) -> str:
+    return Path(path).read_text(encoding="utf-8")
+
+
+def _group(workspace: Workspace, sources: list[str]) -> list[list[str]]:
+    """Returns units with the sources of one library or test program each. Other sources are grouped by folder."""
+    targets = {entry.get("file"): found[1] for entry in _compile_commands(workspace)
+               if (found := _TARGET.search(entry["command"])) and re.fullmatch(r"wt_\w+|\w+_tests", found[1])}
+    groups: dict[tuple[object, bool], list[list[str]]] = {}
+    for path in sources:
+        home = targets.get(path) or Path(path).parent.relative_to(workspace.root).parts[:2]
+        # GoogleTest's macros have the same names as Catch2's.
+        units = groups.setdefault((home, "gtest.h>" in _text(path)), [])
+        if not units or sum(map(os.path.getsize, [*units[-1], path])) > _MAX_UNIT_BYTES:
+            units.append([])
+        units[-1].append(path)
+    return [unit for units in groups.values() for unit in units]
+
+
+def _included_headers(root: Path, sources: list[str]) -> set[str]:
+    found: set[str] = set()
+    left = list(sources)
+    while left:
+        named = (folder / name for name in _INCLUDE.findall(_text(left.pop())) for folder in (root, root / "include"))
+        new = {str(path) for path in named if path.is_file()} - found
+        found |= new
+        left += new
+    return found
 
 
 def _concatenate(paths: list[str]) -> tuple[str, list[str]]:
     """Returns the text of a unit, and for each of its lines the "file:line" that it came from."""
-    if all(path.endswith(".h") for path in paths):
-        skeleton = [f"#include <{path}>" for path in paths]
-    else:
-        skeleton = groups.unit(paths).splitlines() if len(paths) > 1 else [f'#include "{paths[0]}"']
     lines: list[str] = []
     origins: list[str] = []
-    for line in skeleton:
-        pasted = _PASTED_SOURCE.fullmatch(line)
-        if pasted is None:
-            lines.append(line)
-            origins.append(f"{paths[0]}:1")
-            continue
-        text = groups.Text.of(pasted[1]).text
+    for path in paths:
+        text = f"#include <{path}>" if path.endswith(".h") else _text(path)
         if len(paths) > 1:
             text = _ENTRY_POINT.sub(rf"\1_{len(lines):07}(", text)
         for number, source_line in enumerate(text.split("\n"), 1):
             lines.append(source_line)
-            origins.append(f"{pasted[1]}:{number}")
+            origins.append(f"{path}:{number}")
     return "\n".join(lines) + "\n", origins
 
 
@@ -119,19 +129,11 @@ class _Tidy:
 
 
 def clang_tidy(workspace: Workspace, names: list[str]) -> list[str]:
-    groups.ROOT = str(workspace.root)
     paths = [str(workspace.root / name) for name in names]
     tidy = _Tidy(workspace, paths)
     sources = [path for path in paths if path.endswith(".cc")]
-    tests = [path for path in sources if path.startswith(f"{workspace.root}/tests/")]
-    # Tests have a configuration of their own, and GoogleTest's macros have the same names as Catch2's.
-    google = [path for path in tests if "gtest.h>" in groups.Text.of(path).text]
-    # The WebAssembly host has its own definitions of some native functions.
-    wasm = [path for path in sources if path.startswith(f"{workspace.root}/harness/wasm/")]
-    units = _group([path for path in sources if path not in tests and path not in wasm]) + _group(wasm) + _group(google)
-    units += _group([path for path in tests if path not in google])
-    units += [[path] for path in paths if path.endswith(".c")]
-    included = {header for path in sources for header in groups.Text.of(path).headers}
+    units = _group(workspace, sources) + [[path] for path in paths if path.endswith(".c")]
+    included = _included_headers(workspace.root, sources)
     headers = [path for path in paths if path.endswith(".h") and path not in included]
     if headers:
         units.append(headers)

@@ -8,7 +8,7 @@
 namespace wt::formats {
 namespace {
 
-constexpr std::size_t kContentLimit_bytes = std::size_t{64} << 20;
+constexpr std::size_t kCleanedContentLimit_bytes = std::size_t{64} << 20;
 
 // The same entry with another batch.
 Entry with_batch(const Entry& entry, Slice batch) {
@@ -36,7 +36,8 @@ Entry with_records(const Entry& entry, const std::vector<bool>& kept,
                    std::optional<std::int64_t> horizon_ms) {
   const Slice served = flatten(project_kafka(entry));
   const absl::StatusOr<BatchHeader> header = parse_batch_header(served.bytes());
-  const absl::StatusOr<BatchRecords> records = BatchRecords::open(served, *header, kContentLimit_bytes);
+  const absl::StatusOr<BatchRecords> records =
+      BatchRecords::open(served, *header, kCleanedContentLimit_bytes);
   BatchOptions options;
   options.codec = static_cast<Codec>(header->codec_id());
   options.timestamp_type = header->timestamp_type();
@@ -76,7 +77,7 @@ std::optional<Entry> clean_batch(const Entry& entry, const BatchCleaning& cleani
   const absl::StatusOr<BatchHeader> header = parse_batch_header(entry.payload.bytes());
   if (!header.ok()) return entry;
   const absl::StatusOr<BatchRecords> records =
-      BatchRecords::open(entry.payload, *header, kContentLimit_bytes);
+      BatchRecords::open(entry.payload, *header, kCleanedContentLimit_bytes);
   if (!records.ok()) return entry;
   std::vector<bool> kept;
   std::size_t count = 0;

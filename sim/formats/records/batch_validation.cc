@@ -17,7 +17,7 @@ std::string text(std::int64_t value) {
 std::int64_t wrapping_sub(std::int64_t a, std::int64_t b) {
   return static_cast<std::int64_t>(static_cast<std::uint64_t>(a) - static_cast<std::uint64_t>(b));
 }
-std::int64_t wrapping_add(std::int64_t a, std::int64_t b) {
+std::int64_t wrapping_sum(std::int64_t a, std::int64_t b) {
   return static_cast<std::int64_t>(static_cast<std::uint64_t>(a) + static_cast<std::uint64_t>(b));
 }
 
@@ -176,7 +176,7 @@ void Validator::check_record(const RecordOutline& record) {
                      text(verdict_.header.base_offset + record.offset_delta) +
                      " is out of range. The timestamp should be within [" +
                      text(wrapping_sub(options_.now_ms, options_.timestamp_before_max_ms)) + ", " +
-                     text(wrapping_add(options_.now_ms, options_.timestamp_after_max_ms)) + "]");
+                     text(wrapping_sum(options_.now_ms, options_.timestamp_after_max_ms)) + "]");
   } else if (verdict_.header.timestamp_type() == TimestampType::kLogAppendTime) {
     timestamp_error_ = true;
     add_record_error("Invalid timestamp type in message " + describe(record) +

@@ -144,7 +144,7 @@ constexpr Table table(const char* name, const Field* fields, std::size_t count, 
   constinit const ::wt::schema::Table Type::kTable = ::wt::schema::build::table<Type>( \
       #Type, Fields::kFields, std::size(Fields::kFields), offsetof(Type, unknown_tags), versions, flexible)
 #define WT_TABLE_IMPL(Type, versions, flexible, ...) \
-  WT_TABLE_NAMED(WT_TABLE_JOIN(TableFields, __LINE__), Type, versions, flexible, __VA_ARGS__)
+  WT_TABLE_NAMED(WT_TABLE_JOIN(TableFields, __COUNTER__), Type, versions, flexible, __VA_ARGS__)
 
 // The table of a nested struct; its versions are those of the message around it.
 #define WT_STRUCT(Type, ...) \

@@ -9,7 +9,7 @@
 namespace wt::kafka {
 namespace {
 
-constexpr std::size_t kVersion_bytes = 2;
+constexpr std::size_t kRecordVersion_bytes = 2;
 constexpr std::size_t kDecodedLimit_bytes = std::size_t{64} << 20;
 
 std::int16_t version_at(std::span<const std::uint8_t> bytes) {
@@ -24,7 +24,7 @@ schema::Version layout_of(const RecordType& type) {
 StatusOr<Slice> versioned(std::int16_t version, const schema::AnyMessage& message, schema::Version layout) {
   StatusOr<SliceList> fields = encode_any(message.table(), message.object(), layout);
   if (!fields.ok()) return fields.status();
-  ByteWriter out(kVersion_bytes + total_size(*fields));
+  ByteWriter out(kRecordVersion_bytes + total_size(*fields));
   out.i16(version);
   for (const Slice& part : *fields) out.bytes(part.bytes());
   return out.to_slice();
@@ -36,7 +36,7 @@ StatusOr<schema::AnyMessage> fields_of(const schema::Table& table, std::span<con
   limits.max_memory_bytes = kDecodedLimit_bytes;
   limits.strictness = Strictness::kLikeBroker;
   limits.allow_trailing_bytes = true;
-  return decode_any(table, Slice::copy_of(bytes.subspan(kVersion_bytes)), version, limits);
+  return decode_any(table, Slice::copy_of(bytes.subspan(kRecordVersion_bytes)), version, limits);
 }
 
 }  // namespace
@@ -71,7 +71,7 @@ StatusOr<RecordBytes> RecordCodec::encode(const CoordinatorRecord& record) const
 
 StatusOr<CoordinatorRecord> RecordCodec::decode(std::span<const std::uint8_t> key,
                                                 std::optional<std::span<const std::uint8_t>> value) const {
-  if (key.size() < kVersion_bytes)
+  if (key.size() < kRecordVersion_bytes)
     return make_status(StatusCode::kInvalidArgument, "a key without a version");
   const auto found = types_.find(version_at(key));
   if (found == types_.end()) return make_status(StatusCode::kNotFound, "an unknown kind of record");
@@ -81,7 +81,7 @@ StatusOr<CoordinatorRecord> RecordCodec::decode(std::span<const std::uint8_t> ke
   if (!fields.ok()) return fields.status();
   record.key = *std::move(fields);
   if (!value) return record;
-  if (value->size() < kVersion_bytes) {
+  if (value->size() < kRecordVersion_bytes) {
     return make_status(StatusCode::kInvalidArgument, "a value without a version");
   }
   const std::int16_t version = version_at(*value);

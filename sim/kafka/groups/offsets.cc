@@ -142,7 +142,7 @@ FetchedPartition fetched(GroupShard& shard, std::string_view group, std::string_
   return answer;
 }
 
-FetchedPartition refused(std::int32_t partition, ErrorCode code) {
+FetchedPartition refused_partition(std::int32_t partition, ErrorCode code) {
   FetchedPartition answer;
   answer.partition_index = partition;
   answer.committed_offset = -1;
@@ -181,7 +181,7 @@ FetchedGroup fetch_offsets(GroupShard& shard, const OffsetFetchRequest::OffsetFe
             fetched(shard, request.group_id, topic.name, topic.topic_id, partition, require_stable));
         if (!answer.metadata || answer.metadata->empty()) continue;
         if (left == 0) {
-          answer = refused(partition, ErrorCode::kInvalidRequest);
+          answer = refused_partition(partition, ErrorCode::kInvalidRequest);
         } else {
           --left;
         }

@@ -12,14 +12,14 @@
 namespace wt::kafka {
 namespace {
 
-constexpr DurationNs kAlterTimeout_ns = 30 * kSecond_ns;
+constexpr DurationNs kAlterQuotasTimeout_ns = 30 * kSecond_ns;
 constexpr std::int8_t kExact = 0;
 constexpr std::int8_t kDefault = 1;
 constexpr std::int8_t kAny = 2;
 
 using Component = DescribeClientQuotasRequest::ComponentData;
 
-struct Refused {
+struct RefusedFilter {
   ErrorCode code = ErrorCode::kNone;
   std::string message;
 };
@@ -29,11 +29,11 @@ bool is_known_type(std::string_view type) {
 }
 
 // Which entities a request asks for.
-class Filter {
+class QuotaFilter {
  public:
-  explicit Filter(bool strict) : strict_(strict) {}
+  explicit QuotaFilter(bool strict) : strict_(strict) {}
 
-  Refused add(const Component& component) {
+  RefusedFilter add(const Component& component) {
     const std::string& type = component.entity_type;
     if (type.empty()) return {ErrorCode::kInvalidRequest, "Invalid empty entity type."};
     if (wanted_.contains(type)) {
@@ -60,7 +60,7 @@ class Filter {
     wanted_[type] = component;
     return {};
   }
-  Refused check() const {
+  RefusedFilter check() const {
     if (!wanted_.contains("ip") || wanted_.size() == 1) return {};
     return {
         ErrorCode::kInvalidRequest,
@@ -120,8 +120,8 @@ controller::AlterClientQuotas to_controller(const AlterClientQuotasRequest& requ
 
 Task<Reply> handle_describe_client_quotas(RequestContext& context) {
   const auto& request = context.body<DescribeClientQuotasRequest>();
-  Filter filter(request.strict);
-  Refused refused;
+  QuotaFilter filter(request.strict);
+  RefusedFilter refused;
   for (const Component& component : request.components) {
     if (refused.code == ErrorCode::kNone) refused = filter.add(component);
   }
@@ -159,7 +159,7 @@ Task<Reply> handle_alter_client_quotas(RequestContext& context) {
     }
   }
   controller::MetadataFollower& follower = context.broker.follower();
-  auto answer = co_await follower.ask(wanted, kAlterTimeout_ns);
+  auto answer = co_await follower.ask(wanted, kAlterQuotasTimeout_ns);
   if (!answer.ok()) co_return error_reply(context, ErrorCode::kRequestTimedOut);
   co_await follower.catch_up_briefly(answer->end_offset);
   AlterClientQuotasResponse response;

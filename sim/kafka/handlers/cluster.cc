@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::int8_t kBrokers = 1;
 constexpr std::int8_t kControllers = 2;
-constexpr std::int32_t kClusterOperations = 8096;
+constexpr std::int32_t kAllClusterOperations = 8096;
 
 DescribeClusterResponse wrong_endpoint(ErrorCode code, std::string message) {
   DescribeClusterResponse response;
@@ -53,7 +53,7 @@ Task<Reply> handle_describe_cluster(RequestContext& context) {
   DescribeClusterResponse response;
   response.cluster_id = context.broker.cluster_id();
   if (request.include_cluster_authorized_operations)
-    response.cluster_authorized_operations = kClusterOperations;
+    response.cluster_authorized_operations = kAllClusterOperations;
   if (controller != nullptr) {
     add_controllers(context, controller->leader(), response);
     co_return answer_with(std::move(response));

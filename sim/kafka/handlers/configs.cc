@@ -26,11 +26,11 @@ using config::Def;
 using config::Origin;
 using config::Source;
 using controller::ConfigResourceType;
-using Described = DescribeConfigsResponse::DescribeConfigsResourceResult;
+using DescribedConfig = DescribeConfigsResponse::DescribeConfigsResourceResult;
 using DescribeResult = DescribeConfigsResponse::DescribeConfigsResult;
 using Synonym = DescribeConfigsResponse::DescribeConfigsSynonym;
 
-constexpr std::int8_t kBrokerLogger = 8;  // the resource type
+constexpr std::int8_t kLoggerConfigType = 8;  // the resource type
 constexpr std::int8_t kLoggerSource = 6;
 constexpr std::string_view kMalformed =
     "This most likely occurs because of a request being malformed by the client library or the message was "
@@ -76,7 +76,7 @@ class Describer {
   std::optional<std::string> static_value(std::string_view key) const;
   bool wants(std::string_view key) const;
   void want(const std::optional<std::vector<std::string>>& keys);
-  Described make(const Def& def, const std::vector<Origin>& origins) const;
+  DescribedConfig make(const Def& def, const std::vector<Origin>& origins) const;
   void add_configs(ConfigResourceType type, Source source, const controller::ConfigMap& own,
                    DescribeResult& result) const;
 
@@ -116,7 +116,7 @@ DescribeResult Describer::describe(const DescribeConfigsRequest::DescribeConfigs
 
 void Describer::describe_known(const DescribeConfigsRequest::DescribeConfigsResource& resource,
                                DescribeResult& result) {
-  if (resource.resource_type == kBrokerLogger) return describe_loggers(resource.resource_name, result);
+  if (resource.resource_type == kLoggerConfigType) return describe_loggers(resource.resource_name, result);
   switch (static_cast<ConfigResourceType>(resource.resource_type)) {
     case ConfigResourceType::topic:
       describe_topic(resource.resource_name, result);
@@ -167,8 +167,8 @@ std::vector<Origin> all_origins(const Def& def, const config::Resolver& configs)
   return origins;
 }
 
-Described Describer::make(const Def& def, const std::vector<Origin>& origins) const {
-  Described config;
+DescribedConfig Describer::make(const Def& def, const std::vector<Origin>& origins) const {
+  DescribedConfig config;
   config.name = std::string(def.name);
   config.is_sensitive = def.is_sensitive() || def.type == config::Type::unknown;
   config.read_only = def.is_read_only;
@@ -198,7 +198,7 @@ void Describer::add_configs(ConfigResourceType type, Source source, const contro
     for (const Def* const def : config::defs_of(type, release_, listing)) {
       if (!wants(def->name) || (listing == config::Listing::internal && !own.contains(def->name))) continue;
       const std::vector<Origin> origins = all_origins(*def, configs);
-      Described& described = result.configs.emplace_back(make(*def, origins));
+      DescribedConfig& described = result.configs.emplace_back(make(*def, origins));
       // A value that follows from a line in hours or minutes counts as the default.
       if (origins.empty()) described.value = std::string(configs.text(*def));
     }
@@ -258,7 +258,7 @@ void Describer::describe_loggers(const std::string& name, DescribeResult& result
   if (!is_this_broker(name, "", " but received ", result)) return;
   for (const auto& [logger, level] : context_.service.loggers().all()) {
     if (!wants(logger)) continue;
-    Described& config = result.configs.emplace_back();
+    DescribedConfig& config = result.configs.emplace_back();
     config.name = std::string(logger);
     config.value = std::string(level);
     config.config_source = kLoggerSource;

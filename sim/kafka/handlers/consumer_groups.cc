@@ -35,7 +35,7 @@ void describe(const GroupShard& shard, const std::string& id, ConsumerGroupDescr
   missing.error_message = "Group " + id + (group == nullptr ? " not found." : " is not a consumer group.");
 }
 
-ConsumerGroupHeartbeatResponse refuse_heartbeat(ErrorCode code, std::optional<std::string> message) {
+ConsumerGroupHeartbeatResponse heartbeat_error(ErrorCode code, std::optional<std::string> message) {
   ConsumerGroupHeartbeatResponse response;
   response.error_code = code;
   response.error_message = std::move(message);
@@ -47,11 +47,11 @@ ConsumerGroupHeartbeatResponse refuse_heartbeat(ErrorCode code, std::optional<st
 Task<Reply> handle_consumer_group_heartbeat(RequestContext& context) {
   const auto& request = context.body<ConsumerGroupHeartbeatRequest>();
   if (!is_enabled(context)) {
-    co_return answer_with(refuse_heartbeat(ErrorCode::kUnsupportedVersion, std::nullopt));
+    co_return answer_with(heartbeat_error(ErrorCode::kUnsupportedVersion, std::nullopt));
   }
   const GroupSettings& settings = context.service.groups().options().settings;
   if (const auto bad = check_heartbeat_request(request, context.version(), settings)) {
-    co_return answer_with(refuse_heartbeat(bad->code, bad->message));
+    co_return answer_with(heartbeat_error(bad->code, bad->message));
   }
   GroupCall call = group_call(context, request.group_id);
   // The group may be one of another kind that is about to become a consumer group.
@@ -62,7 +62,7 @@ Task<Reply> handle_consumer_group_heartbeat(RequestContext& context) {
     consumer_group_heartbeat(shard, shard.find(request.group_id), ticket, caller, request, outcome);
   };
   GroupAnswer answer = co_await context.service.groups().run(call, operation);
-  if (!answer.ok()) co_return answer_with(refuse_heartbeat(answer.code, std::nullopt));
+  if (!answer.ok()) co_return answer_with(heartbeat_error(answer.code, std::nullopt));
   co_return Reply(std::move(answer.response));
 }
 

@@ -17,7 +17,7 @@ namespace {
 
 constexpr Version kFirstVersionWithKeys = 4;
 constexpr Version kFirstVersionWithShareKeys = 6;
-constexpr std::string_view kMalformed =
+constexpr std::string_view kMalformedRequest =
     "This most likely occurs because of a request being malformed by the client library or the message was "
     "sent "
     "to an incompatible broker. See the broker logs for more details.";
@@ -111,7 +111,7 @@ bool is_known(std::int8_t type, Version version) {
   return type >= 0 && type <= static_cast<std::int8_t>(last);
 }
 
-std::string message_of(ErrorCode code) {
+std::string lookup_message(ErrorCode code) {
   if (code == ErrorCode::kNone) return "NONE";
   return code == ErrorCode::kCoordinatorNotAvailable ? "The coordinator is not available."
                                                      : denial_message(code);
@@ -137,7 +137,7 @@ Task<Reply> handle_find_coordinator(RequestContext& context) {
   if (context.version() < kFirstVersionWithKeys) {
     const Found found = known ? find_coordinator(context, type, request.key) : refused;
     fill(response, found);
-    response.error_message = known ? message_of(found.code) : std::string(kMalformed);
+    response.error_message = known ? lookup_message(found.code) : std::string(kMalformedRequest);
     co_return answer_with(std::move(response));
   }
   // From version 4 on nothing is said of an error, unless the request as a whole is wrong.
@@ -145,7 +145,7 @@ Task<Reply> handle_find_coordinator(RequestContext& context) {
     auto& coordinator = response.coordinators.emplace_back();
     coordinator.key = key;
     fill(coordinator, known ? find_coordinator(context, type, key) : refused);
-    if (!known) coordinator.error_message = kMalformed;
+    if (!known) coordinator.error_message = kMalformedRequest;
     if (coordinator.error_code == ErrorCode::kClusterAuthorizationFailed)
       coordinator.error_message = denial_message(coordinator.error_code);
   }

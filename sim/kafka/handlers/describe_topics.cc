@@ -12,14 +12,14 @@
 namespace wt::kafka {
 namespace {
 
-constexpr std::int32_t kTopicOperations = 3576;  // what somebody with every right may do
+constexpr std::int32_t kAllTopicOperations = 3576;  // what somebody with every right may do
 
-using TopicAnswer = DescribeTopicPartitionsResponse::DescribeTopicPartitionsResponseTopic;
-using PartitionAnswer = DescribeTopicPartitionsResponse::DescribeTopicPartitionsResponsePartition;
+using TopicDescription = DescribeTopicPartitionsResponse::DescribeTopicPartitionsResponseTopic;
+using PartitionDescription = DescribeTopicPartitionsResponse::DescribeTopicPartitionsResponsePartition;
 
-PartitionAnswer describe(const controller::MetadataImage& image, const controller::PartitionState& state,
-                         std::int32_t number, std::int64_t min_in_sync, bool replicated) {
-  PartitionAnswer answer;
+PartitionDescription describe(const controller::MetadataImage& image, const controller::PartitionState& state,
+                              std::int32_t number, std::int64_t min_in_sync, bool replicated) {
+  PartitionDescription answer;
   answer.partition_index = number;
   answer.leader_epoch = state.leader_epoch;
   answer.replica_nodes = state.replicas;
@@ -44,12 +44,12 @@ PartitionAnswer describe(const controller::MetadataImage& image, const controlle
   return answer;
 }
 
-TopicAnswer unknown(const std::string& name) {
-  TopicAnswer answer;
+TopicDescription unknown(const std::string& name) {
+  TopicDescription answer;
   answer.name = name;
   const bool valid = controller::validate_topic_name(name, true).ok();
   answer.error_code = valid ? ErrorCode::kUnknownTopicOrPartition : ErrorCode::kInvalidTopicException;
-  answer.topic_authorized_operations = kTopicOperations;
+  answer.topic_authorized_operations = kAllTopicOperations;
   return answer;
 }
 
@@ -69,7 +69,7 @@ ErrorCode request_error(const DescribeTopicPartitionsRequest& request) {
 DescribeTopicPartitionsResponse refuse_all(const DescribeTopicPartitionsRequest& request, ErrorCode code) {
   DescribeTopicPartitionsResponse response;
   for (const auto& topic : request.topics) {
-    TopicAnswer& answer = response.topics.emplace_back();
+    TopicDescription& answer = response.topics.emplace_back();
     answer.name = topic.name;
     answer.error_code = code;
   }
@@ -113,11 +113,11 @@ void describe_all(const DescribeTopicPartitionsRequest& request, const std::vect
       response.topics.push_back(unknown(name));
       continue;
     }
-    TopicAnswer& answer = response.topics.emplace_back();
+    TopicDescription& answer = response.topics.emplace_back();
     answer.name = name;
     answer.topic_id = topic->topic_id;
     answer.is_internal = broker::Broker::is_internal_topic(topic->name);
-    answer.topic_authorized_operations = kTopicOperations;
+    answer.topic_authorized_operations = kAllTopicOperations;
     const std::int64_t min_in_sync = controller::topic_configs(image, topic->name, controller::kNoBroker)
                                          .get(config::topic::kMinInsyncReplicas);
     for (; number < topic->partition_count() && left > 0; ++number, --left) {

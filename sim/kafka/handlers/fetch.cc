@@ -17,19 +17,19 @@ namespace {
 
 constexpr Version kFirstVersionWithSessions = 7;
 constexpr Version kFirstVersionWithRack = 11;
-constexpr Version kFirstVersionById = 13;
-constexpr Version kFirstVersionWithHints = 16;
+constexpr Version kFetchByIdSince = 13;
+constexpr Version kFirstFetchWithHints = 16;
 // When an answer has so many, the other partitions wait for the next fetch: a batch costs the same whatever
 // its size, and everybody else waits while the answer is made.
 constexpr std::size_t kManyBatches = 16'384;
 
-using PartitionAnswer = FetchResponse::PartitionData;
+using FetchPartitionData = FetchResponse::PartitionData;
 
 // One partition of a fetch on its way from the request to the answer.
 struct Wanted {
   FetchItem item;
   broker::Found found;
-  PartitionAnswer answer;
+  FetchPartitionData answer;
   std::size_t size_bytes = 0;
   std::size_t batches = 0;
   std::int64_t messages = 0;
@@ -37,8 +37,8 @@ struct Wanted {
   bool is_final = false;  // an error of the log or a divergence: answered at once, whatever the wait
 };
 
-PartitionAnswer empty_answer(std::int32_t partition) {
-  PartitionAnswer answer;
+FetchPartitionData empty_answer(std::int32_t partition) {
+  FetchPartitionData answer;
   answer.partition_index = partition;
   answer.high_watermark = -1;
   answer.last_stable_offset = -1;
@@ -73,7 +73,7 @@ class FetchRun {
   Task<Reply> run();
 
  private:
-  bool by_id() const { return context_.version() >= kFirstVersionById; }
+  bool by_id() const { return context_.version() >= kFetchByIdSince; }
   std::optional<ErrorCode> open_session();
   void resolve(FetchItems& items);
   void resolve_again(Wanted& wanted);
@@ -236,7 +236,7 @@ Task<void> FetchRun::read_one(Wanted& wanted, std::size_t budget_bytes, bool fir
     co_return;
   }
   const bool committed_only = request_.isolation_level == 1;
-  PartitionAnswer answer = empty_answer(item.target.partition);
+  FetchPartitionData answer = empty_answer(item.target.partition);
   answer.high_watermark = partition.high_watermark();
   answer.last_stable_offset = partition.last_stable_offset();
   answer.log_start_offset = partition.log_start_offset();
@@ -346,7 +346,7 @@ Task<void> FetchRun::wait_for_data() {
 }
 
 bool FetchRun::tells_something(const Wanted& wanted) const {
-  const PartitionAnswer& answer = wanted.answer;
+  const FetchPartitionData& answer = wanted.answer;
   return wanted.size_bytes > 0 || answer.error_code != ErrorCode::kNone ||
          answer.diverging_epoch.epoch >= 0 || answer.preferred_read_replica >= 0 ||
          answer.high_watermark != wanted.item.told_high_watermark ||
@@ -367,7 +367,7 @@ void FetchRun::add_hint(Wanted& wanted, FetchResponse& response) const {
   const bool hinted = code == ErrorCode::kNotLeaderOrFollower || code == ErrorCode::kFencedLeaderEpoch;
   const bool opening =
       wanted.found.partition != nullptr && wanted.found.partition->role() == broker::Role::opening;
-  if (context_.version() < kFirstVersionWithHints || !hinted || opening) return;
+  if (context_.version() < kFirstFetchWithHints || !hinted || opening) return;
   const broker::LeaderHint hint =
       context_.broker.leader_of(wanted.found.topic_id, wanted.item.target.partition);
   wanted.answer.current_leader.leader_id = hint.leader;

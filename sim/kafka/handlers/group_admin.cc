@@ -29,9 +29,9 @@ std::string trimmed(const std::string& text) {
 }
 
 // What a client wants to see; nothing named is everything.
-class Filter {
+class GroupFilter {
  public:
-  explicit Filter(const ListGroupsRequest& request) {
+  explicit GroupFilter(const ListGroupsRequest& request) {
     for (const std::string& state : request.states_filter) states_.insert(trimmed(lower(state)));
     for (const std::string& type : request.types_filter) types_.insert(lower(type));
   }
@@ -51,7 +51,7 @@ class Filter {
 
 // Of this broker only: a client asks all brokers.
 Task<Reply> handle_list_groups(RequestContext& context) {
-  const Filter filter(context.body<ListGroupsRequest>());
+  const GroupFilter filter(context.body<ListGroupsRequest>());
   ListGroupsResponse response;
   for (const std::shared_ptr<GroupShard>& shard : context.service.groups().listed_shards()) {
     if (shard->state() != GroupShard::State::ready) {

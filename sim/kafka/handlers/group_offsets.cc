@@ -12,7 +12,7 @@
 namespace wt::kafka {
 namespace {
 
-constexpr Version kFirstVersionById = 10;
+constexpr Version kFirstOffsetsById = 10;
 constexpr Version kFirstFetchOfManyGroups = 8;
 constexpr Version kFirstFetchWithError = 2;
 
@@ -104,7 +104,7 @@ CommitAnswers refuse(const CommitTopics& topics, ErrorCode code) {
 // Topics with name and id, whichever the client knew. Unknown ids are answered at once.
 CommitTopics identify(const RequestContext& context, const CommitTopics& topics, CommitAnswers& refused) {
   CommitTopics known;
-  const bool by_id = context.version() >= kFirstVersionById;
+  const bool by_id = context.version() >= kFirstOffsetsById;
   for (const auto& topic : topics) {
     auto named = topic;
     if (by_id) {
@@ -172,7 +172,7 @@ FetchedGroup refuse(const FetchGroup& group, ErrorCode code) {
 // Topics with their names. Unknown ids are answered at once.
 FetchGroup identify(const RequestContext& context, const FetchGroup& group, FetchedGroup& refused) {
   FetchGroup known = group;
-  if (context.version() < kFirstVersionById || !group.topics) return known;
+  if (context.version() < kFirstOffsetsById || !group.topics) return known;
   known.topics->clear();
   for (const auto& topic : *group.topics) {
     auto named = topic;
@@ -216,7 +216,7 @@ Task<FetchedGroup> fetch_group(RequestContext& context, const FetchGroup& asked,
   if (!answer.ok()) co_return refuse(group, answer.code);
   FetchedGroup fetched = std::move(answer.response.get<OffsetFetchResponse>()->groups.front());
   if (fetched.error_code != ErrorCode::kNone) co_return fetched;
-  if (context.version() >= kFirstVersionById) put_ids(context, fetched);
+  if (context.version() >= kFirstOffsetsById) put_ids(context, fetched);
   for (auto& topic : unknown.topics) fetched.topics.push_back(std::move(topic));
   co_return fetched;
 }

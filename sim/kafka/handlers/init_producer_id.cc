@@ -8,7 +8,7 @@
 namespace wt::kafka {
 namespace {
 
-constexpr Version kFirstVersionWithFenced = 4;
+constexpr Version kFirstInitWithFenced = 4;
 
 InitProducerIdResponse no_producer_id(ErrorCode code) {
   InitProducerIdResponse response;
@@ -53,7 +53,7 @@ Task<Reply> handle_init_producer_id(RequestContext& context) {
   const TransactionPlan plan = co_await coordinator.init(call, init);
   log_missing_leader(context, *request.transactional_id, plan.code);
   if (plan.code != ErrorCode::kNone) {
-    const ErrorCode code = fenced_as_known(plan.code, context.version(), kFirstVersionWithFenced);
+    const ErrorCode code = fenced_as_known(plan.code, context.version(), kFirstInitWithFenced);
     co_return answer_with(no_producer_id(code));
   }
   InitProducerIdResponse response;

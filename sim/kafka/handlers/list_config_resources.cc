@@ -11,8 +11,8 @@ namespace {
 
 using controller::ConfigResourceType;
 
-constexpr std::int8_t kBrokerLogger = 8;
-constexpr std::int8_t kKnownTypes[] = {32, 16, kBrokerLogger, 4, 2};
+constexpr std::int8_t kBrokerLoggerType = 8;
+constexpr std::int8_t kKnownTypes[] = {32, 16, kBrokerLoggerType, 4, 2};
 
 class Lister {
  public:
@@ -25,7 +25,7 @@ class Lister {
         image_.for_each_topic([&](const controller::TopicState& topic) { add(topic.name, type); });
         break;
       case static_cast<std::int8_t>(ConfigResourceType::broker):
-      case kBrokerLogger:
+      case kBrokerLoggerType:
         for (const auto& [id, broker] : image_.brokers()) add(std::to_string(id), type);
         break;
       default:
@@ -45,7 +45,7 @@ class Lister {
   ListConfigResourcesResponse& response_;
 };
 
-bool is_known(std::int8_t type) {
+bool is_known_resource(std::int8_t type) {
   return std::find(std::begin(kKnownTypes), std::end(kKnownTypes), type) != std::end(kKnownTypes);
 }
 
@@ -56,7 +56,7 @@ Task<Reply> handle_list_config_resources(RequestContext& context) {
   std::vector<std::int8_t> types = context.body<ListConfigResourcesRequest>().resource_types;
   ListConfigResourcesResponse response;
   Lister lister(context, response);
-  if (!std::all_of(types.begin(), types.end(), is_known)) {
+  if (!std::all_of(types.begin(), types.end(), is_known_resource)) {
     response.error_code = ErrorCode::kUnsupportedVersion;
     co_return answer_with(std::move(response));
   }

@@ -27,9 +27,9 @@ constexpr std::size_t kLongestName_bytes = 255;
 constexpr std::size_t kMoveSuffix_bytes = 1 + 32 + 7;  // ".", a UUID in hexadecimal, "-future"
 
 // What a request asks for.
-class Wanted {
+class WantedPartitions {
  public:
-  explicit Wanted(const DescribeLogDirsRequest& request) {
+  explicit WantedPartitions(const DescribeLogDirsRequest& request) {
     if (!request.topics) return;
     partitions_.emplace();
     for (const auto& topic : *request.topics)
@@ -97,7 +97,7 @@ Task<Reply> handle_describe_log_dirs(RequestContext& context) {
   const broker::LogStore* const disk = context.broker.log_store();
   result.total_bytes = disk == nullptr ? kDisk_bytes : disk->capacity_bytes();
   result.usable_bytes = result.total_bytes;
-  const Wanted wanted(request);
+  const WantedPartitions wanted(request);
   for (const auto& [key, partition] : context.broker.partitions()) {
     result.usable_bytes -= std::min(result.usable_bytes, held_bytes(*partition));
     if (wanted.has(partition->identity())) add(*partition, result);

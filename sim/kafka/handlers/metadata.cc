@@ -20,7 +20,7 @@ constexpr Version kFirstVersionWithIds = 10;
 constexpr Version kFirstVersionByIdOnly = 12;
 
 using TopicAnswer = MetadataResponse::MetadataResponseTopic;
-using PartitionAnswer = MetadataResponse::MetadataResponsePartition;
+using MetadataPartition = MetadataResponse::MetadataResponsePartition;
 using TopicQuestion = MetadataRequest::MetadataRequestTopic;
 
 class MetadataRun {
@@ -35,7 +35,7 @@ class MetadataRun {
   void add_brokers(MetadataResponse& response) const;
   void answer_one(const TopicQuestion& question, MetadataResponse& response);
   TopicAnswer describe(const controller::TopicState& topic, const std::string& name) const;
-  void leave_out_dead(PartitionAnswer& partition) const;
+  void leave_out_dead(MetadataPartition& partition) const;
   TopicAnswer unknown(const TopicQuestion& question, ErrorCode code) const;
   void create(const std::string& name);
 
@@ -105,7 +105,7 @@ TopicAnswer MetadataRun::describe(const controller::TopicState& topic, const std
   return answer;
 }
 
-void MetadataRun::leave_out_dead(PartitionAnswer& partition) const {
+void MetadataRun::leave_out_dead(MetadataPartition& partition) const {
   const auto is_dead = [this](std::int32_t replica) { return !image_.is_active(replica); };
   const std::size_t left_out =
       std::erase_if(partition.replica_nodes, is_dead) + std::erase_if(partition.isr_nodes, is_dead);

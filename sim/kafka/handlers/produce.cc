@@ -149,7 +149,7 @@ std::optional<PartitionAnswer> refuse_early(const RequestContext& context, const
 }
 
 // One partition of the request, from its records to its answer.
-struct Part {
+struct ProducePart {
   broker::Found found;
   Slice records;
   std::int32_t record_count = 0;
@@ -161,7 +161,7 @@ struct Part {
   Reply::Kind reply = Reply::Kind::answer;
 };
 
-void carry_out(const FaultDecision& fault, Part& part) {
+void carry_out(const FaultDecision& fault, ProducePart& part) {
   if (fault.is(FaultAction::answer) || fault.is(FaultAction::answer_after)) {
     part.answer = refused(part.answer.index, static_cast<ErrorCode>(fault.error_code));
   }
@@ -205,7 +205,7 @@ class Parts {
         ended_(context.process) {}
 
   void add(broker::Found found, const PartitionWork& work, std::optional<PartitionAnswer> refusal) {
-    Part& part = all_.emplace_back();
+    ProducePart& part = all_.emplace_back();
     part.found = std::move(found);
     part.records = work.records;
     part.record_count = work.form.header.record_count;
@@ -214,15 +214,15 @@ class Parts {
     part.answer = refusal ? *std::move(refusal) : refused(work.index, ErrorCode::kRequestTimedOut);
     if (!part.refused) ++running_;
   }
-  std::vector<Part>& all() noexcept { return all_; }
+  std::vector<ProducePart>& all() noexcept { return all_; }
 
   // Returns when all have ended, at the deadline at the latest.
   static Task<void> append(std::shared_ptr<Parts> self, std::optional<TimeNs> deadline_ns);
 
  private:
   static Task<void> append_one(std::shared_ptr<Parts> self, std::size_t at);
-  Task<void> append_to_log(Part& part);
-  FaultSite site_of(const FaultPoint& point, const Part& part) const;
+  Task<void> append_to_log(ProducePart& part);
+  FaultSite site_of(const FaultPoint& point, const ProducePart& part) const;
 
   Process& process_;
   broker::Broker& broker_;
@@ -232,12 +232,12 @@ class Parts {
   const ConnectionId connection_;
   const bool all_in_sync_;
   const DurationNs timeout_ns_;
-  std::vector<Part> all_;
+  std::vector<ProducePart> all_;
   std::size_t running_ = 0;
   WaitQueue ended_;
 };
 
-FaultSite Parts::site_of(const FaultPoint& point, const Part& part) const {
+FaultSite Parts::site_of(const FaultPoint& point, const ProducePart& part) const {
   FaultSite site(point);
   site.broker = broker_.id();
   site.topic = part.found.topic;
@@ -259,7 +259,7 @@ void count_traffic(broker::Broker& broker, const broker::Found& found, Connectio
   broker.traffic().produced(found.topic_id, found.partition->identity().index, connection, more);
 }
 
-Task<void> Parts::append_to_log(Part& part) {
+Task<void> Parts::append_to_log(ProducePart& part) {
   const FaultSite received = site_of("kafka.produce.received"_point, part);
   const FaultDecision before = co_await broker_.rules().at(process_, received);
   const bool instead =

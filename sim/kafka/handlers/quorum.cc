@@ -15,9 +15,9 @@ namespace wt::kafka {
 namespace {
 
 constexpr std::string_view kMetadataTopic = "__cluster_metadata";
-constexpr DurationNs kTimeout_ns = 5 * kSecond_ns;
+constexpr DurationNs kQuorumTimeout_ns = 5 * kSecond_ns;
 
-using PartitionAnswer = DescribeQuorumResponse::PartitionData;
+using QuorumPartition = DescribeQuorumResponse::PartitionData;
 
 bool asks_for_metadata(const DescribeQuorumRequest& request) {
   return request.topics.size() == 1 && request.topics.front().topic_name == kMetadataTopic &&
@@ -32,7 +32,7 @@ DescribeQuorumResponse refuse(const DescribeQuorumRequest& request) {
     auto& answers = response.topics.emplace_back();
     answers.topic_name = topic.topic_name;
     for (const auto& partition : topic.partitions) {
-      PartitionAnswer& answer = answers.partitions.emplace_back();
+      QuorumPartition& answer = answers.partitions.emplace_back();
       answer.partition_index = partition.partition_index;
       answer.error_code = ErrorCode::kUnknownTopicOrPartition;
       answer.error_message = std::string(general_message(ErrorCode::kUnknownTopicOrPartition));
@@ -62,7 +62,7 @@ void describe(const RequestContext& context, const std::vector<controller::Descr
 }
 
 void describe(const RequestContext& context, const controller::DescribeQuorum::Response& quorum,
-              PartitionAnswer& answer) {
+              QuorumPartition& answer) {
   answer.leader_id = quorum.leader;
   answer.leader_epoch = static_cast<std::int32_t>(quorum.controller_epoch);
   answer.high_watermark = quorum.end_offset;
@@ -91,7 +91,7 @@ std::string wrong_cluster(const std::string& given, const std::string& own) {
 }
 
 template <class Response>
-Response refused(ErrorCode code, const std::string& message) {
+Response quorum_error(ErrorCode code, const std::string& message) {
   Response response;
   response.error_code = code;
   response.error_message = message;
@@ -104,7 +104,7 @@ Task<Reply> handle_describe_quorum(RequestContext& context) {
   const auto& request = context.body<DescribeQuorumRequest>();
   if (!asks_for_metadata(request)) co_return answer_with(refuse(request));
   const controller::DescribeQuorum wanted;
-  auto quorum = co_await context.broker.follower().ask(wanted, kTimeout_ns);
+  auto quorum = co_await context.broker.follower().ask(wanted, kQuorumTimeout_ns);
   if (!quorum.ok()) co_return error_reply(context, ErrorCode::kRequestTimedOut);
   DescribeQuorumResponse response;
   auto& topic = response.topics.emplace_back();
@@ -119,7 +119,7 @@ Task<Reply> handle_describe_quorum(RequestContext& context) {
 Task<Reply> handle_add_raft_voter(RequestContext& context) {
   const auto& request = context.body<AddRaftVoterRequest>();
   const auto refuse = [](ErrorCode code, const std::string& why) {
-    return answer_with(refused<AddRaftVoterResponse>(code, why));
+    return answer_with(quorum_error<AddRaftVoterResponse>(code, why));
   };
   const std::string& own_cluster = context.broker.cluster_id();
   if (request.cluster_id.value_or(own_cluster) != own_cluster)
@@ -149,15 +149,15 @@ Task<Reply> handle_remove_raft_voter(RequestContext& context) {
   const auto& request = context.body<RemoveRaftVoterRequest>();
   const std::string& own_cluster = context.broker.cluster_id();
   if (request.cluster_id.value_or(own_cluster) != own_cluster) {
-    co_return answer_with(refused<RemoveRaftVoterResponse>(ErrorCode::kInconsistentClusterId,
-                                                           wrong_cluster(*request.cluster_id, own_cluster)));
+    co_return answer_with(quorum_error<RemoveRaftVoterResponse>(
+        ErrorCode::kInconsistentClusterId, wrong_cluster(*request.cluster_id, own_cluster)));
   }
   if (is_voter(context, request.voter_id) &&
       request.voter_directory_id == directory_of(context, request.voter_id)) {
-    co_return answer_with(refused<RemoveRaftVoterResponse>(
+    co_return answer_with(quorum_error<RemoveRaftVoterResponse>(
         ErrorCode::kUnsupportedVersion, "Wavetank cannot remove a voter from its quorum."));
   }
-  co_return answer_with(refused<RemoveRaftVoterResponse>(
+  co_return answer_with(quorum_error<RemoveRaftVoterResponse>(
       ErrorCode::kVoterNotFound, "Cannot remove voter " +
                                      replica_key(request.voter_id, request.voter_directory_id) +
                                      " from the set of voters " + voters(context)));

@@ -9,9 +9,9 @@
 namespace wt::kafka {
 namespace {
 
-constexpr DurationNs kAlterTimeout_ns = 30 * kSecond_ns;
+constexpr DurationNs kAlterUsersTimeout_ns = 30 * kSecond_ns;
 
-using DescribeResult = DescribeUserScramCredentialsResponse::DescribeUserScramCredentialsResult;
+using DescribedUser = DescribeUserScramCredentialsResponse::DescribeUserScramCredentialsResult;
 
 // Names in order of the request, once each, and whether they were named twice; all users without a request.
 std::vector<std::pair<std::string, bool>> wanted_users(const DescribeUserScramCredentialsRequest& request,
@@ -35,8 +35,8 @@ std::vector<std::pair<std::string, bool>> wanted_users(const DescribeUserScramCr
   return users;
 }
 
-DescribeResult describe(const controller::MetadataImage& image, const std::string& user, bool twice) {
-  DescribeResult result;
+DescribedUser describe(const controller::MetadataImage& image, const std::string& user, bool twice) {
+  DescribedUser result;
   result.user = user;
   if (twice) {
     result.error_code = ErrorCode::kDuplicateResource;
@@ -90,7 +90,7 @@ Task<Reply> handle_alter_user_scram_credentials(RequestContext& context) {
   const auto& request = context.body<AlterUserScramCredentialsRequest>();
   const controller::AlterUserScram wanted = to_controller(request);
   controller::MetadataFollower& follower = context.broker.follower();
-  auto answer = co_await follower.ask(wanted, kAlterTimeout_ns);
+  auto answer = co_await follower.ask(wanted, kAlterUsersTimeout_ns);
   if (!answer.ok()) co_return error_reply(context, ErrorCode::kRequestTimedOut);
   // What this broker has told as done, it knows itself.
   co_await follower.catch_up_briefly(answer->end_offset);

@@ -24,12 +24,12 @@ namespace {
 using controller::Error;
 
 // These are READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS and ALTER_CONFIGS, which is all that a group offers.
-constexpr std::int32_t kAllOperations = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
+constexpr std::int32_t kAllStreamsOperations = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
 constexpr std::int8_t kDescriptionNotStored = 1;
-constexpr DurationNs kCreateTimeout_ns = 30 * kSecond_ns;
+constexpr DurationNs kInternalTopicsTimeout_ns = 30 * kSecond_ns;
 
 // The broker's configs and the cluster's features must both allow the protocol.
-bool is_enabled(const RequestContext& context) {
+bool are_streams_enabled(const RequestContext& context) {
   if ((context.service.groups().options().protocols & kStreamsProtocol) == 0) return false;
   const auto& features = context.broker.image().features();
   const auto version = features.find("streams.version");
@@ -81,7 +81,7 @@ Error check_topics(const RequestContext& context, const StreamsGroupHeartbeatReq
 }
 
 Error check_heartbeat(const RequestContext& context, const StreamsGroupHeartbeatRequest& request) {
-  if (!is_enabled(context)) return Error(ErrorCode::kUnsupportedVersion);
+  if (!are_streams_enabled(context)) return Error(ErrorCode::kUnsupportedVersion);
   if (request.topology) {
     if (Error error = check_topics(context, *request.topology); !error.ok()) return error;
   }
@@ -91,7 +91,7 @@ Error check_heartbeat(const RequestContext& context, const StreamsGroupHeartbeat
 // It runs in the background, and a later heartbeat finds the topics or the reason why they are still missing.
 Task<void> create_topics(broker::Broker* broker, KafkaService* service, std::string group_id,
                          std::shared_ptr<const controller::CreateTopics> request) {
-  auto answer = co_await broker->follower().ask(*request, kCreateTimeout_ns);
+  auto answer = co_await broker->follower().ask(*request, kInternalTopicsTimeout_ns);
   for (const controller::CreateTopics::Topic& topic : request->topics) service->end_creation(topic.name);
   ErrorCode code = ErrorCode::kNone;
   const std::shared_ptr<GroupShard> shard = service->groups().shard_of(group_id, code);
@@ -156,7 +156,7 @@ StreamsGroupDescribeResponse::DescribedGroup describe(const GroupShard& shard, c
   StreamsGroupDescribeResponse::DescribedGroup described;
   if (const auto* group = shard.find_as<StreamsGroup>(id)) {
     described = group->describe();
-    if (request.include_authorized_operations) described.authorized_operations = kAllOperations;
+    if (request.include_authorized_operations) described.authorized_operations = kAllStreamsOperations;
     if (request.include_topology_description) described.topology_description_status = kDescriptionNotStored;
     return described;
   }
@@ -191,7 +191,7 @@ Task<Reply> handle_streams_group_heartbeat(RequestContext& context) {
 
 Task<Reply> handle_streams_group_describe(RequestContext& context) {
   const auto& request = context.body<StreamsGroupDescribeRequest>();
-  const bool enabled = is_enabled(context);
+  const bool enabled = are_streams_enabled(context);
   StreamsGroupDescribeResponse response;
   AnswerRoom room(context.version());
   for (const std::string& id : request.group_ids) {
@@ -220,7 +220,7 @@ Task<Reply> handle_streams_group_describe(RequestContext& context) {
 // Kafka hands descriptions to a plug-in and has none by default, so it never asks a member for one.
 Task<Reply> handle_streams_topology_description_update(RequestContext& context) {
   Error error(ErrorCode::kUnsupportedVersion);
-  if (is_enabled(context))
+  if (are_streams_enabled(context))
     error.message = "The broker has no streams group topology description plugin configured.";
   co_return refusal<StreamsGroupTopologyDescriptionUpdateResponse>(error);
 }

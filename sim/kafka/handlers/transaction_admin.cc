@@ -13,7 +13,7 @@
 namespace wt::kafka {
 namespace {
 
-using PartitionAnswer = AskProducers::Response;
+using ProducersResponse = AskProducers::Response;
 
 // Who leads a partition of which this broker holds another replica; -1 where it does not, or nobody leads.
 std::int32_t leader_of_replica(const broker::Broker& broker, const AskProducers& asked) {
@@ -24,11 +24,12 @@ std::int32_t leader_of_replica(const broker::Broker& broker, const AskProducers&
   return state == nullptr ? -1 : state->leader;
 }
 
-Task<PartitionAnswer> describe_producers(RequestContext& context, std::string topic, std::int32_t partition) {
+Task<ProducersResponse> describe_producers(RequestContext& context, std::string topic,
+                                           std::int32_t partition) {
   AskProducers asked;
   asked.topic = std::move(topic);
   asked.partition = partition;
-  PartitionAnswer known = known_producers(context.broker, asked.topic, asked.partition);
+  ProducersResponse known = known_producers(context.broker, asked.topic, asked.partition);
   const std::int32_t leader = leader_of_replica(context.broker, asked);
   if (leader < 0) co_return known;
   broker::PeerCall about;
@@ -50,7 +51,7 @@ Task<Reply> handle_describe_producers(RequestContext& context) {
     answers.name = topic.name;
     for (const std::int32_t number : topic.partition_indexes) {
       if (room.admits(topic.name + "-" + std::to_string(number))) {
-        PartitionAnswer answer = co_await describe_producers(context, topic.name, number);
+        ProducersResponse answer = co_await describe_producers(context, topic.name, number);
         room.told(answers.partitions.emplace_back(std::move(answer)));
       } else {
         auto& refused = answers.partitions.emplace_back();

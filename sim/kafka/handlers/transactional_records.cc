@@ -12,7 +12,7 @@ namespace {
 
 constexpr Version kFirstVersionWithAbortable = 11;
 constexpr Version kFirstVersionThatAdds = 12;
-constexpr std::int16_t kRaisingVersion = 2;
+constexpr std::int16_t kProduceRaisingVersion = 2;
 
 // Off, a late batch can open a transaction that never ends: the way to get one on purpose.
 bool verification_enabled(const broker::Broker& broker) {
@@ -40,7 +40,7 @@ ErrorCode as_known(ErrorCode code, Version version) {
 }
 
 // `said` by the coordinator, and told as another code.
-std::string message_of(ErrorCode said, ErrorCode told) {
+std::string verification_message(ErrorCode said, ErrorCode told) {
   if (told == ErrorCode::kInvalidTxnState) return "Partition was not added to the transaction";
   if (told != ErrorCode::kNotEnoughReplicas) return "";
   return "Unable to verify the partition has been added to the transaction. Underlying error: " +
@@ -72,7 +72,7 @@ Task<void> admit_records(RequestContext& context, std::vector<TransactionalRecor
   AdmissionRequest request;
   request.call = transaction_call(context, *context.body<ProduceRequest>().transactional_id);
   request.producer = {all.front().header.producer_id, all.front().header.producer_epoch};
-  if (adds) request.client_version = kRaisingVersion;
+  if (adds) request.client_version = kProduceRaisingVersion;
   for (const TransactionalRecords& records : all) {
     AdmittedPartition& asked = request.partitions.emplace_back();
     asked.partition = records.partition;
@@ -82,7 +82,7 @@ Task<void> admit_records(RequestContext& context, std::vector<TransactionalRecor
   for (std::size_t i = 0; i < all.size(); ++i) {
     const ErrorCode said = request.partitions[i].code;
     all[i].code = as_known(said, context.version());
-    all[i].message = message_of(said, all[i].code);
+    all[i].message = verification_message(said, all[i].code);
     all[i].guard = request.partitions[i].guard;
   }
 }

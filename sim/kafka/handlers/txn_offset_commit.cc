@@ -11,11 +11,11 @@
 namespace wt::kafka {
 namespace {
 
-constexpr Version kFirstVersionById = 6;
-constexpr Version kFirstVersionThatAdds = 5;
-constexpr Version kFirstVersionWithAbortable = 4;
+constexpr Version kFirstCommitById = 6;
+constexpr Version kFirstCommitThatAdds = 5;
+constexpr Version kFirstCommitWithAbortable = 4;
 constexpr Version kFirstVersionThatKnowsLoading = 2;
-constexpr std::int16_t kRaisingVersion = 2;
+constexpr std::int16_t kCommitRaisingVersion = 2;
 
 using AskedTopic = TxnOffsetCommitRequest::TxnOffsetCommitRequestTopic;
 using CommitTopics = std::vector<OffsetCommitRequest::OffsetCommitRequestTopic>;
@@ -28,7 +28,7 @@ OffsetCommitRequest offsets_of(const RequestContext& context, const TxnOffsetCom
   request.member_id = asked.member_id;
   request.group_instance_id = asked.group_instance_id;
   for (const AskedTopic& topic : asked.topics) {
-    const bool by_id = context.version() >= kFirstVersionById;
+    const bool by_id = context.version() >= kFirstCommitById;
     const controller::TopicState* known =
         by_id ? context.broker.image().topic(topic.topic_id)
               : context.broker.image().topic(controller::kafka_topic_name(topic.name));
@@ -49,12 +49,12 @@ OffsetCommitRequest offsets_of(const RequestContext& context, const TxnOffsetCom
 }
 
 // What the log or the transaction's coordinator says, in words that clients of this version know.
-ErrorCode as_known(ErrorCode code, Version version) {
+ErrorCode as_known_to_committer(ErrorCode code, Version version) {
   if (code == ErrorCode::kNetworkException) code = ErrorCode::kCoordinatorLoadInProgress;
   if (code == ErrorCode::kProducerFenced) return ErrorCode::kInvalidProducerEpoch;
-  if (code == ErrorCode::kTransactionAbortable && version < kFirstVersionWithAbortable)
+  if (code == ErrorCode::kTransactionAbortable && version < kFirstCommitWithAbortable)
     return ErrorCode::kInvalidTxnState;
-  if (code == ErrorCode::kStaleMemberEpoch && version < kFirstVersionById)
+  if (code == ErrorCode::kStaleMemberEpoch && version < kFirstCommitById)
     return ErrorCode::kIllegalGeneration;
   if (code == ErrorCode::kCoordinatorLoadInProgress && version < kFirstVersionThatKnowsLoading)
     return ErrorCode::kCoordinatorNotAvailable;
@@ -71,7 +71,7 @@ Task<ErrorCode> admit_offsets(RequestContext& context, const TxnOffsetCommitRequ
   AdmissionRequest admission;
   admission.call = transaction_call(context, asked.transactional_id);
   admission.producer = {asked.producer_id, asked.producer_epoch};
-  if (context.version() >= kFirstVersionThatAdds) admission.client_version = kRaisingVersion;
+  if (context.version() >= kFirstCommitThatAdds) admission.client_version = kCommitRaisingVersion;
   AdmittedPartition& offsets = admission.partitions.emplace_back();
   offsets.partition = found.partition;
   offsets.first_sequence = 0;
@@ -99,7 +99,7 @@ TxnOffsetCommitResponse answer_of(const TxnOffsetCommitRequest& asked, const Off
         answer.error_code = ErrorCode::kUnknownTopicOrPartition;
         continue;
       }
-      answer.error_code = as_known(code, version);
+      answer.error_code = as_known_to_committer(code, version);
       if (code == ErrorCode::kNone) answer.error_code = done->partitions[next].error_code;
       ++next;
     }

@@ -30,7 +30,7 @@ using Op = AclOperation;
 using Type = AclResourceType;
 
 constexpr Version kFirstAddPartitionsOfBrokers = 4;
-constexpr Version kFirstSyncWithProtocol = 5;
+constexpr Version kSyncHasProtocolSince = 5;
 constexpr Version kFirstOffsetFetchWithGroups = 8;
 constexpr Version kFirstMetadataWithCreationFlag = 4;
 constexpr std::int8_t kLoggerResource = 8;
@@ -127,7 +127,7 @@ Needs needs_of(const Authorizer& authorizer, const RequestContext& context, cons
   // The handler refuses such a request before it looks at the group, and Kafka does so before it looks at
   // ACLs.
   const auto* sync = context.request.body.get<SyncGroupRequest>();
-  if (sync != nullptr && context.version() >= kFirstSyncWithProtocol &&
+  if (sync != nullptr && context.version() >= kSyncHasProtocolSince &&
       !(sync->protocol_type && sync->protocol_name))
     return {};
   Needs needs = *row;

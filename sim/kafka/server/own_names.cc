@@ -17,7 +17,7 @@ using schema::Field;
 using schema::FieldType;
 using schema::Table;
 
-constexpr std::int8_t kTopicResource = 2;
+constexpr std::int8_t kTopicResourceType = 2;
 // Of a connection; what is longer is no topic's name.
 constexpr std::size_t kMostSpoken = 1'000;
 constexpr std::size_t kLongestSpoken_bytes = 1'024;
@@ -30,7 +30,7 @@ void* inside(const void* value) {
 bool is_topic_resource(const Table& table, const void* object) {
   for (const Field& field : table.all()) {
     if (std::string_view(field.name) == "resource_type" && field.type == FieldType::kInt8)
-      return schema::as<std::int8_t>(schema::value_of(field, object)) == kTopicResource;
+      return schema::as<std::int8_t>(schema::value_of(field, object)) == kTopicResourceType;
   }
   return false;
 }

@@ -17,7 +17,7 @@
 namespace wt::kafka {
 namespace {
 
-using Response = ShareStateCall::Response;
+using StateResponse = ShareStateCall::Response;
 
 // A frozen clock ends each backoff without moving, so the attempts are counted as well as timed.
 constexpr int kAttempts = 9;
@@ -25,7 +25,7 @@ constexpr DurationNs kFirstBackoff_ns = 5 * kMillisecond_ns;
 constexpr DurationNs kCallTimeout_ns = 5 * kSecond_ns;
 constexpr DurationNs kRetryLimit_ns = 15 * kSecond_ns;
 
-Response failure(ErrorCode code) {
+StateResponse failure(ErrorCode code) {
   return {code, {}, {}};
 }
 
@@ -72,7 +72,7 @@ class ShareShard final : public broker::LogFollower, public std::enable_shared_f
   bool ready() const noexcept { return log_.ready(); }
   const std::map<ShareStateKey, ShareState>& states() const noexcept { return states_; }
 
-  Task<Response> run(const ShareStateCall& call);
+  Task<StateResponse> run(const ShareStateCall& call);
   void forget_topic(const Uuid& topic_id);
 
   void on_opened() override { broker_.process().spawn(load(shared_from_this())); }
@@ -150,7 +150,7 @@ Task<ErrorCode> ShareShard::append(const ShareStateKey& key, const std::vector<C
   co_return error_of_append(result.refusal);
 }
 
-Task<Response> ShareShard::run(const ShareStateCall& call) {
+Task<StateResponse> ShareShard::run(const ShareStateCall& call) {
   if (!ready()) co_return failure(refusal());
   const Lane::Guard turn = co_await lane_.acquire();
   if (!ready()) co_return failure(refusal());
@@ -200,15 +200,15 @@ std::int32_t ShareCoordinator::partition_of(const ShareStateKey& key) const {
   return group_partition(key.text(), topic_.partition_count());
 }
 
-Task<Response> ShareCoordinator::answer(const ShareStateCall& call) {
+Task<StateResponse> ShareCoordinator::answer(const ShareStateCall& call) {
   const auto found = shards_.find(partition_of(call.key));
   if (found == shards_.end()) co_return failure(ErrorCode::kNotCoordinator);
   const std::shared_ptr<ShareShard> shard = found->second;
-  Response response = co_await shard->run(call);
+  StateResponse response = co_await shard->run(call);
   co_return response;
 }
 
-Task<Response> ShareCoordinator::ask(const ShareStateCall& call) {
+Task<StateResponse> ShareCoordinator::ask(const ShareStateCall& call) {
   const std::string topic = broker_.topic_name(call.key.topic_id);
   FaultNames names;
   names.groups.push_back(call.key.group_id);
@@ -243,7 +243,7 @@ struct ShareCoordinator::Gathering {
 };
 
 Task<void> ShareCoordinator::ask_for(std::shared_ptr<Gathering> gathering, std::size_t index) {
-  const Response response = co_await ask(gathering->calls[index]);
+  const StateResponse response = co_await ask(gathering->calls[index]);
   if (response.code != ErrorCode::kNone) gathering->code = response.code;
   if (--gathering->open == 0) gathering->done.notify_all();
 }

@@ -29,7 +29,7 @@ namespace {
 
 using Kind = ShareStateCall::Kind;
 
-ShareStatePlan refusal(ErrorCode code, std::string_view message = {}) {
+ShareStatePlan refused_plan(ErrorCode code, std::string_view message = {}) {
   return {{code, message, {}}, false};
 }
 
@@ -47,7 +47,7 @@ ShareStatePlan plan_initialization(const ShareStateCall& call, const ShareState*
   if (stored != nullptr && call.kind == Kind::create) return outcome(*stored, false);
   if (stored != nullptr && call.kind == Kind::initialize &&
       is_fenced(call.state.state_epoch, stored->state_epoch))
-    return refusal(ErrorCode::kFencedStateEpoch);
+    return refused_plan(ErrorCode::kFencedStateEpoch);
   ShareState state;
   state.state_epoch = call.kind == Kind::initialize ? call.state.state_epoch : unused_epoch;
   state.leader_epoch = 0;
@@ -59,12 +59,12 @@ ShareStatePlan plan_initialization(const ShareStateCall& call, const ShareState*
 ShareStatePlan plan_write(const ShareStateCall& call, ShareState state) {
   const ShareState& given = call.state;
   if (call.kind == Kind::replace) {
-    if (given.state_epoch != state.state_epoch) return refusal(ErrorCode::kFencedStateEpoch);
+    if (given.state_epoch != state.state_epoch) return refused_plan(ErrorCode::kFencedStateEpoch);
     // A repeated or overtaken write is contained in the stored state.
     if (given.snapshot_epoch <= state.snapshot_epoch) return outcome(std::move(state), false);
     return outcome(given, true);
   }
-  if (is_fenced(given.state_epoch, state.state_epoch)) return refusal(ErrorCode::kFencedStateEpoch);
+  if (is_fenced(given.state_epoch, state.state_epoch)) return refused_plan(ErrorCode::kFencedStateEpoch);
   const bool keeps_count = given.delivery_complete_count == -1 && given.start_offset == state.start_offset;
   if (!keeps_count) state.delivery_complete_count = given.delivery_complete_count;
   if (given.start_offset != -1) state.start_offset = given.start_offset;
@@ -87,11 +87,13 @@ ShareStatePlan plan_state_call(const ShareStateCall& call, const ShareState* sto
     return outcome(stored != nullptr ? *stored : none, false);
   }
   if (stored == nullptr) {
-    return refusal(ErrorCode::kInvalidRequest,
-                   call.kind == Kind::read ? "Read operation on uninitialized share partition not allowed."
-                                           : "Write operation on uninitialized share partition not allowed.");
+    return refused_plan(ErrorCode::kInvalidRequest,
+                        call.kind == Kind::read
+                            ? "Read operation on uninitialized share partition not allowed."
+                            : "Write operation on uninitialized share partition not allowed.");
   }
-  if (is_fenced(call.state.leader_epoch, stored->leader_epoch)) return refusal(ErrorCode::kFencedLeaderEpoch);
+  if (is_fenced(call.state.leader_epoch, stored->leader_epoch))
+    return refused_plan(ErrorCode::kFencedLeaderEpoch);
   if (call.kind != Kind::read) return plan_write(call, *stored);
   ShareState state = *stored;
   state.leader_epoch = std::max(state.leader_epoch, call.state.leader_epoch);

@@ -251,7 +251,7 @@ const controller::TopicState* topic_at(Admin& admin, const Call& call) {
 }
 
 // The property that holds the policy of this cluster, or with `isGlobal` that of all clusters.
-std::string property_of(const Call& call, std::string_view key) {
+std::string topic_property(const Call& call, std::string_view key) {
   const bool is_global = call.flag("isGlobal") && !key.starts_with(controller::kRolePolicy);
   return std::string(controller::kPolicyProperty)
       .append(is_global ? controller::kGlobalPolicy : "")
@@ -260,7 +260,7 @@ std::string property_of(const Call& call, std::string_view key) {
 
 // The quotas of the topic, else those of its namespace, else the brokers'.
 std::string applied_quotas(Admin& admin, const Call& call, const controller::TopicState& topic) {
-  std::string quotas = describe_members(topic.properties, property_of(call, kQuotaPolicy));
+  std::string quotas = describe_members(topic.properties, topic_property(call, kQuotaPolicy));
   const auto* general = controller::find_policies(admin.image(), namespace_resource(call.name_space()));
   if (quotas == "{}" && general != nullptr) quotas = describe_members(*general, std::string(kQuotaPolicy));
   if (quotas != "{}") return quotas;
@@ -279,7 +279,7 @@ Task<http::Response> write_of_topic(Admin& admin, const Call& call, std::string_
   }
   controller::AlterTopicProperties request;
   request.topic_id = topic->topic_id;
-  request.changes[property_of(call, key)] = std::move(value);
+  request.changes[topic_property(call, key)] = std::move(value);
   const auto answer = co_await admin.change(request);
   if (!answer) co_return no_controller();
   if (!answer->error.ok()) co_return refuse(404, "Topic " + call.topic() + " not found");
@@ -303,7 +303,7 @@ Task<http::Response> get_of_topic(Admin& admin, const Call& call) {
   if (topic == nullptr) co_return refuse(404, "Topic " + call.topic() + " not found");
   if (call["p"] == "backlogQuotaMap") {
     if (call.flag("applied")) co_return json_reply(applied_quotas(admin, call, *topic));
-    co_return json_reply(describe_members(topic->properties, property_of(call, kQuotaPolicy)));
+    co_return json_reply(describe_members(topic->properties, topic_property(call, kQuotaPolicy)));
   }
   const PolicyRow* row = find_topic_policy(call["p"]);
   if (row == nullptr) co_return no_such_path();
@@ -319,7 +319,7 @@ Task<http::Response> get_of_topic(Admin& admin, const Call& call) {
   }
   // The only one that a topic has always.
   const std::string_view unset = call["p"] == "schemaValidationEnforced" ? "false" : "";
-  co_return answer_value(topic->property(property_of(call, call["p"])), unset, row->unset_is_204);
+  co_return answer_value(topic->property(topic_property(call, call["p"])), unset, row->unset_is_204);
 }
 
 Task<http::Response> set_of_topic(Admin& admin, const Call& call) {
@@ -386,7 +386,7 @@ std::string rate_key(const Call& call) {
 Task<http::Response> get_subscription_rate(Admin& admin, const Call& call) {
   const controller::TopicState* topic = topic_at(admin, call);
   if (topic == nullptr) co_return refuse(404, "Topic " + call.topic() + " not found");
-  const std::string* own = topic->property(property_of(call, rate_key(call)));
+  const std::string* own = topic->property(topic_property(call, rate_key(call)));
   if (own != nullptr || !call.flag("applied")) co_return answer_value(own, "", false);
   co_return json_reply(
       policy_of(admin.image(), *topic, "subscriptionDispatchRate", admin.topics().options().settings));

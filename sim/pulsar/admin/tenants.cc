@@ -34,7 +34,7 @@ Task<http::Response> get_tenant(Admin& admin, const Call& call) {
 }
 
 // What is wrong with the clusters that a tenant may use, or nothing.
-std::optional<std::string_view> fault_of(Admin& admin, const std::vector<std::string>& clusters) {
+std::optional<std::string_view> fault_of_clusters(Admin& admin, const std::vector<std::string>& clusters) {
   if (clusters.empty()) return "Clusters cannot be empty or blank";
   for (const std::string& cluster : clusters) {
     if (!admin.knows_cluster(cluster)) return "Clusters do not exist";
@@ -64,7 +64,7 @@ Task<http::Response> write_tenant(Admin& admin, const Call& call, Action action)
       std::ssize(controller::policy_resources(admin.image(), tenant_resource(""))) >= most) {
     co_return refuse(412, "Exceed the maximum number of tenants");
   }
-  if (const auto fault = fault_of(admin, clusters)) co_return refuse(412, *fault);
+  if (const auto fault = fault_of_clusters(admin, clusters)) co_return refuse(412, *fault);
   const std::optional<AlterPolicies::Response> answer = co_await admin.change(request);
   if (!answer) co_return no_controller();
   if (answer->outcome == Outcome::exists) co_return refuse(409, "Tenant already exist");

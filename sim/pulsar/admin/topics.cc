@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view kMetadataType = "application/vnd.partitioned-topic-metadata+json";
 constexpr std::string_view kExists = "This topic already exists";
 constexpr std::string_view kTopicUuid = "kafkaTopicUUID";
-constexpr std::int64_t kMostPartitions = 10'000;
+constexpr std::int64_t kMaxRequestedPartitions = 10'000;
 
 using Properties = std::map<std::string, std::string>;
 
@@ -55,7 +55,7 @@ Task<http::Response> keep_partitions(Admin& admin, const Call& call, std::int64_
 
 std::int64_t most_partitions(Admin& admin) {
   const std::int64_t most = admin.topics().settings().number("maxNumPartitionsPerPartitionedTopic");
-  return most > 0 ? std::min(most, kMostPartitions) : kMostPartitions;
+  return most > 0 ? std::min(most, kMaxRequestedPartitions) : kMaxRequestedPartitions;
 }
 
 http::Response too_many_partitions(Admin& admin) {

@@ -13,8 +13,8 @@
 namespace wt::pulsar {
 namespace {
 
-constexpr DurationNs kRetry_ns = 100 * kMillisecond_ns;
-constexpr std::size_t kRead_bytes = std::size_t{1} << 20;
+constexpr DurationNs kCompactionRetry_ns = 100 * kMillisecond_ns;
+constexpr std::size_t kCompactionRead_bytes = std::size_t{1} << 20;
 constexpr std::int32_t kErasedAtOnce = 1000;
 
 bool is_transient(const Status& status) {
@@ -157,7 +157,7 @@ Task<bool> Compaction::read_log(TopicPtr topic, std::shared_ptr<Subscription> ho
   broker::LogReadLimits limits;
   limits.by_ordinal = true;
   limits.upper_offset = shown_before(*partition);
-  limits.max_bytes = kRead_bytes;
+  limits.max_bytes = kCompactionRead_bytes;
   limits.first_may_overflow = true;
   Views views(partition);
   while (!holder->is_closed()) {
@@ -173,7 +173,7 @@ Task<bool> Compaction::read_log(TopicPtr topic, std::shared_ptr<Subscription> ho
     const std::int64_t clean_end = partition->clean_end_offset();
     const StatusOr<broker::LogRead> read = co_await partition->read(from, limits);
     if (is_transient(read.status())) {
-      co_await process_.back_off(kRetry_ns);
+      co_await process_.back_off(kCompactionRetry_ns);
       continue;
     }
     if (clean_end != partition->clean_end_offset() || from < partition->ordinals().start) continue;
@@ -203,7 +203,7 @@ Task<bool> Compaction::store(TopicPtr topic, std::shared_ptr<Subscription> holde
     if (put.ok()) {
       ++part;
     } else if (is_transient(put.status())) {
-      co_await process_.back_off(kRetry_ns);
+      co_await process_.back_off(kCompactionRetry_ns);
     } else {
       co_return false;
     }
@@ -248,7 +248,7 @@ Task<Compaction::CopyPtr> Compaction::copy() {
     if (status.ok()) {
       loaded_ = fresh;
     } else if (is_transient(status)) {
-      co_await process_.back_off(kRetry_ns);
+      co_await process_.back_off(kCompactionRetry_ns);
     } else if (active() == name) {
       // Either a later owner has erased the copy, or it is damaged. The log is no substitute, because keys
       // that it no longer has would be missing without a word.

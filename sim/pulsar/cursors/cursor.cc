@@ -7,7 +7,7 @@
 namespace wt::pulsar {
 namespace {
 
-constexpr DurationNs kRetry_ns = 50 * kMillisecond_ns;
+constexpr DurationNs kCursorRetry_ns = 50 * kMillisecond_ns;
 constexpr std::int32_t kPage = 1000;
 
 CursorStore::Stored stored_of(const std::string& key, const Slice& value, metadata::Version version) {
@@ -24,7 +24,7 @@ Task<std::vector<CursorStore::Stored>> CursorStore::load(std::string prefix) {
   for (;;) {
     StatusOr<metadata::ListResponse> page = co_await client_.list(prefix, after, kPage);
     if (!page.ok()) {
-      co_await process_.back_off(kRetry_ns);
+      co_await process_.back_off(kCursorRetry_ns);
       continue;
     }
     for (const metadata::KeyValue& item : page->items)
@@ -39,7 +39,7 @@ Task<CursorStore::Stored> CursorStore::find(std::string key) {
     const StatusOr<metadata::GetResponse> there = co_await client_.get(key);
     if (there.ok()) co_return stored_of(key, there->value, there->version);
     if (there.status().code() == StatusCode::kNotFound) break;
-    co_await process_.back_off(kRetry_ns);
+    co_await process_.back_off(kCursorRetry_ns);
   }
   Stored absent;
   absent.key = key;
@@ -74,7 +74,7 @@ Task<StatusOr<metadata::Version>> CursorStore::write(std::string key, Slice valu
       if (absent && owner != nullptr) continue;  // the owner's record was written, perhaps by himself
       if (there.ok() || absent) co_return written.status();
     }
-    co_await process_.back_off(kRetry_ns);
+    co_await process_.back_off(kCursorRetry_ns);
   }
 }
 
@@ -87,7 +87,7 @@ Task<Status> CursorStore::erase(std::string key, metadata::Version expected) {
       if (there.status().code() == StatusCode::kNotFound) co_return ok_status();
       if (there.ok()) co_return erased.status();
     }
-    co_await process_.back_off(kRetry_ns);
+    co_await process_.back_off(kCursorRetry_ns);
   }
 }
 

@@ -6,7 +6,7 @@ namespace wt::pulsar {
 namespace {
 
 // With the acknowledgements themselves, the record stays below the metadata store's limit for a value.
-constexpr std::size_t kMostWords = 250'000;
+constexpr std::size_t kMaxPendingWords = 250'000;
 
 // Whether the acknowledgement covers a message that `left` does not list. Without the size of the batch that
 // cannot be told, and a real broker then finds no conflict either.
@@ -33,7 +33,7 @@ void encode_one(const PendingAck& ack, ByteWriter& out) {
 }  // namespace
 
 bool PendingAcks::has_room(std::size_t words) const noexcept {
-  return words_ + words <= kMostWords;
+  return words_ + words <= kMaxPendingWords;
 }
 
 bool PendingAcks::conflicts(const PendingAck& ack, const AckState& acks) const {

@@ -6,7 +6,7 @@
 namespace wt::pulsar {
 namespace {
 
-constexpr DurationNs kRetry_ns = 50 * kMillisecond_ns;
+constexpr DurationNs kPositionRetry_ns = 50 * kMillisecond_ns;
 
 // Times and sizes are those of the whole log, whether a transaction is open or not.
 enum class Among : std::uint8_t { shown, all };
@@ -26,7 +26,7 @@ Task<std::optional<formats::Entry>> read_one(Process& process, std::shared_ptr<b
     if (read.ok() && !read->entries.empty()) co_return std::move(read->entries.front());
     const StatusCode code = read.status().code();
     if (code != StatusCode::kUnavailable && code != StatusCode::kDeadlineExceeded) co_return std::nullopt;
-    co_await process.back_off(kRetry_ns);
+    co_await process.back_off(kPositionRetry_ns);
   }
 }
 

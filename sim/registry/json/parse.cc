@@ -14,7 +14,7 @@ namespace {
 
 class JsonTreeBuilder {
  public:
-  using Error = boost::json::error_code;
+  using Error = boost::system::error_code;
   using Text = boost::json::string_view;
 
   // The size of the whole text is the limit for each of its parts.
@@ -150,7 +150,7 @@ StatusOr<JsonValue> parse_json(std::string_view text, const JsonParseOptions& op
   settings.allow_comments = options.allow_comments;
   settings.max_depth = options.max_depth;
   boost::json::basic_parser<JsonTreeBuilder> parser(settings);
-  boost::json::error_code error;
+  boost::system::error_code error;
   // The line break ends a last comment or number, so that the parser never stops in the middle of one.
   const std::string input = std::string(text) + "\n";
   const std::size_t used = parser.write_some(false, input.data(), input.size(), error);

@@ -9,7 +9,7 @@
 namespace wt::conformance {
 namespace {
 
-constexpr std::int64_t kAnswerWait_ms = 10'000;
+constexpr std::int64_t kClientWait_ms = 10'000;
 constexpr std::int64_t kTurn_ms = 50;  // that one connection waits while the others may be asked something
 
 ConnectionId id_of(const std::string& name) {
@@ -67,7 +67,7 @@ absl::Status Clients::send(const std::string& name, const json::object& step) {
     const absl::Status hello =
         say(name, {{"connect", {{"client_version", "conformance"}, {"protocol_version", 21}}}});
     if (!hello.ok()) return hello;
-    static_cast<void>(next(name, kAnswerWait_ms));
+    static_cast<void>(next(name, kClientWait_ms));
   }
   const absl::Status found = look_up(command->get_object());
   if (!found.ok()) return found;
@@ -80,7 +80,7 @@ absl::Status Clients::look_up(const json::object& command) {
   if (!command.contains("producer") && !command.contains("subscribe")) return absl::OkStatus();
   const std::string name = "look-up";
   const absl::Status asked = send(name, {{"send", {{"lookupTopic", {{"topic", *topic}}}}}});
-  if (asked.ok()) static_cast<void>(next(name, kAnswerWait_ms));
+  if (asked.ok()) static_cast<void>(next(name, kClientWait_ms));
   return asked;
 }
 

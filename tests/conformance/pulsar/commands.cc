@@ -1,4 +1,3 @@
-// slow-unit-ok: the heavy headers of protobuf in one place
 #include "tests/conformance/pulsar/commands.h"
 
 #include <google/protobuf/descriptor.pb.h>

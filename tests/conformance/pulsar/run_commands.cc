@@ -13,7 +13,7 @@
 namespace wt::conformance {
 namespace {
 
-constexpr std::int64_t kAnswerWait_ms = 10'000;
+constexpr std::int64_t kCommandWait_ms = 10'000;
 // How long nothing comes when nothing more will come. Whoever records wants to be sure; what comes later than
 // expected is seen by the next step on the connection.
 constexpr std::int64_t kSilence_ms = 20;
@@ -159,13 +159,13 @@ class CommandsRun {
     const ConnectionId id{"admin", 1, kHttpService};
     const absl::Status sent = target_.send(id, {Slice::copy_of(bytes)});
     if (!sent.ok()) return sent;
-    return std::string(target_.receive(id, kAnswerWait_ms).frame.text());
+    return std::string(target_.receive(id, kCommandWait_ms).frame.text());
   }
 
   // At least `count` answers, and whatever comes until nothing does for a while.
   json::array take_answers(const std::string& connection, std::size_t count, std::int64_t silence_ms) {
     json::array answers;
-    while (auto answer = clients_.next(connection, answers.size() < count ? kAnswerWait_ms : silence_ms)) {
+    while (auto answer = clients_.next(connection, answers.size() < count ? kCommandWait_ms : silence_ms)) {
       answers.push_back(*std::move(answer));
       silence_ms = std::min(silence_ms, kLongSilence_ms);
     }

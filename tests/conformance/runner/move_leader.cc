@@ -10,7 +10,7 @@ constexpr std::int64_t kWait_ms = 15'000;
 constexpr std::int64_t kMoveWait_ms = 60'000;
 constexpr std::string_view kConnection = "(mover)";
 
-json::string_view key_of(std::string_view name) {
+json::string_view json_key(std::string_view name) {
   return {name.data(), name.size()};
 }
 
@@ -36,7 +36,7 @@ absl::StatusOr<json::value> SocketTarget::ask(int broker, std::string_view api, 
 absl::StatusOr<json::value> SocketTarget::ask_partition(int broker, std::string_view topic,
                                                         std::int32_t partition) {
   json::object entry;
-  entry["name"] = key_of(topic);
+  entry["name"] = json_key(topic);
   const auto answer = ask(broker, "Metadata", 12, json::object{{"topics", json::array{entry}}});
   if (!answer.ok()) return answer.status();
   const json::value* found = find(*answer, "topics[0].partitions");
@@ -59,7 +59,7 @@ absl::Status SocketTarget::put_first(std::string_view topic, std::int32_t partit
   json::object moved{{"partitionIndex", partition}};
   moved["replicas"] = std::move(order);
   json::object of_topic{{"partitions", json::array{moved}}};
-  of_topic["name"] = key_of(topic);
+  of_topic["name"] = json_key(topic);
   const json::object request{{"timeoutMs", 30'000}, {"topics", json::array{of_topic}}};
   return ask(broker, "AlterPartitionReassignments", 0, request).status();
 }
@@ -73,7 +73,7 @@ bool SocketTarget::has_moved(std::string_view topic, std::int32_t partition, int
   }
   json::object entry{{"partitionIndex", partition}, {"timestamp", -1}};
   json::object of_topic{{"partitions", json::array{entry}}};
-  of_topic["name"] = key_of(topic);
+  of_topic["name"] = json_key(topic);
   const json::object request{{"replicaId", -1}, {"topics", json::array{of_topic}}};
   for (const int broker : {from, to}) {
     const auto answer = ask(broker, "ListOffsets", 5, request);
@@ -91,7 +91,7 @@ absl::Status SocketTarget::move_leader(std::string_view topic, std::int32_t part
   absl::Status ordered = put_first(topic, partition, *find(*before, "replicaNodes"), broker);
   if (!ordered.ok()) return ordered;
   json::object wanted{{"partitions", json::array{partition}}};
-  wanted["topic"] = key_of(topic);
+  wanted["topic"] = json_key(topic);
   const json::object election{
       {"electionType", 0}, {"timeoutMs", 10'000}, {"topicPartitions", json::array{wanted}}};
   const std::int64_t give_up_ms = now_ms() + kMoveWait_ms;

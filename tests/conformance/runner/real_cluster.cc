@@ -30,7 +30,7 @@ absl::StatusOr<std::string> run_program(const std::vector<std::string>& words) {
   ::close(ends[1]);
   std::string out;
   char piece[4096];
-  for (ssize_t n = 0; failed == 0 && (n = read(ends[0], piece, sizeof piece)) > 0;) {
+  for (ssize_t n = 0; failed == 0 && (n = ::read(ends[0], piece, sizeof piece)) > 0;) {
     out.append(piece, static_cast<std::size_t>(n));
   }
   ::close(ends[0]);

@@ -14,11 +14,11 @@ namespace {
 
 namespace f = wt::formats;
 
-std::int64_t number(const json::object& object, std::string_view name, std::int64_t otherwise) {
+std::int64_t record_number(const json::object& object, std::string_view name, std::int64_t otherwise) {
   const json::value* value = object.if_contains(json::string_view(name.data(), name.size()));
   return value != nullptr && value->is_int64() ? value->get_int64() : otherwise;
 }
-bool flag(const json::object& object, std::string_view name) {
+bool record_flag(const json::object& object, std::string_view name) {
   const json::value* value = object.if_contains(json::string_view(name.data(), name.size()));
   return value != nullptr && value->is_bool() && value->get_bool();
 }
@@ -38,10 +38,11 @@ std::vector<f::NewRecord> read_records(const json::object& batch, std::int64_t r
     if (!value.is_object()) continue;
     const json::object& source = value.get_object();
     f::NewRecord record;
-    record.timestamp_ms = number(source, "timestamp", row_time_ms + static_cast<std::int64_t>(out.size()));
+    record.timestamp_ms =
+        record_number(source, "timestamp", row_time_ms + static_cast<std::int64_t>(out.size()));
     record.key = text_field(source, "key");
     record.value = text_field(source, "value");
-    if (const std::int64_t size = number(source, "valueSize", -1); size >= 0 && size < (1 << 24)) {
+    if (const std::int64_t size = record_number(source, "valueSize", -1); size >= 0 && size < (1 << 24)) {
       record.value = kept.emplace_back(static_cast<std::size_t>(size), '\0');
     }
     if (const auto bytes = from_hex(text_field(source, "valueHex").value_or(""));
@@ -119,19 +120,19 @@ absl::StatusOr<Slice> corrupt(const Slice& batch, std::string_view how) {
 absl::StatusOr<Slice> build_batch(const json::object& batch, std::int64_t row_time_ms) {
   std::deque<std::string> kept;
   const std::vector<f::NewRecord> records = read_records(batch, row_time_ms, kept);
-  const auto magic = static_cast<int>(number(batch, "magic", 2));
+  const auto magic = static_cast<int>(record_number(batch, "magic", 2));
   if (magic < 2) return build_message_set(magic, records);
   const absl::StatusOr<f::Codec> codec = codec_of(batch);
   if (!codec.ok()) return codec.status();
   f::BatchOptions options;
   options.codec = *codec;
-  options.base_offset = number(batch, "baseOffset", 0);
-  options.leader_epoch = static_cast<std::int32_t>(number(batch, "partitionLeaderEpoch", -1));
-  options.producer_id = number(batch, "producerId", -1);
-  options.producer_epoch = static_cast<std::int16_t>(number(batch, "producerEpoch", -1));
-  options.base_sequence = static_cast<std::int32_t>(number(batch, "baseSequence", -1));
-  options.transactional = flag(batch, "transactional");
-  options.control = flag(batch, "control");
+  options.base_offset = record_number(batch, "baseOffset", 0);
+  options.leader_epoch = static_cast<std::int32_t>(record_number(batch, "partitionLeaderEpoch", -1));
+  options.producer_id = record_number(batch, "producerId", -1);
+  options.producer_epoch = static_cast<std::int16_t>(record_number(batch, "producerEpoch", -1));
+  options.base_sequence = static_cast<std::int32_t>(record_number(batch, "baseSequence", -1));
+  options.transactional = record_flag(batch, "transactional");
+  options.control = record_flag(batch, "control");
   f::BatchBuilder builder(options);
   for (const f::NewRecord& record : records) builder.add(record);
   const Slice built = builder.build();

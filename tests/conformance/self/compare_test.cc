@@ -1,10 +1,11 @@
 #include "tests/conformance/runner/compare.h"
 
-#include <catch2/catch.hpp>
-
+#include "tests/catch.h"
 #include "tests/conformance/runner/differences.h"
 #include "tests/conformance/runner/records.h"
 #include "tests/conformance/runner/variables.h"
+
+namespace compare_test {
 
 using namespace wt::conformance;
 
@@ -91,3 +92,5 @@ TEST_CASE("patterns of meant differences", "[conformance]") {
   CHECK(meant.explain("a-row", "[0].x")->reason == "because");
   CHECK(meant.explain("b-row", "[0].x") == nullptr);
 }
+
+}  // namespace compare_test

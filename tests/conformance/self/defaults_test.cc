@@ -1,6 +1,8 @@
 #include "tests/conformance/runner/defaults.h"
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
+
+namespace defaults_test {
 
 using namespace wt::conformance;
 
@@ -44,3 +46,5 @@ TEST_CASE("a batch says what no plain batch has", "[conformance]") {
                                                     {"offset": 6, "timestamp": "T+7", "key": "k", "value": null}]},
                    {"restBytes": 3}]}]}]})");
 }
+
+}  // namespace defaults_test

@@ -1,8 +1,9 @@
 #include "tests/conformance/runner/group_log.h"
 
-#include <catch2/catch.hpp>
-
+#include "tests/catch.h"
 #include "tests/conformance/runner/records.h"
+
+namespace group_log_test {
 
 using namespace wt::conformance;
 
@@ -51,3 +52,5 @@ TEST_CASE("groups are spread over partitions as the absolute value of Java's has
   CHECK(partition_of_group("group", 50) == 98629247 % 50);
   CHECK(partition_of_group("consumers", 50) == 421004483 % 50);
 }
+
+}  // namespace group_log_test

@@ -1,5 +1,4 @@
 // What rows of groups need: bytes by field name, members in any order, names of members, lists of others.
-#include <catch2/catch.hpp>
 #include <deque>
 
 #include "sim/kafka/wire/frame.h"
@@ -7,10 +6,13 @@
 #include "sim/kafka/wire/messages/coordinator.h"
 #include "sim/kafka/wire/messages/group_admin.h"
 #include "sim/kafka/wire/messages/offsets.h"
+#include "tests/catch.h"
 #include "tests/conformance/runner/compare.h"
 #include "tests/conformance/runner/embedded.h"
 #include "tests/conformance/runner/run_row.h"
 #include "tests/conformance/runner/variables.h"
+
+namespace group_row_test {
 
 using namespace wt;
 using namespace wt::conformance;
@@ -176,3 +178,5 @@ TEST_CASE("steps after a coordinator step go to it, once it has read its log", "
   REQUIRE(groups.get_array().size() == 1);
   CHECK(*find(groups, "[0].groupId") == "g-${run}");
 }
+
+}  // namespace group_row_test

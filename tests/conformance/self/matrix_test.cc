@@ -1,7 +1,7 @@
 // The matrix finds what has neither a row nor a reason.
-#include <catch2/catch.hpp>
 
 #include "tests/conformance/runner/matrix.h"
+#include "tests/catch.h"
 
 namespace wt::conformance {
 namespace {

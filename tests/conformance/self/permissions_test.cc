@@ -1,10 +1,12 @@
 #include "tests/conformance/runner/permissions.h"
 
-#include <catch2/catch.hpp>
 #include <set>
 
+#include "tests/catch.h"
 #include "tests/conformance/runner/row.h"
 #include "tests/conformance/runner/step_fields.h"
+
+namespace permissions_test {
 
 using namespace wt::conformance;
 
@@ -56,3 +58,5 @@ TEST_CASE("the table of permissions has every API that Kafka authorizes", "[conf
       "PushTelemetry", "RenewDelegationToken", "ExpireDelegationToken", "DescribeDelegationToken"};
   CHECK(missing == open_to_all);
 }
+
+}  // namespace permissions_test

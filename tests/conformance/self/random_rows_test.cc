@@ -1,9 +1,11 @@
 #include "tests/conformance/runner/random_rows.h"
 
-#include <catch2/catch.hpp>
 #include <set>
 
+#include "tests/catch.h"
 #include "tests/conformance/runner/run_row.h"
+
+namespace random_rows_test {
 
 using namespace wt::conformance;
 
@@ -35,3 +37,5 @@ TEST_CASE("random rows are the same for the same seed, and can be sent", "[confo
   }
   CHECK(all == 100);
 }
+
+}  // namespace random_rows_test

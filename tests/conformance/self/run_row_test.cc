@@ -1,12 +1,14 @@
 #include "tests/conformance/runner/run_row.h"
 
-#include <catch2/catch.hpp>
 #include <deque>
 
 #include "sim/kafka/wire/frame.h"
 #include "sim/kafka/wire/messages/producers.h"
+#include "tests/catch.h"
 #include "tests/conformance/runner/records.h"
 #include "tests/conformance/runner/variables.h"
+
+namespace run_row_test {
 
 using namespace wt;
 using namespace wt::conformance;
@@ -146,3 +148,5 @@ TEST_CASE("a broken row is found without a target", "[conformance]") {
       check_row(row_of(R"([{"api": "InitProducerId", "version": 4, "request": {"producerId": "${x}"}}])"))
           .ok());
 }
+
+}  // namespace run_row_test

@@ -1,8 +1,8 @@
 // The last message of a SCRAM client, against the example of RFC 7677.
-#include <catch2/catch.hpp>
 
-#include "tests/conformance/runner/embedded.h"
 #include "tests/conformance/runner/scram_final.h"
+#include "tests/catch.h"
+#include "tests/conformance/runner/embedded.h"
 
 namespace wt::conformance {
 namespace {

@@ -1,11 +1,13 @@
 #include <unistd.h>
 
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 
+#include "tests/catch.h"
 #include "tests/conformance/runner/row.h"
+
+namespace versions_test {
 
 using namespace wt::conformance;
 
@@ -73,3 +75,5 @@ TEST_CASE("versions need a place in the name", "[conformance]") {
   const RowFile file(R"({"rows": [{"name": "fetch", "versions": [5], "steps": []}]})");
   CHECK_FALSE(load_rows(file.folder()).ok());
 }
+
+}  // namespace versions_test

@@ -1,5 +1,4 @@
 // Four of these cases fail on purpose. run.cmake checks which timelines are printed below them.
-#define CATCH_CONFIG_MAIN
 #include <wavetank/catch2.h>
 
 namespace {

@@ -1,4 +1,5 @@
 add_executable(hammer_kafka_requests crowd.cc hammer.cc main.cc messages.cc)
+wt_unity_build(hammer_kafka_requests)
 wt_precompile(hammer_kafka_requests cluster)
 target_link_libraries(hammer_kafka_requests PRIVATE wt_cluster)
 # Long: hammer_kafka_requests --runs 1000000 --first 1000

@@ -1,13 +1,13 @@
 // Any request that can be said, in any version: the cluster answers it or closes the connection, and
 // neither is ever a finding or an answer that does not fit its version.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
 #include "sim/formats/schema/schema_random.h"
 #include "sim/kafka/profiles/release_profile.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
-namespace wt::kafka {
+namespace wt::kafka::any_request_property_test {
 namespace {
 
 using test::KafkaSim;
@@ -171,4 +171,4 @@ TEST_CASE("a fault rule can answer any request of any version with an error") {
   CHECK(ok);
 }
 
-}  // namespace wt::kafka
+}  // namespace wt::kafka::any_request_property_test

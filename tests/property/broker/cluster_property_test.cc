@@ -11,15 +11,15 @@
 // The same run again has the same hash.
 #include <rapidcheck.h>
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <map>
 
 #include "sim/kafka/wire/messages/topics.h"
+#include "tests/catch.h"
 #include "tests/property/broker/run.h"
 #include "tests/property/broker/workload.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
-namespace wt::test {
+namespace wt::test::cluster_property_test {
 namespace {
 
 // How long everything may take once nothing is wrong any more: a session that ends, and what retries wait
@@ -274,4 +274,4 @@ TEST_CASE("a leader that does not know its successor may see how far that one ha
   CHECK_NOTHROW(Chaos(run).play());
 }
 
-}  // namespace wt::test
+}  // namespace wt::test::cluster_property_test

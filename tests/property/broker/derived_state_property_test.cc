@@ -1,11 +1,11 @@
 // What is known of a log does not depend on how it came to be known: entry by entry, or from any checkpoint.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 #include <vector>
 
 #include "sim/broker/derived_state.h"
+#include "tests/catch.h"
 
-namespace wt::broker {
+namespace wt::broker::derived_state_property_test {
 namespace {
 
 // Some equal entries, and what happens before them.
@@ -137,4 +137,4 @@ TEST_CASE("bytes that are no checkpoint leave an empty state") {
   CHECK(state.end_offset() == 3);
 }
 
-}  // namespace wt::broker
+}  // namespace wt::broker::derived_state_property_test

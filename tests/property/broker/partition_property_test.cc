@@ -2,12 +2,12 @@
 // unknown. Whatever shares an append: what was acknowledged stands in the log where the answer said, batches
 // of a producer without gap or repetition, and the leader knows what a full replay would tell.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
 #include "sim/formats/records/record_batch.h"
+#include "tests/catch.h"
 #include "tests/unit/broker/scripted_log.h"
 
-namespace wt::broker {
+namespace wt::broker::partition_property_test {
 namespace {
 
 struct Step {
@@ -142,4 +142,4 @@ TEST_CASE("what is acknowledged stands in the log, whatever shares an append") {
   CHECK(ok);
 }
 
-}  // namespace wt::broker
+}  // namespace wt::broker::partition_property_test

@@ -1,11 +1,11 @@
 // Producer states against a model that remembers every batch ever appended and judges from scratch.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 #include <limits>
 
 #include "sim/broker/producer_state.h"
+#include "tests/catch.h"
 
-namespace wt::broker {
+namespace wt::broker::producer_state_property_test {
 namespace {
 
 constexpr std::int64_t kModulus = std::int64_t{1} << 31;
@@ -180,4 +180,4 @@ TEST_CASE("producer states judge like a model that remembers everything") {
   CHECK(ok);
 }
 
-}  // namespace wt::broker
+}  // namespace wt::broker::producer_state_property_test

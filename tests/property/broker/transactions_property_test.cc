@@ -1,10 +1,10 @@
 // The index of transactions against a model that remembers every record and judges from scratch.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
 #include "sim/broker/transactions.h"
+#include "tests/catch.h"
 
-namespace wt::broker {
+namespace wt::broker::transactions_property_test {
 namespace {
 
 enum class What : std::uint8_t { data, commit, abort };
@@ -126,4 +126,4 @@ TEST_CASE("the index answers as the whole log would") {
 }
 
 }  // namespace
-}  // namespace wt::broker
+}  // namespace wt::broker::transactions_property_test

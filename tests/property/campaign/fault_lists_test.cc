@@ -1,9 +1,9 @@
 // The RapidCheck generator of fault lists, as a user's property uses it.
-#include <catch2/catch.hpp>
 #include <chrono>
 #include <string>
 #include <vector>
 
+#include "tests/catch.h"
 #include "wavetank/rapidcheck.h"
 
 namespace sim = wavetank::sim;

@@ -3,11 +3,11 @@
 #include <rapidcheck.h>
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <chrono>
 #include <string>
 #include <vector>
 
+#include "tests/catch.h"
 #include "wavetank/rapidcheck.h"
 
 namespace sim = wavetank::sim;

@@ -1,6 +1,5 @@
 // The documented property must find planted bugs within RapidCheck's default of 100 cases.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -9,7 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "tests/catch.h"
 #include "wavetank/campaign.h"
+
+namespace planted_bugs_test {
 
 namespace sim = wavetank::sim;
 
@@ -166,3 +168,5 @@ TEST_CASE("A drawn list covers the passes between the listed ones, and takes dow
   CHECK(sim::draw_faults({}, 1, 4).empty());
   CHECK(sim::draw_faults(candidates, 1, 0).empty());
 }
+
+}  // namespace planted_bugs_test

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <array>
-#include <catch2/catch.hpp>
 #include <map>
 #include <set>
 
 #include "sim/kernel/random.h"
+#include "tests/catch.h"
 #include "tests/unit/clients/history_builder.h"
 
 namespace wt::clients {

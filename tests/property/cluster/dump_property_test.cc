@@ -1,6 +1,5 @@
 // A random cluster is dumped and loaded into a new one. That must dump the same file, and its clients must
 // get what those of the first cluster get.
-#include <catch2/catch.hpp>
 #include <set>
 #include <string>
 #include <vector>
@@ -8,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/kernel/hash.h"
 #include "sim/kernel/random.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 #include "tests/unit/cluster/dump_sim.h"
 

@@ -1,13 +1,13 @@
 // Fast paths change how long a run takes, and nothing else: random stories of produces among fault rules,
 // lost answers, crashes, slow links and moves of the leader are told with them and without.
-#include <catch2/catch.hpp>
 
 #include "sim/kernel/hash.h"
 #include "sim/stream/rows.h"
 #include "tests/bench/cluster/world.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 
-namespace wt {
+namespace wt::fast_paths_test {
 namespace {
 
 constexpr std::uint64_t kStories = 150;
@@ -168,4 +168,4 @@ TEST_CASE("random stories end the same with fast paths and without") {
 }
 
 }  // namespace
-}  // namespace wt
+}  // namespace wt::fast_paths_test

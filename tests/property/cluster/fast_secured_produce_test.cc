@@ -1,16 +1,16 @@
 // The fast path of a produce gives the responses and the trace of the general one, also for clients that log
 // in, while their ACLs change and their sessions expire, and inside and outside transactions.
-#include <catch2/catch.hpp>
 
 #include "sim/cluster/option_table.h"
 #include "sim/kafka/wire/messages/acls.h"
 #include "sim/kafka/wire/messages/coordinator.h"
 #include "sim/kafka/wire/messages/producers.h"
 #include "sim/kafka/wire/messages/transactions.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 #include "tests/unit/kafka_handlers/sasl_client.h"
 
-namespace wt {
+namespace wt::fast_secured_produce_test {
 namespace {
 
 using controller::AclOperation;
@@ -206,4 +206,4 @@ TEST_CASE("produces with SASL, ACLs and transactions end the same with fast path
 }
 
 }  // namespace
-}  // namespace wt
+}  // namespace wt::fast_secured_produce_test

@@ -1,7 +1,6 @@
 // Random writes and faults on one replicated partition, against a model of its committed records. The model
 // reads only the disks and the metadata, so it also checks the oracle.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <limits>
 #include <memory>
 #include <string>
@@ -10,9 +9,10 @@
 #include "sim/cluster/replication.h"
 #include "sim/kernel/hash.h"
 #include "tests/bench/cluster/world.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 
-namespace wt {
+namespace wt::replicas_test {
 namespace {
 
 using broker::replicated::StoredLog;
@@ -204,4 +204,4 @@ TEST_CASE("a write to followers that wait takes no more events than one to the s
 }
 
 }  // namespace
-}  // namespace wt
+}  // namespace wt::replicas_test

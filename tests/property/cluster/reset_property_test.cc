@@ -2,7 +2,6 @@
 // and those of the schema registry. No time passes during the reset, and on a frozen clock none passes after
 // it.
 #include <array>
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -11,6 +10,7 @@
 #include "sim/faults/points.h"
 #include "sim/kernel/hash.h"
 #include "sim/kernel/random.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 #include "tests/unit/kafka_transactions/transaction_sim.h"
 
@@ -185,7 +185,7 @@ class SharedCluster : public test::TransactionSim {
   std::string drawn_rule() {
     const cluster::ClusterOptions& options = cluster.options();
     for (;;) {
-      const FaultPoint& point = kFaultPoints.at(random_.below(kFaultPoints.size()));
+      const FaultPoint& point = kFaultPoints[random_.below(kFaultPoints.size())];
       const bool is_passed = point.exists_with(options.replicated) &&
                              point.exists_with_controllers(options.controllers > 1) &&
                              !point.name.starts_with("share.") && !point.name.starts_with("clean.");

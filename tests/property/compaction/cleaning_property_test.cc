@@ -6,14 +6,14 @@
 //   - the leader knows sizes, times and producers as the log tells them, whoever cleaned it and whoever
 //   leads.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 #include <map>
 #include <set>
 
 #include "sim/faults/points.h"
+#include "tests/catch.h"
 #include "tests/unit/broker/leaders.h"
 
-namespace wt::broker {
+namespace wt::broker::cleaning_property_test {
 namespace {
 
 enum class Kind : std::uint8_t { plain, idempotent, transactional, commit, abort, pass, lead, rule, trim };
@@ -343,4 +343,4 @@ TEST_CASE("a compacted log says what the whole one said") {
   CHECK(cleaned > 1000);
 }
 
-}  // namespace wt::broker
+}  // namespace wt::broker::cleaning_property_test

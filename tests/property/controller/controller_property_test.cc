@@ -3,10 +3,12 @@
 // every step, and every history is run twice.
 #include <rapidcheck.h>
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <set>
 
+#include "tests/catch.h"
 #include "tests/unit/controller/cluster.h"
+
+namespace controller_property_test {
 
 using namespace wt;
 using namespace wt::controller;
@@ -374,3 +376,5 @@ TEST_CASE("random histories keep the invariants, and the same history is the sam
   });
   CHECK(ok);
 }
+
+}  // namespace controller_property_test

@@ -1,9 +1,11 @@
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 #include <map>
 #include <tuple>
 
 #include "sim/controller/cow_map.h"
+#include "tests/catch.h"
+
+namespace cow_map_property_test {
 
 using namespace wt::controller;
 
@@ -81,3 +83,5 @@ TEST_CASE("CowMap behaves as std::map, its copies do not change, and it tells wh
   });
   CHECK(ok);
 }
+
+}  // namespace cow_map_property_test

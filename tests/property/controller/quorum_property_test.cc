@@ -1,6 +1,5 @@
 // Voters on a network that loses, delays, reorders and duplicates packets, while they crash and restart. The
 // Checker watches elections and commits, and the test adds what a user was promised.
-#include <catch2/catch.hpp>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -11,7 +10,10 @@
 
 #include "sim/controller/quorum/voter.h"
 #include "sim/kernel/finding.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
+
+namespace quorum_property_test {
 
 using namespace wt;
 using namespace wt::controller;
@@ -233,3 +235,5 @@ TEST_CASE("the checker of a quorum reports each broken promise", "[controller]")
   log.commit(1);
   CHECK(check_of([&] { log.truncate(0); }) == "quorum.committed");
 }
+
+}  // namespace quorum_property_test

@@ -1,11 +1,13 @@
 // Which passes a set of rules acts on, against a model in the words of the header.
 #include <rapidcheck.h>
 #include <algorithm>
-#include <catch2/catch.hpp>
 
 #include "sim/faults/points.h"
 #include "sim/faults/rules.h"
 #include "sim/kernel/kernel.h"
+#include "tests/catch.h"
+
+namespace selection_test {
 
 using namespace wt;
 
@@ -103,3 +105,5 @@ TEST_CASE("the first rule in order acts, after its skip and as often as its coun
     }
   }));
 }
+
+}  // namespace selection_test

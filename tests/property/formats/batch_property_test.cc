@@ -1,6 +1,5 @@
 // Batches against a model: a plain list of records.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
@@ -8,6 +7,9 @@
 #include "sim/formats/records/entry.h"
 #include "sim/formats/records/record_batch.h"
 #include "sim/formats/records/record_scanner.h"
+#include "tests/catch.h"
+
+namespace batch_property_test {
 
 using namespace wt;
 using namespace wt::formats;
@@ -315,3 +317,5 @@ TEST_CASE("writers and readers agree on every field kind") {
     }
   }));
 }
+
+}  // namespace batch_property_test

@@ -4,13 +4,15 @@
 #include <snappy.h>
 #include <zlib.h>
 #include <zstd.h>
-#include <catch2/catch.hpp>
 
 #include "sim/formats/crc32c.h"
 #include "sim/formats/records/pulsar_batch_scan.h"
 #include "sim/formats/records/pulsar_entry.h"
 #include "sim/formats/records/pulsar_view.h"
 #include "sim/formats/records/record_batch.h"
+#include "tests/catch.h"
+
+namespace projection_property_test {
 
 using namespace wt;
 using namespace wt::formats;
@@ -213,3 +215,5 @@ TEST_CASE("scanning a Pulsar batch for its latest time agrees with decoding it")
     RC_ASSERT(*scanned == latest_ms);
   }));
 }
+
+}  // namespace projection_property_test

@@ -1,11 +1,12 @@
 // Whatever the outside does, and whenever: what was recorded replays, byte for byte.
 #include <rapidcheck.h>
 
-#include <catch2/catch.hpp>
-
 #include "harness/journal/replay.h"
 #include "harness/system/memory_sink.h"
+#include "tests/catch.h"
 #include "tests/echo/echo.h"
+
+namespace replay_property_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -202,9 +203,12 @@ class Outside final : public OutputReceiver {
 };
 
 }  // namespace
+}  // namespace replay_property_test
 
 template <>
-struct rc::Arbitrary<Step> {
+struct rc::Arbitrary<replay_property_test::Step> {
+  using Step = replay_property_test::Step;
+  using Action = replay_property_test::Action;
   static Gen<Step> arbitrary() {
     return gen::build<Step>(gen::set(&Step::action, gen::weightedElement<Action>({{4, Action::connect},
                                                                                   {12, Action::send},
@@ -220,6 +224,8 @@ struct rc::Arbitrary<Step> {
                             gen::set(&Step::b, gen::inRange<std::uint32_t>(0, 1000)));
   }
 };
+
+namespace replay_property_test {
 
 TEST_CASE("any run that is recorded replays with the same bytes and the same trace") {
   CHECK(rc::check([](bool slow_links, bool in_full) {
@@ -254,3 +260,5 @@ TEST_CASE("any run that is recorded replays with the same bytes and the same tra
     RC_CLASSIFY(outside.ended_jumps > 0, "a jump was ended on its way");
   }));
 }
+
+}  // namespace replay_property_test

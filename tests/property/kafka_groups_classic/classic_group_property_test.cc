@@ -7,13 +7,14 @@
 //   - an instance has one member, and a member is either in the group or about to come;
 //   - sessions run for exactly the members that have to show that they live.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
+
+#include "tests/catch.h"
 
 #include <set>
 
 #include "tests/unit/kafka_groups_classic/world.h"
 
-namespace wt::kafka {
+namespace wt::kafka::classic_group_property_test {
 namespace {
 
 constexpr std::size_t kClients = 5;
@@ -280,4 +281,4 @@ TEST_CASE("a classic group under random clients, failures and reloads") {
 }
 
 }  // namespace
-}  // namespace wt::kafka
+}  // namespace wt::kafka::classic_group_property_test

@@ -3,14 +3,14 @@
 // shared.
 #include <rapidcheck.h>
 #include <algorithm>
-#include <catch2/catch.hpp>
 
 #include "sim/formats/byte_writer.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
 #include "sim/kafka/wire/codec.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups_consumer/consumer_host.h"
 
-namespace wt::kafka {
+namespace wt::kafka::group_test {
 namespace {
 
 struct Step {
@@ -298,4 +298,4 @@ TEST_CASE("no partition has two owners, epochs only grow, and everything is shar
 }
 
 }  // namespace
-}  // namespace wt::kafka
+}  // namespace wt::kafka::group_test

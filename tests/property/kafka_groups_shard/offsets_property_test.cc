@@ -4,9 +4,11 @@
 //   - nothing else is there, on whichever broker coordinates next.
 // Meanwhile the log of the offsets is compacted. The same steps run twice give the same trace.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups/group_sim.h"
+
+namespace offsets_property_test {
 
 namespace {
 
@@ -183,3 +185,5 @@ TEST_CASE("committed offsets are what clients were told, whatever fails") {
     RC_ASSERT(run_all(steps) == first);
   }));
 }
+
+}  // namespace offsets_property_test

@@ -2,13 +2,13 @@
 #include <rapidcheck.h>
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "sim/kafka/groups/streams/assignor.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups_streams/application.h"
 
 namespace wt::kafka {

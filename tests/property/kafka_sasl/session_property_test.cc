@@ -3,9 +3,11 @@
 //   - nobody gets at the cluster who has not proved a password on this connection, and for this session;
 //   - before that no more is kept of a client than the largest message that it may send.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/sasl_client.h"
+
+namespace session_property_test {
 
 namespace {
 
@@ -313,3 +315,5 @@ TEST_CASE("clients of a SASL listener get nowhere without a password") {
 }
 
 }  // namespace
+
+}  // namespace session_property_test

@@ -4,12 +4,12 @@
 // another one, and in both versions no instance ever hears of a success once its successor has been told its
 // epoch.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/transactions/records.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_transactions/plans.h"
 
-namespace wt::kafka {
+namespace wt::kafka::transaction_property_test {
 namespace {
 
 using test::PlannedId;
@@ -137,4 +137,4 @@ TEST_CASE("transactions of version 2: no late request touches another transactio
 }
 
 }  // namespace
-}  // namespace wt::kafka
+}  // namespace wt::kafka::transaction_property_test

@@ -1,7 +1,6 @@
 // For every message, every version and any value: what is written reads back, what cannot be said in an
 // older version is refused, and no cut frame is accepted.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
 #include "sim/formats/schema/schema_random.h"
 #include "sim/formats/schema/schema_text.h"
@@ -10,6 +9,7 @@
 #include "sim/kafka/wire/codec_measure.h"
 #include "sim/kafka/wire/json/from_json.h"
 #include "sim/kafka/wire/messages/headers.h"
+#include "tests/catch.h"
 
 namespace wt::kafka {
 namespace {

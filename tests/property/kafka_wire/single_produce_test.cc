@@ -1,10 +1,9 @@
 // The hand-written reader and writer of the usual Produce, held against the tables.
 #include "sim/kafka/wire/single_produce.h"
 
-#include <catch2/catch.hpp>
-
 #include "sim/kafka/wire/frame.h"
 #include "sim/kernel/random.h"
+#include "tests/catch.h"
 
 namespace wt::kafka {
 namespace {

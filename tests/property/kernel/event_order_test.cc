@@ -1,11 +1,13 @@
 // The kernel's events against a model made of ordered maps: schedule, cancel, silence, park, expire,
 // advance and step, in any mix.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 #include <deque>
 #include <map>
 
 #include "sim/kernel/kernel.h"
+#include "tests/catch.h"
+
+namespace event_order_test {
 
 using namespace wt;
 
@@ -203,3 +205,5 @@ TEST_CASE("thousands of cancelled timers leave the others in order") {
   CHECK(system.ran == model.ran);
   CHECK(system.kernel.pending_events() == 0);
 }
+
+}  // namespace event_order_test

@@ -1,11 +1,11 @@
 #include "sim/kernel/queue.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <deque>
 #include <memory>
 
 #include "sim/kernel/random.h"
+#include "tests/catch.h"
 
 namespace wt {
 namespace {

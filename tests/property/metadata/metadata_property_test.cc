@@ -2,11 +2,11 @@
 // their answer. After an answer was lost the model takes over what the store did: it must be all of the
 // write or nothing of it.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
 #include "sim/kernel/status.h"
 #include "sim/metadata/client.h"
 #include "sim/metadata/store.h"
+#include "tests/catch.h"
 
 namespace wt::metadata {
 namespace {

@@ -1,10 +1,12 @@
 // The gates of determinism and of leaks, run over the small workload.
-#include <catch2/catch.hpp>
 #include <cstdlib>
 #include <fstream>
 #include <iostream>
 
+#include "tests/catch.h"
 #include "tests/property/network/workload.h"
+
+namespace gates_test {
 
 using namespace wt::test;
 
@@ -132,3 +134,5 @@ TEST_CASE("arming a rule that never matches changes nothing") {
     CHECK(with.draws == without.draws);
   }
 }
+
+}  // namespace gates_test

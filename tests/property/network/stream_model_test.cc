@@ -1,11 +1,13 @@
 // One connection against a model: whatever is done to the links, bytes arrive exactly once and in order,
 // the end comes after all of them, and a reset ends it.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 #include <optional>
 
 #include "sim/kernel/kernel.h"
 #include "sim/network/byte_stream.h"
+#include "tests/catch.h"
+
+namespace stream_model_test {
 
 using namespace wt;
 
@@ -245,3 +247,5 @@ TEST_CASE("bytes arrive exactly once and in order, and then the end, in every mi
 TEST_CASE("a reset ends a connection in every mix of faults") {
   CHECK(rc::check([] { check_runs(true); }));
 }
+
+}  // namespace stream_model_test

@@ -1,10 +1,10 @@
 // The object store against a map of strings, with calls that are refused, lose their request or answer.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
 #include "sim/kernel/status.h"
 #include "sim/objects/client.h"
 #include "sim/objects/store.h"
+#include "tests/catch.h"
 
 namespace wt::objects {
 namespace {

@@ -1,8 +1,8 @@
 // The choosers against what each type of subscription promises.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
 #include "sim/pulsar/choosers/choice.h"
+#include "tests/catch.h"
 
 namespace wt::pulsar {
 namespace {

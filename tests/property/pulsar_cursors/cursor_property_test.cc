@@ -1,12 +1,12 @@
 // Acknowledgements against a model, the set of messages that are left; and their durability while answers are
 // lost and leaders are deposed.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
 #include "sim/metadata/store.h"
 #include "sim/pulsar/cursors/cursor.h"
+#include "tests/catch.h"
 
-namespace wt::pulsar {
+namespace wt::pulsar::cursor_property_test {
 namespace {
 
 constexpr std::int64_t kEntries = 20;
@@ -222,4 +222,4 @@ TEST_CASE("what a leader called durable every later one knows, and a deposed one
 }
 
 }  // namespace
-}  // namespace wt::pulsar
+}  // namespace wt::pulsar::cursor_property_test

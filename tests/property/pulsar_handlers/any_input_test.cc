@@ -1,10 +1,10 @@
 // Clients that say anything, in any order: commands that mean something, commands that mean nothing, damaged
 // bytes. They get an answer, an error or a closed connection; others notice nothing.
-#include <catch2/catch.hpp>
 #include <limits>
 
 #include "sim/controller/policies.h"
 #include "sim/formats/schema/schema_random.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 #include "tests/unit/pulsar_handlers/pulsar_sim.h"
 

@@ -1,13 +1,13 @@
 // Requests for every route of the admin interface, with names, parameters and bodies of any kind, and with
 // damaged bytes: each gets an answer or a closed connection, and nobody else notices.
-#include <catch2/catch.hpp>
 
 #include "sim/kernel/random.h"
 #include "sim/pulsar/admin/route.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
 
-namespace wt::pulsar {
+namespace wt::pulsar::any_request_test {
 namespace {
 
 constexpr const char* kNumbers[] = {
@@ -119,4 +119,4 @@ TEST_CASE("whatever administrators ask, the others are served") {
 }
 
 }  // namespace
-}  // namespace wt::pulsar
+}  // namespace wt::pulsar::any_request_test

@@ -1,15 +1,15 @@
 // The result that the topics of a namespace share is the one that each would get from its own limits.
 #include <array>
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <random>
 #include <string>
 #include <utility>
 
 #include "sim/pulsar/policies/care_needs.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 
-namespace wt::pulsar {
+namespace wt::pulsar::care_needs_property_test {
 namespace {
 
 using Policy = std::pair<const char*, const char*>;
@@ -77,4 +77,4 @@ TEST_CASE("a topic needs care exactly if its own limits say so") {
 }
 
 }  // namespace
-}  // namespace wt::pulsar
+}  // namespace wt::pulsar::care_needs_property_test

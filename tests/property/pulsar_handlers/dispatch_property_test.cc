@@ -1,11 +1,11 @@
 // What a subscription delivers against a model of each type, while consumers come, go, ask again and
 // acknowledge in any order.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/pulsar_handlers/pulsar_sim.h"
 
-namespace wt::pulsar {
+namespace wt::pulsar::dispatch_property_test {
 namespace {
 
 using test::PulsarSim;
@@ -261,4 +261,4 @@ TEST_CASE("what a subscription delivers is what its type promises") {
 }
 
 }  // namespace
-}  // namespace wt::pulsar
+}  // namespace wt::pulsar::dispatch_property_test

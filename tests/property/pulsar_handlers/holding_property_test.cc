@@ -2,11 +2,11 @@
 // the stores are lost: it gets all that it has not acknowledged, nothing that it has, and holds back just
 // that.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/pulsar_handlers/pulsar_sim.h"
 
-namespace wt::pulsar {
+namespace wt::pulsar::holding_property_test {
 namespace {
 
 using test::PulsarSim;
@@ -158,4 +158,4 @@ TEST_CASE("a subscription gets what it has not acknowledged, and holds back just
 }
 
 }  // namespace
-}  // namespace wt::pulsar
+}  // namespace wt::pulsar::holding_property_test

@@ -3,14 +3,14 @@
 #include <rapidcheck.h>
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <map>
 #include <string>
 #include <vector>
 
+#include "tests/catch.h"
 #include "tests/unit/pulsar_schemas/schema_sim.h"
 
-namespace wt::test {
+namespace wt::test::schemas_property_test {
 namespace {
 
 constexpr int kPartitions = 3;
@@ -143,4 +143,4 @@ TEST_CASE("racing producers get a history of schemas that their strategy allows"
 }
 
 }  // namespace
-}  // namespace wt::test
+}  // namespace wt::test::schemas_property_test

@@ -1,12 +1,14 @@
 // Interleaved Pulsar transactions under faults: each one takes effect everywhere or nowhere, as its client
 // was told.
-#include <catch2/catch.hpp>
 #include <map>
 #include <random>
 #include <set>
 
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 #include "tests/unit/pulsar_transactions/transaction_sim.h"
+
+namespace pulsar_coordinator_property_test {
 
 using namespace wt;
 using namespace wt::pulsar;
@@ -118,3 +120,5 @@ TEST_CASE("Pulsar's transactions are atomic and all end, whatever faults strike 
   model.run();
   model.check();
 }
+
+}  // namespace pulsar_coordinator_property_test

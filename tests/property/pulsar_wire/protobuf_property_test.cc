@@ -3,12 +3,11 @@
 #include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/dynamic_message.h>
 
-#include <catch2/catch.hpp>
-
 #include "sim/formats/records/pulsar_entry.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/formats/schema/schema_random.h"
 #include "sim/pulsar/wire/command_types.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 
 namespace wt::pulsar {

@@ -1,7 +1,6 @@
 // Random schemas with random values. A value survives encoding and decoding, and damaged data gives JSON or
 // a reason.
 #include <array>
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
@@ -9,6 +8,7 @@
 #include "sim/kernel/random.h"
 #include "sim/registry/formats.h"
 #include "sim/registry/values/scalars.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 
 namespace wt::registry {

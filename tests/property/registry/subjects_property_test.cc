@@ -1,12 +1,12 @@
 // Plays random requests and restarts against the registry, and compares every response with a small model.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
 
 #include "sim/kernel/random.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 #include "tests/unit/registry/rest_driver.h"
 

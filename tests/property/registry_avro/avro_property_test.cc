@@ -2,13 +2,13 @@
 #include <rapidcheck.h>
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
 #include "sim/registry/avro/avro.h"
 #include "sim/registry/avro/parser.h"
 #include "sim/registry/avro/resolution.h"
+#include "tests/catch.h"
 
 namespace wt::registry {
 namespace {

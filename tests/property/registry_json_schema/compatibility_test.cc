@@ -1,7 +1,6 @@
 // Random JSON Schemas against a small validator, and against their own stored and normalized texts.
 #include <rapidcheck.h>
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <random>
 #include <string>
@@ -9,6 +8,7 @@
 
 #include "sim/registry/json/value.h"
 #include "sim/registry/json_schema/json_schema.h"
+#include "tests/catch.h"
 
 namespace wt::registry {
 namespace {

@@ -1,12 +1,12 @@
 // Checks random Protobuf files against libprotobuf, which validates them and prints their text, and checks
 // random edits against a model of the compatibility rules.
 #include <array>
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <string>
 #include <vector>
 
 #include "sim/kernel/random.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 #include "tests/unit/registry_protobuf/oracle.h"
 

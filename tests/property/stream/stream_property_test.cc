@@ -8,11 +8,11 @@
 // The same steps run twice give the same trace and the same stores, once with the fast way of an append and
 // once without it.
 #include <rapidcheck.h>
-#include <catch2/catch.hpp>
 #include <set>
 
 #include "sim/faults/points.h"
 #include "sim/stream/records.h"
+#include "tests/catch.h"
 #include "tests/unit/stream/world.h"
 
 namespace wt::stream {

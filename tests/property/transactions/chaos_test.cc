@@ -9,19 +9,19 @@
 // The same run again has the same hash.
 #include <rapidcheck.h>
 
-#include <catch2/catch.hpp>
 #include <cstdlib>
 #include <map>
 
 #include "sim/cluster/transactions.h"
 #include "sim/kafka/wire/messages/coordinator.h"
 #include "sim/kafka/wire/messages/offsets.h"
+#include "tests/catch.h"
 #include "tests/property/broker/run.h"
 #include "tests/property/transactions/committed_reader.h"
 #include "tests/property/transactions/transactor.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
-namespace wt::test {
+namespace wt::test::chaos_test {
 namespace {
 
 // A broker waits for the answer of another one for half a minute.
@@ -324,4 +324,4 @@ TEST_CASE("transactions are whole, whatever happens") {
   }
 }
 
-}  // namespace wt::test
+}  // namespace wt::test::chaos_test

@@ -11,9 +11,9 @@ namespace {
 
 using kafka::ErrorCode;
 
-constexpr DurationNs kConnectPatience_ns = 500 * kMillisecond_ns;
-constexpr DurationNs kAnswerPatience_ns = 2 * kSecond_ns;
-constexpr DurationNs kRetry_ns = 20 * kMillisecond_ns;
+constexpr DurationNs kTxnConnectTimeout_ns = 500 * kMillisecond_ns;
+constexpr DurationNs kTxnResponseTimeout_ns = 2 * kSecond_ns;
+constexpr DurationNs kTxnRetry_ns = 20 * kMillisecond_ns;
 constexpr std::int32_t kInternalPartitions = 50;
 
 std::int32_t place_of(const std::string& key) {
@@ -42,7 +42,7 @@ Task<bool> Transactor::reach(Line& line) {
   line.broker = leader;
   const NodeId node = cluster_.broker_node(leader);
   const Status connected =
-      co_await line.connection.connect(cluster_.outside_node(), node, kConnectPatience_ns);
+      co_await line.connection.connect(cluster_.outside_node(), node, kTxnConnectTimeout_ns);
   co_return connected.ok();
 }
 
@@ -51,7 +51,7 @@ Task<std::optional<Response>> Transactor::ask(Line& line, std::int16_t key, kafk
                                               const Request& request) {
   const bool connected = co_await reach(line);
   if (!connected) co_return std::nullopt;
-  const Patience patience(client_, cluster_.streams(), line.connection.id(), kAnswerPatience_ns);
+  const Patience patience(client_, cluster_.streams(), line.connection.id(), kTxnResponseTimeout_ns);
   StatusOr<Response> answer = co_await line.connection.call<Response>(key, version, request);
   if (answer.ok()) co_return *std::move(answer);
   line.connection.close();
@@ -61,7 +61,7 @@ Task<std::optional<Response>> Transactor::ask(Line& line, std::int16_t key, kafk
 
 Task<bool> Transactor::again(ErrorCode code) {
   if (!kafka::is_retriable(code)) co_return false;
-  co_await client_.sleep(kRetry_ns);
+  co_await client_.sleep(kTxnRetry_ns);
   co_return true;
 }
 
@@ -77,7 +77,7 @@ Task<void> Transactor::begin() {
       shaky_ = false;
       co_return;
     }
-    co_await client_.sleep(kRetry_ns);
+    co_await client_.sleep(kTxnRetry_ns);
   }
 }
 

@@ -1,7 +1,9 @@
 // What is left of a compacted log: batch by batch what a real broker leaves, and when it is cleaned.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/broker/leaders.h"
+
+namespace cleaning_test {
 
 using namespace wt;
 using namespace wt::broker;
@@ -349,3 +351,5 @@ TEST_CASE("records that are deleted while their log is cleaned do not come back"
   CHECK(topic.text() == "\n2-2 2:c=1\n3-3 3:z=0\n");
   CHECK(topic.partition->clean_end_offset() == 3);
 }
+
+}  // namespace cleaning_test

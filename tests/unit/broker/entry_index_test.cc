@@ -1,6 +1,7 @@
-#include <catch2/catch.hpp>
-
 #include "sim/broker/entry_index.h"
+#include "tests/catch.h"
+
+namespace entry_index_test {
 
 using namespace wt;
 using wt::broker::EntryIndex;
@@ -120,3 +121,5 @@ TEST_CASE("a million entries take less than a megabyte in a checkpoint") {
   REQUIRE(again.decode(in));
   CHECK(again.find(0, 1'600'000'999'999) == Stretch{999'999, 1'000'000});
 }
+
+}  // namespace entry_index_test

@@ -1,8 +1,8 @@
 // Rows A11–A13: where leader epochs end.
-#include <catch2/catch.hpp>
 
 #include "sim/broker/epoch_cache.h"
 #include "sim/kernel/finding.h"
+#include "tests/catch.h"
 
 using wt::broker::EpochCache;
 using End = EpochCache::End;

@@ -1,9 +1,11 @@
 // A partition over a log in memory: admission, boundaries, leadership.
-#include <catch2/catch.hpp>
 #include <deque>
 
 #include "sim/formats/records/record_batch.h"
+#include "tests/catch.h"
 #include "tests/unit/broker/scripted_log.h"
+
+namespace partition_test {
 
 using namespace wt;
 using namespace wt::broker;
@@ -573,3 +575,5 @@ TEST_CASE("a partition that is shut wakes its listeners and admits nothing more"
   stage.partition.shut();
   CHECK(stage.changes == before + 1);
 }
+
+}  // namespace partition_test

@@ -1,9 +1,11 @@
 // Rows D1–D16: what a leader remembers of idempotent producers, and what it refuses.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <limits>
 
 #include "sim/broker/producer_state.h"
+#include "tests/catch.h"
+
+namespace producer_state_test {
 
 using namespace wt;
 using broker::ProducerStates;
@@ -278,3 +280,5 @@ TEST_CASE("I6 and I7: where markers raise the epoch, the epoch of an open transa
   CHECK(states.check_end(end_of(5, 2, true)) == SequenceFault::none);
   CHECK(states.check_end(end_of(4, 2, true)) == SequenceFault::stale_epoch);
 }
+
+}  // namespace producer_state_test

@@ -1,7 +1,9 @@
 // Where a log is cut, and what its retention lets go.
-#include <catch2/catch.hpp>
 
 #include "sim/broker/segments.h"
+#include "tests/catch.h"
+
+namespace segments_test {
 
 using namespace wt;
 using namespace wt::broker;
@@ -139,3 +141,5 @@ TEST_CASE("what is gone is gone, and the next entry begins a segment") {
   log.add(60, 0);
   CHECK(log.segments.first_offset() == 30);
 }
+
+}  // namespace segments_test

@@ -1,7 +1,9 @@
 // Partitions over the stream storage: what a new leader knows of a log that it did not write.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/broker/leaders.h"
+
+namespace shared_log_test {
 
 using namespace wt;
 using namespace wt::broker;
@@ -107,3 +109,5 @@ TEST_CASE("a former leader's late checkpoint does not take the place of a newer 
   REQUIRE(newest->ok());
   CHECK((*newest)->offset == 4);
 }
+
+}  // namespace shared_log_test

@@ -1,7 +1,9 @@
 // What holds readers of committed records back, and which transactions they are told of.
-#include <catch2/catch.hpp>
 
 #include "sim/broker/transactions.h"
+#include "tests/catch.h"
+
+namespace broker_transactions_test {
 
 using namespace wt;
 using broker::TransactionIndex;
@@ -90,3 +92,5 @@ TEST_CASE("damaged bytes are no index") {
     CHECK_FALSE(copy.decode(in));
   }
 }
+
+}  // namespace broker_transactions_test

@@ -1,7 +1,9 @@
 // Guards between the question whether a transaction is open and the append of its first batch.
-#include <catch2/catch.hpp>
 
 #include "sim/broker/verifications.h"
+#include "tests/catch.h"
+
+namespace verifications_test {
 
 using namespace wt;
 using broker::VerificationGuards;
@@ -70,3 +72,5 @@ TEST_CASE("guards that nobody came back for go") {
   guards.expire(2000, 1000);
   CHECK(guards.size() == 0);
 }
+
+}  // namespace verifications_test

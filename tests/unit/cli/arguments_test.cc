@@ -1,6 +1,8 @@
 #include "harness/cli/arguments.h"
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
+
+namespace arguments_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -272,3 +274,5 @@ TEST_CASE("a wrong word and a port that is none are said in a sentence") {
     CHECK(out.error.find("65535") != std::string::npos);
   }
 }
+
+}  // namespace arguments_test

@@ -1,7 +1,7 @@
 // A search that learns goes the same way on any machine.
-#include <catch2/catch.hpp>
 
 #include "harness/campaign/guide.h"
+#include "tests/catch.h"
 
 namespace wt::harness::campaign {
 namespace {

@@ -1,8 +1,8 @@
 // Histories of real clients: every word of the file counts.
-#include <catch2/catch.hpp>
 #include <sstream>
 
 #include "harness/scenario/history_file.h"
+#include "tests/catch.h"
 
 namespace wt::harness::scenario {
 namespace {

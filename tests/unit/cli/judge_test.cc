@@ -1,9 +1,9 @@
 // The end of a story: what is right is never called wrong, and the gravest of what is wrong is told.
-#include <catch2/catch.hpp>
 
 #include "harness/scenario/play.h"
+#include "tests/catch.h"
 
-namespace wt::harness::scenario {
+namespace wt::harness::scenario::judge_test {
 namespace {
 
 Played played(const std::string& text) {
@@ -293,4 +293,4 @@ TEST_CASE("a step without the field that it needs is refused as any other") {
   }
 }
 
-}  // namespace wt::harness::scenario
+}  // namespace wt::harness::scenario::judge_test

@@ -1,8 +1,7 @@
 #include "harness/scenario/log_model.h"
 
-#include <catch2/catch.hpp>
-
 #include "harness/scenario/play.h"
+#include "tests/catch.h"
 
 namespace wt::harness::scenario {
 namespace {

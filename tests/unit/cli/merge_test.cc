@@ -1,9 +1,11 @@
 // `wavetank fuzz --merge`: many parts as one search.
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <fstream>
 
 #include "harness/cli/commands.h"
+#include "tests/catch.h"
+
+namespace merge_test {
 
 using namespace wt::harness::cli;
 
@@ -142,3 +144,5 @@ TEST_CASE("a part may be UTF-16, and may not be of a newer format") {
   parts.add(R"({"format_version":2,)" + seeds(11).substr(1));
   CHECK(parts.merge() == kExitDamaged);
 }
+
+}  // namespace merge_test

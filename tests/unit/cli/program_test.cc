@@ -9,7 +9,6 @@
 
 #include <absl/strings/str_cat.h>
 #include <boost/json.hpp>
-#include <catch2/catch.hpp>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -24,6 +23,10 @@
 #include "harness/journal/writer.h"
 #include "harness/system/file_sink.h"
 #include "sim/kernel/status.h"
+#include "tests/catch.h"
+#include "tests/unit/cli/child.h"
+
+namespace program_test {
 
 using namespace wt;
 using namespace wt::harness::cli;
@@ -31,65 +34,6 @@ using namespace wt::harness::cli;
 namespace {
 
 namespace json = boost::json;
-
-const std::string kProgram = WT_BUILD_DIR "/bin/wavetank";
-
-// A child process with its standard output.
-class Child {
- public:
-  explicit Child(std::vector<std::string> arguments, const std::string& errors = "/dev/null",
-                 rlim_t most_file_bytes = RLIM_INFINITY) {
-    int ends[2];
-    REQUIRE(::pipe(ends) == 0);
-    process_ = ::fork();
-    REQUIRE(process_ >= 0);
-    if (process_ == 0) {
-      ::dup2(ends[1], 1);
-      ::close(ends[0]);
-      std::freopen(errors.c_str(), "w", stderr);
-      const rlimit limit{most_file_bytes, most_file_bytes};
-      if (most_file_bytes != RLIM_INFINITY) ::setrlimit(RLIMIT_FSIZE, &limit);
-      std::vector<char*> argv{const_cast<char*>(kProgram.c_str())};
-      for (std::string& argument : arguments) argv.push_back(argument.data());
-      argv.push_back(nullptr);
-      ::execv(kProgram.c_str(), argv.data());
-      ::_exit(127);
-    }
-    ::close(ends[1]);
-    out_ = ::fdopen(ends[0], "r");
-  }
-  Child(const Child&) = delete;
-  Child& operator=(const Child&) = delete;
-  ~Child() {
-    if (process_ > 0) ::kill(process_, SIGKILL);
-    wait();
-    std::fclose(out_);
-  }
-  std::string line() {
-    std::string text;
-    for (int c; (c = std::fgetc(out_)) != EOF && c != '\n';) text += static_cast<char>(c);
-    return text;
-  }
-  std::string rest() {
-    std::string text;
-    for (int c; (c = std::fgetc(out_)) != EOF;) text += static_cast<char>(c);
-    return text;
-  }
-  void signal(int number) { ::kill(process_, number); }
-  int wait() {
-    if (process_ <= 0) return code_;
-    int status = 0;
-    ::waitpid(process_, &status, 0);
-    process_ = 0;
-    code_ = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-    return code_;
-  }
-
- private:
-  pid_t process_ = 0;
-  int code_ = -1;
-  FILE* out_ = nullptr;
-};
 
 std::string scratch(const std::string& name) {
   return absl::StrCat(WT_BUILD_DIR "/unit_cli.", ::getpid(), ".", name);
@@ -698,3 +642,5 @@ TEST_CASE("what cannot be written is an error, and the old text stays") {
   CHECK(code_of(kProgram + " fmt " + story.path) == 0);
   CHECK(file_text(story.path) == "step { advance { ms: 1 } }\n");
 }
+
+}  // namespace program_test

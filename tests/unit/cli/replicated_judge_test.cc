@@ -1,9 +1,9 @@
 // What the timeline and the judge say about the losses of a replicated log.
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
 #include "harness/scenario/play.h"
+#include "tests/catch.h"
 
 namespace wt::harness::scenario {
 namespace {

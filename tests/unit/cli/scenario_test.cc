@@ -1,13 +1,13 @@
 // Scenario files: what is wrong is said with its line, formatting keeps all that was there, and the stories
 // in scenarios/ are in the usual form.
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
 
 #include "harness/scenario/play.h"
+#include "tests/catch.h"
 
-namespace wt::harness::scenario {
+namespace wt::harness::scenario::scenario_test {
 namespace {
 
 std::string problem_of(const std::string& text) {
@@ -197,4 +197,4 @@ TEST_CASE("a finding that is expected must come") {
         "expectation.judge");
 }
 
-}  // namespace wt::harness::scenario
+}  // namespace wt::harness::scenario::scenario_test

@@ -1,7 +1,7 @@
 // A failing story is made small, whatever it is wrapped in.
-#include <catch2/catch.hpp>
 
 #include "harness/campaign/campaign.h"
+#include "tests/catch.h"
 
 namespace wt::harness::campaign {
 

@@ -1,10 +1,9 @@
 // Mutating and shrinking keep a scenario valid, and a sweep blames no correct workload.
 #include "harness/campaign/validity.h"
 
-#include <catch2/catch.hpp>
-
 #include "harness/campaign/guide.h"
 #include "harness/campaign/quorum_plan.h"
+#include "tests/catch.h"
 
 namespace wt::harness::campaign {
 namespace {

@@ -11,13 +11,16 @@
 #include <unistd.h>
 
 #include <array>
-#include <catch2/catch.hpp>
 #include <cerrno>
 #include <chrono>
 #include <cstddef>
 #include <filesystem>
 #include <fstream>
 #include <map>
+
+#include "tests/catch.h"
+
+namespace cli_workers_test {
 
 using namespace wt::harness::campaign;
 
@@ -126,3 +129,5 @@ TEST_CASE("work that nobody wants any more is ended in the middle") {
   CHECK(share_out(2, 2, sleep, none, [&] { return waited() < std::chrono::milliseconds(300); }).ok());
   CHECK(waited() < std::chrono::seconds(30));
 }
+
+}  // namespace cli_workers_test

@@ -1,6 +1,6 @@
 // Clients inside the simulation, driven by commands as a story drives them.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/clients/client_sim.h"
 
 namespace wt::test {

@@ -1,8 +1,8 @@
 // The history checker compares what both protocols end with, and what a reset has left.
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <string>
 
+#include "tests/catch.h"
 #include "tests/unit/clients/history_builder.h"
 
 namespace wt::clients {

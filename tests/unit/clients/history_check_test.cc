@@ -1,7 +1,7 @@
 // The checker of histories fails where it must: each story here is right but for one thing.
-#include <catch2/catch.hpp>
 
 #include "sim/clients/history_check.h"
+#include "tests/catch.h"
 
 namespace wt::clients {
 namespace {

@@ -1,4 +1,3 @@
-#include <catch2/catch.hpp>
 #include <optional>
 #include <set>
 #include <string>
@@ -6,6 +5,7 @@
 
 #include "sim/clients/history_losses.h"
 #include "sim/clients/share_check.h"
+#include "tests/catch.h"
 
 namespace wt::clients {
 namespace {

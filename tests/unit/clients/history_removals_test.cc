@@ -1,8 +1,8 @@
 // Each excuse for a skipped or missing record is tested from both sides.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <initializer_list>
 
+#include "tests/catch.h"
 #include "tests/unit/clients/history_builder.h"
 
 namespace wt::clients {

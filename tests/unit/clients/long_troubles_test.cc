@@ -1,10 +1,10 @@
 // Troubles that last: a link that is dead in one direction, a cluster without its controller for a day,
 // groups whose members come and go, brokers that die while they open their logs. Afterwards everything serves
 // again within half a minute, and what was acknowledged is in the log at its place.
-#include <catch2/catch.hpp>
 #include <map>
 
 #include "sim/kernel/random.h"
+#include "tests/catch.h"
 #include "tests/unit/clients/client_sim.h"
 
 namespace wt::test {

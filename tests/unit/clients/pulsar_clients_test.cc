@@ -1,9 +1,9 @@
 // Pulsar's clients inside the simulation. What they do under faults is in scenarios/pulsar_*.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/clients/client_sim.h"
 
-namespace wt::test {
+namespace wt::test::pulsar_clients_test {
 namespace {
 
 using Catch::Contains;
@@ -65,4 +65,4 @@ TEST_CASE("A Pulsar consumer is told what it cannot be or do") {
 }
 
 }  // namespace
-}  // namespace wt::test
+}  // namespace wt::test::pulsar_clients_test

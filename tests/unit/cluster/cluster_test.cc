@@ -1,5 +1,3 @@
-#include <catch2/catch.hpp>
-
 #include "sim/clients/kafka_connection.h"
 #include "sim/cluster/commands.h"
 #include "sim/cluster/option_table.h"
@@ -7,6 +5,9 @@
 #include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/produce.h"
+#include "tests/catch.h"
+
+namespace cluster_cluster_test {
 
 using namespace wt;
 using cluster::Cluster;
@@ -249,3 +250,5 @@ TEST_CASE("where a crash is noticed by its session, a controller that comes back
   story.cluster.kernel().run_until(story.cluster.kernel().now() + kMinute_ns);
   CHECK(story.cluster.partition("orders", 0)->leader != first);
 }
+
+}  // namespace cluster_cluster_test

@@ -1,7 +1,9 @@
 // Reading, validating and writing the types of control commands.
-#include <catch2/catch.hpp>
 
 #include "sim/cluster/commands/shorthands.h"
+#include "tests/catch.h"
+
+namespace command_types_test {
 
 using namespace wt;
 using namespace wt::cluster;
@@ -93,3 +95,5 @@ TEST_CASE("a number with a fraction is scaled without floating point") {
   CHECK(millionths("18446744073709551615") == -1);
   CHECK(millionths("-0.5") == -1);
 }
+
+}  // namespace command_types_test

@@ -1,5 +1,4 @@
 // The ports at which admin clients reach the controllers.
-#include <catch2/catch.hpp>
 
 #include "harness/core/addresses.h"
 #include "sim/cluster/controllers.h"
@@ -9,6 +8,7 @@
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/quorum.h"
 #include "sim/kafka/wire/messages/topics.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
 namespace wt::kafka {

@@ -1,5 +1,4 @@
 // The rules of Kafka's controller that show only when an operator's request meets a fault.
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -9,9 +8,10 @@
 #include "sim/kafka/wire/messages/cluster_admin.h"
 #include "sim/kafka/wire/messages/configs.h"
 #include "sim/kafka/wire/messages/replica_moves.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
-namespace wt::controller_rules_test {
+namespace wt::controller_rules_test::cluster_controller_rules_test {
 namespace {
 
 using kafka::ErrorCode;
@@ -176,4 +176,4 @@ TEST_CASE("a cluster is activated without a broker that is cut off") {
 }
 
 }  // namespace
-}  // namespace wt::controller_rules_test
+}  // namespace wt::controller_rules_test::cluster_controller_rules_test

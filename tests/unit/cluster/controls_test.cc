@@ -1,11 +1,13 @@
 // Commands that steer what clients meet: sequences of answers, coordinators, leaders, round trips, ports,
 // versions and the list of requests.
-#include <catch2/catch.hpp>
 
 #include "sim/cluster/json_fields.h"
 #include "sim/kafka/wire/messages/api_versions.h"
 #include "sim/kafka/wire/messages/metadata.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
+
+namespace cluster_controls_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -167,3 +169,5 @@ TEST_CASE("a rule that moves the leader whenever a partition opens does not end 
   sim.cluster.rules().remove_all();
   CHECK(sim.leader("t") > 0);
 }
+
+}  // namespace cluster_controls_test

@@ -1,5 +1,4 @@
 // Loading and dumping a cluster's data.
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
@@ -7,6 +6,7 @@
 #include "absl/strings/str_replace.h"
 #include "sim/cluster/dump/parser.h"
 #include "sim/controller/acls.h"
+#include "tests/catch.h"
 #include "tests/unit/cluster/dump_sim.h"
 
 namespace wt::dump_test {

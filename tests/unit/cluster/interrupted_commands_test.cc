@@ -1,8 +1,8 @@
 // Control commands whose task dies with the leader that runs it.
-#include <catch2/catch.hpp>
 #include <string>
 
 #include "sim/cluster/json_fields.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
 namespace wt::cluster {

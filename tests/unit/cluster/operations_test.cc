@@ -1,6 +1,8 @@
 #include "sim/cluster/operations.h"
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
+
+namespace operations_test {
 
 using namespace wt;
 using cluster::Operations;
@@ -28,3 +30,5 @@ TEST_CASE("answers that nobody fetches are let go, oldest first, and never a cal
   CHECK(operations.look(oldest) != "oldest");
   CHECK_FALSE(operations.done(waits));
 }
+
+}  // namespace operations_test

@@ -1,6 +1,6 @@
 // The streams that belong to no partition of the cluster.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
 namespace wt::cluster {

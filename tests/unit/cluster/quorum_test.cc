@@ -1,9 +1,11 @@
 // A quorum of controllers in a whole cluster. scenarios/quorum_*.textproto show what clients see.
-#include <catch2/catch.hpp>
 #include <string>
 
 #include "sim/cluster/controllers.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
+
+namespace quorum_test {
 
 using namespace wt;
 using Catch::Contains;
@@ -140,3 +142,5 @@ TEST_CASE("a reset brings back every controller") {
   CHECK_FALSE(sim.cluster.controllers().any(cluster::BrokerStatus::down));
   CHECK_FALSE(sim.cluster.controllers().any(cluster::BrokerStatus::paused));
 }
+
+}  // namespace quorum_test

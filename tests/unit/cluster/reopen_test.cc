@@ -1,11 +1,11 @@
 // An append of unknown outcome must not keep its partition closed once everything is healthy again.
-#include <catch2/catch.hpp>
 
 #include "sim/clients/kafka_connection.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/commands.h"
 #include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/messages/produce.h"
+#include "tests/catch.h"
 
 namespace wt {
 namespace {

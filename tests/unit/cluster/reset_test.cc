@@ -1,11 +1,11 @@
 // A reset ends what a fault has started. tests/property/cluster tries random combinations.
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <string>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_transactions/transaction_sim.h"
 
-namespace wt::reset_test {
+namespace wt::reset_test::cluster_reset_test {
 namespace {
 
 using kafka::ErrorCode;
@@ -115,4 +115,4 @@ TEST_CASE("a reset of a healthy cluster leaves its long polls and its controller
 }
 
 }  // namespace
-}  // namespace wt::reset_test
+}  // namespace wt::reset_test::cluster_reset_test

@@ -1,8 +1,8 @@
 // A reset leaves no transaction of the last test in the way of the next one.
-#include <catch2/catch.hpp>
 #include <string>
 
 #include "sim/cluster/replication.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_transactions/transaction_sim.h"
 #include "tests/unit/pulsar_transactions/transaction_sim.h"
 

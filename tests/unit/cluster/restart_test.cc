@@ -1,9 +1,11 @@
 // A broker that comes back serves when it has caught up with the metadata and the controller knows it, not
 // before.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/wire/messages/metadata.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
+
+namespace restart_test {
 
 using namespace wt;
 using test::KafkaSim;
@@ -92,3 +94,5 @@ TEST_CASE("a restart costs what the metadata is, not what it has been") {
   CHECK(sim.cluster.partition("stays", 1)->writable);
   CHECK(sim.finding() == "");
 }
+
+}  // namespace restart_test

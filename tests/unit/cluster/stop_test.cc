@@ -1,8 +1,10 @@
 // A broker that is stopped hands its leaders over first.
-#include <catch2/catch.hpp>
 
 #include "sim/cluster/commands.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
+
+namespace stop_test {
 
 using namespace wt;
 using cluster::BrokerStatus;
@@ -122,3 +124,5 @@ TEST_CASE("a stopped broker leaves a checkpoint, so that the next leader need no
   CHECK(read_by_successor("crash_broker") > 4'000);
   CHECK(read_by_successor("stop_broker") < 500);
 }
+
+}  // namespace stop_test

@@ -1,5 +1,4 @@
 // The options of shared storage and the activation record. The files scenarios/storage_* show the rest.
-#include <catch2/catch.hpp>
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -7,6 +6,7 @@
 
 #include "sim/cluster/options.h"
 #include "sim/controller/activation.h"
+#include "tests/catch.h"
 #include "wavetank/cluster.h"
 
 namespace wt::cluster {

@@ -1,7 +1,7 @@
 // How subscriptions of Pulsar clients are told.
 #include "sim/cluster/subscriptions.h"
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 namespace wt::cluster {
 

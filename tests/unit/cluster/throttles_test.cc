@@ -1,7 +1,7 @@
 // Replication throttles, as kafka-reassign-partitions sets them.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/wire/messages/replica_moves.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
 namespace wt::kafka {

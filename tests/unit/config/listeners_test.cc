@@ -1,5 +1,4 @@
 // A broker config with a listener's prefix holds for that listener alone, or else it raises a warning.
-#include <catch2/catch.hpp>
 #include <map>
 #include <string>
 #include <vector>
@@ -7,7 +6,10 @@
 #include "harness/config/config_file.h"
 #include "sim/cluster/security_tokens.h"
 #include "sim/kafka/server/listeners.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/sasl_client.h"
+
+namespace listeners_test {
 
 using namespace wt;
 using Catch::Contains;
@@ -135,3 +137,5 @@ TEST_CASE("a limit holds for the listener that it names in any letter case, and 
   CHECK(warnings_after("outside") == 0);
   CHECK(warnings_after("elsewhere") == 1);
 }
+
+}  // namespace listeners_test

@@ -1,6 +1,5 @@
 #include "sim/config/resolver.h"
 
-#include <catch2/catch.hpp>
 #include <string>
 #include <utility>
 #include <vector>
@@ -8,6 +7,9 @@
 #include "sim/config/listener_prefix.h"
 #include "sim/config/rows.h"
 #include "sim/config/values.h"
+#include "tests/catch.h"
+
+namespace resolver_test {
 
 using wt::config::Map;
 using wt::config::Resolver;
@@ -87,3 +89,5 @@ TEST_CASE("a double is read and printed as Java does it") {
     CHECK_FALSE(rows::validate_value(def, wrong).ok());
   }
 }
+
+}  // namespace resolver_test

@@ -2,10 +2,12 @@
 #include "harness/control/api.h"
 
 #include <boost/json.hpp>
-#include <catch2/catch.hpp>
 
 #include "harness/control/routes.h"
 #include "harness/http/session_backend.h"
+#include "tests/catch.h"
+
+namespace api_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -297,3 +299,5 @@ TEST_CASE("what is wrong with a request is said, and nothing is done") {
   CHECK(response.status == 405);
   CHECK(response.allow == "GET, POST");
 }
+
+}  // namespace api_test

@@ -1,5 +1,4 @@
 // Every command keeps to its definition, and is available over HTTP and in scenario files.
-#include <catch2/catch.hpp>
 #include <map>
 #include <set>
 
@@ -9,6 +8,9 @@
 #include "harness/http/session_backend.h"
 #include "harness/scenario/play.h"
 #include "harness/scenario/schema.h"
+#include "tests/catch.h"
+
+namespace commands_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -415,3 +417,5 @@ TEST_CASE("a scenario expects that there is no finding, and its judge lifts the 
   CHECK(scenario::play(scenario::parse_scenario(text + "true } }").value()).end ==
         scenario::Played::End::missed);
 }
+
+}  // namespace commands_test

@@ -1,13 +1,15 @@
 // docs/control-functions.md is true: every call in it is made against a running cluster, and no function of
 // librdkafka's mock is left out.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <fstream>
 #include <iterator>
 #include <regex>
 #include <set>
 
 #include "harness/http/session_backend.h"
+#include "tests/catch.h"
+
+namespace control_functions_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -184,3 +186,5 @@ TEST_CASE("every call that the table of control functions names is made") {
     CHECK(response.status < 300);
   }
 }
+
+}  // namespace control_functions_test

@@ -6,9 +6,12 @@
 #include <unistd.h>
 
 #include <atomic>
-#include <catch2/catch.hpp>
 #include <chrono>
 #include <thread>
+
+#include "tests/catch.h"
+
+namespace http_server_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -341,3 +344,5 @@ TEST_CASE("the server can be stopped with open connections, and twice") {
   rig.server->stop();
   rig.server->stop();
 }
+
+}  // namespace http_server_test

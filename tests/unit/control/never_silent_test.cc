@@ -1,11 +1,13 @@
 // Requests that could only pass without doing anything are rejected, or raise a warning.
-#include <catch2/catch.hpp>
 #include <memory>
 #include <string>
 
 #include "harness/cli/arguments.h"
 #include "harness/http/session_backend.h"
 #include "harness/scenario/play.h"
+#include "tests/catch.h"
+
+namespace never_silent_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -197,3 +199,5 @@ TEST_CASE("a number with a leading zero is decimal") {
         10);
   CHECK_THAT(cli::parse_arguments({"serve", "--keep-bytes", "10M"}).error, Contains("whole number of bytes"));
 }
+
+}  // namespace never_silent_test

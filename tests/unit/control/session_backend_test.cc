@@ -2,9 +2,12 @@
 #include "harness/http/session_backend.h"
 
 #include <boost/json.hpp>
-#include <catch2/catch.hpp>
 #include <future>
 #include <thread>
+
+#include "tests/catch.h"
+
+namespace session_backend_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -362,3 +365,5 @@ TEST_CASE("the story tells of a record that was waited for after it was written,
   CHECK(time_at(written) <= time_at(read));
   CHECK(story.find("orders-0 begins at offset 1: retention\n") != std::string::npos);
 }
+
+}  // namespace session_backend_test

@@ -1,8 +1,10 @@
 // Features, client quotas, the older way to set configs.
 #include <bit>
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/controller/cluster.h"
+
+namespace admin_test {
 
 using namespace wt;
 using namespace wt::controller;
@@ -112,3 +114,5 @@ TEST_CASE("AlterConfigs resets what it does not name", "[controller][configs]") 
   CHECK(cluster.ask(request)->results.at(0).error.code == ErrorCode::kInvalidConfig);
   CHECK(configs == ConfigMap{{"retention.ms", "5000"}});
 }
+
+}  // namespace admin_test

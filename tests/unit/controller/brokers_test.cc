@@ -1,6 +1,7 @@
-#include <catch2/catch.hpp>
-
+#include "tests/catch.h"
 #include "tests/unit/controller/cluster.h"
+
+namespace brokers_test {
 
 using namespace wt;
 using namespace wt::controller;
@@ -270,3 +271,5 @@ TEST_CASE("a heartbeat that changes nothing is answered at once, but not before 
   CHECK(cluster.image().end_offset() > end_before);
   CHECK(cluster.image().topic("t") != nullptr);
 }
+
+}  // namespace brokers_test

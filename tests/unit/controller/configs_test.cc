@@ -1,11 +1,12 @@
-#include <catch2/catch.hpp>
-
+#include "sim/controller/configs.h"
 #include "sim/config/catalog.h"
 #include "sim/config/resource_checks.h"
 #include "sim/config/rows.h"
 #include "sim/config/values.h"
-#include "sim/controller/configs.h"
+#include "tests/catch.h"
 #include "tests/unit/controller/cluster.h"
+
+namespace configs_test {
 
 using namespace wt;
 using namespace wt::controller;
@@ -294,3 +295,5 @@ TEST_CASE("configs of groups and of client metrics", "[controller][configs]") {
   CHECK(ask(alter(ConfigResourceType::group, "", {})) == "42 Default group resources are not allowed.");
   CHECK(ask(alter(ConfigResourceType::client_metrics, "", {})) == "42 Subscription name can't be empty");
 }
+
+}  // namespace configs_test

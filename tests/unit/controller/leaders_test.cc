@@ -1,6 +1,7 @@
-#include <catch2/catch.hpp>
-
+#include "tests/catch.h"
 #include "tests/unit/controller/cluster.h"
+
+namespace leaders_test {
 
 using namespace wt;
 using namespace wt::controller;
@@ -116,3 +117,5 @@ TEST_CASE("small imbalance is left alone, and the rebalance can be off", "[contr
   CHECK(cluster.image().partition("t", 0)->leader ==
         (options.controller.auto_leader_rebalance ? odd : 3 - odd));
 }
+
+}  // namespace leaders_test

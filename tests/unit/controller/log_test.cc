@@ -1,6 +1,7 @@
-#include <catch2/catch.hpp>
-
+#include "tests/catch.h"
 #include "tests/unit/controller/cluster.h"
+
+namespace log_test {
 
 using namespace wt;
 using namespace wt::controller;
@@ -337,3 +338,5 @@ TEST_CASE("records as text", "[controller][records]") {
   CHECK(encoded_size(registered) > encoded_size(RemoveTopicRecord()));
   CHECK(record_digest(change) != record_digest(registered));
 }
+
+}  // namespace log_test

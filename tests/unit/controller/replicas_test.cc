@@ -1,6 +1,7 @@
-#include <catch2/catch.hpp>
-
+#include "tests/catch.h"
 #include "tests/unit/controller/cluster.h"
+
+namespace controller_replicas_test {
 
 using namespace wt;
 using namespace wt::controller;
@@ -79,3 +80,5 @@ TEST_CASE("wrong reassignments are refused", "[controller][replicas]") {
   CHECK(reassign(cluster, Brokers{1}, false).code == ErrorCode::kInvalidReplicationFactor);
   CHECK(reassign(cluster, Brokers{3, 1}, false).ok());
 }
+
+}  // namespace controller_replicas_test

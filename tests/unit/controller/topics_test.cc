@@ -1,7 +1,8 @@
-#include <catch2/catch.hpp>
-
 #include "sim/controller/names.h"
+#include "tests/catch.h"
 #include "tests/unit/controller/cluster.h"
+
+namespace controller_topics_test {
 
 using namespace wt;
 using namespace wt::controller;
@@ -388,3 +389,5 @@ TEST_CASE("properties of a topic", "[controller][topics]") {
   change.topic_id = Uuid::from_halves(1, 1);
   CHECK(cluster.ask(change)->error.code == ErrorCode::kUnknownTopicId);
 }
+
+}  // namespace controller_topics_test

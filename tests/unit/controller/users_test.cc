@@ -1,7 +1,9 @@
 // Passwords for SCRAM in the metadata: what a request may ask, with a real broker's sentences.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/controller/cluster.h"
+
+namespace users_test {
 
 using namespace wt;
 using namespace wt::controller;
@@ -81,3 +83,5 @@ TEST_CASE("one request changes a user once", "[controller]") {
   CHECK(image->scram("alice", kScramSha256) != nullptr);
   CHECK(image->scram("bob", kScramSha512) == nullptr);
 }
+
+}  // namespace users_test

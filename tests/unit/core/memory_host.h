@@ -1,7 +1,6 @@
 // A host of the session core on one thread, whose ports, connections, wall clock and recording are in memory.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <map>
 #include <memory>
 #include <optional>
@@ -10,6 +9,7 @@
 
 #include "harness/core/core_backend.h"
 #include "harness/simulation/replay_session.h"
+#include "tests/catch.h"
 
 namespace wt::harness {
 

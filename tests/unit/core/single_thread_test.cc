@@ -1,11 +1,11 @@
 // The session core with a host that has no thread and no socket.
-#include <catch2/catch.hpp>
 
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/frame.h"
 #include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kafka/wire/messages/produce.h"
+#include "tests/catch.h"
 #include "tests/unit/core/memory_host.h"
 
 namespace wt::harness {

@@ -2,7 +2,6 @@
 // a run with everything in it, recorded and replayed.
 #include <sys/socket.h>
 
-#include <catch2/catch.hpp>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
@@ -15,7 +14,10 @@
 #include "sim/cluster/json_fields.h"
 #include "sim/kafka/wire/messages/api_versions.h"
 #include "sim/kafka/wire/messages/fetch.h"
+#include "tests/catch.h"
 #include "tests/unit/gateway/client.h"
+
+namespace boundary_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -281,3 +283,5 @@ TEST_CASE("the key that a killed process has left is removed, and one in use is 
   CHECK_FALSE(std::filesystem::exists(left));
   CHECK(std::filesystem::exists(folder / "client.pem"));
 }
+
+}  // namespace boundary_test

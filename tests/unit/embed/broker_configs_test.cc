@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <catch2/catch.hpp>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -23,8 +22,11 @@
 #include "sim/kafka/wire/messages/api_versions.h"
 #include "sim/kafka/wire/messages/share_groups.h"
 #include "sim/kafka/wire/messages/share_state.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups/group_sim.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
+
+namespace broker_configs_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -527,3 +529,5 @@ TEST_CASE("an authority for clients that are not asked for certificates raises a
   REQUIRE(settle_pulsar_settings(options).ok());
   CHECK(options.cluster.warnings.empty());
 }
+
+}  // namespace broker_configs_test

@@ -1,8 +1,8 @@
 // The C interface.
-#include <catch2/catch.hpp>
 #include <string>
 
 #include "harness/cli/demo_client.h"
+#include "tests/catch.h"
 #include "wavetank/wavetank.h"
 
 namespace {

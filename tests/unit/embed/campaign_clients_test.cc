@@ -1,10 +1,10 @@
 // The simulated clients of wavetank::sim::Campaign.
-#include <catch2/catch.hpp>
 #include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "tests/catch.h"
 #include "wavetank/campaign.h"
 
 namespace sim = wavetank::sim;
@@ -54,7 +54,7 @@ TEST_CASE("Keys, values and headers of a simulated client keep their bytes") {
       CHECK_FALSE(records[2].has_value);
       CHECK(records[2].topic == "orders");
     }
-    CHECK(Catch::Detail::stringify(run.records("orders")[1]) == R"({orders-0, offset 1, value "100% wool"})");
+    CHECK(wt::test::stringify(run.records("orders")[1]) == R"({orders-0, offset 1, value "100% wool"})");
   });
 }
 

@@ -2,7 +2,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <chrono>
 #include <filesystem>
 #include <iterator>
@@ -10,6 +9,7 @@
 #include <system_error>
 #include <vector>
 
+#include "tests/catch.h"
 #include "wavetank/campaign.h"
 
 namespace sim = wavetank::sim;
@@ -74,9 +74,9 @@ TEST_CASE("A failure has its faults, its timeline, its code and a recording") {
   CHECK(own_fault < failure.timeline.find("sends order 2"));
   const wavetank::Replay replay = wavetank::replay_file(failure.recording);
   CHECK((replay.equal && replay.complete));
-  CHECK_THAT(Catch::Detail::stringify(result), Catch::Contains(failure.timeline) &&
-                                                   Catch::Contains(failure.repeat) &&
-                                                   Catch::Contains(failure.recording));
+  CHECK_THAT(wt::test::stringify(result), Catch::Contains(failure.timeline) &&
+                                              Catch::Contains(failure.repeat) &&
+                                              Catch::Contains(failure.recording));
 }
 
 TEST_CASE("A long timeline keeps the lines around its faults") {

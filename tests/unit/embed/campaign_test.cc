@@ -2,9 +2,10 @@
 // tests/consumer/project/campaign.cc finds a mistake in one that only a fault shows.
 #include "wavetank/campaign.h"
 
-#include <catch2/catch.hpp>
 #include <chrono>
 #include <stdexcept>
+
+#include "tests/catch.h"
 
 namespace sim = wavetank::sim;
 

@@ -1,10 +1,10 @@
 // Loading and dumping files through the C++ interface.
 #include <unistd.h>
 
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <string>
 
+#include "tests/catch.h"
 #include "wavetank/cluster.h"
 
 TEST_CASE("a dump starts another cluster, whose recording replays without the file") {

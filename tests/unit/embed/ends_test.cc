@@ -2,11 +2,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <catch2/catch.hpp>
 #include <future>
 
+#include "tests/catch.h"
 #include "wavetank/cluster.h"
 #include "wavetank/wavetank.h"
+
+namespace ends_test {
 
 using namespace std::chrono_literals;
 using wavetank::Cluster;
@@ -126,3 +128,5 @@ TEST_CASE("options that cannot be are refused with a sentence, before anything b
   CHECK(refused([](auto& options) { options.rate = std::numeric_limits<double>::quiet_NaN(); }));
   CHECK(refused([](auto& options) { options.default_replication_factor = 65'537; }));
 }
+
+}  // namespace ends_test

@@ -2,11 +2,13 @@
 #if __has_include(<librdkafka/rdkafka.h>)
 #include <librdkafka/rdkafka.h>
 
-#include <catch2/catch.hpp>
 #include <string>
 
 #include "harness/simulation/replay_session.h"
+#include "tests/catch.h"
 #include "wavetank/cluster.h"
+
+namespace embed_fast_paths_test {
 
 namespace {
 
@@ -54,4 +56,5 @@ TEST_CASE("a recording over real sockets replays with fast paths and without") {
   }
   CHECK(hashes[0] == hashes[1]);
 }
+}  // namespace embed_fast_paths_test
 #endif

@@ -1,8 +1,8 @@
 // What a finding does to an embedded cluster.
-#include <catch2/catch.hpp>
 
 #include "harness/api/cluster_impl.h"
 #include "sim/cluster/json_fields.h"
+#include "tests/catch.h"
 
 using namespace std::chrono_literals;
 using wavetank::detail::ClusterImpl;

@@ -1,11 +1,13 @@
 // A clock that stands still is no live-lock, however much clients ask for meanwhile.
-#include <catch2/catch.hpp>
 
 #include "harness/journal/boundary.h"
 #include "harness/simulation/simulated_cluster.h"
 #include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/frame.h"
 #include "sim/kafka/wire/messages/produce.h"
+#include "tests/catch.h"
+
+namespace frozen_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -74,3 +76,5 @@ TEST_CASE("a frozen cluster takes more requests than there may be events at one 
   CHECK_FALSE(simulated.kernel().finding());
   CHECK(simulated.cluster().partition("t", 0)->leo == kProduces);
 }
+
+}  // namespace frozen_test

@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -17,6 +16,7 @@
 
 #include "harness/config/key_stores.h"
 #include "sim/formats/text/base64.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/sasl_client.h"
 
 namespace wt::harness {

@@ -2,10 +2,12 @@
 #if __has_include(<librdkafka/rdkafka.h>)
 #include <librdkafka/rdkafka.h>
 
-#include <catch2/catch.hpp>
 #include <string>
 
+#include "tests/catch.h"
 #include "wavetank/cluster.h"
+
+namespace librdkafka_test {
 
 using namespace std::chrono_literals;
 
@@ -182,4 +184,6 @@ TEST_CASE(
   sim.execute(R"({"do":"write_records","topic":"orders","records":[{"value":"1"}]})");
   CHECK(sim.group("totals").lag() == 1);
 }
+}  // namespace librdkafka_test
+
 #endif

@@ -2,11 +2,13 @@
 #include <unistd.h>
 
 #include <absl/strings/str_cat.h>
-#include <catch2/catch.hpp>
 #include <cstdio>
 
 #include "harness/cli/demo_client.h"
+#include "tests/catch.h"
 #include "wavetank/cluster.h"
+
+namespace recording_test {
 
 using namespace std::chrono_literals;
 using wt::harness::cli::DemoClient;
@@ -105,3 +107,5 @@ TEST_CASE("levels of features are a part of the recording") {
   wrong.features = {{"group.version", 70'000}};
   CHECK_THROWS_AS(wavetank::Cluster(wrong), wavetank::Error);
 }
+
+}  // namespace recording_test

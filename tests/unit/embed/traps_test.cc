@@ -1,10 +1,10 @@
 // Mistakes of a test's author must not look like success, and failures must be readable.
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <functional>
 #include <string>
 #include <vector>
 
+#include "tests/catch.h"
 #include "wavetank/api.h"
 #include "wavetank/cluster.h"
 #include "wavetank/explore.h"
@@ -91,7 +91,7 @@ TEST_CASE("a record that was read names its schema") {
   sim.write("orders", {{std::string("\0\0\0\0\1\2", 6)}});
   const wavetank::TopicRecord record = sim.records("orders").at(0);
   REQUIRE(record.schema);
-  CHECK(Catch::Detail::stringify(*record.schema) ==
+  CHECK(wt::test::stringify(*record.schema) ==
         R"({registry: "kafka", type: "AVRO", version: 1, id: 1, subject: "orders-value"})");
   CHECK_FALSE(record.key_schema);
 }
@@ -225,7 +225,7 @@ TEST_CASE("the client settings log in as the user who is asked for, also one of 
 }
 
 TEST_CASE("values print themselves") {
-  using Catch::Detail::stringify;
+  using wt::test::stringify;
   wavetank::Cluster sim(with_orders(1, 1));
   CHECK(stringify(sim.broker_status(1)) == "running");
   CHECK(stringify(wavetank::ErrorCode::interrupted) == "interrupted");

@@ -1,6 +1,6 @@
 // The generated interface of the library.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "wavetank/api.h"
 
 namespace {

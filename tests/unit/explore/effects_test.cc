@@ -1,8 +1,8 @@
 // Accidents that are no promise, effects outside topics, and runs that have shown nothing.
-#include <catch2/catch.hpp>
 
 #include "harness/explore/history_reader.h"
 #include "harness/explore/progress.h"
+#include "tests/catch.h"
 #include "tests/unit/explore/histories.h"
 
 namespace wt::harness::explore::test {

@@ -3,7 +3,6 @@
 #include <librdkafka/rdkafka.h>
 
 #include <array>
-#include <catch2/catch.hpp>
 #include <chrono>
 #include <filesystem>
 #include <stdexcept>
@@ -11,6 +10,7 @@
 #include <thread>
 
 #include "harness/explore/exploration.h"
+#include "tests/catch.h"
 #include "wavetank/explore.h"
 
 namespace wt::harness::explore {

@@ -1,9 +1,9 @@
 // The options that framework plug-ins and WAVETANK_EXPLORE_OPTIONS add to the command line.
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
 #include "harness/cli/explore_arguments.h"
+#include "tests/catch.h"
 
 namespace wt::harness::cli {
 namespace {

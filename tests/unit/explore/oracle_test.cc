@@ -1,8 +1,8 @@
 // The verdict for each way in which a run can differ from the runs without faults.
-#include <catch2/catch.hpp>
 
 #include "harness/explore/checks.h"
 #include "harness/explore/sweep.h"
+#include "tests/catch.h"
 #include "tests/unit/explore/histories.h"
 
 namespace wt::harness::explore::test {

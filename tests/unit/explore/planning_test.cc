@@ -1,8 +1,8 @@
 // Roles, sites, the order of faults, confirmation and merging.
-#include <catch2/catch.hpp>
 
 #include "harness/explore/rule_text.h"
 #include "harness/explore/summary.h"
+#include "tests/catch.h"
 #include "tests/unit/explore/histories.h"
 
 namespace wt::harness::explore::test {

@@ -1,7 +1,7 @@
 // The forms that a service can take, and which of them can be killed.
-#include <catch2/catch.hpp>
 
 #include "harness/explore/history_reader.h"
+#include "tests/catch.h"
 #include "tests/unit/explore/histories.h"
 
 namespace wt::harness::explore::test {

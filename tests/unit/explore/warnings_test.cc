@@ -1,7 +1,7 @@
 // A warning needs evidence that an output is made from an input, and names the client that does each thing.
-#include <catch2/catch.hpp>
 
 #include "harness/explore/checks.h"
+#include "tests/catch.h"
 #include "tests/unit/explore/histories.h"
 
 namespace wt::harness::explore::test {

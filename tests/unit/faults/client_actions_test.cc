@@ -1,15 +1,15 @@
 // The rule actions that are aimed at a client, as that client and the outside world see them.
-#include <catch2/catch.hpp>
 
 #include "sim/cluster/client_faults.h"
 #include "sim/faults/points.h"
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/producers.h"
 #include "sim/kafka/wire/messages/transactions.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups/group_sim.h"
 #include "tests/unit/pulsar_transactions/transaction_sim.h"
 
-namespace wt {
+namespace wt::client_actions_test {
 namespace {
 
 using kafka::ErrorCode;
@@ -196,4 +196,4 @@ TEST_CASE("a star in a topic filter stands for any text") {
 }
 
 }  // namespace
-}  // namespace wt
+}  // namespace wt::client_actions_test

@@ -1,8 +1,7 @@
 // Every fault point must be passed by some code, else a rule on it would wait for ever. That a point named in
-// code is in the list is checked by the compiler.
+// code is in the list is checked by the linker.
 #include "sim/faults/points.h"
 
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -10,6 +9,9 @@
 #include <set>
 
 #include "sim/faults/rules.h"
+#include "tests/catch.h"
+
+namespace points_test {
 
 using namespace wt;
 
@@ -71,3 +73,5 @@ TEST_CASE("a pattern means those of its points that carry the action out") {
   rule.action = FaultAction::close;
   CHECK_FALSE(rules.add(rule).ok());
 }
+
+}  // namespace points_test

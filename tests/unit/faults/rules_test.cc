@@ -1,8 +1,9 @@
-#include <catch2/catch.hpp>
-
-#include "sim/faults/points.h"
 #include "sim/faults/rules.h"
+#include "sim/faults/points.h"
 #include "sim/kernel/kernel.h"
+#include "tests/catch.h"
+
+namespace faults_rules_test {
 
 using namespace wt;
 
@@ -317,3 +318,5 @@ TEST_CASE("rules that hold go before the kernel") {
   }
   CHECK(lines.empty());
 }
+
+}  // namespace faults_rules_test

@@ -1,8 +1,9 @@
 #include "sim/formats/records/batch_validation.h"
 
-#include <catch2/catch.hpp>
-
 #include "sim/formats/records/record_batch.h"
+#include "tests/catch.h"
+
+namespace batch_validation_test {
 
 using namespace wt;
 using namespace wt::formats;
@@ -343,3 +344,5 @@ TEST_CASE("the coordinator may write control batches and any base offset") {
   how.origin = AppendOrigin::kCoordinator;
   CHECK(validate_append(batch, how).ok());
 }
+
+}  // namespace batch_validation_test

@@ -1,6 +1,8 @@
 #include "sim/formats/compression/compression.h"
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
+
+namespace compression_test {
 
 using namespace wt::formats;
 using Bytes = std::vector<std::uint8_t>;
@@ -183,3 +185,5 @@ TEST_CASE("a small input that announces or holds a huge content is cut off at th
                          std::size_t{1} << 62)
                   .ok());
 }
+
+}  // namespace compression_test

@@ -1,6 +1,8 @@
 #include "sim/formats/crc32c.h"
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
+
+namespace crc32c_test {
 
 using namespace wt;
 using namespace wt::formats;
@@ -40,3 +42,5 @@ TEST_CASE("CRC32C equals its bitwise definition at every length and alignment") 
     }
   }
 }
+
+}  // namespace crc32c_test

@@ -1,9 +1,10 @@
 #include "sim/formats/records/entry.h"
 
-#include <catch2/catch.hpp>
-
 #include "sim/formats/crc32c.h"
 #include "sim/formats/records/record_batch.h"
+#include "tests/catch.h"
+
+namespace entry_test {
 
 using namespace wt;
 using namespace wt::formats;
@@ -128,3 +129,5 @@ TEST_CASE("a Pulsar entry may be stored empty") {
   CHECK(decoded->header == entry.header);
   CHECK(decoded->payload.empty());
 }
+
+}  // namespace entry_test

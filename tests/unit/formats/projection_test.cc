@@ -1,5 +1,4 @@
 // How the clients of one protocol see what the clients of the other one wrote.
-#include <catch2/catch.hpp>
 
 #include "sim/formats/crc32c.h"
 #include "sim/formats/records/batch_cleaner.h"
@@ -7,6 +6,9 @@
 #include "sim/formats/records/pulsar_headers.h"
 #include "sim/formats/records/pulsar_view.h"
 #include "sim/formats/records/record_batch.h"
+#include "tests/catch.h"
+
+namespace projection_test {
 
 using namespace wt;
 using namespace wt::formats;
@@ -246,3 +248,5 @@ TEST_CASE("what nobody can read is a control batch over the same offsets") {
   garbage.header.kind = PayloadKind::kPulsarEntry;
   CHECK(serve(garbage).header.control());
 }
+
+}  // namespace projection_test

@@ -1,7 +1,7 @@
 // Protobuf's wire form over a table declared here: what random messages do not reach.
 #include "sim/formats/schema/protobuf.h"
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 namespace wt::protobuf {
 namespace {

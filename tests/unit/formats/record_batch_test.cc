@@ -1,8 +1,9 @@
 #include "sim/formats/records/record_batch.h"
 
-#include <catch2/catch.hpp>
-
 #include "sim/formats/byte_writer.h"
+#include "tests/catch.h"
+
+namespace record_batch_test {
 
 using namespace wt;
 using namespace wt::formats;
@@ -177,3 +178,5 @@ TEST_CASE("sequences wrap to 0") {
   CHECK(increment_sequence(2147483647, 1) == 0);
   CHECK(increment_sequence(2147483646, 3) == 1);
 }
+
+}  // namespace record_batch_test

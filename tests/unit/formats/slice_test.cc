@@ -1,11 +1,13 @@
 #include "sim/formats/slice.h"
 
-#include <catch2/catch.hpp>
 #include <limits>
 
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
 #include "sim/formats/slice_packer.h"
+#include "tests/catch.h"
+
+namespace slice_test {
 
 using namespace wt;
 
@@ -192,3 +194,5 @@ TEST_CASE("packed slices keep their bytes and share blocks, and large ones stay 
   const Slice large = Slice::copy_of(std::string(SlicePacker::kLargestSlice_bytes + 1, 'x'));
   CHECK(packer.pack(large).data() == large.data());
 }
+
+}  // namespace slice_test

@@ -1,6 +1,8 @@
 #include "sim/formats/text/utf8.h"
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
+
+namespace utf8_test {
 
 using namespace wt;
 
@@ -11,3 +13,5 @@ TEST_CASE("text is shown as UTF-8, whatever a client sent") {
   CHECK(as_utf8("\xF0\x9F\x8C\x8A\xFF\xFF") == "\xF0\x9F\x8C\x8A\xEF\xBF\xBD\xEF\xBF\xBD");
   CHECK(as_utf8("\xED\xA0\x80") == "\xEF\xBF\xBD\xEF\xBF\xBD\xEF\xBF\xBD");  // half a surrogate pair
 }
+
+}  // namespace utf8_test

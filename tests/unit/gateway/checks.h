@@ -1,8 +1,7 @@
 // What every recorded run must satisfy.
 #pragma once
 
-#include <catch2/catch.hpp>
-
+#include "tests/catch.h"
 #include "tests/unit/gateway/rig.h"
 
 namespace wt::harness {

@@ -1,6 +1,7 @@
-#include <catch2/catch.hpp>
-
+#include "tests/catch.h"
 #include "tests/unit/gateway/checks.h"
+
+namespace clock_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -270,3 +271,5 @@ TEST_CASE("a jump can be ended, and clients are served where it stopped") {
   jump.rig.driver.stop();
   check_replay(jump.rig);
 }
+
+}  // namespace clock_test

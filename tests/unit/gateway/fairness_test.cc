@@ -1,7 +1,9 @@
 // No client sets the latency of the others, nor fills memory with answers that it does not take.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/gateway/checks.h"
+
+namespace fairness_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -107,3 +109,5 @@ TEST_CASE("a portion follows what a client's bytes cost") {
   const std::size_t large = work(1, 40);
   CHECK((large > 149'000 && large < 151'000));
 }
+
+}  // namespace fairness_test

@@ -1,8 +1,10 @@
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 #include <signal.h>
 
 #include "tests/unit/gateway/checks.h"
+
+namespace gateway_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -252,3 +254,5 @@ TEST_CASE("calls come from any thread, and end with the driver") {
   CHECK_FALSE(rig.driver.post([] {}));
   check_replay(rig);
 }
+
+}  // namespace gateway_test

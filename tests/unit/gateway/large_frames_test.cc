@@ -1,10 +1,10 @@
 // Large frames come in pieces that lie side by side, and no byte is changed for that.
-#include <catch2/catch.hpp>
 
 #include "harness/gateway/large_frames.h"
 #include "sim/formats/byte_writer.h"
 #include "sim/kernel/random.h"
 #include "sim/network/frame_buffer.h"
+#include "tests/catch.h"
 
 namespace wt::harness {
 

@@ -1,10 +1,12 @@
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 #include <sys/resource.h>
 
 #include <filesystem>
 
 #include "tests/unit/gateway/checks.h"
+
+namespace limits_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -151,3 +153,5 @@ TEST_CASE("a driver without a recorder serves") {
   CHECK(driver.execute("crash 0").value() == "crashed");
   CHECK_FALSE(client.receive());
 }
+
+}  // namespace limits_test

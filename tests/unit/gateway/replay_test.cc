@@ -1,4 +1,4 @@
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 #include <array>
 #include <cstdio>
@@ -7,6 +7,8 @@
 #include "harness/journal/trace_window.h"
 #include "harness/system/file_sink.h"
 #include "tests/unit/gateway/checks.h"
+
+namespace replay_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -188,3 +190,5 @@ TEST_CASE("a difference says first when another version made the recording") {
   CHECK(result.difference->text.find(
             "the recording was made by version 0.0.9 (zstd 1.4.1), this is version") == 0);
 }
+
+}  // namespace replay_test

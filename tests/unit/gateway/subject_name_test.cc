@@ -1,9 +1,10 @@
 // The expected names are those of X500Principal.getName() in OpenJDK 17.
 #include "harness/gateway/subject_name.h"
 
-#include <catch2/catch.hpp>
 #include <memory>
 #include <vector>
+
+#include "tests/catch.h"
 
 namespace {
 

@@ -6,10 +6,13 @@
 #include <openssl/x509v3.h>
 #include <unistd.h>
 
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <fstream>
 #include <string>
+
+#include "tests/catch.h"
+
+namespace tls_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -265,3 +268,5 @@ TEST_CASE("The first rule that matches a subject names the principal") {
   CHECK_FALSE(PrincipalRules::parse("RULE:(/x/").ok());
   CHECK_FALSE(PrincipalRules::parse("NONE").ok());
 }
+
+}  // namespace tls_test

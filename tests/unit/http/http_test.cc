@@ -1,7 +1,7 @@
 // Requests as clients really send them, and bytes that are none.
 #include "sim/formats/http/http.h"
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 namespace wt::http {
 namespace {

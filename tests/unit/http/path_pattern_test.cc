@@ -1,7 +1,7 @@
 // The patterns of routes.
 #include "sim/formats/http/path_pattern.h"
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 namespace wt::http {
 namespace {

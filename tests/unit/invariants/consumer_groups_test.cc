@@ -1,5 +1,5 @@
 // The invariants of consumer groups fire on a broken step, but not on a conflict that clients have brought.
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 #include <limits>
 #include <string>

@@ -1,8 +1,8 @@
 // The invariants of the client of the bookies fire on a broken quorum or order.
-#include <catch2/catch.hpp>
 #include <vector>
 
 #include "sim/ledgers/invariants.h"
+#include "tests/catch.h"
 #include "tests/unit/invariants/violation.h"
 
 namespace wt::ledgers {

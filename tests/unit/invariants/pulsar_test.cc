@@ -1,5 +1,5 @@
 // The invariants of Pulsar's cursors and subscriptions fire when the broker's state is corrupted.
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 #include <string>
 #include <utility>

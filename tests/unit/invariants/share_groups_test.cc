@@ -1,12 +1,12 @@
 // The invariants of share groups fire on a broken window or assignment, but not on a state that a client
 // wrote.
-#include <catch2/catch.hpp>
 #include <limits>
 #include <string>
 #include <vector>
 
 #include "sim/kafka/groups/share/invariants.h"
 #include "sim/kafka/share/invariants.h"
+#include "tests/catch.h"
 #include "tests/unit/invariants/violation.h"
 
 namespace wt::kafka {

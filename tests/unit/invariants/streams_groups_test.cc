@@ -1,9 +1,9 @@
 // The invariants of streams groups fire on a broken assignment or step.
-#include <catch2/catch.hpp>
 #include <set>
 #include <string>
 
 #include "sim/kafka/groups/streams/invariants.h"
+#include "tests/catch.h"
 #include "tests/unit/invariants/violation.h"
 
 namespace wt::kafka {

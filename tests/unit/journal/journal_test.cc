@@ -1,10 +1,11 @@
-#include <catch2/catch.hpp>
-
 #include "harness/journal/output_hash.h"
 #include "harness/journal/payloads.h"
 #include "harness/journal/reader.h"
 #include "harness/journal/writer.h"
 #include "harness/system/memory_sink.h"
+#include "tests/catch.h"
+
+namespace journal_test {
 
 using namespace wt;
 using namespace wt::harness;
@@ -311,3 +312,5 @@ TEST_CASE("a recording names its format, and a newer one is rejected with the re
   CHECK_THAT(message, Catch::Contains("has format version " + std::to_string(kRecordingFormat + 1)));
   CHECK_THAT(message, Catch::Contains("newer release, such as 7.1.0"));
 }
+
+}  // namespace journal_test

@@ -1,10 +1,10 @@
 // Recordings of another release are followed to their end, and their differences are reported. The other
 // release is imitated by changing the simulation that replays a recording.
-#include <catch2/catch.hpp>
 #include <string>
 
 #include "harness/journal/kafka_translator.h"
 #include "harness/simulation/replay_session.h"
+#include "tests/catch.h"
 #include "tests/unit/gateway/rig.h"
 
 namespace wt::harness {

@@ -1,10 +1,11 @@
 // Text is read the same however an editor or a shell has saved it.
 #include "harness/journal/text_file.h"
 
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <sstream>
 #include <vector>
+
+#include "tests/catch.h"
 
 namespace wt::harness {
 namespace {

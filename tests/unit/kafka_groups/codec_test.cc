@@ -1,8 +1,10 @@
 // Records as bytes: those of Kafka, so that tools that read `__consumer_offsets` understand them.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/groups/model/record.h"
 #include "sim/kafka/groups/offset_records.h"
+#include "tests/catch.h"
+
+namespace kafka_groups_codec_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -109,3 +111,5 @@ TEST_CASE("unknown kinds and versions are told from damage") {
   }
   CHECK_FALSE(codec.decode(key, std::span(newer).first(1)).ok());
 }
+
+}  // namespace kafka_groups_codec_test

@@ -1,6 +1,6 @@
 // The log of a coordinator is compacted: it stays as short as what it says.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups/group_sim.h"
 
 namespace wt {

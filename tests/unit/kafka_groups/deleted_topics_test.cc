@@ -1,7 +1,9 @@
 // Committed offsets of topics that are deleted, and of those that take their names.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups/group_sim.h"
+
+namespace deleted_topics_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -70,3 +72,5 @@ TEST_CASE("topics that come and go while groups are in use cost a restart nothin
   CHECK(sim.offsets_of("g") == GroupSim::Offsets{{{"orders", 0}, 3}});
   CHECK(sim.finding() == "");
 }
+
+}  // namespace deleted_topics_test

@@ -1,7 +1,9 @@
 // Offsets that nobody wants any more: retention, deleted topics, DeleteGroups, OffsetDelete.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups/group_sim.h"
+
+namespace expiry_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -164,3 +166,5 @@ TEST_CASE("ListGroups has groups and partitions in the order of a broker's table
     expected.push_back(group_in.at(partition));
   CHECK(names_of(twelve.list(1)) == expected);
 }
+
+}  // namespace expiry_test

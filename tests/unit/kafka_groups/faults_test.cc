@@ -1,7 +1,9 @@
 // The coordinator dies, loses its place or its storage at every step of a commit.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups/group_sim.h"
+
+namespace kafka_groups_faults_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -231,3 +233,5 @@ TEST_CASE("the coordinators' log has no more copies than there can be, and as ma
   single.single_replica = true;
   CHECK(copies(single) == 1);
 }
+
+}  // namespace kafka_groups_faults_test

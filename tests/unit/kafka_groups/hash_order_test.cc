@@ -1,8 +1,9 @@
 // Expectations were printed by the Java classes themselves (OpenJDK 17, kafka-server-common 4.3.1).
 #include "sim/kafka/groups/hash_order.h"
 
-#include <catch2/catch.hpp>
 #include <numeric>
+
+#include "tests/catch.h"
 
 namespace wt::kafka {
 namespace {

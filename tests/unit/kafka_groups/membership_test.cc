@@ -1,5 +1,4 @@
 // The rules of membership hold alike in consumer, share and streams groups, also when writes fail.
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
@@ -7,9 +6,10 @@
 #include "sim/kafka/wire/messages/consumer_groups.h"
 #include "sim/kafka/wire/messages/share_groups.h"
 #include "sim/kafka/wire/messages/streams_groups.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups/group_sim.h"
 
-namespace wt::kafka {
+namespace wt::kafka::membership_test {
 namespace {
 
 using Ids = std::vector<std::string>;
@@ -265,4 +265,4 @@ TEST_CASE("a heartbeat from a stranger or with a wrong epoch is refused in Kafka
 }
 
 }  // namespace
-}  // namespace wt::kafka
+}  // namespace wt::kafka::membership_test

@@ -1,7 +1,9 @@
 // Committed offsets: what a client gets in every version, and what is left after failovers and faults.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups/group_sim.h"
+
+namespace offsets_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -118,3 +120,5 @@ TEST_CASE("a commit by topic id is answered by id, for good and bad partitions a
   CHECK(answer->topics[0].partitions[0].error_code == ErrorCode::kUnknownTopicOrPartition);
   CHECK(answer->topics[0].partitions[1].error_code == ErrorCode::kNone);
 }
+
+}  // namespace offsets_test

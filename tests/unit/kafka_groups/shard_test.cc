@@ -1,7 +1,9 @@
 // What a shard promises to groups: timers, tickets, and the order of things.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups/group_sim.h"
+
+namespace shard_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -186,3 +188,5 @@ TEST_CASE("a group can be looked at from outside") {
   CHECK(stage.sim.commands.query(R"({"get":"groups"})").find(R"("group":"g")") != std::string::npos);
   CHECK(stage.sim.commands.query(R"({"get":"group","group":"x"})").find("not_found") != std::string::npos);
 }
+
+}  // namespace shard_test

@@ -1,5 +1,4 @@
-#include <catch2/catch.hpp>
-
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups_classic/world.h"
 
 namespace wt::kafka {

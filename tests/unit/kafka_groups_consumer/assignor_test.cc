@@ -1,7 +1,7 @@
 // The server's assignors against what Apache Kafka's give, and the order in which brokers keep members.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/groups/consumer/assignor.h"
+#include "tests/catch.h"
 
 namespace wt::kafka {
 namespace {

@@ -1,6 +1,6 @@
 // Groups whose log somebody else has written to, and clients that say odd things. Whatever it makes of a
 // group, nobody waits for ever and no invariant breaks.
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 #include <limits>
 
@@ -9,7 +9,7 @@
 #include "tests/unit/kafka_groups/group_sim.h"
 #include "tests/unit/kafka_groups_classic/world.h"
 
-namespace wt {
+namespace wt::foreign_records_test {
 namespace {
 
 using namespace kafka;
@@ -174,4 +174,4 @@ TEST_CASE("a record of another kind of group does not take the place of a group 
 }
 
 }  // namespace
-}  // namespace wt
+}  // namespace wt::foreign_records_test

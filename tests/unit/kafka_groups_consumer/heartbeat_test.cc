@@ -1,10 +1,10 @@
 // What a member of a consumer group sees when it joins, follows, is late, or is wrong.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/groups/settings.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups_consumer/consumer_host.h"
 
-namespace wt::kafka {
+namespace wt::kafka::heartbeat_test {
 namespace {
 
 using Told = ConsumerHost::Response;
@@ -512,4 +512,4 @@ TEST_CASE("assignments wait for their interval as of 4.3") {
 }
 
 }  // namespace
-}  // namespace wt::kafka
+}  // namespace wt::kafka::heartbeat_test

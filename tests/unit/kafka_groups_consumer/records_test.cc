@@ -1,7 +1,7 @@
 // Records and hashes, byte for byte as a 4.4.0 broker wrote them.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/groups/consumer/metadata_hash.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups_consumer/consumer_host.h"
 
 namespace wt::kafka {

@@ -1,10 +1,10 @@
 // Subscriptions by regular expression.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/groups/consumer/regex.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups_consumer/consumer_host.h"
 
-namespace wt::kafka {
+namespace wt::kafka::regex_test {
 namespace {
 
 TestMember regex_member(const std::string& id, const std::string& regex) {
@@ -123,4 +123,4 @@ TEST_CASE("members share a resolved regular expression until the last one goes")
 }
 
 }  // namespace
-}  // namespace wt::kafka
+}  // namespace wt::kafka::regex_test

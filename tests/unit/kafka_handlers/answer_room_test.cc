@@ -1,11 +1,13 @@
 // Small requests that ask for large answers.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/configs.h"
 #include "sim/kafka/wire/messages/group_admin.h"
 #include "sim/kafka/wire/messages/offsets.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_groups/group_sim.h"
+
+namespace answer_room_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -111,3 +113,5 @@ TEST_CASE("offsets that are asked for again and again do not make a huge answer"
                 [](const auto& partition) { return partition.committed_offset == 7; });
   }
 }
+
+}  // namespace answer_room_test

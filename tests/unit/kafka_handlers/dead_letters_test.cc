@@ -1,8 +1,8 @@
 // The dead-letter queues of share groups. The records and the errors are those of Kafka 4.4.0.
-#include <catch2/catch.hpp>
 
 #include "sim/cluster/json_fields.h"
 #include "sim/kafka/wire/messages/configs.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/share_rig.h"
 
 namespace wt::kafka::share_test {

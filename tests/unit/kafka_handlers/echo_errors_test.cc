@@ -1,10 +1,10 @@
 // Error answers: the code in every place that the protocol has for it, with the items of the request.
-#include <catch2/catch.hpp>
 
-#include "sim/formats/schema/schema_text.h"
 #include "sim/kafka/server/echo_errors.h"
+#include "sim/formats/schema/schema_text.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/kafka/wire/json/from_json.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
 namespace wt::kafka {

@@ -1,9 +1,11 @@
 // Fetch sessions as one broker keeps them, and rows B1–B8 over the wire.
-#include <catch2/catch.hpp>
 #include <limits>
 
 #include "sim/kafka/handlers/fetch_session.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
+
+namespace fetch_session_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -202,3 +204,5 @@ TEST_CASE("when no session can be had, the answer is full and says 0") {
   CHECK(response.session_id == 0);
   CHECK(client.told(response) == std::vector<std::int32_t>{1});
 }
+
+}  // namespace fetch_session_test

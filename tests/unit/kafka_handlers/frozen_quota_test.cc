@@ -1,7 +1,7 @@
 // What ends the wait of a throttled connection while the clock is frozen.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/wire/messages/client_quotas.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
 namespace wt::kafka {

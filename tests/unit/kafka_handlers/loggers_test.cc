@@ -1,8 +1,8 @@
 // Levels of a broker's loggers.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/server/loggers.h"
 #include "sim/kafka/wire/messages/configs.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
 namespace wt::kafka {

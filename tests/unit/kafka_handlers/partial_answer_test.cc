@@ -3,12 +3,14 @@
 #include "sim/kafka/faults/partial_answer.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 
 #include "sim/formats/schema/schema_random.h"
 #include "sim/kafka/faults/request_names.h"
 #include "sim/kafka/wire/api.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
+
+namespace partial_answer_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -95,3 +97,5 @@ TEST_CASE("a request of any API is answered in part, and the rest is what was as
   }
   CHECK(parted > 200);
 }
+
+}  // namespace partial_answer_test

@@ -1,7 +1,9 @@
 // Produce with several partitions, with a limit on its time, and with rules at the points of its partitions.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
+
+namespace produce_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -138,3 +140,5 @@ TEST_CASE("who waits for the leader only waits as long as that takes") {
   rig.sim.cluster.rules().release(rule);
   CHECK(rig.answer(kSecond_ns) == Codes{kNone, kNone});
 }
+
+}  // namespace produce_test

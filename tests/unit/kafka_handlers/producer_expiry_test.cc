@@ -1,10 +1,10 @@
 // Producer ids that wrote nothing for a while are forgotten, as DescribeProducers tells.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/wire/messages/producers.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
-namespace wt {
+namespace wt::producer_expiry_test {
 namespace {
 
 using namespace kafka;
@@ -104,4 +104,4 @@ TEST_CASE("every replica tells who writes to a partition") {
   CHECK(producer.sim.finding() == "");
 }
 
-}  // namespace wt
+}  // namespace wt::producer_expiry_test

@@ -1,8 +1,8 @@
 // A partition that moves to another broker takes its records along.
-#include <catch2/catch.hpp>
 
 #include "sim/config/warnings.h"
 #include "sim/kafka/wire/messages/replica_moves.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
 namespace wt::kafka {

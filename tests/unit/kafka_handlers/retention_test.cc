@@ -1,9 +1,9 @@
 // What retention lets go of a log, and what consumers see of that.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
-namespace wt {
+namespace wt::retention_test {
 namespace {
 
 using namespace kafka;
@@ -169,4 +169,4 @@ TEST_CASE("what could not be let go is let go at the next check") {
   CHECK(log.sim.finding() == "");
 }
 
-}  // namespace wt
+}  // namespace wt::retention_test

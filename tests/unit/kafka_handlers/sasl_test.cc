@@ -1,9 +1,11 @@
 // Logging in on a SASL listener. What is expected here was seen at a real broker of release 4.4.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/wire/messages/configs.h"
 #include "sim/kafka/wire/messages/scram_credentials.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/sasl_client.h"
+
+namespace sasl_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -437,3 +439,5 @@ TEST_CASE("The options of a recording bring the users back") {
   CHECK(copy->security.protocol == cluster::SecurityProtocol::sasl_plaintext);
   CHECK(copy->security.max_reauth_ns == kHour_ns);
 }
+
+}  // namespace sasl_test

@@ -1,6 +1,5 @@
 // ACLs, listeners, OAUTHBEARER, quotas and the actions `throttle` and `corrupt`, as a client sees them.
 #include <bit>
-#include <catch2/catch.hpp>
 
 #include "sim/cluster/option_table.h"
 #include "sim/formats/schema/schema_random.h"
@@ -16,7 +15,10 @@
 #include "sim/kafka/wire/messages/share_groups.h"
 #include "sim/kafka/wire/messages/streams_groups.h"
 #include "sim/kafka/wire/messages/topics.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/sasl_client.h"
+
+namespace security_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -572,3 +574,5 @@ TEST_CASE("A quota for localhost limits the connections from 127.0.0.1") {
   sim.receive(late, 2 * kSecond_ns);
   CHECK(late.closed == (host != "127.0.0.2"));
 }
+
+}  // namespace security_test

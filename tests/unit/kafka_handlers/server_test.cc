@@ -1,5 +1,4 @@
 // Connections of a broker: order of answers, waiting fetches, crashes, and bytes that are no requests.
-#include <catch2/catch.hpp>
 
 #include "sim/formats/byte_reader.h"
 #include "sim/formats/byte_writer.h"
@@ -8,7 +7,10 @@
 #include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/share_state.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
+
+namespace server_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -497,3 +499,5 @@ TEST_CASE("many clients that ask for the same unknown topic create it once") {
   CHECK(sim.cluster.partition("wanted", 0)->leader_epoch == 0);
   check_alive(sim, clients.front());
 }
+
+}  // namespace server_test

@@ -1,7 +1,6 @@
 // A cluster with the topic "jobs", and members of the share group "g" that read it.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,6 +9,7 @@
 #include "sim/kafka/wire/messages/coordinator.h"
 #include "sim/kafka/wire/messages/share_fetch.h"
 #include "sim/kafka/wire/messages/share_groups.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
 namespace wt::kafka::share_test {

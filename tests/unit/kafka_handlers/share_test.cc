@@ -1,6 +1,5 @@
 // Share groups as their members and administrators see them.
 #include <bit>
-#include <catch2/catch.hpp>
 #include <map>
 
 #include "sim/clients/share_check.h"
@@ -14,8 +13,11 @@
 #include "sim/kafka/wire/messages/share_state.h"
 #include "sim/kafka/wire/messages/topics.h"
 #include "sim/kernel/random.h"
+#include "tests/catch.h"
 #include "tests/property/seeds.h"
 #include "tests/unit/kafka_handlers/share_rig.h"
+
+namespace kafka_handlers_share_test {
 
 using namespace wt;
 using namespace wt::kafka;
@@ -549,3 +551,5 @@ TEST_CASE("the history checker finds a share group's redelivered and abandoned r
   history.acquisitions[1].confirmed = 4;
   CHECK(found() == "redelivered");
 }
+
+}  // namespace kafka_handlers_share_test

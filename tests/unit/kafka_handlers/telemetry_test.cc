@@ -1,10 +1,10 @@
 // Clients that send their metrics, and what a broker says of the quorum.
-#include <catch2/catch.hpp>
 
+#include "sim/kafka/wire/messages/telemetry.h"
 #include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/configs.h"
 #include "sim/kafka/wire/messages/quorum.h"
-#include "sim/kafka/wire/messages/telemetry.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_handlers/kafka_sim.h"
 
 namespace wt::kafka {

@@ -1,6 +1,8 @@
 #include "sim/kafka/security/sasl/plain.h"
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
+
+namespace plain_test {
 
 using namespace wt::kafka::sasl;
 
@@ -46,3 +48,5 @@ TEST_CASE("PLAIN says what is wrong as a broker does") {
   CHECK(step.kind == Step::Kind::failed);
   CHECK(step.message == std::get<1>(wrong));
 }
+
+}  // namespace plain_test

@@ -1,9 +1,10 @@
 // SCRAM with the examples of its RFC, with a transcript of a real broker, and with what clients get wrong.
 #include "sim/kafka/security/sasl/scram.h"
 
-#include <catch2/catch.hpp>
-
 #include "sim/formats/text/base64.h"
+#include "tests/catch.h"
+
+namespace scram_test {
 
 using namespace wt;
 using namespace wt::kafka::sasl;
@@ -160,3 +161,5 @@ TEST_CASE("A failure for an identity of another user says so, others keep silent
   ScramExchange other(Mechanism::scram_sha_256, "server");
   CHECK(other.evaluate("n,,n=bob,r=abc", kAlice).message.empty());
 }
+
+}  // namespace scram_test

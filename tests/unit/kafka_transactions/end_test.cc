@@ -1,7 +1,9 @@
 // Rows G and H of Kafka's behaviour: adding partitions and ending transactions, in both versions.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_transactions/plans.h"
+
+namespace end_test {
 
 using namespace wt;
 using namespace wt::test;
@@ -134,3 +136,5 @@ TEST_CASE("H29: only an id without anything open is forgotten") {
   id.add(producer);
   CHECK_FALSE(kafka::is_forgotten(id.entry.now, 1000, 1000));
 }
+
+}  // namespace end_test

@@ -1,7 +1,9 @@
 // Rows F of Kafka's behaviour: InitProducerId, epochs and who is fenced.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_transactions/plans.h"
+
+namespace init_test {
 
 using namespace wt;
 using namespace wt::test;
@@ -95,3 +97,5 @@ TEST_CASE("F18: a producer that was timed out takes its id back only with transa
     }
   }
 }
+
+}  // namespace init_test

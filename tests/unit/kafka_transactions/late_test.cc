@@ -1,7 +1,9 @@
 // What comes late or fails between the steps of a transaction.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/kafka_transactions/transaction_sim.h"
+
+namespace late_test {
 
 using namespace wt;
 using namespace wt::test;
@@ -229,3 +231,5 @@ TEST_CASE("an id that is used while others expire is not forgotten with them") {
   sim.run(kSecond_ns);
   CHECK(sim.last_stable() == sim.cluster.partition("t", 0)->hw);
 }
+
+}  // namespace late_test

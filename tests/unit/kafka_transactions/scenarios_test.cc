@@ -1,9 +1,11 @@
 // Defects that transactional clients and brokers had in public, as they were reported: each is wrong again
 // when its repair is taken out.
-#include <catch2/catch.hpp>
 
 #include "sim/cluster/transactions.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_transactions/transaction_sim.h"
+
+namespace scenarios_test {
 
 using namespace wt;
 using namespace wt::test;
@@ -283,3 +285,5 @@ TEST_CASE("records whose coordinator dies are refused at once, in a way that cli
   CHECK(code_of(sim, writing, kRaisingProduce) == ErrorCode::kNotEnoughReplicas);
   CHECK(sim.cluster.kernel().now() - before_ns < kSecond_ns);
 }
+
+}  // namespace scenarios_test

@@ -1,10 +1,12 @@
 // What a test sees of transactions, and how it ends one.
-#include <catch2/catch.hpp>
 
 #include "sim/cluster/transactions.h"
 #include "sim/kafka/server/missing.h"
 #include "sim/kafka/server/service.h"
+#include "tests/catch.h"
 #include "tests/unit/kafka_transactions/transaction_sim.h"
+
+namespace view_test {
 
 using namespace wt;
 using namespace wt::test;
@@ -58,3 +60,5 @@ TEST_CASE("a producer that waits for a partition without a leader is told so, on
   REQUIRE(told.size() == 1);
   CHECK(told.front().find("alone-0 has no leader") != std::string::npos);
 }
+
+}  // namespace view_test

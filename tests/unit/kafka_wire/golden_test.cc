@@ -1,6 +1,5 @@
 // Frames that Apache Kafka's own client library (4.4.0) read, wrote again byte for byte, and printed
 // as the same JSON: golden_frames.tsv holds name, version, bytes in hex and the JSON text.
-#include <catch2/catch.hpp>
 #include <fstream>
 #include <map>
 
@@ -9,6 +8,7 @@
 #include "sim/kafka/wire/codec.h"
 #include "sim/kafka/wire/json/from_json.h"
 #include "sim/kafka/wire/messages/headers.h"
+#include "tests/catch.h"
 
 namespace wt::kafka {
 namespace {

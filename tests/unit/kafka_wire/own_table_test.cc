@@ -1,10 +1,10 @@
 // A message declared here: the tables work for any struct, with every type and every form of a field.
-#include <catch2/catch.hpp>
 
 #include "sim/formats/schema/schema_random.h"
 #include "sim/formats/schema/schema_text.h"
 #include "sim/kafka/wire/codec.h"
 #include "sim/kafka/wire/json/from_json.h"
+#include "tests/catch.h"
 
 namespace wt::kafka {
 namespace {

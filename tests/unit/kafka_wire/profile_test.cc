@@ -1,9 +1,9 @@
 // What a client is told about versions and features, per release.
-#include <catch2/catch.hpp>
 #include <map>
 
 #include "sim/kafka/profiles/release_profile.h"
 #include "sim/kafka/wire/api.h"
+#include "tests/catch.h"
 
 namespace wt::kafka {
 namespace {

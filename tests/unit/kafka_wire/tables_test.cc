@@ -1,11 +1,11 @@
 // The tables themselves: what the walkers take for granted about them.
-#include <catch2/catch.hpp>
 #include <set>
 
 #include "sim/formats/schema/schema_text.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/kafka/wire/error_code.h"
 #include "sim/kafka/wire/messages/fetch.h"
+#include "tests/catch.h"
 
 namespace wt::kafka {
 namespace {

@@ -1,5 +1,4 @@
 // Messages as JSON text and back.
-#include <catch2/catch.hpp>
 
 #include "sim/formats/schema/schema_text.h"
 #include "sim/kafka/wire/error_code.h"
@@ -8,6 +7,7 @@
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/produce.h"
 #include "sim/kafka/wire/trace_text.h"
+#include "tests/catch.h"
 
 namespace wt::kafka {
 namespace {

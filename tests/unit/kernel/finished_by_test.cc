@@ -1,8 +1,9 @@
 #include "sim/kernel/finished_by.h"
 
-#include <catch2/catch.hpp>
-
 #include "sim/kernel/kernel.h"
+#include "tests/catch.h"
+
+namespace finished_by_test {
 
 using namespace wt;
 
@@ -84,3 +85,5 @@ TEST_CASE("what breaks in a late task is found") {
   REQUIRE(rig.kernel.finding());
   CHECK(rig.kernel.finding()->check == "test.broken");
 }
+
+}  // namespace finished_by_test

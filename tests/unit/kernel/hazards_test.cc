@@ -1,10 +1,12 @@
 // What is destroyed while something still refers to it. Meant for the sanitizer build: most of these
 // would touch freed memory, the checks only say that nothing else happened.
-#include <catch2/catch.hpp>
 #include <optional>
 
 #include "sim/kernel/kernel.h"
 #include "sim/kernel/sync.h"
+#include "tests/catch.h"
+
+namespace hazards_test {
 
 using namespace wt;
 
@@ -347,3 +349,5 @@ TEST_CASE("a check of the whole simulation runs at every checkpoint, and its vio
   CHECK(kernel.finding()->check == "test.check");
   CHECK(kernel.steps() == 30);
 }
+
+}  // namespace hazards_test

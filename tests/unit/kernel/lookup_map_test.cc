@@ -1,10 +1,12 @@
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "sim/kernel/lookup_map.h"
+
+namespace lookup_map_test {
 
 using namespace wt;
 
@@ -54,3 +56,5 @@ TEST_CASE("a lookup map keeps the first value of a key") {
   CHECK(map.erase(std::string_view("a")));
   CHECK(map.empty());
 }
+
+}  // namespace lookup_map_test

@@ -1,8 +1,9 @@
-#include <catch2/catch.hpp>
-
+#include "sim/kernel/random.h"
 #include "sim/kernel/finding.h"
 #include "sim/kernel/kernel.h"
-#include "sim/kernel/random.h"
+#include "tests/catch.h"
+
+namespace random_test {
 
 using namespace wt;
 
@@ -80,3 +81,5 @@ TEST_CASE("one more draw from one stream moves no other stream") {
   CHECK(plain.random("test.mine"_label).next() == disturbed.random("test.mine"_label).next());
   CHECK(plain.random("test.mine"_label).next() != plain.random("test.yours"_label).next());
 }
+
+}  // namespace random_test

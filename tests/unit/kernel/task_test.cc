@@ -1,7 +1,8 @@
-#include <catch2/catch.hpp>
-
 #include "sim/kernel/kernel.h"
 #include "sim/kernel/sync.h"
+#include "tests/catch.h"
+
+namespace task_test {
 
 using namespace wt;
 
@@ -238,3 +239,5 @@ TEST_CASE("over a million events at one instant is a finding") {
   REQUIRE(kernel.finding());
   CHECK(kernel.finding()->check == "kernel.livelock");
 }
+
+}  // namespace task_test

@@ -1,7 +1,9 @@
-#include <catch2/catch.hpp>
 #include <map>
 
 #include "sim/kernel/kernel.h"
+#include "tests/catch.h"
+
+namespace trace_test {
 
 using namespace wt;
 
@@ -102,3 +104,5 @@ TEST_CASE("a finding keeps the last events as text") {
   CHECK(kernel.finding()->process.empty());
   CHECK(kernel.finding()->last_events.find("world test.before 1 2 3") != std::string::npos);
 }
+
+}  // namespace trace_test

@@ -4,9 +4,8 @@
 #include <map>
 #include <string>
 
-#include <catch2/catch.hpp>
-
 #include "sim/kernel/hash.h"
+#include "tests/catch.h"
 
 namespace wt::metadata {
 namespace {

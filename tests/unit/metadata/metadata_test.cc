@@ -1,8 +1,7 @@
-#include <catch2/catch.hpp>
-
 #include "sim/kernel/status.h"
 #include "sim/metadata/client.h"
 #include "sim/metadata/store.h"
+#include "tests/catch.h"
 
 namespace wt::metadata {
 namespace {

@@ -1,7 +1,8 @@
-#include <catch2/catch.hpp>
-
 #include "sim/faults/points.h"
+#include "tests/catch.h"
 #include "tests/unit/network/net.h"
+
+namespace calls_test {
 
 using namespace wt;
 using namespace wt::test;
@@ -193,3 +194,5 @@ TEST_CASE("a process that has died in this event reaches no service") {
   CHECK(net.calls.pending() == 0);
   CHECK(net.kernel.pending_events() == 0);
 }
+
+}  // namespace calls_test

@@ -1,6 +1,7 @@
-#include <catch2/catch.hpp>
-
+#include "tests/catch.h"
 #include "tests/unit/network/net.h"
+
+namespace links_test {
 
 using namespace wt;
 using namespace wt::test;
@@ -123,3 +124,5 @@ TEST_CASE("a link delivers in order whatever the order in which ready events run
   REQUIRE(got.size() == 50);
   CHECK(std::is_sorted(got.begin(), got.end()));
 }
+
+}  // namespace links_test

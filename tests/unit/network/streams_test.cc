@@ -1,6 +1,7 @@
-#include <catch2/catch.hpp>
-
+#include "tests/catch.h"
 #include "tests/unit/network/net.h"
+
+namespace streams_test {
 
 using namespace wt;
 using namespace wt::test;
@@ -450,3 +451,5 @@ TEST_CASE("handles may outlive the network, and the network its frames") {
   kept.close();
   CHECK(lines.empty());
 }
+
+}  // namespace streams_test

@@ -1,9 +1,8 @@
-#include <catch2/catch.hpp>
-
 #include "sim/formats/crc32c.h"
 #include "sim/kernel/status.h"
 #include "sim/objects/client.h"
 #include "sim/objects/store.h"
+#include "tests/catch.h"
 
 namespace wt::objects {
 namespace {

@@ -1,12 +1,14 @@
 // Who may do what, with tokens: the same role over HTTP, Pulsar's protocol and Kafka's.
-#include <catch2/catch.hpp>
 
 #include "sim/formats/token/token.h"
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/sasl.h"
 #include "sim/kafka/wire/messages/scram_credentials.h"
 #include "sim/kafka/wire/messages/topics.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
+
+namespace access_test {
 
 using namespace wt;
 using wt::test::AdminSim;
@@ -271,3 +273,5 @@ TEST_CASE("a role uses the subscriptions that are not kept for others, until its
   sim.say(client, list);
   CHECK(sim.hear<pulsar::CommandError>(client));
 }
+
+}  // namespace access_test

@@ -1,8 +1,8 @@
 // No way of deleting data brings an old value back for the clients of either protocol.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/wire/messages/topics.h"
 #include "sim/pulsar/compaction/survivors.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_admin/mixed_log.h"
 
 namespace wt::test {

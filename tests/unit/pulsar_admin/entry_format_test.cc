@@ -1,9 +1,11 @@
 // The topic property kafkaEntryFormat.
-#include <catch2/catch.hpp>
 
 #include "sim/broker/broker.h"
 #include "sim/kafka/wire/messages/topics.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
+
+namespace entry_format_test {
 
 using namespace wt;
 using namespace wt::pulsar;
@@ -115,3 +117,5 @@ TEST_CASE("a Pulsar producer in Kafka's format is a warning, or is refused") {
   }
   CHECK(warnings.count == (is_kafka ? 1 : 0));
 }
+
+}  // namespace entry_format_test

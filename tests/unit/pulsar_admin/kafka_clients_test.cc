@@ -1,7 +1,9 @@
 // Kafka's clients as Pulsar's administrators see them.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
+
+namespace kafka_clients_test {
 
 using namespace wt;
 using namespace wt::pulsar;
@@ -171,3 +173,5 @@ TEST_CASE("the engine Ursa knows no clients of a topic") {
   CHECK_FALSE(has(sim.stats(), kSubscription));
   CHECK_FALSE(has(sim.stats(), R"("producerName":)"));
 }
+
+}  // namespace kafka_clients_test

@@ -1,13 +1,13 @@
 // A topic with one partition that clients of both protocols write to and read from.
 #pragma once
 
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <string>
 #include <vector>
 
 #include "sim/formats/records/record_batch.h"
 #include "sim/pulsar/topics/topic.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
 
 namespace wt::test {

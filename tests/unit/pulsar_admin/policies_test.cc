@@ -1,8 +1,10 @@
 // What policies of topics and namespaces do.
-#include <catch2/catch.hpp>
 
 #include "sim/cluster/subscriptions.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
+
+namespace policies_test {
 
 using namespace wt;
 using namespace wt::pulsar;
@@ -317,3 +319,5 @@ TEST_CASE("what a real broker lets administrators change while it runs can be ch
   CHECK(sim.ask("POST " + settings + "clusterName/x").status == 412);
   CHECK(sim.ask("DELETE " + settings + "clusterName").status == 412);
 }
+
+}  // namespace policies_test

@@ -1,5 +1,4 @@
 // The broker settings that decide which requests and logins are accepted.
-#include <catch2/catch.hpp>
 #include <map>
 #include <string>
 #include <utility>
@@ -7,6 +6,7 @@
 
 #include "sim/formats/token/token.h"
 #include "sim/pulsar/wire/commands_auth.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
 
 namespace wt::pulsar {

@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -23,7 +22,10 @@
 #include "sim/pulsar/topics/topic.h"
 #include "sim/pulsar/wire/commands_auth.h"
 #include "sim/pulsar/wire/commands_transaction.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
+
+namespace settings_test {
 
 using namespace wt;
 using namespace wt::pulsar;
@@ -603,3 +605,5 @@ TEST_CASE("a rule reaches a Pulsar acknowledgement that asks for no receipt") {
   tank.run(kSecond_ns);
   CHECK(tank.cluster.status(1) == cluster::BrokerStatus::down);
 }
+
+}  // namespace settings_test

@@ -1,9 +1,9 @@
 // The admin API shows entries as they are stored. The values for Pulsar's entries are those of Pulsar 4.2.4.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/pulsar_admin/mixed_log.h"
 
-namespace wt::test {
+namespace wt::test::stored_entries_test {
 namespace {
 
 using Catch::Contains;
@@ -146,4 +146,4 @@ TEST_CASE("a producer's initial subscription obeys the policies on new subscript
 }
 
 }  // namespace
-}  // namespace wt::test
+}  // namespace wt::test::stored_entries_test

@@ -1,8 +1,10 @@
 // Connections, lookups, and what is refused.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/wire/messages/topics.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_handlers/pulsar_sim.h"
+
+namespace connect_test {
 
 using namespace wt;
 using namespace wt::pulsar;
@@ -167,3 +169,5 @@ TEST_CASE(
   CHECK(client.closed);
   CHECK(sim.finding().empty());
 }
+
+}  // namespace connect_test

@@ -1,8 +1,10 @@
 // What subscriptions hold back of a log, and what lets it go.
-#include <catch2/catch.hpp>
 
 #include "sim/kafka/wire/messages/topics.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_handlers/pulsar_sim.h"
+
+namespace holding_test {
 
 using namespace wt;
 using namespace wt::pulsar;
@@ -299,3 +301,5 @@ TEST_CASE("a batch that compaction has left in part leaves its gaps out for clie
     log.leave(consumer);
   }
 }
+
+}  // namespace holding_test

@@ -1,7 +1,9 @@
 // Non-persistent topics: messages go to whoever is there.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/pulsar_handlers/pulsar_sim.h"
+
+namespace in_memory_test {
 
 using namespace wt;
 using namespace wt::pulsar;
@@ -113,3 +115,5 @@ TEST_CASE("nobody reads the compacted form of a topic that is in memory only") {
   CHECK(refused->error == ServerError::not_allowed);
   CHECK(refused->message == "readCompacted only valid on persistent topics");
 }
+
+}  // namespace in_memory_test

@@ -1,6 +1,6 @@
 // Commands that something overtakes while they wait for the storage.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/pulsar_handlers/pulsar_sim.h"
 
 namespace wt::pulsar {

@@ -1,8 +1,10 @@
 // What a topic's next leader knows of the one before.
-#include <catch2/catch.hpp>
 
 #include "sim/cluster/subscriptions.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_handlers/pulsar_sim.h"
+
+namespace ownership_test {
 
 using namespace wt;
 using namespace wt::pulsar;
@@ -81,3 +83,5 @@ TEST_CASE("a topic opens although its former leader acknowledges until the end")
   }
   CHECK(sim.hear<CommandSuccess>(back, 10 * kSecond_ns));
 }
+
+}  // namespace ownership_test

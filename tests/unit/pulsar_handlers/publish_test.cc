@@ -1,7 +1,9 @@
 // Messages from producers to consumers, through crashes and between both protocols.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/pulsar_handlers/pulsar_sim.h"
+
+namespace publish_test {
 
 using namespace wt;
 using namespace wt::pulsar;
@@ -305,3 +307,5 @@ TEST_CASE("a topic that is deleted takes its subscriptions along") {
   REQUIRE(sim.subscribe(client, sim.subscription("orders", "s")));
   CHECK(sim.next_message(client) == "new");
 }
+
+}  // namespace publish_test

@@ -1,7 +1,9 @@
 // Who gets what: the types of subscriptions, redelivery, seeking.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/pulsar_handlers/pulsar_sim.h"
+
+namespace subscription_test {
 
 using namespace wt;
 using namespace wt::pulsar;
@@ -411,3 +413,5 @@ TEST_CASE("a reader that seeks goes on there, wherever it began") {
   REQUIRE(sim.subscribe(reader, command));
   CHECK(sim.drain(reader) == Texts{"m2", "m3"});
 }
+
+}  // namespace subscription_test

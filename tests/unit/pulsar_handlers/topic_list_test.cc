@@ -1,9 +1,11 @@
 // Lists of topics, patterns, and clients that are told of changes; a topic without a schema.
-#include <catch2/catch.hpp>
 
 #include "sim/pulsar/topics/topic_list.h"
 #include "sim/pulsar/wire/commands_schema.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_handlers/pulsar_sim.h"
+
+namespace topic_list_test {
 
 using namespace wt;
 using namespace wt::pulsar;
@@ -110,3 +112,5 @@ TEST_CASE("a topic has no schema at first, and a message without one gets an emp
   REQUIRE(answer->schema_version);
   CHECK(answer->schema_version->empty());
 }
+
+}  // namespace topic_list_test

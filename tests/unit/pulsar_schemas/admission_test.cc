@@ -1,12 +1,12 @@
 // Which schemas of producers and consumers a topic takes.
-#include <catch2/catch.hpp>
 
 #include "sim/pulsar/schemas/admission.h"
 #include "sim/pulsar/schemas/inspect.h"
 #include "sim/pulsar/schemas/key_value.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_schemas/schema_sim.h"
 
-namespace wt::test {
+namespace wt::test::admission_test {
 namespace {
 
 using Catch::Contains;
@@ -282,4 +282,4 @@ TEST_CASE("a topic takes a limited number of versions") {
 }
 
 }  // namespace
-}  // namespace wt::test
+}  // namespace wt::test::admission_test

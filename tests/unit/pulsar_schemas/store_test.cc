@@ -1,6 +1,6 @@
 // Schemas through crashes, races, lost responses and the deletion of their topic.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/pulsar_schemas/schema_sim.h"
 
 namespace wt::test {

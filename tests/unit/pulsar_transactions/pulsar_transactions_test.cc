@@ -1,10 +1,12 @@
 // Pulsar's transactions through crashes, beside Kafka's, and with bad input.
 #include <boost/json.hpp>
-#include <catch2/catch.hpp>
 
 #include "sim/formats/records/record_batch.h"
 #include "sim/formats/token/token.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_transactions/transaction_sim.h"
+
+namespace pulsar_transactions_pulsar_transactions_test {
 
 using namespace wt;
 using namespace wt::pulsar;
@@ -260,3 +262,5 @@ TEST_CASE("a slow Pulsar transaction is no stray, and the control API can abort 
   CHECK(sim.state_of(id) == "ABORTED");
   CHECK(sim.cluster.partition("t", 0)->lso == 2);
 }
+
+}  // namespace pulsar_transactions_pulsar_transactions_test

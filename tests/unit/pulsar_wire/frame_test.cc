@@ -1,12 +1,12 @@
 // Pulsar's frames, byte by byte.
-#include <catch2/catch.hpp>
 
+#include "sim/pulsar/wire/frame.h"
 #include "sim/formats/crc32c.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/wire/commands_connect.h"
 #include "sim/pulsar/wire/commands_lookup.h"
 #include "sim/pulsar/wire/commands_publish.h"
-#include "sim/pulsar/wire/frame.h"
+#include "tests/catch.h"
 
 namespace wt::pulsar {
 namespace {

@@ -1,10 +1,10 @@
 // The JSON forms, the errors and the limits of the three formats of the registry.
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
 #include "absl/strings/escaping.h"
 #include "sim/registry/formats.h"
+#include "tests/catch.h"
 
 namespace wt::registry {
 namespace {

@@ -1,8 +1,8 @@
 // When a request's schema is one that a subject has, and which checks a new one gets. The right values follow
 // from the source of Confluent Schema Registry 8.3.1.
-#include <catch2/catch.hpp>
 #include <string>
 
+#include "tests/catch.h"
 #include "tests/unit/registry/rest_driver.h"
 
 namespace wt::registry::test {

@@ -1,7 +1,7 @@
 // Every query parameter has its effect or gets a warning.
-#include <catch2/catch.hpp>
 #include <string>
 
+#include "tests/catch.h"
 #include "tests/unit/registry/rest_driver.h"
 
 namespace wt::registry::test {

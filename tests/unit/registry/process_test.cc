@@ -1,5 +1,4 @@
 // The registry as a process of a cluster: crashes, pauses, fault points and credentials.
-#include <catch2/catch.hpp>
 #include <optional>
 #include <string>
 #include <utility>
@@ -7,6 +6,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/formats/token/token.h"
 #include "sim/network/http_server.h"
+#include "tests/catch.h"
 #include "tests/unit/registry/rest_driver.h"
 
 namespace wt::registry::test {

@@ -1,10 +1,10 @@
 // The REST API. Statuses, codes, ids and guids are those of Confluent Schema Registry 8.3.1.
-#include <catch2/catch.hpp>
 #include <memory>
 #include <string>
 
 #include "sim/registry/limits.h"
 #include "sim/registry/parsing.h"
+#include "tests/catch.h"
 #include "tests/unit/registry/rest_driver.h"
 
 namespace wt::registry::test {

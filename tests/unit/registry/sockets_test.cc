@@ -5,12 +5,12 @@
 #include <unistd.h>
 
 #include <array>
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <memory>
 #include <string>
 
 #include "harness/session/session.h"
+#include "tests/catch.h"
 #include "tests/unit/registry/rest_driver.h"
 #include "wavetank/cluster.h"
 

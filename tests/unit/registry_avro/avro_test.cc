@@ -1,12 +1,12 @@
 // What the vectors do not show: messages, references, limits and rare corners of Avro's syntax.
 #include "sim/registry/avro/avro.h"
 
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
 #include "sim/registry/avro/parser.h"
 #include "sim/registry/avro/resolution.h"
+#include "tests/catch.h"
 
 namespace wt::registry {
 namespace {

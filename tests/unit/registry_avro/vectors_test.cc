@@ -1,7 +1,6 @@
 // Compares our verdicts with recorded ones of Apache Pulsar 4.2.4 and Confluent Schema Registry 8.3.1.
 //
 // vectors.jsonl has a sample of generated schemas. Set WT_AVRO_VECTORS to check another file of such rows.
-#include <catch2/catch.hpp>
 #include <cstdlib>
 #include <fstream>
 #include <optional>
@@ -11,6 +10,7 @@
 #include "sim/registry/avro/avro.h"
 #include "sim/registry/avro/parser.h"
 #include "sim/registry/avro/resolution.h"
+#include "tests/catch.h"
 
 namespace wt::registry {
 namespace {

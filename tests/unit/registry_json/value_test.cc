@@ -1,9 +1,10 @@
 // The JSON tree of the schema registry and its decimal numbers.
 #include "sim/registry/json/value.h"
 
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
+
+#include "tests/catch.h"
 
 namespace wt::registry {
 namespace {

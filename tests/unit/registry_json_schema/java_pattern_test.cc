@@ -1,7 +1,7 @@
 // The verdicts are those of java.util.regex.Pattern.compile in OpenJDK 17.
 #include "sim/registry/json_schema/java_pattern.h"
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 namespace wt::registry::json_schema {
 namespace {

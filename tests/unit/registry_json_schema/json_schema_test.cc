@@ -2,11 +2,11 @@
 #include "sim/registry/json_schema/json_schema.h"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
 #include "sim/registry/json_schema/limits.h"
+#include "tests/catch.h"
 
 namespace wt::registry {
 namespace {

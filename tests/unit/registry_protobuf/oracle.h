@@ -5,7 +5,6 @@
 #include <google/protobuf/descriptor.pb.h>
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -13,6 +12,7 @@
 
 #include "sim/formats/text/base64.h"
 #include "sim/registry/protobuf/protobuf.h"
+#include "tests/catch.h"
 
 namespace wt::registry::protobuf_test {
 

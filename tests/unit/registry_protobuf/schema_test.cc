@@ -2,13 +2,13 @@
 #include <google/protobuf/text_format.h>
 #include <google/protobuf/unknown_field_set.h>
 
-#include <catch2/catch.hpp>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "sim/registry/protobuf/descriptor_set.h"
 #include "sim/registry/protobuf/limits.h"
+#include "tests/catch.h"
 #include "tests/unit/registry_protobuf/oracle.h"
 
 namespace wt::registry::protobuf_test {

@@ -1,5 +1,4 @@
 // Every action at the points of Kafka's requests does to each API what the manual says.
-#include <catch2/catch.hpp>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -11,6 +10,7 @@
 #include "sim/formats/crc32c.h"
 #include "sim/kafka/wire/messages/share_fetch.h"
 #include "sim/kafka/wire/trace_text.h"
+#include "tests/catch.h"
 #include "tests/unit/rule_effects/rule_bench.h"
 
 namespace wt::rule_effects {

@@ -1,5 +1,4 @@
 // Every action at every fault point changes the course of a workload that passes the point.
-#include <catch2/catch.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -13,6 +12,7 @@
 #include "sim/kafka/wire/messages/sasl.h"
 #include "sim/kernel/hash.h"
 #include "sim/pulsar/wire/command_types.h"
+#include "tests/catch.h"
 #include "tests/unit/rule_effects/rule_bench.h"
 
 namespace wt::rule_effects {

@@ -3,10 +3,10 @@
 #include <rapidcheck.h>
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 
 #include "harness/skip/descendants.h"
 #include "sim/kernel/random.h"
+#include "tests/catch.h"
 
 namespace wt::harness::skip {
 namespace {

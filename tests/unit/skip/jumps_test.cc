@@ -3,7 +3,8 @@
 #include <rapidcheck.h>
 
 #include <algorithm>
-#include <catch2/catch.hpp>
+
+#include "tests/catch.h"
 
 namespace wt::harness::skip {
 namespace {

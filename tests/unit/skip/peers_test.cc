@@ -2,7 +2,7 @@
 
 #include <rapidcheck.h>
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 namespace wt::harness::skip {
 namespace {

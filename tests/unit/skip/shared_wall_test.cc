@@ -1,8 +1,8 @@
 // How a cluster follows a shared clock, and how it records the skipped time.
-#include <catch2/catch.hpp>
 
 #include "harness/core/wall_clock.h"
 #include "harness/simulation/skipped_time.h"
+#include "tests/catch.h"
 
 namespace wt::harness {
 namespace {

@@ -1,7 +1,7 @@
 // What is let go is freed: trimmed ranges, aborted attempts, replaced checkpoints, deleted streams.
-#include <catch2/catch.hpp>
 
 #include "sim/stream/sweeper.h"
+#include "tests/catch.h"
 #include "tests/unit/stream/world.h"
 
 namespace wt::stream {

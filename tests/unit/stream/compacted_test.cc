@@ -1,7 +1,7 @@
 // A compacted copy takes the place of what it was made from: reads, trims, takeovers, and what is freed.
-#include <catch2/catch.hpp>
 
 #include "sim/faults/points.h"
+#include "tests/catch.h"
 #include "tests/unit/stream/world.h"
 
 namespace wt::stream {

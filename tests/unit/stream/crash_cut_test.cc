@@ -1,9 +1,9 @@
 // Every crash cut of an append: the process dies at each point of the path, another broker opens the
 // stream, and the log holds the append exactly when its head had moved. The same with a process that
 // was only held up: what it does afterwards must not publish.
-#include <catch2/catch.hpp>
 
 #include "sim/stream/profiles.h"
+#include "tests/catch.h"
 #include "tests/unit/stream/world.h"
 
 namespace wt::stream {

@@ -1,8 +1,8 @@
 // Every call of an append is refused, slowed, loses its request or its answer: the append ends
 // committed once, or provably not at all, and what waits behind it goes on.
-#include <catch2/catch.hpp>
 
 #include "sim/stream/profiles.h"
+#include "tests/catch.h"
 #include "tests/unit/stream/world.h"
 
 namespace wt::stream {

@@ -1,7 +1,7 @@
 // Bindings, sessions, life cycle, trim, checkpoints.
-#include <catch2/catch.hpp>
 
 #include "sim/stream/records.h"
+#include "tests/catch.h"
 #include "tests/unit/stream/world.h"
 
 namespace wt::stream {

@@ -1,8 +1,8 @@
 // Reading: positions, boundary modes, limits, repair of the index, damage.
-#include <catch2/catch.hpp>
 
 #include "sim/formats/records/batch_header.h"
 #include "sim/stream/records.h"
+#include "tests/catch.h"
 #include "tests/unit/stream/world.h"
 
 namespace wt::stream {

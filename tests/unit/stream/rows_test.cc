@@ -1,6 +1,6 @@
 // The fast way of an append: it is taken, and nobody can tell.
-#include <catch2/catch.hpp>
 
+#include "tests/catch.h"
 #include "tests/unit/stream/world.h"
 
 namespace wt::stream {

@@ -1,11 +1,11 @@
 // The broker settings that decide what is delivered, to whom and how fast.
-#include <catch2/catch.hpp>
 #include <map>
 #include <string>
 #include <variant>
 #include <vector>
 
 #include "sim/cluster/option_table.h"
+#include "tests/catch.h"
 #include "tests/unit/subscriptions/shared_subscription_sim.h"
 
 namespace wt::pulsar {

@@ -1,7 +1,7 @@
 // A Shared subscription with one consumer, for tests that look at or corrupt the broker's own state of it.
 #pragma once
 
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 #include <string>
 

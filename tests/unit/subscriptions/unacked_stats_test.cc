@@ -1,14 +1,14 @@
 // The statistics show blocked consumers and delayed messages as a real broker does.
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 #include <string>
 
 #include "tests/unit/subscriptions/shared_subscription_sim.h"
 
-namespace wt::test {
+namespace wt::test::unacked_stats_test {
 namespace {
 
-using Catch::Matchers::Contains;
+using Catch::Contains;
 
 std::string topic_stats(SharedSubscriptionSim& sim) {
   return sim.ask(std::string("GET ") + SharedSubscriptionSim::kPath + "/stats").body;
@@ -33,4 +33,4 @@ TEST_CASE("the backlog without delayed messages leaves them out") {
 }
 
 }  // namespace
-}  // namespace wt::test
+}  // namespace wt::test::unacked_stats_test

@@ -1,6 +1,6 @@
 // How a Shared subscription counts unacknowledged and delayed messages. The figures are those of a real
 // broker.
-#include <catch2/catch.hpp>
+#include "tests/catch.h"
 
 #include <string>
 #include <vector>

@@ -1,9 +1,11 @@
 // What the timeline says about Pulsar's clients.
-#include <catch2/catch.hpp>
 #include <string>
 
 #include "harness/timeline/timeline.h"
+#include "tests/catch.h"
 #include "tests/unit/pulsar_admin/admin_sim.h"
+
+namespace pulsar_events_test {
 
 using namespace wt;
 using Catch::Contains;
@@ -50,3 +52,5 @@ TEST_CASE("the timeline lists Pulsar's commands with their outcomes, deliveries 
   CHECK(Contains("FLOW").match(lines) == options.in_full);
   CHECK(Contains("Exclusive consumer is already connected").match(details) == options.in_full);
 }
+
+}  // namespace pulsar_events_test

@@ -1,9 +1,9 @@
 // Reports of recordings are whole, say what they leave out, and cost no more than the run is long.
-#include <catch2/catch.hpp>
 
 #include "harness/report/partition_samples.h"
 #include "harness/report/run_report.h"
 #include "harness/simulation/replay_session.h"
+#include "tests/catch.h"
 
 namespace wt::harness {
 namespace {

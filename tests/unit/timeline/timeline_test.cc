@@ -1,11 +1,10 @@
 // What the timeline says about commands, rules, groups and schemas, and how it shows users' text.
 #include "harness/timeline/timeline.h"
 
-#include <catch2/catch.hpp>
-
 #include "harness/scenario/play.h"
 #include "harness/timeline/command_phrases.h"
 #include "harness/timeline/text.h"
+#include "tests/catch.h"
 
 namespace wt::harness {
 namespace {

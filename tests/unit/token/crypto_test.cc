@@ -1,9 +1,8 @@
 // What any implementation of crypto.h must compute. The values come from Python's hashlib and `openssl dgst`.
 #include "sim/formats/crypto/crypto.h"
 
-#include <catch2/catch.hpp>
-
 #include "absl/strings/escaping.h"
+#include "tests/catch.h"
 
 namespace wt::crypto {
 namespace {

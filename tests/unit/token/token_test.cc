@@ -1,8 +1,10 @@
 // Tokens, one of them made by somebody else.
-#include <catch2/catch.hpp>
 
-#include "sim/formats/text/base64.h"
 #include "sim/formats/token/token.h"
+#include "sim/formats/text/base64.h"
+#include "tests/catch.h"
+
+namespace token_test {
 
 using namespace wt;
 
@@ -32,3 +34,5 @@ TEST_CASE("what the token says about its signature cannot weaken the key") {
   CHECK_FALSE(
       role_of_token(part(R"({"alg":"none"})") + "." + part(R"({"sub":"root"})") + ".", "secret", 0).ok());
 }
+
+}  // namespace token_test

@@ -8,10 +8,10 @@
 namespace wt::kafka {
 namespace {
 
-constexpr std::int16_t kMemberIdRequiredSince = 4;
+constexpr std::int16_t kJoinNeedsMemberIdSince = 4;
 constexpr const char* kProtocolType = "consumer";
 
-Refused refused(ErrorCode code) {
+Refused refused_with(ErrorCode code) {
   return Refused{code, {}};
 }
 
@@ -76,14 +76,14 @@ bool ConsumerGroup::supports_protocols(const JoinGroupRequest& request) const {
 MaybeRefused ConsumerGroup::join_member(const Caller& caller, const JoinGroupRequest& request,
                                         JoinGroupResponse& response, Outcome& outcome) {
   if (host_.settings(id_).consumer_migration == MigrationPolicy::disabled) {
-    return refused(ErrorCode::kInconsistentGroupProtocol);
+    return refused_with(ErrorCode::kInconsistentGroupProtocol);
   }
   const bool is_unknown = request.member_id.empty();
   const std::string member_id = is_unknown ? host_.new_uuid() : request.member_id;
   const auto& instance_id = request.group_instance_id;
   if (auto full = check_size(member_id, instance_id)) return full;
-  if (!supports_protocols(request)) return refused(ErrorCode::kInconsistentGroupProtocol);
-  if (is_unknown && !instance_id && caller.api_version >= kMemberIdRequiredSince) {
+  if (!supports_protocols(request)) return refused_with(ErrorCode::kInconsistentGroupProtocol);
+  if (is_unknown && !instance_id && caller.api_version >= kJoinNeedsMemberIdSince) {
     response.error_code = ErrorCode::kMemberIdRequired;
     response.member_id = member_id;
     return std::nullopt;
@@ -93,7 +93,7 @@ MaybeRefused ConsumerGroup::join_member(const Caller& caller, const JoinGroupReq
   ConsumerMember before;
   if (auto unknown = find_member(sender, before, outcome.records)) return unknown;
   const auto subscription = parse_subscription(request.protocols.front().metadata);
-  if (!subscription) return refused(ErrorCode::kInconsistentGroupProtocol);
+  if (!subscription) return refused_with(ErrorCode::kInconsistentGroupProtocol);
   const OwnedTopics owned = to_owned(subscription->owned_partitions, host_.image());
 
   Update update{before, changed_by(before, caller, request, *subscription), outcome.records};
@@ -138,10 +138,10 @@ MaybeRefused ConsumerGroup::find_classic(const std::string& member_id,
   found = known == members_.end() ? nullptr : &known->second;
   if (instance_id) {
     found = static_member(*instance_id);
-    if (found != nullptr && found->member_id != member_id) return refused(ErrorCode::kFencedInstanceId);
+    if (found != nullptr && found->member_id != member_id) return refused_with(ErrorCode::kFencedInstanceId);
   }
-  if (found == nullptr || !found->uses_classic_protocol()) return refused(ErrorCode::kUnknownMemberId);
-  if (found->epoch != generation) return refused(ErrorCode::kIllegalGeneration);
+  if (found == nullptr || !found->uses_classic_protocol()) return refused_with(ErrorCode::kUnknownMemberId);
+  if (found->epoch != generation) return refused_with(ErrorCode::kIllegalGeneration);
   return std::nullopt;
 }
 

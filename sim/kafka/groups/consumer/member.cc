@@ -7,7 +7,7 @@ namespace {
 
 using CurrentTopic = ConsumerGroupCurrentMemberAssignmentValue::TopicPartitions;
 
-std::vector<CurrentTopic> to_record(const EpochPartitions& partitions) {
+std::vector<CurrentTopic> to_current_topics(const EpochPartitions& partitions) {
   std::vector<CurrentTopic> topics;
   for (const auto& [topic_id, epochs] : partitions) {
     CurrentTopic& topic = topics.emplace_back();
@@ -22,7 +22,7 @@ std::vector<CurrentTopic> to_record(const EpochPartitions& partitions) {
 }
 
 // Records of brokers before 4.3 hold no assignment epochs: the member's epoch counts then.
-EpochPartitions from_record(const std::vector<CurrentTopic>& topics, std::int32_t member_epoch) {
+EpochPartitions from_current_topics(const std::vector<CurrentTopic>& topics, std::int32_t member_epoch) {
   EpochPartitions partitions;
   for (const CurrentTopic& topic : topics) {
     auto& epochs = partitions[topic.topic_id];
@@ -80,8 +80,8 @@ void ConsumerMember::update(const ConsumerGroupCurrentMemberAssignmentValue& val
   epoch = value.member_epoch;
   previous_epoch = value.previous_member_epoch;
   state = state_of(value.state);
-  assigned = from_record(value.assigned_partitions, value.member_epoch);
-  pending_revocation = from_record(value.partitions_pending_revocation, value.member_epoch);
+  assigned = from_current_topics(value.assigned_partitions, value.member_epoch);
+  pending_revocation = from_current_topics(value.partitions_pending_revocation, value.member_epoch);
 }
 
 GroupRecord member_record(const std::string& group, const ConsumerMember& member) {
@@ -109,8 +109,8 @@ GroupRecord current_assignment_record(const std::string& group, const ConsumerMe
   value.member_epoch = member.epoch;
   value.previous_member_epoch = member.previous_epoch;
   value.state = static_cast<std::int8_t>(member.state);
-  value.assigned_partitions = to_record(member.assigned);
-  value.partitions_pending_revocation = to_record(member.pending_revocation);
+  value.assigned_partitions = to_current_topics(member.assigned);
+  value.partitions_pending_revocation = to_current_topics(member.pending_revocation);
   return group_record(std::move(key), std::move(value));
 }
 

@@ -8,13 +8,13 @@ namespace wt::kafka {
 namespace {
 
 using controller::Error;
-using Request = StreamsGroupHeartbeatRequest;
+using StreamsRequest = StreamsGroupHeartbeatRequest;
 
 Error invalid(std::string message) {
   return Error(ErrorCode::kInvalidRequest, std::move(message));
 }
 
-Error check_features(const Request& request, int release) {
+Error check_features(const StreamsRequest& request, int release) {
   if (release < kReleaseWithStaticStreamsMembers) {
     if (request.instance_id) return invalid("Static membership is not yet supported.");
     if (request.task_offsets) return invalid("TaskOffsets are not supported yet.");
@@ -30,7 +30,7 @@ Error check_features(const Request& request, int release) {
   return {};
 }
 
-Error check_join(const Request& request) {
+Error check_first_heartbeat(const StreamsRequest& request) {
   if (request.rebalance_timeout_ms == -1)
     return invalid("RebalanceTimeoutMs must be provided in first request.");
   for (const auto& [tasks, name] :
@@ -54,7 +54,7 @@ Error check_join(const Request& request) {
 
 }  // namespace
 
-Error check_streams_heartbeat(const Request& request, int release) {
+Error check_streams_heartbeat(const StreamsRequest& request, int release) {
   if (Error error = check_features(request, release); !error.ok()) return error;
   const auto is_blank = [](std::string_view text) {
     return std::ranges::all_of(text, [](char c) { return static_cast<unsigned char>(c) <= ' '; });
@@ -63,7 +63,7 @@ Error check_streams_heartbeat(const Request& request, int release) {
   if (is_blank(request.group_id)) return invalid("GroupId can't be empty.");
   if (request.instance_id && is_blank(*request.instance_id)) return invalid("InstanceId can't be empty.");
   if (request.rack_id && is_blank(*request.rack_id)) return invalid("RackId can't be empty.");
-  if (request.member_epoch == kJoinEpoch) return check_join(request);
+  if (request.member_epoch == kJoinEpoch) return check_first_heartbeat(request);
   if (request.member_epoch == kStaticLeaveEpoch && !request.instance_id)
     return invalid("InstanceId can't be null.");
   if (request.member_epoch < kStaticLeaveEpoch) {

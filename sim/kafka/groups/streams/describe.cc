@@ -7,32 +7,33 @@
 namespace wt::kafka {
 namespace {
 
-using Described = StreamsGroupDescribeParts;
+using DescribedStreams = StreamsGroupDescribeParts;
 
-std::vector<Described::KeyValue> describe_pairs(
+std::vector<DescribedStreams::KeyValue> describe_pairs(
     const std::vector<StreamsGroupHeartbeatParts::KeyValue>& pairs) {
-  std::vector<Described::KeyValue> described;
+  std::vector<DescribedStreams::KeyValue> described;
   described.reserve(pairs.size());
   for (const auto& pair : pairs) described.push_back({pair.key, pair.value});
   return described;
 }
 
 // The partition counts that the coordinator has worked out are shown once the topics exist.
-std::vector<Described::TopicInfo> describe_topics(const std::vector<StreamsInternalTopic>& topics,
-                                                  const ConfiguredTopology* ready) {
-  std::vector<Described::TopicInfo> described;
+std::vector<DescribedStreams::TopicInfo> describe_topics(const std::vector<StreamsInternalTopic>& topics,
+                                                         const ConfiguredTopology* ready) {
+  std::vector<DescribedStreams::TopicInfo> described;
   described.reserve(topics.size());
   for (const StreamsInternalTopic& topic : topics) {
     const bool is_decided = ready != nullptr && topic.partitions == 0;
     described.push_back({topic.name, is_decided ? ready->partitions.at(topic.name) : topic.partitions,
                          topic.replication_factor, describe_pairs(topic.topic_configs)});
   }
-  std::ranges::stable_sort(described, {}, &Described::TopicInfo::name);
+  std::ranges::stable_sort(described, {}, &DescribedStreams::TopicInfo::name);
   return described;
 }
 
-Described::Topology describe_topology(const StreamsTopology& topology, const ConfiguredTopology* ready) {
-  std::vector<Described::Subtopology> subtopologies;
+DescribedStreams::Topology describe_topology(const StreamsTopology& topology,
+                                             const ConfiguredTopology* ready) {
+  std::vector<DescribedStreams::Subtopology> subtopologies;
   for (const StreamsSubtopology& subtopology : topology.subtopologies) {
     subtopologies.push_back({subtopology.subtopology_id, subtopology.source_topics,
                              subtopology.repartition_sink_topics,
@@ -44,8 +45,10 @@ Described::Topology describe_topology(const StreamsTopology& topology, const Con
   return {topology.epoch, std::move(subtopologies)};
 }
 
-Described::Assignment describe_tasks(const StreamsTasks& tasks) {
-  return {list_tasks<Described::TaskIds>(tasks.active), list_tasks<Described::TaskIds>(tasks.standby), {}};
+DescribedStreams::Assignment describe_tasks(const StreamsTasks& tasks) {
+  return {list_tasks<DescribedStreams::TaskIds>(tasks.active),
+          list_tasks<DescribedStreams::TaskIds>(tasks.standby),
+          {}};
 }
 
 std::vector<std::string> names_of(const StreamsTaskSet& tasks) {
@@ -71,7 +74,7 @@ std::string_view StreamsGroup::state_name() const {
 std::vector<StreamsGroupHeartbeatResponse::TopicPartition> StreamsGroup::partitions_of(
     const StreamsTopology& topology, const StreamsTaskSet& tasks) const {
   std::vector<StreamsGroupHeartbeatResponse::TopicPartition> topics;
-  for (const auto& ids : list_tasks<Described::TaskIds>(tasks)) {
+  for (const auto& ids : list_tasks<DescribedStreams::TaskIds>(tasks)) {
     const auto subtopology =
         std::ranges::find(topology.subtopologies, ids.subtopology_id, &StreamsSubtopology::subtopology_id);
     if (subtopology == topology.subtopologies.end()) continue;
@@ -126,7 +129,7 @@ StreamsGroupDescribeResponse::DescribedGroup StreamsGroup::describe() const {
     described.process_id = metadata.process_id;
     if (metadata.user_endpoint)
       described.user_endpoint =
-          Described::Endpoint{metadata.user_endpoint->host, metadata.user_endpoint->port};
+          DescribedStreams::Endpoint{metadata.user_endpoint->host, metadata.user_endpoint->port};
     described.client_tags = describe_pairs(metadata.client_tags);
     described.assignment = describe_tasks(member.current.assigned);
     described.target_assignment = describe_tasks(target_of(member_id));

@@ -10,14 +10,14 @@ namespace wt::kafka {
 namespace {
 
 using controller::Error;
-using Request = StreamsGroupHeartbeatRequest;
-using Response = StreamsGroupHeartbeatResponse;
+using StreamsRequest = StreamsGroupHeartbeatRequest;
+using StreamsResponse = StreamsGroupHeartbeatResponse;
 
 constexpr std::int32_t kTaskOffsetInterval_ms = 60'000;
 constexpr std::int64_t kAcceptableRecoveryLag = 10'000;
 constexpr std::size_t kFailuresInStatus = 3;
 
-StreamsHeartbeatResult refused(const Error& error) {
+StreamsHeartbeatResult refused_heartbeat(const Error& error) {
   StreamsHeartbeatResult result;
   result.response.error_code = error.code;
   if (!error.message.empty()) result.response.error_message = error.message;
@@ -25,16 +25,16 @@ StreamsHeartbeatResult refused(const Error& error) {
 }
 
 // The order of subtopologies means nothing, so they are kept sorted.
-StreamsTopology sorted_topology(const Request::Topology& sent) {
+StreamsTopology sorted_topology(const StreamsRequest::Topology& sent) {
   StreamsTopology topology{sent.epoch, sent.subtopologies};
   std::ranges::stable_sort(topology.subtopologies, {}, &StreamsSubtopology::subtopology_id);
   return topology;
 }
 
 std::vector<StreamsGroupDescribeParts::TaskOffset> sorted_offsets(
-    const std::vector<Request::TaskOffset>& sent) {
+    const std::vector<StreamsRequest::TaskOffset>& sent) {
   std::map<StreamsTask, std::int64_t> by_task;
-  for (const Request::TaskOffset& entry : sent)
+  for (const StreamsRequest::TaskOffset& entry : sent)
     by_task[{entry.subtopology_id, entry.partition}] = entry.offset;
   std::vector<StreamsGroupDescribeParts::TaskOffset> offsets;
   offsets.reserve(by_task.size());
@@ -49,14 +49,14 @@ bool same_endpoint(const StreamsGroupMemberMetadataValue& a, const StreamsGroupM
 
 bool same_for_assignor(const StreamsGroupMemberMetadataValue& a, const StreamsGroupMemberMetadataValue& b) {
   return a.topology_epoch == b.topology_epoch && a.rack_id == b.rack_id && a.process_id == b.process_id &&
-         std::ranges::equal(a.client_tags, b.client_tags, same_fields<Request::KeyValue>);
+         std::ranges::equal(a.client_tags, b.client_tags, same_fields<StreamsRequest::KeyValue>);
 }
 
 }  // namespace
 
 class StreamsGroup::Heartbeat {
  public:
-  Heartbeat(StreamsGroup& group, const Caller& caller, const Request& request)
+  Heartbeat(StreamsGroup& group, const Caller& caller, const StreamsRequest& request)
       : group_(group), caller_(caller), request_(request), settings_(group.host_.settings(group.id_)) {
     if (request.active_tasks)
       owned_ = StreamsTasks{read_tasks(*request.active_tasks), read_tasks(*request.standby_tasks)};
@@ -179,8 +179,8 @@ class StreamsGroup::Heartbeat {
     if (request_.user_endpoint || joins()) metadata.user_endpoint = request_.user_endpoint;
     if (request_.client_tags) {
       metadata.client_tags = *request_.client_tags;
-      std::ranges::stable_sort(metadata.client_tags, {}, &Request::KeyValue::key);
-      if (std::ranges::adjacent_find(metadata.client_tags, {}, &Request::KeyValue::key) !=
+      std::ranges::stable_sort(metadata.client_tags, {}, &StreamsRequest::KeyValue::key);
+      if (std::ranges::adjacent_find(metadata.client_tags, {}, &StreamsRequest::KeyValue::key) !=
           metadata.client_tags.end())
         return Error(ErrorCode::kUnknownServerError);
     }
@@ -222,7 +222,7 @@ class StreamsGroup::Heartbeat {
   Error check_owned_tasks() {
     if (!owned_ || !configured().ready()) return {};
     for (const auto* list : {&request_.active_tasks, &request_.standby_tasks, &request_.warmup_tasks}) {
-      for (const Request::TaskIds& ids : **list) {
+      for (const StreamsRequest::TaskIds& ids : **list) {
         const auto tasks = configured().tasks.find(ids.subtopology_id);
         if (tasks == configured().tasks.end())
           return Error(ErrorCode::kInvalidRequest,
@@ -250,8 +250,8 @@ class StreamsGroup::Heartbeat {
     StreamsGroupMetadataValue next = group_.metadata_;
     next.metadata_hash = configured().metadata_hash;
     next.validated_topology_epoch = configured().ready() ? topology().epoch : -1;
-    next.last_assignment_configs = std::vector<Request::KeyValue>{
-        Request::KeyValue{"num.standby.replicas", std::to_string(settings_.streams_standby_replicas)}};
+    next.last_assignment_configs = std::vector<StreamsRequest::KeyValue>{
+        StreamsRequest::KeyValue{"num.standby.replicas", std::to_string(settings_.streams_standby_replicas)}};
     group_epoch_ = next.epoch;
     if (!rebalance_ && same_fields(next, group_.metadata_)) return;
     group_epoch_ = next.epoch = next_epoch(next.epoch);
@@ -301,7 +301,7 @@ class StreamsGroup::Heartbeat {
   }
 
   void respond() {
-    Response& response = result.response;
+    StreamsResponse& response = result.response;
     response.member_epoch = after_.current.epoch;
     response.heartbeat_interval_ms = settings_.streams_heartbeat_interval_ms;
     if (group_.release_ >= kReleaseWithStaticStreamsMembers) {
@@ -310,8 +310,8 @@ class StreamsGroup::Heartbeat {
     }
     const bool reassigned = after_.current.assigned != before_.current.assigned;
     if (joins() || reassigned) {
-      response.active_tasks = list_tasks<Response::TaskIds>(after_.current.assigned.active);
-      response.standby_tasks = list_tasks<Response::TaskIds>(after_.current.assigned.standby);
+      response.active_tasks = list_tasks<StreamsResponse::TaskIds>(after_.current.assigned.active);
+      response.standby_tasks = list_tasks<StreamsResponse::TaskIds>(after_.current.assigned.standby);
       response.warmup_tasks.emplace();
     }
     if (!same_endpoint(after_.metadata, before_.metadata) || (reassigned && after_.metadata.user_endpoint))
@@ -333,7 +333,7 @@ class StreamsGroup::Heartbeat {
     auto& endpoints = result.response.partitions_by_user_endpoint.emplace();
     const auto add = [&](const StreamsMember& member) {
       if (!member.metadata.user_endpoint) return;
-      Response::EndpointToPartitions& entry = endpoints.emplace_back();
+      StreamsResponse::EndpointToPartitions& entry = endpoints.emplace_back();
       entry.user_endpoint = {member.metadata.user_endpoint->host, member.metadata.user_endpoint->port};
       entry.active_partitions = group_.partitions_of(topology(), member.current.assigned.active);
       entry.standby_partitions = group_.partitions_of(topology(), member.current.assigned.standby);
@@ -364,7 +364,7 @@ class StreamsGroup::Heartbeat {
 
   StreamsGroup& group_;
   const Caller& caller_;
-  const Request& request_;
+  const StreamsRequest& request_;
   const GroupSettings settings_;
   std::optional<StreamsTasks> owned_;
   std::string previous_id_;  // It differs from the request's id for the successor of a static member.
@@ -377,27 +377,27 @@ class StreamsGroup::Heartbeat {
   std::int32_t group_epoch_ = 0;
 };
 
-StreamsHeartbeatResult StreamsGroup::heartbeat(const Caller& caller, const Request& request, int release,
-                                               std::vector<GroupRecord>& records) {
+StreamsHeartbeatResult StreamsGroup::heartbeat(const Caller& caller, const StreamsRequest& request,
+                                               int release, std::vector<GroupRecord>& records) {
   release_ = release;
   Heartbeat beat(*this, caller, request);
-  if (const Error error = beat.run(); !error.ok()) return refused(error);
+  if (const Error error = beat.run(); !error.ok()) return refused_heartbeat(error);
   for (GroupRecord& record : beat.records) records.push_back(std::move(record));
   return std::move(beat.result);
 }
 
 StreamsHeartbeatResult streams_group_heartbeat(GroupHost& host, Group* group, const Caller& caller,
-                                               const Request& request, int release, Outcome& outcome) {
+                                               const StreamsRequest& request, int release, Outcome& outcome) {
   if (auto* known = dynamic_cast<StreamsGroup*>(group))
     return known->heartbeat(caller, request, release, outcome.records);
   const std::string& id = request.group_id;
   const bool joins = request.member_epoch == kJoinEpoch;
   if (group == nullptr && !joins) {
     const std::string missing = request.member_epoch < 0 ? "Group " : "Streams group ";
-    return refused(Error(ErrorCode::kGroupIdNotFound, missing + id + " not found."));
+    return refused_heartbeat(Error(ErrorCode::kGroupIdNotFound, missing + id + " not found."));
   }
   if (group != nullptr && (!joins || group->kind() != GroupKind::classic || !group->is_empty()))
-    return refused(Error(ErrorCode::kGroupIdNotFound, "Group " + id + " is not a streams group."));
+    return refused_heartbeat(Error(ErrorCode::kGroupIdNotFound, "Group " + id + " is not a streams group."));
   // The group comes into being when its records are replayed, after the tombstone of an empty classic one.
   if (group != nullptr) group->delete_records(outcome.records);
   StreamsHeartbeatResult result = StreamsGroup(id, host).heartbeat(caller, request, release, outcome.records);

@@ -1,0 +1,127 @@
+# The commands of ./dev that make packages and releases. ./dev reads this file, and defines what it uses.
+# shellcheck shell=bash disable=SC2154
+
+# cross_configure: prepares $build_root/aarch64, with Debian's arm64 libraries in the folder $sysroot.
+cross_configure() {
+  setup_group aarch64
+  step "libraries for aarch64 in $sysroot"
+  # shellcheck disable=SC2086  # The list is split on purpose.
+  python3 -B packages/making/sysroot.py "$sysroot" arm64 $packages_libraries librdkafka-dev || die "could not get Debian's arm64 libraries"
+  configure aarch64 "-DCMAKE_SYSROOT=$sysroot"
+}
+
+# build_module: builds $build_root/wasm/bin/wavetank.wasm.
+build_module() {
+  local folder="$build_root/wasm" version=4.0.9 tools sources
+  tools=$(realpath -m "$build_root/emscripten-$version") sources=$(realpath -m "$build_root/wasm-sources")
+  setup_group wasm
+  # Emscripten's folder has an OpenSSL too, which cmake would find through PATH and put into the native program.
+  local PATH="$PATH:$tools/bin"
+  if ! command -v emcc >/dev/null; then
+    conda_install "$tools" "emscripten=$version"
+  fi
+  python3 -B cmake/wasm/sources.py "$sources" || die "could not get the sources of the module's libraries"
+  step "configuring $folder"
+  mkdir -p "$folder"
+  emcmake cmake -G Ninja -B "$folder" "-DWT_WASM_SOURCES=$sources" -DWT_PROGRAM=OFF -DWT_TESTS=OFF \
+    >"$folder/configure.log" 2>&1 || { cat "$folder/configure.log" >&2; die "cmake failed for the module; its output is above"; }
+  compile "$folder" wavetank
+}
+
+# packaging_tools CHECK KINDS: prints the Debian packages that making these packages needs, and trying them with CHECK.
+packaging_tools() {
+  if [[ "$2" == *node* ]]; then packages_of node:nodejs npm:npm; fi
+  if [[ "$2" == *java* ]]; then packages_of javac:default-jdk-headless mvn:maven; fi
+  if [ -n "$1" ]; then echo "$packages_test make"; fi
+}
+
+cmd_package() {
+  local preset=release arch check="" kinds=() options=() targets=(wavetank_portable) folder scratch sysroot
+  local reference="${WT_REFERENCE:-}"
+  arch=$(uname -m)
+  while [ $# -gt 0 ]; do
+    case "$1" in
+      --quick) preset=dev ;;
+      --check) check=1 ;;
+      --arch) shift; arch="${1:?--arch needs an architecture, such as aarch64}" ;;
+      program | wasm | library | python | node | java | go | deb | container) kinds+=("$1") ;;
+      *) die "there is no package '$1'; packages are program, wasm, library, python, node, java, go, deb and container" ;;
+    esac
+    shift
+  done
+  packages_packaging+=" $(packaging_tools "$check" "${kinds[*]:-node java}")"
+  setup_group package
+  scratch=$(realpath -m "$build_root/packages")
+  if [[ " ${kinds[*]} " == *" wasm "* ]]; then
+    build_module
+    options+=(--module "$build_root/wasm/bin/wavetank.wasm")
+    if [ ${#kinds[@]} = 1 ] && [ -z "$check" ]; then
+      python3 -B packages/make.py --scratch "$scratch/trials" "${options[@]}" wasm
+      return
+    fi
+  fi
+  if [ "$arch" = "$(uname -m)" ]; then
+    configure_program "$preset"
+  else
+    [ "$arch" = aarch64 ] || die "this machine makes packages for $(uname -m) and aarch64, not for '$arch'"
+    [ "$preset" = release ] || die "there is no build of every day for aarch64; leave --quick out"
+    preset=aarch64 sysroot=$(realpath -m "$build_root/aarch64-sysroot") scratch="$scratch-aarch64"
+    cross_configure
+    options+=(--arch aarch64 --sysroot "$sysroot")
+    if [ -n "$check" ] && [ -z "$reference" ]; then
+      configure_program dev
+      compile "$build_root/dev" wavetank
+      reference="$build_root/dev/bin/wavetank"
+    fi
+  fi
+  folder="$build_root/$preset"
+  if [ ${#kinds[@]} = 0 ] || [[ " ${kinds[*]} " =~ \ (deb|library)\  ]]; then targets+=(wavetank_portable_libraries); fi
+  # The folder may have been configured before librdkafka's header was installed.
+  has_target "$folder" wavetank_portable_rdkafka || cmake "$folder" >/dev/null
+  compile "$folder" "${targets[@]}"
+  if [ ${#targets[@]} = 2 ]; then
+    rm -rf "$scratch/library"
+    cmake --install "$folder" --component wavetank_portable --strip --prefix "$scratch/library" >/dev/null ||
+      die "could not install the library"
+    options+=(--library "$scratch/library")
+  fi
+  step "packages"
+  python3 -B packages/make.py --program "$folder/bin/wavetank_portable" --scratch "$scratch/trials" \
+    ${check:+--check} ${reference:+--reference "$reference"} "${options[@]}" "${kinds[@]}"
+}
+
+# The packages are linked from the objects that the suite has just tested, and must give the same trace hashes.
+cmd_release() {
+  if [ $# != 0 ]; then
+    [[ $# = 2 && "$1" = --assets ]] || die "release knows only --assets TAG, not '$*'"
+    grep -qF "project(wavetank VERSION ${2#v} " CMakeLists.txt || die "the tag $2 does not name the version in CMakeLists.txt"
+  fi
+  setup_group all
+  # Only configuring puts the commit into the version.
+  rm -f "$build_root/release/.configured"
+  cmd_test release --all
+  WT_REFERENCE="$build_root/release/bin/wavetank" cmd_package --check program wasm library python node java go deb container
+  [ $# != 0 ] || return 0
+  WT_REFERENCE="$build_root/release/bin/wavetank" CI=false cmd_package --check --arch aarch64  # Some trials need an Arm machine.
+  cmd_docs --check
+  ./dev conda
+  python3 -B packages/assets.py "${2#v}" dist "$build_root/site"
+}
+
+cmd_conda() {
+  local tools output
+  [ $# = 0 ] || die "conda takes no arguments"
+  tools=$(realpath -m "$build_root/rattler-build")
+  conda_install "$tools" rattler-build
+  output=$(mktemp -d)  # Inside the checkout, the work folder would be a part of its own source.
+  WT_JOBS="$jobs" "$tools/bin/rattler-build" build --recipe packages/conda -c conda-forge --output-dir "$output" ||
+    die "rattler-build failed; its work is in $output"
+  mkdir -p dist/conda
+  find "$output" -maxdepth 2 -name '*.conda' -exec mv -vt dist/conda {} +
+  rm -rf "$output"
+}
+
+cmd_smoke() {
+  [[ $# = 1 && -f "$1/main.js" ]] || die "smoke needs the folder of the module, such as dist/wavetank-VERSION-wasm"
+  WT_WASM="$1" node --test tests/wasm/smoke.test.mjs
+}
