@@ -47,6 +47,10 @@ def follow_the_tour(page):
     expect(page, hw=3, lso=2)
     press(page, "#fence", "PRODUCER_FENCED")
     expect(page, hw=4, lso=4)
+    kinds = "[...document.querySelectorAll('#log li')].map(cell => cell.className).join()"
+    page.eventually(f"{kinds} === 'committed,marker,aborted,marker'", 120)
+    lines = page.run(f"{LIVE}.querySelector('#lines').textContent")
+    assert "crash" in lines and "transactional_id" in lines and "checkout" not in lines, lines
     press(page, "#restart", "All brokers are running")
     response = page.run("wavetankHost.request('GET', '/v1/brokers')")
     brokers = json.loads(response["text"])["brokers"]

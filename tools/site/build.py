@@ -117,7 +117,9 @@ def main() -> int:
     except subprocess.CalledProcessError as failure:
         sys.exit(f"docs: {pathlib.Path(failure.cmd[0]).name} failed; its output is above")
     if PLAYGROUND.exists():
-        shutil.copy(PLAYGROUND, build / "site")
+        # The link to the manual leads somewhere only inside the site.
+        page = PLAYGROUND.read_bytes().replace(b'href="index.html" hidden', b'href="index.html"')
+        (build / "site" / PLAYGROUND.name).write_bytes(page)
     print(f"open {build / 'site/index.html'}")
     return 0
 

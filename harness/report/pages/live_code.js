@@ -26,6 +26,18 @@ function showCode() {
   for (const tab of byId('languages').children) tab.ariaPressed = String(tab.getAttribute('value') === testLanguage);
 }
 
+/** @param {Step} step */
+function addTestStep(step) {
+  testSteps = [...testSteps.slice(1 - mostSteps), step];
+  showCode();
+}
+
+// The playground has buttons of its own around this page.
+if (host) Object.assign(host, {async addTestStep(/** @type {Step} */ step) {
+  if (!definitions) await readDefinitions();
+  addTestStep(step);
+}});
+
 /**
  * Runs a command for a click, and returns its response, or nothing if it was rejected.
  * @param {string} command
@@ -35,8 +47,7 @@ function showCode() {
 async function act(command, fields = {}, more = {}) {
   /** @type {Step} */
   const step = {command, fields, ...more, pending: true};
-  testSteps = [...testSteps.slice(1 - mostSteps), step];
-  showCode();
+  addTestStep(step);
   let response;
   try {
     response = await runCommand(command, fields);

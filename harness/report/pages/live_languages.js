@@ -63,7 +63,9 @@ const languages = {
     method: name => name,
     duration: ms => `std::chrono::${wholeTime(ms)[1]}s(${wholeTime(ms)[0]})`,
     list: items => `{${items.join(', ')}}`,
-    struct: (_, members) => `{${listOf(members, ({name, code}) => `.${name} = ${code}`)}}`,
+    // A nested struct is a std::optional, which takes no designated initializers.
+    struct: (_, members) => `{${listOf(members, ({name, code, schema}) =>
+      `.${name} = ${schema.$ref ? `wavetank::api::${resolved(schema).title}` : ''}${code}`)}}`,
     typed: (command, request) => `wavetank::api::Client(sim).${command}(${request})`,
     statement: (expression, variable) => `${variable ? `auto ${variable} = ` : ''}${expression};`,
     ruleId: variable => `${variable}.rule`,
@@ -156,7 +158,7 @@ function literal(language, value, schema = {}) {
   const fields = /** @type {Fields} */ (value);
   // C++ and the constructors of Java take the members in the order of their definition.
   const members = Object.entries(schema.properties ?? {}).filter(([name]) => name in fields).map(([name, member]) =>
-      ({name, code: literal(language, fields[name], member), schema: member, required: !!schema.required?.includes(name)}));
+      ({name, code: literal(language, fields[name], resolved(member)), schema: member, required: !!schema.required?.includes(name)}));
   return language.struct(schema.title ?? '', members);
 }
 

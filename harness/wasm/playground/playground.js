@@ -35,8 +35,19 @@ async function command(name, fields) {
   return response;
 }
 
+/**
+ * Runs a command of the tour, and leaves its line under "For your test".
+ * @param {string} name
+ * @param {object} fields
+ */
+async function tourCommand(name, fields) {
+  const response = await command(name, fields);
+  await /** @type {{addTestStep?: (step: object) => Promise<void>}} */ (cluster).addTestStep?.({command: name, fields});
+  return response;
+}
+
 const payments = () => command('get_partition', {topic: 'payments', partition: 0});
-const addProducer = () => command('add_client', {name: producerName(), kafka_producer: {transactional_id: 'billing'}});
+const addProducer = () => tourCommand('add_client', {name: producerName(), kafka_producer: {transactional_id: 'billing'}});
 
 /**
  * @param {boolean} isDown
@@ -59,16 +70,16 @@ async function replaceProducer() {
  */
 const withProducer = action => () => action().catch(async error => {
   const failed = producerName();
-  await command('remove_client', {client: failed});
+  await tourCommand('remove_client', {client: failed});
   await replaceProducer();
   throw new Error(`${failed} got ${error.code}, so ${producerName()} takes its place. A transaction fails if it stays open ` +
                   'for a minute, or if no broker responds.');
 });
 
 async function sendInTransaction() {
-  if (!producer.isInTransaction) await command('begin_transaction', {client: producerName()});
+  if (!producer.isInTransaction) await tourCommand('begin_transaction', {client: producerName()});
   producer.isInTransaction = true;
-  const sent = await command('send', {client: producerName(), topic: 'payments', value: ['paid']});
+  const sent = await tourCommand('send', {client: producerName(), topic: 'payments', value: ['paid']});
   return `${producerName()} wrote offset ${sent.base_offset}. The LSO stays behind it, so read_committed consumers do not see it yet.`;
 }
 
@@ -78,7 +89,7 @@ const actions = {
   commit: withProducer(async () => {
     if (!producer.isInTransaction) return 'No transaction is open. Send a record first.';
     producer.isInTransaction = false;
-    await command('commit_transaction', {client: producerName()});
+    await tourCommand('commit_transaction', {client: producerName()});
     return 'The commit marker takes an offset of its own, and the LSO moves up to the HW.';
   }),
   fence: withProducer(async () => {
@@ -86,20 +97,20 @@ const actions = {
     const zombie = producerName();
     await replaceProducer();
     // A producer takes over the id with its first transaction, and an empty one writes no marker.
-    for (const name of ['begin_transaction', 'commit_transaction']) await command(name, {client: producerName()});
-    const outcome = await command('commit_transaction', {client: zombie}).then(() => 'no error', error => error.code);
-    await command('remove_client', {client: zombie});
+    for (const name of ['begin_transaction', 'commit_transaction']) await tourCommand(name, {client: producerName()});
+    const outcome = await tourCommand('commit_transaction', {client: zombie}).then(() => 'no error', error => error.code);
+    await tourCommand('remove_client', {client: zombie});
     return `${producerName()} took over the transactional id, which aborted the open transaction and moved the LSO. ` +
       `${zombie} then tried to commit, and got ${outcome}.`;
   }),
   async crash() {
     if ((await brokerIds(false)).length < 2) return 'No other broker could take over. Restart the brokers first.';
     const {leader} = await payments();
-    await command('crash_broker', {broker: leader});
+    await tourCommand('crash_broker', {broker: leader});
     return `Broker ${leader} has crashed. Another one takes over the partition, and an open transaction survives that.`;
   },
   async restart() {
-    for (const broker of await brokerIds(true)) await command('restart_broker', {broker});
+    for (const broker of await brokerIds(true)) await tourCommand('restart_broker', {broker});
     return 'All brokers are running.';
   },
 };
@@ -111,12 +122,24 @@ async function perform(action) {
   steps.disabled = false;
 }
 
+/**
+ * @param {number} from
+ * @param {boolean} uncommitted
+ */
+async function recordOffsets(from, uncommitted) {
+  const {records} = /** @type {{records: {offset: number}[]}} */ (await command('read_records', {topic: 'payments', from, uncommitted}));
+  return new Set(records.map(({offset}) => offset));
+}
+
 async function showPartition() {
   const {leader, lso, hw} = await payments();
   for (const [id, number] of Object.entries({leader, lso, hw})) byId(id).textContent = number >= 0 ? String(number) : '–';
   const first = Math.max(0, hw - MOST_CELLS);
+  const [written, committed] = [await recordOffsets(first, true), await recordOffsets(first, false)];
+  /** @param {number} offset */
+  const kindOf = offset => offset >= lso ? 'open' : committed.has(offset) ? 'committed' : written.has(offset) ? 'aborted' : 'marker';
   byId('log').replaceChildren(...Array.from({length: Math.max(0, hw - first)}, (_, i) =>
-    Object.assign(document.createElement('li'), {className: first + i < lso ? '' : 'open'})));
+    Object.assign(document.createElement('li'), {className: kindOf(first + i), title: kindOf(first + i)})));
 }
 
 // A producer and a consumer group keep the live page moving.
@@ -144,6 +167,7 @@ async function startCluster() {
   Object.assign(window, {wavetankHost: cluster});
   const bridge = `<script>wavetankHost = parent.wavetankHost;</${'script'}>`;
   liveFrame.srcdoc = (await cluster.request('GET', '/')).text.replace('<head>', head => head + bridge);
+  await new Promise(resolve => { liveFrame.addEventListener('load', resolve, {once: true}); });
   await addProducer();
   await command('add_client', {name: 'checkout', kafka_producer: {}});
   await command('add_client', {name: 'shipping', kafka_consumer: {group: 'shipping', topics: ['orders']}});
