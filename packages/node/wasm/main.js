@@ -75,9 +75,17 @@ function announce({line, privateLine, readyFile, command}) {
     return fail(`Cannot write the file '${readyFile}'.`, 1);
   }
   if (command.length > 0) return startCommand(command, JSON.parse(line));
-  // A fixture reads from a pipe or a socket. A terminal or a log file gets no password.
-  const status = fstatSync(1);
-  process.stdout.write(`${status.isFile() || status.isCharacterDevice() ? line : privateLine}\n`);
+  process.stdout.write(`${isReadByFixture() ? privateLine : line}\n`);
+}
+
+// A fixture reads from a pipe or a socket. A terminal or a log file gets no password.
+function isReadByFixture() {
+  try {
+    const status = fstatSync(1);
+    return !status.isFile() && !status.isCharacterDevice();
+  } catch {
+    return false;  // Older versions of Node cannot ask a console of Windows.
+  }
 }
 
 /**
@@ -104,6 +112,10 @@ function startCommand([program, ...words], {kafka, pulsar, registry, control}) {
     return EXIT_NO_COMMAND;
   });
   endCommand = () => {
+    // On Windows, kill() would end only the cmd.exe in front of a script.
+    if (process.platform === 'win32' && child?.pid && child.exitCode === null && child.signalCode === null) {
+      require('node:child_process').spawnSync('taskkill', ['/pid', String(child.pid), '/t', '/f'], {windowsHide: true});
+    }
     child?.kill();
     setTimeout(() => child?.kill('SIGKILL'), KILL_AFTER_MS).unref();
     return ended;

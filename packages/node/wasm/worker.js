@@ -48,13 +48,25 @@ function keyType(bytes, isPem) {
 /** @type {import('./engine.js').System['print']} */
 const print = (descriptor, bytes) => parent.postMessage({event: 'print', descriptor, bytes});
 
+// A double cannot hold the 64-bit file ids of Windows, so the module gets serial numbers in their place.
+/** @type {Map<string, number>} */
+const fileNumbers = new Map();
+
+/** @type {import('./engine.js').Files['stat']} */
+function stat(file) {
+  const {mode, size, dev, ino} = typeof file === 'number' ? fs.fstatSync(file, {bigint: true}) : fs.statSync(file, {bigint: true});
+  const id = `${dev}:${ino}`;
+  if (!fileNumbers.has(id)) fileNumbers.set(id, fileNumbers.size + 1);
+  return {mode: Number(mode), size: Number(size), ino: fileNumbers.get(id)};
+}
+
 const engine = new Engine({
   print, verify, keyType, dataFile: new DataFile(locks), defer: setImmediate,
   sleep: ms => { Atomics.wait(hasEnded, 0, 0, ms); },
   // Node closes a worker's files and sockets when the worker ends.
   files: {
     open: (path, forWriting, mode) => forWriting ? locks.create(path, mode) : fs.openSync(path, 'r'),
-    stat: file => typeof file === 'number' ? fs.fstatSync(file) : fs.statSync(file),
+    stat,
     read: (descriptor, into) => fs.readSync(descriptor, into),
     write: (descriptor, bytes) => fs.writeSync(descriptor, bytes),
     close: fs.closeSync,
