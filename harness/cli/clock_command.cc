@@ -26,8 +26,9 @@ constexpr const char* kClockExamples =
     "\n"
     "The command, its descendants and the clusters that they start share one clock. Whenever all their "
     "threads\n"
-    "are waiting, it jumps to the earliest deadline. advance() moves it too. Nothing is skipped while a\n"
-    "connection leads out of the command, or while a static or Go program runs in it.\n"
+    "are waiting, it jumps to the earliest deadline. With a single cluster, advance() moves it too.\n"
+    "Nothing is skipped while the command is in contact with the outside, reads the terminal, or runs a\n"
+    "static or Go program.\n"
     "wavetank exits with the command's code.";
 
 // It tells `serve --skip-idle` that its parent is its own supervisor.
@@ -46,15 +47,29 @@ CLI::Option* add_exempt_peer(CLI::App& app, SkipArguments& out) {
       });
 }
 
+CLI::Option* add_exempt_process(CLI::App& app, SkipArguments& out) {
+  return app
+      .add_option("--exempt-process", out.exempt_processes,
+                  "Skip time whenever the processes with this name are waiting, whatever for. Waits for them "
+                  "may then time out falsely. esbuild is always exempt. Repeatable")
+      ->allow_extra_args(false)
+      ->option_text("NAME")
+      ->check([](const std::string& name) {
+        return name.empty() || name.find('/') != std::string::npos
+                   ? "'" + name + "' is not a program's name without its folder."
+                   : "";
+      });
+}
+
 void print_line(std::string_view text) {
   std::fprintf(stderr, "wavetank: %.*s\n", static_cast<int>(text.size()), text.data());
 }
 
 void warn_of_unused_exemptions(const SkipArguments& skip) {
-  if (skip.exempt_peers.empty()) return;
-  print_line(
-      "warning: --exempt-peer has no effect, because an outer wavetank command runs the clock. Pass it "
-      "there.");
+  const std::string reason =
+      " has no effect, because an outer wavetank command runs the clock. Pass it there.";
+  if (!skip.exempt_peers.empty()) print_line("warning: --exempt-peer" + reason);
+  if (!skip.exempt_processes.empty()) print_line("warning: --exempt-process" + reason);
 }
 
 // Collects the orphans that have ended, and leaves the command to its Child.
@@ -128,19 +143,27 @@ int supervise_command(const SkipArguments& skip, const std::vector<std::string>&
     }
   }
   const DurationNs took_ns = system_wall_clock().monotonic_ns() - start_ns;
+  const std::string culprit = supervisor.culprit();
   supervisor.correct_timeouts();
   warn_of_survivors();
-  print_line(skip::skipped_text(supervisor.skipped_ns(), took_ns));
+  print_line(skip::skipped_text(supervisor.skipped_ns(), took_ns, culprit));
   return *child->exit_code();
 }
 
 }  // namespace
+
+skip::Exemptions SkipArguments::exemptions() const {
+  skip::Exemptions all = skip::parse_exemptions(exempt_peers).value();
+  all.processes.insert(all.processes.end(), exempt_processes.begin(), exempt_processes.end());
+  return all;
+}
 
 void add_skip_options(CLI::App& app, SkipArguments& out) {
   CLI::Option* const skip_idle =
       app.add_flag("--skip-idle", out.is_on,
                    "Put the command on the cluster's clock, and skip the time in which both are waiting");
   add_exempt_peer(app, out)->needs(skip_idle);
+  add_exempt_process(app, out)->needs(skip_idle);
 }
 
 void add_clock_command(CLI::App& app, ClockArguments& out) {
@@ -148,6 +171,7 @@ void add_clock_command(CLI::App& app, ClockArguments& out) {
       "clock", "Run '-- COMMAND' and the clusters that it starts on one clock that skips idle time");
   clock_app.footer(kClockExamples);
   add_exempt_peer(clock_app, out.skip);
+  add_exempt_process(clock_app, out.skip);
 }
 
 int run_on_clock(const ClockArguments& arguments) {

@@ -16,8 +16,9 @@ namespace wt::harness::cli {
 struct SkipArguments {
   bool is_on = false;
   std::vector<std::string> exempt_peers;  // The parser has checked them.
+  std::vector<std::string> exempt_processes;
 
-  skip::Exemptions exemptions() const { return skip::parse_exemptions(exempt_peers).value(); }
+  skip::Exemptions exemptions() const;
 };
 
 struct ClockArguments {
@@ -25,7 +26,7 @@ struct ClockArguments {
   std::vector<std::string> command;
 };
 
-// Adds --skip-idle and --exempt-peer.
+// Adds --skip-idle, --exempt-peer and --exempt-process.
 void add_skip_options(CLI::App& app, SkipArguments& out);
 void add_clock_command(CLI::App& app, ClockArguments& out);
 

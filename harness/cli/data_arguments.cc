@@ -19,13 +19,13 @@ constexpr const char* kDumpExamples =
     "The exit code is 4 if the cluster cannot be reached or dumped, or the file cannot be written.";
 
 // Every other flag of `serve` describes the cluster, which a recording has fixed.
-constexpr auto kFlagsWithResume =
-    std::to_array<std::string_view>({"--resume",          "--until",    "--until-entry", "--control-port",
-                                     "--listen",          "--clock",    "--rate",        "--record",
-                                     "--no-record",       "--follow",   "--ready-file",  "--exit-with-parent",
-                                     "--skip-idle",       "--tls-cert", "--tls-key",     "--tls-ca",
-                                     "--tls-client-auth", "--port",     "--pulsar-port", "--admin-port",
-                                     "--registry-port"});
+constexpr auto kFlagsWithResume = std::to_array<std::string_view>(
+    {"--resume",          "--until",       "--until-entry",   "--control-port",
+     "--listen",          "--clock",       "--rate",          "--record",
+     "--no-record",       "--follow",      "--ready-file",    "--exit-with-parent",
+     "--skip-idle",       "--tls-cert",    "--tls-key",       "--tls-ca",
+     "--tls-client-auth", "--port",        "--pulsar-port",   "--admin-port",
+     "--registry-port",   "--exempt-peer", "--exempt-process"});
 
 // Reads "12.5", "12.5s", "500ms", "2m" or "1h" without floating point, which would round some milliseconds
 // down.

@@ -33,6 +33,7 @@ RunClock::~RunClock() {
   if (supervisor_ == nullptr) return;
   json::object line;
   line["skipped_ns"] = supervisor_->skipped_ns();
+  line["culprit"] = supervisor_->culprit();
   append_to_log(log_, line);
 }
 
@@ -71,6 +72,7 @@ std::vector<std::string> ClockLog::read_news() {
     read_bytes_ += static_cast<std::int64_t>(text.size()) + 1;
     const json::value line = parse_or_null(text);
     skipped_ns_ = saturating_add(skipped_ns_, number_at(line, "skipped_ns"));
+    if (std::string culprit = text_at(line, "culprit"); !culprit.empty()) culprit_ = std::move(culprit);
     const std::string warning = text_at(line, "warning");
     if (!warning.empty() && warned_.insert(text_at(line, "key")).second) warnings.push_back(warning);
   }

@@ -52,12 +52,15 @@ class ClockLog {
   // Returns the warnings that no earlier run has had.
   std::vector<std::string> read_news();
   DurationNs skipped_ns() const noexcept { return skipped_ns_; }
+  // The main delay of the last run that gained little.
+  const std::string& culprit() const noexcept { return culprit_; }
 
  private:
   std::string path_;
   std::int64_t read_bytes_ = 0;
   std::set<std::string> warned_;
   DurationNs skipped_ns_ = 0;
+  std::string culprit_;
 };
 
 }  // namespace wt::harness::explore

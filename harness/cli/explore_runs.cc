@@ -50,7 +50,8 @@ ExploreRuns::~ExploreRuns() {
   print_clock_warnings();
   std::fflush(stdout);
   const DurationNs took_ns = std::chrono::nanoseconds(Clock::now() - began_).count();
-  std::fprintf(stderr, "wavetank: %s\n", skip::skipped_text(clock_log_.skipped_ns(), took_ns).c_str());
+  std::fprintf(stderr, "wavetank: %s\n",
+               skip::skipped_text(clock_log_.skipped_ns(), took_ns, clock_log_.culprit()).c_str());
 }
 
 void ExploreRuns::print_clock_warnings() {

@@ -48,6 +48,7 @@ StatusOr<std::unique_ptr<Session>> Session::start(SessionOptions options) {
 
 Status Session::begin() {
   simulated_.kernel().warnings().observe(print_warning);
+  if (options_.clock != ClockMode::virtual_time) note_cluster_on_clock(this, true);
   RecorderOptions recorder;
   recorder.limit_bytes = options_.recording.limit_bytes;
   if (options_.recording.where == RecordingOptions::Where::memory) {
@@ -107,6 +108,7 @@ std::string Session::with_turned_away(const std::string& refusals) const {
 
 void Session::stop() {
   if (driver_ != nullptr) driver_->stop();
+  note_cluster_on_clock(this, false);
 }
 
 cluster::json::object describe_addresses(Session& session) {

@@ -10,26 +10,14 @@
 #include <memory>
 
 #include "harness/gateway/process_tree.h"
-#include "harness/skip/membership.h"
+#include "harness/skip/clock_page.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::skip {
 namespace {
 
-Descriptor open_to_read(const std::string& path) {
-  return Descriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-}
-
 std::string task_file(int pid, int tid, const char* name) {
   return absl::StrCat("/proc/", pid, "/task/", tid, "/", name);
-}
-
-std::string read_to_end(const Descriptor& file) {
-  std::string text;
-  std::array<char, 512> part{};
-  for (ssize_t size = 0; (size = ::read(file.get(), part.data(), part.size())) > 0;)
-    text.append(part.data(), static_cast<std::size_t>(size));
-  return text;
 }
 
 std::string thread_name(int pid, int tid) {
@@ -51,7 +39,8 @@ Status check_proc(const std::string& proc) {
                      "the kernel does not list a thread's children in /proc (CONFIG_PROC_CHILDREN)");
 }
 
-Descendants::Descendants() : load_(open_to_read("/proc/loadavg")) {}
+Descendants::Descendants(Exemptions exemptions)
+    : exemptions_(std::move(exemptions)), load_(open_to_read("/proc/loadavg")) {}
 
 std::optional<ThreadStat> Descendants::read_stat(const Thread& thread) {
   const ssize_t size = ::pread(thread.stat.get(), line_.data(), line_.size(), 0);
@@ -64,6 +53,7 @@ bool Descendants::is_busy(std::size_t thread) {
   if (!stat || stat->has_ended() != listed.has_ended) is_outdated_ = true;
   if (!stat || stat->has_ended()) return false;
   if (stat->is_busy()) return true;
+  if (stat->name == WT_TIMER_THREAD) processes_[listed.pid].timer_tid = listed.tid;
   // The threads of a process are next to each other, and share their image.
   if (thread == 0 || threads_[thread - 1].pid != listed.pid || threads_[thread - 1].has_ended) {
     Process& process = processes_[listed.pid];
@@ -75,12 +65,19 @@ bool Descendants::is_busy(std::size_t thread) {
 
 std::uint64_t Descendants::cpu_time_ns() {
   std::uint64_t sum_ns = 0;
-  for (const auto& [pid, process] : processes_) {
+  for (auto& [pid, process] : processes_) {
     timespec used{};
     ::clock_gettime(process.cpu_clock, &used);
-    sum_ns += static_cast<std::uint64_t>(used.tv_sec * kSecond_ns + used.tv_nsec);
+    process.cpu_ns = static_cast<std::uint64_t>(used.tv_sec * kSecond_ns + used.tv_nsec);
+    sum_ns += process.cpu_ns;
   }
+  probed_cpu_ns_ = sum_ns;
   return sum_ns;
+}
+
+bool Descendants::has_run_since_probe() {
+  const std::uint64_t before_ns = probed_cpu_ns_;
+  return cpu_time_ns() != before_ns;
 }
 
 bool Descendants::update_list() {
@@ -140,7 +137,7 @@ void Descendants::list_process(int pid, std::vector<Thread>& listed, std::vector
     Thread thread = known ? std::move(threads_[*known]) : Thread{pid, tid, Descriptor(), false};
     if (!thread.stat.is_open() || is_outdated_) {
       // A new file also covers a thread id that has been used again.
-      if (!read_stat(thread)) thread.stat = open_to_read(task_file(pid, tid, "stat"));
+      if (!read_stat(thread)) thread = Thread{pid, tid, open_to_read(task_file(pid, tid, "stat")), false};
       if (!thread.stat.is_open() && is_out_of_descriptors()) is_incomplete_ = true;
       const std::optional<ThreadStat> stat = read_stat(thread);
       if (!stat) continue;
@@ -162,13 +159,56 @@ std::optional<Obstacle> Descendants::find_stranger(const std::string& page_name)
     return Obstacle{"descriptors", "there are more threads than 'ulimit -n' lets Wavetank watch."};
   for (auto& [pid, process] : processes_) {
     if (process.live_tid == 0 || process.image == process.followed_image) continue;
-    const std::string reason = why_not_on_clock(process.live_tid, page_name);
+    const Obstacle stranger = describe_process(pid);
+    process.is_exempt = exemptions_.has_process(stranger.key);
+    const std::string reason = process.is_exempt ? "" : why_not_on_clock(process.live_tid, page_name);
     if (!reason.empty()) {
-      const Obstacle stranger = describe_process(pid);
-      return Obstacle{"process " + stranger.key, absl::StrCat(stranger.sentence, " ", reason, ".")};
+      return Obstacle{
+          "process " + stranger.key,
+          absl::StrCat(stranger.sentence, " ", reason,
+                       ". If it sets no timers that matter, pass --exempt-process ", stranger.key, ".")};
     }
+    process.role = build_role_of(process.live_tid);
     process.followed_image = process.image;
   }
+  const bool runs_surefire = std::any_of(processes_.begin(), processes_.end(), [](const auto& item) {
+    return item.second.role == BuildRole::surefire && item.second.live_tid != 0;
+  });
+  excused_.clear();
+  for (const auto& [pid, process] : processes_) {
+    if (process.is_exempt || (process.role == BuildRole::maven && runs_surefire)) excused_.insert(pid);
+  }
+  return std::nullopt;
+}
+
+std::optional<SystemCall> Descendants::read_call(Thread& thread) {
+  if (!thread.call.is_open()) thread.call = open_to_read(task_file(thread.pid, thread.tid, "syscall"));
+  const ssize_t size = thread.call.is_open() ? ::pread(thread.call.get(), line_.data(), line_.size(), 0) : -1;
+  if (size >= 0) return parse_system_call({line_.data(), static_cast<std::size_t>(size)});
+  // The file also fails for a thread that is ending.
+  if (const std::optional<ThreadStat> stat = read_stat(thread); stat && stat->state == 'S')
+    unreadable_pid_ = thread.pid;
+  return std::nullopt;
+}
+
+std::optional<Obstacle> Descendants::find_hidden_wait(std::span<const int> published) {
+  for (std::size_t index = 0; index < threads_.size(); ++index) {
+    Thread& thread = threads_[index];
+    const Process& process = processes_[thread.pid];
+    if (thread.has_ended || process.cleared_cpu_ns == process.cpu_ns || excused_.contains(thread.pid))
+      continue;
+    const bool is_published = std::find(published.begin(), published.end(), thread.tid) != published.end();
+    if (is_published && !hidden_waits_.has_terminal()) continue;
+    const std::optional<SystemCall> call = read_call(thread);
+    if (!call) continue;
+    const bool has_timer_thread = process.timer_tid != 0 && find(thread.pid, process.timer_tid);
+    const std::string reason =
+        hidden_waits_.describe({thread.pid, thread.tid, is_published, has_timer_thread}, *call);
+    if (reason.empty()) continue;
+    const Obstacle sleeper = describe_thread(index);
+    return Obstacle{absl::StrCat(sleeper.key, " ", reason), absl::StrCat(sleeper.sentence, " ", reason)};
+  }
+  for (auto& [pid, process] : processes_) process.cleared_cpu_ns = process.cpu_ns;
   return std::nullopt;
 }
 

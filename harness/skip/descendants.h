@@ -12,8 +12,11 @@
 #include <vector>
 
 #include "harness/skip/descriptor.h"
+#include "harness/skip/hidden_waits.h"
 #include "harness/skip/idle.h"
+#include "harness/skip/membership.h"
 #include "harness/skip/obstacles.h"
+#include "harness/skip/peers.h"
 #include "sim/kernel/status.h"
 
 namespace wt::harness::skip {
@@ -23,7 +26,7 @@ Status check_proc(const std::string& proc);
 
 class Descendants final : public ThreadSource {
  public:
-  Descendants();
+  explicit Descendants(Exemptions exemptions);
 
   std::size_t thread_count() const override { return threads_.size(); }
   bool is_busy(std::size_t thread) override;
@@ -36,6 +39,16 @@ class Descendants final : public ThreadSource {
   // Returns the first process that does not follow the clock. It relies on a probe that has found the tree
   // idle.
   std::optional<Obstacle> find_stranger(const std::string& page_name);
+  // Returns the first thread that waits in real time or for a person. `published` are the ids of the threads
+  // that have a WaitSlot. This and the next two rely on find_stranger().
+  std::optional<Obstacle> find_hidden_wait(std::span<const int> published);
+  // The processes whose connections and waits are no obstacles at present.
+  const std::set<int>& excused() const { return excused_; }
+  bool is_maven(int pid) const { return processes_.at(pid).role == BuildRole::maven; }
+  // Whether a thread has run since the probe, so that what was found afterwards may be wrong.
+  bool has_run_since_probe();
+  // The last process whose system calls the kernel has refused to show, or 0.
+  int unreadable_pid() const { return unreadable_pid_; }
   // Returns the process id for each socket inode.
   std::map<std::uint64_t, int> sockets() const;
 
@@ -49,19 +62,31 @@ class Descendants final : public ThreadSource {
     int tid = 0;
     Descriptor stat;
     bool has_ended = false;
+    Descriptor call{-1};
   };
   struct Process {
     clockid_t cpu_clock = 0;
     int live_tid = 0;  // The main thread may end before the others. It is 0 if all have ended.
     std::string image;
     std::string followed_image;  // With this image, the process was found to follow the clock.
+    bool is_exempt = false;
+    BuildRole role = BuildRole::other;
+    int timer_tid = 0;
+    std::uint64_t cpu_ns = 0;
+    std::uint64_t cleared_cpu_ns = 0;  // At this CPU time, the process had no hidden wait.
   };
 
   std::optional<ThreadStat> read_stat(const Thread& thread);
+  std::optional<SystemCall> read_call(Thread& thread);
   void list_process(int pid, std::vector<Thread>& listed, std::vector<int>& pids);
   void list_again();
 
+  const Exemptions exemptions_;
+  const HiddenWaits hidden_waits_;
   const Descriptor load_;
+  std::set<int> excused_;
+  std::uint64_t probed_cpu_ns_ = 0;
+  int unreadable_pid_ = 0;
   std::string newest_pid_;
   bool is_outdated_ = true;
   bool is_incomplete_ = false;  // The supervisor has run out of descriptors.

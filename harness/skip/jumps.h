@@ -21,7 +21,7 @@ struct Wait {
   friend bool operator==(const Wait&, const Wait&) = default;
 };
 
-// An event loop that spins would allow only jumps of a millisecond, so its waits may end this much too late.
+// A thread that spins would allow only jumps of a millisecond, so its waits may end this much too late.
 inline constexpr DurationNs kSpinSlack_ns = 100 * kMillisecond_ns;
 // A longer wait is a program's way of saying "for ever".
 inline constexpr DurationNs kFarthestDeadline_ns = 365 * kDay_ns;

@@ -32,6 +32,23 @@ bool is_go_program(const std::string& path) {
 
 }  // namespace
 
+BuildRole build_role_of(int tid) {
+  std::ifstream words("/proc/" + std::to_string(tid) + "/cmdline");
+  BuildRole role = BuildRole::other;
+  for (std::string word; std::getline(words, word, '\0');) {
+    if (role == BuildRole::maven) {
+      if (word.starts_with("-T") || word.starts_with("--threads")) return BuildRole::other;
+    } else if (word == "org.codehaus.plexus.classworlds.launcher.Launcher") {
+      role = BuildRole::maven;
+    } else {
+      for (const char* const mark : {"/surefirebooter", "/surefireargs", ".surefire.booter.ForkedBooter"}) {
+        if (word.find(mark) != std::string::npos) return BuildRole::surefire;
+      }
+    }
+  }
+  return role;
+}
+
 std::string why_not_on_clock(int tid, const std::string& page_name) {
   const std::string folder = "/proc/" + std::to_string(tid);
   std::ifstream maps(folder + "/maps");

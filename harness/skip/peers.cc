@@ -30,9 +30,23 @@ std::string endpoint_text(const Endpoint& endpoint) {
 
 // Whether the peer of a connected socket is on this machine.
 bool is_local(const Socket& socket) {
-  constexpr std::uint8_t kLoopbackNet = 127;
-  return socket.peer.address == socket.own.address ||
-         (is_ipv4(socket.peer) && socket.peer.address[kIpv4Offset] == kLoopbackNet);
+  return socket.peer.address == socket.own.address || is_loopback(socket.peer);
+}
+
+bool is_wildcard(const Endpoint& endpoint) {
+  return endpoint.address == Endpoint{}.address || endpoint.address == ipv4_endpoint({}, 0).address;
+}
+
+bool listens_for(const Socket& socket, const Contact& contact) {
+  if (socket.state != Socket::State::listening || socket.is_datagram()) return false;
+  if (!contact.path.empty()) return socket.path == contact.path;
+  return !socket.is_unix() && socket.own.port == contact.peer.port &&
+         (socket.own.address == contact.peer.address || is_wildcard(socket.own) || is_wildcard(contact.peer));
+}
+
+// libc's modules look up users and hosts at these sockets, and nobody polls them.
+bool is_name_service(const std::string& path) {
+  return path.starts_with("/run/systemd/") || path.starts_with("/var/lib/sss/");
 }
 
 class SocketIndex {
@@ -64,7 +78,10 @@ class SocketIndex {
           absl::StrCat(socket.own.port)};
     }
     const char* const what = socket.kind == Socket::Kind::udp ? "a UDP connection to " : "a connection to ";
-    return Outsider{socket.inode, what + endpoint_text(socket.peer), absl::StrCat(socket.peer.port)};
+    const bool is_queued = is_local(socket) && own_ports_.contains({socket.kind, socket.peer.port}) &&
+                           !tcp_ends_.contains({socket.peer, socket.own});
+    return Outsider{socket.inode, what + endpoint_text(socket.peer), absl::StrCat(socket.peer.port),
+                    is_queued};
   }
 
  private:
@@ -98,6 +115,39 @@ Endpoint ipv4_endpoint(const std::array<std::uint8_t, 4>& address, std::uint16_t
   return {{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF, address[0], address[1], address[2], address[3]}, port};
 }
 
+bool is_loopback(const Endpoint& endpoint) {
+  constexpr std::uint8_t kLoopbackNet = 127;
+  Endpoint ipv6_loopback;
+  ipv6_loopback.address.back() = 1;
+  return is_wildcard(endpoint) || endpoint.address == ipv6_loopback.address ||
+         (is_ipv4(endpoint) && endpoint.address[kIpv4Offset] == kLoopbackNet);
+}
+
+std::string Contact::text() const {
+  return path.empty() ? endpoint_text(peer) : path;
+}
+
+bool leads_outside(const Contact& contact, std::span<const Socket> sockets,
+                   const std::set<std::uint64_t>& own, const Exemptions& exemptions) {
+  if (exemptions.ports.contains(contact.peer.port) || exemptions.paths.contains(contact.path) ||
+      is_name_service(contact.path))
+    return false;
+  if (!contact.is_local) return true;
+  bool has_listener = false;
+  for (const Socket& socket : sockets) {
+    if (!listens_for(socket, contact)) continue;
+    if (own.contains(socket.inode)) return false;
+    has_listener = true;
+  }
+  return has_listener || !contact.was_bound;
+}
+
+bool Exemptions::has_process(std::string_view name) const {
+  constexpr std::size_t kLongestName = 15;
+  return std::any_of(processes.begin(), processes.end(),
+                     [name](std::string_view exempt) { return exempt.substr(0, kLongestName) == name; });
+}
+
 StatusOr<Exemptions> parse_exemptions(const std::vector<std::string>& texts) {
   Exemptions exemptions;
   for (const std::string& text : texts) {
@@ -115,12 +165,13 @@ StatusOr<Exemptions> parse_exemptions(const std::vector<std::string>& texts) {
 }
 
 PeerReport find_outsider(std::span<const Socket> sockets, const std::set<std::uint64_t>& own,
-                         const Exemptions& exemptions) {
+                         const Exemptions& exemptions, const std::set<std::uint64_t>& excused) {
   const SocketIndex index(sockets, own, exemptions);
   PeerReport report;
   for (const Socket& socket : sockets) {
     if (!own.contains(socket.inode)) continue;
-    std::optional<Outsider> outsider = index.outsider_at(socket);
+    std::optional<Outsider> outsider =
+        excused.contains(socket.inode) ? std::nullopt : index.outsider_at(socket);
     // A datagram socket can be connected to another peer at any time.
     if (!outsider && !socket.is_datagram()) report.settled.insert(socket.inode);
     if (outsider && !report.outsider) report.outsider = std::move(outsider);

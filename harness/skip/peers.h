@@ -42,10 +42,15 @@ struct Socket {
   bool is_datagram() const { return kind == Kind::udp || kind == Kind::unix_datagram; }
 };
 
-// The peers that the user lets time be skipped for.
+// The peers and processes that the user lets time be skipped for.
 struct Exemptions {
   std::set<std::uint16_t> ports;  // It may be the port at either end.
   std::set<std::string> paths;
+  // Vitest and tsx keep esbuild, a Go program, waiting on a pipe.
+  std::vector<std::string> processes = {"esbuild"};
+
+  // `name` is the kernel's, which has at most 15 characters.
+  bool has_process(std::string_view name) const;
 };
 // Each text is a port or the absolute path of a Unix socket.
 StatusOr<Exemptions> parse_exemptions(const std::vector<std::string>& texts);
@@ -54,6 +59,7 @@ struct Outsider {
   std::uint64_t inode = 0;  // It is that of the tree's socket.
   std::string connection;   // "a connection to 127.0.0.1:5432"
   std::string exemption;    // The argument that would exempt it. It is empty for a socket without a path.
+  bool is_queued = false;   // The peer is inside, but its listen queue is full.
 };
 
 struct PeerReport {
@@ -62,8 +68,28 @@ struct PeerReport {
   std::set<std::uint64_t> settled;
 };
 
-// `sockets` are all those of the machine, and `own` are the inodes that the tree holds.
+// `sockets` are all those of the machine, and `own` are the inodes that the tree holds. Those in `excused`
+// may lead anywhere.
 PeerReport find_outsider(std::span<const Socket> sockets, const std::set<std::uint64_t>& own,
-                         const Exemptions& exemptions);
+                         const Exemptions& exemptions, const std::set<std::uint64_t>& excused = {});
+
+// An attempt to connect a stream socket, which may have failed or been closed since.
+struct Contact {
+  Endpoint peer;
+  std::string path;        // It is empty for TCP.
+  bool is_local = true;    // The address is one of this machine's.
+  bool was_bound = false;  // The tree has had this port or path at some time.
+
+  std::string text() const;
+  // The argument that would exempt it.
+  std::string exemption() const { return path.empty() ? std::to_string(peer.port) : path; }
+};
+
+// Whether connecting to this address reaches the same machine, whatever its interfaces are.
+bool is_loopback(const Endpoint& endpoint);
+// An address at which nobody listens leads outside unless it was the tree's, because a container may be
+// starting.
+bool leads_outside(const Contact& contact, std::span<const Socket> sockets,
+                   const std::set<std::uint64_t>& own, const Exemptions& exemptions);
 
 }  // namespace wt::harness::skip

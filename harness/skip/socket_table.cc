@@ -137,11 +137,7 @@ void apply_attribute(int type, std::string_view value, Socket& socket) {
   if (type == UNIX_DIAG_PEER) socket.peer_inode = value_in<std::uint32_t>(value);
   if (type == UNIX_DIAG_SHUTDOWN && (value_in<std::uint8_t>(value) & kReceivesNothing) != 0)
     socket.state = Socket::State::finished;
-  if (type != UNIX_DIAG_NAME) return;
-  // An abstract name begins with a zero byte, for which tools print an at sign.
-  const bool is_abstract = value.starts_with('\0');
-  socket.path =
-      is_abstract ? "@" + std::string(value.substr(1)) : std::string(value.substr(0, value.find('\0')));
+  if (type == UNIX_DIAG_NAME) socket.path = unix_path_text(value);
 }
 
 int add_unix_sockets(std::vector<Socket>& sockets) {
@@ -177,6 +173,11 @@ Status unlisted(const std::string& kind, int error) {
 }
 
 }  // namespace
+
+std::string unix_path_text(std::string_view name) {
+  return name.starts_with('\0') ? "@" + std::string(name.substr(1))
+                                : std::string(name.substr(0, name.find('\0')));
+}
 
 StatusOr<std::vector<Socket>> read_socket_table() {
   std::vector<Socket> sockets;

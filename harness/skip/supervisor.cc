@@ -84,7 +84,8 @@ Supervisor::Supervisor(std::unique_ptr<ClockFolder> folder, Exemptions exemption
     : folder_(std::move(folder)),
       page_(folder_->page()),
       warn_(std::move(warn)),
-      peers_(std::move(exemptions)),
+      tree_(exemptions),
+      peers_(page_, std::move(exemptions)),
       progressed_at_ns_(machine_ns()) {}
 
 Supervisor::~Supervisor() {
@@ -108,7 +109,9 @@ std::optional<siginfo_t> Supervisor::run_until(TimeNs deadline_ns, const sigset_
   for (DurationNs pause_ns = 0;;) {
     const timespec pause{0, pause_ns};
     siginfo_t signal{};
-    if (::sigtimedwait(&signals, &signal, &pause) > 0) return signal;
+    const bool has_signal = ::sigtimedwait(&signals, &signal, &pause) > 0;
+    warn_of_notes();
+    if (has_signal) return signal;
     const TimeNs round_ns = machine_ns();
     if (now_ns() >= deadline_ns || round_ns - start_ns >= most_real_ns || (is_needed && is_needed()))
       return std::nullopt;
@@ -117,6 +120,7 @@ std::optional<siginfo_t> Supervisor::run_until(TimeNs deadline_ns, const sigset_
         std::min(round_ns - std::exchange(round_at_ns_, round_ns), kLongestBlockedPause_ns);
     const Round round = run_round(deadline_ns, elapsed_ns);
     if (round == Round::progressed) progressed_at_ns_ = round_ns;
+    if (round != Round::blocked) blame_last_woken(elapsed_ns);
     pause_ns = pause_after(round, deadline_ns);
   }
 }
@@ -135,6 +139,7 @@ Supervisor::Round Supervisor::run_round(TimeNs deadline_ns, DurationNs elapsed_n
   const TimeNs real_ns = machine_ns();
   if (real_ns - swept_at_ns_ > kSecond_ns) free_dead_slots();
   const std::uint64_t connections = load_shared(page_.connections);
+  peers_.collect_contacts(connections);
   // Only a cluster's advance moves the clock without the supervisor.
   if (const DurationNs all_skipped_ns = skipped_ns(); all_skipped_ns != known_skipped_ns_) {
     known_skipped_ns_ = all_skipped_ns;
@@ -148,7 +153,6 @@ Supervisor::Round Supervisor::run_round(TimeNs deadline_ns, DurationNs elapsed_n
     return Round::waiting;
   }
   if (!activity.is_idle) return Round::unsettled;
-  unsampled_busy_ns_ = 0;
   obstacles_.note_idle();
   if (std::exchange(holds_waits_until_ns_, 0) > real_ns) return Round::progressed;
   return try_jump(deadline_ns, elapsed_ns, connections);
@@ -156,14 +160,17 @@ Supervisor::Round Supervisor::run_round(TimeNs deadline_ns, DurationNs elapsed_n
 
 Supervisor::Round Supervisor::try_jump(TimeNs deadline_ns, DurationNs elapsed_ns, std::uint64_t connections) {
   if (const std::optional<Obstacle> obstacle = find_obstacle()) return blocked_by(*obstacle, elapsed_ns);
-  if (!peers_.is_clear(connections)) {
+  if (!peers_.is_clear(tree_, connections)) {
     // The look takes so long that the probe has to be repeated.
-    const std::optional<Obstacle> obstacle = peers_.look(tree_, connections);
+    const std::optional<Obstacle> obstacle = peers_.look(tree_, connections, machine_ns());
     return obstacle ? blocked_by(*obstacle, elapsed_ns) : Round::progressed;
   }
+  const std::optional<Obstacle> hidden = find_hidden_wait();
+  if (tree_.has_run_since_probe()) return Round::unsettled;
+  if (hidden) return blocked_by(*hidden, elapsed_ns);
   // The kernel's own timers may have woken a thread since the probe. Its wait is then due or gone.
   read_waits(waits_after_probe_);
-  if (waits_after_probe_ != waits_ || !peers_.is_clear(load_shared(page_.connections)))
+  if (waits_after_probe_ != waits_ || !peers_.is_clear(tree_, load_shared(page_.connections)))
     return Round::unsettled;
   const Jump jump = plan_jump(waits_, machine_ns() + known_skipped_ns_, deadline_ns);
   if (jump.by_ns == 0 || jump.by_ns > kMostSkipped_ns - known_skipped_ns_) return Round::waiting;
@@ -203,6 +210,7 @@ bool Supervisor::end_due_waits() {
     if (!std::atomic_ref(page_.slots[wait.slot].deadline_ns).compare_exchange_strong(deadline_ns, 0))
       continue;
     signal_thread(wait);
+    last_woken_ = wait;
     has_ended_any = true;
   }
   return has_ended_any;
@@ -245,31 +253,77 @@ std::optional<Obstacle> Supervisor::find_obstacle() {
   if (std::optional<Obstacle> stranger = tree_.find_stranger(folder_->page_name())) return stranger;
   if (const int pid = load_shared(page_.overflowed_pid); tree_.has_process(pid)) {
     return Obstacle{"overflow", Descendants::describe_process(pid).sentence +
-                                    " has more waits or timers than the clock can follow."};
+                                    " has more waits, timers or connections than the clock can follow."};
   }
   for (const Wait& wait : waits_) {
     if (wait.deadline_ns != kResolvingName) continue;
     return Obstacle{"name",
-                    Descendants::describe_process(wait.pid).sentence + " is waiting for a name server."};
+                    Descendants::describe_process(wait.pid).sentence + " is waiting for a name server.",
+                    2 * kSecond_ns};
   }
   if (is_output_blocked()) return Obstacle{"output", "nobody is reading the command's output."};
   return std::nullopt;
 }
 
 Supervisor::Round Supervisor::blocked_by(const Obstacle& obstacle, DurationNs elapsed_ns) {
-  if (obstacles_.add_delay(obstacle.key, elapsed_ns))
-    warn_({obstacle.key, "no time is skipped while " + obstacle.sentence});
+  blame_.add(obstacle, elapsed_ns);
+  last_woken_.reset();
+  if (obstacles_.add_delay(obstacle.key, elapsed_ns, obstacle.extra_patience_ns))
+    warn_({obstacle.key, (obstacle.is_past_contact ? "" : "no time is skipped while ") + obstacle.sentence});
   return Round::blocked;
+}
+
+std::optional<Obstacle> Supervisor::find_hidden_wait() {
+  published_.clear();
+  const int used = std::clamp<int>(load_shared(page_.slots_used), 0, kWaitSlots);
+  for (WaitSlot& slot : std::span(page_.slots, static_cast<std::size_t>(used)))
+    published_.push_back(static_cast<int>(load_shared(slot.thread) & UINT32_MAX));
+  return tree_.find_hidden_wait(published_);
+}
+
+void Supervisor::warn_of_notes() {
+  if (const int pid = load_shared(page_.lone_advance_pid); pid != 0 && obstacles_.is_new("advance")) {
+    warn_(
+        {"advance",
+         absl::StrFormat("an advance in process %d has moved only its own cluster, because other clusters or "
+                         "their tests share the clock. To let the time pass for clients too, sleep for it.",
+                         pid)});
+  }
+  if (const int pid = tree_.unreadable_pid(); pid != 0 && obstacles_.is_new("unreadable")) {
+    warn_({"unreadable", "the kernel does not show the system calls of " +
+                             Descendants::describe_process(pid).sentence +
+                             ", so time races while it reads a terminal or waits without libc."});
+  }
+}
+
+// The time between short jumps is charged to the threads whose deadlines have ended them.
+void Supervisor::blame_last_woken(DurationNs elapsed_ns) {
+  constexpr DurationNs kSampleInterval_ns = 50 * kMillisecond_ns;
+  unsampled_jumping_ns_ += elapsed_ns;
+  if (unsampled_jumping_ns_ < kSampleInterval_ns) return;
+  const DurationNs sampled_ns = std::exchange(unsampled_jumping_ns_, 0);
+  const std::optional<Wait> wait = std::exchange(last_woken_, std::nullopt);
+  const std::optional<std::size_t> thread = wait ? tree_.find(wait->pid, wait->tid) : std::nullopt;
+  if (!thread) return;
+  blame_.add(
+      {absl::StrFormat("waking %d", wait->tid), tree_.describe_thread(*thread).sentence + " wakes up often."},
+      sampled_ns);
+}
+
+std::string Supervisor::culprit() const {
+  return blame_.culprit(skipped_ns(), machine_ns() - started_at_ns_);
 }
 
 void Supervisor::note_busy(std::size_t thread, DurationNs elapsed_ns) {
   suspect_ = thread;
-  // Reading a thread's name costs more than a probe, so only some rounds of a long busy period do it.
+  // Reading a thread's name costs more than a probe, so only some busy rounds do it.
   constexpr DurationNs kSampleInterval_ns = 250 * kMillisecond_ns;
   unsampled_busy_ns_ += elapsed_ns;
   if (unsampled_busy_ns_ < kSampleInterval_ns) return;
+  const Obstacle busy = tree_.describe_thread(thread);
+  blame_.add({busy.key, busy.sentence + " is busy."}, unsampled_busy_ns_);
   const std::optional<Obstacle> busiest =
-      obstacles_.add_busy_time(tree_.describe_thread(thread), std::exchange(unsampled_busy_ns_, 0));
+      obstacles_.add_busy_time(busy, std::exchange(unsampled_busy_ns_, 0));
   if (!busiest) return;
   warn_({busiest->key, absl::StrFormat("no time has been skipped for %d s, because %s is busy.",
                                        ObstacleLog::kBusyPatience_ns / kSecond_ns, busiest->sentence)});
@@ -286,9 +340,10 @@ void Supervisor::note_overrun(const Wait& wait) {
                               spinner.sentence, to_ms(kSpinSlack_ns))});
 }
 
-std::string skipped_text(DurationNs skipped_ns, DurationNs real_ns) {
+std::string skipped_text(DurationNs skipped_ns, DurationNs real_ns, const std::string& culprit) {
   const auto seconds = [](DurationNs duration_ns) { return static_cast<double>(duration_ns) / kSecond_ns; };
-  return absl::StrFormat("skipped %.1f s of idle time in %.1f s", seconds(skipped_ns), seconds(real_ns));
+  return absl::StrFormat("skipped %.1f s of idle time in %.1f s", seconds(skipped_ns), seconds(real_ns)) +
+         (culprit.empty() ? "" : "; the main delay: " + culprit);
 }
 
 }  // namespace wt::harness::skip

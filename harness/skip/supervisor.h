@@ -44,6 +44,8 @@ class Supervisor {
   // Makes all waits end on time without the supervisor. Call it before staying away from run_until() for
   // long.
   void correct_timeouts();
+  // If skipping has gained little so far, returns the largest cause as a clause.
+  std::string culprit() const;
 
  private:
   // What one round has come to. It decides how soon the next one follows.
@@ -57,6 +59,9 @@ class Supervisor {
   void signal_thread(const Wait& wait);
   void free_dead_slots();
   std::optional<Obstacle> find_obstacle();
+  std::optional<Obstacle> find_hidden_wait();
+  void warn_of_notes();
+  void blame_last_woken(DurationNs elapsed_ns);
   void note_busy(std::size_t thread, DurationNs elapsed_ns);
   void note_overrun(const Wait& wait);
   Round blocked_by(const Obstacle& obstacle, DurationNs elapsed_ns);
@@ -67,6 +72,10 @@ class Supervisor {
   Descendants tree_;
   PeerWatch peers_;
   ObstacleLog obstacles_;
+  BlameLog blame_;
+  std::optional<Wait> last_woken_;
+  DurationNs unsampled_jumping_ns_ = 0;
+  std::vector<int> published_;
   std::vector<Wait> waits_;
   std::vector<Wait> waits_after_probe_;
   std::size_t suspect_ = 0;  // The thread that was busy or was woken last.
@@ -75,12 +84,14 @@ class Supervisor {
   DurationNs unsampled_busy_ns_ = 0;
   // These are on the machine's clock.
   TimeNs progressed_at_ns_;
+  const TimeNs started_at_ns_ = progressed_at_ns_;
   TimeNs round_at_ns_ = progressed_at_ns_;
   TimeNs swept_at_ns_ = 0;
   TimeNs holds_waits_until_ns_ = 0;
 };
 
-// Returns the last line of a run, as in "skipped 463.2 s of idle time in 5.4 s".
-std::string skipped_text(DurationNs skipped_ns, DurationNs real_ns);
+// Returns the last line of a run, as in "skipped 463.2 s of idle time in 5.4 s", with the culprit if there is
+// one.
+std::string skipped_text(DurationNs skipped_ns, DurationNs real_ns, const std::string& culprit);
 
 }  // namespace wt::harness::skip

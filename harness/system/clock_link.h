@@ -9,11 +9,14 @@
 // The library exports a function of this name without arguments. It returns a pointer to a ClockLink, or null
 // if the process is not on a shared clock.
 #define WT_CLOCK_LINK_FUNCTION "wavetank_clock_link_v1"
+// The library also exports `void NAME(const void* cluster, bool is_running)`, unless it is older than 0.4.0.
+#define WT_CLOCK_CLUSTER_FUNCTION "wavetank_clock_note_cluster_v1"
 
 struct ClockLink {
   // How far the shared clock is ahead of the machine's.
   int64_t (*skipped_ns)(void);
-  // Moves the shared clock, and returns by how much. That is less only once the clock has reached its limit.
+  // Moves the shared clock, and returns by how much. That is less once the clock has reached its limit, and
+  // 0 while another cluster shares it.
   int64_t (*move)(int64_t by_ns);
   // While this is on, the timed waits of the calling thread take real time and cause no jump.
   void (*set_real_time_waits)(bool on);

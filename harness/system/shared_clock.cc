@@ -32,6 +32,11 @@ WallClock& process_wall_clock() {
   return clock_link() != nullptr ? shared : system_wall_clock();
 }
 
+void note_cluster_on_clock(const void* cluster, bool is_running) {
+  void* const function = clock_link() == nullptr ? nullptr : ::dlsym(RTLD_DEFAULT, WT_CLOCK_CLUSTER_FUNCTION);
+  if (function != nullptr) reinterpret_cast<void (*)(const void*, bool)>(function)(cluster, is_running);
+}
+
 RealTimeWaits::RealTimeWaits() {
   if (clock_link() != nullptr) clock_link()->set_real_time_waits(true);
 }

@@ -8,6 +8,10 @@ namespace wt::harness {
 // The clock of this process, which is the machine's unless the process is on a shared clock.
 WallClock& process_wall_clock();
 
+// Tells a shared clock that a cluster has started or stopped, so that no other cluster's advance moves the
+// time under it. A repeated call is harmless.
+void note_cluster_on_clock(const void* cluster, bool is_running);
+
 // While it exists, the timed waits of its thread take real time, and a shared clock jumps past them. It is
 // for polling that nobody on the clock waits for, which would otherwise cut every jump short.
 class RealTimeWaits {

@@ -76,6 +76,7 @@ Status wasm::check_request(const std::string& request) {
 void cli::add_skip_options(CLI::App& app, SkipArguments& out) {
   CLI::Option* const skip_idle = app.add_flag("--skip-idle", out.is_on, kNativeOnly);
   app.add_option("--exempt-peer", out.exempt_peers, kNativeOnly)->needs(skip_idle);
+  app.add_option("--exempt-process", out.exempt_processes, kNativeOnly)->needs(skip_idle);
 }
 
 void cli::add_clock_command(CLI::App& app, ClockArguments& /*out*/) {

@@ -25,7 +25,8 @@ import double
 
 TRIALS = Path(__file__).resolve().parent / "trials"
 # It holds the number of timeouts that each trial measures.
-MEASURES = {"librdkafka": 3, "java": 2, "kafkajs": 2, "pulsar": 3, "http": 1, "postgres": 3, "overhead": 0}
+MEASURES = {"librdkafka": 3, "java": 2, "kafkajs": 2, "pulsar": 3, "pulsar_java": 1,
+            "http": 1, "postgres": 3, "overhead": 0}
 LONGEST_RUN_S = 900
 
 
@@ -60,6 +61,8 @@ def command_of(trial, resources):
     if trial == "java":
         version = clients.CLIENTS["java_4_4_0"].version
         return clients.Java(TRIALS / "java", version, "Timeouts").prepare("skip_java")
+    if trial == "pulsar_java":
+        return clients.Java(TRIALS / trial, clients.CLIENTS[trial].version, "Redelivery").prepare("skip_pulsar_java")
     if trial == "kafkajs":
         return ["env", f"NODE_PATH={installed('kafkajs')}/node_modules", "node", TRIALS / "kafkajs.cjs"]
     if trial == "pulsar":

@@ -34,12 +34,13 @@ FETCH = """
 
 
 def python(script, *arguments):
-    imports = "import os, select, signal, socket, subprocess, sys, time, urllib.request\n"
+    imports = "import os, select, signal, socket, subprocess, sys, threading, time, urllib.request\n"
     return [sys.executable, "-SBuc", imports + textwrap.dedent(script), *map(str, arguments)]
 
 
 def skipped_s(errors):
-    return float(re.fullmatch(r"wavetank: skipped ([\d.]+) s of idle time in [\d.]+ s", errors.splitlines()[-1])[1])
+    last_line = r"wavetank: skipped ([\d.]+) s of idle time in [\d.]+ s(; the main delay: .+)?"
+    return float(re.fullmatch(last_line, errors.splitlines()[-1])[1])
 
 
 def has_ended(pid):
@@ -144,6 +145,39 @@ class Waits(Case):
         """)
         self.assertRegex(done.stderr, r"thread \d+ \(python.*\) of process \d+ .* wakes up every millisecond")
 
+    def test_threads_that_tick_are_named_and_overrun(self):
+        for name in ("pulsar-timer-1", "ticker"):
+            with self.subTest(name):
+                done = self.on_clock("""
+                    ticks = []
+                    def tick():
+                        with open('/proc/thread-self/comm', 'w') as name: name.write(sys.argv[1])
+                        while True: ticks.append(time.sleep(0.001))
+                    threading.Thread(target=tick, daemon=True).start()
+                    time.sleep(100)
+                    print(len(ticks))
+                """, name)
+                self.assertRegex(done.stderr, rf"\({name}\) of process .* wakes up every millisecond")
+                self.assertLess(int(done.stdout), 5000 if "timer" in name else 20_000)
+
+    def test_the_last_line_names_the_thread_that_delays_most(self):
+        for work, blame in (("pass", "is busy"), ("time.sleep(0.0001)", "(wakes up often|is busy)")):
+            with self.subTest(work):
+                done = self.on_clock(f"""
+                    with open('/proc/self/comm', 'w') as name: name.write('worker')
+                    threading.Thread(target=time.sleep, args=(1000,), daemon=True).start()
+                    def real_s():
+                        with open('/proc/uptime') as uptime: return float(uptime.read().split()[0])
+                    end = real_s() + 2.2
+                    while real_s() < end: {work}
+                """)
+                self.assertRegex(done.stderr, rf"the main delay: thread (\d+) \(worker\) of process \1 .* {blame}\.$")
+                self.assertNotIn("warning", done.stderr)
+
+    def test_an_alarm_survives_exec(self):
+        done = self.on_clock("signal.alarm(3000); time.sleep(1000); os.execvp('sleep', ['sleep', '9000'])", code=142)
+        self.assertAlmostEqual(skipped_s(done.stderr), 3000, delta=30)
+
     def test_a_stopped_process_does_not_prevent_skipping(self):
         self.on_clock("""
             child = subprocess.Popen(['sleep', '2000'])
@@ -186,8 +220,105 @@ class Obstacles(Case):
             done = self.on_clock(FETCH + "    time.sleep(1000)", url)
         port = url.rpartition(":")[2]
         self.assertRegex(done.stderr, rf"has a connection to 127.0.0.1:{port}, .* --exempt-peer {port}\.")
-        self.assertEqual(done.stderr.count("warning"), 1)
-        self.assertAlmostEqual(skipped_s(done.stderr), 1000, delta=1)
+        self.assertRegex(done.stderr, rf"has contacted 127.0.0.1:{port}, .* may time out falsely")
+        self.assertEqual(done.stderr.count("warning"), 2)
+        self.assertAlmostEqual(skipped_s(done.stderr), 989, delta=1.1)
+
+    def test_a_contact_counts_without_its_socket(self):
+        # The command has had the first port, as when it finds a free one for a container.
+        script = """
+            with socket.create_server(('127.0.0.1', 0)) as probe: port = probe.getsockname()[1]
+            print(port)
+            address = eval(input())
+            with socket.socket(socket.AF_UNIX if isinstance(address, str) else socket.AF_INET) as link:
+                link.connect_ex(address)
+            time.sleep(1)
+        """
+        for kind in ("reused port", "refusing port", "Unix socket"):
+            with self.subTest(kind), socket.socket(socket.AF_UNIX if "Unix" in kind else socket.AF_INET) as server:
+                process = self.start_program("clock", "--", *python(script))
+                port = int(process.stdout.readline())
+                endpoint = ("127.0.0.1", port if "reused" in kind else 0)
+                server.bind(str(self.folder / "db") if "Unix" in kind else endpoint)
+                if kind != "refusing port":
+                    server.listen()
+                errors = process.communicate(repr(server.getsockname()), timeout=LIMIT_S)[1]
+                self.assertEqual((process.returncode, skipped_s(errors)), (0, 0))
+
+    def test_contacts_with_a_server_inside_that_starts_late_and_ends_do_not_count(self):
+        done = self.on_clock("""
+            def call(family, address):
+                with socket.socket(family) as link: link.connect_ex(address)
+            call(socket.AF_UNIX, os.path.abspath('db'))
+            socket.create_server('db', family=socket.AF_UNIX).close()
+            with socket.create_server(('127.0.0.1', 0)) as server: address = server.getsockname()
+            for _ in range(3000): call(socket.AF_INET, address)
+            time.sleep(1000)
+        """)
+        self.assertNotIn("warning", done.stderr)
+        self.assertGreater(skipped_s(done.stderr), 991)
+
+    def test_a_full_listen_queue_is_not_called_outside(self):
+        process = self.start_program("clock", "--", *python("""
+            server = socket.create_server(('127.0.0.1', 0), backlog=0)
+            links = [socket.socket() for _ in range(4)]
+            for link in links:
+                link.setblocking(False)
+                link.connect_ex(server.getsockname())
+            input()
+        """))
+        self.assertIn("whose listen queue is full", process.stderr.readline())
+        process.communicate("\n", timeout=LIMIT_S)
+
+    def test_timed_waits_that_bypass_libc(self):
+        for call in ("ppoll", "pselect6", "epoll_pwait", "nanosleep", "timerfd", "SO_RCVTIMEO"):
+            with self.subTest(call):
+                process = self.start_program("clock", "--", "timeout", "1000", BUILD / "bin/skip_direct", call)
+                self.assertRegex(process.stderr.readline(), rf"thread \d+ \(skip_direct\) .* cannot follow \({call}\)")
+                process.terminate()
+                self.assertEqual(skipped_s(process.communicate(timeout=LIMIT_S)[1]), 0)
+
+    def test_direct_waits_that_nobody_waits_for_are_no_obstacles(self):
+        for call, options in (("endless", []), ("sanitizer", []), ("ppoll", ["--exempt-process", "skip_direct"])):
+            with self.subTest(call):
+                done = self.run_program("clock", *options, "--", "timeout", "1000", BUILD / "bin/skip_direct", call,
+                                        code=124)
+                self.assertNotIn("warning", done.stderr)
+
+    def test_exempt_processes(self):
+        long_name = "a-helper-with-a-long-name"
+        for name, options in (("esbuild", []), (long_name, ["--exempt-process", long_name])):
+            with self.subTest(name):
+                (self.folder / name).symlink_to("/bin/sh")
+                done = self.run_program("clock", *options, "--", "sh", "-c",
+                                        f"sleep 1000 | env -i ./{name} -c 'read x; true'")
+                self.assertNotIn("warning", done.stderr)
+        self.assertIn("without its folder",
+                      self.run_program("clock", "--exempt-process", "/bin/x", "--", "true", code=2).stderr)
+
+    def test_the_connections_of_maven_count_except_while_surefire_runs(self):
+        with socket.create_server(("127.0.0.1", 0)) as server:
+            done = self.on_clock("""
+                link = socket.create_connection(('127.0.0.1', sys.argv[1]))
+                time.sleep(0.5)
+                subprocess.run(['sh', '-c', 'sleep 1000; true', 'target/surefire' + 'booter1.jar'])
+                time.sleep(1.5)
+            """, server.getsockname()[1], "org.codehaus.plexus.classworlds.launcher.Launcher")
+        self.assertNotIn("warning", done.stderr)
+        self.assertTrue(991 < skipped_s(done.stderr) <= 1000, done.stderr)
+
+    def test_a_thread_that_reads_the_terminal(self):
+        for wait in ("pass", "select.select([0], [], [])", "p = select.poll(); p.register(0, 1); p.poll(500_000)",
+                     "p = select.epoll(); p.register(0, 1); p.poll()"):
+            keyboard, terminal = pty.openpty()
+            self.addCleanup(os.close, terminal)
+            command = [PROGRAM, "clock", "--", *python(f"signal.alarm(1000); {wait}; input()")]
+            with self.subTest(wait), \
+                    subprocess.Popen(command, stdin=terminal, stderr=subprocess.PIPE, text=True) as process:
+                with open(keyboard, "wb", buffering=0) as keys:
+                    self.assertIn("is reading the terminal", process.stderr.readline())
+                    keys.write(b"\n")
+                    self.assertEqual(skipped_s(process.communicate(timeout=LIMIT_S)[1]), 0)
 
     def test_the_same_server_inside(self):
         self.environment["PYTHONPATH"] = str(HERE)
@@ -376,6 +507,34 @@ class Clusters(Case):
             assert abs(cluster_s() - time.time()) < 30
         """, record="run.wtj")
         self.run_program("replay", "run.wtj")
+
+    def test_an_advance_moves_no_time_under_another_cluster(self):
+        done = self.with_fixture("""
+            other = wavetank.start(brokers=1)
+            start = time.time()
+            other.advance(3600)
+            assert other.call('POST', '/v1/advance', {'ms': 0}).now_ms / 1000 - start > 3500
+            assert time.time() - start < 100 and cluster_s() - start < 100
+            other._process.kill()
+            time.sleep(1)
+            tank.advance(3600)
+            assert time.time() - start >= 3600
+        """)
+        self.assertEqual(done.stderr.count("has moved only its own cluster"), 1)
+
+    def test_an_advance_moves_no_time_under_a_worker_between_two_clusters(self):
+        self.with_fixture("""
+            work = 'import wavetank; wavetank.start(brokers=1).close(); print(); input()'
+            worker = subprocess.Popen([sys.executable, '-SBuc', work], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+            worker.stdout.readline()
+            start = time.time()
+            tank.advance(3600)
+            assert time.time() - start < 100
+            worker.communicate(b'end')
+        """)
+
+    def test_the_start_of_a_second_frozen_cluster_draws_no_warning(self):
+        self.assertNotIn("warning", self.with_fixture("wavetank.start(brokers=1, clock='frozen').close()\n").stderr)
 
     def test_an_advance_ends_the_waits_that_it_passes(self):
         self.with_fixture("""

@@ -36,7 +36,8 @@
   X(pthread_cond_clockwait) X(sem_clockwait) X(pthread_mutex_clocklock) X(pthread_rwlock_clockrdlock)         \
   X(pthread_rwlock_clockwrlock) X(pthread_clockjoin_np) X(poll) X(ppoll) X(select) X(pselect) X(epoll_pwait)  \
   X(timerfd_settime) X(timerfd_gettime) X(setitimer) X(getitimer) X(connect) X(listen) X(accept) X(accept4)   \
-  X(setsockopt) X(getaddrinfo) X(getnameinfo) X(gethostbyname) X(gethostbyname_r) X(gethostbyaddr_r)
+  X(bind) X(setsockopt) X(getaddrinfo) X(getnameinfo) X(gethostbyname) X(gethostbyname_r)                      \
+  X(gethostbyaddr_r)
 // These also exist in an old version with another type of timer id.
 #define WT_NEXT_TIMER_FUNCTIONS(X) X(timer_create) X(timer_delete) X(timer_settime) X(timer_gettime)
 // clang-format on
@@ -103,3 +104,15 @@ int wait_on_futex(int64_t deadline_ns, const uint32_t* word, uint32_t value, int
 // --- timers.c ---
 
 void forget_timers_after_fork(void);
+void follow_inherited_alarm(void);
+
+// --- contacts.c ---
+
+// Both ignore all but stream sockets, and keep errno.
+void publish_bound_address(int descriptor);
+void publish_contact(int descriptor, const struct sockaddr* address, socklen_t size_bytes);
+
+// --- clusters.c ---
+
+// Whether a second cluster is running, or another process that has started one may be between two tests.
+bool has_neighbours(void);

@@ -26,6 +26,12 @@ WT_EXPORT int setsockopt(int descriptor, int level, int name, const void* value,
   return next()->setsockopt(descriptor, level, name, value, size_bytes);
 }
 
+WT_EXPORT int bind(int descriptor, __CONST_SOCKADDR_ARG address, socklen_t size_bytes) {
+  const int result = next()->bind(descriptor, address, size_bytes);
+  if (result == 0) publish_bound_address(descriptor);
+  return result;
+}
+
 // Accepted sockets inherit the option.
 WT_EXPORT int listen(int descriptor, int backlog) {
   send_at_once_if_tcp(descriptor);
@@ -35,6 +41,7 @@ WT_EXPORT int listen(int descriptor, int backlog) {
 // The note comes first, because the call may block.
 WT_EXPORT int connect(int descriptor, __CONST_SOCKADDR_ARG address, socklen_t size_bytes) {
   send_at_once_if_tcp(descriptor);
+  publish_contact(descriptor, address.__sockaddr__, size_bytes);
   note_connection();
   return next()->connect(descriptor, address, size_bytes);
 }

@@ -112,6 +112,17 @@ static void bring_forward(struct timespec* time, int64_t by_ns) {
   *time = to_timespec(to_ns(time) > by_ns ? to_ns(time) - by_ns : 1);
 }
 
+static struct AlarmSlot* own_alarm_slot(void) {
+  return &page()->alarms[getpid() % kAlarmSlots];
+}
+
+static void note_setting(struct Timer* timer, int64_t skipped_ns) {
+  timer->skipped_ns = skipped_ns;
+  if (timer->kind != alarm_timer) return;
+  WT_STORE(own_alarm_slot()->pid, getpid());
+  WT_STORE(own_alarm_slot()->skipped_ns, skipped_ns);
+}
+
 // --- the watching thread ---
 
 static bool has_unread_expiry(const struct Timer* timer) {
@@ -133,13 +144,13 @@ static void catch_up(struct Timer* timer) {
     set_in_kernel(timer->kind, timer->id, 0, &setting, NULL);
   }
   const int64_t left_ns = to_ns(&setting.it_value);
-  timer->skipped_ns = skipped_ns;
+  note_setting(timer, skipped_ns);
   timer->deadline_ns =
       real_ns(CLOCK_MONOTONIC) + skipped_ns + (left_ns > kAboutToExpire_ns ? left_ns : kAboutToExpire_ns);
 }
 
 static void* watch_timers(void* unused) {
-  pthread_setname_np(pthread_self(), "wavetank-timers");
+  pthread_setname_np(pthread_self(), WT_TIMER_THREAD);
   for (;;) {
     pthread_mutex_lock(&timers_mutex);
     int64_t earliest_ns = kNoDeadline_ns;
@@ -182,9 +193,18 @@ static void follow(struct Timer* timer, enum TimerKind kind, intptr_t id, int64_
   }
   if (timer == NULL) timer = add_timer(kind, id);
   if (timer == NULL) return;
-  timer->skipped_ns = skipped_ns;
+  note_setting(timer, skipped_ns);
   timer->deadline_ns = real_ns(CLOCK_MONOTONIC) + skipped_ns + to_ns(&setting.it_value);
   watch(timer->deadline_ns);
+}
+
+void follow_inherited_alarm(void) {
+  const sigset_t mask = lock_timers();
+  const struct AlarmSlot* const slot = own_alarm_slot();
+  const int64_t skipped_ns =
+      WT_LOAD(slot->pid) == getpid() ? WT_LOAD(slot->skipped_ns) : WT_LOAD(page()->skipped_ns);
+  follow(find_timer(alarm_timer, 0), alarm_timer, 0, skipped_ns);
+  unlock_timers(&mask);
 }
 
 static void correct_reading(const struct Timer* timer, struct itimerspec* setting) {

@@ -11,9 +11,10 @@ static const int64_t kLongestCall_ns = 1000000000;
 // A condition variable sees the end of a call as a spurious wake-up, which should stay rare.
 static const int64_t kLongestSingleCall_ns = 10000000000;
 
-// An event loop spins once it has made so many short waits in a row.
+// A thread spins once it has made so many short waits in a row. Event loops and timer threads catch up with
+// the clock after a late wake-up. Other threads may be counting their sleeps, so they get more patience.
 static const int64_t kShortWait_ns = 2000000;
-enum { kShortWaitsOfSpin = 500 };
+enum { kShortWaitsOfSpin = 500, kShortSleepsOfSpin = 5000 };
 
 // It is returned in place of an errno value.
 enum { kWaitAgain = -1 };
@@ -24,6 +25,8 @@ struct Waiter {
   int32_t last_slot;
   int32_t short_waits;
   bool is_real_time;
+  bool is_resolving;
+  bool spins;
   volatile bool was_signalled;
   int64_t deadline_ns;
   int64_t longest_ns;
@@ -37,6 +40,8 @@ static __thread struct Waiter waiter __attribute__((tls_model("initial-exec")));
 void forget_waits_after_fork(void) {
   waiter.thread = 0;
   waiter.slot = NULL;
+  waiter.short_waits = 0;
+  waiter.spins = false;
 }
 
 void set_real_time_waits(bool on) {
@@ -104,11 +109,11 @@ static void leave_slot(void) {
 void begin_resolving(void) {
   identify_thread();
   if (occupy_slot()) WT_STORE(waiter.slot->deadline_ns, kResolvingName);
-  waiter.is_real_time = true;
+  waiter.is_resolving = true;
 }
 
 void end_resolving(void) {
-  waiter.is_real_time = false;
+  waiter.is_resolving = false;
   leave_slot();
 }
 
@@ -136,20 +141,35 @@ static void mask_clock_signal(int how, sigset_t* previous) {
   next()->syscall(SYS_rt_sigprocmask, how, &set, previous, sizeof set);
 }
 
+static bool is_timer_thread(void) {
+  char name[16] = "";
+  prctl(PR_GET_NAME, name);
+  return strcasestr(name, "timer") != NULL && strcmp(name, WT_TIMER_THREAD) != 0;
+}
+
+// The sleeps of a main thread are the program's own pace, and always keep their length.
+static void count_wait(int64_t left_ns, bool is_event_loop) {
+  const bool is_main_thread = waiter.thread >> 32 == (waiter.thread & UINT32_MAX);
+  if (left_ns > kShortWait_ns || (is_main_thread && !is_event_loop)) {
+    waiter.short_waits = 0;
+    waiter.spins = false;
+  } else if (!waiter.spins && waiter.short_waits < kShortSleepsOfSpin &&
+             ++waiter.short_waits >= kShortWaitsOfSpin) {
+    waiter.spins = is_event_loop || waiter.short_waits == kShortSleepsOfSpin || is_timer_thread();
+  }
+}
+
 static struct timespec begin_call(int64_t deadline_ns, int64_t longest_ns, bool is_event_loop) {
   identify_thread();
-  const bool publishes = !waiter.is_real_time && occupy_slot();
+  // A wait in real time has a slot too, or the supervisor would take it for one that bypasses this library.
+  const bool publishes = occupy_slot() && !waiter.is_real_time && !waiter.is_resolving;
   waiter.was_signalled = false;
   waiter.deadline_ns = deadline_ns;
   waiter.longest_ns = longest_ns;
   const int64_t left_ns = update_limit();
-  if (!is_event_loop || left_ns > kShortWait_ns) {
-    waiter.short_waits = 0;
-  } else if (waiter.short_waits < kShortWaitsOfSpin) {
-    ++waiter.short_waits;
-  }
+  count_wait(left_ns, is_event_loop);
   if (publishes && waiter.slot != NULL && left_ns > 0) {
-    WT_STORE(waiter.slot->spins, waiter.short_waits == kShortWaitsOfSpin);
+    WT_STORE(waiter.slot->spins, waiter.spins);
     WT_STORE(waiter.slot->deadline_ns, deadline_ns);
   }
   return to_timespec(left_ns);
@@ -157,7 +177,7 @@ static struct timespec begin_call(int64_t deadline_ns, int64_t longest_ns, bool 
 
 // Turns the errno value of one call into that of the whole wait, or into kWaitAgain.
 static int end_call(int64_t deadline_ns, int error) {
-  if (!waiter.is_real_time) leave_slot();
+  if (!waiter.is_resolving) leave_slot();
   if (error != ETIMEDOUT && !(error == EINTR && waiter.was_signalled)) return error;
   return shared_ns() >= deadline_ns ? ETIMEDOUT : kWaitAgain;
 }

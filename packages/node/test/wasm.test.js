@@ -24,6 +24,13 @@ test('a cluster in this process responds while the test blocks', withWavetank({i
   assert.equal(spawnSync(process.execPath, ['-e', code, `${tank.control}/v1/status`], {encoding: 'utf8'}).stdout.trim(), '200');
 }));
 
+test('an advance in this process warns that it does not move a shared clock', () => {
+  const code = "require('wavetank').start({inProcess: true}).then(tank => tank.advance(60000))";
+  const errors = clock => spawnSync(process.execPath, ['-e', code], {encoding: 'utf8', env: {...process.env, WAVETANK_CLOCK: clock}}).stderr;
+  assert.match(errors('page'), /does not move the shared clock/);
+  assert.doesNotMatch(errors(''), /shared clock/);
+});
+
 test('a process that forgets its cluster ends, with a complete recording', t => {
   const folder = mkdtempSync(join(tmpdir(), 'wavetank-test-'));
   t.after(() => rmSync(folder, {recursive: true}));

@@ -15,7 +15,7 @@ for number in range(200):
     assert consumer.poll(30).value() == str(number).encode()
     with urllib.request.urlopen(f"{sys.argv[1]}/{'late' if number % 2 else 'whole'}", timeout=5) as response:
         assert response.read() == b"done"
-    time.sleep(1)
+    time.sleep(0.01)
 start_s = time.monotonic()
 time.sleep(60)
 report("afterwards", 60, start_s)

@@ -102,6 +102,20 @@ TEST_CASE("an obstacle is reported once, when its delays add up") {
   CHECK_FALSE(log.is_new("c"));
 }
 
+TEST_CASE("the start of a JVM on a busy machine draws no warning") {
+  CHECK_FALSE(ObstacleLog().add_busy_time({"java", "thread 2"}, kMinute_ns).has_value());
+}
+
+TEST_CASE("only a long run that has gained little blames its largest cause") {
+  BlameLog log;
+  log.add({"a", "first"}, 2 * kSecond_ns);
+  log.add({"b", "second"}, 3 * kSecond_ns);
+  log.add({"a", "first"}, 2 * kSecond_ns);
+  CHECK(log.culprit(kSecond_ns, 7 * kSecond_ns) == "first");
+  CHECK(log.culprit(kHour_ns, 7 * kSecond_ns).empty());
+  CHECK(log.culprit(0, kSecond_ns).empty());
+}
+
 TEST_CASE("a long busy period names its busiest thread once") {
   constexpr DurationNs kTenth_ns = ObstacleLog::kBusyPatience_ns / 10;
   const Obstacle worker{"worker", "thread 2"};

@@ -72,6 +72,18 @@ TEST_CASE("a Unix socket is named and exempted by its listener's path") {
   CHECK(outsider_of(sockets, {1}, {"/run/db"}).empty());
 }
 
+TEST_CASE("a contact belongs to whoever listens at its address, or else to whoever has bound it") {
+  const std::vector<Socket> sockets = {listener(1, 80)};
+  CHECK_FALSE(leads_outside({loopback(80), "", true, false}, sockets, {1}, {}));
+  CHECK(leads_outside({loopback(80), "", true, true}, sockets, {}, {}));
+  CHECK(leads_outside({loopback(81), "", true, false}, sockets, {1}, {}));
+  CHECK_FALSE(leads_outside({loopback(81), "", true, true}, sockets, {1}, {}));
+  const Contact remote{ipv4_endpoint({192, 0, 2, 1}, 80), "", false, true};
+  CHECK(leads_outside(remote, sockets, {1}, {}));
+  CHECK_FALSE(leads_outside(remote, sockets, {1}, parse_exemptions({"80"}).value()));
+  CHECK_FALSE(leads_outside({{}, "/run/systemd/userdb/io.systemd.Machine"}, sockets, {}, {}));
+}
+
 TEST_CASE("an exemption is a port or an absolute path") {
   for (const char* const text : {"", "0", "65536", "-1", "db:5432", "run/db"})
     CHECK_FALSE(parse_exemptions({text}).ok());

@@ -1,0 +1,61 @@
+// Lists the clusters on the clock, so that an advance can tell whether it would disturb another test.
+#include "harness/skip/preload/runtime.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+static pid_t pid_of_entry(uint64_t entry) {
+  return (pid_t)(entry >> 32);
+}
+
+// A killed process leaves its entries behind. Unlike kill(), the link also tells a zombie from the living.
+static bool is_live_entry(uint64_t entry) {
+  if (entry == 0) return false;
+  char path[32];
+  char first = 0;
+  snprintf(path, sizeof path, "/proc/%d/exe", pid_of_entry(entry));
+  return readlink(path, &first, 1) >= 0 || errno != ENOENT;
+}
+
+static bool replace_entry(uint64_t* place, uint64_t expected, uint64_t entry) {
+  return __atomic_compare_exchange_n(place, &expected, entry, false, __ATOMIC_SEQ_CST, __ATOMIC_RELAXED);
+}
+
+// A full table needs no further entry, because everybody has neighbours then.
+static void add_entry(uint64_t* table, uint64_t entry) {
+  for (int i = 0; i < kClusterSlots; ++i) {
+    if (WT_LOAD(table[i]) == entry) return;
+  }
+  for (int i = 0; i < kClusterSlots; ++i) {
+    const uint64_t found = WT_LOAD(table[i]);
+    if (!is_live_entry(found) && replace_entry(&table[i], found, entry)) return;
+  }
+}
+
+// The test is in the parent of `wavetank serve`, and in the same process as an embedded cluster.
+static uint64_t owner_entry(void) {
+  return (uint64_t)(strcmp(program_invocation_short_name, "wavetank") == 0 ? getppid() : getpid()) << 32;
+}
+
+WT_EXPORT void wavetank_clock_note_cluster_v1(const void* cluster, bool is_running) {
+  const uint64_t entry = (uint64_t)getpid() << 32 | (uint32_t)((uintptr_t)cluster % UINT32_MAX);
+  if (is_running) {
+    add_entry(page()->clusters, entry);
+    add_entry(page()->cluster_owners, owner_entry());
+  } else {
+    for (int i = 0; i < kClusterSlots; ++i) replace_entry(&page()->clusters[i], entry, 0);
+  }
+}
+
+bool has_neighbours(void) {
+  const uint64_t own_owner = owner_entry();
+  int in_this_process = 0;
+  for (int i = 0; i < kClusterSlots; ++i) {
+    const uint64_t cluster = WT_LOAD(page()->clusters[i]);
+    const uint64_t owner = WT_LOAD(page()->cluster_owners[i]);
+    if (is_live_entry(cluster) && (pid_of_entry(cluster) != getpid() || ++in_this_process > 1)) return true;
+    if (owner != own_owner && is_live_entry(owner)) return true;
+  }
+  return false;
+}
