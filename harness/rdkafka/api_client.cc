@@ -2,6 +2,7 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "harness/rdkafka/group.h"
 #include "harness/rdkafka/polling.h"
@@ -41,8 +42,14 @@ Client* create_client(rd_kafka_type_t type, rd_kafka_conf_t* given, char* proble
   Scheduler& scheduler = *Scheduler::existing();
   auto config =
       given != nullptr ? std::make_unique<rd_kafka_conf_s>(*given) : std::make_unique<rd_kafka_conf_s>();
+  if (type == RD_KAFKA_CONSUMER &&
+      absl::EqualsIgnoreCase(config->values.text("group.protocol"), "consumer")) {
+    scheduler.port().note_failure("rdkafka.unimplemented",
+                                  "wavetank::rdkafka does not implement group.protocol=consumer, whose "
+                                  "rebalances differ from the classic ones.");
+  }
   std::string sentence = complete_config(*config, type);
-  if (sentence.empty())
+  if (sentence.empty() && !scheduler.has_failed())
     sentence =
         warn_of(scheduler.port(), properties_without_effect(*config, scheduler.port().requires_sasl()));
   if (!sentence.empty()) {
@@ -53,6 +60,7 @@ Client* create_client(rd_kafka_type_t type, rd_kafka_conf_t* given, char* proble
   delete given;
   if (!scheduler.in_service()) scheduler.port().begin_faults();
   if (problem != nullptr && problem_size > 0) *problem = '\0';
+  set_last_error(kOk);
   return hand_over(std::make_unique<Client>(scheduler, type, std::move(config)));
 }
 
@@ -74,6 +82,12 @@ int destroy_client(Client* client, int flags) {
     client->log(kLogWarning, "TERMINATE",
                 absl::StrCat("The producer is destroyed with ", client->producer->backlog().messages,
                              " messages that were not flushed"));
+  }
+  if (client->taken_messages.use_count() > 1) {
+    client->scheduler().port().note_failure(
+        "rdkafka.destroy", absl::StrCat(client->scheduler().current().name,
+                                        " called rd_kafka_destroy before it had destroyed all messages and "
+                                        "events of that consumer. librdkafka never returns from that call."));
   }
   delete client;
   return 0;

@@ -47,17 +47,37 @@ int start_partition(const char* function, Topic* topic, std::int32_t partition, 
   });
 }
 
+// A rebalance, seek or pause during the call takes the partition's messages out of the batch again. Returns
+// how many remain.
+std::size_t drop_outdated(Client& client, std::span<rd_kafka_message_t*> batch) {
+  std::size_t kept = 0;
+  for (rd_kafka_message_t* const item : batch) {
+    const auto* const message = static_cast<Message*>(item);
+    if (message->cursor == nullptr || message->cursor->version == message->cursor_version) {
+      batch[kept++] = item;
+    } else {
+      delete message;
+    }
+  }
+  if (kept < batch.size()) {
+    client.scheduler().port().note_event(
+        client.process().name,
+        "drops outdated records from a batch, after librdkafka 2.0.2 has counted them as consumed");
+  }
+  return kept;
+}
+
 ssize_t poll_batch(Client& client, Queue& queue, int timeout_ms, std::span<rd_kafka_message_t*> messages) {
   const TimeNs deadline_ns = client.deadline_after(timeout_ms);
-  ssize_t count = 0;
-  for (rd_kafka_message_t*& place : messages) {
+  std::size_t count = 0;
+  while (count < messages.size()) {
     rd_kafka_message_t* const message = poll_message(client, queue, deadline_ns);
+    if (message != nullptr) messages[count++] = message;
+    if (message == nullptr || count == messages.size()) count = drop_outdated(client, messages.first(count));
     if (message == nullptr) break;
-    place = message;
-    ++count;
   }
   set_last_error(kOk);
-  return count;
+  return static_cast<ssize_t>(count);
 }
 
 std::pair<rd_kafka_event_type_t, const char*> type_of(const Event* event) {

@@ -49,6 +49,7 @@ Call::Call(const char* function, CallKind kind, const Worker* client, bool takes
 bool Call::enter() {
   Scheduler& scheduler = *scheduler_;
   Process& process = scheduler.current();
+  scheduler.watchdog().note_progress();
   const std::vector<Worker*>& clients = scheduler.workers();
   if (takes_client_ && std::find(clients.begin(), clients.end(), client_) == clients.end()) {
     scheduler.port().note_failure(

@@ -85,6 +85,8 @@ struct rd_kafka_s final : wt::rdkafka::Worker {
   std::unique_ptr<wt::rdkafka::Group> group;        // Only a consumer with a group.id has one.
   wt::rdkafka::Failure fatal_error;
 
+  // Each fetched message that the user holds has a copy.
+  const std::shared_ptr<void> taken_messages = std::make_shared<char>();
   bool yields = false;  // A callback has called rd_kafka_yield().
   int blocking_polls = 0;
   wt::TimeNs polled_ns;

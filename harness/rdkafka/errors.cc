@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "harness/rdkafka/scheduler.h"
 
 namespace wt::rdkafka {
 namespace {
@@ -157,7 +158,13 @@ const std::map<int, Description>& descriptions() {
   return *all;
 }
 
-thread_local Code last_error = kOk;
+// Each simulated process has its own, as each thread has in librdkafka.
+int& last_error_of_caller() {
+  thread_local int outside_a_run = kOk;
+  const Scheduler* const scheduler = Scheduler::existing();
+  return scheduler == nullptr ? outside_a_run : scheduler->current().last_error;
+}
+
 thread_local char unknown_code_text[32];
 
 }  // namespace
@@ -190,7 +197,7 @@ rd_kafka_error_t* to_error(Failure failure) {
 }
 
 int set_last_error(Code code) {
-  last_error = code;
+  last_error_of_caller() = code;
   errno = EINVAL;
   for (const auto& [known, number] : kErrnos) {
     if (known == code) errno = number;
@@ -231,7 +238,7 @@ void rd_kafka_get_err_descs(const rd_kafka_err_desc** all, size_t* count) {
 }
 
 rd_kafka_resp_err_t rd_kafka_last_error() {
-  return last_error;
+  return static_cast<Code>(last_error_of_caller());
 }
 
 int rd_kafka_errno() {

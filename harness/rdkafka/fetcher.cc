@@ -108,9 +108,12 @@ Code Fetcher::store(Cursor& cursor, std::int64_t offset) {
 }
 
 void Fetcher::on_taken(const Event& event) {
-  if (event.kind == Event::Kind::consumer_error) return;
   Cursor& cursor = *event.cursor;
-  const Message& message = *event.messages.front();
+  Message& message = *event.messages.front();
+  message.taken_from = client_.taken_messages;
+  message.cursor = &cursor;
+  message.cursor_version = cursor.version;
+  if (event.kind == Event::Kind::consumer_error) return;
   const bool was_full = cursor.queued_records >= settings_.max_queued_records ||
                         cursor.queued_bytes >= settings_.max_queued_bytes;
   --cursor.queued_records;

@@ -1,15 +1,19 @@
-// The functions of the C library through which a service sleeps, reads the clock and exits. A program finds
-// these definitions first. They act on virtual time on the thread of a run, and pass every other call on.
+// The functions of the C library through which a service waits, reads the clock, draws entropy and ends. A
+// program finds these definitions first. They act on virtual time on the thread of a run, and pass every
+// other call on.
 #include <dlfcn.h>
 #include <pthread.h>
+#include <semaphore.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
+#include <threads.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <ctime>
+#include <system_error>
 
 #include "absl/strings/str_cat.h"
 #include "harness/rdkafka/call.h"
@@ -64,6 +68,47 @@ int sleep_for(DurationNs duration_ns) {
   });
   errno = saved_errno;
   return 0;
+}
+
+// dlsym() may return the version for programs from before glibc 2.3.2, whose condition variables differ.
+template <class Function>
+Function* next_condition_function(const char* name) {
+  void* const current = ::dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2");
+  return current != nullptr ? reinterpret_cast<Function*>(current) : next_definition<Function>(name);
+}
+
+int wait_in_real_time(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock,
+                      const timespec* deadline) {
+  static const auto next =
+      next_definition<int(pthread_cond_t*, pthread_mutex_t*, clockid_t, const timespec*)>(
+          "pthread_cond_clockwait");
+  return next(condition, mutex, clock, deadline);
+}
+
+// Sleeps until the next spurious wake-up, and returns whether the deadline has come. A failed run's time
+// stands still.
+bool sleep_towards(ClientPort& port, clockid_t clock, const timespec& deadline) {
+  const DurationNs left_ns = nanoseconds_of(deadline) - read_clock(port, clock);
+  sleep_for(std::min(left_ns, kSpuriousWakeInterval_ns));
+  return left_ns <= kSpuriousWakeInterval_ns || port.failed();
+}
+
+Scheduler* scheduler_of_service() {
+  Scheduler* const scheduler = Scheduler::existing();
+  return scheduler != nullptr && scheduler->in_service() ? scheduler : nullptr;
+}
+
+// A restart would hide the failed assertion, so the run fails too. It returns only outside a service.
+void abort_service(const char* assertion, const char* file, unsigned int line) {
+  Scheduler* const scheduler = scheduler_of_service();
+  if (scheduler == nullptr) return;
+  scheduler->port().note_failure(
+      "rdkafka.abort",
+      scheduler->current().name + (assertion == nullptr ? " called abort()."
+                                                        : absl::StrCat(" failed the assertion '", assertion,
+                                                                       "' at ", file, ":", line, ".")));
+  scheduler->crash(scheduler->current(), "an abort");
+  scheduler->exit(0, {});
 }
 
 }  // namespace
@@ -140,22 +185,103 @@ unsigned int sleep(unsigned int seconds) {
 int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock,
                            const timespec* deadline) {
   ClientPort* const port = port_for(clock);
-  if (port == nullptr || !is_valid(deadline)) {
-    static const auto next =
-        next_definition<int(pthread_cond_t*, pthread_mutex_t*, clockid_t, const timespec*)>(
-            "pthread_cond_clockwait");
-    return next(condition, mutex, clock, deadline);
-  }
-  const wt::DurationNs left_ns = nanoseconds_of(*deadline) - read_clock(*port, clock);
+  if (port == nullptr || !is_valid(deadline)) return wait_in_real_time(condition, mutex, clock, deadline);
   ::pthread_mutex_unlock(mutex);
-  sleep_for(std::min(left_ns, kSpuriousWakeInterval_ns));
+  const bool is_over = sleep_towards(*port, clock, *deadline);
   ::pthread_mutex_lock(mutex);
-  return left_ns <= kSpuriousWakeInterval_ns ? ETIMEDOUT : 0;
+  return is_over ? ETIMEDOUT : 0;
+}
+
+int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex, const timespec* deadline) {
+  const ClientPort* const port = port_for(CLOCK_REALTIME);
+  if (port == nullptr || !is_valid(deadline)) {
+    static const auto next = next_condition_function<int(pthread_cond_t*, pthread_mutex_t*, const timespec*)>(
+        "pthread_cond_timedwait");
+    return next(condition, mutex, deadline);
+  }
+  // No function returns the clock of a condition variable, but the two clocks of a run are decades apart.
+  const bool is_date = nanoseconds_of(*deadline) > port->began_ns() / 2;
+  return pthread_cond_clockwait(condition, mutex, is_date ? CLOCK_REALTIME : CLOCK_MONOTONIC, deadline);
+}
+
+int cnd_timedwait(cnd_t* condition, mtx_t* mutex, const timespec* deadline) {
+  const int error =
+      pthread_cond_clockwait(reinterpret_cast<pthread_cond_t*>(condition),
+                             reinterpret_cast<pthread_mutex_t*>(mutex), CLOCK_REALTIME, deadline);
+  return error == 0 ? thrd_success : error == ETIMEDOUT ? thrd_timedout : thrd_error;
+}
+
+int timespec_get(timespec* time, int base) noexcept {
+  return base == TIME_UTC && clock_gettime(CLOCK_REALTIME, time) == 0 ? base : 0;
+}
+
+// The watchdog must not abandon a service inside this wait, or destroying the condition variable would hang.
+int pthread_cond_wait(pthread_cond_t* condition, pthread_mutex_t* mutex) {
+  Scheduler* const scheduler = scheduler_of_service();
+  if (scheduler == nullptr) {
+    static const auto next =
+        next_condition_function<int(pthread_cond_t*, pthread_mutex_t*)>("pthread_cond_wait");
+    return next(condition, mutex);
+  }
+  timespec deadline{};
+  next_clock_gettime(CLOCK_MONOTONIC, &deadline);
+  ++deadline.tv_sec;
+  Fiber* const fiber = scheduler->watchdog().guard(nullptr);
+  const int error = wait_in_real_time(condition, mutex, CLOCK_MONOTONIC, &deadline);
+  if (scheduler->watchdog().has_expired()) {
+    ::pthread_mutex_unlock(mutex);
+    scheduler->exit(0, {});
+  }
+  scheduler->watchdog().guard(fiber);
+  return error == ETIMEDOUT ? 0 : error;
+}
+
+int sem_clockwait(sem_t* semaphore, clockid_t clock, const timespec* deadline) {
+  ClientPort* const port = port_for(clock);
+  if (port == nullptr || !is_valid(deadline)) {
+    static const auto next = next_definition<int(sem_t*, clockid_t, const timespec*)>("sem_clockwait");
+    return next(semaphore, clock, deadline);
+  }
+  for (bool is_over = false; ::sem_trywait(semaphore) != 0;
+       is_over = sleep_towards(*port, clock, *deadline)) {
+    if (!is_over) continue;
+    errno = ETIMEDOUT;
+    return -1;
+  }
+  return 0;
+}
+
+int sem_timedwait(sem_t* semaphore, const timespec* deadline) {
+  return sem_clockwait(semaphore, CLOCK_REALTIME, deadline);
+}
+
+// std::random_device::operator() calls this member in libstdc++. modern-cpp-kafka draws its client.id there.
+unsigned int draw_from_random_device(void* device) __asm__("_ZNSt13random_device9_M_getvalEv");
+unsigned int draw_from_random_device(void* /*device*/) {
+  if (Scheduler* const scheduler = scheduler_of_service())
+    return static_cast<unsigned int>(scheduler->entropy().next());
+  unsigned int value = 0;
+  if (::getentropy(&value, sizeof value) != 0)
+    throw std::system_error(errno, std::generic_category(), "getentropy");
+  return value;
+}
+
+void __assert_fail(const char* assertion, const char* file, unsigned int line,
+                   const char* function) noexcept {
+  abort_service(assertion, file, line);
+  next_definition<void(const char*, const char*, unsigned int, const char*)>("__assert_fail")(assertion, file,
+                                                                                              line, function);
+  __builtin_trap();
+}
+
+void abort() noexcept {
+  abort_service(nullptr, nullptr, 0);
+  next_definition<void()>("abort")();
+  __builtin_trap();
 }
 
 void exit(int code) noexcept {
-  Scheduler* const scheduler = Scheduler::existing();
-  if (scheduler != nullptr && scheduler->in_service())
+  if (Scheduler* const scheduler = scheduler_of_service())
     scheduler->exit(code, absl::StrCat("exit code ", code));
   next_definition<void(int)>("exit")(code);
   std::abort();

@@ -18,6 +18,8 @@ struct rd_kafka_headers_s final : wt::rdkafka::Owned {
 
 namespace wt::rdkafka {
 
+struct Cursor;
+
 // It counts a producer's messages from their acceptance until their delivery report is served.
 struct Backlog {
   std::int64_t messages = 0;
@@ -44,6 +46,11 @@ struct Message final : Owned, rd_kafka_message_t {
   rd_kafka_msg_status_t status = RD_KAFKA_MSG_STATUS_NOT_PERSISTED;
   std::int32_t broker = -1;
   std::int32_t leader_epoch = -1;
+
+  // These are set when the user takes a fetched message. The cursor lives only as long as the client.
+  std::shared_ptr<void> taken_from;
+  const Cursor* cursor = nullptr;
+  std::uint64_t cursor_version = 0;
 
   // Only a producer's messages have the rest.
   std::shared_ptr<Backlog> backlog;

@@ -1,7 +1,10 @@
 #include "harness/rdkafka/scheduler.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <atomic>
+#include <cstdio>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -19,6 +22,24 @@ constexpr int kExitCodeOfException = 134;
 std::atomic<int> schedulers = 0;
 std::atomic<std::uint64_t> foreign_calls = 0;
 std::atomic<const char*> foreign_function = "";
+std::atomic<std::uint64_t> abandoned_instances = 0;
+
+sighandler_t sigterm_handler() {
+  struct sigaction action {};
+  ::sigaction(SIGTERM, nullptr, &action);
+  return action.sa_handler;
+}
+
+// A handler acts on the whole process, as by closing stdin or setting a flag that all later runs would find
+// set.
+void warn_of_untested_shutdown() {
+  static std::atomic<bool> printed = false;
+  if (printed.exchange(true)) return;
+  std::fputs(
+      "wavetank: warning: A service handles SIGTERM, but wavetank::rdkafka never sends it, so the campaign "
+      "does not test its shutdown.\n",
+      stderr);
+}
 
 }  // namespace
 
@@ -51,6 +72,9 @@ Scheduler* Scheduler::of_thread() {
 }
 
 bool Scheduler::report_foreign_call(const char* function) {
+  // The thread of an abandoned instance may poll for ever, which must not fail the runs that follow.
+  thread_local const std::uint64_t abandoned_at_first_call = abandoned_instances;
+  if (abandoned_instances != abandoned_at_first_call && ::gettid() != ::getpid()) return true;
   if (schedulers == 0) return false;
   foreign_function = function;
   ++foreign_calls;
@@ -58,7 +82,12 @@ bool Scheduler::report_foreign_call(const char* function) {
 }
 
 Scheduler::Scheduler(ClientPort& port)
-    : port_(port), foreign_calls_at_start_(foreign_calls), last_activity_ns_(port.now_ns()) {
+    : port_(port),
+      foreign_calls_at_start_(foreign_calls),
+      last_activity_ns_(port.now_ns()),
+      entropy_(port.seed()),
+      sigterm_handler_at_start_(sigterm_handler()),
+      watchdog_([this] { return foreign_calls != foreign_calls_at_start_; }) {
   test_.name = "test";
   test_.active = true;
   ++schedulers;
@@ -74,6 +103,16 @@ Scheduler::~Scheduler() {
   for (const std::shared_ptr<ServiceState>& service : services_) service->scheduler = nullptr;
   while (!workers_.empty()) delete workers_.back();
   --schedulers;
+  // An abridged timeline always has the last event.
+  if (suspect_ != nullptr) {
+    port_.note_event(
+        suspect_->name,
+        absl::StrCat(
+            "instance ", suspect_->instance,
+            " ended before it had read or written anything, unlike an earlier one. If it keeps a stop flag "
+            "or other state in a global or static variable, reset that when the service starts."));
+  }
+  if (!services_.empty() && sigterm_handler() != sigterm_handler_at_start_) warn_of_untested_shutdown();
 }
 
 bool Scheduler::has_failed() {
@@ -215,16 +254,46 @@ void Scheduler::resume(Process& process) {
   ++resumptions_;
   Process* const caller = std::exchange(current_, &process);
   process.active = true;
+  watchdog_.note_progress();
+  Fiber* const guarded = watchdog_.guard(process.fiber.get());
   process.fiber->resume();
+  watchdog_.guard(guarded);
+  if (process.fiber->has_ended() && watchdog_.has_expired()) note_hang(process);
+  watchdog_.note_progress();
   process.active = false;
   current_ = caller;
   if (process.fiber->has_ended()) bury(process);
 }
 
+void Scheduler::note_hang(Process& process) {
+  process.fiber->leak_stack();
+  crash(process, "a hang");
+  if (has_failed()) return;
+  port_.note_failure(
+      "rdkafka.blocked",
+      absl::StrCat(process.name,
+                   " has been blocked for 10 s, or has computed for a minute, without a sleep or a call of "
+                   "librdkafka. Services share one thread, so none can wait for a lock, a condition or a "
+                   "descriptor that needs another service or the test."));
+}
+
+// A stop flag that an earlier instance has left set ends every later one before it does anything.
+void Scheduler::suspect_globals(const Process& process) {
+  constexpr std::size_t kMaxNames = 1000;
+  thread_local std::set<std::string> have_worked;
+  if (process.progress > 0 && have_worked.size() < kMaxNames) have_worked.insert(process.name);
+  if (process.progress > 0 || process.doomed || !have_worked.contains(process.name)) return;
+  suspect_ = &process;
+}
+
 void Scheduler::bury(Process& process) {
+  suspect_globals(process);
   while (process.belongings != nullptr) delete process.belongings;
   (void)has_failed();
-  if (has_foreign_thread_) process.fiber->leak_stack();
+  if (has_foreign_thread_) {
+    process.fiber->leak_stack();
+    ++abandoned_instances;
+  }
   process.fiber = nullptr;
   process.main = nullptr;
   note_activity();
@@ -245,6 +314,7 @@ void Scheduler::raise_failure() {
 // --- what is due ---
 
 void Scheduler::run() {
+  watchdog_.note_progress();
   try {
     for (bool again = true; again && !has_failed();) {
       again = run_processes();

@@ -18,6 +18,8 @@
 #include "harness/api/client_port.h"
 #include "harness/rdkafka/fiber.h"
 #include "harness/rdkafka/owned.h"
+#include "harness/rdkafka/watchdog.h"
+#include "sim/kernel/random.h"
 #include "sim/kernel/time.h"
 #include "wavetank/rdkafka.h"
 
@@ -52,6 +54,7 @@ struct Process {
   std::uint64_t progress = 0;  // It counts the records, reports and rebalances that the user's code has met.
   std::uint64_t events = 0;    // It counts what was put into the queues of its clients.
   std::map<std::string, std::uint64_t> progress_at_fault;  // See Call::offer_once().
+  int last_error = 0;
   int empty_polls = 0;
   int calls_without_wait = 0;
   std::uint64_t calls = 0;
@@ -117,6 +120,9 @@ class Scheduler final : public wavetank::detail::PortUser {
   std::uint64_t next_client_number() noexcept { return ++clients_; }
   std::uint64_t clients_created() const noexcept { return clients_; }
   bool has_failed();
+  Watchdog& watchdog() noexcept { return watchdog_; }
+  // The source of std::random_device in this run's services.
+  RandomStream& entropy() noexcept { return entropy_; }
 
   // --- the current process ---
   // Returns false if the deadline comes first or the run fails. The condition must change nothing.
@@ -173,6 +179,8 @@ class Scheduler final : public wavetank::detail::PortUser {
   void resume(Process& process);
   void run_main(Process& process);
   void bury(Process& process);
+  void note_hang(Process& process);
+  void suspect_globals(const Process& process);
 
   ClientPort& port_;
   const std::uint64_t foreign_calls_at_start_;
@@ -184,12 +192,16 @@ class Scheduler final : public wavetank::detail::PortUser {
   std::map<std::uint64_t, Socket*> sockets_;
   std::set<std::string> member_client_ids_;
   std::exception_ptr thrown_;
+  const Process* suspect_ = nullptr;  // See suspect_globals().
   int background_depth_ = 0;
   bool has_foreign_thread_ = false;
   std::uint64_t clients_ = 0;
   std::uint64_t resumptions_ = 0;
   std::uint64_t requests_ = 0;
   TimeNs last_activity_ns_;
+  RandomStream entropy_;
+  const sighandler_t sigterm_handler_at_start_;
+  Watchdog watchdog_;
 };
 
 class Scheduler::Background {

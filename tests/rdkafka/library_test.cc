@@ -1,14 +1,23 @@
 // What wavetank::rdkafka has beyond the real client, with which tests/parity compares it.
 #include <librdkafka/rdkafka.h>
 #include <malloc.h>
+#include <semaphore.h>
+#include <threads.h>
 #include <unistd.h>
 
 #include <condition_variable>
+#include <csignal>
 #include <filesystem>
+#include <future>
+#include <random>
 #include <thread>
 
 #include "tests/catch.h"
 #include "tests/rdkafka/twins.h"
+
+// One service needs its assert() in every build.
+#undef NDEBUG
+#include <cassert>
 
 namespace {
 
@@ -46,6 +55,14 @@ rd_kafka_t* open_client(rd_kafka_type_t type, const std::map<std::string, std::s
 void send_text(rd_kafka_t* producer, std::string value) {
   rd_kafka_topic_t* const topic = rd_kafka_topic_new(producer, "invoices", nullptr);
   rd_kafka_produce(topic, 0, RD_KAFKA_MSG_F_COPY, value.data(), value.size(), nullptr, 0, nullptr);
+}
+
+Result run_service(const std::function<void()>& main) {
+  return run_once([&](Run& run) {
+    run.cluster().create_topic("orders");
+    run.cluster().write("orders", {{"a"}});
+    run.expect(Service(run, "service", main).wait() == 0, "ended");
+  });
 }
 
 }  // namespace
@@ -262,4 +279,147 @@ TEST_CASE("events carry delivery reports, and the legacy consumer reads a batch 
     run.expect(rd_kafka_consume_batch(topic, 0, 10'000, messages.data(), kCount) == kCount, "consumed");
     for (rd_kafka_message_t* message : messages) rd_kafka_message_destroy(message);
   }));
+}
+
+TEST_CASE("the timed waits of C take virtual time on either clock", "[library]") {
+  require_pass(run_service([] {
+    const std::time_t began = time(nullptr);
+    timespec deadline{};
+    for (const clockid_t clock : {CLOCK_REALTIME, CLOCK_MONOTONIC}) {
+      pthread_condattr_t attributes;
+      pthread_condattr_init(&attributes);
+      pthread_condattr_setclock(&attributes, clock);
+      pthread_cond_t condition;
+      pthread_cond_init(&condition, &attributes);
+      std::mutex mutex;
+      const std::lock_guard lock(mutex);
+      clock_gettime(clock, &deadline);
+      deadline.tv_sec += 10;
+      while (pthread_cond_timedwait(&condition, mutex.native_handle(), &deadline) == 0) continue;
+    }
+    sem_t semaphore;
+    sem_init(&semaphore, 0, 1);
+    timespec_get(&deadline, TIME_UTC);
+    deadline.tv_sec += 10;
+    CHECK(sem_timedwait(&semaphore, &deadline) == 0);
+    CHECK(time(nullptr) - began == 20);
+    CHECK((sem_timedwait(&semaphore, &deadline) == -1 && errno == ETIMEDOUT));
+    CHECK(time(nullptr) - began == 30);
+    cnd_t condition;
+    mtx_t mutex;
+    cnd_init(&condition);
+    mtx_init(&mutex, mtx_plain);
+    mtx_lock(&mutex);
+    deadline.tv_sec += 10;
+    while (cnd_timedwait(&condition, &mutex, &deadline) == thrd_success) continue;
+    CHECK(time(nullptr) - began == 40);
+  }));
+}
+
+TEST_CASE("a service that waits for its poll thread fails that run and no later one", "[library]") {
+  std::mutex mutex;
+  std::condition_variable delivered;
+  const std::function<void()> on_condition = [&] {
+    std::unique_lock lock(mutex);
+    delivered.wait(lock, [] { return false; });
+  };
+  const std::function<void()> on_future = [] { std::promise<void>().get_future().wait(); };
+  for (const std::function<void()>& wait : {on_condition, on_future}) {
+    std::jthread poller;
+    const auto main = [&] {
+      poller = std::jthread([producer = open_client(RD_KAFKA_PRODUCER)](const std::stop_token& stop) {
+        while (!stop.stop_requested()) rd_kafka_poll(producer, 10);
+      });
+      wait();
+    };
+    require_failure(run_service(main), "rdkafka.thread", "rd_kafka_poll");
+    require_pass(run_service([] { std::thread([] { usleep(50'000); }).join(); }));
+  }
+}
+
+TEST_CASE("a service that waits for a lock of the test fails the run", "[library]") {
+  std::mutex mutex;
+  const std::lock_guard lock(mutex);
+  require_failure(run_service([&] { mutex.lock(); }), "rdkafka.blocked", "service has been blocked");
+}
+
+TEST_CASE("a failed assertion or an abort in a service fails only the run", "[library]") {
+  require_failure(run_service([] { assert(getpid() < 0); }), "rdkafka.abort", "'getpid() < 0' at ");
+  require_failure(run_service([] { std::abort(); }), "rdkafka.abort", "called abort()");
+}
+
+TEST_CASE("destroying a consumer before its messages fails the run", "[library]") {
+  const auto keeping = [](int kept) {
+    return run_service([kept] {
+      rd_kafka_t* const consumer = open_client(RD_KAFKA_CONSUMER, {{"enable.partition.eof", "true"}});
+      rd_kafka_topic_t* const topic = rd_kafka_topic_new(consumer, "orders", nullptr);
+      rd_kafka_consume_start(topic, 0, 0);
+      for (int i = 0; i < 2; ++i) {
+        rd_kafka_message_t* const record_or_end = rd_kafka_consume(topic, 0, 10'000);
+        if (i != kept) rd_kafka_message_destroy(record_or_end);
+      }
+      rd_kafka_consume_stop(topic, 0);
+      rd_kafka_destroy(consumer);
+    });
+  };
+  require_pass(keeping(-1));
+  for (const int kept : {0, 1}) require_failure(keeping(kept), "rdkafka.destroy", "never returns");
+}
+
+TEST_CASE("the consumer protocol is refused by name", "[library]") {
+  require_failure(run_service([] {
+                    open_client(RD_KAFKA_CONSUMER, {{"group.protocol", "consumer"}});
+                  }),
+                  "rdkafka.unimplemented", "group.protocol");
+  require_pass(run_service([] { open_client(RD_KAFKA_CONSUMER, {{"group.protocol", "classic"}}); }));
+}
+
+TEST_CASE("each process has its own last error, which a new client clears", "[library]") {
+  require_pass(run_once([](Run& run) {
+    rd_kafka_topic_new(open_client(RD_KAFKA_PRODUCER), nullptr, nullptr);
+    run.expect(Service(run, "other", [] { return static_cast<int>(rd_kafka_last_error()); }).wait() == 0,
+               "shared");
+    run.expect(rd_kafka_last_error() == RD_KAFKA_RESP_ERR__INVALID_ARG, "kept");
+    open_client(RD_KAFKA_PRODUCER);
+    run.expect(rd_kafka_last_error() == RD_KAFKA_RESP_ERR_NO_ERROR, "cleared");
+  }));
+}
+
+TEST_CASE("std::random_device follows the seed in a service, and only there", "[library]") {
+  std::vector<std::array<unsigned int, 2>> drawn;
+  const auto draw = [&drawn] { drawn.push_back({std::random_device()(), std::random_device()()}); };
+  for (int i = 0; i < 2; ++i) {
+    require_pass(run_service(draw));
+    draw();
+  }
+  CHECK(drawn[0] == drawn[2]);
+  CHECK(drawn[0][0] != drawn[0][1]);
+  CHECK(drawn[1] != drawn[3]);
+}
+
+TEST_CASE("a failure after a stop flag has survived its instance names global variables", "[library]") {
+  bool runs = true;
+  const auto timeline_after = [&runs](int starts) {
+    const auto program = [&](Run& run) {
+      runs = true;
+      run.cluster().create_topic("orders");
+      run.cluster().write("orders", {{"a"}});
+      const auto read = [&runs] {
+        rd_kafka_topic_t* const topic = rd_kafka_topic_new(open_client(RD_KAFKA_CONSUMER), "orders", nullptr);
+        rd_kafka_consume_start(topic, 0, 0);
+        while (runs) runs = rd_kafka_consume(topic, 0, 1000) == nullptr;
+      };
+      for (int i = 0; i < starts; ++i) (void)Service(run, "flagged", read).wait();
+      run.expect(false, "planted");
+    };
+    const wavetank::sim::Failure failure = wavetank::sim::Campaign().run_with(program, {}).failures.at(0);
+    std::filesystem::remove(failure.recording);
+    return failure.timeline;
+  };
+  CHECK(timeline_after(1).find("global") == std::string::npos);
+  CHECK(timeline_after(2).find("global or static variable") != std::string::npos);
+}
+
+TEST_CASE("a service's handler of SIGTERM draws a warning", "[sigterm]") {
+  require_pass(run_service([] { signal(SIGTERM, [](int) { _exit(1); }); }));
 }

@@ -135,4 +135,25 @@ PROGRAM(lose_responses_to_consumer) {
     start_through(api, Fault::before(api, "close_after"));
 }
 
+// The batch holds b, c and d when the partition is revoked, and is then filled from the start.
+PROGRAM(rebalance_during_a_batch) {
+  create_topic("orders");
+  write_values("orders", {"a", "b", "c", "d"});
+  Consumer consumer("reader", {{"heartbeat.interval.ms", "1000"}});
+  consumer.subscribe("orders");
+  consumer.observe(2);
+  const Fault fault = Fault::error("Heartbeat", "REBALANCE_IN_PROGRESS");
+  rd_kafka_queue_t* const queue = rd_kafka_queue_get_consumer(consumer.handle());
+  std::vector<rd_kafka_message_t*> batch(4);
+  batch.resize(static_cast<std::size_t>(
+      rd_kafka_consume_batch_queue(queue, kPatience_ms, batch.data(), batch.size())));
+  for (rd_kafka_message_t* const message : batch) {
+    consumer.print("batch has " + describe_bytes(message->payload, message->len));
+    rd_kafka_message_destroy(message);
+  }
+  rd_kafka_queue_destroy(queue);
+  fault.print_hits();
+  consumer.close();
+}
+
 }  // namespace parity

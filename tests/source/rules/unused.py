@@ -17,7 +17,9 @@ _NO_TYPES = {"return", "co_return", "co_await", "co_yield", "else", "do", "new",
 # The language, a library or the user of wavetank::rdkafka calls these.
 _IMPLIED = re.compile(r"await_\w+|get_return_object\w*|initial_suspend|final_suspend|unhandled_exception|return_void|"
                       r"return_value|yield_value|main|LLVMFuzzer\w+|tag_invoke|what|showValue|allocate|deallocate|"
-                      r"rd_kafka_\w+|clock_nanosleep|gettimeofday|nanosleep|pthread_cond_clockwait|usleep")
+                      r"rd_kafka_\w+|clock_nanosleep|gettimeofday|nanosleep|pthread_cond_clockwait|usleep|"
+                      r"cnd_timedwait|pthread_cond_timedwait|pthread_cond_wait|sem_timedwait|timespec_get|"
+                      r"__assert_fail|draw_from_random_device")
 
 # What is called by the name that its base gives it.
 _OVERRIDES = re.compile(r"[^;{}]*\)[^;{}()]*\boverride\b")
