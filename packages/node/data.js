@@ -1,6 +1,6 @@
-// Passes files to the commands `load` and `dump`, in parts that fit into a request.
+// Passes files to the commands `load` and `dump`, in parts that fit into a request, and converts records' JSON.
 'use strict';
-const {open, rename, rm} = require('node:fs/promises');
+const {open, realpath, rename, rm, stat} = require('node:fs/promises');
 
 /** @typedef {{call(method: string, path: string, body?: object): Promise<unknown>}} Caller */
 
@@ -40,9 +40,16 @@ async function loadFile(tank, path, {shiftTimestamps = false, replace = false}) 
  * @returns {Promise<string[]>}
  */
 async function dumpToFile(tank, path, topics) {
-  const partial = `${path}.${process.pid}.partial`;
+  const target = await realpath(path).catch(() => path);
+  const former = await stat(target).catch(() => undefined);
+  let isComplete = false;
+  const partial = `${target}.${process.pid}.partial`;
   const file = await open(partial, 'w');
   try {
+    if (former) {
+      await file.chown(former.uid, former.gid).catch(() => {});  // Only root may give a file away.
+      await file.chmod(former.mode & 0o777);
+    }
     /** @type {object} */
     let request = {topics};
     for (;;) {
@@ -51,15 +58,56 @@ async function dumpToFile(tank, path, topics) {
       await file.writeFile(page.data);
       if (page.transfer === undefined) {
         await file.close();
-        await rename(partial, path);
+        isComplete = true;
+        await rename(partial, target);
         return page.notes;
       }
       request = {transfer: page.transfer};
     }
   } finally {
     await file.close();
-    await rm(partial, {force: true});
+    if (!isComplete) await rm(partial, {force: true});
   }
 }
 
-module.exports = {dumpToFile, loadFile};
+/**
+ * Returns a text that the JSON does not contain. Before Node 21, numbers can pass JSON's functions exactly only as strings.
+ * @param {string} json
+ */
+function markAbsentFrom(json) {
+  let mark = '#number';
+  while (json.includes(mark)) mark += '_';
+  return `${mark}:`;
+}
+
+/**
+ * Is like JSON.parse, but gives a BigInt for an integer that a number cannot hold.
+ * @param {string} json
+ * @returns {unknown}
+ */
+function parseExactly(json) {
+  if (!/\d{16}/.test(json)) return JSON.parse(json);
+  const mark = markAbsentFrom(json);
+  let isInString = false;
+  const marked = json.replace(/\\.|"|-?\d[\d.eE+-]*/g, token => {
+    if (token === '"') isInString = !isInString;
+    return isInString || !/^-?\d+$/.test(token) || Number.isSafeInteger(Number(token)) ? token : `"${mark}${token}"`;
+  });
+  return JSON.parse(marked, (_, value) => typeof value === 'string' && value.startsWith(mark) ? BigInt(value.slice(mark.length)) : value);
+}
+
+/**
+ * Is like JSON.stringify, but takes BigInts and keeps the sign of -0.
+ * @param {unknown} value
+ */
+function stringifyExactly(value) {
+  /** @param {string} mark */
+  const withMark = mark => JSON.stringify(value, (_, part) => {
+    if (typeof part === 'bigint') return `${mark}${part}`;
+    return Object.is(part, -0) ? `${mark}-0.0` : part;
+  });
+  const mark = markAbsentFrom(withMark(''));
+  return withMark(mark).replace(new RegExp(`"${mark}([-.\\d]+)"`, 'g'), '$1');
+}
+
+module.exports = {dumpToFile, loadFile, parseExactly, stringifyExactly};

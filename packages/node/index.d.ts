@@ -101,7 +101,7 @@ export interface Read {
   /** The schema that the record names, if a registry has it. */
   schema?: RecordSchema;
   key_schema?: RecordSchema;
-  /** What the schema makes of the value. Integers beyond 2^53 are rounded here, and exact in `value_json`. */
+  /** What the schema makes of the value. Integers beyond 2^53 are BigInts, which `write` takes with a subject. */
   decoded?: unknown;
   key_decoded?: unknown;
   value_json?: string;

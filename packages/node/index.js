@@ -8,7 +8,7 @@ const https = require('node:https');
 // A test's fake timers replace the global ones.
 const {clearTimeout, setTimeout} = require('node:timers');
 const {Api} = require('./api.js');
-const {dumpToFile, loadFile} = require('./data.js');
+const {dumpToFile, loadFile, parseExactly, stringifyExactly} = require('./data.js');
 const {explored, runnerTimeout, withRunnerTimeout} = require('./explore.js');
 const {ATTACH_INSTEAD, WASM_MAIN, checkModule, nativeProgram} = require('./program.js');
 
@@ -120,7 +120,7 @@ async function waitFor(tank, path, what, timeoutMs, done, complaint) {
 
 function content(name, value, subject) {
   if (subject !== undefined && value !== null && value !== undefined) {
-    return {[`${name}_json`]: JSON.stringify(value), [name === 'key' ? 'key_schema' : 'schema']: {subject}};
+    return {[`${name}_json`]: stringifyExactly(value), [name === 'key' ? 'key_schema' : 'schema']: {subject}};
   }
   return value instanceof Uint8Array ? {[`${name}_base64`]: Buffer.from(value).toString('base64')} : {[name]: value};
 }
@@ -327,8 +327,8 @@ class Wavetank {
         const bytes = record[`${name}_base64`];
         if (bytes !== undefined) record[name] = Buffer.from(bytes, 'base64');
       }
-      if (record.value_json !== undefined) record.decoded = JSON.parse(record.value_json);
-      if (record.key_json !== undefined) record.key_decoded = JSON.parse(record.key_json);
+      if (record.value_json !== undefined) record.decoded = parseExactly(record.value_json);
+      if (record.key_json !== undefined) record.key_decoded = parseExactly(record.key_json);
       record.header_list &&= record.header_list.map(
         ({name, value, value_base64: bytes}) => [name, bytes === undefined ? value : Buffer.from(bytes, 'base64')]);
     }

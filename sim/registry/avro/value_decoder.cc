@@ -1,4 +1,5 @@
 // Reads Avro's binary encoding and writes JSON.
+#include <algorithm>
 #include <utility>
 
 #include "sim/registry/avro/logical_types.h"
@@ -73,9 +74,28 @@ class AvroDecoder {
         return;
       case Kind::union_of:
         if (const auto index = read_index(type.children.size(), "the union has no branch"))
-          read(definition_[type.children[*index]]);
+          read_branch(type, *index);
         return;
     }
+  }
+
+  // The branch is named, as in Avro's own JSON encoding, if writing the bare value would take another.
+  void read_branch(const Type& type, std::size_t index) {
+    const Type& branch = definition_[type.children[index]];
+    const std::size_t start = walk_.output().size();
+    read(branch);
+    if (branch.kind == Kind::null || !walk_.spend(type.children.size())) return;
+    const std::string_view json = std::string_view(walk_.output()).substr(start);
+    // Most unions only make a value optional, and are spared the trial.
+    const auto is_rival = [&](TypeId id) {
+      const Type& other = definition_[id];
+      return (&other != &branch && other.kind != Kind::null) ||
+             (json.starts_with("{\"") && json.substr(2).starts_with(other.branch_name()));
+    };
+    if (std::ranges::none_of(type.children, is_rival) || takes_branch(definition_, type, json, index)) return;
+    const std::string name = "{" + quote_json(branch.branch_name()) + ":";
+    if (walk_.spend(name.size())) walk_.output().insert(start, name);
+    walk_.put("}");
   }
 
   void read_boolean() {

@@ -70,11 +70,24 @@ int rank_of_branch(const Type& type, const JsonValue& value) {
 
 class AvroEncoder {
  public:
-  explicit AvroEncoder(const Definition& definition) : definition_(definition) {}
+  explicit AvroEncoder(const Definition& definition, std::size_t limit_bytes = kMaxValue_bytes)
+      : definition_(definition), walk_(limit_bytes) {}
 
   StatusOr<std::string> run(const JsonValue& value) && {
     write(definition_.root, value);
     return std::move(walk_).result();
+  }
+
+  // The value was decoded from that branch, so only the choices before it have to be tried.
+  bool reaches_branch(const Type& type, const JsonValue& value, std::size_t branch) && {
+    for (const Choice& choice : choices_for(type, value)) {
+      if (choice.branch == branch && choice.value == &value) return true;
+      write(type.children[choice.branch], *choice.value);
+      if (walk_.ok()) return false;
+      walk_.recover();
+      if (!walk_.ok()) return false;
+    }
+    return false;
   }
 
  private:
@@ -215,7 +228,8 @@ class AvroEncoder {
 
   // A value stands for itself, or names its branch as in Avro's own JSON encoding: {"string": "a"}.
   std::vector<Choice> choices_for(const Type& type, const JsonValue& value) const {
-    constexpr int kRankOfNamed = 4;
+    // A name comes first, or a branch beside a map could not be chosen at all.
+    constexpr int kRankOfNamed = -1;
     const bool is_default = notation_ == Notation::field_default;
     const JsonMember* const named =
         !is_default && value.members().size() == 1 ? value.members().data() : nullptr;
@@ -239,11 +253,13 @@ class AvroEncoder {
     for (const Choice& choice : choices) {
       put_long(static_cast<std::int64_t>(choice.branch));
       write(type.children[choice.branch], *choice.value);
-      // The error of the only choice, or of the one that the value names, says more than that none fits.
-      if (walk_.ok() || choices.size() == 1 || choice.value != &value) return;
+      if (walk_.ok() || choices.size() == 1) return;
       walk_.recover();
       walk_.output().resize(start);
     }
+    // The error of the only choice, or of the one that the value names, says more than that none fits.
+    if (!choices.empty() && choices.front().value != &value)
+      return write(type.children[choices.front().branch], *choices.front().value);
     reject(id, value);
   }
 
@@ -253,6 +269,15 @@ class AvroEncoder {
 };
 
 }  // namespace
+
+bool takes_branch(const Definition& definition, const Type& union_type, std::string_view json,
+                  std::size_t branch) {
+  constexpr std::size_t kTrial_bytes = 512;
+  constexpr std::size_t kMostExpansion = 16;
+  const StatusOr<JsonValue> value = parse_value(json);
+  const std::size_t limit_bytes = kTrial_bytes * union_type.children.size() + kMostExpansion * json.size();
+  return value.ok() && AvroEncoder(definition, limit_bytes).reaches_branch(union_type, *value, branch);
+}
 
 StatusOr<std::string> encode_value(const Definition& definition, const JsonValue& value) {
   return AvroEncoder(definition).run(value);

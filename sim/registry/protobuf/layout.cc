@@ -17,6 +17,7 @@ constexpr std::array<std::string_view, 3> kWellKnownFiles = {
        message Duration { int64 seconds = 1; int32 nanos = 2; }
        message Any { string type_url = 1; bytes value = 2; }
        message FieldMask { repeated string paths = 1; }
+       message Empty {}
        enum NullValue { NULL_VALUE = 0; }
        message Value { oneof kind { NullValue null_value = 1; double number_value = 2; string string_value = 3;
                                     bool bool_value = 4; Struct struct_value = 5; ListValue list_value = 6; } }
@@ -36,6 +37,30 @@ constexpr std::array<std::string_view, 3> kWellKnownFiles = {
        message TimeOfDay { int32 hours = 1; int32 minutes = 2; int32 seconds = 3; int32 nanos = 4; }
        message Money { string currency_code = 1; int64 units = 2; int32 nanos = 3; }
        message Decimal { string value = 1; }
+       enum DayOfWeek { DAY_OF_WEEK_UNSPECIFIED = 0; MONDAY = 1; TUESDAY = 2; WEDNESDAY = 3; THURSDAY = 4;
+                        FRIDAY = 5; SATURDAY = 6; SUNDAY = 7; }
+       enum Month { MONTH_UNSPECIFIED = 0; JANUARY = 1; FEBRUARY = 2; MARCH = 3; APRIL = 4; MAY = 5; JUNE = 6;
+                    JULY = 7; AUGUST = 8; SEPTEMBER = 9; OCTOBER = 10; NOVEMBER = 11; DECEMBER = 12; }
+       enum CalendarPeriod { CALENDAR_PERIOD_UNSPECIFIED = 0; DAY = 1; WEEK = 2; FORTNIGHT = 3; MONTH = 4;
+                             QUARTER = 5; HALF = 6; YEAR = 7; }
+       message Color { float red = 1; float green = 2; float blue = 3; google.protobuf.FloatValue alpha = 4; }
+       message TimeZone { string id = 1; string version = 2; }
+       message DateTime { int32 year = 1; int32 month = 2; int32 day = 3; int32 hours = 4; int32 minutes = 5;
+                          int32 seconds = 6; int32 nanos = 7; oneof time_offset {
+                          google.protobuf.Duration utc_offset = 8; TimeZone time_zone = 9; } }
+       message Expr { string expression = 1; string title = 2; string description = 3; string location = 4; }
+       message Fraction { int64 numerator = 1; int64 denominator = 2; }
+       message Interval { google.protobuf.Timestamp start_time = 1; google.protobuf.Timestamp end_time = 2; }
+       message LocalizedText { string text = 1; string language_code = 2; }
+       message PhoneNumber { message ShortCode { string region_code = 1; string number = 2; }
+                             oneof kind { string e164_number = 1; ShortCode short_code = 2; }
+                             string extension = 3; }
+       message PostalAddress { int32 revision = 1; string region_code = 2; string language_code = 3;
+                               string postal_code = 4; string sorting_code = 5;
+                               string administrative_area = 6; string locality = 7; string sublocality = 8;
+                               repeated string address_lines = 9; repeated string recipients = 10;
+                               string organization = 11; }
+       message Quaternion { double x = 1; double y = 2; double z = 3; double w = 4; }
        message LatLng { double latitude = 1; double longitude = 2; })",
     R"(syntax = "proto3"; package confluent.type;
        message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; })",
@@ -45,6 +70,8 @@ JsonForm form_of_well_known(std::string_view full_name) {
   if (full_name == "google.protobuf.Timestamp") return JsonForm::timestamp;
   if (full_name == "google.protobuf.Duration") return JsonForm::duration;
   if (full_name == "google.protobuf.Value") return JsonForm::any_value;
+  if (full_name == "google.protobuf.Any") return JsonForm::any;
+  if (full_name == "google.protobuf.FieldMask") return JsonForm::field_mask;
   const bool is_its_field = full_name == "google.protobuf.Struct" || full_name.ends_with("Value");
   return is_its_field ? JsonForm::only_field : JsonForm::object;
 }
@@ -127,6 +154,8 @@ void Layouts::add_well_known_types() {
     add(file, file.declarations);
   }
   for (auto& [full_name, message] : messages_) message.form = form_of_well_known(full_name);
+  messages_.at("google.protobuf.Any").packable = &messages_;
+  enums_.at("google.protobuf.NullValue").is_null_value = true;
 }
 
 void Layouts::add(const File& file, const Declarations& declarations) {

@@ -46,6 +46,7 @@ bool is_packable(FieldType type);
 struct EnumLayout {
   std::map<std::int32_t, std::string> names;  // Of several names for one number, it has the first.
   std::map<std::string, std::int32_t, std::less<>> numbers;
+  bool is_null_value = false;
 };
 
 struct MessageLayout;
@@ -70,13 +71,17 @@ enum class JsonForm : std::uint8_t {
   any_value,
   timestamp,
   duration,
+  // These two are shown as objects, and written from either form.
+  any,
+  field_mask,
 };
 
 struct MessageLayout {
   JsonForm form = JsonForm::object;
   std::vector<FieldLayout> fields;  // They are in the order of their numbers.
   std::map<std::uint64_t, std::size_t> by_number;
-  std::map<std::string, std::size_t, std::less<>> by_name;  // It has the JSON names too.
+  std::map<std::string, std::size_t, std::less<>> by_name;         // It has the JSON names too.
+  const std::map<std::string, MessageLayout>* packable = nullptr;  // An Any may hold these messages.
 };
 
 // The member of a JSON object that has the fields which the message does not declare, in base64.

@@ -133,7 +133,7 @@ class MessageDecoder {
       const std::size_t kind = content.known.empty() ? 0 : content.known.begin()->first;
       return kind == 0 ? walk_.put("null") : read_single(message.fields[kind], content.of(kind));
     }
-    if (message.form != JsonForm::object) {
+    if (message.form == JsonForm::timestamp || message.form == JsonForm::duration) {
       if (const std::optional<std::string> text = time_text(message.form, content))
         return walk_.put_string(*text);
     }

@@ -3,6 +3,8 @@
 #include <map>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
 #include "sim/formats/text/calendar.h"
 #include "sim/registry/protobuf/literals.h"
 #include "sim/registry/protobuf/values.h"
@@ -23,6 +25,10 @@ std::optional<std::uint64_t> integer_bits(const JsonValue& value) {
   return static_cast<std::uint64_t>(*number);
 }
 
+JsonValue unquoted_number(const JsonValue& value) {
+  return value.is_string() && Decimal::parse(value.text()) ? JsonValue::number(value.text()) : value;
+}
+
 std::optional<std::uint64_t> in_zigzag(const std::optional<std::uint64_t>& bits) {
   return bits ? std::optional(to_zigzag(static_cast<std::int64_t>(*bits))) : std::nullopt;
 }
@@ -30,14 +36,15 @@ std::optional<std::uint64_t> in_zigzag(const std::optional<std::uint64_t>& bits)
 std::optional<std::uint64_t> number_bits(const FieldLayout& field, const JsonValue& value) {
   if (field.enumeration != nullptr && value.is_string()) {
     const auto found = field.enumeration->numbers.find(value.text());
-    if (found == field.enumeration->numbers.end()) return std::nullopt;
-    return static_cast<std::uint64_t>(std::int64_t{found->second});
+    if (found != field.enumeration->numbers.end())
+      return static_cast<std::uint64_t>(std::int64_t{found->second});
   }
+  if (field.enumeration != nullptr && field.enumeration->is_null_value && value.is_null()) return 0;
   switch (field.type) {
     case FieldType::float64:
-      return floating_bits(value, 8);
+      return floating_bits(unquoted_number(value), 8);
     case FieldType::float32:
-      return floating_bits(value, 4);
+      return floating_bits(unquoted_number(value), 4);
     case FieldType::boolean:
       return value.is_boolean() ? std::optional<std::uint64_t>(value.is_true()) : std::nullopt;
     case FieldType::uint64:
@@ -80,8 +87,9 @@ std::string_view field_of_kind(const JsonValue& value) {
 }
 
 bool takes_null(const FieldLayout& field) {
-  return field.label != Label::repeated && field.message != nullptr &&
-         field.message->form == JsonForm::any_value;
+  if (field.label == Label::repeated) return false;
+  if (field.enumeration != nullptr) return field.enumeration->is_null_value;
+  return field.message != nullptr && field.message->form == JsonForm::any_value;
 }
 
 class MessageEncoder {
@@ -105,9 +113,12 @@ class MessageEncoder {
     if (message.form == JsonForm::only_field) return write_field(message.fields.front(), value);
     if (message.form == JsonForm::any_value) {
       const FieldLayout& field = message.fields[message.by_name.find(field_of_kind(value))->second];
-      return value.is_null() ? write_single(field, JsonValue::integer(0)) : write_single(field, value);
+      return write_single(field, value);
     }
-    if (message.form != JsonForm::object && !value.is_object()) return write_time(message, value);
+    if (message.form == JsonForm::any && value.find("@type") != nullptr) return write_any(message, value);
+    if (message.form == JsonForm::field_mask && value.is_string()) return write_mask(message, value);
+    const bool is_time = message.form == JsonForm::timestamp || message.form == JsonForm::duration;
+    if (is_time && !value.is_object()) return write_time(message, value);
     if (!value.is_object()) return walk_.reject(value, "an object");
     const GivenFields given = match_members(message, value);
     for (std::size_t position = 0; position < message.fields.size() && walk_.spend(1); ++position) {
@@ -152,6 +163,38 @@ class MessageEncoder {
     for (std::string_view rest = is_valid ? *bytes : std::string_view(); is_valid && !rest.empty();)
       is_valid = take_field(rest).has_value();
     return is_valid ? walk_.put(*bytes) : walk_.reject(value, "a sequence of encoded fields in base64");
+  }
+
+  void write_any(const MessageLayout& any, const JsonValue& value) {
+    const JsonValue& url = *value.find("@type");
+    const auto found = any.packable->find(url.text().substr(url.text().rfind('/') + 1));
+    if (found == any.packable->end()) return walk_.reject(url, "the URL of a message that the schema knows");
+    JsonValue members = JsonValue::object();
+    for (const JsonMember& member : value.members()) {
+      if (member.key != "@type") members.set(member.key, member.value);
+    }
+    const bool has_own_form = found->second.form != JsonForm::object;
+    if (has_own_form && (members.members().size() != 1 || members.find("value") == nullptr))
+      return walk_.fail(R"(an Any with this type has only the members "@type" and "value")");
+    write_single(any.fields[0], url);
+    const std::size_t start = walk_.output().size();
+    walk_.put(tag_bytes(any.fields[1].number, WireType::delimited));
+    write_delimited([&] { write_message(found->second, has_own_form ? *members.find("value") : members); });
+    // An empty message leaves only the tag and the length, and is the field's default.
+    if (walk_.output().size() == start + 2) walk_.output().resize(start);
+  }
+
+  void write_mask(const MessageLayout& mask, const JsonValue& value) {
+    if (value.text().find('_') != std::string::npos)
+      return walk_.reject(value, "a list of paths in lowerCamelCase");
+    for (const absl::string_view given : absl::StrSplit(value.text(), ',', absl::SkipEmpty())) {
+      std::string path;
+      for (const char letter : given) {
+        if (absl::ascii_isupper(static_cast<unsigned char>(letter))) path += '_';
+        path += absl::ascii_tolower(static_cast<unsigned char>(letter));
+      }
+      write_single(mask.fields[0], JsonValue::string(path));
+    }
   }
 
   void write_time(const MessageLayout& message, const JsonValue& value) {

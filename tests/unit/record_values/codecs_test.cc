@@ -117,6 +117,26 @@ TEST_CASE("an Avro union takes the branch that keeps the value, or the one that 
   CHECK_THAT(any.encode("true"), Contains("true is not of the type union [bytes, float"));
 }
 
+TEST_CASE("an Avro union names its branch where the bare value would take another") {
+  const HexCodec events = avro_of(R"([{"type":"record","name":"Paid","fields":[{"name":"id","type":"int"}]},
+      {"type":"record","name":"shop.Cancelled","fields":[{"name":"id","type":"int"}]},
+      {"type":"record","name":"Sent","fields":[{"name":"to","type":"int"}]}])");
+  events.check_both_ways("000e", R"({"id":7})");
+  events.check_both_ways("020e", R"({"shop.Cancelled":{"id":7}})");
+  events.check_both_ways("040e", R"({"to":7})");
+  const HexCodec mixed = avro_of(R"(["int","long","float","double","string","bytes",
+      {"type":"enum","name":"E","symbols":["A"]},{"type":"map","values":"long"}])");
+  mixed.check_both_ways("0202", R"({"long":1})");
+  mixed.check_both_ways("028080808010", "2147483648");
+  mixed.check_both_ways("04cdcccc3d", R"({"float":0.1})");
+  mixed.check_both_ways("06000000000000f87f", R"({"double":"NaN"})");
+  mixed.check_both_ways("0a02ff", R"({"bytes":"/w=="})");
+  mixed.check_both_ways("0c00", R"({"E":"A"})");
+  mixed.check_both_ways("0e02086c6f6e670200", R"({"map":{"long":1}})");
+  avro_of(R"(["null",{"type":"map","values":"null"}])")
+      .check_both_ways("0202086e756c6c00", R"({"map":{"null":null}})");
+}
+
 TEST_CASE("types come from references") {
   const SchemaPtr id = parse_schema(SchemaType::avro, R"({"type":"fixed","name":"Id","size":1})", {}).value();
   HexCodec(SchemaType::avro, R"({"type":"map","values":"Id"})", {{"Id", id}})
@@ -190,13 +210,29 @@ TEST_CASE("indexes choose the Protobuf message, and proto2 has groups and requir
 TEST_CASE("Protobuf's well-known types need no reference") {
   const HexCodec known =
       proto3_of(R"(message M { google.protobuf.Timestamp at = 1; google.protobuf.Duration took = 2;
-      google.protobuf.Int32Value count = 3; google.protobuf.Value any = 4; google.type.Color color = 5; })");
+      google.protobuf.Int32Value count = 3; google.protobuf.Value any = 4; google.protobuf.Api api = 5; })");
   known.check_both_ways("000a05080110e807", R"({"at":"1970-01-01T00:00:01.000001Z"})");
   known.check_both_ways("00120b1080b6ca91feffffffff01", R"({"took":"-0.500s"})");
   known.check_both_ways("000a0b10ffffffffffffffffff01", R"({"at":{"seconds":0,"nanos":-1}})");
   known.check_both_ways("001a0022020800", R"({"count":0,"any":null})");
   known.check_both_ways("00220f2a0d0a0b0a0161120632040a022001", R"({"any":{"a":[true]}})");
-  known.check_both_ways("002a020801", R"({"color":{"@unknown":"CAE="}})");
+  known.check_both_ways("002a020801", R"({"api":{"@unknown":"CAE="}})");
+}
+
+TEST_CASE("Protobuf is written from every form of its JSON mapping") {
+  const HexCodec order = proto3_of(R"(message M { float sum = 1; google.protobuf.Any detail = 2;
+      google.protobuf.FieldMask mask = 3; google.type.DayOfWeek day = 4; optional google.protobuf.NullValue none = 5;
+      google.type.Interval when = 6; } message N { string text = 1; })");
+  CHECK(order.encode(R"({"sum":"1.5"})") == "000d0000c03f");
+  CHECK(order.encode(R"({"detail":{"@type":"/shop.N","text":"a"}})") == "00120e0a072f73686f702e4e12030a0161");
+  CHECK(order.encode(R"({"detail":{"@type":"/shop.N"}})") == "0012090a072f73686f702e4e");
+  CHECK(order.encode(R"({"detail":{"@type":"/google.protobuf.Duration","value":"1s"}})") ==
+        order.encode(R"({"detail":{"type_url":"/google.protobuf.Duration","value":"CAE="}})"));
+  CHECK_THAT(order.encode(R"({"detail":{"@type":"/shop.O"}})"), Contains("a message that the schema knows"));
+  CHECK(order.encode(R"({"mask":"aB,c"})") == "001a080a03615f620a0163");
+  CHECK(order.encode(R"({"day":"2","none":null})") == "0020022800");
+  order.check_both_ways("00200132020a00",
+                        R"({"sum":0.0,"day":"MONDAY","when":{"start_time":"1970-01-01T00:00:00Z"}})");
 }
 
 TEST_CASE("JSON is validated when it is encoded, and shown in any case") {
