@@ -20,15 +20,13 @@ struct TopicArgument {
 struct DataArguments {
   std::vector<std::string> load_files;
   bool shift_timestamps = false;
-  std::string file;  // It is loaded at the start and written at exit.
+  std::string file;  // It is loaded at the start, and saved after changes and at exit.
 };
 
 struct ResumeArguments {
   std::string file;  // Without one, a new cluster starts.
   ResumeLimit limit;
-  // These say that the user has chosen a clock, or ports for clients.
-  bool has_clock = false;
-  bool has_addresses = false;
+  bool has_clock = false;  // The user has chosen one.
 };
 
 struct DumpArguments {

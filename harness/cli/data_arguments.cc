@@ -56,13 +56,32 @@ std::optional<DurationNs> duration_in(std::string_view text) {
   return total_ns;
 }
 
+// Also reads the times that the pages print: "0:01.5", "01:02:03" and "2 d 01:02:03".
+std::optional<DurationNs> timeline_time_in(std::string_view text) {
+  if (text.find(':') == std::string_view::npos) return duration_in(text);
+  constexpr std::array<std::pair<std::string_view, int>, 4> kParts = {
+      {{":", 1}, {":", 60}, {" d ", 3600}, {"\n", 86'400}}};
+  DurationNs total_ns = 0;
+  for (const auto& [separator, seconds] : kParts) {
+    const std::size_t at = text.rfind(separator);
+    const std::string_view part = at == std::string_view::npos ? text : text.substr(at + separator.size());
+    const std::optional<DurationNs> part_ns = duration_in(part);
+    if (!part_ns || part.find_first_not_of("0123456789.") != std::string_view::npos) break;
+    total_ns = *part_ns > kNever_ns / seconds ? kNever_ns : saturating_add(total_ns, *part_ns * seconds);
+    if (at == std::string_view::npos) return total_ns;
+    text = text.substr(0, at);
+  }
+  return std::nullopt;
+}
+
 std::string check_not_empty(const std::string& path) {
   return path.empty() ? "The name of the file is empty." : "";
 }
 
 Status check_inputs_survive(const CLI::App& serve) {
   for (const char* const input : {"--load", "--data", "--resume"}) {
-    for (const std::string& path : serve.get_option(input)->results()) {
+    for (const std::string& given : serve.get_option(input)->results()) {
+      const std::string path = input == std::string_view("--load") ? load_source_in(given).path : given;
       for (const char* const output : {"--record", "--ready-file"}) {
         const std::vector<std::string>& written = serve.get_option(output)->results();
         if (written.empty() || !is_same_file(path, written.back())) continue;
@@ -78,33 +97,39 @@ Status check_inputs_survive(const CLI::App& serve) {
 
 void add_data_options(CLI::App& serve, DataArguments& data, ResumeArguments& resume) {
   serve.option_defaults()->group("Data");
-  CLI::Option* const load = serve
-                                .add_option("--load", data.load_files,
-                                            "Load a dump or the output of 'kcat -J' at the start. Repeatable")
-                                ->option_text("FILE");
+  CLI::Option* const load =
+      serve
+          .add_option("--load", data.load_files,
+                      "Load a dump, a seed file, the output of kcat, rpk or kaf, or a registry's schemas at "
+                      "the start. With TOPIC=, the file has bare values. Repeatable")
+          ->option_text("[TOPIC=]FILE");
   serve
       .add_flag("--shift-timestamps", data.shift_timestamps,
                 "Move the timestamps of each loaded file so that its newest is the present time")
       ->needs(load);
   serve
       .add_option("--data", data.file,
-                  "Load this file at the start, and dump to it at exit. Once it exists, --load is skipped")
+                  "Load this file at the start, and save to it after changes and at exit. Once it exists, "
+                  "--load is skipped")
       ->option_text("FILE")
       ->check(check_not_empty);
-  CLI::Option* const recording =
-      serve
-          .add_option("--resume", resume.file,
-                      "Replay a recording, and then serve its cluster at the same ports")
-          ->option_text("RECORDING")
-          ->check(check_not_empty);
+  CLI::Option* const recording = serve
+                                     .add_option("--resume", resume.file,
+                                                 "Replay a recording, and then serve its cluster at the same "
+                                                 "ports, or at others if those are taken")
+                                     ->option_text("RECORDING")
+                                     ->check(check_not_empty);
   CLI::Option* const until =
       serve
           .add_option_function<std::string>(
-              "--until", [&resume](const std::string& text) { resume.limit.time_ns = duration_in(text); },
-              "Replay only up to this time of the timeline, such as 12.5s, 500ms or 2m")
+              "--until",
+              [&resume](const std::string& text) { resume.limit.time_ns = timeline_time_in(text); },
+              "Replay only up to this time of the timeline, such as 12.5s, 500ms, 2m or 1:02.5")
           ->option_text("TIME")
           ->check([](const std::string& text) {
-            return duration_in(text) ? "" : "'" + text + "' is not a time such as 12.5s, 500ms or 2m.";
+            return timeline_time_in(text)
+                       ? ""
+                       : "'" + text + "' is not a time such as 12.5s, 500ms, 2m or 1:02.5.";
           })
           ->needs(recording);
   serve
@@ -133,7 +158,6 @@ Status check_data_options(const CLI::App& serve, const DataArguments& data, Resu
           name + " cannot be combined with --resume, because the cluster is that of the recording.");
     }
     resume.has_clock = resume.has_clock || name == "--clock" || name == "--rate";
-    resume.has_addresses = resume.has_addresses || (name.ends_with("-port") && name != "--control-port");
   }
   return ok_status();
 }

@@ -58,6 +58,21 @@ ExecuteCommand executor_of(Session& session) {
   return [&session](std::string request) { return session.execute_at_start(std::move(request)); };
 }
 
+PostToCore poster_of(Session& session) {
+  return [&session](std::function<void(SessionCore&)> work) {
+    session.driver().post([&session, work = std::move(work)] { work(session.core()); });
+  };
+}
+
+// It returns after about a second, so that a long save delays neither signals nor messages much.
+void save_for_a_while(ServedData& data) {
+  constexpr int kMostSteps = 1000;
+  for (int step = 0; step < kMostSteps && data.save_changes(); ++step) {
+    const RealTimeWaits real_time;
+    ::usleep(500);
+  }
+}
+
 Status resume_session(Session& session, Resumption resumption) {
   Status resumed;
   const Status called = session.driver().call(
@@ -188,8 +203,9 @@ int serve(const ServeArguments& arguments) {
   share_one_heap();
   SessionOptions options = arguments.session;
   options.spare_descriptors = 64;  // for the control API
-  const StatusOr<ServedData> data = ServedData::open(arguments.data);
+  StatusOr<ServedData> data = ServedData::open(arguments.data);
   if (!data.ok()) return complain(message_of(data.status()), kExitDamaged);
+  data->prepare(options);
   explore::Agent agent(options);
   std::optional<Resumption> resumption;
   if (!arguments.resume.file.empty()) {
@@ -203,8 +219,9 @@ int serve(const ServeArguments& arguments) {
   SessionBackend backend(session);  // Its timeline begins with the topics, or with the recorded run.
   if (resumption) backend.follow_requests();
   const Status filled = resumption ? resume_session(session, *std::exchange(resumption, std::nullopt))
-                                   : data->fill(executor_of(session), arguments.topics);
+                                   : data->fill(executor_of(session), poster_of(session), arguments.topics);
   if (!filled.ok()) return refuse_start(filled);
+  session.driver().admit_clients();
   HttpServerOptions http;
   http.port = arguments.control_port;
   http.host = arguments.session.listen;
@@ -237,7 +254,8 @@ int serve(const ServeArguments& arguments) {
     if (!begun.ok()) return complain(message_of(begun.status()), kExitNoCommand);
     child = *begun;
   }
-  const auto over = [&child, &follower, &arguments, parent, is_unread] {
+  const auto over = [&child, &follower, &arguments, &data, parent, is_unread] {
+    save_for_a_while(*data);
     if (arguments.follow) follower.look();
     // A parent that has ended before this process noted it shows only by not reading the ready line.
     return (parent != 0 && (is_unread || ::getppid() != parent)) || (child && child->exit_code());
@@ -246,6 +264,8 @@ int serve(const ServeArguments& arguments) {
   const bool fine = wait_for_end(session, over, [&] {
     agent.wait_for_ending();
     if (!arguments.data.file.empty()) session.end_advance().IgnoreError();
+    // The command can still commit and leave its groups, whose members the next start would wait for.
+    if (child && !arguments.data.file.empty()) child->end();
     saved = data->save(executor_of(session));
   });
   // The session has ended, so calls of the control API wait no more.

@@ -6,8 +6,14 @@
 #include <cstdio>
 #include <filesystem>
 
+#include <array>
+#include <fstream>
+#include "absl/strings/str_cat.h"
+#include "harness/core/session_core.h"
 #include "harness/journal/json_access.h"
 #include "harness/timeline/text.h"
+#include "sim/cluster/dump/seeds.h"
+#include "sim/controller/names.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -42,6 +48,33 @@ Status load_into(const ExecuteCommand& execute, const std::string& path, const L
   return message.empty() ? ok_status() : make_status(StatusCode::kDataLoss, message);
 }
 
+// The line of the type `cluster` follows the header.
+json::object cluster_line_of(const std::string& path) {
+  std::ifstream file(path, std::ios::binary);
+  std::array<char, 1024> line{};
+  file.getline(line.data(), line.size()).getline(line.data(), line.size());
+  json::object fields = cluster::parse_object(line.data()).value_or(json::object());
+  return json_access::text_at(fields, "type") == "cluster" ? fields : json::object();
+}
+
+// More partitions would send keys elsewhere, so the file's topic stays as it is.
+void warn_of_other_shapes(cluster::Cluster& cluster, const std::vector<TopicArgument>& topics) {
+  const controller::ImagePtr image = cluster.image();
+  for (const TopicArgument& wanted : topics) {
+    const controller::TopicState* const topic = image->topic(controller::kafka_topic_name(wanted.name));
+    if (topic == nullptr) continue;
+    const auto factor = std::ssize(topic->partition(0)->replicas);
+    if ((wanted.partitions <= 0 || wanted.partitions == topic->partition_count()) &&
+        (wanted.replication_factor <= 0 || wanted.replication_factor == factor))
+      continue;
+    cluster::dump::warn_leniently(
+        cluster.kernel(), "data.topic." + wanted.name,
+        absl::StrCat("--topic has no effect on '", wanted.name,
+                     "', which the file of --data has with the partition count ", topic->partition_count(),
+                     " and the replication factor ", factor, "."));
+  }
+}
+
 }  // namespace
 
 TransferProgress progress_of(const std::string& activity) {
@@ -72,27 +105,69 @@ StatusOr<ServedData> ServedData::open(const DataArguments& arguments) {
     return make_status(StatusCode::kInvalidArgument,
                        "--data: '" + arguments.file + "' is not a regular file.");
   data.file_ = *std::move(file);
+  data.cluster_line_ = cluster_line_of(arguments.file);
   return data;
 }
 
-Status ServedData::fill(const ExecuteCommand& execute, const std::vector<TopicArgument>& topics) const {
+void ServedData::prepare(SessionOptions& options) const {
+  if (options.cluster.cluster_id.empty())
+    options.cluster.cluster_id = json_access::text_at(cluster_line_, "cluster_id");
+  options.holds_clients = file_ != nullptr || !arguments_.load_files.empty();
+}
+
+Status ServedData::restart(const ExecuteCommand& execute) const {
+  if (cluster_line_.empty()) return load_into(execute, arguments_.file, {.restart = "data"});
+  if (!json_access::flag_at(cluster_line_, "shut_down")) {
+    std::fprintf(stderr,
+                 "wavetank: note: %s was not saved at exit, so it lacks any change after its last save.\n",
+                 printable(file_->name()).c_str());
+  }
+  Status whole = load_into(execute, arguments_.file, {.restart = "whole"});
+  std::string_view reason = message_of(whole);
+  constexpr std::string_view kHarmless = " Nothing was loaded.";
+  if (!reason.ends_with(kHarmless) || reason.find("it was interrupted") != std::string_view::npos)
+    return whole;
+  Status loaded = load_into(execute, arguments_.file, {.restart = "data"});
+  if (!loaded.ok()) return loaded;
+  reason.remove_suffix(kHarmless.size());
+  reason.remove_prefix(reason.find("': ") + 3);
+  std::fprintf(stderr,
+               "wavetank: warning: %s was edited or does not fit this cluster, so it was loaded without its "
+               "ids, group "
+               "members, share groups and open transactions. Restart the clients that have stayed up. (%s)\n",
+               printable(file_->name()).c_str(), printable(reason).c_str());
+  return loaded;
+}
+
+Status ServedData::fill(const ExecuteCommand& execute, const PostToCore& post,
+                        const std::vector<TopicArgument>& topics) {
   std::error_code absent;
   const std::uintmax_t kept_bytes =
       file_ == nullptr ? 0 : std::filesystem::file_size(arguments_.file, absent);
   // The kept file has what the first start has loaded and created, and whatever has become of it since.
-  if (kept_bytes > 0 && !absent) {
-    const Status loaded = load_into(execute, arguments_.file, {});
-    return loaded.ok() ? create_topics(execute, topics, true) : loaded;
-  }
-  Status status = create_topics(execute, topics, false);
+  const bool is_restart = kept_bytes > 0 && !absent;
+  Status status = is_restart ? restart(execute) : ok_status();
+  if (status.ok() && is_restart)
+    post([topics](SessionCore& core) { warn_of_other_shapes(core.simulated().cluster(), topics); });
+  if (status.ok()) status = create_topics(execute, topics, is_restart);
   for (const std::string& path : arguments_.load_files) {
-    if (status.ok()) status = load_into(execute, path, {arguments_.shift_timestamps, false});
+    if (status.ok() && !is_restart) status = load_into(execute, path, {arguments_.shift_timestamps, false});
   }
+  if (!status.ok() || file_ == nullptr) return status;
+  // This shows that saving works, and tells the next start that this run may have issued ids.
+  status = write(execute, false);
+  if (status.ok()) periodic_ = std::make_unique<PeriodicSave>(*file_, post);
   return status;
 }
 
-Status ServedData::save(const ExecuteCommand& execute) const {
+Status ServedData::save(const ExecuteCommand& execute) {
   if (file_ == nullptr) return ok_status();
+  periodic_.reset();
+  // After a full disk, the second dump goes to another folder.
+  return write(execute, true).ok() ? ok_status() : write(execute, true);
+}
+
+Status ServedData::write(const ExecuteCommand& execute, bool shuts_down) {
   // A second signal must not cost the data, so it does not cancel.
   const TransferProgress progress = progress_of("saving " + arguments_.file);
   const auto never_cancels = [&progress](std::uint64_t bytes) {
@@ -100,9 +175,10 @@ Status ServedData::save(const ExecuteCommand& execute) const {
     return true;
   };
   json::object request;
-  request["shut_down"] = true;
+  request["restart"] = true;
+  request["shut_down"] = shuts_down;
   const json::object last_page = file_->write(request, execute, never_cancels);
-  print_dump_notes(last_page);
+  if (shuts_down) print_dump_notes(last_page);
   const std::string message = error_message_in(last_page);
   return message.empty() ? ok_status()
                          : make_status(StatusCode::kDataLoss, message + " The file is unchanged.");

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "harness/cli/arguments.h"
+#include "harness/cli/periodic_save.h"
 #include "harness/system/data_files.h"
 
 namespace wt::harness::cli {
@@ -19,14 +20,26 @@ class ServedData {
   // Locks the file of --data until the object is destroyed.
   static StatusOr<ServedData> open(const DataArguments& arguments);
 
-  // Creates the topics of --topic and loads the files. An error is a sentence.
-  Status fill(const ExecuteCommand& execute, const std::vector<TopicArgument>& topics) const;
+  // Gives the cluster the id of the file, unless the user has chosen one. Clients that have stayed up must
+  // not meet a cluster without its data, so it also holds them back.
+  void prepare(SessionOptions& options) const;
+  // Creates the topics of --topic, loads the files, and saves the file of --data for the first time. An error
+  // is a sentence.
+  Status fill(const ExecuteCommand& execute, const PostToCore& post,
+              const std::vector<TopicArgument>& topics);
+  // Call it a few times a second, and again very soon if it returns true.
+  bool save_changes() { return periodic_ != nullptr && periodic_->step(); }
   // Writes the file of --data, if there is one. Call it between advances, just before the session stops.
-  Status save(const ExecuteCommand& execute) const;
+  Status save(const ExecuteCommand& execute);
 
  private:
+  Status restart(const ExecuteCommand& execute) const;
+  Status write(const ExecuteCommand& execute, bool shuts_down);
+
   DataArguments arguments_;
   std::unique_ptr<DumpFile> file_;
+  cluster::json::object cluster_line_;  // It is empty unless a cluster has saved the file.
+  std::unique_ptr<PeriodicSave> periodic_;
 };
 
 }  // namespace wt::harness::cli

@@ -3,6 +3,8 @@
 #include <cstdio>
 #include <utility>
 
+#include <algorithm>
+#include "absl/strings/str_cat.h"
 #include "harness/journal/json_access.h"
 #include "harness/simulation/replay_session.h"
 #include "harness/timeline/text.h"
@@ -45,6 +47,23 @@ void tell_state(SessionCore& core, const Resumption& resumption) {
     print_note("The run's fault rules are still in place. DELETE /v1/rules removes them.");
 }
 
+void announce_moved_ports(SessionCore& core) {
+  std::map<std::int32_t, std::int32_t> moved;
+  std::string list;
+  const std::vector<ListenerAddress>& open = core.runner().addresses();
+  for (const ListenerAddress& recorded : core.options().resumed->listeners) {
+    const auto own = std::ranges::find(open, recorded.name, &ListenerAddress::name);
+    if (own == open.end() || own->port == recorded.port) continue;
+    moved[recorded.port] = own->port;
+    absl::StrAppend(&list, list.empty() ? "" : ", ", recorded.name, " from ", recorded.port, " to ",
+                    own->port);
+  }
+  if (!moved.empty()) print_note("These listeners have moved from their recorded ports: " + list + ".");
+  if (moved == core.simulated().cluster().continuation().moved_ports) return;
+  core.runner().execute(SimulatedCluster::moved_ports_call(moved),
+                        [](const StatusOr<std::string>& /*response*/) {});
+}
+
 // The clock goes on from the recorded date, whereas clients stamp their records with today's.
 void accept_present_timestamps(SessionCore& core, WallClock& wall) {
   if (wall.unix_ns() - core.simulated().kernel().now() < kToleratedLag_ns) return;
@@ -69,8 +88,6 @@ StatusOr<Resumption> prepare_resumption(const ResumeArguments& arguments, Sessio
     return cannot_resume(path, StatusCode::kInvalidArgument, reason);
   };
   if (!point.ok()) return refuse(message_of(point.status()));
-  if (arguments.has_addresses && !head.listeners.empty())
-    return refuse("Its brokers have advertised their ports already, so no other ones can be chosen.");
 
   RecordingOptions& recording = options.recording;
   const bool records_to_file = recording.where == RecordingOptions::Where::file;
@@ -103,6 +120,7 @@ Status resume(SessionCore& core, WallClock& wall, Resumption resumption) {
   if (!result.exact)
     print_note("The state may differ from the recorded one: " + other_release_notice(result) + ".");
   tell_state(core, resumption);
+  announce_moved_ports(core);
   accept_present_timestamps(core, wall);
   return ok_status();
 }

@@ -69,7 +69,9 @@ void take_recorded_listeners(const SessionOptions& options, SimulatedCluster& si
     socket.tls = options.cluster.security.tls();
     const auto address = std::ranges::find(recorded, listeners[index].name, &ListenerAddress::name);
     socket.advertised_host = address == recorded.end() ? recorded.front().host : address->host;
-    if (address != recorded.end()) socket.port = address->port;
+    socket.port = index < driver.ports.size() ? driver.ports[index] : std::uint16_t{0};
+    socket.may_move = socket.port == 0 && address != recorded.end();
+    if (socket.may_move) socket.port = address->port;
   }
   const std::vector<cluster::ListenerConfig> configs =
       cluster::listeners_of(options.cluster.security).value();

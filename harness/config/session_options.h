@@ -20,6 +20,7 @@ struct SessionOptions : CoreOptions {
   std::string listen = "127.0.0.1";  // An IPv4 address of this machine.
   std::string advertise;             // The HOST or HOST:PORT that clients are told, if it is not `listen`.
   int spare_descriptors = 0;         // How many of the process's descriptors connections leave to others.
+  bool holds_clients = false;        // No client is accepted before Driver::admit_clients().
   TlsOptions tls;                    // These apply when the security protocol has TLS.
 };
 

@@ -52,6 +52,7 @@ Status configure_runner(const CoreOptions& options, const SimulatedCluster& simu
   runner.clock = options.clock;
   runner.rate = options.rate;
   runner.resumes = options.resumed.has_value();
+  if (options.resumed) runner.recorded_addresses = options.resumed->listeners;
   if (options.resumed) runner.output_window_bytes = options.resumed->output_window_bytes;
   runner.listen = options.clock != ClockMode::virtual_time;
   runner.options_json = cluster::to_json(simulated.cluster().options());

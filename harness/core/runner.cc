@@ -31,17 +31,22 @@ Status Runner::start() {
   if (!(options_.rate > 0)) return make_status(StatusCode::kInvalidArgument, "the rate must be positive");
   boundary_.refresh_listeners();
   if (Status opened = open_listeners(); !opened.ok()) return opened;
+  std::vector<ListenerAddress> told = addresses_;
+  for (const ListenerAddress& recorded : options_.recorded_addresses) {
+    const auto own = std::ranges::find(told, recorded.name, &ListenerAddress::name);
+    if (own != told.end()) own->port = recorded.port;
+  }
   if (recorder_ != nullptr) {
     JournalHead head;
     head.options_json = options_.options_json;
     head.clock = options_.clock;
     head.output_window_bytes = options_.output_window_bytes;
-    head.listeners = addresses_;
+    head.listeners = told;
     recorder_->start(kernel_, std::move(head));
   }
   // The ports stay open until the first turn is over, because the brokers begin to listen in it.
   for (std::size_t i = 0; i < addresses_.size(); ++i)
-    boundary_.simulated().set_address(i, addresses_[i].host, addresses_[i].port);
+    boundary_.simulated().set_address(i, told[i].host, told[i].port);
   return ok_status();
 }
 

@@ -35,6 +35,8 @@ struct RunnerOptions {
   DurationNs park_release_wall_ns = 100 * kMillisecond_ns;
   std::string options_json = "{}";  // The options of the simulation, for the head of the recording.
   bool resumes = false;             // The simulation stands still until Runner::resume() is called.
+  // A resumed simulation is told these addresses, wherever the host listens, or its replay would differ.
+  std::vector<ListenerAddress> recorded_addresses;
 };
 
 // Something that a client has done. The kind is `bytes`, `half_close` or `reset`.

@@ -73,6 +73,8 @@ Status Driver::start() {
 StatusOr<ListenerAddress> Driver::open_listener(std::size_t index, const ListenerSpec& spec) {
   const ListenerOptions socket = socket_of(options_, index);
   StatusOr<std::unique_ptr<Listener>> listener = Listener::bind(index, socket.host, socket.port);
+  if (socket.may_move && (!listener.ok() || !(*listener)->listen(poller_).ok()))
+    listener = Listener::bind(index, socket.host, 0);
   if (!listener.ok()) return listener.status();
   // A port that cannot be listened on is an error now, not when the broker comes up.
   if (Status listens = (*listener)->listen(poller_); !listens.ok()) return listens;

@@ -43,6 +43,7 @@ struct ListenerOptions {
   std::string advertised_host;
   std::uint16_t advertised_port = 0;  // 0: the port that it listens on
   bool tls = false;
+  bool may_move = false;  // If the port cannot be had, any free one is taken.
 };
 
 struct DriverOptions : RunnerOptions {
@@ -54,6 +55,7 @@ struct DriverOptions : RunnerOptions {
   std::uint16_t advertised_port = 0;                 // of the first listener; the others on the next ones
   std::map<std::size_t, ListenerOptions> listeners;  // by index
   std::size_t max_connections = 10'000;
+  bool holds_clients = false;                       // Connections wait in the backlog until admit_clients().
   int spare_descriptors = 0;                        // of the process, that connections leave to others
   std::size_t read_limit_bytes = 256 * 1024;        // of one connection and turn, at most
   std::size_t max_backlog_bytes = 1024 * 1024;      // unread by the simulation: stop reading
@@ -129,6 +131,9 @@ class Driver final : private Host {
   StatusOr<std::string> execute(std::string request);
   Status advance(DurationNs by_ns, bool silence_counts = false);
   Status end_jump();
+  void admit_clients() {
+    post([this] { holds_clients_ = false; });
+  }
   StatusOr<bool> wait_until(std::function<bool()> condition, DurationNs timeout_ns);
 
   // True in a child of the process that made the driver. There is no thread and no socket there: calls answer
@@ -192,6 +197,7 @@ class Driver final : private Host {
   void drop(Connection& connection, bool abort);
 
   const DriverOptions options_;
+  bool holds_clients_ = options_.holds_clients;
   const std::uint64_t forks_ = forks();
   WallClock& wall_;
   Kernel& kernel_;

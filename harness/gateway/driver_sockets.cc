@@ -43,6 +43,7 @@ void Driver::serve_one_hungry() {
 }
 
 void Driver::accept_from(Listener& listener) {
+  if (holds_clients_) return;
   for (int i = 0; i < kMaxAcceptsPerTurn; ++i) {
     const int descriptor = listener.accept();
     if (descriptor == Listener::kOutOfDescriptors) return turn_away(listener);

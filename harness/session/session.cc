@@ -62,6 +62,7 @@ Status Session::begin() {
   DriverOptions driver;
   driver.drive = options_.drive;
   if (Status taken = take_sockets(options_, simulated_, driver); !taken.ok()) return taken;
+  driver.holds_clients = options_.holds_clients;
   driver.spare_descriptors = options_.spare_descriptors;
   // The brokers enforce max.connections, each for itself. This limit is for all ports together.
   driver.max_connections = std::max(driver.max_connections, options_.cluster.max_connections);

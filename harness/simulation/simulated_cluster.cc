@@ -1,5 +1,6 @@
 #include "harness/simulation/simulated_cluster.h"
 
+#include "harness/journal/json_access.h"
 #include "harness/simulation/controller_listeners.h"
 #include "sim/cluster/controller_ports.h"
 #include "sim/cluster/json_fields.h"
@@ -82,6 +83,25 @@ bool SimulatedCluster::take_introduction(std::string_view request) {
   if (std::string subject = fields.text("certificate_subject", ""); !subject.empty())
     subjects[connection] = std::move(subject);
   cluster_.controls().next_client_host = fields.text("host", "");
+  return true;
+}
+
+std::string SimulatedCluster::moved_ports_call(const std::map<std::int32_t, std::int32_t>& ports) {
+  cluster::json::object call;
+  cluster::json::array& moves = call["moved_ports"].emplace_array();
+  for (const auto& [from, to] : ports) moves.emplace_back(cluster::json::object{{"from", from}, {"to", to}});
+  return cluster::json::serialize(call);
+}
+
+bool SimulatedCluster::take_moved_ports(std::string_view request) {
+  if (!request.starts_with(R"({"moved_ports":)")) return false;
+  const StatusOr<cluster::json::object> call = cluster::parse_object(request);
+  if (!call.ok()) return false;
+  std::map<std::int32_t, std::int32_t>& ports = cluster_.continuation().moved_ports;
+  ports.clear();
+  for (const cluster::json::value& move : json_access::items(call->at("moved_ports")))
+    ports[json_access::number_at<std::int32_t>(move, "from")] =
+        json_access::number_at<std::int32_t>(move, "to");
   return true;
 }
 

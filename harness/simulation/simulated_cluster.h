@@ -50,13 +50,15 @@ class SimulatedCluster final : public Simulated {
   bool listening(std::size_t listener) override;
   void set_address(std::size_t listener, std::string_view host, std::uint16_t port) override;
   std::string execute(std::string_view request) override {
-    if (take_introduction(request)) return R"({"ok":true})";
+    if (take_introduction(request) || take_moved_ports(request)) return R"({"ok":true})";
     if (told_) told_(request);
     if (skipped_ms_in(request)) return R"({"ok":true})";
     std::string response = commands_.execute(request);
     if (executed_) executed_(response);
     return response;
   }
+  // Returns the call with which a resumed run says where its recorded ports now are.
+  static std::string moved_ports_call(const std::map<std::int32_t, std::int32_t>& ports);
   // Told of every such call before it is carried out, and must change nothing. One at a time.
   void on_execute(std::function<void(std::string_view request)> told) { told_ = std::move(told); }
   // Receives the response of every such call, and must change nothing.
@@ -73,6 +75,7 @@ class SimulatedCluster final : public Simulated {
  private:
   void start_once();
   bool take_introduction(std::string_view request);
+  bool take_moved_ports(std::string_view request);
   std::size_t first_extra() const {
     return broker_ids_.size() * services_ + (cluster_.options().registry ? 1 : 0);
   }

@@ -65,8 +65,17 @@ std::string error_message_in(const json::object& response) {
   return message.empty() ? "The command has failed." : message;
 }
 
-json::object load_file(const std::string& path, const LoadFileOptions& options, const ExecuteCommand& execute,
-                       const TransferProgress& progress) {
+LoadSource load_source_in(const std::string& argument) {
+  const std::size_t sign = argument.find('=');
+  std::error_code absent;
+  if (sign == 0 || sign == std::string::npos || std::filesystem::exists(argument, absent))
+    return {argument, ""};
+  return {argument.substr(sign + 1), argument.substr(0, sign)};
+}
+
+json::object load_file(const std::string& argument, const LoadFileOptions& options,
+                       const ExecuteCommand& execute, const TransferProgress& progress) {
+  const auto [path, topic] = load_source_in(argument);
   const std::string context = "Cannot load '" + path + "': ";
   std::ifstream file;
   if (const Status opened = open_text_file(path, file); !opened.ok()) {
@@ -74,7 +83,9 @@ json::object load_file(const std::string& path, const LoadFileOptions& options, 
                       context + std::string(message_of(opened)) + ".");
   }
   std::string part;
-  std::string transfer;
+  // The first part says what the file is, and the others name its transfer.
+  std::string transfer = options.restart.empty() ? "" : R"(,"restart":")" + options.restart + "\"";
+  if (!topic.empty()) transfer += R"(,"topic":)" + json::serialize(cluster::json_view(as_utf8(topic)));
   for (std::uint64_t total_bytes = 0;;) {
     part.resize(kLoadPart_bytes);
     file.read(part.data(), kLoadPart_bytes);
@@ -94,26 +105,44 @@ json::object load_file(const std::string& path, const LoadFileOptions& options, 
   }
 }
 
+json::object write_page(int descriptor, const std::string& name, const std::string& response,
+                        std::uint64_t& total_bytes) {
+  const std::string context = "Cannot dump to " + name + ": ";
+  json::object page = response_in(response);
+  if (page.contains("error")) return with_context(context, page);
+  const json::string* const data = json_access::member(page, "data").if_string();
+  if (data == nullptr) return file_error("stopped", context + "The response is not that of a cluster.");
+  if (!write_whole(descriptor, cluster::view(*data)))
+    return file_error("invalid_argument", context + std::strerror(errno) + ".");
+  total_bytes += data->size();
+  page.erase("data");
+  return page;
+}
+
 json::object write_dump(int descriptor, const std::string& name, const json::object& request,
                         const ExecuteCommand& execute, const TransferProgress& progress) {
-  const std::string context = "Cannot dump to " + name + ": ";
   json::object next = request;
   for (std::uint64_t total_bytes = 0;;) {
     next["do"] = "dump";
-    json::object page = response_in(execute(json::serialize(next)));
-    if (page.contains("error")) return with_context(context, page);
-    const json::string* const data = json_access::member(page, "data").if_string();
-    if (data == nullptr) return file_error("stopped", context + "The response is not that of a cluster.");
-    if (!write_whole(descriptor, cluster::view(*data)))
-      return file_error("invalid_argument", context + std::strerror(errno) + ".");
-    total_bytes += data->size();
-    page.erase("data");
+    json::object page = write_page(descriptor, name, execute(json::serialize(next)), total_bytes);
     if (!page.contains("transfer")) return page;
     if (progress != nullptr && !progress(total_bytes))
-      return file_error("interrupted", context + "it was interrupted.");
+      return file_error("interrupted", "Cannot dump to " + name + ": it was interrupted.");
     next.clear();
     next["transfer"] = page.at("transfer");
   }
+}
+
+json::object DumpFile::write(const json::object& request, const ExecuteCommand& execute,
+                             const TransferProgress& progress) {
+  const StatusOr<int> descriptor = begin();
+  if (!descriptor.ok()) return response_of(descriptor.status());
+  json::object response = write_dump(*descriptor, name(), request, execute, progress);
+  const Status ended = end(*descriptor, !response.contains("error"));
+  if (response.contains("error") && !kept_.empty())
+    return file_error("invalid_argument",
+                      error_message_in(response) + " The latest complete dump is in '" + kept_ + "'.");
+  return ended.ok() ? response : response_of(ended);
 }
 
 Status DumpFile::failure(const std::string& reason) const {

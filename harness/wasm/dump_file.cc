@@ -15,21 +15,20 @@ StatusOr<std::unique_ptr<DumpFile>> DumpFile::open(const std::string& path) {
                          ".wavetank-lock'");
   if (claimed == -EISDIR) return file->failure("it is a directory");
   if (claimed < 0) return file->failure(std::strerror(-claimed));
-  if (claimed > 0) file->lock_ = 0;
+  if (claimed > 0) file->target_ = path;
   return file;
 }
 
 DumpFile::~DumpFile() = default;
 
-cluster::json::object DumpFile::write(const cluster::json::object& request, const ExecuteCommand& execute,
-                                      const TransferProgress& progress) {
+StatusOr<int> DumpFile::begin() {
   const int descriptor = wasm::begin_data_file();
-  if (descriptor < 0) return response_of(failure(std::strerror(-descriptor)));
-  cluster::json::object response = write_dump(descriptor, "'" + path_ + "'", request, execute, progress);
-  const bool is_complete = !response.contains("error");
+  return descriptor < 0 ? StatusOr<int>(failure(std::strerror(-descriptor))) : descriptor;
+}
+
+Status DumpFile::end(int descriptor, bool is_complete) {
   const int ended = wasm::end_data_file(descriptor, is_complete);
-  if (is_complete && ended < 0) return response_of(failure(std::strerror(-ended)));
-  return response;
+  return is_complete && ended < 0 ? failure(std::strerror(-ended)) : ok_status();
 }
 
 }  // namespace wt::harness

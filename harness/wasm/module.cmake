@@ -8,7 +8,8 @@ foreach(name checks client_warnings history_reader json_access kafka_tap pulsar_
   list(APPEND shared explore/${name}.cc)
 endforeach()
 add_library(wt_shared STATIC ${shared} cli/replay_command.cc cli/serve_data.cc cli/serve_messages.cc
-            cli/serve_resume.cc cli/version.cc gateway/principal_rules.cc system/data_files.cc system/memory_sink.cc)
+            cli/periodic_save.cc cli/serve_resume.cc cli/version.cc gateway/principal_rules.cc
+            system/data_files.cc system/memory_sink.cc)
 wt_unity_build(wt_shared)
 wt_precompile(wt_shared cluster)
 target_link_libraries(wt_shared PUBLIC wt_session_core)

@@ -85,6 +85,7 @@ void send_http(RequestId request, const HttpResponse& response) {
 
 StatusOr<std::unique_ptr<Server>> Server::create(cli::ServeArguments arguments, cli::ServedData data) {
   if (Status allowed = check_serve(arguments); !allowed.ok()) return allowed;
+  data.prepare(arguments.session);
   std::optional<cli::Resumption> resumption;
   if (arguments.resume.file.empty()) {
     if (Status settled = settle_pulsar_settings(arguments.session); !settled.ok()) return settled;
@@ -152,7 +153,8 @@ void Server::ask_for_sockets(const std::optional<TlsOptions>& tls) {
   json::array listeners;
   for (std::size_t index = 0, count = simulated_.listeners().size(); index < count; ++index) {
     const ListenerOptions socket = socket_of(sockets_, index);
-    listeners.push_back(json::object{{"host", socket.host}, {"port", socket.port}, {"tls", socket.tls}});
+    listeners.push_back(json::object{
+        {"host", socket.host}, {"port", socket.port}, {"tls", socket.tls}, {"mayMove", socket.may_move}});
   }
   notify("listen", {{"listeners", std::move(listeners)},
                     {"control", json::object{{"host", options_.listen}, {"port", arguments_.control_port}}},
@@ -188,7 +190,8 @@ Status Server::start(const json::object& opened) {
   backend_.emplace(*core_, json::serialize(addresses()), [this] { return client_warnings(); });
   if (resumption_) backend_->core().timeline().follow_requests();
   status = resumption_ ? cli::resume(*core_, host_clock, *std::exchange(resumption_, std::nullopt))
-                       : data_.fill(executor(), arguments_.topics);
+                       : data_.fill(
+                             executor(), [this](const auto& work) { work(*core_); }, arguments_.topics);
   if (!status.ok()) return status;
   runner_->turn();  // It closes the ports of the brokers that are down.
   announce();
@@ -237,9 +240,10 @@ void Server::announce() {
 DurationNs Server::turn() {
   runner_->turn();
   if (is_ready_ && host_clock.monotonic_ns() >= next_look_wall_ns_) look(false);
+  const bool is_saving = is_ready_ && data_.save_changes();
   const bool is_busy =
       (connections_.has_input() && !simulated_.kernel().finding()) || (is_ready_ && !requests_.empty());
-  return runner_->prepare_sleep(is_busy ? 0 : kLookInterval_ns);
+  return runner_->prepare_sleep(is_busy ? 0 : is_saving ? kMillisecond_ns : kLookInterval_ns);
 }
 
 void Server::look(bool is_last) {

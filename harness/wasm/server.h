@@ -67,7 +67,7 @@ class Server final : private Host {
 
   const cli::ServeArguments arguments_;
   const SessionOptions& options_ = arguments_.session;
-  const cli::ServedData data_;
+  cli::ServedData data_;
   std::optional<cli::Resumption> resumption_;
   SimulatedCluster simulated_;
   DriverOptions sockets_;

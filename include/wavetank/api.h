@@ -1421,7 +1421,7 @@ struct GetOperationRequest {
 };
 
 struct LoadRequest {
-  // The text of a dump or of `kcat -J`, or its next part.
+  // The text of the file, or its next part.
   std::optional<std::string> data{};
   // The same as bytes, in base64. A part may end anywhere.
   std::optional<std::string> data_base64{};
@@ -1434,6 +1434,11 @@ struct LoadRequest {
   std::optional<bool> shift_timestamps{};
   // With the last part: whether existing topics of the file are deleted first. The default is false.
   std::optional<bool> replace{};
+  // With the first part: the topic of a file of bare values.
+  std::optional<std::string> topic{};
+  // With the first part: how much a new cluster takes from a file of `serve --data`. Only an unchanged file
+  // can be taken whole. It is one of whole, data.
+  std::optional<std::string> restart{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("data", self.data);
@@ -1442,6 +1447,8 @@ struct LoadRequest {
     visit("transfer", self.transfer);
     visit("shift_timestamps", self.shift_timestamps);
     visit("replace", self.replace);
+    visit("topic", self.topic);
+    visit("restart", self.restart);
   }
 };
 
@@ -1453,11 +1460,14 @@ struct DumpRequest {
   std::optional<bool> shut_down{};
   // The id from the previous page, instead of the other fields.
   std::optional<std::int64_t> transfer{};
+  // Whether to add the ids and the state that `serve --data` keeps. The default is false.
+  std::optional<bool> restart{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("topics", self.topics);
     visit("shut_down", self.shut_down);
     visit("transfer", self.transfer);
+    visit("restart", self.restart);
   }
 };
 
@@ -3617,7 +3627,7 @@ class Client {
   OperationState get_operation(const GetOperationRequest& fields) const {
     return detail::call<OperationState>(*cluster_, "get", "operation", fields);
   }
-  // Loads a dump or the output of `kcat -J`. A file that is refused changes nothing.
+  // Loads a dump, a seed file or the output of kcat, rpk or kaf. A file that is refused changes nothing.
   LoadSummary load(const LoadRequest& fields = {}) const {
     return detail::call<LoadSummary>(*cluster_, "do", "load", fields);
   }

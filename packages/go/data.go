@@ -51,8 +51,16 @@ func (tank *Tank) Dump(path string, topics ...string) []string {
 	partial := fmt.Sprintf("%s.%d.partial", path, os.Getpid())
 	file, err := os.Create(partial)
 	tank.require(err)
-	defer os.Remove(partial)
-	defer file.Close()
+	isComplete := false
+	defer func() {
+		if !isComplete {
+			file.Close()
+			os.Remove(partial)
+		}
+	}()
+	if former, err := os.Stat(path); err == nil {
+		tank.require(file.Chmod(former.Mode().Perm()))
+	}
 	request := fields{"topics": append([]string{}, topics...)}
 	for {
 		var page struct {
@@ -65,6 +73,7 @@ func (tank *Tank) Dump(path string, topics ...string) []string {
 		tank.require(err)
 		if page.Transfer == nil {
 			tank.require(file.Close())
+			isComplete = true
 			tank.require(os.Rename(partial, path))
 			return page.Notes
 		}

@@ -907,7 +907,7 @@ export interface GetOperationRequest {
 }
 
 export interface LoadRequest {
-  /** The text of a dump or of `kcat -J`, or its next part. */
+  /** The text of the file, or its next part. */
   data?: string;
   /** The same as bytes, in base64. A part may end anywhere. */
   data_base64?: string;
@@ -922,6 +922,13 @@ export interface LoadRequest {
   shift_timestamps?: boolean;
   /** With the last part: whether existing topics of the file are deleted first. The default is false. */
   replace?: boolean;
+  /** With the first part: the topic of a file of bare values. */
+  topic?: string;
+  /**
+   * With the first part: how much a new cluster takes from a file of `serve --data`. Only an unchanged file
+   * can be taken whole. It is one of whole, data.
+   */
+  restart?: 'whole' | 'data';
 }
 
 export interface DumpRequest {
@@ -934,6 +941,8 @@ export interface DumpRequest {
   shut_down?: boolean;
   /** The id from the previous page, instead of the other fields. */
   transfer?: number;
+  /** Whether to add the ids and the state that `serve --data` keeps. The default is false. */
+  restart?: boolean;
 }
 
 export interface AdvanceRequest {
@@ -2454,7 +2463,7 @@ export class Api {
   getOverview(): Promise<Overview>;
   /** Returns the response of a command that outlasted the wait of its caller. */
   getOperation(request: GetOperationRequest): Promise<OperationState>;
-  /** Loads a dump or the output of `kcat -J`. A file that is refused changes nothing. */
+  /** Loads a dump, a seed file or the output of kcat, rpk or kaf. A file that is refused changes nothing. */
   load(request?: LoadRequest): Promise<LoadSummary>;
   /** Returns the cluster's data as JSON Lines, in pages of a few MiB. */
   dump(request?: DumpRequest): Promise<DumpPage>;

@@ -209,8 +209,10 @@ void Partition::take_ready(Write& write, Group& group) {
     const std::int64_t offset = group.next_offset(log_end_);
     formats::Entry& entry = group.entries.emplace_back(made);
     entry.header.base_offset = offset;
-    entry.header.leader_epoch = leader_epoch_;
-    entry.header.append_time_ms = to_ms(process_.now());
+    // An entry that has an epoch was in this log before a restart, and clients remember that epoch.
+    const bool is_new = made.header.leader_epoch == formats::kNoLeaderEpoch;
+    if (is_new) entry.header.leader_epoch = leader_epoch_;
+    if (is_new || made.header.append_time_ms < 0) entry.header.append_time_ms = to_ms(process_.now());
     group.size_bytes += entry.payload.size();
     group.writes.push_back(&write);
   }

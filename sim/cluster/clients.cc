@@ -63,9 +63,8 @@ clients::Surroundings Clients::surroundings(const std::string& name) {
   };
   surroundings.node_at = [this](const std::string& url) {
     for (const std::int32_t id : cluster_.broker_ids()) {
-      const broker::Broker* const broker = cluster_.broker(id);
-      if (broker != nullptr &&
-          pulsar::pulsar_url(broker->image(), id, cluster_.options().security.tls()) == url)
+      pulsar::Topics* const topics = cluster_.pulsar_topics(id);
+      if (topics != nullptr && pulsar::pulsar_url(*topics, id, cluster_.options().security.tls()) == url)
         return cluster_.broker_node(id);
     }
     return NodeId{0};

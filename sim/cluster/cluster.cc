@@ -56,18 +56,18 @@ metadata::StoreLimits metadata_limits(const ClusterOptions& options) {
   return limits;
 }
 
-// An internal topic has as many copies as there can be, whatever default.replication.factor says: with a
-// single copy, a crash of the coordinator would leave its groups without one.
-std::int16_t internal_copies(const ClusterOptions& options) {
-  return static_cast<std::int16_t>(options.single_replica ? 1 : std::min(3, options.brokers));
-}
-
 ClusterOptions with_cluster_id(ClusterOptions options) {
   if (options.cluster_id.empty()) options.cluster_id = drawn_cluster_id(options.seed);
   return options;
 }
 
 }  // namespace
+
+// An internal topic has as many copies as there can be, whatever default.replication.factor says: with a
+// single copy, a crash of the coordinator would leave its groups without one.
+std::int16_t internal_copies(const ClusterOptions& options) {
+  return static_cast<std::int16_t>(options.single_replica ? 1 : std::min(3, options.brokers));
+}
 
 Cluster::Cluster(const ClusterOptions& options)
     : options_(with_cluster_id(options)),

@@ -82,6 +82,9 @@ struct GroupView {
   std::vector<Offset> offsets;
 };
 
+// Returns the replication factor of the coordinators' topics.
+std::int16_t internal_copies(const ClusterOptions& options);
+
 class Cluster {
  public:
   // The options must be valid.
@@ -107,6 +110,8 @@ class Cluster {
   Calls& calls() noexcept { return calls_; }
   FaultRules& rules() noexcept { return rules_; }
   kafka::Controls& controls() noexcept { return controls_; }
+  Continuation& continuation() noexcept { return controls_.continuation; }
+  const Continuation& continuation() const noexcept { return controls_.continuation; }
   // It is null unless somebody watches Pulsar's connections. A watcher must outlive its place here.
   pulsar::CommandWatcher*& pulsar_watcher() noexcept { return pulsar_watcher_; }
   // It is null unless the logs are replicated.

@@ -76,7 +76,8 @@ void connect_clients_to_controllers(Cluster& cluster) {
 std::string bootstrap_controllers(const Cluster& cluster) {
   std::string list;
   for (const kafka::VoterAddress& voter : kafka::voter_addresses(cluster.broker_file()))
-    absl::StrAppend(&list, list.empty() ? "" : ",", voter.host, ":", voter.port);
+    absl::StrAppend(&list, list.empty() ? "" : ",", voter.host, ":",
+                    cluster.continuation().port_for(voter.port));
   return list;
 }
 

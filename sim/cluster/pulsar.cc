@@ -21,6 +21,7 @@ void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   topics.metadata.to = metadata_node_;
   topics.metadata.timeout_ns = kSecond_ns;
   topics.metadata.broker = slot.id;
+  topics.continuation = &continuation();
   topics.objects = topics.metadata;
   topics.objects.to = objects_node_;
   pulsar::ServerOptions server;

@@ -53,6 +53,8 @@ class StorageServices {
   // The overrides hold for the next process of the broker only.
   void override_next_start(std::int32_t broker, BrokerOverrides overrides);
   bool runs_with_overrides(std::int32_t broker) const;
+  // Returns what the broker's latest process writes into the bindings of new streams.
+  const std::string& activation_digest(std::int32_t broker) const { return brokers_.at(broker).digest; }
   // These return null while the process is down.
   const broker::Barrier* barrier(std::int32_t broker) const;
   controller::Activator* activator() const;

@@ -9,6 +9,7 @@
 #include "sim/controller/plans.h"
 #include "sim/controller/policies.h"
 #include "sim/controller/quorum/member.h"
+#include "sim/controller/restoring.h"
 #include "sim/faults/points.h"
 
 namespace wt::controller {
@@ -200,7 +201,8 @@ BodyPtr Controller::plan(Planner& planner, MessageBody& request) {
                                 return response;
                               }) ||
       plan_if<CreateTopics>(request, answer, simply) || plan_if<DeleteTopics>(request, answer, simply) ||
-      plan_if<CreatePartitions>(request, answer, simply) ||
+      plan_if<CreatePartitions>(request, answer, simply) || plan_if<RestoreTopic>(request, answer, simply) ||
+      plan_if<RaiseCounters>(request, answer, simply) ||
       plan_if<IncrementalAlterConfigs>(request, answer, simply) ||
       plan_if<AlterConfigs>(request, answer, simply) || plan_if<UpdateFeatures>(request, answer, simply) ||
       plan_if<AlterClientQuotas>(request, answer, simply) || plan_if<CreateAcls>(request, answer, simply) ||

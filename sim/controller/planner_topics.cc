@@ -8,6 +8,7 @@
 #include "sim/controller/names.h"
 #include "sim/controller/plans.h"
 #include "sim/controller/policies.h"
+#include "sim/controller/restoring.h"
 #include "sim/controller/storage_profiles.h"
 
 namespace wt::controller {
@@ -224,7 +225,7 @@ Error check_single_replica(const Planner& planner, const ConfigMap& configs) {
 namespace {
 
 Error create_topic(Planner& planner, const CreateTopics::Topic& topic, const std::string& name,
-                   CreateTopics::Result& result) {
+                   CreateTopics::Result& result, const Uuid& former_id = {}) {
   ConfigMap configs;
   Error error = check_topic_configs(planner, topic, configs);
   if (error.ok()) error = choose_storage_profile(planner.image(), planner.options().has_bookies, configs);
@@ -241,7 +242,7 @@ Error create_topic(Planner& planner, const CreateTopics::Topic& topic, const std
     planner.placement_cursor() = cursor;
     return error;
   }
-  const Uuid topic_id = new_topic_id(planner);
+  const Uuid topic_id = former_id.is_zero() ? new_topic_id(planner) : former_id;
   planner.emit(TopicRecord{name, topic_id});
   for (const auto& [key, value] : configs) {
     planner.emit(ConfigRecord{ConfigResourceType::topic, name, key, value});
@@ -294,6 +295,41 @@ CreateTopics::Response plan(Planner& planner, const CreateTopics& request) {
   if (request.validate_only) planner.discard();
   response.end_offset = planner.image().end_offset();
   return response;
+}
+
+// --- restore ---
+
+RestoreTopic::Response plan(Planner& planner, const RestoreTopic& request) {
+  RestoreTopic::Response response;
+  CreateTopics::Result& result = response.results.emplace_back();
+  result.name = request.topic.name;
+  result.error = check_new_topic(planner, request.topic, result.name, true);
+  if (result.error.ok() && planner.image().topic(request.topic_id) != nullptr)
+    result.error = Error(ErrorCode::kInvalidRequest, "Duplicate topic id.");
+  if (result.error.ok())
+    result.error = create_topic(planner, request.topic, result.name, result, request.topic_id);
+  response.end_offset = planner.image().end_offset();
+  return response;
+}
+
+RaiseCounters::Response plan(Planner& planner, const RaiseCounters& request) {
+  const std::vector<BrokerId> brokers = planner.image().active_brokers();
+  if (request.next_producer_id > planner.image().next_producer_id() && !brokers.empty()) {
+    const std::int64_t broker_epoch = planner.image().broker(brokers.front())->broker_epoch;
+    planner.emit(ProducerIdsRecord{brokers.front(), broker_epoch, request.next_producer_id});
+  }
+  for (const RaiseCounters::LeaderEpoch& wanted : request.leader_epochs) {
+    const PartitionState* const partition = planner.image().partition(wanted.topic_id, wanted.partition);
+    if (partition == nullptr || partition->leader_epoch >= wanted.epoch) continue;
+    PartitionChangeRecord change;
+    change.topic_id = wanted.topic_id;
+    change.partition = wanted.partition;
+    change.leader = partition->leader;
+    change.leader_epoch = wanted.epoch;
+    change.partition_epoch = partition->partition_epoch + 1;
+    planner.emit(std::move(change));
+  }
+  return {};
 }
 
 // --- delete ---

@@ -6,6 +6,7 @@
 #include "sim/stream/collect.h"
 #include "sim/stream/profiles.h"
 #include "sim/stream/records.h"
+#include "sim/stream/reserving.h"
 #include "sim/stream/stream.h"
 
 namespace wt::stream {
@@ -50,6 +51,12 @@ metadata::Operations creation(const StorageOptions& options, const OpenRequest& 
 }
 
 }  // namespace
+
+void reserve_stream(metadata::MetadataStore& store, const StorageOptions& options, const OpenRequest& request,
+                    StreamId id) {
+  for (const metadata::Operation& operation : creation(options, request, id, metadata::kAbsent))
+    store.overwrite(operation.key, operation.value);
+}
 
 Status StreamStorage::validate(const StorageOptions& options) {
   const auto wrong = [](std::string_view sentence) {

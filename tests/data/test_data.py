@@ -1,6 +1,8 @@
 """`wavetank dump` and `serve --load`, `--data` and `--resume`, with kcat as the client.
 
 samples/kcat.jsonl is what `kcat -C -J` printed for two topics of Apache Kafka 4.4.0.
+samples/saved.jsonl is what `serve --data` saved in format version 2. It holds the bytes of cursors and of coordinators'
+records, which every later release must read, so never write it anew.
 """
 import contextlib
 import json
@@ -11,9 +13,11 @@ import resource
 import shlex
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 import urllib.request
 
@@ -39,10 +43,10 @@ class Cluster:
         self.errors.seek(0)
         return self.errors.read().decode()
 
-    def call(self, path, body=None):
+    def call(self, path, body=None, service="control"):
         data = None if body is None else json.dumps(body).encode()
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with opener.open(self.addresses["control"] + path, data, timeout=TIMEOUT_S) as reply:
+        with opener.open(self.addresses[service] + path, data, timeout=TIMEOUT_S) as reply:
             return json.load(reply) if "json" in reply.headers["content-type"] else reply.read().decode()
 
     def kcat(self, *arguments, given=b""):
@@ -69,6 +73,13 @@ def serve(*arguments, **more):
             yield Cluster(process, errors)
         finally:
             process.terminate()
+
+
+def wait_until(condition):
+    deadline = time.monotonic() + TIMEOUT_S
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.05)
 
 
 def without_brokers(output):
@@ -117,6 +128,12 @@ class Load(Scratch):
             cluster.call("/v1/advance", {"ms": 600_000})
             self.assertEqual(cluster.values(), ["a"])
 
+    def test_a_topic_before_the_file_takes_bare_values(self):
+        (self.folder / "values").write_text('[{"id": 7}]')
+        (self.folder / "t=named so").write_text('{"type":"record","topic":"t","value":"a"}')
+        with serve("--load", "t=values", "--load", "t=named so", cwd=self.folder) as cluster:
+            self.assertEqual(cluster.values(), ['{"id":7}', "a"])
+
     def test_an_implied_offset_has_the_limit_of_a_given_one(self):
         file = self.folder / "last.jsonl"
         file.write_text(f'{{"type":"record","topic":"t","offset":{2**42 - 1}}}\n{{"type":"record","topic":"t"}}')
@@ -146,13 +163,18 @@ class Data(Scratch):
                 cluster.call(f"/v1/brokers/{broker}/crash", {})
             self.assertEqual(cluster.stop(), 0, cluster.said())
         with serve(*arguments) as cluster:
-            cluster.write("lost")
+            cluster.write("before the kill")
+            wait_until(lambda: "before the kill" in file.read_text())
+            saved = file.stat().st_mtime_ns
+            time.sleep(2.5)
+            self.assertEqual(file.stat().st_mtime_ns, saved, "an idle cluster has written its file")
             cluster.stop(signal.SIGKILL)
         with serve(*arguments, preexec_fn=lambda: signal.signal(signal.SIGHUP, signal.SIG_DFL)) as cluster:
+            self.assertIn("was not saved at exit", cluster.said())
             cluster.write("second")
             self.assertEqual(cluster.stop(signal.SIGHUP), 0)
         with serve(*arguments) as cluster:
-            self.assertEqual(cluster.values(), ["seed", "first", "second"])
+            self.assertEqual(cluster.values(), ["seed", "first", "before the kill", "second"])
         self.assertEqual(sorted(self.folder.iterdir()), [file, seed])
 
     def test_a_failed_write_and_a_failed_load_leave_the_file_alone(self):
@@ -163,13 +185,75 @@ class Data(Scratch):
         file = self.folder / "data.jsonl"
         file.write_text(content := '{"type":"record","topic":"t","value":"kept"}')
         with serve("--data", file, preexec_fn=with_full_disk) as cluster:
+            saved = file.read_text()
             cluster.write("x" * 10_000)
             self.assertEqual(cluster.stop(), 4)
             self.assertIn("The file is unchanged.", cluster.said())
-        self.assertEqual((list(self.folder.iterdir()), file.read_text()), ([file], content))
+        self.assertEqual((list(self.folder.iterdir()), file.read_text()), ([file], saved))
+        file.write_text(content * 100)
+        done = wavetank("serve", "--data", file, "--", "echo", "served", preexec_fn=with_full_disk)
+        self.assertEqual((done.returncode, done.stdout, file.read_text()), (4, "", content * 100))
         file.write_text(content + "\n{")
         self.assert_refused(4, "line 2", "serve", "--data", file)
         self.assertEqual(file.read_text(), content + "\n{")
+
+    def test_a_file_that_cannot_be_renamed_onto_is_overwritten_safely(self):
+        file, twin = self.folder / "data.jsonl", self.folder / "twin"
+        file.touch()
+        os.link(file, twin)
+        line = '{"type":"record","topic":"t","value":"kept"}\n'
+        # A crash leaves the first of these while the spare copy is written, and the second while that is moved.
+        for at, torn in ((0, line + "torn"), (100, "torn".ljust(100) + line)):
+            file.write_text(torn.ljust(192) + f"wavetank-contents {at} {len(line)}".ljust(64))
+            with serve("--data", file) as cluster:
+                cluster.write("new")
+            with serve("--load", twin) as cluster:
+                self.assertEqual(cluster.values(), ["kept", "new"])
+
+    def test_a_stored_file_brings_back_its_groups_and_open_transactions(self):
+        file = shutil.copy(HERE / "samples" / "saved.jsonl", self.folder)
+        with serve("--data", file, "--clock", "frozen") as cluster:
+            self.assertNotIn("was edited", cluster.said())
+            self.assertEqual([group["kind"] for group in cluster.call("/v1/groups")["groups"]], ["share"])
+            self.assertEqual(cluster.call("/v1/transactions/k")["state"], "Ongoing")
+            self.assertIn('"subscription":"m"', cluster.call("/v1/dump", {})["data"])
+
+    def test_a_file_may_be_mounted_by_itself(self):
+        outside, inside = self.folder / "outside", self.folder / "inside"
+        outside.touch()
+        inside.touch()
+        mounted = ["unshare", "-rm", "sh", "-c", 'mount --bind "$0" "$1" && shift && "$@"', outside, inside]
+        if not shutil.which("unshare") or subprocess.run([*mounted, "true"], capture_output=True).returncode != 0:
+            self.skipTest("this user cannot mount a file")
+        subprocess.run([*mounted, PROGRAM, "serve", "--data", inside, "--topic", "t", "--", "true"], check=True)
+        self.assertIn('"topic":"t"', outside.read_text())
+
+    def test_a_complete_dump_is_never_deleted(self):
+        file = self.folder / "removed" / "data.jsonl"
+        file.parent.mkdir()
+        with serve("--data", file, "--topic", "t") as cluster:
+            shutil.rmtree(file.parent)
+            cluster.write("first")
+        with serve("--data", file) as cluster:
+            file.unlink()
+            file.mkdir()
+            cluster.write("second")
+            self.assertEqual(cluster.stop(), 4)
+            kept = re.search("The complete dump is in '(.*?)'", cluster.said())[1]
+        with serve("--data", kept) as cluster:
+            self.assertEqual(cluster.values(), ["first", "second"])
+
+    def test_neither_strict_mode_nor_an_edit_locks_the_user_out(self):
+        file = self.folder / "data.jsonl"
+        with serve("--strict", "--data", file, "--topic", "t") as cluster:
+            cluster.call("/v1/topics/t/records", {"records": [{"value": "old", "timestamp_ms": 1000}]})
+        done = wavetank("serve", "--strict", "--data", file, "--topic", "t:6", "--", "true")
+        self.assertEqual(done.returncode, 0)
+        self.assertIn("--topic has no effect on 't'", done.stderr)
+        file.write_text(file.read_text().replace('"old"', '"edited"'))
+        with serve("--strict", "--data", file) as cluster:
+            self.assertEqual(cluster.values(), ["edited"])
+            self.assertIn("was edited", cluster.said())
 
     def test_no_output_overwrites_an_input(self):
         file, link, absent = self.folder / "data.jsonl", self.folder / "link", self.folder / "absent"
@@ -201,9 +285,11 @@ class Data(Scratch):
     def test_a_symbolic_link_and_the_permissions_stay(self):
         file, link = self.folder / "data.jsonl", self.folder / "link"
         file.touch(0o600)
+        owner = os.getuid() or 1234
+        os.chown(file, owner, -1)
         link.symlink_to(file.name)
         self.assertEqual(wavetank("serve", "--data", link, "--topic", "t", "--", "true").returncode, 0)
-        self.assertEqual((link.is_symlink(), file.stat().st_mode & 0o777), (True, 0o600))
+        self.assertEqual((link.is_symlink(), file.stat().st_mode & 0o777, file.stat().st_uid), (True, 0o600, owner))
         self.assertIn('"topic":"t"', file.read_text())
 
 
@@ -221,7 +307,7 @@ class Resume(Scratch):
                 cluster.write("late")
                 cluster.stop()
                 consumer.kill()
-        for limit, expected in ((["--until", "30m"], ["early"]), ([], ["early", "late"])):
+        for limit, expected in ((["--until", "30:01.5"], ["early"]), ([], ["early", "late"])):
             with serve("--resume", first, *limit, "--record", second) as cluster:
                 self.assertEqual((cluster.addresses["kafka"], cluster.values()), (recorded, expected))
                 self.assertIn("Produce t-0", cluster.call("/v1/story"))
@@ -232,10 +318,26 @@ class Resume(Scratch):
             self.assertEqual(replayed.returncode, 0, replayed.stdout + replayed.stderr)
         self.assert_refused(2, "It ends earlier", "serve", "--resume", first, "--until", "2h")
         self.assert_refused(2, "would overwrite it", "serve", "--resume", first, "--record", first)
-        self.assert_refused(2, "advertised their ports", "serve", "--resume", first, "--port", "0")
+        self.assert_refused(2, "It ends earlier", "serve", "--resume", first, "--until", "2 d 00:00:01")
         self.assert_refused(2, "--brokers cannot be combined", "serve", "--resume", first, "--brokers", "1")
         self.assert_refused(2, "is not a time", "serve", "--resume", first, "--until", "soon")
         self.assert_refused(4, "Cannot resume", "serve", "--resume", SAMPLE)
+
+    def test_listeners_move_when_their_ports_are_taken(self):
+        first, second = self.folder / "first.wtj", self.folder / "second.wtj"
+        with serve("--brokers", 1, "--topic", "t", "--record", first) as cluster:
+            cluster.kcat("-P", "-t", "t", given=b"early\n")
+        with contextlib.ExitStack() as taken:
+            for name in ("kafka", "pulsar"):
+                taken.enter_context(socket.create_server(("127.0.0.1", int(cluster.addresses[name].split(":")[-1]))))
+            with serve("--resume", first, "--record", second) as moved:
+                moved.kcat("-P", "-t", "t", given=b"moved\n")
+                self.assertIn("have moved from their recorded ports", moved.said())
+                found = moved.call("/lookup/v2/topic/persistent/public/default/t-partition-0", service="admin")
+                self.assertEqual(found["brokerUrl"], moved.addresses["pulsar"])
+        self.assertEqual(wavetank("replay", second).returncode, 0)
+        with serve("--resume", second, "--port", 0) as back:
+            self.assertEqual(back.kcat("-C", "-e", "-t", "t"), b"early\nmoved\n")
 
     def test_a_run_that_saved_its_data_goes_on_from_before_its_shutdown(self):
         recording = self.folder / "run.wtj"

@@ -57,6 +57,8 @@ if(Python3_FOUND AND TARGET wavetank)
     add_interop(record_decoding_${language} "interop;registry"
                 ${CMAKE_CURRENT_SOURCE_DIR}/record_decoding/test_record_decoding.py ${language})
   endforeach()
+  add_interop(restarts "interop;registry" ${CMAKE_CURRENT_SOURCE_DIR}/restarts/test_restarts.py 3)
+  add_interop(restarts_50 "interop;registry;extended" ${CMAKE_CURRENT_SOURCE_DIR}/restarts/test_restarts.py 50 java)
   # `./dev test` has one real client of each protocol.
   set_tests_properties(interop.kcat interop.pulsar_python PROPERTIES LABELS "interop;smoke")
   # Only `.ci/run --full` has time for these: docs/checks.md.

@@ -91,6 +91,7 @@ nav:
       - Fault points: reference/fault-points.md
       - Kafka's configs: reference/kafka-configs.md
       - Pulsar's settings: reference/pulsar-settings.md
+      - The format of dumps and seed files: reference/dump-format.md
       - Limits: reference/limits.md
       - Control functions: control-functions.md
       - Glossary: glossary.md

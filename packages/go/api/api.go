@@ -641,7 +641,7 @@ func (client *Client) GetOperation(request GetOperationRequest) (OperationState,
 	return response, err
 }
 
-// Load loads a dump or the output of `kcat -J`. A file that is refused changes nothing.
+// Load loads a dump, a seed file or the output of kcat, rpk or kaf. A file that is refused changes nothing.
 func (client *Client) Load(request LoadRequest) (LoadSummary, error) {
 	var response LoadSummary
 	err := client.call("load", request, &response)
@@ -1754,7 +1754,7 @@ type GetOperationRequest struct {
 }
 
 type LoadRequest struct {
-	// The text of a dump or of `kcat -J`, or its next part.
+	// The text of the file, or its next part.
 	Data *string `json:"data,omitempty"`
 
 	// The same as bytes, in base64. A part may end anywhere.
@@ -1772,6 +1772,13 @@ type LoadRequest struct {
 
 	// With the last part: whether existing topics of the file are deleted first. The default is false.
 	Replace bool `json:"replace,omitempty"`
+
+	// With the first part: the topic of a file of bare values.
+	Topic *string `json:"topic,omitempty"`
+
+	// With the first part: how much a new cluster takes from a file of `serve --data`. Only an unchanged file
+	// can be taken whole. It is one of whole, data.
+	Restart *string `json:"restart,omitempty"`
 }
 
 type DumpRequest struct {
@@ -1784,6 +1791,9 @@ type DumpRequest struct {
 
 	// The id from the previous page, instead of the other fields.
 	Transfer *int64 `json:"transfer,omitempty"`
+
+	// Whether to add the ids and the state that `serve --data` keeps. The default is false.
+	Restart bool `json:"restart,omitempty"`
 }
 
 type AdvanceRequest struct {

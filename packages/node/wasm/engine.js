@@ -7,8 +7,8 @@
  * @typedef {{host: string, port: number}} Address
  * @typedef {{certificateFile: string, keyFile: string, clientCaFile: string, requestsCertificate: boolean,
  *   requiresCertificate: boolean, names: string[], protocols: string[], cipherSuites: string[]}} TlsSettings
- * @typedef {{event: 'listen', listeners: (Address & {tls: boolean})[], control: Address, tls: TlsSettings | null,
- *   maxConnections: number, exitWithParent: boolean}} Listen
+ * @typedef {{event: 'listen', listeners: (Address & {tls: boolean, mayMove: boolean})[], control: Address,
+ *   tls: TlsSettings | null, maxConnections: number, exitWithParent: boolean}} Listen
  * @typedef {{event: 'ready', line: string, privateLine: string, readyFile: string, command: string[]}} Ready
  * @typedef {{event: 'exit', code: number}} Exit
  * @typedef {{status: number, headers: Record<string, string>, body: Uint8Array}} HttpResponse

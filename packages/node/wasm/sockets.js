@@ -67,7 +67,7 @@ class Sockets {
    * @param {Promise<unknown>} started
    */
   async open({listeners, maxConnections}, handshake, started) {
-    for (const [listener, {host, port, tls}] of listeners.entries()) {
+    for (const [listener, {host, port, tls, mayMove}] of listeners.entries()) {
       const server = net.createServer({allowHalfOpen: true, noDelay: true}, raw => {
         raw.on('error', () => {});  // 'close' follows.
         if (!this.#admit(raw, maxConnections)) return;
@@ -78,7 +78,8 @@ class Sockets {
       });
       // The server goes on after it has failed to accept a connection.
       server.on('error', () => {});
-      this.#ports.push({host, port: await listen(server, {host, port}), server, isWanted: true, isOpening: false, isWarned: false});
+      const opened = await listen(server, {host, port}).catch(error => mayMove ? listen(server, {host, port: 0}) : Promise.reject(error));
+      this.#ports.push({host, port: opened, server, isWanted: true, isOpening: false, isWarned: false});
     }
     return this.#ports.map(({port}) => port);
   }

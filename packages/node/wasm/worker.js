@@ -61,7 +61,7 @@ function stat(file) {
 }
 
 const engine = new Engine({
-  print, verify, keyType, dataFile: new DataFile(locks), defer: setImmediate,
+  print, verify, keyType, dataFile: new DataFile(locks, warn), defer: setImmediate,
   sleep: ms => { Atomics.wait(hasEnded, 0, 0, ms); },
   // Node closes a worker's files and sockets when the worker ends.
   files: {
@@ -80,7 +80,12 @@ const engine = new Engine({
     if (event.event === 'exit') setImmediate(end);
   },
 });
-const sockets = engine.network = new Sockets(engine, sentence => print(2, new TextEncoder().encode(`wavetank: ${sentence}\n`)));
+const sockets = engine.network = new Sockets(engine, warn);
+
+/** @param {string} sentence */
+function warn(sentence) {
+  print(2, new TextEncoder().encode(`wavetank: ${sentence}\n`));
+}
 
 function end() {
   locks.release();

@@ -10,7 +10,9 @@ def test_a_dump_of_several_parts_starts_another_cluster(wavetank, tmp_path):
     for value in values:
         wavetank.write("orders", value)
     file = tmp_path / "shop.jsonl"
+    file.touch(0o600)
     assert wavetank.dump(file, "orders") == []
+    assert file.stat().st_mode & 0o777 == 0o600
     with start(load=file, shift_timestamps=True) as other:
         assert other.topics() == ["orders"]
         assert [record.value for record in other.records("orders")] == values

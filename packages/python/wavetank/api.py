@@ -3354,11 +3354,13 @@ class Api:
         transfer: int | None = None,
         shift_timestamps: bool | None = None,
         replace: bool | None = None,
+        topic: str | None = None,
+        restart: str | None = None,
     ) -> LoadSummary:
         """
-        Loads a dump or the output of `kcat -J`. A file that is refused changes nothing.
+        Loads a dump, a seed file or the output of kcat, rpk or kaf. A file that is refused changes nothing.
 
-        :param data: The text of a dump or of `kcat -J`, or its next part.
+        :param data: The text of the file, or its next part.
         :param data_base64: The same as bytes, in base64. A part may end anywhere.
         :param more: Whether another part follows. Nothing is loaded before the last one. The default is
         false.
@@ -3367,6 +3369,9 @@ class Api:
         others move with it. The default is false.
         :param replace: With the last part: whether existing topics of the file are deleted first. The default
         is false.
+        :param topic: With the first part: the topic of a file of bare values.
+        :param restart: With the first part: how much a new cluster takes from a file of `serve --data`. Only
+        an unchanged file can be taken whole. It is one of whole, data.
         """
         fields: dict[str, Any] = {
             "data": data,
@@ -3375,6 +3380,8 @@ class Api:
             "transfer": transfer,
             "shift_timestamps": shift_timestamps,
             "replace": replace,
+            "topic": topic,
+            "restart": restart,
         }
         return cast("LoadSummary", self._run("load", fields))
 
@@ -3384,6 +3391,7 @@ class Api:
         topics: list[str] | None = None,
         shut_down: bool | None = None,
         transfer: int | None = None,
+        restart: bool | None = None,
     ) -> DumpPage:
         """
         Returns the cluster's data as JSON Lines, in pages of a few MiB.
@@ -3392,11 +3400,13 @@ class Api:
         :param shut_down: Whether to end all faults and close the brokers' ports first, as `serve --data` does
         at exit. The default is false.
         :param transfer: The id from the previous page, instead of the other fields.
+        :param restart: Whether to add the ids and the state that `serve --data` keeps. The default is false.
         """
         fields: dict[str, Any] = {
             "topics": topics,
             "shut_down": shut_down,
             "transfer": transfer,
+            "restart": restart,
         }
         return cast("DumpPage", self._run("dump", fields))
 

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import os
 import pathlib
 from typing import Any, Callable
@@ -24,20 +25,32 @@ def load_file(call: Call, path: str | os.PathLike[str], *, shift_timestamps: boo
             request["transfer"] = response["transfer"]
 
 
+def _copy_access(source: pathlib.Path, target: pathlib.Path) -> None:
+    if not source.exists():
+        return
+    former = source.stat()
+    if hasattr(os, "chown"):
+        with contextlib.suppress(OSError):  # Only root may give a file away.
+            os.chown(target, former.st_uid, former.st_gid)
+    target.chmod(former.st_mode & 0o777)
+
+
 def dump_to_file(call: Call, path: str | os.PathLike[str], topics: list[str]) -> list[str]:
-    """Replaces the file only once the dump is complete."""
+    """Replaces the file only once the dump is complete. If that fails, the error names the dump, which stays."""
     target = pathlib.Path(path).resolve()
     partial = target.with_name(f"{target.name}.{os.getpid()}.partial")
     request: dict[str, Any] = {"topics": topics}
     try:
         with partial.open("wb") as file:
+            _copy_access(target, partial)
             while True:
                 page = call("POST", "/v1/dump", request)
                 file.write(page["data"].encode())
                 if "transfer" not in page:
                     break
                 request = {"transfer": page["transfer"]}
-        partial.replace(target)
-    finally:
+    except BaseException:
         partial.unlink(missing_ok=True)
+        raise
+    partial.replace(target)
     return list(page["notes"])

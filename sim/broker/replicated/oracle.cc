@@ -50,6 +50,8 @@ void Oracle::on_leader(Process& process, const PartitionKey& key, const Partitio
   Lineage& lineage = lineages_[key];
   if (leader.leader_epoch() < lineage.leader_epoch) return on_former_leader(process, lineage, key, leader);
   if (leader.leader_epoch() > lineage.leader_epoch) on_new_leader(process, lineage, key, leader, image);
+  // After a restart, the first leader gets the entries of all earlier epochs from the file.
+  if (leader.epochs().latest() > leader.leader_epoch()) lineage.epochs = leader.epochs();
   lineage.metadata_offset = image.end_offset();
   lineage.end = leader.log_end_offset();
   lineage.committed_end = std::max(lineage.committed_end, leader.high_watermark());

@@ -109,8 +109,8 @@ std::vector<BrokerState> broker_states(const Cluster& cluster) {
     state.status = status_name(cluster.status(id));
     state.fenced = registered == nullptr || registered->fenced;
     if (registered != nullptr && !registered->endpoints->empty())
-      state.address =
-          registered->endpoints->front().host + ":" + std::to_string(registered->endpoints->front().port);
+      state.address = registered->endpoints->front().host + ":" +
+                      std::to_string(cluster.continuation().port_for(registered->endpoints->front().port));
   }
   return states;
 }

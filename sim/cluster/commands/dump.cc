@@ -35,10 +35,12 @@ struct LoadRequest {
   std::optional<std::int64_t> transfer;
   bool shift_timestamps = false;
   bool replace = false;
+  std::optional<std::string> topic;
+  std::optional<std::string> restart;
 
   void describe(Table& table) {
     table.name("Load");
-    table.field("data", data, "The text of a dump or of `kcat -J`, or its next part.");
+    table.field("data", data, "The text of the file, or its next part.");
     table.field("data_base64", data_base64, "The same as bytes, in base64. A part may end anywhere.");
     table.field("more", more, "Whether another part follows. Nothing is loaded before the last one.");
     table.field("transfer", transfer, "The id from the response to the previous part.");
@@ -47,6 +49,12 @@ struct LoadRequest {
                 "with it.");
     table.field("replace", replace,
                 "With the last part: whether existing topics of the file are deleted first.");
+    table.field("topic", topic, "With the first part: the topic of a file of bare values.").not_empty();
+    table
+        .field("restart", restart,
+               "With the first part: how much a new cluster takes from a file of `serve --data`. Only an "
+               "unchanged file can be taken whole.")
+        .one_of({"whole", "data"});
   }
 };
 
@@ -71,13 +79,20 @@ Result<LoadSummary> load_data(const Context& context, const LoadRequest& request
     return invalid("The fields 'data' and 'data_base64' exclude each other.");
   if (!request.data && !request.data_base64 && !request.transfer)
     return invalid("One of the fields 'data' and 'data_base64' is needed.");
+  if (request.restart && (request.topic || request.replace || request.shift_timestamps))
+    return invalid("The field 'restart' excludes 'topic', 'replace' and 'shift_timestamps'.");
   std::string decoded;
   if (request.data_base64 && !absl::Base64Unescape(*request.data_base64, &decoded))
     return invalid("The field 'data_base64' must be in base64.");
   dump::Transfers& transfers = context.transfers;
   if (!request.transfer) {
     transfers.load_id = ++transfers.last_id;
-    transfers.parser = std::make_shared<dump::Parser>(to_ms(context.cluster.kernel().now()));
+    dump::ParserOptions options;
+    options.topic = request.topic;
+    if (request.restart)
+      options.restart = request.restart == "whole" ? dump::Restart::whole : dump::Restart::data;
+    transfers.parser =
+        std::make_shared<dump::Parser>(to_ms(context.cluster.kernel().now()), dump::ParserLimits(), options);
   } else if (*request.transfer != transfers.load_id || transfers.parser == nullptr) {
     return no_transfer("load", *request.transfer);
   }
@@ -104,6 +119,7 @@ struct DumpRequest {
   std::vector<std::string> topics;
   bool shut_down = false;
   std::optional<std::int64_t> transfer;
+  bool restart = false;
 
   void describe(Table& table) {
     table.name("Dump");
@@ -112,6 +128,7 @@ struct DumpRequest {
         "shut_down", shut_down,
         "Whether to end all faults and close the brokers' ports first, as `serve --data` does at exit.");
     table.field("transfer", transfer, "The id from the previous page, instead of the other fields.");
+    table.field("restart", restart, "Whether to add the ids and the state that `serve --data` keeps.");
   }
 };
 
@@ -140,11 +157,16 @@ void shut_down_for_dump(const Context& context) {
     if (hasten_recovery(cluster) && has_recovered(cluster)) break;
   }
   for (const std::int32_t id : cluster.broker_ids()) cluster.close_port(id);
+  if (cluster.options().registry) cluster.crash_registry();
   cluster.kernel().run_ready();
 }
 
 Result<DumpPage> dump_data(const Context& context, const DumpRequest& request) {
   dump::Transfers& transfers = context.transfers;
+  const bool is_save = request.transfer ? *request.transfer == transfers.save.id : request.restart;
+  dump::Transfers::Dump& own = is_save ? transfers.save : transfers.dump;
+  if (request.restart && !request.topics.empty())
+    return invalid("The fields 'restart' and 'topics' exclude each other.");
   if (!request.transfer) {
     std::set<std::string> topics;
     for (const std::string& given : request.topics) {
@@ -155,18 +177,19 @@ Result<DumpPage> dump_data(const Context& context, const DumpRequest& request) {
       topics.insert(topic);
     }
     if (request.shut_down) shut_down_for_dump(context);
-    transfers.dump_id = ++transfers.last_id;
-    transfers.dumper = std::make_shared<dump::Dumper>(context.cluster, std::move(topics));
-  } else if (!request.topics.empty() || request.shut_down) {
+    own.id = ++transfers.last_id;
+    own.dumper = std::make_shared<dump::Dumper>(
+        context.cluster, dump::DumpOptions{std::move(topics), request.restart, request.shut_down});
+  } else if (!request.topics.empty() || request.shut_down || request.restart) {
     return invalid("The field 'transfer' excludes the others.");
-  } else if (*request.transfer != transfers.dump_id || transfers.dumper == nullptr) {
+  } else if (*request.transfer != own.id || own.dumper == nullptr) {
     return no_transfer("dump", *request.transfer);
   }
   const Pending<DumpPage> pending(context);
-  const std::shared_ptr<dump::Dumper> dumper = std::exchange(transfers.dumper, nullptr);
-  dumper->next_page([pending, dumper, &transfers, id = transfers.dump_id](StatusOr<dump::Page> page) {
+  const std::shared_ptr<dump::Dumper> dumper = std::exchange(own.dumper, nullptr);
+  dumper->next_page([pending, dumper, &own, id = own.id](StatusOr<dump::Page> page) {
     if (!page.ok()) return pending.finish(transfer_failure(page.status()));
-    if (!page->is_last && transfers.dump_id == id) transfers.dumper = dumper;
+    if (!page->is_last && own.id == id) own.dumper = dumper;
     pending.finish(DumpPage{std::move(page->text), page->is_last ? std::nullopt : std::optional(id),
                             std::move(page->notes)});
   });
@@ -179,8 +202,9 @@ Subject dump_commands() {
   return {
       "Loading and dumping",
       {
-          command<&load_data>(
-              "load", "Loads a dump or the output of `kcat -J`. A file that is refused changes nothing.")
+          command<&load_data>("load",
+                              "Loads a dump, a seed file or the output of kcat, rpk or kaf. A file that is "
+                              "refused changes nothing.")
               .route("POST", "/v1/load")
               .example(
                   R"({"data":"{\"type\":\"record\",\"topic\":\"stock\",\"offset\":7,\"value\":\"a\"}"})"),

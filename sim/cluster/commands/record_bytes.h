@@ -6,6 +6,7 @@
 
 #include "absl/strings/escaping.h"
 #include "sim/cluster/commands/command.h"
+#include "sim/formats/murmur2.h"
 
 namespace wt::cluster::commands {
 
@@ -34,6 +35,13 @@ struct StoredHeader {
     table.field("value_base64", value_base64, "Any other value, in base64.");
   }
 };
+
+// The key chooses as in Kafka's Java producer, and records without one take turns.
+inline std::int32_t default_partition(const std::optional<std::string>& key, std::size_t turn,
+                                      std::int32_t partitions) {
+  const std::size_t number = key ? formats::murmur2(*key) & 0x7FFFFFFF : turn;
+  return static_cast<std::int32_t>(number % static_cast<std::size_t>(partitions));
+}
 
 // Returns the bytes of a key or a value, and nothing for null.
 inline StatusOr<std::optional<std::string>> record_bytes(const std::string& name,

@@ -85,6 +85,11 @@ void obstruct(pulsar::DecodeValue& decoder, const std::string& reason) {
 
 }  // namespace
 
+std::optional<std::string> missing_schema(const registry::Subjects& subjects, std::string_view bytes) {
+  const std::optional<Framing> framing = read_framing(subjects, bytes);
+  return framing && !framed_schema(subjects, *framing, "") ? std::optional(framing->name) : std::nullopt;
+}
+
 void RecordSchema::describe(Table& table) {
   table.name("RecordSchema");
   table.field("registry", registry, "The registry that has the schema.").one_of({"kafka", "pulsar"});
@@ -118,8 +123,7 @@ const StatusOr<registry::CodecPtr>& RecordCodecs::codec_of(const std::string& co
                                                            const registry::StoredSchema& stored) {
   if (const auto known = codecs_.find({context, stored.guid}); known != codecs_.end()) return known->second;
   make_room(stored.definition.text.size());
-  const StatusOr<registry::SchemaPtr> parsed =
-      registry::parsed_schema(cluster_.registry_subjects(), context, stored);
+  const StatusOr<registry::SchemaPtr> parsed = registry::parsed_schema(known_subjects(), context, stored);
   StatusOr<registry::CodecPtr>& codec = codecs_[{context, stored.guid}];
   codec = parsed.ok() ? StatusOr<registry::CodecPtr>(registry::make_codec(*parsed)) : parsed.status();
   return codec;
@@ -160,7 +164,7 @@ DecodedPart RecordCodecs::decode_with(const RecordSchema& schema, const pulsar::
 DecodedPart RecordCodecs::decode_framed(const std::string& topic, const std::string& part, const Bytes& data,
                                         const formats::RecordView& record) {
   if (!cluster_.options().registry) return {};
-  const registry::Subjects& subjects = cluster_.registry_subjects();
+  const registry::Subjects& subjects = known_subjects();
   std::optional<std::string_view> in_header;
   for (const formats::HeaderView& header : record.headers()) {
     if (header.key == "__" + part + "_schema_id") in_header = chars_of(header.value);
@@ -211,7 +215,7 @@ StatusOr<std::string> RecordCodecs::encode(const std::string& topic, const std::
                                            const SchemaChoice& choice, std::string_view json) {
   if (!cluster_.options().registry)
     return make_status(StatusCode::kInvalidArgument, "The cluster has no schema registry.");
-  const registry::Subjects& subjects = cluster_.registry_subjects();
+  const registry::Subjects& subjects = known_subjects();
   const std::string subject = registry::qualify(choice.subject.value_or(topic + "-" + part));
   if (subjects.latest(subject) == 0)
     return make_status(StatusCode::kNotFound, "The registry has no subject '" + subject + "'.");

@@ -53,9 +53,14 @@ struct EntrySchema {
   pulsar::MessageDecoders decoders;
 };
 
+// Returns "id 7" or "guid …" if the bytes begin with the name of a schema that the registry lacks.
+std::optional<std::string> missing_schema(const registry::Subjects& subjects, std::string_view bytes);
+
 class RecordCodecs {
  public:
-  explicit RecordCodecs(Cluster& cluster) : cluster_(cluster) {}
+  // `planned` takes the place of the cluster's registry, and must outlive this object.
+  explicit RecordCodecs(Cluster& cluster, const registry::Subjects* planned = nullptr)
+      : cluster_(cluster), planned_(planned) {}
 
   // From now on, records get only their schemas.
   void stop_decoding() { is_decoding_ = false; }
@@ -79,9 +84,13 @@ class RecordCodecs {
   // The result is valid until the next call.
   const StatusOr<registry::CodecPtr>& codec_of(const std::string& context,
                                                const registry::StoredSchema& stored);
+  const registry::Subjects& known_subjects() const {
+    return planned_ != nullptr ? *planned_ : cluster_.registry_subjects();
+  }
   void make_room(std::size_t schema_bytes);
 
   Cluster& cluster_;
+  const registry::Subjects* planned_;
   bool is_decoding_ = true;
   // The keys are a context with a guid, and a topic with a version.
   std::map<std::pair<std::string, std::string>, StatusOr<registry::CodecPtr>> codecs_;

@@ -5,7 +5,6 @@
 #include "sim/cluster/commands/record_bytes.h"
 #include "sim/cluster/commands/record_schema.h"
 #include "sim/controller/names.h"
-#include "sim/formats/murmur2.h"
 #include "sim/formats/records/record_batch.h"
 #include "sim/kafka/handlers/partition_errors.h"
 
@@ -169,9 +168,7 @@ StatusOr<std::vector<WritePart>> make_batches(const std::vector<GivenRecord>& re
       record.headers.emplace_back(name, std::nullopt);
       if (bytes) record.headers.back().second = *bytes;
     }
-    const std::size_t turn = *key ? formats::murmur2(**key) & 0x7FFFFFFF : i;
-    auto& [batch, part] = building[given.partition.value_or(
-        static_cast<std::int32_t>(turn % static_cast<std::size_t>(partitions)))];
+    auto& [batch, part] = building[given.partition.value_or(default_partition(*key, i, partitions))];
     batch.add(record);
     part.indexes.push_back(i);
   }

@@ -24,10 +24,15 @@ struct Page {
   std::vector<std::string> notes;  // On the last page, these sentences say what was left out.
 };
 
+struct DumpOptions {
+  std::set<std::string> topics;  // An empty set means all.
+  bool is_for_restart = false;
+  bool is_shut_down = false;
+};
+
 class Dumper : public std::enable_shared_from_this<Dumper> {
  public:
-  // An empty set of topics means all.
-  Dumper(Cluster& cluster, std::set<std::string> topics) : cluster_(cluster), topics_(std::move(topics)) {}
+  Dumper(Cluster& cluster, DumpOptions options) : cluster_(cluster), options_(std::move(options)) {}
 
   // Calls `done` at once, or later if the cluster needs time. No call may follow an error or the last page.
   void next_page(std::function<void(StatusOr<Page>)> done);
@@ -35,16 +40,24 @@ class Dumper : public std::enable_shared_from_this<Dumper> {
  private:
   struct Log {
     PartitionLine bounds;
+    std::optional<LogLine> saved;
+    bool is_internal = false;
+    bool is_compacted = false;
     Uuid topic_id;
     std::int64_t next_offset = 0;
     bool has_begun = false;
     broker::TransactionIndex transactions;
+    std::set<broker::TransactionOwner> committing;  // Only the markers of these open ones are missing.
     std::vector<CursorTranslation> cursors;
   };
 
   bool includes(const std::string& topic) const;
   bool is_ready(Steps& steps) const;
+  std::size_t page_bytes() const;
   void begin();
+  void append_topic(const controller::MetadataImage& image, const controller::TopicState& topic);
+  void count_decided_commits();
+  void append_end();
   void add_log(const controller::TopicState& topic, std::int32_t index, bool& has_compacted_copy);
   void append_committed_offsets();
   bool continue_page(Steps& steps);
@@ -53,7 +66,8 @@ class Dumper : public std::enable_shared_from_this<Dumper> {
   Page take_page();
 
   Cluster& cluster_;
-  std::set<std::string> topics_;
+  DumpOptions options_;
+  std::uint32_t checksum_ = 0;  // It covers the earlier pages.
   bool has_begun_ = false;
   bool has_ended_ = false;
   std::deque<Log> logs_;

@@ -3,12 +3,13 @@
 #include <limits>
 
 #include "absl/strings/str_cat.h"
+#include "sim/formats/crc32c.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wt::cluster::dump {
 namespace {
 
-// Only docs/data.md describes these fields, because no generated interface has them.
+// Only docs/reference/dump-format.md describes these fields, because no generated interface has them.
 template <class Value>
 commands::Field& add_field(Table& table, std::string_view name, const Value& member) {
   return table.field(name, member, {});
@@ -29,6 +30,10 @@ std::map<std::string, std::string> entries_of(const Settings& settings) {
 
 void HeaderLine::describe(Table& table) {
   add_field(table, "format_version", format_version).required().at_least(1);
+}
+
+void EndLine::describe(Table& table) {
+  add_field(table, "checksum", checksum);
 }
 
 void TopicLine::describe(Table& table) {
@@ -73,6 +78,29 @@ void AclLine::describe(Table& table) {
   add_field(table, "host", host).between(1, kMaxName_bytes);
   add_name(table, "operation", operation);
   add_field(table, "permission", permission).one_of({"Allow", "Deny"});
+}
+
+void ClusterLine::describe(Table& table) {
+  add_name(table, "cluster_id", cluster_id);
+  add_field(table, "restarts", restarts).between(0, std::numeric_limits<std::int32_t>::max());
+  add_field(table, "next_producer_id", next_producer_id)
+      .between(0, std::numeric_limits<std::int64_t>::max() / 2);
+  add_field(table, "next_ledger_id", next_ledger_id).between(1, std::numeric_limits<std::int32_t>::max());
+  add_field(table, "shut_down", shut_down);
+}
+
+void TopicIdLine::describe(Table& table) {
+  TopicLine::describe(table);
+  add_name(table, "id", id);
+}
+
+void LogLine::describe(Table& table) {
+  PartitionLine::describe(table);
+  add_field(table, "leader_epoch", leader_epoch).between(0, kMaxLeaderEpoch);
+  add_field(table, "ledger_id", ledger_id).at_least(1);
+  add_field(table, "start_entry_id", start_entry_id).between(0, kMaxOffset);
+  add_field(table, "end_entry_id", end_entry_id).between(0, kMaxOffset);
+  add_field(table, "cursors", cursors);
 }
 
 void SchemaMetadata::describe(Table& table) {
@@ -157,6 +185,10 @@ void append_line(std::string& text, std::string_view type, const json::value& fi
   const std::string members = as_utf8(json::serialize(fields));
   text.append(R"({"type":")").append(type).append(fields.get_object().empty() ? "\"" : "\",");
   text.append(members, 1).push_back('\n');
+}
+
+std::uint32_t extend_checksum(std::uint32_t checksum, std::string_view text) {
+  return formats::crc32c_extend(checksum, {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
 }
 
 Status refuse_line(std::int64_t number, std::string_view sentence, StatusCode code) {

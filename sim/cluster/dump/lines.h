@@ -1,4 +1,5 @@
-// The lines of a dump (docs/data.md), except for those of records. Each is a JSON object with a `type`.
+// The lines of a dump (docs/reference/dump-format.md), except for those of records. Each is a JSON object
+// with a `type`.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +13,8 @@
 
 namespace wt::cluster::dump {
 
-inline constexpr std::int64_t kFormatVersion = 1;
+inline constexpr std::int64_t kFormatVersion = 2;
+inline constexpr std::int64_t kMaxLeaderEpoch = 2'000'000'000;
 // A log has no holes, so a gap of 2^31 offsets costs one entry. This bounds their number.
 inline constexpr std::int64_t kMaxOffset = std::int64_t{1} << 42;
 inline constexpr std::int64_t kMaxPartitions = 1'000'000;
@@ -47,7 +49,8 @@ struct HeaderLine {
 
 struct EndLine {
   static constexpr std::string_view kType = "end";
-  void describe(Table&) {}
+  std::optional<std::int64_t> checksum;  // The CRC-32C of all earlier lines of a file of `serve --data`.
+  void describe(Table& table);
 };
 
 struct TopicLine {
@@ -100,6 +103,37 @@ struct AclLine {
   std::string host = "*";
   std::string operation;
   std::string permission = "Allow";
+  void describe(Table& table);
+};
+
+// --- what only a restart reads ---
+
+struct ClusterLine {
+  static constexpr std::string_view kType = "cluster";
+  std::string cluster_id;
+  std::int64_t restarts = 0;
+  std::int64_t next_producer_id = 0;
+  std::int64_t next_ledger_id = 1;
+  bool shut_down = false;  // No client was served after this dump.
+  void describe(Table& table);
+};
+
+// An internal topic has no line of the type `topic`, so this one describes it.
+struct TopicIdLine : TopicLine {
+  static constexpr std::string_view kType = "topic_id";
+  std::string id;
+  void describe(Table& table);
+};
+
+// The batches of the partition follow it.
+struct LogLine : PartitionLine {
+  static constexpr std::string_view kType = "log";
+  std::int32_t leader_epoch = 0;
+  // Only the shared log has the rest.
+  std::optional<std::int64_t> ledger_id;
+  std::optional<std::int64_t> start_entry_id;
+  std::optional<std::int64_t> end_entry_id;
+  Settings cursors;  // The records of the subscriptions by name, in base64.
   void describe(Table& table);
 };
 
@@ -208,6 +242,8 @@ template <class Line>
 void append_line(std::string& text, const Line& line) {
   append_line(text, Line::kType, commands::write(line));
 }
+
+std::uint32_t extend_checksum(std::uint32_t checksum, std::string_view text);
 
 template <class Line>
 struct Numbered {

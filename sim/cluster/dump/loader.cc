@@ -9,11 +9,14 @@
 #include "sim/cluster/dump/metadata.h"
 #include "sim/cluster/dump/pulsar_lines.h"
 #include "sim/cluster/dump/registry_lines.h"
+#include "sim/cluster/dump/restart.h"
+#include "sim/cluster/dump/seeds.h"
 #include "sim/cluster/dump/steps.h"
 #include "sim/cluster/replication.h"
 #include "sim/kafka/groups/offsets.h"
 #include "sim/kafka/groups/options.h"
 #include "sim/kernel/warnings.h"
+#include "sim/registry/subjects.h"
 
 namespace wt::cluster::dump {
 namespace {
@@ -93,6 +96,8 @@ class Loader : public std::enable_shared_from_this<Loader> {
   }
 
  private:
+  bool restarts() const { return contents_.restart != Restart::none; }
+
   broker::Broker* any_broker() const {
     for (const std::int32_t id : cluster_.image()->active_brokers()) {
       if (cluster_.status(id) == BrokerStatus::running) return cluster_.broker(id);
@@ -127,10 +132,13 @@ class Loader : public std::enable_shared_from_this<Loader> {
                              ? "This line needs Pulsar, which the replicated log lacks."
                              : "This line needs Pulsar, which is off in this cluster.");
     }
+    if (Status possible = restarts() ? check_restart(cluster_, contents_) : ok_status(); !possible.ok())
+      return possible;
     StatusOr<MetadataPlan> metadata = plan_metadata(cluster_, contents_, options_.replaces);
     if (!metadata.ok()) return metadata.status();
     metadata_ = *std::move(metadata);
-    StatusOr<std::vector<registry::Change>> registry = plan_registry(cluster_, contents_);
+    registry::Subjects subjects;
+    StatusOr<std::vector<registry::Change>> registry = plan_registry(cluster_, contents_, subjects);
     if (!registry.ok()) return registry.status();
     registry_ = *std::move(registry);
     StatusOr<std::vector<PulsarSchemas>> schemas =
@@ -138,7 +146,7 @@ class Loader : public std::enable_shared_from_this<Loader> {
     if (!schemas.ok()) return schemas.status();
     pulsar_schemas_ = *std::move(schemas);
 
-    Status status;
+    Status status = place_waiting_records(cluster_, *metadata_.image, subjects, contents_);
     for (const auto& [name, log] : contents_.logs) {
       status.Update(check_log(cluster_, name, log, metadata_.created.contains(name.first)));
       counts_.records += log.record_count();
@@ -156,6 +164,7 @@ class Loader : public std::enable_shared_from_this<Loader> {
     counts_.schemas = std::ssize(contents_.schemas);
     for (const auto& [topic, lines] : contents_.pulsar_schemas) counts_.schemas += std::ssize(lines);
     if (status.ok() && options_.shifts_timestamps) status = shift_timestamps();
+    if (status.ok()) status = warn_of_contents(cluster_, *metadata_.image, subjects, contents_);
     return status.ok() ? warn_of_retention() : status;
   }
 
@@ -198,13 +207,15 @@ class Loader : public std::enable_shared_from_this<Loader> {
       if (topics.empty()) return ok_status();
       const std::string others =
           topics.size() > 1 ? absl::StrCat(" and of ", topics.size() - 1, " more") : "";
-      return warn_or_refuse(cluster_.kernel(), name,
-                            absl::StrCat("Retention can delete loaded records of the topic '",
-                                         *topics.begin(), "'", others, ", because ", reason));
+      const std::string sentence = absl::StrCat("Retention can delete loaded records of the topic '",
+                                                *topics.begin(), "'", others, ", because ", reason);
+      if (!restarts()) return warn_or_refuse(cluster_.kernel(), name, sentence);
+      warn_leniently(cluster_.kernel(), name, sentence);
+      return ok_status();
     };
     Status status =
         warn_about("load.retention.ms", too_old,
-                   options_.shifts_timestamps
+                   options_.shifts_timestamps || restarts()
                        ? "they are older than retention.ms. Set that to -1."
                        : "they are older than retention.ms. Set that to -1, or shift the timestamps.");
     status.Update(
@@ -213,6 +224,8 @@ class Loader : public std::enable_shared_from_this<Loader> {
   }
 
   void add_steps() {
+    // Even the check of a commit may create a topic, which must not get an id of the earlier run.
+    if (restarts()) begin_restart(cluster_, any_broker()->id(), contents_, *metadata_.image);
     for_each_commit([this](OffsetLines lines) { return check_commit(lines); });
     steps_.add({}, [this] { return has_begun_ = true; });
     for (const MetadataChange& change : metadata_.changes)
@@ -232,6 +245,10 @@ class Loader : public std::enable_shared_from_this<Loader> {
     }
     for_each_commit([this](OffsetLines lines) { return start_commit(lines); });
     if (cluster_.replication() != nullptr) steps_.add({}, [this] { return flush_logs(); });
+    if (!restarts()) return;
+    last_change_ = end_of_restart(contents_);
+    steps_.add("the controller", [this] { return start_change(last_change_); });
+    steps_.add("the leaders of the loaded partitions", [this] { return cluster_.settled(); });
   }
 
   // Loaded data stands for what was there before the test, so a power failure must not take it.
@@ -315,6 +332,7 @@ class Loader : public std::enable_shared_from_this<Loader> {
   LoadOptions options_;
   Steps steps_;
   MetadataPlan metadata_;
+  MetadataChange last_change_;
   std::vector<registry::Change> registry_;
   std::vector<PulsarSchemas> pulsar_schemas_;
   controller::MetadataOffset known_offset_ = 0;

@@ -60,7 +60,8 @@ Task<Status> append_entries(broker::Partition& partition, std::vector<formats::E
                                 group.size() < kLoadedAppendEntries;) {
       formats::Entry& entry = entries[first + group.size()];
       formats::EntryHeader& header = entry.header;
-      if (header.kind == formats::PayloadKind::kKafkaBatch && !header.control) {
+      const bool is_new = header.leader_epoch == formats::kNoLeaderEpoch;
+      if (is_new && header.kind == formats::PayloadKind::kKafkaBatch && !header.control) {
         header.format = format;
         if (format == formats::EntryFormat::kPulsarNonBatched)
           header.pulsar_ordinal_count = header.record_count;

@@ -7,6 +7,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/cluster/commands/controller_errors.h"
 #include "sim/cluster/controllers.h"
+#include "sim/cluster/dump/seeds.h"
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
 #include "sim/controller/names.h"
@@ -45,6 +46,10 @@ Status refusal_in(const Response& response, const Lines& lines) {
 
 Status refusal_in(const controller::AlterTopicProperties::Response& response, const Lines& lines) {
   return refusal_of(response.error, lines.front());
+}
+
+Status refusal_in(const controller::RaiseCounters::Response&, const Lines&) {
+  return ok_status();
 }
 
 Status refusal_in(const controller::CreateAcls::Response& response, const Lines& lines) {
@@ -178,6 +183,8 @@ class MetadataPlanner {
 
   void warn_about(std::int64_t line, std::string_view name, const std::string& sentence) {
     if (!status_.ok()) return;
+    if (contents_.cluster && contents_.restart != Restart::none)
+      return warn_leniently(cluster_.kernel(), std::string(name), sentence);
     const Status refused = warn_or_refuse(cluster_.kernel(), name, sentence);
     if (!refused.ok()) status_ = refuse_line(line, message_of(refused));
   }
@@ -245,10 +252,16 @@ class MetadataPlanner {
     controller::CreateTopics::Topic& topic = request.topics.emplace_back();
     topic.name = name;
     topic.partitions = partitions;
-    if (line.replication_factor) topic.replication_factor = fitting_factor(number, *line.replication_factor);
+    if (controller::is_internal_topic(name)) {
+      topic.replication_factor = internal_copies(cluster_.options());
+    } else if (line.replication_factor) {
+      topic.replication_factor = fitting_factor(number, *line.replication_factor);
+    }
     for (const auto& [key, value] : entries_of(line.configs)) topic.configs.push_back({key, value});
     topic.properties = std::move(properties);
     plan_.created.insert(name);
+    if (const auto id = contents_.topic_ids.find(name); id != contents_.topic_ids.end())
+      return add(controller::RestoreTopic{std::move(topic), id->second}, {number});
     add(std::move(request), {number});
   }
 
@@ -365,15 +378,13 @@ void append_metadata_lines(std::string& text, const Cluster& cluster, std::vecto
     notes.emplace_back("SCRAM users that a client has added are left out.");
 }
 
-void append_topic_line(std::string& text, const controller::MetadataImage& image,
-                       const controller::TopicState& topic) {
+TopicLine topic_line(const controller::MetadataImage& image, const controller::TopicState& topic) {
   std::map<std::string, std::string> properties = topic.properties;
   std::erase_if(properties, [](const auto& property) { return is_transient_property(property.first); });
   const controller::PartitionState& first = *topic.partition(0);
   const auto factor = static_cast<std::int32_t>(first.replicas.size() - first.removing.size());
-  append_line(text, TopicLine{topic.name, topic.partition_count(), factor,
-                              settings_of(image.configs(ConfigResourceType::topic, topic.name)),
-                              settings_of(properties)});
+  return {topic.name, topic.partition_count(), factor,
+          settings_of(image.configs(ConfigResourceType::topic, topic.name)), settings_of(properties)};
 }
 
 }  // namespace wt::cluster::dump

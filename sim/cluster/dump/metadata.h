@@ -10,6 +10,7 @@
 #include "sim/cluster/dump/parser.h"
 #include "sim/controller/acl_requests.h"
 #include "sim/controller/policies.h"
+#include "sim/controller/restoring.h"
 
 namespace wt::cluster::dump {
 
@@ -17,7 +18,7 @@ namespace wt::cluster::dump {
 struct MetadataChange {
   std::variant<controller::AlterPolicies, controller::IncrementalAlterConfigs, controller::DeleteTopics,
                controller::CreateTopics, controller::CreatePartitions, controller::AlterTopicProperties,
-               controller::CreateAcls>
+               controller::CreateAcls, controller::RestoreTopic, controller::RaiseCounters>
       request;
   std::vector<std::int64_t> lines;
 };
@@ -36,7 +37,6 @@ Task<Status> send_change(broker::Broker& broker, const MetadataChange& change);
 
 // Appends everything but topics. `notes` gets a sentence about each kind of metadata that is left out.
 void append_metadata_lines(std::string& text, const Cluster& cluster, std::vector<std::string>& notes);
-void append_topic_line(std::string& text, const controller::MetadataImage& image,
-                       const controller::TopicState& topic);
+TopicLine topic_line(const controller::MetadataImage& image, const controller::TopicState& topic);
 
 }  // namespace wt::cluster::dump

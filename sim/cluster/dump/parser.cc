@@ -10,8 +10,8 @@
 namespace wt::cluster::dump {
 namespace {
 
-// An ordinary line is parsed without an allocation.
-constexpr std::size_t kJsonMemory_bytes = std::size_t{64} << 10;
+constexpr std::size_t kMostIgnoredFields = 20;
+constexpr const char* kBareAdvice = " To load bare values, name their topic, as in --load TOPIC=FILE.";
 
 Status bad_line(const std::string& sentence) {
   return make_status(StatusCode::kInvalidArgument, sentence);
@@ -21,11 +21,8 @@ std::string size_text(std::int64_t bytes) {
   return bytes >= 1 << 20 ? absl::StrCat(bytes >> 20, " MiB") : absl::StrCat(bytes, " bytes");
 }
 
-// kcat writes binary keys and values into its strings as they are.
-json::parse_options with_any_bytes() {
-  json::parse_options options;
-  options.allow_invalid_utf8 = true;
-  return options;
+Status edited_file() {
+  return bad_line("The file is not as the cluster has saved it.");
 }
 
 // Most lines are ASCII, which this finds out eight bytes at a time.
@@ -46,8 +43,10 @@ StatusOr<std::string> loadable_topic(std::string_view given) {
 
 }  // namespace
 
-Parser::Parser(std::int64_t now_ms, const ParserLimits& limits)
-    : now_ms_(now_ms), limits_(limits), json_({}, with_any_bytes()), json_memory_(kJsonMemory_bytes) {}
+Parser::Parser(std::int64_t now_ms, const ParserLimits& limits, const ParserOptions& options)
+    : now_ms_(now_ms), limits_(limits), topic_(options.topic), values_(limits.line_bytes) {
+  contents_.restart = options.restart;
+}
 
 Status Parser::take(std::string_view bytes, bool is_last) {
   taken_bytes_ += static_cast<std::int64_t>(bytes.size());
@@ -56,7 +55,7 @@ Status Parser::take(std::string_view bytes, bool is_last) {
   if (Status taken = take_text(decoder_.decode(bytes, is_last)); !taken.ok()) return taken;
   if (!decoder_.status().ok()) {
     const std::string clause = std::string(message_of(decoder_.status())) + ".";
-    return line_number_ == 0 ? bad_line(clause) : refuse_line(line_number_ + 1, clause);
+    return lines_ == 0 ? bad_line(clause) : refuse_line(lines_ + 1, clause);
   }
   return is_last ? finish() : ok_status();
 }
@@ -72,7 +71,7 @@ Status Parser::take_text(std::string_view text) {
     const std::size_t end = std::min({feed, carriage_return, text.size()});
     std::string_view line = text.substr(at, end - at);
     if (std::cmp_greater(partial_line_.size() + line.size(), limits_.line_bytes)) {
-      return refuse_line(line_number_ + 1,
+      return refuse_line(lines_ + 1,
                          "The line is longer than the limit of " + size_text(limits_.line_bytes) + ".");
     }
     if (end == text.size() || !partial_line_.empty()) line = partial_line_.append(line);
@@ -86,39 +85,99 @@ Status Parser::take_text(std::string_view text) {
 }
 
 Status Parser::take_line(std::string_view line) {
-  ++line_number_;
+  line_number_ = ++lines_;
   // Files that were concatenated have a mark at the beginning of each.
   if (line.starts_with(kUtf8Mark)) line.remove_prefix(kUtf8Mark.size());
-  if (line.find_first_not_of(" \t") == std::string_view::npos) return ok_status();
-  json::monotonic_resource memory(json_memory_.data(), json_memory_.size());
-  json_.reset(&memory);
-  boost::system::error_code error;
-  const std::size_t parsed_bytes = json_.write(line.data(), line.size(), error);
-  json::value value = error ? json::value() : json_.release();
-  json_.reset();
-  if (error) {
-    return refuse_line(line_number_,
-                       absl::StrCat("The line is not valid JSON at byte ", parsed_bytes + 1, ": ",
-                                    error.message(), ". Each line must be one JSON object."));
+  const std::size_t first = line.find_first_not_of(" \t");
+  if (first == std::string_view::npos) return ok_status();
+  if (!is_json_) is_json_ = line[first] == '{' || line[first] == '[';
+  if (!*is_json_) {
+    const Status taken = topic_
+                             ? take_bare(line)
+                             : bad_line(absl::StrCat("The text is not a JSON object or array.", kBareAdvice));
+    return taken.ok() ? taken : refuse_line(lines_, message_of(taken));
   }
-  const Status taken = value.is_object() ? take_object(line, value.get_object())
-                                         : bad_line("Each line must be one JSON object.");
-  return taken.ok() ? taken : refuse_line(line_number_, message_of(taken));
+  return values_.take_line(line, lines_,
+                           [this](const json::value& value, std::string_view text, std::int64_t number) {
+                             line_number_ = number;
+                             return take_value(value, text);
+                           });
 }
 
-Status Parser::take_object(std::string_view line, json::object& fields) {
-  const json::value* const type = fields.if_contains("type");
-  if (type == nullptr) {
-    if (!fields.contains("payload"))
-      return bad_line("The line has neither the field 'type' of a dump nor the field 'payload' of kcat -J.");
-    const Status read = read_kcat_line(fields, record_);
-    return read.ok() ? take_record() : read;
+Status Parser::take_value(const json::value& value, std::string_view text) {
+  if (topic_) {
+    if (!is_valid_text(text)) return bad_line("The line is not valid UTF-8; save the file as UTF-8.");
+    if (value.is_null()) return take_bare(std::nullopt);
+    return value.is_string() ? take_bare(view(value.get_string())) : take_bare(without_spaces(text));
   }
-  if (!is_valid_text(line)) return bad_line("The line is not valid UTF-8; save the file as UTF-8.");
+  if (!value.is_object()) return bad_line(absl::StrCat("Each item must be one JSON object.", kBareAdvice));
+  is_verified_ = false;
+  Status taken = take_object(text, value.get_object());
+  if (restores()) checksum_ = extend_checksum(extend_checksum(checksum_, text), "\n");
+  return taken;
+}
+
+Status Parser::take_bare(const std::optional<std::string_view>& value) {
+  record_.clear();
+  record_.topic = *topic_;
+  record_.record.value = value;
+  return take_record(false);
+}
+
+void Parser::ignore_field(std::string_view name) {
+  if (contents_.ignored_fields.size() < kMostIgnoredFields)
+    contents_.ignored_fields.emplace(name.substr(0, 40));
+}
+
+// Takes an item of a registry's GET /schemas, or the response to GET /subjects/NAME/versions/NUMBER.
+Status Parser::take_listed_schema(const json::object& fields) {
+  json::object own;
+  for (const json::key_value_pair& field : fields) {
+    const std::string_view name = key_of(field);
+    // The registry derives the same guid from the schema.
+    if (field.value().is_null() || name == "guid") continue;
+    const std::string_view own_name = name == "schemaType" ? "schema_type"
+                                      : name == "ts"       ? "timestamp_ms"
+                                                           : name;
+    if (commands::type_of<SchemaLine>().field(own_name) == nullptr) {
+      ignore_field(name);
+    } else {
+      own[json_view(own_name)] = field.value();
+    }
+  }
+  return take_description(SchemaLine::kType, own);
+}
+
+Status Parser::take_foreign(std::string_view text, const json::object& fields) {
+  if (!fields.contains("topic") && fields.contains("subject") && fields.contains("schema"))
+    return is_valid_text(text) ? take_listed_schema(fields) : bad_line("The schema is not valid UTF-8.");
+  const auto is_of_record = [](const json::key_value_pair& field) {
+    const std::string_view name = key_of(field);
+    return name == "payload" || name == "offset" || name.starts_with("key") || name.starts_with("value");
+  };
+  if (!fields.contains("topic") || std::ranges::none_of(fields, is_of_record)) {
+    return bad_line(
+        absl::StrCat("The object has neither the field 'type' of a dump, nor 'topic' with 'value' or "
+                     "'payload' as kcat, rpk and kaf print them.",
+                     kBareAdvice));
+  }
+  if (Status read = read_record_line(fields, text, record_); !read.ok()) return read;
+  for (const std::string_view name : record_.ignored_fields) ignore_field(name);
+  return take_record(version_ == 1 && fields.contains("payload"));
+}
+
+Status Parser::take_object(std::string_view text, const json::object& fields) {
+  const json::value* const type = fields.if_contains("type");
+  if (type == nullptr) return take_foreign(text, fields);
+  if (!is_valid_text(text)) return bad_line("The line is not valid UTF-8; save the file as UTF-8.");
   if (!type->is_string()) return bad_line("The field 'type' must be a string.");
   if (view(type->get_string()) == kRecordType) {
-    const Status read = read_record_line(fields, record_);
-    return read.ok() ? take_record() : read;
+    const Status read = read_record_line(fields, text, record_);
+    return read.ok() ? take_record(version_ == 1) : read;
+  }
+  if (view(type->get_string()) == kBatchType && contents_.cluster) {
+    if (!restores()) return ok_status();
+    return saved_log_ ? saved_log_->add_batch(fields) : edited_file();
   }
   const std::string name(view(type->get_string()));
   // The lines keep copies of JSON values, which must not share the memory of this line.
@@ -150,6 +209,9 @@ Status Parser::take_description(std::string_view type, const json::object& field
       {PulsarSchemaLine::kType, &Parser::read_as<PulsarSchemaLine>},
       {PulsarEntryLine::kType, &Parser::read_as<PulsarEntryLine>},
       {SubscriptionLine::kType, &Parser::read_as<SubscriptionLine>},
+      {ClusterLine::kType, &Parser::read_as<ClusterLine>},
+      {TopicIdLine::kType, &Parser::read_as<TopicIdLine>},
+      {LogLine::kType, &Parser::read_as<LogLine>},
       {EndLine::kType, &Parser::read_as<EndLine>},
   };
   if (type != PulsarEntryLine::kType && ++descriptions_ > limits_.descriptions)
@@ -161,7 +223,7 @@ Status Parser::take_description(std::string_view type, const json::object& field
   std::string known(kRecordType);
   for (const auto& reader : kReaders) known.append(", ").append(reader.first);
   return bad_line("There is no type '" + std::string(type.substr(0, 100)) + "'. The types are " + known +
-                  ".");
+                  "." + kBareAdvice);
 }
 
 Status Parser::take_header(const json::object& fields) {
@@ -175,7 +237,9 @@ Status Parser::take_header(const json::object& fields) {
   if (open_header_)
     return bad_line(absl::StrCat("The dump that begins in line ", *open_header_, " has no end."));
   open_header_ = line_number_;
-  return commands::read<HeaderLine>(fields).status();
+  const StatusOr<HeaderLine> header = commands::read<HeaderLine>(fields);
+  if (header.ok()) version_ = header->format_version;
+  return header.status();
 }
 
 StatusOr<StagedLog*> Parser::log_of(std::string_view topic, std::int32_t partition) {
@@ -191,22 +255,53 @@ StatusOr<StagedLog*> Parser::log_of(std::string_view topic, std::int32_t partiti
   return last_log_;
 }
 
-Status Parser::take_record() {
-  const StatusOr<StagedLog*> log = log_of(record_.topic, record_.partition);
-  return log.ok() ? (*log)->add(record_, now_ms_) : log.status();
+Status Parser::take_record(bool is_of_version_1) {
+  if (restores()) return saved_log_ ? saved_log_->add(record_) : edited_file();
+  const bool has_key = record_.record.key.has_value();
+  // Records that take turns would scatter a sequence of offsets.
+  if (!record_.partition && (is_of_version_1 || (record_.offset && !has_key))) {
+    record_.partition = 0;
+    if (has_key) contents_.keyed_in_partition_0.insert(controller::kafka_topic_name(record_.topic));
+  }
+  // Even a waiting record makes its topic and its partition known.
+  const StatusOr<StagedLog*> log = log_of(record_.topic, record_.partition.value_or(0));
+  if (!log.ok()) return log.status();
+  const bool must_wait = !record_.partition || record_.key_schema || record_.value_schema;
+  if (must_wait || !contents_.waiting.empty()) {
+    const std::string topic = controller::kafka_topic_name(record_.topic);
+    if (must_wait || contents_.waiting.contains(topic)) {
+      contents_.waiting[topic].push_back({line_number_, WaitingRecord(record_)});
+      return ok_status();
+    }
+  }
+  return (*log)->add(record_, now_ms_);
+}
+
+Status Parser::close_saved_log() {
+  if (!saved_log_) return ok_status();
+  StatusOr<std::vector<formats::Entry>> entries = saved_log_->finish();
+  saved_log_.reset();
+  if (!entries.ok()) return entries.status();
+  const auto& [number, line] = contents_.saved_logs.back();
+  StagedLog& log = contents_.logs.try_emplace({line.topic, line.partition}, number).first->second;
+  // NOLINTNEXTLINE(cppcoreguidelines-slicing): a staged log needs only the bounds.
+  return log.restore({number, line}, *std::move(entries));
 }
 
 Status Parser::finish() {
   if (!partial_line_.empty()) {
     if (Status taken = take_line(std::exchange(partial_line_, {})); !taken.ok()) return taken;
   }
+  if (Status finished = values_.finish(lines_); !finished.ok()) return finished;
   // An export that has failed leaves such a file. Even the dump of an empty cluster has two lines.
   if (descriptions_ == 0) return bad_line("it is empty.");
   if (open_header_) {
-    return refuse_line(line_number_,
+    return refuse_line(lines_,
                        R"(The dump is cut off here, because its last line {"type":"end"} is missing.)");
   }
+  if (restores()) return is_verified_ ? ok_status() : edited_file();
   for (auto& [name, log] : contents_.logs) {
+    if (contents_.waiting.contains(name.first)) continue;
     if (Status finished = log.finish(); !finished.ok()) return finished;
   }
   return ok_status();
@@ -219,10 +314,34 @@ Status Parser::keep(Contents::Lines<Line>& lines, Line line, std::optional<std::
   return ok_status();
 }
 
-Status Parser::add(const EndLine&) {
+Status Parser::add(const EndLine& line) {
   if (!open_header_) return bad_line("A dump ends here, but its first line is missing.");
   open_header_.reset();
+  version_ = 1;
+  is_verified_ = line.checksum == std::int64_t{checksum_};
+  return close_saved_log();
+}
+
+Status Parser::add(ClusterLine line) {
+  contents_.cluster = std::move(line);
   return ok_status();
+}
+
+Status Parser::add(const TopicIdLine& line) {
+  if (!restores()) return ok_status();
+  // NOLINTNEXTLINE(cppcoreguidelines-slicing): the id is kept below.
+  if (controller::is_internal_topic(line.topic)) contents_.topics[line.topic] = {line_number_, line};
+  const std::optional<Uuid> id = Uuid::from_text(line.id);
+  if (!id || id->is_zero() || !contents_.topics.contains(line.topic)) return edited_file();
+  contents_.topic_ids[line.topic] = *id;
+  return ok_status();
+}
+
+Status Parser::add(LogLine line) {
+  if (!restores()) return ok_status();
+  if (Status closed = close_saved_log(); !closed.ok()) return closed;
+  saved_log_.emplace(line);
+  return keep(contents_.saved_logs, std::move(line));
 }
 
 Status Parser::add(TopicLine line) {
@@ -234,13 +353,16 @@ Status Parser::add(TopicLine line) {
   return ok_status();
 }
 
+// A whole restart takes bounds, committed offsets and subscriptions from the logs instead.
 Status Parser::add(PartitionLine line) {
-  const StatusOr<StagedLog*> log = log_of(line.topic, line.partition);
   if (line.terminated.value_or(false) && !contents_.pulsar_line) contents_.pulsar_line = line_number_;
+  if (restores()) return ok_status();
+  const StatusOr<StagedLog*> log = log_of(line.topic, line.partition);
   return log.ok() ? (*log)->add(Numbered<PartitionLine>{line_number_, std::move(line)}) : log.status();
 }
 
 Status Parser::add(CommittedOffsetLine line) {
+  if (restores()) return ok_status();
   line.topic = controller::kafka_topic_name(line.topic);
   Contents::Lines<CommittedOffsetLine>& lines = contents_.offsets_by_group[line.group];
   return keep(lines, std::move(line));
@@ -283,12 +405,14 @@ Status Parser::add(PulsarSchemaLine line) {
 Status Parser::add(const PulsarEntryLine& line) {
   const StatusOr<StagedLog*> log = log_of(line.topic, line.partition);
   if (!contents_.pulsar_line) contents_.pulsar_line = line_number_;
+  if (restores()) return saved_log_ ? saved_log_->add(line) : edited_file();
   return log.ok() ? (*log)->add(line) : log.status();
 }
 
 Status Parser::add(SubscriptionLine line) {
   const StatusOr<StagedLog*> log = log_of(line.topic, line.partition);
   if (!contents_.pulsar_line) contents_.pulsar_line = line_number_;
+  if (restores()) return ok_status();
   return log.ok() ? (*log)->add(Numbered<SubscriptionLine>{line_number_, std::move(line)}) : log.status();
 }
 

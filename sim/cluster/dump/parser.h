@@ -1,4 +1,4 @@
-// Reads a dump or the output of `kcat -J` piece by piece. It needs no cluster and changes none.
+// Reads a dump, another tool's output or bare values piece by piece. It needs no cluster and changes none.
 #pragma once
 
 #include <cstdint>
@@ -10,9 +10,14 @@
 #include <utility>
 #include <vector>
 
+#include <deque>
+#include <set>
+#include "sim/cluster/dump/json_sequence.h"
 #include "sim/cluster/dump/lines.h"
+#include "sim/cluster/dump/saved_log.h"
 #include "sim/cluster/dump/staged_log.h"
 #include "sim/formats/text/text_decoder.h"
+#include "sim/formats/uuid.h"
 
 namespace wt::cluster::dump {
 
@@ -23,6 +28,18 @@ struct ParserLimits {
   std::int64_t line_bytes = std::int64_t{256} << 20;
   // Lines other than records, and the partitions that all lines name, count towards this.
   std::int64_t descriptions = 1'000'000;
+};
+
+// What the start of `serve --data` takes from its file. Each kind also avoids the ids of the earlier runs.
+enum class Restart : std::uint8_t {
+  none,
+  data,   // It takes what any load does.
+  whole,  // It takes the logs exactly, which needs a file that nobody has changed.
+};
+
+struct ParserOptions {
+  Restart restart = Restart::none;
+  std::optional<std::string> topic;  // With it, the file has bare values for this topic.
 };
 
 using PartitionName = std::pair<std::string, std::int32_t>;
@@ -44,6 +61,18 @@ struct Contents {
   Lines<PulsarPoliciesLine> pulsar_policies;
   std::map<std::string, Lines<PulsarSchemaLine>> pulsar_schemas;
 
+  // From the first record of a topic that needs the cluster on, all of them wait, so that they keep their
+  // order.
+  std::map<std::string, std::deque<Numbered<WaitingRecord>>> waiting;
+  std::set<std::string> keyed_in_partition_0;  // These topics have keys that would choose in a newer file.
+  std::set<std::string> ignored_fields;
+
+  Restart restart = Restart::none;
+  std::optional<ClusterLine> cluster;
+  // Only a whole restart has these.
+  std::map<std::string, Uuid> topic_ids;
+  Lines<LogLine> saved_logs;
+
   // These are the first lines that need a schema registry, or Pulsar.
   std::optional<std::int64_t> registry_line;
   std::optional<std::int64_t> pulsar_line;
@@ -52,7 +81,7 @@ struct Contents {
 class Parser {
  public:
   // Records without a timestamp get `now_ms`.
-  explicit Parser(std::int64_t now_ms, const ParserLimits& limits = {});
+  explicit Parser(std::int64_t now_ms, const ParserLimits& limits = {}, const ParserOptions& options = {});
   Parser(const Parser&) = delete;
   Parser& operator=(const Parser&) = delete;
 
@@ -64,10 +93,18 @@ class Parser {
  private:
   Status take_text(std::string_view text);
   Status take_line(std::string_view line);
-  Status take_object(std::string_view line, json::object& fields);
+  Status take_value(const json::value& value, std::string_view text);
+  Status take_bare(const std::optional<std::string_view>& value);
+  Status take_object(std::string_view text, const json::object& fields);
+  Status take_foreign(std::string_view text, const json::object& fields);
+  Status take_listed_schema(const json::object& fields);
   Status take_description(std::string_view type, const json::object& fields);
   Status take_header(const json::object& fields);
-  Status take_record();
+  // With `is_of_version_1`, a record without a partition goes to partition 0.
+  Status take_record(bool is_of_version_1);
+  void ignore_field(std::string_view name);
+  bool restores() const noexcept { return contents_.restart == Restart::whole; }
+  Status close_saved_log();
   Status finish();
   StatusOr<StagedLog*> log_of(std::string_view topic, std::int32_t partition);
 
@@ -75,6 +112,9 @@ class Parser {
   Status read_as(const json::object& fields);
   Status add(const EndLine& line);
   Status add(TopicLine line);
+  Status add(ClusterLine line);
+  Status add(const TopicIdLine& line);
+  Status add(LogLine line);
   Status add(PartitionLine line);
   Status add(CommittedOffsetLine line);
   Status add(ConfigLine line);
@@ -96,12 +136,20 @@ class Parser {
   std::int64_t taken_bytes_ = 0;
   std::string partial_line_;
   bool after_return_ = false;  // The last line ended with CR, to which an LF may belong.
-  std::int64_t line_number_ = 0;
+  std::int64_t lines_ = 0;
+  std::int64_t line_number_ = 0;  // The present value begins there.
   std::int64_t descriptions_ = 0;
   std::optional<std::int64_t> open_header_;  // It is the line of a header whose end has not come.
 
-  json::parser json_;
-  std::vector<unsigned char> json_memory_;
+  std::int64_t version_ = 1;  // A file without a header may be one of the first version.
+  std::optional<std::string> topic_;
+  std::optional<bool>
+      is_json_;  // The first of the bare values decides whether they are JSON or lines of text.
+  std::uint32_t checksum_ = 0;
+  bool is_verified_ = false;  // The latest value was an end with the right checksum.
+  std::optional<SavedLog> saved_log_;
+
+  JsonSequence values_;
   RecordLine record_;
   // Most records belong to the partition of the one before.
   PartitionName last_name_;

@@ -7,7 +7,9 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "sim/cluster/dump/lines.h"
+#include "sim/formats/text/calendar.h"
 #include "sim/formats/text/utf8.h"
+#include "sim/registry/json/value.h"
 
 namespace wt::cluster::dump {
 namespace {
@@ -18,103 +20,205 @@ using formats::TimestampType;
 constexpr std::int64_t kLowestTime = std::numeric_limits<std::int64_t>::min();
 constexpr std::int64_t kHighestTime = std::numeric_limits<std::int64_t>::max();
 
+// Finds the text of a value inside a line. `written` is the same tree as `parsed`, with exact numbers.
+const registry::JsonValue* as_written(const json::value& wanted, const json::value& parsed,
+                                      const registry::JsonValue* written) {
+  if (&parsed == &wanted || written == nullptr) return written;
+  if (const json::object* const members = parsed.if_object()) {
+    for (const json::key_value_pair& member : *members) {
+      if (const auto* const found = as_written(wanted, member.value(), written->find(key_of(member))))
+        return found;
+    }
+  } else if (const json::array* const items = parsed.if_array()) {
+    for (std::size_t i = 0; i < std::min(items->size(), written->items().size()); ++i) {
+      if (const auto* const found = as_written(wanted, (*items)[i], &written->items()[i])) return found;
+    }
+  }
+  return nullptr;
+}
+
 // Reads the fields of one record. The first problem sticks.
 class RecordFields {
  public:
-  explicit RecordFields(RecordLine& out) : out_(out) {
-    out.topic = {};
-    out.partition = 0;
-    out.offset.reset();
-    out.has_timestamp = false;
-    out.timestamp_type = TimestampType::kCreateTime;
-    out.record.key.reset();
-    out.record.value.reset();
-    out.record.headers.clear();
-    out.decoded.clear();
+  RecordFields(const json::object& fields, std::string_view text, RecordLine& out)
+      : fields_(fields), text_(text), is_foreign_(!fields.contains("type")), out_(out) {}
+
+  Status read() {
+    out_.clear();
+    for (const json::key_value_pair& field : fields_) {
+      name_ = key_of(field);
+      value_ = &field.value();
+      if ((is_foreign_ && take_foreign(*value_)) || take_own(*value_)) continue;
+      if (is_foreign_) {
+        out_.ignored_fields.push_back(name_);
+      } else {
+        fail(name_,
+             "is unknown. A record has topic, partition, offset, timestamp_ms, timestamp_type, key, "
+             "key_base64, "
+             "key_json, key_schema, value, value_base64, value_json, schema, headers and header_list.");
+      }
+    }
+    if (out_.topic.empty()) fail("topic", "must name a topic.");
+    return status_;
   }
 
+ private:
   void fail(std::string_view name, const std::string& problem) {
     if (status_.ok())
       status_ = make_status(StatusCode::kInvalidArgument, "The field '" + std::string(name) + "' " + problem);
   }
 
-  Status finish() {
-    if (out_.topic.empty()) fail("topic", "must name a topic.");
-    return status_;
-  }
+  // These return false for a field that they do not know.
 
-  // Returns false unless the field is one that both kinds of lines have.
-  bool take_place(std::string_view name, const json::value& value) {
-    if (name == "topic") {
-      out_.topic = text(name, value).value_or("");
-    } else if (name == "partition") {
-      out_.partition = static_cast<std::int32_t>(number(name, value, 0, kMaxPartitions - 1));
-    } else if (name == "offset") {
-      out_.offset = number(name, value, 0, kMaxOffset - 1);
+  bool take_own(const json::value& value) {
+    if (name_ == "topic") {
+      if (value.is_string()) out_.topic = view(value.get_string());
+    } else if (name_ == "partition") {
+      out_.partition = static_cast<std::int32_t>(number(name_, value, 0, kMaxPartitions - 1));
+    } else if (name_ == "offset") {
+      out_.offset = number(name_, value, 0, kMaxOffset - 1);
+    } else if (name_ == "timestamp_ms") {
+      set_timestamp(number(name_, value, kLowestTime, kHighestTime));
+    } else if (name_ == "timestamp_type") {
+      const Bytes type = text(value);
+      if (type == "LogAppendTime") out_.timestamp_type = TimestampType::kLogAppendTime;
+      if (type != "LogAppendTime" && type != "CreateTime")
+        fail(name_, "must be CreateTime or LogAppendTime.");
+    } else if (name_ == "headers" || name_ == "header_list") {
+      take_headers(value);
     } else {
-      return false;
+      return name_ == "type" || take_bytes(name_, value, "key", out_.record.key) ||
+             take_bytes(name_, value, "value", out_.record.value) ||
+             take_encoded("key_json", "key_schema", out_.record.key, out_.key_schema) ||
+             take_encoded("value_json", "schema", out_.record.value, out_.value_schema);
     }
     return true;
   }
 
-  void take_timestamp(std::string_view name, const json::value& value) {
-    out_.record.timestamp_ms = number(name, value, kLowestTime, kHighestTime);
-    out_.has_timestamp = true;
+  bool take_foreign(const json::value& value) {
+    const bool is_content = name_ == "key" || name_ == "payload";
+    if (name_.ends_with("_schema_id") || name_.ends_with("_error") ||
+        (is_content && !value.is_string() && !value.is_null() && fields_.contains("tstype"))) {
+      fail(name_, "shows that kcat has decoded the record, so its bytes are lost. Run kcat without -s.");
+    } else if (name_ == "payload") {
+      set_bytes(name_, text(value), out_.record.value);
+    } else if (name_ == "ts" || (name_ == "timestamp" && value.is_int64())) {
+      set_timestamp(number(name_, value, kLowestTime, kHighestTime));
+    } else if (name_ == "timestamp") {
+      const std::optional<Moment> moment = parse_moment(text(value).value_or(""), TimeForm::instant);
+      // Go's tools print the year 1 for a record without a timestamp.
+      if (moment)
+        set_timestamp(std::max<std::int64_t>(-1, moment->seconds * 1000 + moment->nanos / 1'000'000));
+      return moment.has_value();
+    } else if (name_ == "tstype") {
+      if (text(value) == "logappend") out_.timestamp_type = TimestampType::kLogAppendTime;
+    } else {
+      return name_ == "broker";  // It is where kcat has read the record, and no part of it.
+    }
+    return true;
   }
 
-  // Takes the field `plain`, or its twin in base64. Returns false for any other.
+  // Takes the field `plain`, or its twin in base64.
   bool take_bytes(std::string_view name, const json::value& value, std::string_view plain, Bytes& bytes) {
     if (!name.starts_with(plain)) return false;
     const bool is_encoded = name.substr(plain.size()) == "_base64";
     if (!is_encoded && name != plain) return false;
-    Bytes given = text(name, value);
-    if (!given) return true;
-    if (bytes) fail(plain, "and its form in base64 exclude each other.");
-    if (is_encoded) {
-      std::string& decoded = out_.decoded.emplace_back();
-      if (!absl::Base64Unescape({given->data(), given->size()}, &decoded)) fail(name, "must be in base64.");
-      given = decoded;
-    }
-    bytes = given;
+    set_bytes(name, is_encoded ? from_base64(name, value) : text(value), bytes);
     return true;
   }
 
+  bool take_encoded(const char* json_name, const char* schema_name, Bytes& bytes,
+                    std::optional<json::object>& schema) {
+    if (name_ == json_name) {
+      set_bytes(name_, text(*value_), bytes);
+      if (!schema && !value_->is_null()) schema.emplace();
+    } else if (name_ != schema_name) {
+      return false;
+    } else if (value_->is_object() && fields_.contains(json_name)) {
+      schema.emplace(value_->get_object(), json::storage_ptr());
+    } else if (is_foreign_) {
+      return false;
+    } else {
+      fail(name_, absl::StrCat(R"(must be like {"subject":"orders-value"}, and needs the field ')", json_name,
+                               "'."));
+    }
+    return true;
+  }
+
+  void set_timestamp(std::int64_t time_ms) {
+    out_.record.timestamp_ms = time_ms;
+    out_.has_timestamp = true;
+  }
+
+  void set_bytes(std::string_view name, const Bytes& given, Bytes& bytes) {
+    if (given && bytes) fail(name, "and its other forms exclude each other.");
+    if (given) bytes = given;
+  }
+
   void take_headers(const json::value& value) {
-    const char* const form = R"(must be a list like [{"name":"a","value":"1"}].)";
-    if (!value.is_array()) return fail("headers", form);
-    for (const json::value& header : value.get_array()) {
-      if (!header.is_object()) return fail("headers", form);
-      Bytes name;
-      Bytes bytes;
-      for (const json::key_value_pair& field : header.get_object()) {
-        if (!take_bytes(key_of(field), field.value(), "name", name) &&
-            !take_bytes(key_of(field), field.value(), "value", bytes))
-          return fail("headers", form);
-      }
-      if (!name) return fail("headers", form);
-      out_.record.headers.emplace_back(*name, bytes);
+    auto& headers = out_.record.headers;
+    if (value.is_null()) return;
+    if (!headers.empty()) return fail("headers", "and 'header_list' exclude each other.");
+    if (value.is_object()) {
+      for (const json::key_value_pair& header : value.get_object())
+        headers.emplace_back(key_of(header), text(header.value()));
+      return;
     }
-  }
-
-  // kcat writes names and values in turns into one list.
-  void take_kcat_headers(const json::value& value) {
-    const char* const form = "must be a list of names and values in turns.";
     const json::array* const items = value.if_array();
-    if (items == nullptr || items->size() % 2 != 0) return fail("headers", form);
-    for (std::size_t i = 0; i < items->size(); i += 2) {
-      const Bytes name = text("headers", (*items)[i]);
-      if (!name) return fail("headers", form);
-      out_.record.headers.emplace_back(*name, text("headers", (*items)[i + 1]));
+    bool is_valid = items != nullptr;
+    for (std::size_t i = 0; is_valid && i < items->size(); ++i) {
+      const json::value& item = (*items)[i];
+      // kcat writes names and values in turns into one list.
+      if (is_foreign_ && item.is_string() && i + 1 < items->size()) {
+        headers.emplace_back(view(item.get_string()), text((*items)[++i]));
+      } else {
+        is_valid = item.is_object() && take_header(item.get_object());
+      }
     }
+    if (!is_valid) fail(name_, R"(must be like {"a":"1"} or [{"name":"a","value":"1"}].)");
   }
 
-  Bytes text(std::string_view name, const json::value& value) {
+  // rpk calls the name `key`. kaf prints Go's struct, whose fields have capitals and are in base64.
+  bool take_header(const json::object& header) {
+    Bytes name;
+    Bytes bytes;
+    for (const json::key_value_pair& field : header) {
+      const std::string_view part = key_of(field);
+      if (is_foreign_ && (part == "Key" || part == "Value")) {
+        (part == "Key" ? name : bytes) = from_base64(part, field.value());
+      } else if (!take_bytes(part, field.value(), "name", name) &&
+                 !take_bytes(part, field.value(), "key", name) &&
+                 !take_bytes(part, field.value(), "value", bytes)) {
+        return false;
+      }
+    }
+    if (name) out_.record.headers.emplace_back(*name, bytes);
+    return name.has_value();
+  }
+
+  Bytes from_base64(std::string_view name, const json::value& value) {
+    if (value.is_null()) return std::nullopt;
+    const json::string* const given = value.if_string();
+    std::string& decoded = out_.decoded.emplace_back();
+    if (given == nullptr || !absl::Base64Unescape({given->data(), given->size()}, &decoded))
+      fail(name, "must be in base64.");
+    return decoded;
+  }
+
+  // As in write_records, a JSON value that is not a string stands for its text. It lies in the present field.
+  Bytes text(const json::value& value) {
     if (value.is_string()) return view(value.get_string());
-    if (!value.is_null()) fail(name, "must be a string or null.");
-    return std::nullopt;
+    if (value.is_null()) return std::nullopt;
+    if (!written_) written_ = registry::parse_json(text_, {.max_size_bytes = text_.size()});
+    if (!written_->ok()) {
+      fail(name_, "cannot be read. " + std::string(message_of(written_->status())));
+      return std::nullopt;
+    }
+    const registry::JsonValue* const exact = as_written(value, *value_, (*written_)->find(name_));
+    return out_.decoded.emplace_back(exact == nullptr ? json::serialize(value)
+                                                      : registry::print_json(*exact));
   }
 
- private:
   std::int64_t number(std::string_view name, const json::value& value, std::int64_t low, std::int64_t high) {
     if (value.is_int64() && value.get_int64() >= low && value.get_int64() <= high) return value.get_int64();
     fail(name, low == kLowestTime ? "must be a whole number."
@@ -122,7 +226,13 @@ class RecordFields {
     return 0;
   }
 
+  const json::object& fields_;
+  std::string_view text_;
+  bool is_foreign_;
   RecordLine& out_;
+  std::string_view name_;  // These two are the present field.
+  const json::value* value_ = nullptr;
+  std::optional<StatusOr<registry::JsonValue>> written_;
   Status status_;
 };
 
@@ -162,56 +272,45 @@ void append_bytes(std::string& text, const char* name,
 
 }  // namespace
 
-Status read_record_line(const json::object& fields, RecordLine& out) {
-  RecordFields reader(out);
-  for (const json::key_value_pair& field : fields) {
-    const std::string_view name = key_of(field);
-    const json::value& value = field.value();
-    if (name == "type" || reader.take_place(name, value) ||
-        reader.take_bytes(name, value, "key", out.record.key) ||
-        reader.take_bytes(name, value, "value", out.record.value))
-      continue;
-    if (name == "timestamp_ms") {
-      reader.take_timestamp(name, value);
-    } else if (name == "timestamp_type") {
-      const Bytes type = reader.text(name, value);
-      if (type == "LogAppendTime") out.timestamp_type = TimestampType::kLogAppendTime;
-      if (type != "LogAppendTime" && type != "CreateTime")
-        reader.fail(name, "must be CreateTime or LogAppendTime.");
-    } else if (name == "headers") {
-      reader.take_headers(value);
-    } else {
-      reader.fail(name,
-                  "is unknown. A record has topic, partition, offset, timestamp_ms, timestamp_type, key, "
-                  "key_base64, value, value_base64 and headers.");
-    }
-  }
-  return reader.finish();
+void RecordLine::clear() {
+  static_cast<RecordFacts&>(*this) = RecordFacts();
+  topic = {};
+  record.key.reset();
+  record.value.reset();
+  record.headers.clear();
+  decoded.clear();
+  ignored_fields.clear();
 }
 
-// Other fields are ignored, because kcat may get new ones.
-Status read_kcat_line(const json::object& fields, RecordLine& out) {
-  RecordFields reader(out);
-  for (const json::key_value_pair& field : fields) {
-    const std::string_view name = key_of(field);
-    const json::value& value = field.value();
-    if (reader.take_place(name, value)) continue;
-    if (name == "key" || name == "payload") {
-      if (!value.is_string() && !value.is_null())
-        reader.fail(name, "is a decoded value and not the record's bytes. Run kcat without -s.");
-      (name == "key" ? out.record.key : out.record.value) = reader.text(name, value);
-    } else if (name == "ts") {
-      reader.take_timestamp(name, value);
-    } else if (name == "tstype") {
-      if (reader.text(name, value) == "logappend") out.timestamp_type = TimestampType::kLogAppendTime;
-    } else if (name == "headers") {
-      reader.take_kcat_headers(value);
-    } else if (name.ends_with("_schema_id") || name.ends_with("_error")) {
-      reader.fail(name,
-                  "shows that kcat has decoded the record, so its bytes are lost. Run kcat without -s.");
-    }
+WaitingRecord::WaitingRecord(const RecordLine& line)
+    : RecordFacts(line),  // NOLINT(cppcoreguidelines-slicing): the bytes are copied next.
+      timestamp_ms(line.record.timestamp_ms),
+      key(line.record.key),
+      value(line.record.value),
+      headers(line.record.headers.begin(), line.record.headers.end()) {}
+
+void WaitingRecord::show(RecordLine& line) const {
+  static_cast<RecordFacts&>(line) = *this;  // NOLINT(cppcoreguidelines-slicing): the views are set next.
+  line.record.timestamp_ms = timestamp_ms;
+  line.record.key = key;
+  line.record.value = value;
+  line.record.headers.assign(headers.begin(), headers.end());
+}
+
+Status read_record_line(const json::object& fields, std::string_view text, RecordLine& out) {
+  return RecordFields(fields, text, out).read();
+}
+
+std::string without_spaces(std::string_view json_text) {
+  std::string compact;
+  bool is_in_string = false;
+  bool is_escaped = false;
+  for (const char letter : json_text) {
+    if (is_in_string || (letter != ' ' && letter != '\t')) compact += letter;
+    if (letter == '"' && !is_escaped) is_in_string = !is_in_string;
+    is_escaped = letter == '\\' && !is_escaped;
   }
-  return reader.finish();
+  return compact;
 }
 
 bool is_plain_text(std::string_view bytes) {

@@ -48,9 +48,49 @@ std::optional<SchemaMetadata> metadata_field(const std::optional<registry::Metad
   return field;
 }
 
+// A registry lists its schemas by subject. Lines that are in a usable order keep it.
+Contents::Lines<SchemaLine> referenced_first(const Contents::Lines<SchemaLine>& lines) {
+  std::multimap<std::pair<std::string, std::int32_t>, std::size_t> by_version;
+  const auto name_of = [](const std::string& subject) {
+    return std::string(registry::local_name(registry::qualify(subject)));
+  };
+  for (std::size_t i = 0; i < lines.size(); ++i)
+    by_version.insert({{name_of(lines[i].line.subject), lines[i].line.version}, i});
+  Contents::Lines<SchemaLine> ordered;
+  std::vector<bool> is_seen(lines.size());
+  const auto unseen_reference = [&](const SchemaLine& line) -> std::optional<std::size_t> {
+    const std::string own = registry::qualify(line.subject);
+    for (const SchemaReference& reference : line.references.value_or(std::vector<SchemaReference>())) {
+      const std::string named =
+          reference.subject.starts_with(':') ? registry::qualify(reference.subject) : own;
+      for (auto [one, end] = by_version.equal_range({name_of(reference.subject), reference.version});
+           one != end; ++one) {
+        const std::string found = registry::qualify(lines[one->second].line.subject);
+        if (!is_seen[one->second] && registry::context_of(found) == registry::context_of(named))
+          return one->second;
+      }
+    }
+    return std::nullopt;
+  };
+  for (std::size_t first = 0; first < lines.size(); ++first) {
+    if (is_seen[first]) continue;
+    for (std::vector<std::size_t> path = {first}; !path.empty();) {
+      is_seen[path.back()] = true;
+      if (const std::optional<std::size_t> next = unseen_reference(lines[path.back()].line)) {
+        path.push_back(*next);
+      } else {
+        ordered.push_back(lines[path.back()]);
+        path.pop_back();
+      }
+    }
+  }
+  return ordered;
+}
+
 class RegistryPlanner {
  public:
-  explicit RegistryPlanner(Cluster& cluster) : now_ms_(to_ms(cluster.kernel().now())) {
+  RegistryPlanner(Cluster& cluster, registry::Subjects& subjects)
+      : now_ms_(to_ms(cluster.kernel().now())), subjects_(subjects) {
     for (const Change& change : stored_changes(cluster)) subjects_.apply(change);
   }
 
@@ -144,7 +184,7 @@ class RegistryPlanner {
   }
 
   std::int64_t now_ms_;
-  registry::Subjects subjects_;
+  registry::Subjects& subjects_;
   std::vector<Change> changes_;
 };
 
@@ -181,12 +221,13 @@ RegistryConfigLine config_line(const registry::ConfigChange& change) {
 
 }  // namespace
 
-StatusOr<std::vector<Change>> plan_registry(Cluster& cluster, const Contents& contents) {
+StatusOr<std::vector<Change>> plan_registry(Cluster& cluster, const Contents& contents,
+                                            registry::Subjects& subjects) {
+  RegistryPlanner planner(cluster, subjects);
   if (!contents.registry_line) return std::vector<Change>();
   if (!cluster.options().registry)
     return refuse_line(*contents.registry_line, "This cluster has no schema registry.");
-  RegistryPlanner planner(cluster);
-  Status status = planner.add_all(contents.schemas);
+  Status status = planner.add_all(referenced_first(contents.schemas));
   if (status.ok()) status = planner.add_all(contents.registry_configs);
   if (status.ok()) status = planner.add_all(contents.registry_modes);
   if (status.ok()) status = planner.add_all(contents.registry_contexts);

@@ -12,7 +12,9 @@ namespace wt::cluster::dump {
 
 // Returns what the file adds to the registry, and changes nothing. A version that the registry has already
 // must have the same id and schema. Compatibility is not checked, because the versions existed before.
-StatusOr<std::vector<registry::Change>> plan_registry(Cluster& cluster, const Contents& contents);
+// `subjects` must be empty, and becomes the registry as it will be.
+StatusOr<std::vector<registry::Change>> plan_registry(Cluster& cluster, const Contents& contents,
+                                                      registry::Subjects& subjects);
 void apply_to_registry(Cluster& cluster, const std::vector<registry::Change>& changes);
 
 void append_registry_lines(std::string& text, Cluster& cluster);

@@ -18,8 +18,9 @@ using formats::TimestampType;
 // This is the default batch.size of Kafka's Java producer. Share groups and Pulsar's shared subscriptions
 // hand out whole batches, so larger ones would give most records to one consumer.
 constexpr std::size_t kStagedBatch_bytes = 16'384;
-// A Pulsar consumer gets a slot for each offset of a batch, also for those without a record.
+// A Pulsar consumer's queue takes so many messages by default.
 constexpr std::int64_t kStagedBatchOffsets = 1000;
+constexpr std::size_t kMostFramings = 1000;
 // No broker opens a batch that is larger than 64 MiB.
 constexpr std::size_t kMaxStagedRecord_bytes = (std::size_t{64} << 20) - 2 * kStagedBatch_bytes;
 
@@ -107,6 +108,42 @@ void StagedLog::close_batch() {
   open_.reset();
 }
 
+void StagedLog::note_time(std::int64_t time_ms) {
+  const Times known = times_.value_or(Times{time_ms, time_ms});
+  times_ = Times{std::min(known.oldest_ms, time_ms), std::max(known.newest_ms, time_ms)};
+}
+
+void StagedLog::note_framings(const formats::NewRecord& record) {
+  constexpr std::size_t kWithId_bytes = 5;
+  constexpr std::size_t kWithGuid_bytes = 17;
+  const auto note = [this](std::string_view framing) {
+    if (framings_.size() < kMostFramings && !framings_.contains(framing)) framings_.emplace(framing);
+  };
+  for (const std::string_view data : {record.key.value_or(""), record.value.value_or("")}) {
+    // A number of eight bytes, such as a count or a time, begins with zeros too. No registry has the id 0, or
+    // one above 2^24.
+    if (data.size() < kWithId_bytes || data[0] != 0 || data[1] != 0) continue;
+    const bool is_number = data.size() == sizeof(std::int64_t) && data[2] != 0;
+    if (!is_number && data.find_first_not_of('\0') < kWithId_bytes) note(data.substr(0, kWithId_bytes));
+  }
+  for (const auto& [name, value] : record.headers) {
+    if (value && (name == "__key_schema_id" || name == "__value_schema_id"))
+      note(value->substr(0, kWithGuid_bytes));
+  }
+}
+
+Status StagedLog::restore(Numbered<PartitionLine> bounds, std::vector<formats::Entry> entries) {
+  if (Status added = add(std::move(bounds)); !added.ok()) return added;
+  entries_ = std::move(entries);
+  for (const auto& [header, payload] : entries_) {
+    if (header.control) continue;
+    record_count_ += header.record_count;
+    if (header.kind == formats::PayloadKind::kKafkaBatch && header.max_timestamp >= 0)
+      note_time(header.max_timestamp);
+  }
+  return ok_status();
+}
+
 Status StagedLog::add(RecordLine& line, std::int64_t now_ms) {
   const std::int64_t offset = line.offset.value_or(next_offset_);
   if (Status placed = place(offset); !placed.ok()) return placed;
@@ -117,7 +154,8 @@ Status StagedLog::add(RecordLine& line, std::int64_t now_ms) {
   const bool is_dated = line.has_timestamp && time_ms >= 0;
   // With LogAppendTime, all records of a batch have the same timestamp.
   const bool fits =
-      open_ && open_->is_dated == is_dated && offset - open_->base_offset < kStagedBatchOffsets &&
+      open_ && offset == next_offset_ && open_->is_dated == is_dated &&
+      offset - open_->base_offset < kStagedBatchOffsets &&
       builder_.size_bytes() + record_bytes <= kStagedBatch_bytes &&
       open_->options.timestamp_type == line.timestamp_type &&
       (line.timestamp_type == TimestampType::kCreateTime || open_->options.append_time_ms == time_ms);
@@ -130,10 +168,8 @@ Status StagedLog::add(RecordLine& line, std::int64_t now_ms) {
     builder_ = formats::BatchBuilder(options);
   }
   builder_.add_at(static_cast<std::int32_t>(offset - open_->base_offset), line.record);
-  if (is_dated) {
-    const Times known = times_.value_or(Times{time_ms, time_ms});
-    times_ = Times{std::min(known.oldest_ms, time_ms), std::max(known.newest_ms, time_ms)};
-  }
+  if (is_dated) note_time(time_ms);
+  note_framings(line.record);
   has_offsets_ = has_offsets_ || line.offset.has_value();
   next_offset_ = offset + 1;
   ++record_count_;

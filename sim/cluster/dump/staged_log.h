@@ -1,13 +1,15 @@
 // The log of one partition as a file describes it, in the entries that will be appended.
 //
-// A log has no holes. Records that are close together share a batch with gaps, as after compaction. The
-// offsets between two batches belong to a control batch, which every consumer skips.
+// A log has no holes, so the offsets between two batches belong to a control batch, which every consumer
+// skips. A batch ends at each gap, because some Pulsar clients deliver an empty message for a gap inside one.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <vector>
 
+#include <set>
+#include <string>
 #include "sim/cluster/dump/lines.h"
 #include "sim/cluster/dump/record_lines.h"
 #include "sim/formats/records/entry.h"
@@ -26,6 +28,8 @@ class StagedLog {
   Status add(const PulsarEntryLine& line);
   Status add(Numbered<PartitionLine> bounds);
   Status add(Numbered<SubscriptionLine> subscription);
+  // Takes a whole log whose entries are as they were before a restart.
+  Status restore(Numbered<PartitionLine> bounds, std::vector<formats::Entry> entries);
   // Call it after the last line. The error names a line.
   Status finish();
   // Moves the timestamps that the file has given to Kafka's records.
@@ -45,6 +49,8 @@ class StagedLog {
 
   std::int64_t record_count() const noexcept { return record_count_; }
   std::int64_t size_bytes() const noexcept { return size_bytes_; }
+  // The beginnings of keys and values, and the headers, that look like the name of a schema.
+  const std::set<std::string, std::less<>>& framings() const noexcept { return framings_; }
   struct Times {
     std::int64_t oldest_ms = 0;
     std::int64_t newest_ms = 0;
@@ -61,6 +67,8 @@ class StagedLog {
   };
 
   Status place(std::int64_t offset);
+  void note_time(std::int64_t time_ms);
+  void note_framings(const formats::NewRecord& record);
   void close_batch();
   void push(formats::Entry entry);
 
@@ -76,6 +84,7 @@ class StagedLog {
   std::int64_t record_count_ = 0;
   std::int64_t size_bytes_ = 0;
   std::optional<Times> times_;
+  std::set<std::string, std::less<>> framings_;
 };
 
 }  // namespace wt::cluster::dump

@@ -14,8 +14,12 @@ struct Transfers {
   std::int64_t last_id = 0;
   std::int64_t load_id = 0;
   std::shared_ptr<Parser> parser;
-  std::int64_t dump_id = 0;
-  std::shared_ptr<Dumper> dumper;
+  struct Dump {
+    std::int64_t id = 0;
+    std::shared_ptr<Dumper> dumper;
+  };
+  Dump dump;
+  Dump save;  // The periodic dump of `serve --data` must not end one of the user's.
 };
 
 }  // namespace wt::cluster::dump

@@ -9,6 +9,7 @@
 
 #include "sim/kafka/wire/messages/api_versions.h"
 #include "sim/kernel/time.h"
+#include "sim/network/continuation.h"
 
 namespace wt::kafka {
 
@@ -95,6 +96,7 @@ struct Controls {
   std::string next_client_host;       // The next connection that a broker accepts takes this address.
   RequestWatcher* watcher = nullptr;  // outlives its place here
   ApiCaps api_caps;
+  Continuation continuation;
   Speakers speakers;
   std::uint64_t answered_now = 0;  // requests that took the fast path
 

@@ -1,6 +1,7 @@
 #include "sim/kafka/server/listeners.h"
 
 #include "sim/broker/broker.h"
+#include "sim/kafka/server/service.h"
 #include "sim/kafka/wire/messages/cluster.h"
 #include "sim/kafka/wire/messages/coordinator.h"
 #include "sim/kafka/wire/messages/fetch.h"
@@ -11,12 +12,18 @@
 namespace wt::kafka {
 
 void use_own_listener(const RequestContext& context, AnyMessage& response) {
+  const Controls* const controls = context.service.controls();
+  const bool has_moved = controls != nullptr && !controls->continuation.moved_ports.empty();
+  if (context.connection.listener == 0 && !has_moved) return;
   const std::string name = endpoint_name(context.connection.listener);
   const auto replace = [&](std::int32_t broker, auto& node) {
     const controller::Endpoint* endpoint = context.broker.image().endpoint(broker, name);
-    if (endpoint == nullptr || node.host.empty()) return;
-    node.host = endpoint->host;
-    node.port = endpoint->port;
+    if (node.host.empty()) return;
+    if (endpoint != nullptr && context.connection.listener != 0) {
+      node.host = endpoint->host;
+      node.port = endpoint->port;
+    }
+    if (has_moved) node.port = controls->continuation.port_for(node.port);
   };
   const auto replace_all = [&replace](auto& nodes) {
     for (auto& node : nodes) replace(node.node_id, node);

@@ -375,7 +375,7 @@ Task<bool> KafkaServer::handle_request(ByteStream& stream, RequestContext& conte
     }
   }
   if (reply.kind == Reply::Kind::close) co_return false;
-  if (context.connection.listener != 0 && reply.body) use_own_listener(context, reply.body);
+  if (reply.body) use_own_listener(context, reply.body);
   if (own_names != nullptr) own_names->make_short(reply.body, context.version());
   const bool sent = reply.kind == Reply::Kind::none || send(stream, context, reply);
   co_return sent && !reply.last;

@@ -144,7 +144,7 @@ Task<http::Response> Admin::run(const http::Request& request, bool from_broker) 
 }
 
 http::Response Admin::redirect(const Call& call, std::int32_t leader) {
-  const std::optional<std::string> url = http_url(image(), leader, options_.tls);
+  const std::optional<std::string> url = http_url(topics(), leader, options_.tls);
   if (!url || call.from_broker) return refuse(503, "No broker serves " + call.topic() + " now");
   std::string target = call.request.target;
   if (call.request.parameter("authoritative").empty())
@@ -249,7 +249,7 @@ TopicStats Admin::stats_of(const Topic& topic) {
   const std::string* created = state == nullptr ? nullptr : state->property(controller::kCreatedProperty);
   const std::int64_t created_ms = created == nullptr ? 0 : json_text::to_number(*created).value_or(0);
   TopicStats stats = collect_stats(topic, from_ms(created_ms), process_.now());
-  stats.owner = http_address(image(), broker().id()).value_or("");
+  stats.owner = http_address(topics(), broker().id()).value_or("");
   stats.created_ms = created_ms;
   if (const auto* traffic = kafka_traffic(topic)) {
     // The names that Pulsar's producers are given have a broker epoch in the middle, which is never 0.

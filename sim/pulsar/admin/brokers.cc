@@ -13,7 +13,7 @@ using controller::AlterPolicies;
 std::vector<std::string> active_addresses(Admin& admin) {
   std::vector<std::string> addresses;
   for (const controller::BrokerId id : admin.image().active_brokers()) {
-    if (std::optional<std::string> address = http_address(admin.image(), id))
+    if (std::optional<std::string> address = http_address(admin.topics(), id))
       addresses.push_back(std::move(*address));
   }
   return addresses;
@@ -29,8 +29,8 @@ Task<http::Response> get_leader(Admin& admin, const Call&) {
   const controller::BrokerId leader = active.empty() ? admin.broker().id() : active.front();
   JsonWriter out;
   out.begin_object();
-  out.member("serviceUrl", http_url(admin.image(), leader, admin.options().tls).value_or(""));
-  out.member("brokerId", http_address(admin.image(), leader).value_or("")).end_object();
+  out.member("serviceUrl", http_url(admin.topics(), leader, admin.options().tls).value_or(""));
+  out.member("brokerId", http_address(admin.topics(), leader).value_or("")).end_object();
   co_return json_reply(out.take());
 }
 
@@ -126,8 +126,8 @@ Task<http::Response> look_up(Admin& admin, const Call& call) {
     owner = place.topic->partition(place.partition)->leader;
   if (place.standing == TopicStanding::in_memory) owner = owner_in_memory(admin.image(), call.topic());
   const bool tls = admin.options().tls;
-  const std::optional<std::string> broker = pulsar_url(admin.image(), owner, tls);
-  const std::optional<std::string> web = http_url(admin.image(), owner, tls);
+  const std::optional<std::string> broker = pulsar_url(admin.topics(), owner, tls);
+  const std::optional<std::string> web = http_url(admin.topics(), owner, tls);
   if (!broker || !web) co_return refuse(503, "No broker serves " + call.topic() + " now");
   // Some clients read the addresses for TLS whether there are any or not.
   JsonWriter out;

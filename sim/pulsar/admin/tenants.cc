@@ -119,8 +119,8 @@ Task<http::Response> get_cluster(Admin& admin, const Call& call) {
   const controller::ConfigMap* found = controller::find_policies(admin.image(), cluster_resource(call["c"]));
   if (call["c"] == admin.cluster_name()) {
     const bool tls = admin.options().tls;
-    out.member("serviceUrl", *http_url(admin.image(), admin.broker().id(), tls));
-    out.member("brokerServiceUrl", *pulsar_url(admin.image(), admin.broker().id(), tls));
+    out.member("serviceUrl", *http_url(admin.topics(), admin.broker().id(), tls));
+    out.member("brokerServiceUrl", *pulsar_url(admin.topics(), admin.broker().id(), tls));
     out.member("brokerClientTlsEnabled", tls);
   } else if (found == nullptr) {
     co_return refuse(404, "Cluster does not exist");

@@ -115,8 +115,8 @@ Task<http::Response> list_coordinators(Admin& admin, const Call&) {
   JsonWriter out;
   out.begin_list();
   for (std::int32_t number = 0; number < service.coordinator_count(); ++number) {
-    const auto url =
-        pulsar_url(admin.image(), service.broker_of(static_cast<std::uint64_t>(number)), admin.options().tls);
+    const auto url = pulsar_url(admin.topics(), service.broker_of(static_cast<std::uint64_t>(number)),
+                                admin.options().tls);
     if (!url) co_return coordinator_unavailable(static_cast<std::uint64_t>(number));
     out.begin_object().member("id", number).member("brokerServiceUrl", *url).end_object();
   }

@@ -96,7 +96,7 @@ bool Connection::on_lookup(const Frame& frame) {
     owner = place.topic->partition(place.partition)->leader;
   if (place.standing == TopicStanding::in_memory)
     owner = owner_in_memory(server_.broker().image(), command->topic);
-  const std::optional<std::string> url = pulsar_url(server_.broker().image(), owner, server_.options().tls);
+  const std::optional<std::string> url = pulsar_url(server_.topics(), owner, server_.options().tls);
   const bool is_public = is_coordinator_topic(command->topic);
   if (is_name && !is_public && !may("produce", command->topic) && !may("consume", command->topic)) {
     response.response = LookupOutcome::failed;

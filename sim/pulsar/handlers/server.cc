@@ -47,8 +47,12 @@ void PulsarServer::on_accept(ByteStream stream) {
 
 // As long as a real broker's: it is part of each message, and so of what the largest one has room for.
 std::string PulsarServer::new_name() {
-  return std::string(topics_.settings().text("clusterName")) + "-" +
-         std::to_string(broker().follower().broker_epoch()) + "-" + std::to_string(last_name_++);
+  // Broker epochs begin anew after a restart with --data, while producers keep their names.
+  constexpr std::int64_t kEpochsOfRun = 1'000'000;
+  const std::int64_t instance =
+      topics_.options().continuation->restarts * kEpochsOfRun + broker().follower().broker_epoch();
+  return std::string(topics_.settings().text("clusterName")) + "-" + std::to_string(instance) + "-" +
+         std::to_string(last_name_++);
 }
 
 }  // namespace wt::pulsar

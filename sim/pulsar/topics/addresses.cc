@@ -1,13 +1,16 @@
 #include "sim/pulsar/topics/addresses.h"
 
+#include "sim/pulsar/topics/topics.h"
+
 namespace wt::pulsar {
 namespace {
 
-std::optional<std::string> url(const controller::MetadataImage& image, controller::BrokerId broker,
-                               std::string_view listener, std::string_view scheme) {
-  const controller::Endpoint* endpoint = image.endpoint(broker, listener);
+std::optional<std::string> url(Topics& topics, controller::BrokerId broker, std::string_view listener,
+                               std::string_view scheme) {
+  const controller::Endpoint* endpoint = topics.broker().image().endpoint(broker, listener);
   if (endpoint == nullptr) return std::nullopt;
-  return std::string(scheme) + endpoint->host + ":" + std::to_string(endpoint->port);
+  return std::string(scheme) + endpoint->host + ":" +
+         std::to_string(topics.options().continuation->port_for(endpoint->port));
 }
 
 }  // namespace
@@ -18,18 +21,16 @@ std::string client_address(ConnectionId connection) {
   return "/127.0.0.1:" + std::to_string(kFirst + connection % kCount);
 }
 
-std::optional<std::string> http_address(const controller::MetadataImage& image, controller::BrokerId broker) {
-  return url(image, broker, kHttpListener, "");
+std::optional<std::string> http_address(Topics& topics, controller::BrokerId broker) {
+  return url(topics, broker, kHttpListener, "");
 }
 
-std::optional<std::string> http_url(const controller::MetadataImage& image, controller::BrokerId broker,
-                                    bool tls) {
-  return url(image, broker, kHttpListener, tls ? "https://" : "http://");
+std::optional<std::string> http_url(Topics& topics, controller::BrokerId broker, bool tls) {
+  return url(topics, broker, kHttpListener, tls ? "https://" : "http://");
 }
 
-std::optional<std::string> pulsar_url(const controller::MetadataImage& image, controller::BrokerId broker,
-                                      bool tls) {
-  return url(image, broker, kPulsarListener, tls ? "pulsar+ssl://" : "pulsar://");
+std::optional<std::string> pulsar_url(Topics& topics, controller::BrokerId broker, bool tls) {
+  return url(topics, broker, kPulsarListener, tls ? "pulsar+ssl://" : "pulsar://");
 }
 
 }  // namespace wt::pulsar

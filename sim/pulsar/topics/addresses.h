@@ -11,6 +11,8 @@
 
 namespace wt::pulsar {
 
+class Topics;
+
 inline constexpr std::string_view kPulsarListener = "PULSAR";
 inline constexpr std::string_view kHttpListener = "HTTP";
 
@@ -18,12 +20,10 @@ inline constexpr std::string_view kHttpListener = "HTTP";
 // as good, and the same in every replay.
 std::string client_address(ConnectionId connection);
 // "host:port" of the broker's HTTP port, by which administrators know it. Nothing for a broker without one.
-std::optional<std::string> http_address(const controller::MetadataImage& image, controller::BrokerId broker);
+std::optional<std::string> http_address(Topics& topics, controller::BrokerId broker);
 // The same with "http://" or "https://".
-std::optional<std::string> http_url(const controller::MetadataImage& image, controller::BrokerId broker,
-                                    bool tls);
+std::optional<std::string> http_url(Topics& topics, controller::BrokerId broker, bool tls);
 // "pulsar://host:port" or "pulsar+ssl://host:port"
-std::optional<std::string> pulsar_url(const controller::MetadataImage& image, controller::BrokerId broker,
-                                      bool tls);
+std::optional<std::string> pulsar_url(Topics& topics, controller::BrokerId broker, bool tls);
 
 }  // namespace wt::pulsar

@@ -11,6 +11,7 @@
 #include <variant>
 
 #include "sim/broker/broker.h"
+#include "sim/network/continuation.h"
 #include "sim/objects/client.h"
 #include "sim/pulsar/policies/broker_settings.h"
 #include "sim/pulsar/topics/topic.h"
@@ -26,6 +27,7 @@ struct TopicsOptions {
   std::int32_t replication_factor = 3;  // of topics that are created here, or as many as there are brokers
   CallOptions metadata;                 // how the store of the subscriptions' records is reached
   CallOptions objects;                  // how the store of the compacted copies is reached
+  const Continuation* continuation = nullptr;  // It is the cluster's, and must be set.
 };
 
 using TopicPtr = std::shared_ptr<Topic>;

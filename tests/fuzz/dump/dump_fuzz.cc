@@ -42,6 +42,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   cluster::dump::Parser cut(0);
   const Status verdict = whole.take(bytes, true);
   require(parse_in_parts(cut, bytes, 1 + size % 13) == verdict, verdict.ToString());
+  for (const cluster::dump::ParserOptions& options :
+       {cluster::dump::ParserOptions{cluster::dump::Restart::whole, {}},
+        cluster::dump::ParserOptions{cluster::dump::Restart::none, "t"}}) {
+    cluster::dump::Parser in_parts(0, {}, options);
+    const Status other = cluster::dump::Parser(0, {}, options).take(bytes, true);
+    require(parse_in_parts(in_parts, bytes, 1 + size % 13) == other, other.ToString());
+  }
   if (!verdict.ok() || !is_small(whole.contents())) return 0;
 
   test::DumpSim first;

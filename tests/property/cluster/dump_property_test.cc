@@ -5,6 +5,9 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "sim/cluster/dump/steps.h"
+#include "sim/cluster/transactions.h"
+#include "sim/formats/records/pulsar_view.h"
 #include "sim/kernel/hash.h"
 #include "sim/kernel/random.h"
 #include "tests/catch.h"
@@ -178,6 +181,53 @@ class RandomCluster : public test::DumpSim {
   int values_ = 0;
 };
 
+Task<void> read_whole_log(broker::Partition& partition, std::vector<formats::Entry>& entries) {
+  broker::LogReadLimits limits;
+  limits.upper_offset = partition.high_watermark();
+  limits.max_bytes = std::size_t{1} << 20;
+  for (std::int64_t next = partition.log_start_offset(); next < limits.upper_offset;) {
+    const StatusOr<broker::LogRead> read = co_await partition.read(next, limits);
+    if (read.value().entries.empty()) break;
+    entries.insert(entries.end(), read->entries.begin(), read->entries.end());
+    next = entries.back().header.next_offset();
+  }
+}
+
+// Calls `visit(partition, entry)`.
+template <class Visit>
+void for_each_entry(test::DumpSim& sim, const std::string& topic, const Visit& visit) {
+  for (const std::int32_t index : {0, 1}) {
+    const auto partition = cluster::dump::open_partition(sim.cluster, topic, index);
+    std::vector<formats::Entry> entries;
+    sim.cluster.broker(partition->identity().broker)->process().spawn(read_whole_log(*partition, entries));
+    sim.run(100 * kMillisecond_ns);
+    for (const formats::Entry& entry : entries) visit(*partition, entry);
+  }
+}
+
+// The ids, epochs and bytes by which a client of either protocol that has stayed up knows the logs.
+Texts what_clients_remember(test::DumpSim& sim) {
+  Texts known;
+  for (const std::string& topic : kTopics) {
+    known.push_back(sim.cluster.partition(topic, 0)->topic_id);
+    for_each_entry(sim, topic, [&](const broker::Partition& partition, const formats::Entry& entry) {
+      const formats::EntryHeader& header = entry.header;
+      if (header.control && header.producer_id < 0) return;
+      known.push_back(StrCat(topic, " ", header.base_offset, "-", header.last_offset(), " epoch ",
+                             partition.epochs().epoch_at(header.last_offset()), " producer ",
+                             header.producer_id, "/", header.producer_epoch, "/", header.base_sequence,
+                             " time ", header.max_timestamp));
+      if (!sim.cluster.options().pulsar) return;
+      const broker::Ordinals ids = partition.ordinals();
+      for (const formats::PulsarView& view : formats::project_pulsar(entry))
+        known.push_back(StrCat(ids.stream, ":", view.ordinal, " of ", ids.end, " has ", view.crc));
+    });
+  }
+  const cluster::TransactionView open = cluster::find_transaction(sim.cluster, "txn").value();
+  known.push_back(StrCat(open.state, " ", open.producer_id, "/", open.epoch));
+  return known;
+}
+
 // Nothing here goes through a dump.
 Texts what_clients_get(test::DumpSim& sim) {
   Texts got;
@@ -192,6 +242,14 @@ Texts what_clients_get(test::DumpSim& sim) {
        sim.cluster.group("readers").value_or(cluster::GroupView()).offsets)
     got.push_back(StrCat(one.topic, "-", one.partition, " committed ", one.offset));
   if (sim.cluster.options().pulsar) {
+    // Some real clients deliver every slot of a batch, whereas the simulated one skips the empty ones.
+    for_each_entry(sim, "plain", [&got](const broker::Partition& partition, const formats::Entry& entry) {
+      if (partition.transactions().is_aborted(entry.header)) return;
+      for (const formats::PulsarView& view : formats::project_pulsar(entry)) {
+        for (std::int32_t slot = 0; slot < view.message_count; ++slot)
+          got.push_back(StrCat("slot ", view.base_offset + slot));
+      }
+    });
     RandomCluster::subscribe(sim, "next");
     const Texts polled = sim.poll("next");
     const std::set<std::string> unacknowledged(polled.begin(), polled.end());
@@ -237,6 +295,42 @@ TEST_CASE("a dump loads into a cluster that dumps the same file and serves the s
     loaded.run(kSecond_ns);
     REQUIRE(what_clients_get(loaded) == what_clients_get(original));
     REQUIRE(original.finding() + loaded.finding() == "");
+  }
+}
+
+TEST_CASE("restarts keep the ids, the epochs and an open transaction for both protocols") {
+  for (const std::uint64_t seed : test::drawn_seeds(20)) {
+    CAPTURE(seed);
+    RandomStream random(mix64(seed));
+    const bool is_replicated = random.below(3) == 0;
+    RandomCluster original(drawn_options(random, is_replicated), random);
+    for (std::uint64_t left = random.below(60); left > 0; --left) original.act();
+    original.run(40 * kSecond_ns);
+    original.write_in_transaction();
+    original.run(20 * kSecond_ns);
+    const std::string file = original.dump(R"("restart":true)");
+    CAPTURE(file);
+    cluster::ClusterOptions options = drawn_options(random, is_replicated);
+    options.epoch_ns = original.cluster.kernel().now();
+    test::DumpSim plain(options);
+    plain.load(file);
+    REQUIRE(plain.dump() == original.dump());
+
+    // The cleaner would begin anew, and may find more than it has before.
+    options.static_configs["log.cleaner.enable"] = "false";
+    test::DumpSim between(options);
+    between.load(file, R"("restart":"whole")");
+    test::DumpSim restarted(options);
+    restarted.load(between.dump(R"("restart":true,"shut_down":true)"), R"("restart":"whole")");
+    REQUIRE(restarted.dump() == original.dump());
+    CHECK(restarted.cluster.partition("plain", 0)->leader_epoch >
+          original.cluster.partition("plain", 0)->leader_epoch);
+    restarted.must("crash_broker", StrCat(R"("broker":)", restarted.leader("plain")));
+    restarted.run(kSecond_ns);
+    REQUIRE(what_clients_remember(restarted) == what_clients_remember(original));
+    if (!is_replicated) original.must("remove_client", R"("client":"sub")");
+    REQUIRE(what_clients_get(restarted) == what_clients_get(original));
+    REQUIRE(original.finding() + between.finding() + restarted.finding() == "");
   }
 }
 

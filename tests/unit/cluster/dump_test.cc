@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "sim/cluster/dump/parser.h"
+#include "sim/cluster/dump/steps.h"
 #include "sim/controller/acls.h"
 #include "tests/catch.h"
 #include "tests/unit/cluster/dump_sim.h"
@@ -17,7 +18,7 @@ using Catch::Contains;
 using test::DumpSim;
 using Texts = std::vector<std::string>;
 
-const std::string kHeader = "{\"type\":\"wavetank_dump\",\"format_version\":1}\n";
+const std::string kHeader = "{\"type\":\"wavetank_dump\",\"format_version\":2}\n";
 const std::string kEnd = "{\"type\":\"end\"}\n";
 
 std::string record(std::int64_t offset, const std::string& value, const std::string& more = "") {
@@ -112,7 +113,11 @@ TEST_CASE("a file that is refused names its line and changes nothing") {
       {R"({"type":"record","topic":"t","vaule":"a"})", "'vaule' is unknown"},
       {R"({"type":"record","topic":"t","offset":7})", "Offsets must ascend"},
       {R"({"type":"record","topic":"t","offset":-1})", "'offset' must be a whole number from 0"},
-      {R"({"type":"record","topic":"t","value":{}})", "'value' must be a string or null"},
+      {R"({"type":"record","topic":"t","value_json":{}})", "has no subject 't-value'"},
+      {R"({"type":"record","topic":"t","value":"1","schema":{}})", "needs the field 'value_json'"},
+      {R"({"schema":{},"payload":{"op":"c"}})", "--load TOPIC=FILE"},
+      {R"([{"type":"record","topic":"t"})", "The array is cut off"},
+      {R"([{"type":"record","topic":"t"} {}])", "lacks a comma"},
       {R"({"type":"record","topic":"t","value_base64":"!"})", "must be in base64"},
       {R"({"type":"record","topic":"t","key":"a","key_base64":"YQ=="})", "exclude each other"},
       {"{\"type\":\"record\",\"topic\":\"t\",\"value\":\"\xE9\"}", "not valid UTF-8"},
@@ -141,7 +146,7 @@ TEST_CASE("a file that is refused names its line and changes nothing") {
       {R"({"type":"subscription","subscription":"s","topic":"t","offset":7,"acknowledged":[[9,8]]})",
        "ascending pairs"},
       {R"({"type":"subscription","subscription":"__compaction","topic":"t","offset":7})", "reserved"},
-      {R"({"type":"wavetank_dump","format_version":2,"new":1})", "newer release"},
+      {R"({"type":"wavetank_dump","format_version":3,"new":1})", "newer release"},
       {R"({"type":"wavetank_dump","format_version":1})", "cut off"},
       {R"({"type":"end"})", "first line is missing"},
   }));
@@ -295,6 +300,124 @@ TEST_CASE("faults make a load or a dump fail, unless the dump shuts the cluster 
              Contains("t-0 cannot be dumped: it has no leader"));
   CHECK_THAT(sim.dump(R"("shut_down":true)"), Contains(R"("value":"a")"));
   CHECK(!sim.cluster.accepts(leader));
+}
+
+TEST_CASE("a dump has both halves of a commit whose second marker is held") {
+  DumpSim sim(options_of(GENERATE(false, true)));
+  sim.create_topic("debit");
+  sim.create_topic("credit");
+  sim.must("add_rule", R"("point":"txn.marker.received","topic":"credit","action":"hold")");
+  sim.must("add_client", R"("name":"p","kafka_producer":{"transactional_id":"p"})");
+  sim.must("begin_transaction", R"("client":"p")");
+  sim.must("send", R"("client":"p","topic":"debit","value":["-5"])");
+  sim.must("send", R"("client":"p","topic":"credit","value":["+5"])");
+  sim.must("commit_transaction", R"("client":"p")");
+  CHECK(sim.cluster.partition("credit", 0)->lso == 0);
+  CHECK_THAT(sim.dump(), Contains(R"("-5")") && Contains(R"("+5")"));
+  CHECK(sim.notes == "[]");
+}
+
+TEST_CASE("a record line is stored as write_records stores it") {
+  const Texts records = {
+      R"("key":"a","value":{"sum":19.90,"id":12345678901234567890123},"headers":{"via":"web","n":1.50,"no":null})",
+      R"("value":true)",
+      R"("value":[1])",
+      R"("key":7,"header_list":[{"name":"h","value_base64":"/w=="}])",
+      R"("key":"a","partition":1,"value_json":5)",
+      R"("key_json":"6","key_schema":{"subject":"t-value"})",
+      R"("key":"c")"};
+  const std::string topic = R"({"type":"topic","topic":"t","partitions":3}
+      {"type":"schema","subject":"t-value","version":1,"id":4,"schema":"\"int\""})";
+  std::string lines;
+  std::string list;
+  for (const std::string& fields : records) {
+    absl::StrAppend(&lines, R"({"type":"record","topic":"t",)", fields, "}\n");
+    absl::StrAppend(&list, list.empty() ? "{" : ",{", fields, "}");
+  }
+  DumpSim written;
+  written.load(topic);
+  written.must("write_records", StrCat(R"("topic":"t","records":[)", list, "]"));
+  DumpSim loaded;
+  loaded.load(kHeader + lines + topic + kEnd);
+  CHECK(loaded.dump() == written.dump());
+  CHECK(warnings_of(loaded) == "");
+
+  DumpSim of_version_1;
+  of_version_1.load(lines + topic);
+  CHECK(of_version_1.cluster.partition("t", 0)->leo == 6);
+  CHECK_THAT(warnings_of(of_version_1), Contains("go to partition 0 whatever their key"));
+}
+
+TEST_CASE("the output of kcat, rpk and kaf loads in any layout") {
+  const std::string fields = GENERATE(
+      R"("ts":1751623200500,"broker":1,"headers":["via","web"],"payload":"{\"id\":7}")",
+      R"("timestamp":1751623200500,"headers":[{"key":"via","value":"web"}],"value":"{\"id\":7}")",
+      R"("timestamp":"2025-07-04T12:00:00.5+02:00","headers":[{"Key":"dmlh","Value":"d2Vi"}],"payload":{"id":7})");
+  const std::string one = StrCat(R"({"topic":"t","partition":0,"key":"a",)", fields, "}");
+  const std::string indented = absl::StrReplaceAll(one, {{",", ",\r\n  "}});
+  for (const std::string& file :
+       {one + one, StrCat(indented, "\n", indented), StrCat("[\n", indented, ",", one, "\n]")}) {
+    DumpSim sim;
+    sim.load(file);
+    CHECK_THAT(sim.dump(),
+               Contains(R"("offset":1,"timestamp_ms":1751623200500,"key":"a","value":"{\"id\":7}",)"
+                        R"("headers":[{"name":"via","value":"web"}]})"));
+    CHECK_THAT(warnings_of(sim), !Contains("ignores"));
+  }
+}
+
+TEST_CASE("bare values are JSON or lines of text") {
+  DumpSim sim;
+  sim.load("[{\"type\": \"a b\",\n \"sum\": 1.50}, \"text\", 7\n]", R"("topic":"t")");
+  sim.load("1,Ann\n\n{\n", R"("topic":"t")");
+  sim.must("add_client", R"("name":"c","kafka_consumer":{})");
+  CHECK(sim.poll("c", R"(,"topic":"t")") ==
+        Texts{R"(0:{"type":"a b","sum":1.50})", "1:text", "2:7", "3:1,Ann", "4:{"});
+}
+
+TEST_CASE("ignored fields and missing schemas raise warnings, and a registry's list supplies the schemas") {
+  const std::string framed = R"({"topic":"t","payload":"\u0000\u0000\u0000\u0000\u0009\u0000")";
+  DumpSim lacking;
+  lacking.load(framed + R"(,"timestamp":"noon","size":6})");
+  CHECK_THAT(warnings_of(lacking),
+             Contains("the schema with the id 9") && Contains("fields of the file: size, timestamp."));
+  DumpSim sim;
+  sim.load(
+      R"([{"subject":"t-value","version":2,"id":9,"schema":"[\"E\"]","references":[{"name":"E","subject":"z","version":1}]},
+      {"subject":"z","version":1,"id":3,"schemaType":"AVRO","schema":"{\"type\":\"record\",\"name\":\"E\",\"fields\":[]}"}])");
+  sim.load(framed + "}");
+  CHECK(sim.must("read_records", R"("topic":"t")").at("records").at(0).at("value_json") == "{}");
+  CHECK(warnings_of(sim) == "");
+}
+
+TEST_CASE("a restart issues no id again, not even one that was issued after the save") {
+  const auto use_ids = [](DumpSim& sim, const std::string& name) {
+    sim.create_topic(name);
+    sim.must("add_client", StrCat(R"("name":")", name, R"(","kafka_producer":{})"));
+    sim.must("send", StrCat(R"("client":")", name, R"(","topic":")", name, R"(","value":["v"])"));
+    const auto partition = cluster::dump::open_partition(sim.cluster, name, 0);
+    Texts ids = {sim.cluster.partition(name, 0)->topic_id, StrCat("ledger ", partition->ordinals().stream)};
+    partition->producers().for_each(
+        [&ids](std::int64_t id, const auto&) { ids.push_back(StrCat("producer ", id)); });
+    return ids;
+  };
+  DumpSim first;
+  const Texts saved = use_ids(first, "saved");
+  const std::string file = first.dump(R"("restart":true)");
+  const Texts unsaved = use_ids(first, "unsaved");
+  DumpSim second;
+  CHECK_THAT(second.load_error(absl::StrReplaceAll(file, {{R"("v")", R"("w")"}}), R"("restart":"whole")"),
+             Contains("not as the cluster has saved it"));
+  const std::string mode = GENERATE("whole", "data");
+  second.load(file, StrCat(R"("restart":")", mode, "\""));
+  CHECK((second.cluster.partition("saved", 0)->topic_id == saved[0]) == (mode == "whole"));
+  const Texts next = use_ids(second, "next");
+  REQUIRE(next.size() == 3);
+  for (const std::string& id : next) {
+    CHECK_THAT(saved, !Catch::VectorContains(id));
+    CHECK_THAT(unsaved, !Catch::VectorContains(id));
+  }
+  CHECK_THAT(second.load_error(file, R"("restart":"whole")"), Contains("has never had a topic"));
 }
 
 }  // namespace wt::dump_test

@@ -551,7 +551,7 @@ public final class Api {
     return new OperationState(call.apply("get_operation", request.fields()));
   }
 
-  /** Loads a dump or the output of {@code kcat -J}. A file that is refused changes nothing. */
+  /** Loads a dump, a seed file or the output of kcat, rpk or kaf. A file that is refused changes nothing. */
   public LoadSummary load(LoadRequest request) {
     return new LoadSummary(call.apply("load", request.fields()));
   }
@@ -2467,7 +2467,7 @@ public final class Api {
     public LoadRequest() {
     }
 
-    /** The text of a dump or of {@code kcat -J}, or its next part. */
+    /** The text of the file, or its next part. */
     public LoadRequest data(String data) {
       set("data", data);
       return this;
@@ -2505,6 +2505,21 @@ public final class Api {
       set("replace", replace);
       return this;
     }
+
+    /** With the first part: the topic of a file of bare values. */
+    public LoadRequest topic(String topic) {
+      set("topic", topic);
+      return this;
+    }
+
+    /**
+     * With the first part: how much a new cluster takes from a file of {@code serve --data}. Only an
+     * unchanged file can be taken whole. It is one of whole, data.
+     */
+    public LoadRequest restart(String restart) {
+      set("restart", restart);
+      return this;
+    }
   }
 
   public static final class DumpRequest extends ApiObject {
@@ -2529,6 +2544,12 @@ public final class Api {
     /** The id from the previous page, instead of the other fields. */
     public DumpRequest transfer(long transfer) {
       set("transfer", transfer);
+      return this;
+    }
+
+    /** Whether to add the ids and the state that {@code serve --data} keeps. The default is false. */
+    public DumpRequest restart(boolean restart) {
+      set("restart", restart);
       return this;
     }
   }

@@ -42,13 +42,18 @@ final class DataFiles {
   static List<String> dump(WavetankCluster cluster, Path file, List<String> topics) {
     Path partial = Path.of(file + "." + ProcessHandle.current().pid() + ".partial");
     try {
+      Answer last = null;
       try {
-        Answer last = writePages(cluster, partial, topics);
-        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-        return ((List<?>) last.fields().get("notes")).stream().map(String::valueOf).toList();
+        Files.write(partial, new byte[0]);
+        if (Files.exists(file) && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+          Files.setPosixFilePermissions(partial, Files.getPosixFilePermissions(file));
+        }
+        last = writePages(cluster, partial, topics);
       } finally {
-        Files.deleteIfExists(partial);
+        if (last == null) Files.deleteIfExists(partial);
       }
+      Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+      return ((List<?>) last.fields().get("notes")).stream().map(String::valueOf).toList();
     } catch (IOException error) {
       throw new UncheckedIOException(error);
     }
