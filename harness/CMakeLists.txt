@@ -18,7 +18,10 @@ endif()
 # Beast and Protobuf's reflection would take a batch over its share of memory.
 set_source_files_properties(http/http_server.cc scenario/schema.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-wt_library(embed FOLDERS system gateway config session explore http api DEPS session_core cluster
+wt_library(process FOLDERS process DEPS session_core cluster)
+include(process/shim.cmake)
+
+wt_library(embed FOLDERS system gateway config session explore http api DEPS process session_core cluster
            LINK Threads::Threads OpenSSL::SSL)
 target_include_directories(wt_embed PUBLIC ${wavetank_SOURCE_DIR}/include)
 

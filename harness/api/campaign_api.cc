@@ -8,6 +8,7 @@
 #include <set>
 
 #include "harness/api/campaign_explain.h"
+#include "harness/api/campaign_processes.h"
 #include "harness/api/campaign_run.h"
 #include "harness/api/cluster_impl.h"
 #include "harness/simulation/rule_request.h"
@@ -18,6 +19,10 @@ namespace wavetank {
 inline namespace v1 {
 namespace sim {
 namespace {
+
+constexpr std::size_t kMostNotes = 50;
+// The faults of a process depend on which record is in work, so they need more passes than the cluster's.
+constexpr std::uint64_t kProcessPassFactor = 3;
 
 using Program = std::function<void(Run&)>;
 
@@ -50,20 +55,26 @@ void remember_names(const RunImpl& run) {
   constexpr std::size_t kMostNames = 100'000;
   if (names_ever_passed().size() >= kMostNames) names_ever_passed().clear();
   for (const auto& passes : run.own_passes()) names_ever_passed().insert(passes.first);
+  for (const auto& fault : run.process_faults())
+    names_ever_passed().insert(fault.second.begin(), fault.second.end());
 }
 
 class Search {
  public:
-  Search(const Campaign& campaign, const Program& program) : campaign_(campaign), program_(program) {}
+  Search(const Campaign& campaign, const Program& program)
+      : campaign_(campaign), program_(program), shared_(SharedProcesses::borrow(campaign)) {}
 
   Result run() {
+    if (!campaign_.gdb.empty())
+      throw Error(ErrorCode::invalid_argument,
+                  "Campaign::gdb needs run_with(), as in the line that repeats a failure.");
     if (!explore()) {
       explain_failures();
       return std::move(result_);
     }
     if (singles_.empty())
       warn("The campaign tries no fault, because its function uses no client and never calls run.fault().");
-    const std::uint64_t count = 1 + singles_.size() + (singles_.empty() ? 0 : campaign_.pairs);
+    const std::uint64_t count = 1 + planned_.size() + (singles_.empty() ? 0 : campaign_.pairs);
     if (campaign_.only && *campaign_.only >= count)
       throw Error(ErrorCode::invalid_argument, "There is no run " + std::to_string(*campaign_.only) +
                                                    ": the last one of this program is " +
@@ -81,12 +92,16 @@ class Search {
       throw Error(ErrorCode::invalid_argument, "The program fails without faults: " + result_.report());
     }
     add_recovery_faults();
+    for (const std::string& name : sequels_) {
+      if (own_names_.insert(name).second) singles_.push_back({name, "", 1});
+    }
     return std::move(singles_);
   }
 
   Result run_with(const std::vector<Fault>& faults) {
     const Trial chosen{campaign_.cluster.seed, faults};
     check_faults(chosen);
+    if (!campaign_.gdb.empty()) return debug(chosen);
     const std::vector<Fault> struck = play(0, chosen);
     for (const Fault& fault : faults) {
       if (std::ranges::find(struck, fault) != struck.end()) continue;
@@ -114,7 +129,8 @@ class Search {
     for (std::size_t i = 0; campaign_.explain && i < result_.failures.size(); ++i) {
       Failure& failure = result_.failures[i];
       if (failure.check == "repeatable") continue;
-      explain_failure(program_, options_of(trial(failure.run)), campaign_.recording_folder, failure);
+      explain_failure(program_, options_of(trial(failure.run)), campaign_.recording_folder, *shared_,
+                      failure);
     }
   }
 
@@ -140,19 +156,79 @@ class Search {
   // others.
   bool explore() {
     const Trial calm = trial(0);
-    RunImpl first(options_of(calm), {});
+    RunImpl first(options_of(calm), {}, *shared_);
     first.play(program_);
-    RunImpl again(options_of(calm), {});
-    again.play(program_);
     ++result_.runs;
-    if (first.hash() != again.hash())
-      add(0, calm, "repeatable",
-          "Played again, the program went another way: it uses time, chance or addresses of its own.");
+    compare(0, calm, first, {});
     if (first.failed()) add(0, calm, first.check(), first.what());
+    take_remarks(0, calm, first);
     singles_ = point_faults(first.passes(), passes());
     add_own_faults(first);
     std::ranges::move(request_faults(first.passes(), passes()), std::back_inserter(singles_));
+    plan(first);
     return result_.ok();
+  }
+
+  // The faults of processes find the most, so they and their pairs come before those of the cluster.
+  void plan(const RunImpl& calm) {
+    std::vector<std::vector<Fault>> pairs;
+    std::vector<std::vector<Fault>> others;
+    for (const Fault& fault : singles_) {
+      const auto found = calm.process_faults().find(fault.point);
+      (found == calm.process_faults().end() ? others : planned_).push_back({fault});
+      if (found == calm.process_faults().end()) continue;
+      sequels_.insert(found->second.begin(), found->second.end());
+      for (const std::string& sequel : found->second) pairs.push_back({fault, {sequel, "", 1}});
+    }
+    std::ranges::move(pairs, std::back_inserter(planned_));
+    std::ranges::move(others, std::back_inserter(planned_));
+  }
+
+  // Plays a run again, with new snapshots of its processes.
+  void compare(std::uint64_t number, const Trial& one, const RunImpl& first,
+               const std::vector<Fault>& faults) {
+    constexpr std::size_t kMostCommands = 1000;
+    shared_->snapshots.clear();
+    RunImpl again(options_of(one), faults, *shared_);
+    again.play(program_);
+    if (first.remarks().commands == 0) {
+      if (first.hash() == again.hash()) return;
+      return add(number, one, "repeatable",
+                 "Played again, the program went another way: it uses time, chance or addresses of its own.");
+    }
+    const std::string difference = difference_between(first, again);
+    if (!difference.empty() && !first.remarks().may_differ) return add(number, one, "repeatable", difference);
+    if (!difference.empty())
+      note(absl::StrCat("Run ", number, " went another way when it was played again."));
+    if (shared_->compared_commands.size() == kMostCommands) shared_->compared_commands.clear();
+    shared_->compared_commands.insert(first.remarks().commands);
+  }
+
+  void note(const std::string& text) {
+    if (result_.notes.size() < kMostNotes && std::ranges::find(result_.notes, text) == result_.notes.end())
+      result_.notes.push_back(text);
+  }
+
+  void take_remarks(std::uint64_t number, const Trial& one, const RunImpl& run) {
+    for (const std::string& text : run.remarks().notes) note(text);
+    for (const std::string& text : run.remarks().warnings) {
+      note(text);
+      if (campaign_.cluster.strict) return add(number, one, "strict", text);
+      if (shared_->printed_warnings.size() < kMostNotes && shared_->printed_warnings.insert(text).second)
+        warn(text);
+    }
+  }
+
+  // What the user does in gdb may change the run, so it is played only once.
+  Result debug(const Trial& one) {
+    shared_->set_debugged(campaign_.gdb);
+    RunImpl run(options_of(one), without_counters(one.faults), *shared_);
+    run.play(program_);
+    ++result_.runs;
+    if (!shared_->has_debugged(run) && run.check() != "process.start")
+      throw Error(ErrorCode::not_found, "The run has no instance '" + campaign_.gdb + "' for Campaign::gdb.");
+    if (run.failed()) add(0, one, run.check(), run.what());
+    return std::move(result_);
   }
 
   std::uint64_t passes() const { return static_cast<std::uint64_t>(std::max(1, campaign_.passes)); }
@@ -161,7 +237,8 @@ class Search {
     remember_names(run);
     for (const auto& [name, last] : run.own_passes()) {
       if (!own_names_.insert(name).second) continue;
-      for (const std::uint64_t nth : wt::harness::spread(last, passes())) singles_.push_back({name, "", nth});
+      const std::uint64_t count = passes() * (run.process_faults().contains(name) ? kProcessPassFactor : 1);
+      for (const std::uint64_t nth : wt::harness::spread(last, count)) singles_.push_back({name, "", nth});
     }
   }
 
@@ -178,7 +255,7 @@ class Search {
       if (!fault->error.empty() && fault->nth == 1) probes.emplace_back(*fault).nth = 2;
     }
     for (const Fault& probe : probes) {
-      RunImpl run(options_of(trial(0)), {probe});
+      RunImpl run(options_of(trial(0)), {probe}, *shared_);
       run.play(program_);
       add_own_faults(run);
     }
@@ -188,8 +265,8 @@ class Search {
     Trial out;
     out.seed = campaign_.cluster.seed;
     if (number == 0) return out;
-    if (number <= singles_.size()) {
-      out.faults.push_back(singles_[number - 1]);
+    if (number <= planned_.size()) {
+      out.faults = planned_[number - 1];
       return out;
     }
     out.seed += number;
@@ -212,11 +289,16 @@ class Search {
 
   // Returns the faults that have struck.
   std::vector<Fault> play(std::uint64_t number, const Trial& one) {
-    RunImpl run(options_of(one), without_counters(one.faults));
+    RunImpl run(options_of(one), without_counters(one.faults), *shared_);
     run.play(program_);
     ++result_.runs;
     remember_names(run);
+    const std::size_t kinds = result_.failures.size();
     if (run.failed()) add(number, one, run.check(), run.what());
+    const std::uint64_t commands = run.remarks().commands;
+    if (commands != 0 && (result_.failures.size() > kinds || !shared_->compared_commands.contains(commands)))
+      compare(number, one, run, without_counters(one.faults));
+    take_remarks(number, one, run);
     return run.struck();
   }
 
@@ -233,7 +315,10 @@ class Search {
 
   const Campaign& campaign_;
   const Program& program_;
+  const std::shared_ptr<SharedProcesses> shared_;
   std::vector<Fault> singles_;
+  std::vector<std::vector<Fault>> planned_;  // These are the runs before the random pairs.
+  std::set<std::string> sequels_;
   std::set<std::string> own_names_;
   Result result_;
 };
@@ -269,6 +354,7 @@ std::string Result::report() const {
                                   wt::harness::counted(std::ssize(failures), "kind"), " of failure\n");
   for (const Failure& failure : failures) text += to_string(failure);
   for (const Fault& fault : unreached) text += "The run did not reach this fault: " + in_words(fault) + "\n";
+  for (const std::string& note : notes) text += "Note: " + wt::harness::printable(note) + "\n";
   return text;
 }
 

@@ -127,7 +127,7 @@ std::vector<Fault> without_counters(std::vector<Fault> faults) {
 }
 
 void explain_failure(const std::function<void(Run&)>& program, Options options, const std::string& folder,
-                     Failure& failure) {
+                     SharedProcesses& shared, Failure& failure) {
   const wt::StatusOr<std::string> path = create_recording_file(folder);
   if (!path.ok()) {
     failure.timeline = "There is no timeline, because " + std::string(wt::message_of(path.status())) + ".\n";
@@ -138,7 +138,7 @@ void explain_failure(const std::function<void(Run&)>& program, Options options, 
   bool repeats = false;
   {
     // The recording is complete only when its cluster is gone.
-    RunImpl run(options, without_counters(failure.injected));
+    RunImpl run(options, without_counters(failure.injected), shared);
     run.play(program);
     events = run.events();
     repeats = run.failed() && run.check() == failure.check;

@@ -14,7 +14,7 @@ namespace sim {
 // Plays `failure.injected` again with a recording in `folder`, and fills in the timeline and the recording.
 // If that is not possible, the timeline says why.
 void explain_failure(const std::function<void(Run&)>& program, Options options, const std::string& folder,
-                     Failure& failure);
+                     SharedProcesses& shared, Failure& failure);
 
 // Deletes the recording of this thread's previous call if `failure` is a simpler case of the same program. A
 // property that shrinks its faults therefore leaves only the recording of the last step.

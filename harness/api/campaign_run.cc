@@ -25,8 +25,9 @@ constexpr std::uint64_t kMostCallsAtOnce = 20'000;
 
 }  // namespace
 
-RunImpl::RunImpl(const Options& options, std::vector<Fault> faults)
-    : cluster_(options),
+RunImpl::RunImpl(const Options& options, std::vector<Fault> faults, SharedProcesses& shared)
+    : shared_(shared),
+      cluster_(options),
       random_(options.seed),
       faults_(std::move(faults)),
       counters_(faults_.empty() ? counters_of(detail::ClusterImpl::of(cluster_).session().options().cluster)
@@ -34,10 +35,9 @@ RunImpl::RunImpl(const Options& options, std::vector<Fault> faults)
       began_(cluster_.now()),
       last_call_(began_) {}
 
-void RunImpl::play(const std::function<void(Run&)>& program) {
+void RunImpl::call_program(const std::function<void(Run&)>& program) {
   Run run(*this);
   try {
-    detail::RunPort port(*this);
     program(run);
     count_passes();
   } catch (const Ended&) {
@@ -45,6 +45,29 @@ void RunImpl::play(const std::function<void(Run&)>& program) {
     note_failure("exception", thrown.what());
   } catch (...) {
     note_failure("exception", "The program threw what is no std::exception.");
+  }
+}
+
+// Only the end of the run shows that no peer was still to come. The wrong address then explains other
+// failures.
+void RunImpl::judge_processes() {
+  remarks_ = port_->processes()->remarks();
+  const auto& unknown = port_->processes()->network().unknown_ports();
+  if (unknown.empty() || check_.starts_with("process.")) return;
+  what_ = unknown.begin()->second + " connects to 127.0.0.1:" + std::to_string(unknown.begin()->first) +
+          ", where nothing in the simulation listens. Run that peer as another Process, or add its port to "
+          "outside_ports." +
+          (failed() ? " The run then failed as " + check_ + ". " + what_ : "");
+  check_ = "process.address";
+}
+
+void RunImpl::play(const std::function<void(Run&)>& program) {
+  {
+    detail::RunPort port(*this);
+    port_ = &port;
+    call_program(program);
+    if (port.processes() != nullptr) judge_processes();
+    port_ = nullptr;
   }
   note_hits();
   const wt::Warnings& warnings = detail::ClusterImpl::of(cluster_).session().simulated().kernel().warnings();
@@ -75,6 +98,13 @@ bool RunImpl::fault(const std::string& name) {
   struck_.push_back({name, "", pass});
   note_event(kOwnFaultActor, in_words(struck_.back()));
   return true;
+}
+
+bool RunImpl::process_fault(const std::string& name, const std::vector<std::string>& sequels) {
+  if (healed_) return false;
+  std::vector<std::string>& known = process_faults_[name];
+  if (sequels.size() > known.size()) known = sequels;
+  return fault(name);
 }
 
 void RunImpl::note_event(std::string_view who, const std::string& what) {

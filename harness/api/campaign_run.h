@@ -7,11 +7,17 @@
 #include <vector>
 
 #include "harness/api/campaign_faults.h"
+#include "harness/process/surroundings.h"
+#include "sim/kernel/hash.h"
 #include "sim/kernel/random.h"
 #include "wavetank/campaign.h"
 
 namespace wavetank {
 inline namespace v1 {
+namespace detail {
+class RunPort;
+}  // namespace detail
+
 namespace sim {
 
 namespace json = wt::cluster::json;
@@ -27,7 +33,7 @@ inline constexpr std::string_view kOwnFaultActor = "fault";
 class RunImpl {
  public:
   // Without faults it counts what could have one.
-  RunImpl(const Options& options, std::vector<Fault> faults);
+  RunImpl(const Options& options, std::vector<Fault> faults, SharedProcesses& shared);
 
   // Adds the rules of the run's faults, unless an earlier client has caused that.
   void arm();
@@ -37,13 +43,23 @@ class RunImpl {
   bool failed() const noexcept { return !check_.empty(); }
   const std::string& check() const noexcept { return check_; }
   const std::string& what() const noexcept { return what_; }
-  std::uint64_t hash() const { return cluster_.trace_hash(); }
+  std::uint64_t hash() const { return wt::fold64(cluster_.trace_hash(), remarks_.trace); }
   // How often each fault point was passed, and each fault of the program's own.
   const std::map<std::string, std::uint64_t>& passes() const noexcept { return passes_; }
   const std::map<std::string, std::uint64_t>& own_passes() const noexcept { return own_passes_; }
   // These of the run's faults have struck.
   const std::vector<Fault>& struck() const noexcept { return struck_; }
   const std::vector<ProgramEvent>& events() const noexcept { return events_; }
+
+  // --- processes ---
+  SharedProcesses& shared() noexcept { return shared_; }
+  // It exists while the program runs.
+  detail::RunPort& port() noexcept { return *port_; }
+  const wt::harness::process::Remarks& remarks() const noexcept { return remarks_; }
+  // These of own_passes() belong to processes. Each has the faults that are passed only after it has struck.
+  using Sequels = std::map<std::string, std::vector<std::string>>;
+  const Sequels& process_faults() const noexcept { return process_faults_; }
+  bool process_fault(const std::string& name, const std::vector<std::string>& sequels);
 
   // --- what Run, Producer and Consumer do ---
   Cluster& cluster() noexcept { return cluster_; }
@@ -67,12 +83,18 @@ class RunImpl {
  private:
   struct Ended {};  // thrown through the program
 
+  void call_program(const std::function<void(Run&)>& program);
+  void judge_processes();
   void count_passes();
   void note_hits();
   void bring_back();
   bool is_well();
   json::object ask(const json::object& question);
 
+  SharedProcesses& shared_;
+  detail::RunPort* port_ = nullptr;
+  wt::harness::process::Remarks remarks_;
+  Sequels process_faults_;
   Cluster cluster_;
   wt::RandomStream random_;
   std::vector<Fault> faults_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/api/campaign_processes.h"
 #include "harness/api/cluster_impl.h"
 #include "sim/kernel/warnings.h"
 
@@ -31,9 +32,10 @@ RunPort::RunPort(sim::RunImpl& run)
       began_ns_(kernel_.now()) {}
 
 RunPort::~RunPort() {
-  if (user_ != nullptr) {
+  if (user_ != nullptr || processes_ != nullptr) {
     runner_.set_guest(nullptr);
     simulated_.cluster().rules().set_listener(nullptr);
+    processes_.reset();
     delete user_.get();  // Its destructor still finds it through user().
     (void)user_.release();
   }
@@ -42,6 +44,19 @@ RunPort::~RunPort() {
 
 void RunPort::attach(std::unique_ptr<PortUser> user) {
   user_ = std::move(user);
+  become_guest();
+}
+
+void RunPort::begin_processes() {
+  namespace process = wt::harness::process;
+  if (processes_ != nullptr) return;
+  process::Surroundings& surroundings = *this;
+  processes_ = std::make_shared<process::Supervisor>(surroundings, run_.shared().snapshots,
+                                                     process::addresses_of(simulated_), seed());
+  become_guest();
+}
+
+void RunPort::become_guest() {
   runner_.set_guest(this);
   simulated_.cluster().rules().set_listener([this](const wt::FaultNotice& notice) {
     using Kind = wt::FaultNotice::Kind;
@@ -50,7 +65,11 @@ void RunPort::attach(std::unique_ptr<PortUser> user) {
     if (notice.kind == Kind::pause) signal = PortUser::Signal::pause;
     if (notice.kind == Kind::resume) signal = PortUser::Signal::resume;
     has_input_ = true;
-    user_->on_signal(notice.connection, signal, notice.restart);
+    if (user_ != nullptr) user_->on_signal(notice.connection, signal, notice.restart);
+    if (processes_ == nullptr) return;
+    if (signal == PortUser::Signal::kill) processes_->kill_client(notice.connection, notice.restart);
+    if (signal == PortUser::Signal::pause) processes_->hold_client(notice.connection, notice.restart);
+    if (signal == PortUser::Signal::resume) processes_->release_client(notice.connection);
   });
 }
 
@@ -84,8 +103,15 @@ void RunPort::run() {
     runner_.unblock(std::exchange(blocked_, {}));
     for (const wt::ConnectionId connection : std::exchange(to_reset_, {}))
       deliver(wt::harness::EntryKind::reset, connection);
-    user_->run();
+    if (user_ != nullptr) user_->run();
+    if (processes_ != nullptr) processes_->run();
   } while (has_input_);
+}
+
+wt::TimeNs RunPort::next_due() const {
+  if (failed()) return wt::kNever_ns;
+  return std::min(user_ == nullptr ? wt::kNever_ns : user_->next_due_ns(),
+                  processes_ == nullptr ? wt::kNever_ns : processes_->next_due_ns());
 }
 
 // --- connections ---
@@ -93,9 +119,12 @@ void RunPort::run() {
 std::uint64_t RunPort::connect(int broker) {
   const std::vector<int> ids = brokers();
   const auto found = std::find(ids.begin(), ids.end(), broker);
-  if (found == ids.end() || failed()) return 0;
-  const std::size_t listener = simulated_.kafka_listener(0, static_cast<std::size_t>(found - ids.begin()));
-  if (!simulated_.listening(listener)) return 0;
+  if (found == ids.end()) return 0;
+  return connect_listener(simulated_.kafka_listener(0, static_cast<std::size_t>(found - ids.begin())));
+}
+
+std::uint64_t RunPort::connect_listener(std::size_t listener) {
+  if (failed() || !simulated_.listening(listener)) return 0;
   wt::ConnectionId connection = 0;
   runner_.accept(listener, "", [&connection](wt::ConnectionId id) { connection = id; });
   return simulated_.streams().exists(connection) ? connection : 0;
@@ -125,8 +154,12 @@ void RunPort::on_outputs(std::vector<wt::harness::Output>& outputs) {
       if (!output.over) to_reset_.push_back(output.connection);
       continue;
     }
-    for (const wt::Slice& bytes : output.bytes) user_->on_bytes(output.connection, bytes.text());
-    if (output.ended || output.reset || output.over) user_->on_closed(output.connection);
+    const auto tell = [&output](auto& clients) {
+      for (const wt::Slice& bytes : output.bytes) clients.on_bytes(output.connection, bytes.text());
+      if (output.ended || output.reset || output.over) clients.on_closed(output.connection);
+    };
+    if (user_ != nullptr) tell(*user_);
+    if (processes_ != nullptr) tell(processes_->network());
     if (output.blocked) blocked_.push_back(output.connection);
   }
 }
@@ -137,6 +170,10 @@ void RunPort::on_outputs(std::vector<wt::harness::Output>& outputs) {
 bool RunPort::warn(const std::string& name, const std::string& message) {
   if (run_.has_faults() && !kernel_.warnings().strict()) return true;
   return wt::warn_or_refuse(kernel_, name, message).ok();
+}
+
+void RunPort::raise_failure() {
+  if (failed()) end_program();
 }
 
 void RunPort::note_failure(const std::string& check, const std::string& what) {

@@ -5,13 +5,16 @@
 
 #include "harness/api/campaign_run.h"
 #include "harness/api/client_port.h"
+#include "harness/process/supervisor.h"
 #include "harness/session/session.h"
 
 namespace wavetank {
 inline namespace v1 {
 namespace detail {
 
-class RunPort final : public ClientPort, private wt::harness::Guest {
+class RunPort final : public ClientPort,
+                      private wt::harness::Guest,
+                      private wt::harness::process::Surroundings {
  public:
   // It is the current port of this thread until it is destroyed.
   explicit RunPort(sim::RunImpl& run);
@@ -39,11 +42,22 @@ class RunPort final : public ClientPort, private wt::harness::Guest {
   bool failed() const override { return run_.failed() || kernel_.finding().has_value(); }
   [[noreturn]] void end_program() override { run_.fail("finding", "An invariant was violated."); }
 
+  // Ends the program if the run has failed.
+  void raise_failure();
+  // Creates the supervisor of the run's processes, unless it exists. It runs beside the port's user.
+  void begin_processes();
+  const std::shared_ptr<wt::harness::process::Supervisor>& processes() const { return processes_; }
+
  private:
+  std::uint64_t connect_listener(std::size_t listener) override;
+  bool offer_fault(const std::string& name, const std::vector<std::string>& sequels) override {
+    return run_.process_fault(name, sequels);
+  }
+  void become_guest();
   void on_outputs(std::vector<wt::harness::Output>& outputs) override;
   void run() override;
   bool has_input() const override { return has_input_; }
-  wt::TimeNs next_due() const override { return failed() ? wt::kNever_ns : user_->next_due_ns(); }
+  wt::TimeNs next_due() const override;
   void deliver(wt::harness::EntryKind kind, wt::ConnectionId connection, wt::Slice bytes = {});
 
   sim::RunImpl& run_;
@@ -53,6 +67,7 @@ class RunPort final : public ClientPort, private wt::harness::Guest {
   ClientPort* const outer_;
   const wt::TimeNs began_ns_;
   std::unique_ptr<PortUser> user_;
+  std::shared_ptr<wt::harness::process::Supervisor> processes_;
   bool has_input_ = false;
   std::vector<wt::ConnectionId> blocked_;
   std::set<wt::ConnectionId> closed_;       // The client has closed them, and the broker has not.

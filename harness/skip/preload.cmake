@@ -2,8 +2,8 @@
 if(CMAKE_SCRIPT_MODE_FILE)
   file(READ ${LIBRARY} digits HEX)
   string(REGEX REPLACE "(..)" "0x\\1," bytes "${digits}")
-  file(WRITE ${SOURCE} "const unsigned char wt_preload_library[] = {${bytes}};\n"
-                       "const unsigned long wt_preload_library_bytes = sizeof wt_preload_library;\n")
+  file(WRITE ${SOURCE} "const unsigned char ${NAME}[] = {${bytes}};\n"
+                       "const unsigned long ${NAME}_bytes = sizeof ${NAME};\n")
   return()
 endif()
 
@@ -16,6 +16,7 @@ target_link_options(wt_preload PRIVATE -fno-sanitize=all -s LINKER:-z,defs LINKE
 
 set(image ${CMAKE_CURRENT_BINARY_DIR}/preload_library.c)
 add_custom_command(OUTPUT ${image} DEPENDS wt_preload ${CMAKE_CURRENT_LIST_FILE} VERBATIM
-  COMMAND ${CMAKE_COMMAND} -DLIBRARY=$<TARGET_FILE:wt_preload> -DSOURCE=${image} -P ${CMAKE_CURRENT_LIST_FILE})
+  COMMAND ${CMAKE_COMMAND} -DLIBRARY=$<TARGET_FILE:wt_preload> -DSOURCE=${image} -DNAME=wt_preload_library
+          -P ${CMAKE_CURRENT_LIST_FILE})
 add_library(wt_preload_image STATIC ${image})
 target_link_libraries(wt_tools PRIVATE wt_preload_image)

@@ -16,6 +16,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <ostream>
 #include <string>
@@ -29,6 +30,7 @@ inline namespace v1 {
 namespace sim {
 
 class RunImpl;
+class SharedProcesses;
 
 // One run of the program. What it does may depend on nothing but this, or it cannot be repeated.
 class WAVETANK_API Run {
@@ -68,6 +70,7 @@ class WAVETANK_API Run {
 
  private:
   friend class SimulatedClient;
+  friend class Process;
   RunImpl& impl_;
 };
 using Record = Run::Record;
@@ -223,13 +226,16 @@ struct WAVETANK_API Result {
   std::vector<Failure> failures{};  // one for each check
   // Campaign::run_with was given these faults, and the run did not reach their passes.
   std::vector<Fault> unreached{};
+  // These say what was set for the runtimes of processes, and what limits their runs (wavetank/process.h).
+  std::vector<std::string> notes{};
   [[nodiscard]] bool ok() const { return failures.empty(); }
   std::string report() const;
 };
 
 // First a run without a fault, then one with each single fault: every fault point that the program passes,
 // with every action that makes sense there, at some of its passes, and the faults of each API that its
-// clients use. Then random pairs of them.
+// clients use. Then random pairs of them. The faults of processes come first, at three times as many passes,
+// and each slow thread is also paired with a crash, a SIGTERM and a second instance.
 struct WAVETANK_API Campaign {
   Options cluster{};                    // of each run; clock, drive and recording are set here
   int passes = 2;                       // of each point, that get a fault
@@ -237,6 +243,10 @@ struct WAVETANK_API Campaign {
   std::optional<std::uint64_t> only{};  // this one run, to look at it
   bool explain = true;                  // A failing run is played again for its timeline and its recording.
   std::string recording_folder{};       // If it is empty, recordings go to the folder for temporary files.
+  // run_with() puts this instance of a Process under gdb: "billing" is the first, and "billing#2" the second.
+  std::string gdb{};
+  // The campaign and its copies keep the snapshots of their processes here. Leave it alone.
+  mutable std::shared_ptr<SharedProcesses> processes{};
   // Throws Error when the program has no run of the number `only`.
   [[nodiscard]] Result run(const std::function<void(Run&)>& program) const;
   // The single faults that run() would try, and those of the program's own that it passes only after another

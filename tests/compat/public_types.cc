@@ -4,5 +4,6 @@
 #include "wavetank/campaign.h"
 #include "wavetank/cluster.h"
 #include "wavetank/explore.h"
+#include "wavetank/process.h"
 #include "wavetank/rdkafka.h"
 #include "wavetank/wavetank.h"

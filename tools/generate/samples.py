@@ -11,7 +11,7 @@ from collections import defaultdict
 
 # The title, the name of the code block and the sources of each language, in the order of the tabs.
 LANGUAGES = (
-    ("C++", "cpp", ("tests/readme/*.cc", "tests/rdkafka/samples_test.cc")),
+    ("C++", "cpp", ("tests/readme/*.cc", "tests/rdkafka/samples_test.cc", "tests/process/sample_test.cc")),
     ("Python", "python", ("packages/python/tests/test_samples.py",)),
     ("Java", "java", ("packages/java/tests/src/test/java/orders/SamplesTest.java",)),
     ("Node", "js", ("packages/node/test/samples.test.js",)),

@@ -71,6 +71,7 @@ nav:
       - Choosing a method: choosing.md
       - Exploring faults: explore.md
       - Campaigns in C++: campaigns.md
+      - Campaigns on unchanged programs: processes.md
       - Campaigns on librdkafka code: rdkafka.md
       - Scenarios: scenarios.md
       - Fuzzing: fuzzing.md
@@ -92,6 +93,7 @@ nav:
       - Kafka's configs: reference/kafka-configs.md
       - Pulsar's settings: reference/pulsar-settings.md
       - The format of dumps and seed files: reference/dump-format.md
+      - Processes: reference/processes.md
       - Limits: reference/limits.md
       - Control functions: control-functions.md
       - Glossary: glossary.md

@@ -1,0 +1,253 @@
+// The public interface of processes (include/wavetank/process.h).
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+
+#include "harness/api/campaign_processes.h"
+#include "harness/api/run_port.h"
+#include "harness/process/problem.h"
+#include "harness/process/settling.h"
+#include "harness/process/spawn.h"
+#include "wavetank/process.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace sim {
+namespace {
+
+namespace process = wt::harness::process;
+
+// Clients give up a request, and end their longest backoff, after 60 s by default.
+constexpr wt::DurationNs kLongestClientPause_ns = 75 * wt::kSecond_ns;
+
+void require_of_process(bool holds, const std::string& message) {
+  if (!holds) throw Error(ErrorCode::invalid_argument, message);
+}
+
+void check_launch(const process::Launch& launch) {
+  const auto lacks = [](const std::string& text, const std::string& letters) {
+    return text.find_first_of(letters + '\0') == std::string::npos;
+  };
+  require_of_process(!launch.name.empty() && launch.name.front() != '.' && lacks(launch.name, "/#"),
+                     "The name of a process must not be empty, begin with a dot, or contain '/' or '#'.");
+  require_of_process(!launch.command.empty(), "The command of a process must not be empty.");
+  for (const std::string& word : launch.command)
+    require_of_process(lacks(word, ""), "The command of a process must not contain a NUL.");
+  for (const auto& [name, value] : launch.variables)
+    require_of_process(!name.empty() && lacks(name, "=") && lacks(value, ""),
+                       "The environment variable '" + name + "' is not valid.");
+  for (const auto& file : launch.files) {
+    const std::filesystem::path path = std::filesystem::path(file.first).lexically_normal();
+    require_of_process(path.is_relative() && path.has_filename() && *path.begin() != "..",
+                       "The file '" + file.first + "' must lie inside the folder of its process.");
+  }
+}
+
+process::ServiceSpec spec_of_process(const std::string& name, const std::vector<std::string>& command,
+                                     const ProcessOptions& options) {
+  const auto checked = [](Duration time, const std::string& option) {
+    require_of_process(time >= Duration::zero() && time <= std::chrono::hours(24),
+                       option + " must be between zero and a day.");
+    return time.count();
+  };
+  require_of_process(options.spin_limit >= std::chrono::milliseconds(10),
+                     "spin_limit must be at least 10 ms.");
+  process::ServiceSpec spec{.launch = {name, command, options.environment, options.files,
+                                       checked(options.spin_limit, "spin_limit")},
+                            .uses_snapshot = options.snapshot,
+                            .crashes = options.faults.crash,
+                            .terminates = options.faults.sigterm,
+                            .stalls = options.faults.stall,
+                            .joins = options.faults.second_instance,
+                            .slows = options.faults.slow_thread,
+                            .loses_links = options.faults.lost_connection,
+                            .restarts = options.restarts,
+                            .restart_delay_ns = checked(options.restart_delay, "restart_delay"),
+                            .grace_ns = checked(options.grace_period, "grace_period"),
+                            .stall_ns = checked(options.stall, "stall"),
+                            .slow_ns = checked(options.slowness, "slowness"),
+                            .outside_timeout_ns = checked(options.outside_timeout, "outside_timeout"),
+                            .outside_ports = {options.outside_ports.begin(), options.outside_ports.end()}};
+  check_launch(spec.launch);
+  return spec;
+}
+
+// The processes of a run as process::Settling needs them.
+class SettlingProcesses {
+ public:
+  explicit SettlingProcesses(RunImpl& run) : run_(run), supervisor_(*run.port().processes()) {}
+
+  wt::TimeNs now() const { return run_.port().now_ns(); }
+  void sleep_until(wt::TimeNs time_ns) {
+    run_.port().run_until([] { return false; }, time_ns);
+  }
+  void raise_failure() { run_.port().raise_failure(); }
+  void note_activity() { supervisor_.note_activity(); }
+  wt::TimeNs last_activity_ns() const { return supervisor_.last_activity_ns(); }
+  bool has_stalled_instance() const { return supervisor_.has_stalled_instance(); }
+
+  void heal() {
+    has_waited_for_cluster_ = supervisor_.may_still_act();
+    run_.heal();
+  }
+
+  // Nobody sees into a real client, so any sign that it may still act earns it the longest pause.
+  std::string unfinished_work() {
+    if (std::string work = supervisor_.unfinished_work(); !work.empty()) return work;
+    process::ClientFacts living;
+    std::set<std::string> departed;
+    for (const process::Instance& instance : supervisor_.instances()) {
+      process::ClientFacts facts = instance.facts;
+      const bool runs = instance.pid != 0 && !instance.is_paused;
+      (runs ? living.member_ids : departed).merge(facts.member_ids);
+      if (supervisor_.has_ended(*instance.service)) continue;
+      living.groups.merge(facts.groups);
+      living.subscriptions.merge(facts.subscriptions);
+    }
+    bool may_act = has_waited_for_cluster_ || supervisor_.may_still_act();
+    for (const std::string& id : run_.cluster().groups()) {
+      if (!living.groups.contains(id)) continue;
+      const Group group = run_.cluster().group(id);
+      if (group.state.ends_with("Rebalance")) return absl::StrCat("The group '", id, "' is rebalancing.");
+      for (const Group::Member& member : group.members) {
+        if (departed.contains(member.member_id) && !living.member_ids.contains(member.member_id))
+          return absl::StrCat("The group '", id, "' still has the member '", member.member_id,
+                              "', whose process is gone.");
+      }
+      if (group.lag() == 0) living.groups.erase(id);
+    }
+    may_act = may_act || !living.groups.empty() || has_backlog(living);
+    return may_act && now() - last_activity_ns() < kLongestClientPause_ns
+               ? "A client has open requests or unread records."
+               : "";
+  }
+
+ private:
+  bool has_backlog(const process::ClientFacts& facts) {
+    const auto any = [&facts](const View& view) {
+      return std::ranges::any_of(facts.subscriptions, [&view](const auto& entry) {
+        return view.backlog(entry.first, entry.second) != 0;
+      });
+    };
+    return !facts.subscriptions.empty() && run_.cluster().wait_until(any, Duration::zero());
+  }
+
+  RunImpl& run_;
+  process::Supervisor& supervisor_;
+  bool has_waited_for_cluster_ = false;  // A client's backoff may have grown long by then.
+};
+
+}  // namespace
+
+struct Process::State {
+  Run& run;
+  std::weak_ptr<process::Supervisor> owner;
+  process::Service& unchecked_service;
+
+  process::Supervisor& supervisor() const {
+    if (owner.expired()) throw Error(ErrorCode::stopped, "The run of the process is over.");
+    return *owner.lock();
+  }
+  process::Service& service() const {
+    supervisor();
+    return unchecked_service;
+  }
+};
+
+Process::Process(Run& run, const std::string& name, const std::vector<std::string>& command,
+                 const ProcessOptions& options) {
+  RunImpl& impl = run.impl_;
+  process::ServiceSpec spec = spec_of_process(name, command, options);
+  spec.debugged_instance = impl.shared().debugged_instance(name);
+  impl.arm();
+  try {
+    impl.port().begin_processes();
+    process::Service& service = impl.port().processes()->add(std::move(spec));
+    state_ = std::make_unique<State>(State{run, impl.port().processes(), service});
+  } catch (const process::Problem& problem) {
+    impl.fail(problem.check, name + " " + problem.what);
+  }
+}
+
+Process::~Process() {
+  if (!state_->owner.expired()) state_->supervisor().remove(state_->service());
+}
+
+void Process::settle(Run& run, Duration quiet) {
+  require_of_process(run.impl_.port().processes() != nullptr, "Process::settle needs a run with a Process.");
+  const process::OneProcessor processor;
+  SettlingProcesses processes(run.impl_);
+  process::Settling<SettlingProcesses> settling(processes, quiet.count(),
+                                                [&] { return processes.unfinished_work(); });
+  const std::string problem = settling.settle([&processes] { processes.heal(); });
+  run.expect(problem.empty(), "liveness.service", problem);
+}
+
+// The condition may ask the cluster, so it is called only while the cluster stands still.
+bool Process::wait_until(Run& run, const std::function<bool()>& condition, Duration timeout) {
+  detail::RunPort& port = run.impl_.port();
+  const wt::TimeNs deadline_ns =
+      wt::saturating_add(port.now_ns(), std::max<wt::DurationNs>(0, timeout.count()));
+  const auto activity = [&port] { return port.processes() ? port.processes()->last_activity_ns() : 0; };
+  for (;;) {
+    port.raise_failure();
+    run.impl_.limit_calls();
+    if (condition()) return true;
+    if (port.now_ns() >= deadline_ns) return false;
+    port.run_until([&activity, before = activity()] { return activity() != before; },
+                   std::min(deadline_ns, port.now_ns() + process::kConditionInterval_ns));
+  }
+}
+
+std::optional<int> Process::wait(Duration timeout) {
+  const process::Service& service = state_->service();
+  const process::OneProcessor processor;
+  const auto has_ended = [&] { return state_->supervisor().has_ended(service); };
+  if (!wait_until(state_->run, has_ended, timeout)) return std::nullopt;
+  return service.exit_code;
+}
+
+int Process::starts() const {
+  return state_->service().starts;
+}
+
+std::string Process::output() const {
+  return state_->service().output;
+}
+
+std::string Process::folder() const {
+  return state_->service().folder;
+}
+
+std::optional<std::string> Process::read_file(const std::string& path) const {
+  std::ifstream file(folder() + "/" + path, std::ios::binary);
+  if (!file) return std::nullopt;
+  return std::string(std::istreambuf_iterator<char>(file), {});
+}
+
+void Process::crash() {
+  state_->supervisor().crash(state_->service());
+}
+
+void Process::terminate() {
+  state_->supervisor().terminate(state_->service());
+}
+
+void Process::pause() {
+  state_->supervisor().set_paused(state_->service(), true);
+}
+
+void Process::resume() {
+  state_->supervisor().set_paused(state_->service(), false);
+}
+
+void Process::start() {
+  state_->supervisor().start(state_->service());
+}
+
+}  // namespace sim
+}  // namespace v1
+}  // namespace wavetank

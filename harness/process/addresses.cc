@@ -1,0 +1,44 @@
+#include "harness/process/addresses.h"
+
+#include "harness/core/addresses.h"
+#include "harness/process/problem.h"
+
+namespace wt::harness::process {
+
+Addresses addresses_of(SimulatedCluster& simulated) {
+  // A cluster without sockets advertises the first three, each for its first broker.
+  constexpr int kKafkaPort = 9092;
+  constexpr int kPulsarPort = 6650;
+  constexpr int kAdvertisedAdminPort = 8080;
+  // Many services listen on 8080 and 8081 themselves.
+  constexpr int kAdminPort = 28080;
+  constexpr int kRegistryPort = 18081;
+  const cluster::ClusterOptions& options = simulated.cluster().options();
+  if (options.security.tls()) {
+    throw Problem{
+        "process.start",
+        "cannot reach the cluster, because a campaign has no TLS. Use plaintext or sasl_plaintext."};
+  }
+  Addresses out;
+  std::vector<ListenerAddress> listeners;
+  const auto add = [&](int first_port, int count, Wire wire) {
+    for (int i = 0; i < count; ++i) {
+      out.ports[first_port + i] = {listeners.size(), wire};
+      if (first_port == kAdminPort) out.ports[kAdvertisedAdminPort + i] = {listeners.size(), wire, true};
+      listeners.push_back({"", "127.0.0.1", static_cast<std::uint16_t>(first_port + i)});
+    }
+  };
+  add(kKafkaPort, options.brokers, Wire::kafka);
+  add(kPulsarPort, options.pulsar ? options.brokers : 0, Wire::pulsar);
+  add(kAdminPort, options.pulsar ? options.brokers : 0, Wire::http);
+  add(kRegistryPort, options.registry ? 1 : 0, Wire::http);
+  const ClientAddresses addresses = client_addresses(simulated, options, listeners);
+  out.variables = {{"KAFKA_BOOTSTRAP_SERVERS", addresses.bootstrap},
+                   {"SPRING_KAFKA_BOOTSTRAP_SERVERS", addresses.bootstrap},
+                   {"PULSAR_SERVICE_URL", addresses.pulsar_url},
+                   {"PULSAR_ADMIN_URL", addresses.admin_url},
+                   {"SCHEMA_REGISTRY_URL", addresses.registry_url}};
+  return out;
+}
+
+}  // namespace wt::harness::process

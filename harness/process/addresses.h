@@ -1,0 +1,25 @@
+// The ports at which processes reach the cluster. They exist only inside the simulation.
+#pragma once
+
+#include <map>
+
+#include "harness/process/program.h"
+#include "harness/process/surroundings.h"
+#include "harness/simulation/simulated_cluster.h"
+
+namespace wt::harness::process {
+
+struct ClusterPort {
+  std::size_t listener = 0;
+  Wire wire = Wire::kafka;
+  bool is_alias = false;  // A process may take this port for itself.
+};
+
+struct Addresses {
+  std::map<std::int64_t, ClusterPort> ports;
+  Variables variables;
+};
+
+Addresses addresses_of(SimulatedCluster& simulated);
+
+}  // namespace wt::harness::process

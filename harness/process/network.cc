@@ -1,0 +1,193 @@
+#include "harness/process/network.h"
+
+#include <algorithm>
+
+namespace wt::harness::process {
+namespace {
+
+// With a latency, several requests can be in flight and no retry loop stops the clock.
+constexpr DurationNs kLinkLatency_ns = kMillisecond_ns;
+constexpr std::int64_t kFirstFreePort = 40000;
+
+}  // namespace
+
+// --- ports ---
+
+bool Network::is_of_cluster(std::int64_t port) const {
+  return cluster_ports_.contains(port) && !cluster_ports_.at(port).is_alias;
+}
+
+// The instances of a service share its ports, as if they were behind a load balancer.
+std::int64_t Network::bind(Endpoint& owner, std::int64_t port) {
+  if (port == 0) {
+    port = kFirstFreePort;
+    while (std::ranges::find(bindings_, port, &Binding::port) != bindings_.end()) ++port;
+  }
+  const auto conflicts = [&](const Binding& other) {
+    return other.port == port && (other.owner == &owner || other.owner->service_name != owner.service_name);
+  };
+  if (is_of_cluster(port) || std::ranges::any_of(bindings_, conflicts)) return 0;
+  bindings_.push_back({&owner, port});
+  known_ports_.insert(port);
+  unknown_ports_.erase(port);
+  return port;
+}
+
+void Network::listen(const Endpoint& owner, std::int64_t port) {
+  for (Binding& binding : bindings_) {
+    if (binding.owner == &owner && binding.port == port) binding.listens = true;
+  }
+}
+
+void Network::unbind(const Endpoint& owner, std::int64_t port) {
+  std::erase_if(bindings_,
+                [&](const Binding& binding) { return binding.owner == &owner && binding.port == port; });
+}
+
+// --- connecting ---
+
+std::int64_t Network::add(Link link) {
+  links_.emplace(++last_link_, std::move(link));
+  return last_link_;
+}
+
+std::int64_t Network::connect(Endpoint& from, std::int64_t port) {
+  const auto server = std::find_if(bindings_.rbegin(), bindings_.rend(), [port](const Binding& binding) {
+    return binding.port == port && binding.listens;
+  });
+  if (server != bindings_.rend()) {
+    const std::int64_t id = add({.owner = &from, .port = port, .other_end = last_link_ + 2});
+    add({.owner = server->owner, .port = port, .is_accepted = true, .other_end = id});
+    deliver(*server->owner, {shim_incoming, last_link_, port});
+    return id;
+  }
+  // Only a redirect of the admin API leads to an alias.
+  const bool is_redirect =
+      cluster_ports_.contains(port) && from.uses_admin_api && !known_ports_.contains(port);
+  if (is_of_cluster(port) || is_redirect) {
+    if (const std::int64_t id = connect_cluster(from, port)) return id;
+  } else if (!known_ports_.contains(port)) {
+    unknown_ports_.emplace(port, from.service_name);
+  }
+  last_failure_ns_ = surroundings_.now_ns();
+  return 0;
+}
+
+std::int64_t Network::connect_cluster(Endpoint& from, std::int64_t port) {
+  const ClusterPort& target = cluster_ports_.at(port);
+  for (const auto& entry : cluster_ports_) {
+    if (entry.second.is_alias && entry.second.listener == target.listener) from.uses_admin_api = true;
+  }
+  const std::uint64_t connection = surroundings_.connect_listener(target.listener);
+  if (connection == 0) return 0;
+  return by_connection_[connection] = add({.owner = &from,
+                                           .port = port,
+                                           .connection = connection,
+                                           .tap = std::make_unique<WireTap>(target.wire)});
+}
+
+std::int64_t Network::connect_outside(Endpoint& from, std::uint16_t port, DurationNs timeout_ns) {
+  return add({.owner = &from, .port = port, .outside = std::make_unique<OutsidePeer>(port, timeout_ns)});
+}
+
+// --- links ---
+
+Link* Network::find(std::int64_t id) {
+  const auto found = links_.find(id);
+  return found == links_.end() ? nullptr : &found->second;
+}
+
+void Network::deliver(Endpoint& to, Message message, WireTap::News news) {
+  to.arrivals.push_back({surroundings_.now_ns() + kLinkLatency_ns, std::move(message), news});
+}
+
+void Network::send(Endpoint& from, std::int64_t id, const std::string& bytes) {
+  Link* const link = find(id);
+  if (link != nullptr && link->outside) return link->outside->write(bytes);
+  if (link != nullptr && by_connection_.contains(link->connection))
+    return surroundings_.write(link->connection, bytes);
+  Link* const other = link == nullptr ? nullptr : find(link->other_end);
+  if (other == nullptr) return deliver(from, {shim_close, id});
+  link->awaits_peer = !link->is_accepted;
+  other->awaits_peer = false;
+  deliver(*other->owner, {shim_data, link->other_end, 0, bytes});
+}
+
+void Network::shut_down(std::int64_t id) {
+  Link* const link = find(id);
+  if (link == nullptr) return;
+  if (link->outside) link->outside->shut_down();
+  if (const Link* const other = find(link->other_end)) {
+    deliver(*other->owner, {shim_shutdown, link->other_end});
+    if (other->awaits_peer) last_failure_ns_ = surroundings_.now_ns();
+  }
+  if (by_connection_.erase(link->connection) == 0) return;
+  surroundings_.close(link->connection);
+  deliver(*link->owner, {shim_shutdown, id});
+}
+
+void Network::close(std::int64_t id) {
+  Link* const link = find(id);
+  if (link == nullptr) return;
+  if (link->outside) link->outside->read();
+  shut_down(id);
+  if (link->outside) link->outside->read();  // A database first rolls back what the connection had begun.
+  links_.erase(id);
+}
+
+void Network::reset(std::int64_t id) {
+  if (const Link* const link = find(id)) deliver(*link->owner, {shim_close, id});
+  close(id);
+  last_failure_ns_ = surroundings_.now_ns();
+}
+
+void Network::remove(const Endpoint& endpoint) {
+  std::erase_if(bindings_, [&endpoint](const Binding& binding) { return binding.owner == &endpoint; });
+  for (auto next = links_.begin(); next != links_.end();) {
+    const auto link = next++;
+    if (link->second.owner == &endpoint) close(link->first);
+  }
+}
+
+std::int64_t Network::read_outside_peers() {
+  std::int64_t late_port = 0;
+  for (auto& [id, link] : links_) {
+    if (!link.outside) continue;
+    if (std::string bytes = link.outside->read(); !bytes.empty())
+      deliver(*link.owner, {shim_data, id, 0, std::move(bytes)});
+    if (link.outside->was_late()) late_port = link.port;
+    if (!link.outside->has_ended()) continue;
+    deliver(*link.owner, {shim_shutdown, id});
+    link.outside = nullptr;
+  }
+  return late_port;
+}
+
+bool Network::may_hold_back(TimeNs since_ns) const {
+  return last_failure_ns_ >= since_ns || std::ranges::any_of(links_, [](const auto& entry) {
+           return entry.second.awaits_peer || (entry.second.tap && entry.second.tap->awaits_response());
+         });
+}
+
+// --- the cluster's side ---
+
+Endpoint* Network::owner_of(std::uint64_t connection) {
+  const auto found = by_connection_.find(connection);
+  return found == by_connection_.end() ? nullptr : links_.at(found->second).owner;
+}
+
+void Network::on_bytes(std::uint64_t connection, std::string_view bytes) {
+  const auto found = by_connection_.find(connection);
+  if (found == by_connection_.end() || bytes.empty()) return;
+  const Link& link = links_.at(found->second);
+  deliver(*link.owner, {shim_data, found->second, 0, std::string(bytes)}, link.tap->on_response(bytes));
+}
+
+void Network::on_closed(std::uint64_t connection) {
+  Endpoint* const owner = owner_of(connection);
+  if (owner == nullptr) return;
+  deliver(*owner, {shim_shutdown, by_connection_.at(connection)});
+  last_failure_ns_ = surroundings_.now_ns();
+}
+
+}  // namespace wt::harness::process

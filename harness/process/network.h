@@ -1,0 +1,92 @@
+// The links of a run's processes: to the cluster, to each other and to outside peers.
+#pragma once
+
+#include <deque>
+#include <memory>
+
+#include "harness/process/addresses.h"
+#include "harness/process/outside_peer.h"
+#include "harness/process/wire_tap.h"
+
+namespace wt::harness::process {
+
+// An instance as the network sees it.
+struct Endpoint {
+  struct Arrival {
+    TimeNs time_ns = 0;
+    Message message;
+    WireTap::News news = WireTap::News::none;
+  };
+  std::string service_name;
+  std::deque<Arrival> arrivals;
+  ClientFacts facts;
+  bool uses_admin_api = false;
+};
+
+struct Link {
+  Endpoint* owner = nullptr;
+  std::int64_t port = 0;  // This is the server's.
+  bool is_accepted = false;
+  std::uint64_t connection = 0;  // Only a link to the cluster has this and a tap.
+  std::unique_ptr<WireTap> tap{};
+  std::int64_t other_end = 0;
+  std::unique_ptr<OutsidePeer> outside{};
+  bool awaits_peer = false;
+  std::string effect{};  // This is the effect of the latest write.
+};
+
+class Network {
+ public:
+  Network(Surroundings& surroundings, std::map<std::int64_t, ClusterPort> ports)
+      : surroundings_(surroundings), cluster_ports_(std::move(ports)) {}
+
+  bool is_of_cluster(std::int64_t port) const;
+  // These three return a link or a port, and 0 for a refusal.
+  std::int64_t connect(Endpoint& from, std::int64_t port);
+  std::int64_t connect_outside(Endpoint& from, std::uint16_t port, DurationNs timeout_ns);
+  std::int64_t bind(Endpoint& owner, std::int64_t port);
+  void listen(const Endpoint& owner, std::int64_t port);
+  void unbind(const Endpoint& owner, std::int64_t port);
+
+  Link* find(std::int64_t id);
+  void send(Endpoint& from, std::int64_t id, const std::string& bytes);
+  void shut_down(std::int64_t id);
+  void close(std::int64_t id);
+  // Closes the link, and tells its owner.
+  void reset(std::int64_t id);
+  void remove(const Endpoint& endpoint);
+  // Returns the port of a peer that has responded too late, or 0.
+  std::int64_t read_outside_peers();
+
+  void on_bytes(std::uint64_t connection, std::string_view bytes);
+  void on_closed(std::uint64_t connection);
+  Endpoint* owner_of(std::uint64_t connection);
+
+  // Returns whether a client may be waiting for a timeout, or backing off after a failure since that time.
+  bool may_hold_back(TimeNs since_ns) const;
+  // Returns the ports that a service has called and on which none has ever listened, with its name.
+  const std::map<std::int64_t, std::string>& unknown_ports() const { return unknown_ports_; }
+
+ private:
+  struct Binding {
+    Endpoint* owner = nullptr;
+    std::int64_t port = 0;
+    bool listens = false;
+  };
+
+  std::int64_t connect_cluster(Endpoint& from, std::int64_t port);
+  std::int64_t add(Link link);
+  void deliver(Endpoint& to, Message message, WireTap::News news = WireTap::News::none);
+
+  Surroundings& surroundings_;
+  const std::map<std::int64_t, ClusterPort> cluster_ports_;
+  std::map<std::int64_t, Link> links_;
+  std::map<std::uint64_t, std::int64_t> by_connection_;
+  std::vector<Binding> bindings_;
+  std::set<std::int64_t> known_ports_;
+  std::map<std::int64_t, std::string> unknown_ports_;
+  std::int64_t last_link_ = 0;
+  TimeNs last_failure_ns_ = 0;
+};
+
+}  // namespace wt::harness::process

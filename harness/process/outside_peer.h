@@ -1,0 +1,32 @@
+// A real connection to a server on loopback. Virtual time stands still while its calls wait.
+#pragma once
+
+#include "harness/process/channel.h"
+
+namespace wt::harness::process {
+
+class OutsidePeer {
+ public:
+  // Throws a Problem if nothing listens there.
+  OutsidePeer(std::uint16_t port, DurationNs timeout_ns);
+
+  void write(std::string_view bytes);
+  void shut_down();
+  // Returns what has arrived. After a write it waits for the response, until the timeout.
+  std::string read();
+  bool has_ended() const { return has_ended_; }
+  // Returns whether a response has come after read() gave up waiting for it.
+  bool was_late() const { return was_late_; }
+
+ private:
+  bool receive_within(DurationNs wait_ns);
+
+  Descriptor socket_;
+  DurationNs timeout_ns_;
+  DurationNs next_wait_ns_;
+  std::string received_;
+  bool has_ended_ = false;
+  bool was_late_ = false;
+};
+
+}  // namespace wt::harness::process

@@ -1,0 +1,269 @@
+// The table of system calls. A call without a row ends the run.
+#include "descriptors.h"
+
+typedef struct {
+  Handler* handler;
+  bool may_switch;  // Another thread may run before the call.
+  Paths paths;
+} Row;
+
+static long succeed(Call* call) {
+  return 0;
+}
+
+static long is_absent(Call* call) {
+  return -ENOSYS;
+}
+
+static long is_unsuitable(Call* call) {
+  return -EINVAL;
+}
+
+static long has_no_child(Call* call) {
+  return -ECHILD;
+}
+
+#define CALL(name, function) [SYS_##name] = {.handler = (function)}
+#define SWITCHING(name, function) [SYS_##name] = {.handler = (function), .may_switch = true}
+#define WITH_PATHS(name, function, ...) [SYS_##name] = {.handler = (function), .paths = {__VA_ARGS__}}
+
+static const Row kRows[] = {
+    // Threads and processes.
+    SWITCHING(futex, on_futex),
+    CALL(clone, on_clone),
+    CALL(fork, on_clone),
+    CALL(vfork, on_clone),
+    CALL(exit, on_thread_exit),
+    CALL(exit_group, on_exit_group),
+    CALL(execve, on_execve),
+    CALL(sched_yield, on_yield),
+    CALL(gettid, on_gettid),
+    CALL(set_tid_address, on_set_tid_address),
+    CALL(getpid, on_getpid),
+    CALL(getpgrp, on_getpid),
+    CALL(getpgid, on_getpid),
+    CALL(getsid, on_getpid),
+    CALL(setsid, on_getpid),
+    CALL(getppid, on_getppid),
+    CALL(wait4, has_no_child),
+    CALL(waitid, has_no_child),
+    CALL(prctl, on_prctl),
+    CALL(arch_prctl, pass),
+    CALL(personality, pass),
+    // Time.
+    CALL(clock_gettime, on_clock_gettime),
+    CALL(clock_getres, on_clock_getres),
+    CALL(gettimeofday, on_gettimeofday),
+    CALL(time, on_time),
+    CALL(nanosleep, on_sleep),
+    CALL(clock_nanosleep, on_sleep),
+    CALL(alarm, on_alarm),
+    CALL(getitimer, on_itimer),
+    CALL(setitimer, on_itimer),
+    CALL(timerfd_create, on_timerfd_create),
+    CALL(timerfd_settime, on_timerfd_time),
+    CALL(timerfd_gettime, on_timerfd_time),
+    // Signals.
+    CALL(rt_sigaction, on_sigaction),
+    CALL(rt_sigprocmask, on_sigprocmask),
+    CALL(rt_sigpending, on_sigpending),
+    CALL(rt_sigsuspend, on_sigsuspend),
+    CALL(pause, on_sigsuspend),
+    CALL(rt_sigtimedwait, on_sigtimedwait),
+    CALL(sigaltstack, on_sigaltstack),
+    CALL(kill, on_kill),
+    CALL(tkill, on_kill),
+    CALL(tgkill, on_kill),
+    CALL(signalfd4, on_signalfd),
+    // Descriptors.
+    SWITCHING(read, on_read),
+    SWITCHING(readv, on_read),
+    SWITCHING(recvfrom, on_read),
+    SWITCHING(recvmsg, on_read),
+    SWITCHING(write, on_write),
+    SWITCHING(writev, on_write),
+    SWITCHING(sendto, on_write),
+    SWITCHING(sendmsg, on_write),
+    SWITCHING(sendmmsg, on_sendmmsg),
+    SWITCHING(poll, on_poll),
+    SWITCHING(ppoll, on_poll),
+    SWITCHING(select, on_select),
+    SWITCHING(pselect6, on_select),
+    SWITCHING(epoll_wait, on_epoll_wait),
+    SWITCHING(epoll_pwait, on_epoll_wait),
+    SWITCHING(epoll_pwait2, on_epoll_wait),
+    CALL(epoll_create, on_epoll_create),
+    CALL(epoll_create1, on_epoll_create),
+    CALL(epoll_ctl, on_epoll_ctl),
+    CALL(close, on_close),
+    CALL(close_range, on_close_range),
+    CALL(dup, on_dup),
+    CALL(dup2, on_dup),
+    CALL(dup3, on_dup),
+    CALL(fcntl, on_fcntl),
+    CALL(ioctl, on_ioctl),
+    CALL(pipe, on_pipe),
+    CALL(pipe2, on_pipe),
+    CALL(eventfd, on_eventfd),
+    CALL(eventfd2, on_eventfd),
+    // Sockets.
+    CALL(socket, on_socket),
+    CALL(socketpair, on_socketpair),
+    CALL(connect, on_connect),
+    CALL(bind, on_bind),
+    CALL(listen, on_listen),
+    CALL(accept, on_accept),
+    CALL(accept4, on_accept),
+    CALL(shutdown, on_shutdown),
+    CALL(getsockname, on_socket_name),
+    CALL(getpeername, on_socket_name),
+    CALL(getsockopt, on_getsockopt),
+    CALL(setsockopt, on_setsockopt),
+    // Files.
+    CALL(open, on_open),
+    CALL(openat, on_open),
+    CALL(creat, on_open),
+    CALL(memfd_create, on_memfd),
+    CALL(pwrite64, on_file_write),
+    CALL(pwritev, on_file_write),
+    CALL(pwritev2, on_file_write),
+    CALL(ftruncate, on_file_write),
+    CALL(fallocate, on_file_write),
+    CALL(lseek, on_seek),
+    CALL(pread64, on_seek),
+    CALL(preadv, on_seek),
+    CALL(preadv2, on_seek),
+    CALL(flock, on_lock),
+    CALL(fstat, on_stat),
+    CALL(fstatfs, on_statfs),
+    CALL(getcwd, on_getcwd),
+    CALL(fchdir, on_chdir),
+    CALL(getdents64, pass),
+    CALL(fchmod, pass),
+    CALL(fchown, pass),
+    CALL(umask, pass),
+    CALL(fgetxattr, pass),
+    CALL(flistxattr, pass),
+    WITH_PATHS(stat, on_stat, 1, 0, false, NULL),
+    WITH_PATHS(lstat, on_stat, 1, 0, false, NULL),
+    WITH_PATHS(newfstatat, on_stat, 2, 0, true, NULL),
+    WITH_PATHS(statfs, on_statfs, 1, 0, false, NULL),
+    WITH_PATHS(readlink, on_readlink, 1, 0, false, NULL),
+    WITH_PATHS(readlinkat, on_readlink, 2, 0, true, NULL),
+    WITH_PATHS(chdir, on_chdir, 1, 0, false, NULL),
+    WITH_PATHS(access, pass, 1, 0, false, NULL),
+    WITH_PATHS(getxattr, pass, 1, 0, false, NULL),
+    WITH_PATHS(lgetxattr, pass, 1, 0, false, NULL),
+    WITH_PATHS(listxattr, pass, 1, 0, false, NULL),
+    WITH_PATHS(llistxattr, pass, 1, 0, false, NULL),
+    WITH_PATHS(faccessat, pass, 2, 0, true, NULL),
+    WITH_PATHS(faccessat2, pass, 2, 0, true, NULL),
+    WITH_PATHS(mkdir, pass, 1, 0, false, ""),
+    WITH_PATHS(rmdir, pass, 1, 0, false, ""),
+    WITH_PATHS(chmod, pass, 1, 0, false, ""),
+    WITH_PATHS(chown, pass, 1, 0, false, ""),
+    WITH_PATHS(lchown, pass, 1, 0, false, ""),
+    WITH_PATHS(utime, pass, 1, 0, false, ""),
+    WITH_PATHS(utimes, pass, 1, 0, false, ""),
+    WITH_PATHS(mkdirat, pass, 2, 0, true, ""),
+    WITH_PATHS(fchmodat, pass, 2, 0, true, ""),
+    WITH_PATHS(fchownat, pass, 2, 0, true, ""),
+    WITH_PATHS(utimensat, pass, 2, 0, true, ""),
+    WITH_PATHS(truncate, pass, 1, 0, false, "write to "),
+    WITH_PATHS(unlink, pass, 1, 0, false, "removal of "),
+    WITH_PATHS(unlinkat, pass, 2, 0, true, "removal of "),
+    WITH_PATHS(rename, pass, 1, 2, false, "rename to "),
+    WITH_PATHS(renameat, pass, 2, 4, true, "rename to "),
+    WITH_PATHS(renameat2, pass, 2, 4, true, "rename to "),
+    WITH_PATHS(link, pass, 1, 2, false, "link to "),
+    WITH_PATHS(linkat, pass, 2, 4, true, "link to "),
+    WITH_PATHS(symlink, pass, 1, 2, false, "link to "),
+    WITH_PATHS(symlinkat, pass, 1, 3, true, "link to "),
+    // Memory and the machine.
+    CALL(mmap, on_mmap),
+    CALL(munmap, on_munmap),
+    CALL(madvise, on_madvise),
+    CALL(brk, pass),
+    CALL(mprotect, pass),
+    CALL(mremap, pass),
+    CALL(mincore, pass),
+    CALL(msync, pass),
+    CALL(getuid, pass),
+    CALL(geteuid, pass),
+    CALL(getgid, pass),
+    CALL(getegid, pass),
+    CALL(getresuid, pass),
+    CALL(getresgid, pass),
+    CALL(getgroups, pass),
+    CALL(sched_get_priority_min, pass),
+    CALL(sched_get_priority_max, pass),
+    CALL(capget, on_capget),
+    CALL(getrandom, on_getrandom),
+    CALL(uname, on_uname),
+    CALL(sysinfo, on_sysinfo),
+    CALL(getcpu, on_getcpu),
+    CALL(sched_getaffinity, on_getaffinity),
+    CALL(sched_getparam, on_getparam),
+    CALL(getpriority, on_getpriority),
+    CALL(getrusage, on_usage),
+    CALL(times, on_usage),
+    CALL(getrlimit, on_rlimit),
+    CALL(setrlimit, on_rlimit),
+    CALL(prlimit64, on_rlimit),
+    // These make no difference on a machine that never loses power and runs one thread at a time.
+    CALL(fsync, succeed),
+    CALL(fdatasync, succeed),
+    CALL(sync, succeed),
+    CALL(syncfs, succeed),
+    CALL(sync_file_range, succeed),
+    CALL(fadvise64, succeed),
+    CALL(readahead, succeed),
+    CALL(mlock, succeed),
+    CALL(mlock2, succeed),
+    CALL(munlock, succeed),
+    CALL(mlockall, succeed),
+    CALL(munlockall, succeed),
+    CALL(set_robust_list, succeed),
+    CALL(sched_setaffinity, succeed),
+    CALL(sched_getscheduler, succeed),
+    CALL(sched_setscheduler, succeed),
+    CALL(sched_setparam, succeed),
+    CALL(setpriority, succeed),
+    CALL(setpgid, succeed),
+    // A kernel or a file system may lack these, so their callers know another way.
+    CALL(clone3, is_absent),
+    CALL(rseq, is_absent),
+    CALL(recvmmsg, is_absent),
+    CALL(statx, is_absent),
+    CALL(openat2, is_absent),
+    CALL(membarrier, is_absent),
+    CALL(io_uring_setup, is_absent),
+    CALL(pkey_alloc, is_absent),
+    CALL(pidfd_open, is_absent),
+    CALL(get_mempolicy, is_absent),
+    CALL(set_mempolicy, is_absent),
+    CALL(mbind, is_absent),
+    CALL(inotify_init, is_absent),
+    CALL(inotify_init1, is_absent),
+    CALL(copy_file_range, is_absent),
+    CALL(sendfile, is_unsuitable),
+    CALL(splice, is_unsuitable),
+};
+
+void on_system_call(int signal, siginfo_t* info, void* context) {
+  const greg_t* r = ((ucontext_t*)context)->uc_mcontext.gregs;
+  Call call = {.number = info->si_syscall,
+               .a = {{r[REG_RDI]}, {r[REG_RSI]}, {r[REG_RDX]}, {r[REG_R10]}, {r[REG_R8]}, {r[REG_R9]}},
+               .context = context};
+  if (call.number < 0 || call.number >= COUNT_OF(kRows) || kRows[call.number].handler == NULL)
+    give_up(problem_system_call, call.number, "");
+  const Row* row = &kRows[call.number];
+  spend(effort_call);
+  if (row->may_switch) {
+    trace(call.number);
+    now_ns += kMicrosecond_ns;
+    maybe_switch();
+  }
+  finish_call(
+      &call, row->paths.first == 0 ? row->handler(&call) : call_with_paths(&call, &row->paths, row->handler));
+}

@@ -1,0 +1,308 @@
+// The lives of services and their instances.
+#include "harness/process/supervisor.h"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <csignal>
+#include <filesystem>
+
+#include "harness/process/problem.h"
+#include "harness/process/settling.h"
+#include "harness/process/spawn.h"
+#include "sim/kernel/hash.h"
+
+namespace wt::harness::process {
+namespace {
+
+constexpr std::size_t kMaxWarnings = 10;
+constexpr std::uint64_t kMaxTimeline_lines = 20'000;
+
+std::string last_words(const Instance& instance) {
+  return instance.last_lines.empty()
+             ? ""
+             : " It last printed:\n    " + absl::StrJoin(instance.last_lines, "\n    ");
+}
+
+}  // namespace
+
+Supervisor::Supervisor(Surroundings& surroundings, Snapshots& snapshots, Addresses addresses,
+                       std::uint64_t seed)
+    : surroundings_(surroundings),
+      snapshots_(snapshots),
+      address_variables_(std::move(addresses.variables)),
+      seed_(seed),
+      folder_(snapshots.workspace().next_folder()),
+      network_(surroundings, std::move(addresses.ports)) {
+  if (can_fix_addresses()) return;
+  remarks_.may_differ = true;
+  remarks_.warnings.insert(
+      "Address randomisation cannot be turned off here, so a service that hashes, sorts or prints addresses "
+      "will not repeat from a new snapshot. Python and Node do that. In Docker, use a seccomp profile that "
+      "allows personality(ADDR_NO_RANDOMIZE).");
+}
+
+Supervisor::~Supervisor() {
+  for (Service& service : services_) remove(service);
+}
+
+void Supervisor::guard(const Service& service, const std::function<void()>& action) {
+  try {
+    action();
+  } catch (const Problem& problem) {
+    surroundings_.note_failure(problem.check, service.spec.launch.name + " " + problem.what);
+  } catch (const std::exception& error) {
+    surroundings_.note_failure("exception", error.what());
+  }
+}
+
+void Supervisor::for_instances(Service& service, const std::function<void(Instance&)>& action) {
+  for (Instance& instance : instances_) {
+    if (instance.service == &service && instance.pid != 0) guard(service, [&] { action(instance); });
+  }
+}
+
+void Supervisor::note_event(const Instance& instance, const std::string& what) {
+  if (++timeline_lines_ > kMaxTimeline_lines) return;
+  surroundings_.note_event(
+      absl::StrCat(instance.service_name, "#", instance.number),
+      timeline_lines_ < kMaxTimeline_lines ? what : "The timeline shows no more of the processes.");
+}
+
+void Supervisor::warn(const Instance& instance, const std::string& what) {
+  if (remarks_.warnings.size() < kMaxWarnings) remarks_.warnings.insert(instance.service_name + " " + what);
+}
+
+// --- starting ---
+
+Service& Supervisor::add(ServiceSpec spec) {
+  namespace fs = std::filesystem;
+  Launch& launch = spec.launch;
+  for (const Service& other : services_) {
+    if (other.spec.launch.name == launch.name && !other.is_removed)
+      throw Problem{"process.start", "is already the name of a process in this run."};
+  }
+  for (const std::int64_t port : spec.outside_ports) {
+    if (network_.is_of_cluster(port))
+      throw Problem{"process.start",
+                    absl::StrCat("cannot have the cluster's port ", port, " in outside_ports.")};
+    remarks_.may_differ = true;
+    remarks_.notes.insert(absl::StrCat(
+        "Port ", port, " is outside the simulation, so runs repeat only as far as that peer does."));
+  }
+  launch.variables.insert(address_variables_.begin(), address_variables_.end());
+  launch.variables.merge(inherited_variables());
+  launch.command.front() = find_program(launch.command.front(), fs::current_path(), launch.variables);
+  Service service;
+  service.folder = folder_.path() + "/" + launch.name;
+  fs::remove_all(service.folder);
+  if (spec.uses_snapshot) {
+    service.snapshot = snapshots_.of(launch);
+    fs::copy(service.snapshot->folder() + "/" + launch.name, service.folder,
+             fs::copy_options::recursive | fs::copy_options::copy_symlinks);
+  } else {
+    launch.fill(folder_);
+  }
+  remarks_.commands = fold64(remarks_.commands, hash_text(absl::StrJoin(launch.command, " ")));
+  service.spec = std::move(spec);
+  start(services_.emplace_back(std::move(service)));
+  return services_.back();
+}
+
+void Supervisor::start(Service& service) {
+  service.start_at_ns = kNever_ns;
+  guard(service, [&] {
+    const Launch& launch = service.spec.launch;
+    Instance& instance = instances_.emplace_back();
+    instance.service = &service;
+    instance.service_name = launch.name;
+    instance.number = ++service.starts;
+    instance.due_ns = now();
+    instance.snapshot = service.snapshot
+                            ? service.snapshot
+                            : std::make_shared<Snapshot>(snapshots_.workspace(), launch, &folder_);
+    instance.program = instance.snapshot->program();
+    const bool is_debugged = instance.number == service.spec.debugged_instance;
+    instance.pid =
+        instance.snapshot->fork(instance.channel.open(is_debugged ? 0 : launch.patience_ns()), is_debugged);
+    note_event(instance, "starts");
+    note_activity();
+  });
+}
+
+void Supervisor::start_successor(const Instance& instance, DurationNs delay_ns) {
+  Service& service = *instance.service;
+  if (instance.number == service.starts)
+    service.start_at_ns = std::min(service.start_at_ns, now() + delay_ns);
+}
+
+// --- ending ---
+
+void Supervisor::remove(Service& service) {
+  service.is_removed = true;
+  service.start_at_ns = kNever_ns;
+  crash(service);
+}
+
+void Supervisor::crash(Service& service) {
+  for_instances(service, [this](Instance& instance) { end(instance, "a crash by the test"); });
+}
+
+void Supervisor::terminate(Service& service) {
+  service.start_at_ns = kNever_ns;
+  for_instances(service, [this](Instance& instance) { send_sigterm(instance, false); });
+}
+
+void Supervisor::send_sigterm(Instance& instance, bool restarts) {
+  instance.restarts = restarts;
+  if (instance.kill_at_ns != kNever_ns) return;
+  instance.arrivals.push_front({now(), {shim_signal, SIGTERM}});
+  instance.kill_at_ns = now() + instance.service->spec.grace_ns;
+  instance.kill_reason = "SIGKILL after the grace period";
+  note_event(instance, "gets SIGTERM");
+}
+
+void Supervisor::end(Instance& instance, const std::string& reason) {
+  Service& service = *instance.service;
+  const pid_t pid = std::exchange(instance.pid, 0);
+  // The snapshot cannot reap an instance at whose end gdb still stands.
+  if (instance.debugger != 0) {
+    ::kill(pid, SIGKILL);
+    await_child(instance.debugger);
+  }
+  const int status = std::exchange(instance.snapshot, nullptr)->reap(pid);
+  instance.channel = {};
+  network_.remove(instance);
+  instance.arrivals.clear();
+  if (!instance.open_line.empty()) show_line(instance);
+  if (service.is_removed) return;
+  const std::string cause = reason.empty() ? describe_status(status) : reason;
+  note_event(instance, "ends with " + cause);
+  note_activity();
+  if (reason.empty()) judge_end(instance, status);
+  if (instance.number != service.starts) return;
+  service.exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+  service.exit_reason = cause;
+  if (!service.spec.restarts || !instance.restarts.value_or(status != 0)) return;
+  if (service.starts >= kMaxServiceStarts) {
+    throw Problem{"liveness.service",
+                  absl::StrCat("was started ", service.starts, " times. It last ended with ", cause, ".",
+                               last_words(instance))};
+  }
+  start_successor(instance, service.spec.restart_delay_ns);
+}
+
+// A restart would hide these defects. An abort is how C++ ends after an uncaught exception.
+void Supervisor::judge_end(const Instance& instance, int status) {
+  if (instance.program.runtime == runtime_wrapper)
+    throw Problem{"process.child", "became a script, which must start the service with exec."};
+  if (instance.program.is_sanitized && WIFEXITED(status) && WEXITSTATUS(status) == kSanitizerExitCode)
+    throw Problem{"process.sanitizer", "was stopped by its sanitizer." + last_words(instance)};
+  const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+  if (signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE || signal == SIGSYS)
+    throw Problem{"process.crashed", "ended with " + describe_status(status) + "." + last_words(instance)};
+  if (signal == SIGABRT)
+    remarks_.notes.insert(instance.service_name + " ended with SIGABRT in at least one run.");
+}
+
+bool Supervisor::has_ended(const Service& service) const {
+  return service.start_at_ns == kNever_ns &&
+         std::ranges::none_of(instances_, [&service](const Instance& instance) {
+           return instance.service == &service && instance.pid != 0;
+         });
+}
+
+// --- pauses and fault rules ---
+
+void Supervisor::set_paused(Service& service, bool is_paused) {
+  for_instances(service, [is_paused](Instance& instance) { instance.is_paused = is_paused; });
+}
+
+void Supervisor::kill_client(std::uint64_t connection, bool restart) {
+  auto* const instance = static_cast<Instance*>(network_.owner_of(connection));
+  if (instance == nullptr) return;
+  instance->kill_at_ns = now();
+  instance->kill_reason = "a crash by a fault rule";
+  if (restart) start_successor(*instance, instance->service->spec.restart_delay_ns);
+}
+
+void Supervisor::hold_client(std::uint64_t connection, bool restart) {
+  auto* const instance = static_cast<Instance*>(network_.owner_of(connection));
+  if (instance == nullptr) return;
+  instance->held_connections.insert(connection);
+  if (restart) start_successor(*instance, instance->service->spec.restart_delay_ns);
+}
+
+void Supervisor::release_client(std::uint64_t connection) {
+  for (Instance& instance : instances_) {
+    if (instance.held_connections.erase(connection) > 0) note_activity();
+  }
+}
+
+// --- what is due ---
+
+TimeNs Supervisor::due_ns(const Instance& instance) {
+  if (instance.pid == 0) return kNever_ns;
+  if (instance.is_paused || !instance.held_connections.empty()) return instance.kill_at_ns;
+  const bool has_input = !instance.arrivals.empty() && !instance.is_stalled;
+  return std::min(
+      {instance.kill_at_ns, instance.due_ns, has_input ? instance.arrivals.front().time_ns : kNever_ns});
+}
+
+TimeNs Supervisor::next_due_ns() const {
+  TimeNs next_ns = kNever_ns;
+  for (const Service& service : services_) next_ns = std::min(next_ns, service.start_at_ns);
+  for (const Instance& instance : instances_) next_ns = std::min(next_ns, due_ns(instance));
+  return next_ns;
+}
+
+void Supervisor::run() {
+  while (next_due_ns() <= now() && !surroundings_.failed()) {
+    for (Service& service : services_) {
+      if (service.start_at_ns <= now()) start(service);
+    }
+    for (Instance& instance : instances_) {
+      if (due_ns(instance) > now() || surroundings_.failed()) continue;
+      guard(*instance.service, [this, &instance] {
+        if (instance.kill_at_ns <= now()) return end(instance, instance.kill_reason);
+        take_turn(instance);
+      });
+    }
+    if (const std::int64_t port = network_.read_outside_peers()) {
+      remarks_.notes.insert(
+          absl::StrCat("The outside peer at port ", port,
+                       " sent data unasked or after outside_timeout, while virtual time went on."));
+    }
+  }
+}
+
+bool Supervisor::has_stalled_instance() const {
+  return std::ranges::any_of(instances_, [this](const Instance& instance) {
+    return instance.pid != 0 && !instance.is_paused && instance.held_connections.empty() &&
+           (instance.is_stalled || instance.slow_until_ns > now());
+  });
+}
+
+// A new member's inquiries end within a few seconds, after its first rebalance.
+bool Supervisor::may_still_act() const {
+  return network_.may_hold_back(last_activity_ns_ - kSecond_ns) ||
+         last_inquiry_ns_ > last_activity_ns_ + 5 * kSecond_ns;
+}
+
+std::string Supervisor::unfinished_work() const {
+  for (const Service& service : services_) {
+    if (service.start_at_ns != kNever_ns)
+      return absl::StrCat(service.spec.launch.name, " is about to start again after ", service.exit_reason,
+                          ".");
+  }
+  for (const Instance& instance : instances_) {
+    if (instance.pid == 0 || instance.is_paused) continue;
+    if (instance.kill_at_ns != kNever_ns) return instance.service_name + " is shutting down.";
+    if (!instance.held_connections.empty()) return instance.service_name + " is paused by a rule.";
+  }
+  return has_stalled_instance() ? "An instance is stalled." : "";
+}
+
+}  // namespace wt::harness::process

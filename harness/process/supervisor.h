@@ -1,0 +1,146 @@
+// The processes of one run. It starts and restarts them, gives them turns and offers their faults. Its host
+// calls run() whenever the cluster has sent something or next_due_ns() is reached.
+#pragma once
+
+#include <functional>
+#include <list>
+
+#include "harness/process/network.h"
+#include "harness/process/snapshot.h"
+
+namespace wt::harness::process {
+
+// include/wavetank/process.h explains these.
+struct ServiceSpec {
+  Launch launch;
+  bool uses_snapshot = true;
+  bool crashes = true, terminates = true, stalls = true, joins = true, slows = true, loses_links = true;
+  bool restarts = true;
+  DurationNs restart_delay_ns = 0, grace_ns = 0, stall_ns = 0, slow_ns = 0, outside_timeout_ns = 0;
+  std::set<std::int64_t> outside_ports;
+  int debugged_instance = 0;
+};
+
+struct Service {
+  ServiceSpec spec;
+  std::shared_ptr<Snapshot> snapshot;
+  std::string folder;
+  std::string output;
+  TimeNs start_at_ns = kNever_ns;
+  int starts = 0;
+  int exit_code = 0;  // These two are of the latest instance.
+  std::string exit_reason;
+  bool is_removed = false;
+  std::set<std::string> file_effects;
+};
+
+struct Instance : Endpoint {
+  Service* service = nullptr;
+  int number = 0;
+  std::shared_ptr<Snapshot> snapshot;
+  Program program;
+  Channel channel;
+  pid_t pid = 0;  // It is 0 after the end.
+  pid_t debugger = 0;
+  int processor = -1;
+  TimeNs due_ns = 0;
+  bool has_begun = false;
+  bool is_paused = false;
+  bool is_stalled = false;  // The stall ends at `due_ns`.
+  std::set<std::uint64_t> held_connections;
+  TimeNs slow_until_ns = 0;
+  TimeNs kill_at_ns = kNever_ns;
+  std::string kill_reason;
+  std::optional<bool> restarts;  // It overrides what the exit code says.
+  std::string file_effect;
+  std::string open_line;
+  std::deque<std::string> last_lines;
+};
+
+class Supervisor {
+ public:
+  // The constructor and add() throw a Problem. All other functions report theirs as the failure of the run.
+  Supervisor(Surroundings& surroundings, Snapshots& snapshots, Addresses addresses, std::uint64_t seed);
+  Supervisor(const Supervisor&) = delete;
+  Supervisor& operator=(const Supervisor&) = delete;
+  ~Supervisor();
+
+  Service& add(ServiceSpec spec);
+  void remove(Service& service);
+  void start(Service& service);
+  void crash(Service& service);
+  void terminate(Service& service);
+  void set_paused(Service& service, bool is_paused);
+  bool has_ended(const Service& service) const;
+
+  void run();
+  TimeNs next_due_ns() const;
+  Network& network() { return network_; }
+  // A fault rule acts on the process behind a connection. These may be called from inside the simulation.
+  void kill_client(std::uint64_t connection, bool restart);
+  void hold_client(std::uint64_t connection, bool restart);
+  void release_client(std::uint64_t connection);
+
+  void note_activity() { last_activity_ns_ = last_input_ns_ = now(); }
+  TimeNs last_activity_ns() const { return last_activity_ns_; }
+  bool has_stalled_instance() const;
+  // Returns whether a client that has no effects may yet be retrying or waiting for a timeout.
+  bool may_still_act() const;
+  // Returns a sentence, or nothing.
+  std::string unfinished_work() const;
+  // These include the instances that have ended.
+  const std::list<Instance>& instances() const { return instances_; }
+  const Remarks& remarks() const { return remarks_; }
+
+ private:
+  TimeNs now() const { return surroundings_.now_ns(); }
+  void guard(const Service& service, const std::function<void()>& action);
+  void for_instances(Service& service, const std::function<void(Instance&)>& action);
+  void note_event(const Instance& instance, const std::string& what);
+  void warn(const Instance& instance, const std::string& what);
+  void start_successor(const Instance& instance, DurationNs delay_ns);
+  void send_sigterm(Instance& instance, bool restarts);
+  // Without a reason, the instance has ended by itself.
+  void end(Instance& instance, const std::string& reason);
+  void judge_end(const Instance& instance, int status);
+  static TimeNs due_ns(const Instance& instance);
+
+  // --- turns.cc ---
+  void take_turn(Instance& instance);
+  void handle(Instance& instance, const Message& message);
+  void respond(Instance& instance, std::int64_t value);
+  void greet(Instance& instance);
+  void print(Instance& instance, const std::string& text);
+  void show_line(Instance& instance);
+
+  // --- effects.cc ---
+  bool offer(const Instance& instance, bool is_allowed, const std::string& fault);
+  void offer_crash(Instance& instance, const std::string& when);
+  void offer_handover(Instance& instance, const std::string& when);
+  bool offer_slowness(Instance& instance, const std::string& when);
+  bool before_effect(Instance& instance, const Message& message, const std::string& effect);
+  void after_effect(Instance& instance, const std::string& effect);
+  void note_local_activity(const Instance& instance);
+  void on_connect(Instance& instance, std::int64_t port);
+  void on_send(Instance& instance, const Message& message);
+  void on_change(Instance& instance, const Message& message);
+  void on_work(Instance& instance, const Message& message);
+
+  Surroundings& surroundings_;
+  Snapshots& snapshots_;
+  const Variables address_variables_;
+  const std::uint64_t seed_;
+  const RunFolder folder_;
+  Network network_;
+  std::list<Service> services_;
+  std::list<Instance> instances_;
+  Remarks remarks_;
+  TimeNs last_activity_ns_ = 0;
+  TimeNs last_input_ns_ = 0;  // This leaves out the writes to files and peers.
+  TimeNs last_inquiry_ns_ = 0;
+  std::int32_t last_pid_ = kShimFirstPid;
+  std::uint64_t sends_ = 0;
+  std::uint64_t timeline_lines_ = 0;
+};
+
+}  // namespace wt::harness::process

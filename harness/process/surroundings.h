@@ -1,0 +1,42 @@
+// What the processes of a run need from the search that runs them: a cluster, faults and a report.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/kernel/time.h"
+
+namespace wt::harness::process {
+
+enum class Wire : std::uint8_t { kafka, pulsar, http };
+
+// What a run has to say besides its verdict.
+struct Remarks {
+  std::set<std::string> notes;
+  std::set<std::string> warnings;
+  bool may_differ = false;     // One of them says why the run need not repeat.
+  std::uint64_t trace = 0;     // It covers the thread switches, and all that the processes have written.
+  std::uint64_t commands = 0;  // This hash of the commands is 0 in a run without processes.
+};
+
+class Surroundings {
+ public:
+  virtual ~Surroundings() = default;
+
+  virtual TimeNs now_ns() const = 0;
+  // Takes a listener of SimulatedCluster, and returns 0 if it refuses the connection.
+  virtual std::uint64_t connect_listener(std::size_t listener) = 0;
+  virtual void write(std::uint64_t connection, std::string_view bytes) = 0;
+  virtual void close(std::uint64_t connection) = 0;
+
+  // Counts a pass of a fault, and returns whether it strikes. A run passes its sequels only after that.
+  virtual bool offer_fault(const std::string& name, const std::vector<std::string>& sequels) = 0;
+  virtual void note_event(const std::string& who, const std::string& what) = 0;
+  virtual void note_failure(const std::string& check, const std::string& what) = 0;
+  virtual bool failed() const = 0;
+};
+
+}  // namespace wt::harness::process

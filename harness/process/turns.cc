@@ -1,0 +1,137 @@
+// An instance's turn lasts until all of its threads wait. The cluster's clock stands still meanwhile.
+#include <absl/strings/str_cat.h>
+
+#include <cstdio>
+
+#include "harness/process/debugger.h"
+#include "harness/process/problem.h"
+#include "harness/process/spawn.h"
+#include "harness/process/supervisor.h"
+#include "harness/timeline/text.h"
+#include "sim/kernel/hash.h"
+
+namespace wt::harness::process {
+namespace {
+
+constexpr std::size_t kMaxOutput_bytes = 16 << 20;
+constexpr std::size_t kMaxOutputLine_bytes = 1000;
+// A sanitizer's report is longer than other last words.
+constexpr std::size_t kLastLines = 20;
+constexpr std::size_t kLastSanitizerLines = 150;
+
+}  // namespace
+
+void Supervisor::take_turn(Instance& instance) {
+  OneProcessor::bring(instance.pid, instance.processor);
+  bool got_records = false;
+  if (!std::exchange(instance.has_begun, true)) {
+    for (const Message& message : instance.snapshot->prologue()) handle(instance, message);
+  } else if (std::exchange(instance.is_stalled, false)) {
+    note_event(instance, "continues");
+    note_activity();
+    respond(instance, -1);
+  } else {
+    for (auto& arrivals = instance.arrivals; !arrivals.empty() && arrivals.front().time_ns <= now();
+         arrivals.pop_front()) {
+      instance.channel.queue(arrivals.front().message);
+      if (arrivals.front().news != WireTap::News::none) note_activity();
+      if (arrivals.front().news == WireTap::News::records) got_records = true;
+    }
+    respond(instance, 0);
+  }
+  while (instance.pid != 0 && !instance.is_stalled) {
+    const std::optional<Message> message = instance.channel.receive();
+    if (!message) return end(instance, "");
+    if (message->kind != shim_exec) {  // That one has real paths.
+      remarks_.trace = fold64(fold64(remarks_.trace, static_cast<std::uint64_t>(message->a ^ message->b)),
+                              hash_text(message->payload));
+    }
+    if (message->kind == shim_idle) {
+      instance.due_ns = message->a;
+      if (got_records) after_effect(instance, "receiving records");
+      return;
+    }
+    handle(instance, *message);
+  }
+}
+
+// A fault rule may have killed the instance while the cluster took its request.
+void Supervisor::respond(Instance& instance, std::int64_t value) {
+  if (instance.pid == 0) return;
+  if (instance.kill_at_ns <= now()) return end(instance, instance.kill_reason);
+  instance.channel.send({shim_resume, value, now()});
+}
+
+void Supervisor::handle(Instance& instance, const Message& message) {
+  switch (message.kind) {
+    case shim_hello:
+      return greet(instance);
+    case shim_exec:
+      network_.remove(instance);
+      instance.program = answer_exec(instance.channel, message, folder_.path());
+      return;
+    case shim_connect:
+      return on_connect(instance, message.a);
+    case shim_bind:
+      return respond(instance, network_.bind(instance, message.a));
+    case shim_listen:
+      return network_.listen(instance, message.a);
+    case shim_unbind:
+      return network_.unbind(instance, message.a);
+    case shim_shutdown:
+      return network_.shut_down(message.a);
+    case shim_close:
+      return network_.close(message.a);
+    case shim_send:
+      return on_send(instance, message);
+    case shim_change:
+      return on_change(instance, message);
+    case shim_changed:
+      after_effect(instance, instance.file_effect);
+      return respond(instance, 0);
+    case shim_work:
+      return on_work(instance, message);
+    case shim_output:
+      return print(instance, message.payload);
+    default:
+      if (message.a < problem_outside_file) throw describe_problem(message.a, message.b, message.payload);
+      return warn(instance, describe_problem(message.a, message.b, message.payload).what);
+  }
+}
+
+void Supervisor::greet(Instance& instance) {
+  const ServiceSpec& spec = instance.service->spec;
+  if (instance.number == spec.debugged_instance && instance.debugger == 0)
+    instance.debugger = attach_debugger(instance.pid, instance.program, snapshots_.workspace().library());
+  if (!instance.program.settings.empty())
+    remarks_.notes.insert(absl::StrCat(instance.service_name, " runs with ", instance.program.settings, "."));
+  ShimSetup setup{};
+  setup.seed = fold64(fold64(mix64(seed_), hash_text(instance.service_name)),
+                      static_cast<std::uint64_t>(instance.number));
+  setup.now_ns = now();
+  setup.spin_limit_ns = instance.debugger == 0 ? spec.launch.spin_limit_ns : 0;
+  setup.pid = ++last_pid_;
+  setup.is_instance = 1;
+  instance.snapshot->send_setup(instance.channel, setup, instance.program, folder_.path());
+}
+
+void Supervisor::print(Instance& instance, const std::string& text) {
+  if (instance.debugger != 0) std::fwrite(text.data(), 1, text.size(), stderr);
+  std::string& output = instance.service->output;
+  if (output.size() + text.size() > kMaxOutput_bytes)
+    warn(instance, "prints more than 16 MiB in a run, and output() lacks the rest.");
+  output.append(text, 0, kMaxOutput_bytes - output.size());
+  for (const char letter : text) {
+    if (letter != '\n') instance.open_line += letter;
+    if (letter == '\n' || instance.open_line.size() == kMaxOutputLine_bytes) show_line(instance);
+  }
+}
+
+void Supervisor::show_line(Instance& instance) {
+  if (instance.last_lines.size() >= (instance.program.is_sanitized ? kLastSanitizerLines : kLastLines))
+    instance.last_lines.pop_front();
+  instance.last_lines.push_back(printable(std::exchange(instance.open_line, {})));
+  note_event(instance, "| " + instance.last_lines.back());
+}
+
+}  // namespace wt::harness::process

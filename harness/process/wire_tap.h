@@ -1,0 +1,54 @@
+// Reads along on a connection to the cluster, to learn a process's effects and whether it is at work.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "harness/process/surroundings.h"
+#include "sim/network/frame_buffer.h"
+
+namespace wt::harness::process {
+
+// What the requests of a process have told about it.
+struct ClientFacts {
+  std::set<std::string> groups;
+  std::set<std::string> member_ids;
+  std::set<std::pair<std::string, std::string>> subscriptions;  // Each is a topic and a name.
+  std::map<std::string, std::int64_t> offsets;                  // The last commits, by group and partition.
+  std::uint64_t inquiries = 0;   // These are the requests that an idle client does not repeat.
+  bool can_be_replaced = false;  // The cluster hands its work to a successor.
+};
+
+class WireTap {
+ public:
+  enum class News : std::uint8_t { none, effect_answered, records };
+
+  explicit WireTap(Wire wire) : wire_(wire) {}
+  // Returns the name of the first request among these bytes that changes state, or nothing.
+  std::string on_request(std::string_view bytes, ClientFacts& facts);
+  News on_response(std::string_view bytes);
+  // Returns whether a request is open that a broker answers promptly.
+  bool awaits_response() const;
+
+ private:
+  struct OpenRequest {
+    std::int16_t key = 0;
+    std::int16_t version = 0;
+    bool is_effect = false;
+    bool is_fetch = false;
+  };
+
+  std::string on_kafka_request(const Slice& frame, ClientFacts& facts);
+  std::string on_pulsar_request(const Slice& frame, ClientFacts& facts);
+  News on_kafka_response(const Slice& frame);
+  News on_pulsar_response(const Slice& frame);
+
+  Wire wire_;
+  FrameBuffer requests_{INT32_MAX};
+  FrameBuffer responses_{INT32_MAX};
+  std::map<std::int32_t, OpenRequest> open_;  // by Kafka's correlation id
+  std::int64_t unanswered_ = 0;               // These are of Pulsar or HTTP.
+};
+
+}  // namespace wt::harness::process

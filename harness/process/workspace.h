@@ -1,0 +1,51 @@
+// The folders and the process groups of one campaign. A janitor process removes them when the workspace is
+// destroyed or its process dies.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "harness/process/channel.h"
+
+namespace wt::harness::process {
+
+// A folder that is removed with its owner.
+class RunFolder {
+ public:
+  explicit RunFolder(std::string path);
+  RunFolder(const RunFolder&) = delete;
+  RunFolder& operator=(const RunFolder&) = delete;
+  ~RunFolder();
+  const std::string& path() const { return path_; }
+
+ private:
+  std::string path_;
+};
+
+class Workspace {
+ public:
+  Workspace();
+  Workspace(const Workspace&) = delete;
+  Workspace& operator=(const Workspace&) = delete;
+  ~Workspace();
+
+  // All of these paths have the same length.
+  std::string next_folder();
+  // Returns the descriptor of the shim's library.
+  int library() const { return library_.get(); }
+  void add_group(pid_t leader);
+  // Kills the group, and returns the wait status of its leader.
+  int end_group(pid_t leader);
+
+ private:
+  void tell_janitor();
+
+  std::string path_;
+  Descriptor library_;
+  Descriptor janitor_input_;
+  pid_t janitor_ = 0;
+  std::set<pid_t> groups_;
+  std::uint64_t folders_ = 1'000'000'000;
+};
+
+}  // namespace wt::harness::process

@@ -1,0 +1,150 @@
+// `probe NAME` does one thing that the simulation must control or diagnose.
+#define _GNU_SOURCE
+#include <pthread.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/auxv.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <sys/random.h>
+#include <sys/signalfd.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/timerfd.h>
+#include <time.h>
+#include <unistd.h>
+
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+static volatile int shared;
+static volatile sig_atomic_t stops;
+
+static void expect(int holds, int line) {
+  if (holds) return;
+  printf("line %d\n", line);
+  exit(1);
+}
+#define EXPECT(condition) expect(condition, __LINE__)
+
+static void* take_turns(void* letter) {
+  for (int i = 0; i < 20; ++i) {
+    pthread_mutex_lock(&mutex);
+    ++shared;
+    fputs(letter, stdout);
+    pthread_mutex_unlock(&mutex);
+  }
+  return NULL;
+}
+
+static void* race_on(void* unused) {
+  ++shared;
+  sleep(1);
+  return unused;
+}
+
+static void in_two_threads(void* (*function)(void*)) {
+  pthread_t first, second;
+  pthread_create(&first, NULL, function, "a");
+  pthread_create(&second, NULL, function, "b");
+  pthread_join(first, NULL);
+  pthread_join(second, NULL);
+}
+
+static void print_chance(void) {
+  long random = 0;
+  char name[] = "fileXXXXXX", load[100] = "";
+  struct stat status;
+  EXPECT(getrandom(&random, sizeof random, 0) == sizeof random);
+  EXPECT(fstat(mkstemp(name), &status) == 0);
+  EXPECT(fgets(load, sizeof load, fopen("/proc/loadavg", "r")) != NULL);
+  printf("%ld %ld %s %ld %d %d %llu %ld %s %s", random, *(long*)getauxval(AT_RANDOM), name,
+         status.st_ctim.tv_nsec, getpid(), sched_getcpu(), (unsigned long long)__builtin_ia32_rdtsc(),
+         clock(), realpath(".", NULL), load);
+  in_two_threads(take_turns);
+}
+
+static char block[1 << 20];
+
+static void* fill_pipe(void* end) {
+  EXPECT(write(*(int*)end, block, sizeof block) == sizeof block);
+  close(*(int*)end);
+  return NULL;
+}
+
+static void use_descriptors(void) {
+  const time_t began = time(NULL);
+  const int epoll = epoll_create1(0), counter = eventfd(1, 0), timer = timerfd_create(CLOCK_MONOTONIC, 0);
+  struct epoll_event event = {EPOLLIN | EPOLLET, {.fd = counter}};
+  epoll_ctl(epoll, EPOLL_CTL_ADD, counter, &event);
+  EXPECT(epoll_wait(epoll, &event, 1, 0) == 1);
+  EXPECT(epoll_wait(epoll, &event, 1, 0) == 0);
+  event.data.fd = timer;
+  epoll_ctl(epoll, EPOLL_CTL_ADD, timer, &event);
+  timerfd_settime(timer, 0, &(struct itimerspec){{0, 0}, {30, 0}}, NULL);
+  EXPECT(epoll_wait(epoll, &event, 1, -1) == 1 && event.data.fd == timer && time(NULL) - began == 30);
+  while (time(NULL) - began < 32) {
+  }
+
+  int ends[2];
+  pthread_t writer;
+  EXPECT(pipe(ends) == 0);
+  pthread_create(&writer, NULL, fill_pipe, &ends[1]);
+  FILE* copy = fdopen(dup(ends[0]), "r");
+  close(ends[0]);
+  EXPECT(fread(block, 1, sizeof block, copy) == sizeof block && fgetc(copy) == EOF);
+
+  sigset_t set;
+  struct signalfd_siginfo info;
+  sigemptyset(&set);
+  sigaddset(&set, SIGALRM);
+  pthread_join(writer, NULL);
+  sigprocmask(SIG_BLOCK, &set, NULL);
+  alarm(1);
+  EXPECT(sigwaitinfo(&set, NULL) == SIGALRM);
+  alarm(1);
+  EXPECT(read(signalfd(-1, &set, 0), &info, sizeof info) > 0 && info.ssi_signo == SIGALRM);
+}
+
+static void stop(int signal) {
+  stops = signal;
+}
+
+static void tick(void (*on_sigterm)(int)) {
+  signal(SIGTERM, on_sigterm);
+  for (; !stops; sleep(1)) EXPECT(write(1, ".", 1) == 1);
+}
+
+static void print_rdrand(void) {
+  long value = 0;
+  __asm__ volatile("rdrand %0" : "=r"(value));
+  printf("drew %ld\n", value);
+}
+
+static void overflow_heap(void) {
+  char* volatile bytes = malloc(8);
+  shared = bytes[8 + shared];
+}
+
+int main(int count, char** words) {
+#define IS(name) (strcmp(words[1], name) == 0)
+  EXPECT(count >= 2);
+  if (IS("chance")) print_chance();
+  if (IS("descriptors")) use_descriptors();
+  if (IS("graceful")) tick(stop);
+  if (IS("stubborn")) tick(SIG_IGN);
+  if (IS("plain")) tick(SIG_DFL);
+  if (IS("threads")) in_two_threads(take_turns);
+  if (IS("race")) in_two_threads(race_on);
+  if (IS("overflow")) overflow_heap();
+  if (IS("rdrand")) print_rdrand();
+  if (IS("address")) printf("%p\n", (void*)&count);
+  if (IS("unknown")) syscall(SYS_ioprio_get, 1, 0);
+  if (IS("fork")) EXPECT(fork() >= 0);
+  if (IS("exec")) execv(words[2], words + 2);
+  if (IS("segv")) *(volatile int*)(long)shared = 1;
+  while (IS("spin") && !shared) {
+  }
+  return 0;
+}

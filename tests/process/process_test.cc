@@ -1,0 +1,394 @@
+// What sim::Process controls, offers and diagnoses. runtimes.py tests it with the clients of other languages.
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <future>
+#include <thread>
+
+#include "tests/catch.h"
+#include "tests/process/billing_check.h"
+#include "wavetank/rapidcheck.h"
+
+namespace wt::process_test {
+namespace {
+
+namespace fs = std::filesystem;
+namespace sim = wavetank::sim;
+using namespace std::chrono_literals;
+using billing_check::Billing;
+using billing_check::small_campaign;
+using Catch::Contains;
+using Command = std::vector<std::string>;
+
+constexpr const char* kProbe = WT_SERVICES "/process_probe";
+constexpr const char* kBilling = WT_SERVICES "/process_billing";
+
+Command python(const std::string& code) {
+  return {WT_PYTHON, "-I", "-S", "-c", code};
+}
+
+// Runs a command to its end, which must be exit code 0.
+struct Once {
+  explicit Once(const Command& command, sim::ProcessOptions options = {},
+                const sim::Campaign& campaign = small_campaign()) {
+    options.restarts = false;
+    const auto program = [&](sim::Run& run) {
+      sim::Process process(run, "probe", command, options);
+      const std::optional<int> code = process.wait();
+      output = process.output();
+      run.expect(code == 0, "exit", output);
+    };
+    result = campaign.run_with(program, {});
+  }
+  std::string output;
+  sim::Result result;
+};
+
+void require_ok(const sim::Result& result) {
+  INFO(result.report());
+  REQUIRE(result.ok());
+  REQUIRE(result.unreached.empty());
+}
+
+std::string output_of(const Once& once) {
+  require_ok(once.result);
+  return once.output;
+}
+
+void check_failure(const sim::Result& result, const std::string& check, const std::string& part) {
+  INFO(result.report());
+  REQUIRE(result.failures.size() == 1);
+  CHECK(result.failures[0].check == check);
+  CHECK_THAT(result.failures[0].what, Contains(part));
+}
+
+void play(const std::function<void(sim::Run&)>& program, const std::vector<sim::Fault>& faults = {}) {
+  require_ok(small_campaign().run_with(program, faults));
+}
+
+std::string scratch_file() {
+  static const std::string path =
+      fs::temp_directory_path() / ("wavetank-process-test-" + std::to_string(::getpid()));
+  return path;
+}
+
+std::string take_scratch_file() {
+  std::string text;
+  std::getline(std::ifstream(scratch_file()), text, '\0');
+  fs::remove(scratch_file());
+  return text;
+}
+
+// --- control ---
+
+TEST_CASE("the seed decides random numbers, clocks, ids and the order of threads") {
+  const Command command = {kProbe + std::string(GENERATE("", "_static")), "chance"};
+  const std::string output = output_of(Once(command));
+  CHECK_THAT(output, Contains(" /wavetank/probe 0.00 "));
+  CHECK(output_of(Once(command)) == output);
+  sim::Campaign other = small_campaign();
+  other.cluster.seed = 2;
+  CHECK(output_of(Once(command, {}, other)) != output);
+  CHECK(output_of(Once({kProbe, "threads"}, {}, other)) != output_of(Once({kProbe, "threads"})));
+}
+
+TEST_CASE("pipes, epoll, timers and signals work in virtual time") {
+  require_ok(Once({kProbe, "descriptors"}).result);
+}
+
+TEST_CASE("a wrapper script may run commands before its exec") {
+  sim::ProcessOptions options;
+  options.snapshot = GENERATE(true, false);
+  options.files["etc/greeting"] = "hello";
+  options.environment["WHO"] = "world";
+  const char* const script = R"sh(echo "$(cat etc/greeting) $WHO" > made; exec env cat "$PWD/made")sh";
+  CHECK(output_of(Once({GENERATE("sh", "bash"), "-c", script}, options)) == "hello world\n");
+  play([&](sim::Run& run) {
+    sim::Process process(run, "probe", {"sh", "-c", "exec \"$0\"_static threads > log", kProbe}, options);
+    CHECK(process.wait() == 0);
+    CHECK(process.read_file("log").value_or("").size() == 40);
+    CHECK(!process.read_file("missing"));
+  });
+  CHECK(output_of(Once({kProbe, "exec", "/bin/echo", "replaced"}, options)) == "replaced\n");
+}
+
+TEST_CASE("a restarted instance sees the files of the last one, and draws other numbers") {
+  play([](sim::Run& run) {
+    sim::Process process(run, "probe", python(R"(
+import os, random, uuid
+again = os.path.exists('drawn')
+drawn = {str(random.random()), str(uuid.uuid4())}
+if again: print(len(drawn | set(open('drawn').read().split())))
+else: open('drawn', 'w').write(' '.join(drawn)); os._exit(3))"));
+    CHECK(process.wait() == 0);
+    CHECK(process.starts() == 2);
+    CHECK(process.output() == "4\n");
+  });
+}
+
+TEST_CASE("the test can pause, crash and terminate a process") {
+  const auto ending = GENERATE(std::pair("graceful", 0), std::pair("plain", 143), std::pair("stubborn", 137));
+  play([&](sim::Run& run) {
+    sim::Process process(run, "probe", {kProbe, ending.first});
+    CHECK(!process.wait(2500ms));
+    process.pause();
+    run.cluster().advance(5s);
+    CHECK(process.output() == "...");
+    process.resume();
+    CHECK(sim::Process::wait_until(
+        run, [&] { return process.output() == "...."; }, 1s));
+    process.crash();
+    CHECK(!process.wait(2s));
+    process.start();
+    CHECK(!process.wait(2s));
+    process.terminate();
+    CHECK(process.wait(29s).has_value() == (ending.second != 137));
+    CHECK(process.wait() == ending.second);
+    CHECK(process.starts() == 3);
+  });
+}
+
+// --- the cluster and faults ---
+
+TEST_CASE("a process reaches the registry, the admin API, and Kafka with SASL") {
+  const Once http(python(R"(
+import os, urllib.request as web
+for url in os.environ['SCHEMA_REGISTRY_URL'] + '/config', os.environ['PULSAR_ADMIN_URL'] + '/admin/v2/tenants':
+    print(web.urlopen(url).read()))"));
+  CHECK_THAT(output_of(http), Contains("BACKWARD") && Contains("public"));
+  CHECK_THAT(http.result.report(), Contains("probe runs with PYTHONDONTWRITEBYTECODE=1"));
+  sim::Campaign campaign = small_campaign();
+  campaign.cluster.security_protocol = wavetank::SecurityProtocol::sasl_plaintext;
+  campaign.cluster.sasl_users["billing"] = "secret";
+  require_ok(
+      campaign.run_with(Billing{{kBilling, "relay", "correct"}, true, {{{"PASSWORD", "secret"}}}}, {}));
+  campaign.cluster.security_protocol = wavetank::SecurityProtocol::sasl_ssl;
+  check_failure(Once({kProbe, "threads"}, {}, campaign).result, "process.start", "no TLS");
+}
+
+TEST_CASE("each fault around an effect has its consequence") {
+  const sim::Campaign campaign = small_campaign();
+  const Billing billing{{kBilling, "relay", "correct"}, true};
+  for (const char* harmless : {"crash before Produce", "crash after OffsetCommit", "SIGTERM after Produce",
+                               "slow thread before Produce"})
+    require_ok(campaign.run_with(billing, {{std::string("billing: ") + harmless, "", 2}}));
+  check_failure(campaign.run_with(billing, {{"billing: crash after Produce", "", 2}}), "order.twice",
+                "12234");
+  check_failure(campaign.run_with(billing, {{"billing: stall before Produce", "", 2}}), "order.twice",
+                "12342");
+  check_failure(campaign.run_with(billing, {{"kafka.request.received", "kill_client", 3, "OffsetCommit"}}),
+                "order.twice", "12334");
+  const auto has_two_members = [&](sim::Run& run) {
+    billing(run);
+    CHECK(run.cluster().group("billing").members.size() == 2);
+  };
+  play(has_two_members, {{"billing: second instance after OffsetCommit", "", 4}});
+}
+
+TEST_CASE("settle waits for a client that still looks for its coordinator") {
+  play(Billing{{kBilling, "relay", "correct"}}, {{"controller.record.append", "crash", 1}});
+}
+
+TEST_CASE("a property shrinks to a slow worker and one more fault") {
+  const sim::Campaign campaign = small_campaign();
+  const Billing billing{{kBilling, "pool", "faulty"}};
+  std::vector<sim::Fault> faults = campaign.faults(billing);
+  std::erase_if(faults,
+                [](const sim::Fault& fault) { return fault.point.find("slow") == std::string::npos; });
+  const auto fails = [&](const std::vector<sim::Fault>& list) {
+    return !campaign.run_with(billing, list).ok();
+  };
+  std::uint64_t seed = 0;
+  const auto draw = [&] { return sim::fault_lists(faults, 4)(rc::Random(seed), 0); };
+  while (!fails(draw().value())) REQUIRE(++seed < 200);
+  const std::vector<sim::Fault> shrunk = rc::shrinkable::findLocalMin(draw(), fails).first;
+  CHECK(shrunk.size() == 2);
+  CHECK(std::ranges::count(shrunk, "billing: slow thread in a job", &sim::Fault::point) == 1);
+}
+
+// --- peers ---
+
+TEST_CASE("processes reach each other over links that can fail") {
+  const std::string twin = GENERATE("faulty", "correct");
+  const auto pays_once = [&twin](sim::Run& run) {
+    const char* const script = WT_SOURCES "/python/payments.py";
+    sim::ProcessOptions reliable;
+    reliable.faults = sim::ProcessFaults::none();
+    const sim::Process bank(run, "bank", {WT_PYTHON, "-I", "-S", "-u", script, "bank"}, reliable);
+    sim::Process payer(run, "payer", {WT_PYTHON, "-I", "-S", script, twin});
+    run.expect(payer.wait() == 0, "exit");
+    run.expect(bank.output().find("booked") != std::string::npos, "payment.lost", bank.output());
+    run.expect(bank.output().find("booked") == bank.output().rfind("booked"), "payment.twice");
+  };
+  const sim::Campaign campaign = small_campaign();
+  require_ok(campaign.run_with(pays_once, {{"payer: refused connection to port 8080", "", 1},
+                                           {"payer: lost connection before write to port 8080", "", 1}}));
+  const sim::Result result =
+      campaign.run_with(pays_once, {{"payer: lost connection after write to port 8080", "", 1}});
+  if (twin == "correct") return require_ok(result);
+  check_failure(result, "payment.twice", "");
+}
+
+TEST_CASE("virtual time stands still while an outside peer works") {
+  wavetank::Cluster outside;
+  outside.on("registry.request.received").delay(200ms);
+  const std::string url = outside.registry_url();
+  const Command ask =
+      python("import urllib.request as web; print(web.urlopen('" + url + "/config', timeout=0.05).read())");
+  check_failure(Once(ask).result, "process.address", "outside_ports");
+  sim::ProcessOptions options;
+  options.outside_ports = {static_cast<std::uint16_t>(std::stoi(url.substr(url.rfind(':') + 1)))};
+  options.outside_timeout = 20s;
+  const Once once(ask, options);
+  CHECK_THAT(output_of(once), Contains("BACKWARD"));
+  CHECK_THAT(once.result.report(), Contains("repeat only as far as that peer"));
+}
+
+// --- diagnoses ---
+
+TEST_CASE("what the simulation cannot control ends the run by name") {
+  check_failure(Once({kProbe, "unknown"}).result, "process.system_call", "ioprio_get");
+  check_failure(Once({kProbe, "fork"}).result, "process.child", "another Process");
+  check_failure(Once(python("import os; os.system('date')")).result, "process.child", " date'");
+  check_failure(Once(python("import subprocess as s; s.run(['id', '-u'])")).result, "process.child",
+                "'id -u'");
+  check_failure(Once({kProbe, "segv"}).result, "process.crashed", "SIGSEGV");
+  check_failure(Once({"no-such-program"}).result, "process.start", "is not on PATH");
+  sim::ProcessOptions impatient;
+  impatient.spin_limit = 100ms;
+  check_failure(Once({kProbe, "spin"}, impatient).result, "process.stuck", "spin_limit");
+  const char* const without_exec = "\"$0\" -c 'import socket; socket.socket()'; exit $?";
+  check_failure(Once({"sh", "-c", without_exec, WT_PYTHON}).result, "process.child", "exit code 159");
+  check_failure(Once(python("import socket as s; s.socket(s.AF_UNIX).connect('own.sock')")).result,
+                "process.address", "'own.sock'");
+}
+
+// The query goes to the probe's own socket.
+TEST_CASE("a DNS query ends the run with the name") {
+  const Once once(python(R"(
+import socket
+resolver = socket.socket(type=socket.SOCK_DGRAM)
+resolver.bind(('127.0.0.1', 53))
+resolver.sendto(bytes(12) + b'\2db\7invalid\0', resolver.getsockname()))"));
+  check_failure(once.result, "process.address", "'db.invalid'");
+}
+
+TEST_CASE("a run that does not repeat says where it differs") {
+  check_failure(Once({kProbe, "rdrand"}).result, "repeatable", "again: probe#1 | drew");
+  check_failure(Once({"sh", "-c", "exec echo pid $$"}).result, "repeatable", "first: probe#1 | pid");
+  const Once outside(python("print(open('" + scratch_file() + "', 'a').tell()); open('" + scratch_file() +
+                            "', 'a').write('x')"));
+  CHECK(take_scratch_file() == "xx");
+  check_failure(outside.result, "repeatable", "again: probe#1 | 1");
+  CHECK_THAT(outside.result.report(), Contains(scratch_file() + "', which is outside its folder"));
+}
+
+TEST_CASE("a warning says when addresses cannot be fixed") {
+  // Like Docker's, this filter refuses the call. It ends with its thread.
+  const auto without_personality = [] {
+    sock_filter rules[] = {
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0), BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_personality, 0, 1),
+        BPF_STMT(BPF_RET, SECCOMP_RET_ERRNO | EPERM), BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW)};
+    const sock_fprog filter{std::size(rules), rules};
+    ::prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L);
+    ::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter);
+    return Once({kProbe, "address"}).result;
+  };
+  const sim::Result result = std::async(std::launch::async, without_personality).get();
+  require_ok(result);
+  CHECK_THAT(result.report(), Contains("Address randomisation") && Contains("went another way"));
+}
+
+TEST_CASE("invalid options are refused") {
+  check_failure(Once(Command()).result, "exception", "must not be empty");
+  check_failure(Once({kProbe}, {{}, {{"a/../../b", ""}}}).result, "exception", "inside the folder");
+  check_failure(Once({kProbe}, {{{"A=B", ""}}}).result, "exception", "'A=B'");
+}
+
+// --- cleaning up ---
+
+int processes_in(const std::string& folder) {
+  int count = 0;
+  for (const fs::directory_entry& process : fs::directory_iterator("/proc")) {
+    std::error_code ignored;
+    if (fs::read_symlink(process.path() / "cwd", ignored).string().starts_with(folder)) ++count;
+  }
+  return count;
+}
+
+TEST_CASE("nothing outlives its campaign, and a neighbour's end does no harm") {
+  std::string workspace;
+  const std::string message_file = scratch_file();
+  bool dies = false;
+  const auto program = [&](sim::Run& run) {
+    sim::Process process(run, "probe", {kProbe, "stubborn"});
+    run.expect(!process.wait(1s), "exit");
+    workspace = fs::path(process.folder()).parent_path().parent_path();
+    run.expect(processes_in(workspace) == 2, "count");
+    if (!dies) return;
+    std::ofstream(message_file) << workspace;
+    std::raise(SIGKILL);
+  };
+  {
+    const sim::Campaign campaign = small_campaign();
+    require_ok(campaign.run_with(program, {}));
+    const pid_t child = ::fork();
+    dies = child == 0;
+    if (dies) std::_Exit(campaign.run_with(program, {}).ok() ? 0 : 1);
+    ::waitpid(child, nullptr, 0);
+    const std::string killed = take_scratch_file();
+    REQUIRE(!killed.empty());
+    for (int i = 0; i < 1000 && (fs::exists(killed) || processes_in(killed) > 0); ++i)
+      std::this_thread::sleep_for(20ms);
+    CHECK(!fs::exists(killed));
+    CHECK(processes_in(killed) == 0);
+    CHECK(processes_in(workspace) == 1);
+    require_ok(campaign.run_with(program, {}));
+  }
+  CHECK(!fs::exists(workspace));
+  CHECK(processes_in(workspace) == 0);
+}
+
+// --- debugging ---
+
+TEST_CASE("a failure has its output on the timeline, a recording and the line that repeats it") {
+  const Once once({"sh", "-c", "exec cat nothing"}, {}, sim::Campaign());
+  check_failure(once.result, "exit", "");
+  const sim::Failure& failure = once.result.failures[0];
+  CHECK_THAT(failure.timeline, Contains("| cat: nothing") && Contains("ends with exit code 1"));
+  CHECK_THAT(failure.repeat, Contains("run_with"));
+  CHECK(fs::remove(failure.recording));
+}
+
+TEST_CASE("the report of a sanitizer fails the run") {
+  const std::string probe = kProbe;
+  for (const char* build : {"_address", "_thread"}) require_ok(Once({probe + build, "threads"}).result);
+  check_failure(Once({probe + "_address", "overflow"}).result, "process.sanitizer", "in overflow_heap");
+  check_failure(Once({probe + "_thread", "race"}).result, "process.sanitizer", "data race");
+}
+
+TEST_CASE("gdb stops in a thread of the same run", "[.gdb]") {
+  sim::Campaign campaign = small_campaign();
+  campaign.gdb = "probe";
+  const std::string gdb =
+      "gdb -nx -batch -ex 'tbreak take_turns' -ex continue -ex backtrace -ex continue >" + scratch_file();
+  ::setenv("WAVETANK_GDB", gdb.c_str(), 1);
+  const Command command = {kProbe + std::string(GENERATE("", "_static")), "chance"};
+  CHECK(output_of(Once(command, {}, campaign)) == output_of(Once(command)));
+  CHECK_THAT(take_scratch_file(), Contains("#0  take_turns"));
+  ::setenv("WAVETANK_GDB", "false", 1);
+  check_failure(Once(command, {}, campaign).result, "process.start", "WAVETANK_GDB");
+  campaign.gdb = "probe#2";
+  CHECK_THROWS_WITH(Once(command, {}, campaign), Contains("no instance"));
+}
+
+}  // namespace
+}  // namespace wt::process_test
