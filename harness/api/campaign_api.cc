@@ -194,7 +194,8 @@ class Search {
     if (first.remarks().commands == 0) {
       if (first.hash() == again.hash()) return;
       return add(number, one, "repeatable",
-                 "Played again, the program went another way: it uses time, chance or addresses of its own.");
+                 "Played again, the program went another way: it uses time, chance or addresses of its own, "
+                 "or keeps state in a global or static variable.");
     }
     const std::string difference = difference_between(first, again);
     if (!difference.empty() && !first.remarks().may_differ) return add(number, one, "repeatable", difference);
