@@ -169,4 +169,5 @@ void wt_rdkafka_unimplemented(const char* function) {
                                  absl::StrCat("wavetank::rdkafka does not implement ", function, "."));
   if (scheduler->in_service()) scheduler->exit(0, {});
   scheduler->port().end_program();
+  std::abort();  // g++ ignores [[noreturn]] on a virtual call.
 }

@@ -160,6 +160,18 @@ Status check_format(std::string_view text, const pb::Descriptor& type) {
                      "1:1: " + newer_format_message("scenario file", format, kScenarioFormat));
 }
 
+// It is a template, because only later releases of Protobuf have the first function, and deprecate the
+// second.
+template <class ParseInfoTree>
+int line_of(const ParseInfoTree& places, const pb::FieldDescriptor* field, int index) {
+  if constexpr (requires { places.GetFieldLocation(field, index); }) {
+    const auto place = places.GetFieldLocation(field, index);
+    return place.ok() ? place->full.start.line + 1 : 0;
+  } else {
+    return places.GetLocation(field, index).line + 1;
+  }
+}
+
 }  // namespace
 
 std::string in_quotes(std::string_view text) {
@@ -184,7 +196,7 @@ StatusOr<ParsedFile> parse_file(std::string_view text) {
     return make_status(StatusCode::kInvalidArgument, errors.first());
   const pb::FieldDescriptor* const steps = type->FindFieldByName("step");
   const int count = out.scenario->GetReflection()->FieldSize(*out.scenario, steps);
-  for (int i = 0; i < count; ++i) out.lines.push_back(places.GetLocation(steps, i).line + 1);
+  for (int i = 0; i < count; ++i) out.lines.push_back(line_of(places, steps, i));
   return out;
 }
 

@@ -5,6 +5,7 @@
 #include "absl/strings/escaping.h"
 #include "tests/conformance/pulsar/commands.h"
 #include "tests/conformance/runner/step_fields.h"
+#include "tests/hex.h"
 
 namespace wt::conformance {
 namespace {
@@ -62,7 +63,7 @@ absl::Status Clients::send(const std::string& name, const json::object& step) {
   Connection& connection = connections_[name];
   const bool is_new = !std::exchange(connection.is_open, true);
   if (bytes != nullptr)
-    return target_.send(id_of(name), {Slice::copy_of(absl::HexStringToBytes(text(step, "bytes").data()))});
+    return target_.send(id_of(name), {Slice::copy_of(wt::test::bytes_of_hex(text(step, "bytes").data()))});
   if (is_new && !command->as_object().contains("connect") && !flag(step, "unconnected")) {
     const absl::Status hello =
         say(name, {{"connect", {{"client_version", "conformance"}, {"protocol_version", 21}}}});

@@ -53,7 +53,8 @@ std::string scalar_text(const pb::FieldDescriptor& field, const json::value* val
       return absl::StrCat("\"", value == nullptr ? "" : absl::CEscape(absl_view(view(value->as_string()))),
                           "\"");
     case pb::FieldDescriptor::CPPTYPE_ENUM:
-      return value == nullptr ? field.enum_type()->value(0)->name() : std::string(view(value->as_string()));
+      return value == nullptr ? std::string(field.enum_type()->value(0)->name())
+                              : std::string(view(value->as_string()));
     case pb::FieldDescriptor::CPPTYPE_BOOL:
       return value == nullptr ? "false" : json::serialize(*value);
     case pb::FieldDescriptor::CPPTYPE_UINT64:

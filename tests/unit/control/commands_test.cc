@@ -9,6 +9,7 @@
 #include "harness/scenario/play.h"
 #include "harness/scenario/schema.h"
 #include "tests/catch.h"
+#include "tests/hex.h"
 
 namespace commands_test {
 
@@ -286,7 +287,7 @@ TEST_CASE("a record shows the schema that its first bytes or its header name") {
   cluster.run("write_records", R"({"topic":"typed","records":[
       {"key_base64":"AAAAAAIC","value_base64":"AAAAAAEC"}, {"value_base64":"AAAAAAkC"},
       {"value":"x","headers":{"__value_schema_id":"\u0000\u0000\u0000\u0000\u0002"}}]})");
-  const json::object framed{{"value_base64", absl::Base64Escape("\x01" + absl::HexStringToBytes(guid))}};
+  const json::object framed{{"value_base64", absl::Base64Escape("\x01" + wt::test::bytes_of_hex(guid))}};
   cluster.run("write_records", R"({"topic":"typed","records":[)" + json::serialize(framed) + "]}");
   cluster.run("crash_registry", "{}");
   const json::array records = cluster.run("read_records", R"({"topic":"typed"})").at("records").as_array();

@@ -27,7 +27,8 @@ TEST_CASE("a slice keeps its block alive and an empty part does not") {
     CHECK(none_either.empty());
     whole = Slice();
     CHECK(block->unique());
-    middle = std::move(middle);
+    Slice& same = middle;  // Compilers warn of the plain form.
+    middle = std::move(same);
     CHECK(middle.text() == "4567");
   }
 }

@@ -5,6 +5,7 @@
 #include "absl/strings/escaping.h"
 #include "sim/registry/formats.h"
 #include "tests/catch.h"
+#include "tests/hex.h"
 
 namespace wt::registry {
 namespace {
@@ -18,7 +19,7 @@ class HexCodec {
       : codec_(make_codec(parse_schema(type, text, references).value())) {}
 
   std::string decode(const std::string& hex) const {
-    const StatusOr<DecodedValue> value = codec_->decode(absl::HexStringToBytes(hex));
+    const StatusOr<DecodedValue> value = codec_->decode(wt::test::bytes_of_hex(hex));
     return value.ok() ? value->json : std::string(message_of(value.status()));
   }
   std::string encode(const std::string& json, const std::string& message = "") const {

@@ -9,6 +9,7 @@
 #include "sim/registry/protobuf/protobuf.h"
 #include "sim/registry/protobuf/wire.h"
 #include "tests/catch.h"
+#include "tests/hex.h"
 
 namespace wt::pulsar {
 namespace {
@@ -17,7 +18,7 @@ using Catch::Contains;
 
 // An error stands in the place of the JSON.
 std::string decoded(const DecodeValue& decode, const std::string& hex) {
-  const StatusOr<std::string> json = decode(absl::HexStringToBytes(hex));
+  const StatusOr<std::string> json = decode(wt::test::bytes_of_hex(hex));
   return json.ok() ? *json : std::string(message_of(json.status()));
 }
 

@@ -185,7 +185,8 @@ TEST_CASE("libprotobuf reads the defaults, optional fields and enums of a serial
   const SchemaPtr clash =
       parsed(proto3("message M { optional E a = 1; oneof _a { E b = 2; } } enum E { Z = 0; N = -1; }"));
   const pb::FileDescriptor* file = load(other_pool, serialized(parsed(clash->normalized_text())));
-  CHECK(file->message_type(0)->FindFieldByName("a")->has_optional_keyword());
+  CHECK(file->message_type(0)->FindFieldByName("a")->has_presence());
+  CHECK(file->message_type(0)->FindFieldByName("a")->real_containing_oneof() == nullptr);
   CHECK(file->enum_type(0)->value(0)->name() == "Z");
 }
 

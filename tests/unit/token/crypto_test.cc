@@ -3,6 +3,7 @@
 
 #include "absl/strings/escaping.h"
 #include "tests/catch.h"
+#include "tests/hex.h"
 
 namespace wt::crypto {
 namespace {
@@ -70,7 +71,7 @@ TEST_CASE("a signature holds only with its own scheme, digest, key and data") {
       {SignatureScheme::ecdsa, Digest::sha256, kCurveKey, kEcdsaSha256},
   };
   for (const Row& row : rows) {
-    const std::string signature = absl::HexStringToBytes(row.signature);
+    const std::string signature = wt::test::bytes_of_hex(row.signature);
     for (const Row& other : rows)
       CHECK(verify_signature(other.scheme, row.digest, row.key, "abc", signature) == (&other == &row));
     CHECK_FALSE(verify_signature(row.scheme, Digest::sha512, row.key, "abc", signature));
@@ -82,7 +83,7 @@ TEST_CASE("a signature holds only with its own scheme, digest, key and data") {
 }
 
 TEST_CASE("a public key in DER form is told from a secret") {
-  const std::string key = absl::HexStringToBytes(kCurveKeyDer);
+  const std::string key = wt::test::bytes_of_hex(kCurveKeyDer);
   CHECK(is_der_public_key(key));
   CHECK_FALSE(is_der_public_key(key.substr(0, key.size() - 1)));
   CHECK_FALSE(is_der_public_key("a secret"));
