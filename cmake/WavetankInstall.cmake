@@ -116,5 +116,6 @@ endfunction()
 
 # wt_install_in_wheel(target): the program at its place in the Python package, for `pip install` from the sources.
 function(wt_install_in_wheel target)
+  add_custom_target(wavetank_wheel DEPENDS ${target})
   install(PROGRAMS $<TARGET_FILE:${target}> DESTINATION wavetank/bin RENAME wavetank COMPONENT wavetank_wheel)
 endfunction()

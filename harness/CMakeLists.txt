@@ -53,7 +53,9 @@ wt_install_program(wavetank)
 
 # The same program and library for other machines (packages/making/link_portable.py). `./dev package` asks for them.
 find_package(Python3 COMPONENTS Interpreter QUIET)
-if(Python3_FOUND AND NOT WT_SANITIZE)
+# They need the archives of all libraries. Debian has them, whereas conda-forge has none for RE2.
+cmake_path(REPLACE_FILENAME WT_RE2 libre2.a OUTPUT_VARIABLE re2_archive)
+if(Python3_FOUND AND EXISTS ${re2_archive} AND NOT WT_SANITIZE)
   add_executable(wavetank_portable EXCLUDE_FROM_ALL cli/program/main.cc cli/program/portable/stand_ins.cc)
   wt_precompile(wavetank_portable)
   target_link_libraries(wavetank_portable PRIVATE wt_tools wt_small_objects)
@@ -72,7 +74,9 @@ if(Python3_FOUND AND NOT WT_SANITIZE)
   set_target_properties(wavetank_portable wavetank_portable_library PROPERTIES
     RULE_LAUNCH_LINK "${Python3_EXECUTABLE} -B ${wavetank_SOURCE_DIR}/packages/making/link_portable.py")
 endif()
-if(SKBUILD)
+if(SKBUILD AND TARGET wavetank_portable)
   wt_install_in_wheel(wavetank_portable)
+elseif(SKBUILD)
+  wt_install_in_wheel(wavetank)
 endif()
 wt_add_rdkafka()
