@@ -134,6 +134,27 @@ class Load(Scratch):
         with serve("--load", "t=values", "--load", "t=named so", cwd=self.folder) as cluster:
             self.assertEqual(cluster.values(), ['{"id":7}', "a"])
 
+    def test_what_kaf_prints_for_null_is_loaded_as_null(self):
+        file = self.folder / "kaf.jsonl"
+        line = {"partition": 0, "offset": 0, "timestamp": "2025-07-04T12:00:00Z", "headers": [], "key": "",
+                "payload": ""}
+        of_kcat = {"topic": "t", "partition": 0, "offset": 1, "ts": 1, "key": "", "payload": ""}
+        file.write_text(json.dumps({"topic": "t", **line}) + json.dumps(of_kcat))
+        with serve("--load", file, "--set", "log.retention.ms=-1") as cluster:
+            self.assertEqual(cluster.kcat("-C", "-e", "-t", "t", "-f", "%K %S,"), b"-1 -1,0 0,")
+            self.assertIn("are loaded as tombstones", cluster.said())
+        file.write_text(json.dumps(line))
+        self.assert_refused(4, "--output json-each-row", "serve", "--load", file)
+
+    def test_bytes_that_rpk_has_replaced_raise_a_warning(self):
+        file = self.folder / "rpk.json"
+        parts = {"h": {"headers": [{"key": "a", "value": "\ufffd"}]}, "k": {"key": "\ufffd"},
+                 "v": {"value": "a\ufffd"}, "text": {"value": "\u00e9"}}
+        file.write_text("".join(json.dumps({"topic": topic, **part, "timestamp": 1, "partition": 0, "offset": 0})
+                                for topic, part in parts.items()))
+        said = wavetank("serve", "--load", file, "--", "true").stderr
+        self.assertEqual(re.findall(r"'(\w+)' seem damaged", said), ["h", "k", "v"])
+
     def test_an_implied_offset_has_the_limit_of_a_given_one(self):
         file = self.folder / "last.jsonl"
         file.write_text(f'{{"type":"record","topic":"t","offset":{2**42 - 1}}}\n{{"type":"record","topic":"t"}}')
@@ -217,6 +238,37 @@ class Data(Scratch):
             self.assertEqual([group["kind"] for group in cluster.call("/v1/groups")["groups"]], ["share"])
             self.assertEqual(cluster.call("/v1/transactions/k")["state"], "Ongoing")
             self.assertIn('"subscription":"m"', cluster.call("/v1/dump", {})["data"])
+
+    def test_transactions_time_out_although_the_former_clock_was_ahead(self):
+        producers = {"kafka_producer": {"transactional_id": "k"},
+                     "pulsar_producer": {"topic": "t", "transaction_timeout_ms": 60_000}}
+        for kind, options in producers.items():
+            arguments = ["--data", self.folder / kind, "--topic", "t"]
+            with serve(*arguments) as cluster:
+                cluster.call("/v1/advance", {"ms": 3_600_000})
+                cluster.call("/v1/commands/add_client", {"name": "p", kind: options})
+                cluster.call("/v1/commands/begin_transaction", {"client": "p"})
+                cluster.call("/v1/commands/send", {"client": "p", "topic": "t", "value": ["open"]})
+            with self.subTest(kind), serve(*arguments) as cluster:
+                cluster.write("behind")
+                cluster.call("/v1/advance", {"ms": 30_000})
+                self.assertEqual(cluster.values(), [])
+                cluster.call("/v1/advance", {"ms": 60_000})
+                self.assertEqual(cluster.values(), ["behind"])
+
+    def test_a_start_with_single_replicas_keeps_open_transactions(self):
+        file = shutil.copy(HERE / "samples" / "saved.jsonl", self.folder)
+        with serve("--data", file, "--clock", "frozen", "--single-replica") as cluster:
+            self.assertNotIn("was edited", cluster.said())
+            self.assertEqual(cluster.call("/v1/transactions/k")["state"], "Ongoing")
+
+    def test_a_start_with_a_lower_size_limit_warns(self):
+        file = self.folder / "data.jsonl"
+        with serve("--data", file, "--topic", "t") as cluster:
+            cluster.write("x" * 2000)
+        for limit, warns in ((5000, False), (1000, True)):
+            said = wavetank("serve", "--data", file, "--keep-bytes", limit, "--", "true").stderr
+            self.assertEqual("exceed retention.bytes or --keep-bytes" in said, warns, said)
 
     def test_a_file_may_be_mounted_by_itself(self):
         outside, inside = self.folder / "outside", self.folder / "inside"

@@ -252,12 +252,15 @@ class MetadataPlanner {
     controller::CreateTopics::Topic& topic = request.topics.emplace_back();
     topic.name = name;
     topic.partitions = partitions;
+    std::map<std::string, std::string> configs = entries_of(line.configs);
     if (controller::is_internal_topic(name)) {
       topic.replication_factor = internal_copies(cluster_.options());
+      if (cluster_.options().single_replica)
+        configs.erase(std::string(config::topic::kMinInsyncReplicas.name));
     } else if (line.replication_factor) {
       topic.replication_factor = fitting_factor(number, *line.replication_factor);
     }
-    for (const auto& [key, value] : entries_of(line.configs)) topic.configs.push_back({key, value});
+    for (const auto& [key, value] : configs) topic.configs.push_back({key, value});
     topic.properties = std::move(properties);
     plan_.created.insert(name);
     if (const auto id = contents_.topic_ids.find(name); id != contents_.topic_ids.end())

@@ -41,6 +41,28 @@ StatusOr<std::string> loadable_topic(std::string_view given) {
   return bad_line("The topic " + topic + " is internal, and only the brokers write it.");
 }
 
+bool has_position_of_go_tool(const json::object& fields) {
+  return fields.contains("partition") && fields.contains("offset") && fields.contains("timestamp");
+}
+
+// rpk and kaf print bytes as Go's strings, which cannot be null and get U+FFFD for what is not UTF-8.
+void interpret_go_strings(const json::object& fields, RecordLine& line, Contents& contents) {
+  formats::NewRecord& record = line.record;
+  const auto is_replaced = [](const std::optional<std::string_view>& bytes) {
+    return bytes && bytes->find("\xEF\xBF\xBD") != std::string_view::npos;
+  };
+  if (is_replaced(record.key) || is_replaced(record.value) ||
+      std::ranges::any_of(record.headers, is_replaced, [](const auto& header) { return header.second; }))
+    contents.with_replaced_bytes.emplace(line.topic);
+  // Where kaf prints an empty string, rpk leaves the field out.
+  if (!fields.contains("payload") || !fields.at("timestamp").is_string()) return;
+  if (record.key && record.key->empty()) record.key.reset();
+  if (record.value && record.value->empty()) {
+    record.value.reset();
+    contents.with_assumed_tombstones.emplace(line.topic);
+  }
+}
+
 }  // namespace
 
 Parser::Parser(std::int64_t now_ms, const ParserLimits& limits, const ParserOptions& options)
@@ -151,6 +173,11 @@ Status Parser::take_listed_schema(const json::object& fields) {
 Status Parser::take_foreign(std::string_view text, const json::object& fields) {
   if (!fields.contains("topic") && fields.contains("subject") && fields.contains("schema"))
     return is_valid_text(text) ? take_listed_schema(fields) : bad_line("The schema is not valid UTF-8.");
+  const bool is_of_go_tool = has_position_of_go_tool(fields);
+  if (is_of_go_tool && fields.contains("payload") && !fields.contains("topic")) {
+    return bad_line(absl::StrCat(
+        "The record has no field 'topic'. kaf prints that with --output json-each-row.", kBareAdvice));
+  }
   const auto is_of_record = [](const json::key_value_pair& field) {
     const std::string_view name = key_of(field);
     return name == "payload" || name == "offset" || name.starts_with("key") || name.starts_with("value");
@@ -163,6 +190,7 @@ Status Parser::take_foreign(std::string_view text, const json::object& fields) {
   }
   if (Status read = read_record_line(fields, text, record_); !read.ok()) return read;
   for (const std::string_view name : record_.ignored_fields) ignore_field(name);
+  if (is_of_go_tool) interpret_go_strings(fields, record_, contents_);
   return take_record(version_ == 1 && fields.contains("payload"));
 }
 

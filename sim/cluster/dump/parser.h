@@ -66,6 +66,9 @@ struct Contents {
   std::map<std::string, std::deque<Numbered<WaitingRecord>>> waiting;
   std::set<std::string> keyed_in_partition_0;  // These topics have keys that would choose in a newer file.
   std::set<std::string> ignored_fields;
+  // These topics have records that rpk or kaf could not print exactly.
+  std::set<std::string> with_replaced_bytes;
+  std::set<std::string> with_assumed_tombstones;
 
   Restart restart = Restart::none;
   std::optional<ClusterLine> cluster;

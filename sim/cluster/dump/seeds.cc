@@ -66,6 +66,18 @@ Status warn_of_contents(Cluster& cluster, const controller::MetadataImage& image
             R"(begin the file with {"type":"wavetank_dump","format_version":2} and end it with )"
             R"({"type":"end"}.)");
   }
+  for (const std::string& topic : contents.with_replaced_bytes) {
+    warn_leniently(kernel, "load.bytes." + topic,
+                   "Loaded records of the topic '" + topic +
+                       "' seem damaged: they contain U+FFFD, which rpk and kaf print for bytes that are not "
+                       "UTF-8. Export binary data with kcat -J.");
+  }
+  for (const std::string& topic : contents.with_assumed_tombstones) {
+    warn_leniently(
+        kernel, "load.tombstones." + topic,
+        "Empty values of the topic '" + topic +
+            "' are loaded as tombstones, because kaf prints both alike. kcat -J tells them apart.");
+  }
   const char* const advice = " Load the response of their registry's GET /schemas first.";
   for (const auto& [name, log] : contents.logs) {
     if (name.first == "_schemas")

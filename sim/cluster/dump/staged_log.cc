@@ -138,6 +138,7 @@ Status StagedLog::restore(Numbered<PartitionLine> bounds, std::vector<formats::E
   for (const auto& [header, payload] : entries_) {
     if (header.control) continue;
     record_count_ += header.record_count;
+    size_bytes_ += static_cast<std::int64_t>(payload.size());
     if (header.kind == formats::PayloadKind::kKafkaBatch && header.max_timestamp >= 0)
       note_time(header.max_timestamp);
   }

@@ -1,5 +1,7 @@
 #include "sim/kafka/transactions/shard.h"
 
+#include <algorithm>
+
 #include "sim/faults/points.h"
 #include "sim/kafka/coordinators/append.h"
 #include "sim/kafka/coordinators/write_settings.h"
@@ -200,6 +202,8 @@ void TransactionShard::take_over(const std::string& id, const Transaction& read)
   const bool keeps_rotation = services_.settings.switches.log_keeps_rotated_producer_ids;
   const bool own = kept.writing && from_log_value(to_log_value(*kept.writing, keeps_rotation)) == read;
   kept.entry.now = own ? *kept.writing : read;
+  // A saved log may come from a run whose clock was ahead, which must not put off the timeout.
+  kept.entry.now.start_ms = std::min(kept.entry.now.start_ms, to_ms(process_.now()));
   kept.writing.reset();
   kept.lost = false;
   kept.entry.fence_failed = false;

@@ -207,6 +207,9 @@ void Coordinator::take_over(std::uint64_t sequence, Transaction read) {
   if (is_new) entry = std::make_shared<Entry>(process_, TxnId{number_, sequence});
   WT_INVARIANT(entry->now.status == TxnStatus::open, "pulsar.txn.decided_once",
                "the transaction " + entry->id.text() + " changes after its end was decided");
+  // A saved log may come from a run whose clock was ahead, which must not put off the timeout. Later records
+  // keep the start, because the deadline is a key.
+  read.start_ms = is_new ? std::min(read.start_ms, to_ms(process_.now())) : entry->now.start_ms;
   entry->now = std::move(read);
   const bool is_open = entry->now.status == TxnStatus::open;
   if (is_open) {
