@@ -146,6 +146,7 @@ Task<StatusOr<StreamStorage::Found>> StreamStorage::find_binding(const OpenReque
 Task<StatusOr<StreamStorage::Found>> StreamStorage::find_or_create(const OpenRequest& request) {
   metadata::MetadataClient metadata = metadata_for(request);
   Status last = make_status(StatusCode::kUnavailable, "the binding changes too fast");
+  metadata::Version proof_version = metadata::kAbsent;
   for (std::int32_t tries = 0; tries < kTries; ++tries) {
     StatusOr<Found> found = co_await find_binding(request);
     if (found.ok()) co_return found;
@@ -156,7 +157,14 @@ Task<StatusOr<StreamStorage::Found>> StreamStorage::find_or_create(const OpenReq
     // A binding that was made and is gone must not turn into an empty stream.
     StatusOr<metadata::GetResponse> proof =
         co_await metadata.get(binding_proof_key(options_.cluster_id, request.key));
-    if (proof.ok()) co_return make_status(StatusCode::kDataLoss, "the binding of the partition is lost");
+    if (proof.ok()) {
+      // Another broker may have created both between the two reads, so the binding is read once more.
+      const bool was_there_before = std::exchange(proof_version, proof->version) == proof->version;
+      if (was_there_before)
+        co_return make_status(StatusCode::kDataLoss, "the binding of the partition is lost");
+      last = ok_status();
+      continue;
+    }
     last = proof.status();
     if (last.code() == StatusCode::kDeadlineExceeded) continue;
     if (last.code() != StatusCode::kNotFound) co_return last;
