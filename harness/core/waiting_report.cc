@@ -39,7 +39,7 @@ void report_partitions(cluster::Cluster& cluster, std::string& out) {
     for (std::int32_t number = 0; number < topic.partition_count(); ++number) {
       const auto view = cluster.partition(topic.name, number);
       if (!view || view->writable || ++reported > kMost) continue;
-      out += "  " + topic.name + "-" + std::to_string(number);
+      out += "  " + printable(topic.name) + "-" + std::to_string(number);
       out += view->leader < 0
                  ? " has no leader\n"
                  : " waits for broker " + std::to_string(view->leader) + " to open it as its leader\n";
@@ -75,7 +75,7 @@ void report_transactions(cluster::Cluster& cluster, std::string& out) {
       if (view->state == "Ongoing" || view->state == "OPEN" || partition.ended) continue;
       if (++reported > kMost) return;
       out += "  transaction " + printable(id) + " is " + view->state + " and waits for its marker in " +
-             partition.topic + "-" + std::to_string(partition.partition) + "\n";
+             printable(partition.topic) + "-" + std::to_string(partition.partition) + "\n";
     }
   }
 }

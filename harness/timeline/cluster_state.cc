@@ -15,7 +15,7 @@ void add_rules(const FaultRules& rules, std::string& out) {
   if (!all.empty()) out += "rules:\n";
   for (const FaultRules::RuleState& state : all) {
     const std::string hits = state.hits == 1 ? "once" : std::to_string(state.hits) + " times";
-    out += "  " + std::to_string(state.id) + "  " + state.rule.point;
+    out += "  " + std::to_string(state.id) + "  " + printable(state.rule.point);
     if (!state.rule.topic.empty()) out += " of " + printable(state.rule.topic);
     if (!state.rule.group.empty()) out += " of group " + printable(state.rule.group);
     const cluster::commands::RuleState named = cluster::commands::rule_state(state);
@@ -27,7 +27,7 @@ void add_rules(const FaultRules& rules, std::string& out) {
 }
 
 std::string line_of(const cluster::PartitionView& view) {
-  std::string line = view.topic + "-" + std::to_string(view.partition) + ": ";
+  std::string line = printable(view.topic) + "-" + std::to_string(view.partition) + ": ";
   line += view.leader < 0 ? "no leader" : "leader " + std::to_string(view.leader);
   line += ", epoch " + std::to_string(view.leader_epoch);
   if (view.leo >= 0) {
@@ -52,7 +52,7 @@ std::string line_of(const cluster::Cluster& cluster, const cluster::GroupView& g
 }
 
 std::string line_of(const std::string& topic, const cluster::SubscriptionView& view) {
-  return "subscription " + printable(view.name) + " to " + topic + ": " +
+  return "subscription " + printable(view.name) + " to " + printable(topic) + ": " +
          counted(std::ssize(view.consumers), "consumer") + ", backlog " + std::to_string(view.backlog);
 }
 
@@ -95,7 +95,7 @@ void add_losses(const cluster::Cluster& cluster, std::string& out) {
   if (cluster.replication() == nullptr) return;
   std::size_t listed = 0;
   for (const broker::replicated::Loss& loss : cluster.replication()->oracle().losses()) {
-    if (loss.acknowledged > 0 && ++listed <= kMost) out += "  " + loss_text(loss) + "\n";
+    if (loss.acknowledged > 0 && ++listed <= kMost) out += "  " + printable(loss_text(loss)) + "\n";
   }
   if (listed > kMost) out += "  … and " + std::to_string(listed - kMost) + " more losses\n";
 }

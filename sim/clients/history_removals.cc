@@ -210,6 +210,17 @@ bool Removals::may_expire(const Log& log, const Subject& tombstone) const {
   return itself == key->second.placed.begin() || std::prev(itself)->second.audited < tombstone.write.ended;
 }
 
+// A send that has replaced a record is in the final log, unless something can have removed it in turn.
+bool Removals::may_lack_a_successor(const Log& log, const Key& key, const Subject& subject) const {
+  const bool has_final_log = writes_.reader_of_all() >= 0 || writes_.reader_of_committed() >= 0;
+  if (!has_final_log || log.incomplete || subject.record == nullptr || subject.offset < log.start)
+    return true;
+  // A tombstone expires only after the earlier records of its key are gone.
+  const bool may_be_deleted = log.tombstones_expire && key.last_tombstone > subject.offset;
+  if (may_be_deleted && subject.record->audited == 0) return true;
+  return subject.record->unknown_behind > 0 && key.placed.upper_bound(subject.offset) != key.placed.end();
+}
+
 bool Removals::may_be_replaced(const Log& log, const Key& key, const Subject& subject, Moment at) const {
   // The readers of a scenario's judge read to the very end, so they get the last record of every key.
   const bool is_audit_exact = audit_.log_kind != LogKind::unknown && !log.incomplete;
@@ -221,7 +232,9 @@ bool Removals::may_be_replaced(const Log& log, const Key& key, const Subject& su
   // A log that still has the record also has whatever has replaced it on another replica.
   const bool is_audited = subject.record != nullptr && subject.record->audited != 0;
   if (is_audited && is_audit_exact) return false;
+  const bool may_hide_a_send = at == kEndOfRun || may_lack_a_successor(log, key, subject);
   const auto replaces = [&](const Write* other) {
+    if (other->fate == Fate::unknown && !may_hide_a_send) return false;
     return other != &subject.write && replaces_after(*other) < at &&
            !is_known_to_precede(*other, subject.write);
   };

@@ -88,6 +88,7 @@ class Removals {
   static std::int64_t end_before(const Log& log, History::Moment moment);
   bool may_be_cleaned(const Log& log, const Subject& subject, History::Moment at) const;
   bool may_expire(const Log& log, const Subject& tombstone) const;
+  bool may_lack_a_successor(const Log& log, const Key& key, const Subject& subject) const;
   bool may_be_replaced(const Log& log, const Key& key, const Subject& subject, History::Moment at) const;
 
   const History& history_;

@@ -180,6 +180,23 @@ TEST_CASE("a send without a response may have replaced a record, unless the fina
   CHECK(log.kinds() == "lost");
 }
 
+TEST_CASE("a send that is in no log excuses no skip") {
+  CompactedLog log;
+  log.surround("k", "k1");
+  log.write("k", "k2", -1);
+  log.reads(log.kMember, {0, 2});
+  SECTION("the record is the last of its key") {
+    log.reads(log.kAudit, {0, 1, 2});
+    CHECK(log.kinds() == "skipped");
+  }
+  SECTION("a later record may have replaced the send only if there was room for it") {
+    const std::int64_t last = GENERATE(3, 4);
+    log.write("k", "k3", last);
+    log.reads(log.kAudit, {0, 2, last});
+    CHECK(log.kinds() == (last == 3 ? "skipped" : ""));
+  }
+}
+
 TEST_CASE("a record that only a reader has confirmed must stay in a compacted log too") {
   CompactedLog log;
   log.write("k", "k1", -1);

@@ -1,0 +1,23 @@
+// Neither a name nor a convenience changes what a test sees.
+#include <catch2/catch.hpp>
+#include <string>
+
+#include "wavetank/cluster.h"
+
+TEST_CASE("control characters in a topic's name are escaped in the state below a timeline") {
+  wavetank::Options options;
+  options.clock = wavetank::Clock::virtual_time;
+  options.brokers = 1;
+  wavetank::Cluster sim(options);
+  sim.create_topic("persistent://public/default/a\nSECOND\x1b[31m");
+  sim.crash(1);
+  const std::string story = sim.story();
+  CHECK(story.find("SECOND") != std::string::npos);
+  CHECK(story.find("\nSECOND") == std::string::npos);
+  CHECK(story.find('\x1b') == std::string::npos);
+}
+
+TEST_CASE("client_config leaves the metadata refresh alone, so that a client meets stale leaders") {
+  const wavetank::Cluster sim;
+  CHECK(sim.client_config("g").count("topic.metadata.refresh.interval.ms") == 0);
+}
