@@ -342,6 +342,12 @@ std::size_t Cluster::read_ahead_bytes(ConnectionId connection) const {
   return bytes;
 }
 
+bool Cluster::has_kafka_client(ConnectionId connection) const {
+  return std::ranges::any_of(brokers_, [&](const BrokerSlot& broker) {
+    return alive(broker) && broker.server->has_client(connection);
+  });
+}
+
 // --- what fault rules do ---
 
 // A rule at a point that every new leader passes would move the partition for ever, all at one instant.

@@ -139,6 +139,8 @@ class Cluster {
   controller::Controller* controller() const;
   // What a broker has read from this connection and not begun to work on.
   std::size_t read_ahead_bytes(ConnectionId connection) const;
+  // Whether a Kafka client still holds this connection to a broker open.
+  bool has_kafka_client(ConnectionId connection) const;
 
   // --- processes ---
   void crash(std::int32_t broker);

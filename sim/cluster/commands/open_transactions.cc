@@ -48,7 +48,13 @@ bool are_coordinators_ready(Cluster& cluster) {
     return topics == nullptr ||
            topics->transactions().coordinator(static_cast<std::uint64_t>(index)) != nullptr;
   };
-  return is_each_ready(cluster, kafka::kTransactionsTopic, of_kafka) &&
+  const auto of_groups = [&cluster](std::int32_t broker, std::int32_t index) {
+    const kafka::GroupCoordinator* const groups = cluster.group_coordinator(broker);
+    return groups != nullptr && groups->shards().contains(index) &&
+           groups->shards().at(index)->state() == kafka::GroupShard::State::ready;
+  };
+  return is_each_ready(cluster, kafka::kOffsetsTopic, of_groups) &&
+         is_each_ready(cluster, kafka::kTransactionsTopic, of_kafka) &&
          is_each_ready(cluster, controller::kPulsarCoordinatorTopic, of_pulsar);
 }
 

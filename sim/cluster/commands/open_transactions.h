@@ -10,7 +10,8 @@
 
 namespace wt::cluster::commands {
 
-// Returns whether the coordinators of both protocols have loaded their logs, and so know all transactions.
+// Returns whether the coordinators of both protocols have loaded their logs, and so know all transactions and
+// groups.
 bool are_coordinators_ready(Cluster& cluster);
 
 // The transactions that had not ended at one instant. Later ones are left alone, so that a client that keeps

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/cluster/commands/command.h"
+#include "sim/cluster/commands/group_leftovers.h"
 #include "sim/cluster/commands/open_transactions.h"
 #include "sim/cluster/recovery.h"
 #include "sim/controller/names.h"
@@ -75,7 +76,10 @@ class Reset {
     // The transactions end first, so that their markers are deleted too.
     if (!transactions_->abort()) return false;
     std::erase_if(open_, [this](const std::shared_ptr<Clearing>& one) { return is_done(one); });
-    return open_.empty();
+    if (!open_.empty()) return false;
+    // The groups come last, because their offsets follow the new starts of the logs.
+    if (!groups_ && are_coordinators_ready(cluster_)) groups_.emplace(cluster_);
+    return groups_ && groups_->remove();
   }
 
   bool is_late() const { return cluster_.kernel().now() >= deadline_ns_; }
@@ -88,6 +92,8 @@ class Reset {
     }
     if (const std::string id = transactions_ ? transactions_->first_left() : ""; !id.empty())
       return {"timed_out", "The transaction '" + id + "' could not be aborted."};
+    if (const std::string id = groups_ ? groups_->first_left() : ""; !id.empty())
+      return {"timed_out", "The coordinator of the group '" + id + "' could not write to its log."};
     if (open_.empty()) return {"timed_out", "The brokers have not become ready again."};
     return {"timed_out", "The records of " + open_.front()->topic + "-" +
                              std::to_string(open_.front()->partition) + " could not be deleted."};
@@ -125,6 +131,7 @@ class Reset {
   Cluster& cluster_;
   TimeNs deadline_ns_;
   std::optional<OpenTransactions> transactions_;
+  std::optional<GroupLeftovers> groups_;
   std::vector<std::shared_ptr<Clearing>> open_;
 };
 
@@ -169,7 +176,8 @@ Command reset_command() {
   return command<&reset>(
              "reset",
              "Removes all rules, restores links, ports, disks and API versions, restarts dead processes and "
-             "deletes the records of all topics. Topics, configs, groups and schemas stay.")
+             "deletes the records of all topics. Group members without a connection leave. Topics, configs, "
+             "groups and schemas stay.")
       .route("POST", "/v1/reset");
 }
 

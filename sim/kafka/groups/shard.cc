@@ -17,8 +17,11 @@ constexpr DurationNs kTimerRetry_ns = 500 * kMillisecond_ns;
 // A request that waits for its answer; on its frame.
 class GroupShard::Waiter {
  public:
-  explicit Waiter(GroupShard& shard)
-      : shard_(shard.shared_from_this()), ticket_(shard.next_ticket_++), answered_(shard.process_) {
+  Waiter(GroupShard& shard, ConnectionId connection)
+      : shard_(shard.shared_from_this()),
+        ticket_(shard.next_ticket_++),
+        connection_(connection),
+        answered_(shard.process_) {
     shard_->waiters_.emplace(ticket_, this);
   }
   Waiter(const Waiter&) = delete;
@@ -26,6 +29,7 @@ class GroupShard::Waiter {
   ~Waiter() { shard_->waiters_.erase(ticket_); }
 
   Ticket ticket() const noexcept { return ticket_; }
+  ConnectionId connection() const noexcept { return connection_; }
   void finish(ErrorCode code, schema::AnyMessage response) {
     if (done_) return;
     done_ = true;
@@ -41,6 +45,7 @@ class GroupShard::Waiter {
  private:
   const std::shared_ptr<GroupShard> shard_;
   Ticket ticket_;
+  ConnectionId connection_;
   WaitQueue answered_;
   bool done_ = false;
   GroupAnswer answer_;
@@ -139,7 +144,7 @@ Task<GroupAnswer> GroupShard::run(const GroupCall& call, const GroupOperation& o
   GroupAnswer answer;
   answer.code = error_of_state(log_);
   if (!answer.ok()) co_return answer;
-  Waiter waiter(*this);
+  Waiter waiter(*this, call.connection);
   // Apart from the wait, which may end while the operation hangs.
   process_.spawn(
       perform(shared_from_this(), std::make_shared<const OwnCall>(call), &operation, waiter.ticket()));
@@ -159,6 +164,11 @@ Task<void> GroupShard::perform([[maybe_unused]] std::shared_ptr<GroupShard> self
   (*operation)(*this, ticket, outcome);
   co_await commit(own->call, outcome);
   if (recovering()) begin_recovery(std::move(lane), own->call.group, std::move(outcome));
+}
+
+ConnectionId GroupShard::connection_of(Ticket ticket) const {
+  const auto waiter = waiters_.find(ticket);
+  return waiter == waiters_.end() ? 0 : waiter->second->connection();
 }
 
 void GroupShard::refuse(Ticket ticket, ErrorCode code) {

@@ -55,6 +55,8 @@ class GroupShard final : public GroupHost,
 
   // Gives one operation to its group and waits for the answer.
   Task<GroupAnswer> run(const GroupCall& call, const GroupOperation& operation);
+  // Returns the connection of a request that waits for its response, or 0.
+  ConnectionId connection_of(Ticket ticket) const;
 
   // --- groups, by id ---
   using Groups = std::map<std::string, std::unique_ptr<Group>, std::less<>>;

@@ -87,6 +87,11 @@ std::size_t KafkaServer::read_ahead_bytes(ConnectionId connection) const {
   return found == served_.end() ? 0 : found->second.frames.buffered_bytes();
 }
 
+bool KafkaServer::has_client(ConnectionId connection) const {
+  const auto found = served_.find(connection);
+  return found != served_.end() && !found->second.state.client_left;
+}
+
 class KafkaServer::ExtraListener final : public ProcessPart, public Acceptor {
  public:
   ExtraListener(KafkaServer& server, std::size_t listener) : server_(server), listener_(listener) {}

@@ -39,6 +39,8 @@ class KafkaServer final : public ProcessPart, public Acceptor {
   void on_left(ConnectionId connection) override;
   // What was read from this connection and belongs to no request that was begun.
   std::size_t read_ahead_bytes(ConnectionId connection) const;
+  // Whether this server has the connection, and its client has not closed it.
+  bool has_client(ConnectionId connection) const;
 
  private:
   struct Served {

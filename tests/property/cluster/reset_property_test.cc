@@ -41,6 +41,10 @@ cluster::ClusterOptions drawn_options(std::uint64_t seed) {
   options.static_configs["auto.leader.rebalance.enable"] = "false";
   options.group_configs["offsets.topic.num.partitions"] = 2;
   options.group_configs["transaction.state.log.num.partitions"] = 2;
+  for (const char* const delay :
+       {"group.initial.rebalance.delay.ms", "group.consumer.assignment.interval.ms",
+        "group.streams.initial.rebalance.delay.ms", "group.streams.assignment.interval.ms"})
+    options.group_configs[delay] = 0;
   return options;
 }
 
@@ -52,6 +56,7 @@ class SharedCluster : public test::TransactionSim {
     run(kSecond_ns);
     find_coordinator("g", 0);
     run(kSecond_ns);
+    begin_with_group();
     producer_ = init("x").producer;
     REQUIRE(add("x", producer_) == ErrorCode::kNone);
     REQUIRE(produce("x", producer_, 0) == ErrorCode::kNone);
@@ -61,7 +66,7 @@ class SharedCluster : public test::TransactionSim {
 
   // The clients of a test end before the reset, and their requests may still be under way.
   void end_test() {
-    for (const char* const client : {"writer", "reader"})
+    for (const char* const client : {"writer", "reader", "member", "latecomer"})
       try_command(StrCat(R"({"do":"remove_client","client":")", client, R"("})"));
   }
 
@@ -116,6 +121,18 @@ class SharedCluster : public test::TransactionSim {
     return values;
   }
 
+  // Returns the former group's size and lag after one new record, and what its next member reads.
+  Lines respond_to_group() {
+    require(R"("write_records","topic":"jobs","records":[{"value":"next","partition":0}])");
+    const std::size_t former_members = cluster.group("workers").value().members.size();
+    const cluster::json::value lag =
+        cluster::parse_answer(commands.query(std::string(R"({"get":"group","group":"workers"})"))).at("lag");
+    require(group_member("member"));
+    const cluster::json::object polled = require(R"("poll","client":"member","count":1,"wait_ms":4000)");
+    return {StrCat("members ", former_members), "lag " + cluster::json::serialize(lag),
+            std::string(cluster::view(polled.at("records").at(0).at("value").as_string()))};
+  }
+
   Lines respond_to_registry() {
     const cluster::json::object added = require(registration("next", "int"));
     const cluster::json::object listed = require(R"("registry_request","path":"/subjects/next/versions")");
@@ -159,6 +176,29 @@ class SharedCluster : public test::TransactionSim {
   static std::string registration(const std::string& subject, const char* type) {
     return StrCat(R"("registry_request","method":"POST","path":"/subjects/)", subject,
                   R"(/versions","body":{"schema":"\")", type, R"(\""})");
+  }
+
+  std::string group_member(const char* name) const {
+    constexpr std::array<const char*, 3> kProtocols = {"classic", "consumer", "streams"};
+    return StrCat(R"("add_client","name":")", name,
+                  R"(","kafka_consumer":{"group":"workers","topics":["jobs"],"protocol":")",
+                  kProtocols.at(mix64(cluster.options().seed + 2) % kProtocols.size()), R"("})");
+  }
+
+  // The group has a member, committed offsets and unread records, and may be in a rebalance.
+  void begin_with_group() {
+    const char* const write =
+        R"("write_records","topic":"jobs","records":[{"value":"old","partition":0},{"value":"old","partition":1}])";
+    require(R"("create_topic","name":"jobs","partitions":2)");
+    run(kSecond_ns);
+    require(write);
+    require(group_member("member"));
+    require(R"("poll","client":"member","count":2)");
+    require(R"("commit","client":"member")");
+    require(write);
+    if (random_.below(2) == 0) return;
+    require(group_member("latecomer"));
+    act(R"("poll","client":"latecomer")");
   }
 
   void begin_with_pulsar() {
@@ -306,6 +346,7 @@ TEST_CASE("after random faults and a reset, a cluster responds like one that has
     if (is_frozen)
       REQUIRE(sim.cluster.kernel().now() - start_ns <= sim.cluster.options().link_latency.base_ns * 2500);
     REQUIRE(sim.partitions() == kPartitionsAfterwards);
+    REQUIRE(sim.respond_to_group() == Lines{"members 0", "lag 1", "next"});
     // Nothing of the faults strikes later either.
     const controller::MetadataOffset metadata_end = sim.cluster.image()->end_offset();
     sim.run(40 * kSecond_ns);
