@@ -38,12 +38,14 @@ constexpr std::array<std::string_view, 5> kOfTransactions = {"state", "coordinat
 constexpr std::array<std::string_view, 5> kOfSubscriptions = {"type", "backlog", "unacked", "delayed",
                                                               "consumers"};
 constexpr std::array<std::string_view, 4> kOfShareGroups = {"members", "lag", "acquired", "available"};
+constexpr std::array<std::string_view, 2> kOfBrokers = {"status", "serving"};
 constexpr WaitTarget kWaitTargets[] = {
     {"share_group", "share_group", "", kOfShareGroups},
     {"group", "group", "", kOfGroups},
     {"subscription", "subscription", "topic", kOfSubscriptions},
     {"topic", "partition", "partition", kOfPartitions},
     {"transaction", "transaction", "", kOfTransactions},
+    {"broker", "broker", "", kOfBrokers},
 };
 
 // Returns null when the request names no target, or more than one.
@@ -70,6 +72,11 @@ void move_field(json::object& from, json::object& to, std::string_view name) {
 bool fulfils_condition(std::string_view name, const json::value& found, const json::value& wanted) {
   constexpr std::array<std::string_view, 4> kLowerBounds = {"log_start", "leo", "hw", "lso"};
   constexpr std::array<std::string_view, 2> kUpperBounds = {"lag", "backlog"};
+  if (found.is_array() && wanted.is_object()) {
+    return std::ranges::any_of(found.get_array(), [&wanted](const json::value& item) {
+      return looks_like(item.as_object(), wanted.get_object());
+    });
+  }
   if (found.is_array()) return wanted == found.get_array().size();
   // Java's admin client writes the state `PreparingRebalance` as PREPARING_REBALANCE.
   if (found.is_string() && wanted.is_string()) {
@@ -150,6 +157,9 @@ void StateWaitRequest::describe(cluster::commands::Table& table) {
   table.field("acquired", acquired, "The number of locked records of the share group.");
   table.field("available", available,
               "The number of records of the share group that await another delivery.");
+  table.field("broker", broker, "Waits for the broker with this id.").between(0, cluster::commands::kMaxId);
+  table.field("status", status, "The status of the broker's process.").one_of({"running", "paused", "down"});
+  table.field("serving", serving, "Whether the broker runs and accepts connections.");
 }
 
 void StateWaitOutcome::describe(cluster::commands::Table& table) {
@@ -165,7 +175,7 @@ ControlCall plan_state_wait(const json::object& request) {
   if (target == nullptr) {
     return unprocessable(
         "Name one thing to wait for: group=ID, topic=NAME, topic=NAME and subscription=NAME, or "
-        "transaction=ID. The records of a share group are share_group=ID.");
+        "transaction=ID. The records of a share group are share_group=ID, and a broker is broker=ID.");
   }
   json::object expected = request;
   json::object query;
@@ -183,6 +193,12 @@ ControlCall plan_state_wait(const json::object& request) {
   }
   if (const std::string problem = unknown_state(*target, query, expected); !problem.empty())
     return unprocessable(problem);
+  // A broker has no query of its own, so the conditions apply to its entry in the list of all.
+  if (target->name == "broker") {
+    expected["id"] = query.at("broker");
+    expected = json::object{{"brokers", expected}};
+    query = json::object{{"get", "brokers"}};
+  }
   ControlCall call;
   call.kind = ControlCall::Kind::wait_state;
   call.state.query = json::serialize(query);

@@ -19,6 +19,9 @@ struct StateWaitRequest {
   std::optional<bool> writable;
   std::optional<std::string> share_group;
   std::optional<std::int64_t> acquired, available;
+  std::optional<std::int32_t> broker;
+  std::optional<std::string> status;
+  std::optional<bool> serving;
   WaitTimeout timeout;
   void describe(cluster::commands::Table& table);
 };

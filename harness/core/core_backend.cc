@@ -54,6 +54,7 @@ std::string awaited_state_text(SessionCore& core, const StateWait& wait, const j
   if (const json::value* const error = state.if_contains("error"))
     return std::string(cluster::view(error->at("message").as_string()));
   const json::object query = json::parse(wait.query).as_object();
+  if (query.at("get") == "brokers") return "the brokers are " + json::serialize(state.at("brokers"));
   if (!query.contains("share_group")) return queried_state_text(core.simulated().cluster(), query);
   std::string text = "the share group has";
   for (const char* const name : {"members", "lag", "acquired", "available"}) {

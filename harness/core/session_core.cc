@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "harness/core/command_effects.h"
 #include "harness/core/waiting_report.h"
+#include "harness/journal/json_access.h"
 #include "harness/simulation/replay_session.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
@@ -16,6 +18,17 @@ namespace {
 constexpr DurationNs kStartLimit_ns = 60 * kSecond_ns;
 constexpr DurationNs kFrozenStep_ns = kMillisecond_ns;
 constexpr DurationNs kVirtualWait_ns = 5 * kMinute_ns;
+constexpr std::size_t kLongestProcessCommand_bytes =
+    1024;  // Longer requests carry records, and are parsed only once.
+// A turn runs its calls before it reads connections. A reset must know of the clients that have closed theirs
+// before it, and their last bytes and the end of the stream take a turn each.
+constexpr int kTurnsToSeeCloses = 3;
+
+void after_turns(Runner& runner, int turns, const std::function<void()>& action) {
+  if (turns == 0) return action();
+  runner.watch([] { return true; }, 0,
+               [&runner, turns, action](const StatusOr<bool>&) { after_turns(runner, turns - 1, action); });
+}
 
 // Returns the id of the operation that has yet to respond, or an empty string for a final response.
 std::string pending_operation(const std::string& response) {
@@ -101,13 +114,24 @@ ReplayResult SessionCore::resume(JournalReader journal, const ResumePoint& point
 // --- commands ---
 
 void SessionCore::execute(std::string request, DurationNs wait_ns, Callback<std::string> done) {
-  runner_.execute(std::move(request),
-                  [this, wait_ns, done = std::move(done)](StatusOr<std::string> response) {
-                    if (!response.ok()) return done(error_answer_of(response.status()));
-                    const std::string operation = pending_operation(*response);
-                    if (operation.empty()) return done(std::move(*response));
-                    wait_for_operation(operation, wait_ns, done);
-                  });
+  cluster::json::object command;
+  if (options_.clock != ClockMode::virtual_time && request.size() <= kLongestProcessCommand_bytes)
+    command = cluster::parse_object(request).value_or(cluster::json::object());
+  // Only a flowing clock brings an effect about without the caller asking for time to pass.
+  const std::function<bool()> effect =
+      options_.clock == ClockMode::flow ? effect_of(command, simulated_.cluster()) : nullptr;
+  auto respond = [this, wait_ns, effect, done = std::move(done)](StatusOr<std::string> response) {
+    if (!response.ok()) return done(error_answer_of(response.status()));
+    const std::string operation = pending_operation(*response);
+    if (!operation.empty()) return wait_for_operation(operation, wait_ns, done);
+    if (!effect || !cluster::is_result(*response) || effect()) return done(std::move(*response));
+    runner_.watch(effect, std::min(kLongestEffect_ns, watch_timeout(options_, wait_ns)),
+                  [done, text = std::move(*response)](const StatusOr<bool>&) { done(text); });
+  };
+  if (json_access::text_at(command, "do") != "reset")
+    return runner_.execute(std::move(request), std::move(respond));
+  after_turns(runner_, kTurnsToSeeCloses,
+              [this, request = std::move(request), respond] { runner_.execute(request, respond); });
 }
 
 void SessionCore::wait_for_operation(const std::string& operation, DurationNs wait_ns,

@@ -1748,12 +1748,15 @@ struct BrokerState {
   bool fenced{};
   // The host and port that it has registered for Kafka clients.
   std::optional<std::string> address{};
+  // Whether the broker runs and accepts connections.
+  bool serving{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("id", self.id);
     visit("status", self.status);
     visit("fenced", self.fenced);
     visit("address", self.address);
+    visit("serving", self.serving);
   }
 };
 
@@ -3615,7 +3618,8 @@ class Client {
     return detail::call<QuotaList>(*cluster_, "get", "quotas", fields);
   }
   // Removes all rules, restores links, ports, disks and API versions, restarts dead processes and deletes the
-  // records of all topics. Topics, configs, groups and schemas stay.
+  // records of all topics. Group members without a connection leave. Topics, configs, groups and schemas
+  // stay.
   void reset() const {
     return detail::call<void>(*cluster_, "do", "reset", Nothing());
   }

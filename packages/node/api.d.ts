@@ -1025,6 +1025,12 @@ export interface WaitForStateRequest {
   acquired?: number;
   /** The number of records of the share group that await another delivery. */
   available?: number;
+  /** Waits for the broker with this id. */
+  broker?: number;
+  /** The status of the broker's process. It is one of running, paused, down. */
+  status?: 'running' | 'paused' | 'down';
+  /** Whether the broker runs and accepts connections. */
+  serving?: boolean;
 }
 
 export interface ChangeLinkRequest {
@@ -1237,6 +1243,8 @@ export interface BrokerState {
   fenced: boolean;
   /** The host and port that it has registered for Kafka clients. */
   address?: string;
+  /** Whether the broker runs and accepts connections. */
+  serving: boolean;
 }
 
 export interface BrokerList {
@@ -2456,7 +2464,8 @@ export class Api {
   getQuotas(request?: GetQuotasRequest): Promise<QuotaList>;
   /**
    * Removes all rules, restores links, ports, disks and API versions, restarts dead processes and deletes the
-   * records of all topics. Topics, configs, groups and schemas stay.
+   * records of all topics. Group members without a connection leave. Topics, configs, groups and schemas
+   * stay.
    */
   reset(): Promise<void>;
   /** Returns the brokers, topics, groups, transactions and rules at once. */

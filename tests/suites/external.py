@@ -110,6 +110,8 @@ def broker(action, number):
     request = urllib.request.Request(f"{about()['control']}/v1/brokers/{int(number)}/{action}", data=b"", method="POST")
     with urllib.request.urlopen(request, timeout=60):
         pass
+    if action == "restart":
+        time.sleep(1.2)  # A real broker's start outlasts the reconnect backoff of Java's clients, and the tests rely on that.
 
 
 def main(words):

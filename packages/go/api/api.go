@@ -622,7 +622,8 @@ func (client *Client) GetQuotas(request GetQuotasRequest) (QuotaList, error) {
 }
 
 // Reset removes all rules, restores links, ports, disks and API versions, restarts dead processes and deletes
-// the records of all topics. Topics, configs, groups and schemas stay.
+// the records of all topics. Group members without a connection leave. Topics, configs, groups and schemas
+// stay.
 func (client *Client) Reset() error {
 	return client.call("reset", nil, nil)
 }
@@ -1906,6 +1907,15 @@ type WaitForStateRequest struct {
 
 	// The number of records of the share group that await another delivery.
 	Available *int64 `json:"available,omitempty"`
+
+	// Waits for the broker with this id.
+	Broker *int `json:"broker,omitempty"`
+
+	// The status of the broker's process. It is one of running, paused, down.
+	Status *string `json:"status,omitempty"`
+
+	// Whether the broker runs and accepts connections.
+	Serving *bool `json:"serving,omitempty"`
 }
 
 type ChangeLinkRequest struct {
@@ -2173,6 +2183,9 @@ type BrokerState struct {
 
 	// The host and port that it has registered for Kafka clients.
 	Address *string `json:"address,omitempty"`
+
+	// Whether the broker runs and accepts connections.
+	Serving bool `json:"serving"`
 }
 
 type BrokerList struct {

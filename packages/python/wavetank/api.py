@@ -368,6 +368,8 @@ class _BrokerStateRequired(TypedDict):
     status: str
     # Whether the controller has fenced the broker.
     fenced: bool
+    # Whether the broker runs and accepts connections.
+    serving: bool
 
 
 class BrokerState(_BrokerStateRequired, total=False):
@@ -3314,7 +3316,8 @@ class Api:
     ) -> None:
         """
         Removes all rules, restores links, ports, disks and API versions, restarts dead processes and deletes
-        the records of all topics. Topics, configs, groups and schemas stay.
+        the records of all topics. Group members without a connection leave. Topics, configs, groups and
+        schemas stay.
         """
         fields: dict[str, Any] = {
         }
@@ -3496,6 +3499,9 @@ class Api:
         share_group: str | None = None,
         acquired: int | None = None,
         available: int | None = None,
+        broker: int | None = None,
+        status: str | None = None,
+        serving: bool | None = None,
     ) -> StateWaitOutcome:
         """
         Waits until a group, a partition, a subscription or a transaction has the given state.
@@ -3530,6 +3536,9 @@ class Api:
         :param share_group: Waits for the records of this share group, which need not exist yet.
         :param acquired: The number of locked records of the share group.
         :param available: The number of records of the share group that await another delivery.
+        :param broker: Waits for the broker with this id.
+        :param status: The status of the broker's process. It is one of running, paused, down.
+        :param serving: Whether the broker runs and accepts connections.
         """
         fields: dict[str, Any] = {
             "group": group,
@@ -3561,6 +3570,9 @@ class Api:
             "share_group": share_group,
             "acquired": acquired,
             "available": available,
+            "broker": broker,
+            "status": status,
+            "serving": serving,
         }
         return cast("StateWaitOutcome", self._run("wait_for_state", fields))
 

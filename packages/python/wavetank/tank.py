@@ -393,6 +393,7 @@ class Wavetank:
             wait(group="totals", state="Stable", members=2, lag=0)
             wait(topic="orders", partition=0, leo=3)
             wait(topic="orders", subscription="billing", backlog=0)
+            wait(broker=1, serving=True)
             wait(transaction="payments", state="CompleteCommit")"""
         what = " ".join(f"{name}={value}" for name, value in wanted.items())
         return self.wait_for("/v1/wait", wanted, timeout, "reached", f"waited in vain for {what}")

@@ -92,6 +92,7 @@ void BrokerState::describe(Table& table) {
   table.field("status", status, "The status of its process.").one_of({"running", "paused", "down"});
   table.field("fenced", fenced, "Whether the controller has fenced the broker.");
   table.field("address", address, "The host and port that it has registered for Kafka clients.");
+  table.field("serving", serving, "Whether the broker runs and accepts connections.");
 }
 
 std::string status_name(BrokerStatus status) {
@@ -108,6 +109,7 @@ std::vector<BrokerState> broker_states(const Cluster& cluster) {
     state.id = id;
     state.status = status_name(cluster.status(id));
     state.fenced = registered == nullptr || registered->fenced;
+    state.serving = cluster.status(id) == BrokerStatus::running && cluster.accepts(id);
     if (registered != nullptr && !registered->endpoints->empty())
       state.address = registered->endpoints->front().host + ":" +
                       std::to_string(cluster.continuation().port_for(registered->endpoints->front().port));

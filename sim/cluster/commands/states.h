@@ -18,6 +18,7 @@ struct BrokerState {
   std::string status;
   bool fenced = false;
   std::optional<std::string> address;
+  bool serving = false;
   void describe(Table& table);
 };
 std::string status_name(BrokerStatus status);

@@ -535,7 +535,8 @@ public final class Api {
 
   /**
    * Removes all rules, restores links, ports, disks and API versions, restarts dead processes and deletes the
-   * records of all topics. Topics, configs, groups and schemas stay.
+   * records of all topics. Group members without a connection leave. Topics, configs, groups and schemas
+   * stay.
    */
   public void reset() {
     call.apply("reset", Map.of());
@@ -2772,6 +2773,24 @@ public final class Api {
       set("available", available);
       return this;
     }
+
+    /** Waits for the broker with this id. */
+    public WaitForStateRequest broker(int broker) {
+      set("broker", broker);
+      return this;
+    }
+
+    /** The status of the broker's process. It is one of running, paused, down. */
+    public WaitForStateRequest status(String status) {
+      set("status", status);
+      return this;
+    }
+
+    /** Whether the broker runs and accepts connections. */
+    public WaitForStateRequest serving(boolean serving) {
+      set("serving", serving);
+      return this;
+    }
   }
 
   public static final class ChangeLinkRequest extends ApiObject {
@@ -3268,6 +3287,11 @@ public final class Api {
     /** The host and port that it has registered for Kafka clients. */
     public String address() {
       return get("address", ApiObject::asString);
+    }
+
+    /** Whether the broker runs and accepts connections. */
+    public boolean serving() {
+      return get("serving", ApiObject::asBoolean);
     }
   }
 
