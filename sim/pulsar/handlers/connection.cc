@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <vector>
 #include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/handlers/command_watcher.h"
 #include "sim/pulsar/topics/addresses.h"
@@ -66,11 +67,16 @@ Task<void> Connection::serve() {
   FrameBuffer frames(server_.options().max_message_bytes + kFrameHeadroom_bytes);
   arm_keep_alive();
   bool go_on = true;
-  while (go_on) {
-    go_on = co_await next_frame(frames);
-    if (!go_on) break;
+  while (go_on && !ended_) {
+    const bool has_frame = co_await next_frame(frames);
+    if (!has_frame || ended_) break;
     pinged_ = false;
     go_on = co_await take(frames.pop());
+  }
+  // A late command still takes effect after its client has gone.
+  while (go_on && !ended_ && !postponed_.empty()) {
+    detach_clients();
+    co_await postponed_done_.wait();
   }
   end();
 }
@@ -104,18 +110,25 @@ Task<bool> Connection::take(Slice bytes) {
   if (!connected_ && !comes_first) co_return refuse_frame("pulsar.refused.unconnected"_label, frame->type);
   if (CommandWatcher* const watcher = server_.watcher())
     watcher->on_command(subject_of(fields_of(*frame)), *frame);
-  if (server_.broker().rules().armed(FaultPath::pulsar)) {
+  if (needs_rules()) {
     const bool go_on = co_await take_with_rules(*frame);
     if (!go_on) co_return false;
   } else if (!handle(*frame)) {
     co_return false;
   }
+  if (full_topic_ == nullptr && response_faults_ == nullptr && !congested()) co_return true;
+  const bool is_open = co_await until_ready_for_more();
+  co_return is_open;
+}
+
+// False when a rule has closed the connection.
+Task<bool> Connection::until_ready_for_more() {
   // A topic that cannot keep up, or a client that does not read: nothing more is taken from this one.
   if (full_topic_ != nullptr) {
     const TopicPtr topic = std::exchange(full_topic_, nullptr);
     co_await topic->until_room();
   }
-  // As on a slow broker, a response that a rule delays also delays the commands behind it.
+  // A rule that closes the connection at a response does so before the next command.
   if (response_faults_ != nullptr) {
     const bool is_open = co_await response_faults_->until_sent();
     if (!is_open) co_return false;
@@ -134,16 +147,30 @@ void Connection::end() {
   if (response_faults_ != nullptr) response_faults_->end();
   process_.cancel(keep_alive_);
   process_.cancel(token_check_);
+  detach_clients();
+  stream_.close();
+  postponed_done_.notify_all();
+}
+
+void Connection::detach_clients() {
+  const auto stays = [this](OrderKey::Kind kind, std::uint64_t id) {
+    return !ended_ && postponed_.contains({kind, id});
+  };
   for (const auto& [id, publisher] : std::exchange(publishers_, {})) {
-    if (publisher.topic != nullptr && !publisher.producer->closed)
+    if (stays(OrderKey::Kind::producer, id)) {
+      publishers_.emplace(id, publisher);
+    } else if (publisher.topic != nullptr && !publisher.producer->closed) {
       publisher.topic->remove_producer(*publisher.producer);
+    }
   }
   // Nobody hears any more what becomes of the others.
-  for (const auto& [id, leaving] : receivers_) {
-    if (leaving.consumer != nullptr) leaving.consumer->link.reset();
+  std::vector<std::uint64_t> leaving;
+  for (const auto& [id, attached] : receivers_) {
+    if (stays(OrderKey::Kind::consumer, id)) continue;
+    if (attached.consumer != nullptr) attached.consumer->link.reset();
+    leaving.push_back(id);
   }
-  while (!receivers_.empty()) drop_consumer(receivers_.begin()->first);
-  stream_.close();
+  for (const std::uint64_t id : leaving) drop_consumer(id);
 }
 
 // --- bytes out ---

@@ -3,11 +3,13 @@
 // Frames are taken in their order, by one task. What must keep its order (messages, permits,
 // acknowledgements) happens in that task without a pause; what may wait for others (a new producer or
 // consumer, a seek) gets a task of its own, so that nothing else on the connection waits along.
+// So does a command that a rule postpones, with the later ones of its producer or consumer.
 #pragma once
 
 #include <map>
 #include <memory>
 
+#include <deque>
 #include "sim/network/frame_buffer.h"
 #include "sim/pulsar/handlers/response_faults.h"
 #include "sim/pulsar/handlers/server.h"
@@ -56,10 +58,25 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
     std::shared_ptr<Consumer> consumer;
   };
 
+  // A command on its way through its two fault points.
+  struct Arrival {
+    enum class Stage : std::uint8_t { queued, received, handled };
+    Frame frame;
+    CommandSubject subject;
+    Stage stage = Stage::queued;
+    FaultDecision before;
+    FaultDecision after;
+    bool may_wait = false;  // The command has left the connection's own task.
+  };
+  enum class Passage : std::uint8_t { done, postponed, closes };
+
   // connection_faults.cc
   CommandSubject subject_of(const CommandFields& command) const;
   // Handles a command between its two fault points. False when the connection is to end.
   Task<bool> take_with_rules(const Frame& frame);
+  bool needs_rules() const;
+  Task<Passage> pass_points(Arrival& arrival);
+  Task<void> take_postponed(std::shared_ptr<Connection> self, OrderKey key);
   // Responds with an error instead of handling the command. False when the connection is to end.
   bool reject(const CommandFields& command, std::int32_t error_code);
   void evict_consumers(const CommandFields& command);
@@ -70,6 +87,9 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
   Task<bool> next_frame(FrameBuffer& frames);
   Task<bool> take(Slice bytes);
   Task<void> drain(std::shared_ptr<Connection> self);
+  Task<bool> until_ready_for_more();
+  // Removes the producers and consumers. Until the end, those with postponed commands stay.
+  void detach_clients();
   void end();
   void arm_keep_alive();
   static void keep_alive_event(void* connection, std::uint64_t);
@@ -185,7 +205,11 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
   std::size_t schema_requests_ = 0;  // So many have no response yet.
   TopicPtr full_topic_;              // that the last message found without room
 
-  std::shared_ptr<ResponseFaults> response_faults_;  // It is null until a command meets an armed rule.
+  std::shared_ptr<ResponseFaults> response_faults_;    // It is null until a command meets an armed rule.
+  std::map<OrderKey, std::deque<Arrival>> postponed_;  // Each has a task that handles it.
+  std::size_t postponed_bytes_ = 0;
+  std::uint64_t last_serial_ = 0;
+  WaitQueue postponed_done_{process_};
   bool draining_ = false;
   WaitQueue drained_;
   bool pinged_ = false;  // and nothing was heard since

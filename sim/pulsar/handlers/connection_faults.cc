@@ -9,6 +9,17 @@
 #include "sim/pulsar/wire/commands_transaction.h"
 
 namespace wt::pulsar {
+namespace {
+
+// Beyond this, the connection is not read until postponed commands have been handled.
+constexpr std::size_t kMaxPostponed_bytes = std::size_t{64} << 20;
+
+std::size_t postponed_size(const Frame& frame) {
+  constexpr std::size_t kOverhead_bytes = 1024;
+  return frame.command.size() + frame.message.size() + kOverhead_bytes;
+}
+
+}  // namespace
 
 CommandSubject Connection::subject_of(const CommandFields& command) const {
   CommandSubject subject;
@@ -45,27 +56,80 @@ CommandSubject Connection::subject_of(const CommandFields& command) const {
   return subject;
 }
 
+// A rule that is used up may still hold a command or a response, behind which others have to wait.
+bool Connection::needs_rules() const {
+  return server_.broker().rules().armed(FaultPath::pulsar) || !postponed_.empty() ||
+         (response_faults_ != nullptr && response_faults_->has_postponed());
+}
+
 Task<bool> Connection::take_with_rules(const Frame& frame) {
-  FaultRules& rules = server_.broker().rules();
-  const CommandSubject subject = subject_of(fields_of(frame));
-  const FaultSite received = subject.site("pulsar.command.received"_point);
-  const FaultDecision before = co_await rules.at(process_, received);
-  if (before.is(FaultAction::close)) co_return false;
-  if (before.is(FaultAction::drop_request)) co_return true;
-  if (before.is(FaultAction::answer)) co_return reject(subject.command, before.error_code);
-  if (before.is(FaultAction::expire_member)) evict_consumers(subject.command);
-  if (subject.command.has_response()) {
-    if (response_faults_ == nullptr)
-      response_faults_ = std::make_shared<ResponseFaults>(process_, rules, stream_,
-                                                          std::bind_front(&Connection::write, this));
-    response_faults_->expect(subject, before);
-    co_return handle(frame);
+  Arrival arrival;
+  arrival.frame = frame;
+  arrival.subject.command = fields_of(frame);
+  const OrderKey key = OrderKey::of(arrival.subject.command, ++last_serial_);
+  if (!postponed_.contains(key)) {
+    const Passage passage = co_await pass_points(arrival);
+    if (passage != Passage::postponed) co_return passage == Passage::done;
+    process_.spawn(take_postponed(shared_from_this(), key));
   }
-  if (!handle(frame)) co_return false;
-  const FaultSite answered = subject.site("pulsar.command.answered"_point);
-  const FaultDecision after = co_await rules.at(process_, answered);
-  co_return !before.is(FaultAction::close_after) && !after.is(FaultAction::close_after) &&
-      !after.is(FaultAction::close);
+  arrival.may_wait = true;
+  postponed_[key].push_back(std::move(arrival));
+  postponed_bytes_ += postponed_size(frame);
+  while (postponed_bytes_ > kMaxPostponed_bytes && !ended_) co_await postponed_done_.wait();
+  co_return true;
+}
+
+Task<void> Connection::take_postponed([[maybe_unused]] std::shared_ptr<Connection> self, OrderKey key) {
+  std::deque<Arrival>& queue = postponed_[key];
+  while (!queue.empty() && !ended_) {
+    Arrival& next = queue.front();
+    const Passage passage = co_await pass_points(next);
+    bool is_open = passage == Passage::done;
+    if (is_open) is_open = co_await until_ready_for_more();
+    if (!is_open) end();
+    postponed_bytes_ -= postponed_size(next.frame);
+    queue.pop_front();
+    postponed_done_.notify_all();
+  }
+  postponed_.erase(key);
+}
+
+// After `postponed`, the next call continues at the same point.
+Task<Connection::Passage> Connection::pass_points(Arrival& arrival) {
+  FaultRules& rules = server_.broker().rules();
+  if (arrival.stage == Arrival::Stage::queued) arrival.subject = subject_of(arrival.subject.command);
+  const CommandFields& command = arrival.subject.command;
+  const FaultSite received = arrival.subject.site("pulsar.command.received"_point);
+  const FaultSite answered = arrival.subject.site("pulsar.command.answered"_point);
+  FaultDecision& before = arrival.before;
+  if (arrival.stage == Arrival::Stage::queued) {
+    if (process_.alive()) before = rules.decide(received);
+    arrival.stage = Arrival::Stage::received;
+    if (!arrival.may_wait && postpones(before, command)) co_return Passage::postponed;
+  }
+  if (arrival.stage == Arrival::Stage::received) {
+    before = co_await rules.at(process_, received, before);
+    if (ended_ || before.is(FaultAction::close)) co_return Passage::closes;
+    if (before.is(FaultAction::drop_request)) co_return Passage::done;
+    if (before.is(FaultAction::answer))
+      co_return reject(command, before.error_code) ? Passage::done : Passage::closes;
+    if (before.is(FaultAction::expire_member)) evict_consumers(command);
+    if (command.has_response()) {
+      if (response_faults_ == nullptr)
+        response_faults_ = std::make_shared<ResponseFaults>(process_, rules, stream_,
+                                                            std::bind_front(&Connection::write, this));
+      response_faults_->expect(arrival.subject, before);
+    }
+    if (!handle(arrival.frame)) co_return Passage::closes;
+    if (command.has_response()) co_return Passage::done;
+    if (process_.alive()) arrival.after = rules.decide(answered);
+    arrival.stage = Arrival::Stage::handled;
+    if (!arrival.may_wait && postpones(arrival.after, command)) co_return Passage::postponed;
+  }
+  const FaultDecision after = co_await rules.at(process_, answered, arrival.after);
+  const bool closes = before.is(FaultAction::close_after) || after.is(FaultAction::close_after) ||
+                      after.is(FaultAction::close);
+  co_return closes ? Passage::closes : Passage::done;
 }
 
 bool Connection::reject(const CommandFields& command, std::int32_t error_code) {

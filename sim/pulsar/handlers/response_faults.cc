@@ -13,6 +13,13 @@ constexpr std::uint64_t kMaxExpected = 10'000;
 // A held response also holds the messages behind it, and those must not pile up for ever.
 constexpr std::size_t kMaxQueued = 100'000;
 
+CommandFields fields_of_outgoing(const SliceList& frame) {
+  if (frame.empty()) return {};
+  // The first slice has the sizes and the whole command.
+  const StatusOr<Frame> parsed = parse_frame(frame.begin()->from(sizeof(std::uint32_t)));
+  return parsed.ok() ? fields_of(*parsed) : CommandFields();
+}
+
 }  // namespace
 
 FaultSite CommandSubject::site(const FaultPoint& point) const {
@@ -47,11 +54,9 @@ void ResponseFaults::expect(const CommandSubject& subject, const FaultDecision& 
 }
 
 std::optional<ResponseFaults::Expected> ResponseFaults::take_request_of(const SliceList& frame) {
-  if (expected_.empty() || frame.empty()) return std::nullopt;
-  // The first slice has the sizes and the whole command.
-  const StatusOr<Frame> parsed = parse_frame(frame.begin()->from(sizeof(std::uint32_t)));
-  if (!parsed.ok() || !is_response(static_cast<CommandType>(parsed->type))) return std::nullopt;
-  const CommandFields response = fields_of(*parsed);
+  if (expected_.empty()) return std::nullopt;
+  const CommandFields response = fields_of_outgoing(frame);
+  if (!is_response(response.type)) return std::nullopt;
   const auto [first, last] = expected_.equal_range(key_of(response));
   const auto found = std::find_if(first, last, [&response](const auto& item) {
     const CommandFields& request = item.second.subject.command;
@@ -67,9 +72,9 @@ void ResponseFaults::send(SliceList frame) {
   std::optional<Expected> request = take_request_of(frame);
   if (request && rules_.armed(FaultPath::pulsar) && process_.alive())
     request->after = rules_.decide(request->subject.site("pulsar.command.answered"_point));
-  if (request && !request->before && !request->after) request.reset();
-  if (!request && !is_sending_) return write_(std::move(frame));
-  if (queue_.size() >= kMaxQueued) {
+  const bool has_fault = request && (request->before || request->after);
+  if (!has_fault && !is_sending_ && postponed_.empty()) return write_(std::move(frame));
+  if (++unsent_ > kMaxQueued) {
     process_.trace("pulsar.connection.backlog"_label, stream_->id());
     stream_->reset();
     return end();
@@ -78,21 +83,51 @@ void ResponseFaults::send(SliceList frame) {
   if (!std::exchange(is_sending_, true)) process_.spawn(send_queue(shared_from_this()));
 }
 
-Task<void> ResponseFaults::send_queue([[maybe_unused]] std::shared_ptr<ResponseFaults> self) {
+Task<void> ResponseFaults::send_queue(std::shared_ptr<ResponseFaults> self) {
   while (!queue_.empty()) {
     Queued next = std::move(queue_.front());
     queue_.pop_front();
-    if (!next.request) {
-      write_(std::move(next.frame));
-      continue;
+    const OrderKey key = order_of(next);
+    const bool is_behind = postponed_.contains(key);
+    if (is_behind || (next.request && postpones(next.request->after, next.request->subject.command))) {
+      postponed_[key].push_back(std::move(next));
+      if (!is_behind) process_.spawn(send_postponed(self, key));
+    } else {
+      co_await send_with_rules(next);
     }
-    const FaultSite answered = next.request->subject.site("pulsar.command.answered"_point);
-    const FaultDecision decided = next.request->after;
-    next.request->after = co_await rules_.at(process_, answered, decided);
-    if (stream_ != nullptr) finish(*next.request, std::move(next.frame));
   }
   is_sending_ = false;
   sent_.notify_all();
+}
+
+OrderKey ResponseFaults::order_of(const Queued& queued) {
+  CommandFields command = queued.request ? queued.request->subject.command : fields_of_outgoing(queued.frame);
+  // A seek has closed its consumer, which may subscribe again before a late response arrives.
+  if (queued.request && command.type == CommandType::seek && postpones(queued.request->after, command))
+    command.consumer_id.reset();
+  return OrderKey::of(command, ++last_serial_);
+}
+
+Task<void> ResponseFaults::send_postponed([[maybe_unused]] std::shared_ptr<ResponseFaults> self,
+                                          OrderKey key) {
+  while (stream_ != nullptr && !postponed_.at(key).empty()) {
+    Queued next = std::move(postponed_.at(key).front());
+    postponed_.at(key).pop_front();
+    co_await send_with_rules(next);
+  }
+  postponed_.erase(key);
+}
+
+Task<void> ResponseFaults::send_with_rules(Queued& queued) {
+  --unsent_;
+  if (!queued.request) {
+    write_(std::move(queued.frame));
+    co_return;
+  }
+  const FaultSite answered = queued.request->subject.site("pulsar.command.answered"_point);
+  const FaultDecision decided = queued.request->after;
+  queued.request->after = co_await rules_.at(process_, answered, decided);
+  if (stream_ != nullptr) finish(*queued.request, std::move(queued.frame));
 }
 
 // The work is done, so each action has the effect of its counterpart that acts afterwards.
@@ -119,6 +154,7 @@ void ResponseFaults::end() {
   stream_ = nullptr;
   expected_.clear();
   queue_.clear();
+  postponed_.clear();
   sent_.notify_all();
 }
 

@@ -17,6 +17,7 @@
 #include "sim/kernel/sync.h"
 #include "sim/network/byte_stream.h"
 #include "sim/pulsar/handlers/command_fields.h"
+#include "sim/pulsar/handlers/command_order.h"
 
 namespace wt::pulsar {
 
@@ -46,7 +47,8 @@ class ResponseFaults : public std::enable_shared_from_this<ResponseFaults> {
   void expect(const CommandSubject& subject, const FaultDecision& before);
   // Writes one frame, or queues it behind a response on which a rule acts.
   void send(SliceList frame);
-  // Returns when nothing is queued. False if a rule has closed the connection.
+  bool has_postponed() const noexcept { return !postponed_.empty(); }
+  // Returns when every frame is written or postponed. False if a rule has closed the connection.
   Task<bool> until_sent();
   void end();
 
@@ -61,12 +63,15 @@ class ResponseFaults : public std::enable_shared_from_this<ResponseFaults> {
   };
   struct Queued {
     SliceList frame;
-    std::optional<Expected> request;  // It is present if a rule acts on the frame.
+    std::optional<Expected> request;  // Present for the response to an announced command.
   };
 
   static Key key_of(const CommandFields& command);
   std::optional<Expected> take_request_of(const SliceList& frame);
   Task<void> send_queue(std::shared_ptr<ResponseFaults> self);
+  OrderKey order_of(const Queued& queued);
+  Task<void> send_postponed(std::shared_ptr<ResponseFaults> self, OrderKey key);
+  Task<void> send_with_rules(Queued& queued);
   void finish(const Expected& request, SliceList frame);
 
   Process& process_;
@@ -76,6 +81,9 @@ class ResponseFaults : public std::enable_shared_from_this<ResponseFaults> {
   std::multimap<Key, Expected> expected_;
   std::uint64_t last_number_ = 0;
   std::deque<Queued> queue_;
+  std::map<OrderKey, std::deque<Queued>> postponed_;  // Each has a task that sends it.
+  std::size_t unsent_ = 0;                            // The frames in all queues.
+  std::uint64_t last_serial_ = 0;
   bool is_sending_ = false;
   WaitQueue sent_;
 };

@@ -104,6 +104,60 @@ TEST_CASE("a held Pulsar response keeps its place") {
   CHECK(sim.hear<CommandSendReceipt>(client).value().sequence_id == 1);
 }
 
+TEST_CASE("a held or delayed Pulsar command delays only its own producer") {
+  const std::string point = GENERATE("received", "answered");
+  const std::string action = GENERATE(R"("hold")", R"("delay","delay_us":10000000)");
+  PulsarSim sim;
+  auto client = sim.client(1);
+  REQUIRE(sim.produce_to(client, "orders", 1, "slow"));
+  arm(sim, point, R"("command":"SEND","action":)" + action);
+  sim.send(client, "m0", 0);
+  sim.send(client, "m1", 1);
+  CommandCloseProducer close;
+  close.producer_id = 1;
+  close.request_id = 7;
+  sim.say(client, close);
+
+  REQUIRE(sim.produce_to(client, "orders", 2, "fast"));
+  sim.send(client, "other", 0, "", 2);
+  CHECK(sim.hear<CommandSendReceipt>(client).value().producer_id == 2);
+
+  sim.cluster.rules().remove_all();
+  CHECK(sim.hear<CommandSendReceipt>(client, 11 * kSecond_ns).value().sequence_id == 0);
+  CHECK(sim.hear<CommandSendReceipt>(client).value().sequence_id == 1);
+  CHECK(sim.hear<CommandSuccess>(client).value().request_id == 7);
+}
+
+TEST_CASE("a held Pulsar command outlives its connection, whose other clients leave at once") {
+  PulsarSim sim;
+  auto client = sim.client(1);
+  REQUIRE(sim.produce_to(client, "orders"));
+  REQUIRE(sim.subscribe(client, sim.subscription("orders", "check")));
+  arm(sim, "received", R"("command":"SEND","action":"hold")");
+  CHECK_FALSE(sim.publish(client, "late", 0));
+  sim.cluster.streams().external_reset(client.id);
+  auto reader = sim.client(1);
+  REQUIRE(sim.subscribe(reader, sim.subscription("orders", "check")));
+  sim.cluster.rules().remove_all();
+  CHECK(sim.next_message(reader) == "late");
+}
+
+TEST_CASE("a Pulsar consumer subscribes again while the response to its seek is held") {
+  PulsarSim sim;
+  auto client = sim.client(1);
+  REQUIRE(sim.subscribe(client, sim.subscription("orders", "check")));
+  arm(sim, "answered", R"("command":"SEEK","action":"hold")");
+  CommandSeek seek;
+  seek.consumer_id = 1;
+  seek.request_id = 7;
+  seek.message_publish_time = 0;
+  sim.say(client, seek);
+  REQUIRE(sim.hear<CommandCloseConsumer>(client));
+  CHECK(sim.subscribe(client, sim.subscription("orders", "check")));
+  sim.cluster.rules().remove_all();
+  CHECK(sim.hear<CommandSuccess>(client).value().request_id == 7);
+}
+
 TEST_CASE("expire_member closes a Pulsar consumer before its acknowledgement counts") {
   PulsarSim sim;
   auto client = sim.client(1);
