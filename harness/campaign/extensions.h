@@ -24,6 +24,8 @@ scenario::Scenario with_outage(scenario::Scenario plan, std::uint64_t seed);
 scenario::Scenario with_table(scenario::Scenario plan, std::uint64_t seed);
 // An operator changes features, unregisters brokers, adds partitions and resets the cluster.
 scenario::Scenario with_administration(scenario::Scenario plan, std::uint64_t seed);
+// A producer keeps working after one with an older protocol version has taken its transactional id.
+scenario::Scenario with_zombie(scenario::Scenario plan, std::uint64_t seed);
 
 class PlanExtension : protected PlanBuilder {
  protected:

@@ -110,7 +110,7 @@ class Plan {
     }
     pass(one_in(3) ? 12'000 : 1'000);  // enough for a broker that stands still to lose its place, or not
     if (with_compaction_) add_late_reader();
-    Step& judge = add({{"do", "judge"}});
+    Step& judge = add({{"do", "judge"}, {"allow_zombie", true}});
     // After five minutes leaders go back where they were, which would cure an owner that is stuck.
     // But as long as that a classic member waits for a JoinGroup that was lost.
     const auto is_classic = [](const auto& member) { return member.first == kClassic; };
@@ -635,7 +635,8 @@ Scenario basic_plan(std::uint64_t seed) {
 }
 
 Scenario extended(Scenario plan, std::uint64_t seed) {
-  for (const auto extend : {&with_streams_members, &with_outage, &with_table, &with_administration})
+  for (const auto extend :
+       {&with_streams_members, &with_outage, &with_table, &with_administration, &with_zombie})
     plan = extend(std::move(plan), seed);
   return plan;
 }

@@ -102,8 +102,6 @@ class Inventory {
     });
   }
   void note_client(const object& call) {
-    const std::string id = text_at(member(call, "kafka_producer"), "transactional_id");
-    if (!id.empty() && !transactional_ids_.insert(id).second) has_zombie_ = true;
     const value& consumer = member(call, "kafka_consumer");
     if (text_at(consumer, "protocol") == "streams")
       topologies_.try_emplace(text_at(consumer, "group"), texts_at(consumer, "topics"));
@@ -182,9 +180,6 @@ class Inventory {
     const value* const loses_data = step.call.if_contains("lose_data");
     if (loses_data != nullptr && *loses_data == true && options_.ack_quorum < 2)
       flaws.insert("loss of the only copy of an entry");
-    // Kafka too takes the abort of a zombie with version 2 for a retry if its successor with version 1 has
-    // just aborted, and tells the zombie the current epoch.
-    if (has_zombie_ && lowers_transactions(step.call)) flaws.insert("zombie with a newer protocol");
     // Before version 2 of transactions, a late EndTxn ends the next transaction, in Kafka too.
     if (!has_old_transactions_) return;
     const std::string action = text_at(step.call, "action");
@@ -199,8 +194,6 @@ class Inventory {
   std::set<std::string> clients_;
   std::set<std::string> subscribed_;                            // These topics have Pulsar consumers.
   std::map<std::string, std::vector<std::string>> topologies_;  // The first of each streams group counts.
-  std::set<std::string> transactional_ids_;
-  bool has_zombie_ = false;
   bool has_old_transactions_ = false;
 };
 

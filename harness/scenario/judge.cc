@@ -11,6 +11,7 @@
 #include "harness/scenario/witness.h"
 #include "harness/timeline/command_phrases.h"
 #include "sim/clients/history_losses.h"
+#include "sim/clients/history_zombies.h"
 #include "sim/clients/share_check.h"
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/share_groups.h"
@@ -35,12 +36,14 @@ constexpr const char* kCommittedReader = "audit of committed records";
 
 class Ending {
  public:
-  Ending(Stage& stage, const clients::History& history, const clients::Audit& known, DurationNs patience_ns)
+  Ending(Stage& stage, const clients::History& history, const clients::Audit& known,
+         const JudgeOptions& options)
       : stage_(stage),
         cluster_(stage.cluster()),
         history_(history),
         audit_(known),
-        patience_ns_(patience_ns) {
+        options_(options),
+        patience_ns_(options.patience_ns) {
     audit_.strangers = stage.has_outsiders();
     using LogKind = clients::Audit::LogKind;
     audit_.log_kind = cluster_.options().replicated ? LogKind::replicated : LogKind::shared;
@@ -48,7 +51,8 @@ class Ending {
 
   Judgement run() {
     check();
-    judgement_.left_out = clients::describe_effects(losses());
+    for (std::string& sentence : clients::describe_effects(losses()))
+      judgement_.left_out.push_back(std::move(sentence));
     if (!removed_.empty()) {
       judgement_.left_out.push_back("The judge has killed " + clients::name_list(removed_) +
                                     ", which a loss had kept busy for more than a minute.");
@@ -78,11 +82,29 @@ class Ending {
     audit_.duration_ms = to_ms(cluster_.kernel().now() - cluster_.kernel().epoch());
     audit_.offsets_expire = offsets_expire();
     note_losses(cluster_, audit_);
-    judgement_.anomalies = clients::check_history(history_, audit_);
-    for (clients::Anomaly& anomaly : clients::check_share_groups(history_, audit_))
+    if (!is_sound(history_)) blame_zombies();
+  }
+  bool is_sound(const clients::History& history) {
+    judgement_.anomalies = clients::check_history(history, audit_);
+    for (clients::Anomaly& anomaly : clients::check_share_groups(history, audit_))
       judgement_.anomalies.push_back(std::move(anomaly));
-    judgement_.of_storage = cluster_.options().replicated ? check_disks(cluster_, history_, audit_, ends_)
-                                                          : check_storage(cluster_, history_, audit_, ends_);
+    judgement_.of_storage = cluster_.options().replicated ? check_disks(cluster_, history, audit_, ends_)
+                                                          : check_storage(cluster_, history, audit_, ends_);
+    return judgement_.anomalies.empty() && !judgement_.of_storage;
+  }
+  // What a returned zombie does not explain comes first, so that Kafka's defect hides no other.
+  void blame_zombies() {
+    const std::vector<clients::ReturnedZombie> zombies = clients::find_returned_zombies(history_);
+    if (zombies.empty()) return;
+    clients::History rest = history_;
+    for (const clients::ReturnedZombie& zombie : zombies) clients::excuse_zombie(zombie, rest);
+    const std::vector<clients::Anomaly> all = judgement_.anomalies;
+    const std::string what =
+        zombies.front().what + " " + (all.empty() ? *judgement_.of_storage : all.front()).what;
+    if (!is_sound(rest)) return;
+    if (options_.allows_zombie) return judgement_.left_out.push_back(what);
+    judgement_.anomalies = all;
+    judgement_.anomalies.insert(judgement_.anomalies.begin(), {"zombie", what});
   }
   void stuck(const std::string& who, const std::string& what) {
     if (cluster_.kernel().finding()) return;
@@ -440,6 +462,7 @@ class Ending {
   cluster::Cluster& cluster_;
   const clients::History& history_;
   clients::Audit audit_;
+  const JudgeOptions& options_;
   DurationNs patience_ns_;
   std::map<clients::History::Place, std::int64_t> ends_;  // of all logs, before groups were drained
   Judgement judgement_;
@@ -450,8 +473,8 @@ class Ending {
 }  // namespace
 
 Judgement judge(Stage& stage, const clients::History& history, const clients::Audit& known,
-                DurationNs patience_ns) {
-  return Ending(stage, history, known, patience_ns).run();
+                const JudgeOptions& options) {
+  return Ending(stage, history, known, options).run();
 }
 
 }  // namespace wt::harness::scenario

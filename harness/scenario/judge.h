@@ -20,9 +20,14 @@ struct Judgement {
       left_out;  // Each sentence names something that a permitted loss kept from a check.
 };
 
+struct JudgeOptions {
+  DurationNs patience_ns = 0;
+  bool allows_zombie = false;  // Whether the anomaly of history_zombies.h is accepted.
+};
+
 // Lets time pass, at most `patience_ns` for each thing that it waits for. `history` is that of the clients
 // inside the simulation; `known` is what else is known of the run until now.
 Judgement judge(Stage& stage, const clients::History& history, const clients::Audit& known,
-                DurationNs patience_ns);
+                const JudgeOptions& options);
 
 }  // namespace wt::harness::scenario

@@ -223,8 +223,10 @@ class Player {
     for (const Background& one : background_) {
       if (!one.answer) note_result(*one.step, one.begun, nullptr);
     }
-    Judgement judgement = judge(stage_, history_, witness_.known(),
-                                step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns);
+    JudgeOptions options;
+    options.patience_ns = step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns;
+    options.allows_zombie = json_access::flag_at(step.call, "allow_zombie");
+    Judgement judgement = judge(stage_, history_, witness_.known(), options);
     for (const std::string& sentence : judgement.left_out) leave_out(sentence);
     if (!judgement.stuck.empty()) end(Played::End::stuck, judgement.check, judgement.stuck);
     if (cluster::Fields(step.call).flag("no_loss", false))

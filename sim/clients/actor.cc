@@ -334,6 +334,9 @@ void Actor::note_transaction() {
   if (history_ == nullptr) return;
   history_->transactions.emplace_back();
   transaction_ = static_cast<std::uint32_t>(history_->transactions.size());
+  if (producer_ != nullptr)
+    history_->epochs[transaction_] = {self_, producer_->producer_id(), producer_->epoch(),
+                                      producer_->uses_version_2()};
 }
 
 Task<Outcome> Actor::end_transaction(bool commit) {
@@ -344,7 +347,13 @@ Task<Outcome> Actor::end_transaction(bool commit) {
     history_->transactions[transaction - 1] = {Fate::unknown, ++history_->last};
   Outcome outcome;
   if (producer_ != nullptr) {
+    History::ProducerEpoch* const noted = transaction == 0 ? nullptr : &history_->epochs[transaction];
+    if (noted != nullptr && !commit && noted->abort_asked == 0) noted->abort_asked = ++history_->last;
     outcome.result = co_await producer_->end_transaction(commit);
+    if (noted != nullptr && outcome.result.ok()) {
+      noted->ended = ++history_->last;
+      noted->next_epoch = producer_->epoch();
+    }
   } else {
     outcome.result = co_await pulsar_->end_transaction(commit);
   }

@@ -122,6 +122,16 @@ struct History {
     Moment begun = 0;
     Moment ended = 0;
   };
+  // What a simulated Kafka producer knew of one of its transactions.
+  struct ProducerEpoch {
+    std::uint32_t client = 0;
+    std::int64_t producer_id = -1;
+    std::int16_t epoch = -1;
+    bool is_version_2 = false;
+    Moment abort_asked = 0;
+    Moment ended = 0;              // The confirmation of its commit or abort.
+    std::int16_t next_epoch = -1;  // The producer's epoch afterwards.
+  };
   struct Transaction {
     Fate fate = Fate::refused;  // whether it was committed
     Moment ending = 0;          // somebody asked to commit it
@@ -139,6 +149,7 @@ struct History {
   // By share group and partition. Each may have used up one delivery of any record.
   std::map<std::pair<std::string, Place>, std::int32_t> unanswered_share_fetches;
   Moment last = 0;
+  std::map<std::uint32_t, ProducerEpoch> epochs;  // By `Write::transaction`.
 };
 
 }  // namespace wt::clients

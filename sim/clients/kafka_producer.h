@@ -58,6 +58,9 @@ class KafkaProducer {
                            std::int64_t offset);
 
   bool transactional() const noexcept { return !options_.transactional_id.empty(); }
+  std::int64_t producer_id() const noexcept { return identity_.id; }
+  std::int16_t epoch() const noexcept { return identity_.epoch; }
+  bool uses_version_2() const noexcept { return raising_.value_or(false); }
   // No other call will succeed any more …
   bool useless() const noexcept { return state_ == State::useless; }
   // … and why, or why the transaction can only be aborted.

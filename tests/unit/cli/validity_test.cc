@@ -59,16 +59,15 @@ TEST_CASE("a step has a flaw only if its scenario lacks what it needs") {
   }
 }
 
-TEST_CASE("A downgrade of transactions is a flaw only beside a zombie") {
-  const std::string second_id = GENERATE("x", "y");
-  const scenario::Scenario scenario = parsed(R"(
-    step { add_client { name: 'ops' kafka_admin {} } }
-    step { add_client { name: 'a' kafka_producer { transactional_id: 'x' } } }
-    step { request { client: 'ops' api: 'UpdateFeatures' version: 1
-      body: '{"featureUpdates":[{"feature":"transaction.version","maxVersionLevel":1,"upgradeType":2}]}' } }
-    step { add_client { name: 'b' kafka_producer { transactional_id: ')" +
-                                             second_id + "' } } }");
-  CHECK(flaws_of(scenario) == (second_id == "x" ? Flaws{"zombie with a newer protocol"} : Flaws()));
+TEST_CASE("generated scenarios let a zombie return, and pass only because they allow it") {
+  for (std::uint64_t seed = 1; seed <= 500; ++seed) {
+    scenario::Scenario plan = random_trial(seed).scenario;
+    if (to_text(plan).find("successor") == std::string::npos) continue;
+    REQUIRE(scenario::play(plan).check.empty());
+    plan.steps.back().call.erase("allow_zombie");
+    if (scenario::play(plan).check == "history.zombie") return;
+  }
+  FAIL("No zombie has returned.");
 }
 
 TEST_CASE("the requests of an operator and earlier clients decide what is a flaw") {

@@ -1,0 +1,63 @@
+#include "sim/clients/history_zombies.h"
+
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+
+namespace wt::clients {
+namespace {
+
+// The first abort, or else any transaction, by producer id, epoch and protocol version.
+using EpochUsers = std::map<std::tuple<std::int64_t, std::int16_t, bool>, const History::ProducerEpoch*>;
+
+// The successor can follow the zombie into later epochs, because its InitProducerId looks like a retry too.
+std::set<std::uint32_t> transactions_in_shared_epochs(const History& history, const EpochUsers& users,
+                                                      const History::ProducerEpoch& zombie) {
+  std::set<std::uint32_t> shared;
+  for (const auto& [number, one] : history.epochs) {
+    const bool is_later = one.producer_id == zombie.producer_id && one.epoch >= zombie.next_epoch &&
+                          (one.ended == 0 || one.ended > zombie.ended);
+    if (is_later && users.contains({one.producer_id, one.epoch, !one.is_version_2})) shared.insert(number);
+  }
+  return shared;
+}
+
+}  // namespace
+
+std::vector<ReturnedZombie> find_returned_zombies(const History& history) {
+  EpochUsers users;
+  for (const auto& [number, one] : history.epochs) {
+    const History::ProducerEpoch*& known = users[{one.producer_id, one.epoch, one.is_version_2}];
+    if (known == nullptr || known->abort_asked == 0) known = &one;
+  }
+  std::vector<ReturnedZombie> found;
+  for (const auto& [number, zombie] : history.epochs) {
+    if (!zombie.is_version_2 || zombie.abort_asked == 0 || zombie.next_epoch != zombie.epoch + 1) continue;
+    const auto user = users.find({zombie.producer_id, zombie.next_epoch, false});
+    if (user == users.end()) continue;
+    const History::ProducerEpoch& successor = *user->second;
+    if (successor.abort_asked == 0 || successor.abort_asked > zombie.ended) continue;
+    std::set<std::uint32_t> shared = transactions_in_shared_epochs(history, users, zombie);
+    if (shared.empty()) continue;
+    found.push_back({absl::StrCat("The abort of the fenced producer '", history.clients[zombie.client].name,
+                                  "' has returned epoch ", zombie.next_epoch, " of its successor '",
+                                  history.clients[successor.client].name, "', as it does in Kafka."),
+                     std::move(shared)});
+  }
+  return found;
+}
+
+void excuse_zombie(const ReturnedZombie& zombie, History& history) {
+  for (History::Write& write : history.writes) {
+    if (write.fate == Fate::refused || !zombie.transactions.contains(write.transaction)) continue;
+    // The write may have counted as a duplicate of the other producer's, and either may have ended it.
+    history.transactions.push_back({Fate::unknown, write.begun});
+    write.transaction = static_cast<std::uint32_t>(history.transactions.size());
+    write.fate = Fate::unknown;
+    write.offset = -1;
+  }
+}
+
+}  // namespace wt::clients

@@ -1,0 +1,26 @@
+// Recognises a defect that Kafka has too. A fenced producer of transaction version 2 aborts just after its
+// successor of version 1 has aborted. The coordinator takes that for a retry and returns the successor's
+// epoch, so both write as one producer.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/clients/history.h"
+
+namespace wt::clients {
+
+struct ReturnedZombie {
+  std::string what;  // A sentence that names both producers.
+  // The transactions that ran after the return in an epoch that both producers have used.
+  std::set<std::uint32_t> transactions;
+};
+
+std::vector<ReturnedZombie> find_returned_zombies(const History& history);
+
+// Makes the outcome of each write of those transactions unknown. All others keep their guarantees.
+void excuse_zombie(const ReturnedZombie& zombie, History& history);
+
+}  // namespace wt::clients
