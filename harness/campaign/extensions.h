@@ -26,6 +26,10 @@ scenario::Scenario with_table(scenario::Scenario plan, std::uint64_t seed);
 scenario::Scenario with_administration(scenario::Scenario plan, std::uint64_t seed);
 // A producer keeps working after one with an older protocol version has taken its transactional id.
 scenario::Scenario with_zombie(scenario::Scenario plan, std::uint64_t seed);
+// Faults strike while a topic is being created.
+scenario::Scenario with_creation(scenario::Scenario plan, std::uint64_t seed);
+// A minority of the servers stays down, and the judge requires progress of the others.
+scenario::Scenario with_lasting_failure(scenario::Scenario plan, std::uint64_t seed);
 
 class PlanExtension : protected PlanBuilder {
  protected:
@@ -36,7 +40,7 @@ class PlanExtension : protected PlanBuilder {
   void begin_after_topics() {
     rest_ = std::exchange(plan().steps, {});
     for (std::size_t end = rest_.size(); end > 0 && next_ == 0; --end) {
-      if (rest_[end - 1].word() == "create_topic") copy_until(end);
+      if (rest_[end - 1].word() == "create_topic" && !rest_[end - 1].background) copy_until(end);
     }
   }
   std::int64_t advances_left() const {

@@ -74,6 +74,9 @@ class QuorumPlan : PlanBuilder {
       plan().steps.push_back(std::move(step));
       if (has_clients && passes_time && one_in(2)) add_fault();
     }
+    cluster::json::value* const down = plan().steps.back().call.if_contains("keep_down");
+    if (down != nullptr && controllers_ > 2 && !one_in(4))
+      down->as_object()["controller"].emplace_array().emplace_back(any_controller());
     return std::move(plan());
   }
 

@@ -635,8 +635,8 @@ Scenario basic_plan(std::uint64_t seed) {
 }
 
 Scenario extended(Scenario plan, std::uint64_t seed) {
-  for (const auto extend :
-       {&with_streams_members, &with_outage, &with_table, &with_administration, &with_zombie})
+  for (const auto extend : {&with_streams_members, &with_outage, &with_table, &with_administration,
+                            &with_zombie, &with_creation, &with_lasting_failure})
     plan = extend(std::move(plan), seed);
   return plan;
 }

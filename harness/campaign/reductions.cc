@@ -199,6 +199,7 @@ Scenario calm(Scenario story) {
                                                "commit_transaction"};
   std::erase_if(story.steps,
                 [&ordinary](const Step& step) { return !step.looks() && ordinary.count(step.word()) == 0; });
+  for (Step& step : story.steps) step.call.erase("keep_down");
   return story;
 }
 

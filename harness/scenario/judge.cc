@@ -6,7 +6,9 @@
 #include <set>
 
 #include "harness/core/waiting_report.h"
+#include "harness/scenario/damage_watch.h"
 #include "harness/scenario/log_model.h"
+#include "harness/scenario/progress_check.h"
 #include "harness/scenario/replica_checks.h"
 #include "harness/scenario/witness.h"
 #include "harness/timeline/command_phrases.h"
@@ -61,8 +63,33 @@ class Ending {
   }
 
  private:
+  bool serves_without(Minority down) {
+    // Nothing replicates entries again, so each needs one of the bookies that have acknowledged it.
+    // A broker starts only when it reaches a write quorum.
+    const auto intact = std::ranges::count_if(down.bookies, [this](std::int32_t id) {
+      return !cluster_.storage().bookies()[static_cast<std::size_t>(id - 1)].lost_data;
+    });
+    const std::int32_t quorum = cluster_.options().ack_quorum;
+    if (!down.bookies.empty() &&
+        (intact + wiped_bookies(cluster_) >= quorum ||
+         cluster_.options().bookies - std::ssize(down.bookies) < cluster_.options().write_quorum)) {
+      judgement_.left_out.emplace_back(
+          "No bookie stays down, because the others lack a write quorum or may lack an entry.");
+      down.bookies.clear();
+    }
+    heal(down);
+    take_down(down, stage_);
+    start_brokers(down);
+    const ProgressVerdict verdict = check_progress(
+        stage_, {down, options_.longest_delay_ns, "canary-" + std::to_string(history_.clients.size()),
+                 [&] { return start_brokers(down); }, [this] { return has_lost_committed_records(); }});
+    judgement_.left_out.insert(judgement_.left_out.end(), verdict.left_out.begin(), verdict.left_out.end());
+    if (!verdict.stage.empty()) stuck(verdict.stage, verdict.problem);
+    return verdict.stage.empty();
+  }
   void check() {
-    heal();
+    if (options_.keep_down && !serves_without(*options_.keep_down)) return;
+    heal(Minority());
     const TimeNs healed_ns = cluster_.kernel().now();
     const auto are_done = [this, healed_ns] {
       if (cluster_.kernel().now() - healed_ns > kMinute_ns) remove_stalled_clients();
@@ -125,7 +152,7 @@ class Ending {
     const Kernel& kernel = cluster_.kernel();
     const TimeNs limit_ns = saturating_add(kernel.now(), patience_ns_);
     while (!kernel.finding() && kernel.now() < limit_ns) {
-      start_brokers();
+      start_brokers(Minority());
       if (done()) return true;
       look_away(limit_ns);
     }
@@ -137,25 +164,23 @@ class Ending {
     stage_.pass(std::clamp(waited_ns / 8, kLook_ns, kRarestLook_ns));
   }
 
-  void heal() {
+  void heal(const Minority& except) {
     stage_.execute(object{{"do", "remove_rules"}});
     stage_.execute(object{{"do", "heal"}});
     heal_disks(stage_);
     if (!cluster_.controls().api_caps.all().empty()) stage_.execute(object{{"do", "reset_api_versions"}});
     for (std::size_t i = 0; i < cluster_.storage().bookies().size(); ++i) {
-      if (!cluster_.storage().bookies()[i].running)
+      if (!cluster_.storage().bookies()[i].running &&
+          !except.bookies.contains(static_cast<std::int32_t>(i + 1)))
         stage_.execute(object{{"do", "restart_bookie"}, {"bookie", static_cast<std::int64_t>(i + 1)}});
     }
-    if (cluster_.controllers().any(cluster::BrokerStatus::paused))
-      stage_.execute(object{{"do", "resume_controller"}});
-    if (cluster_.controllers().any(cluster::BrokerStatus::down))
-      stage_.execute(object{{"do", "restart_controller"}});
+    heal_controllers(except.controllers);
     if (cluster_.options().registry && cluster_.registry_status() != cluster::BrokerStatus::running) {
       const bool is_paused = cluster_.registry_status() == cluster::BrokerStatus::paused;
       stage_.execute(object{{"do", is_paused ? "resume_registry" : "restart_registry"}});
     }
     for (const std::int32_t broker : cluster_.broker_ids()) {
-      if (cluster_.status(broker) == cluster::BrokerStatus::paused)
+      if (cluster_.status(broker) == cluster::BrokerStatus::paused && !except.brokers.contains(broker))
         stage_.execute(object{{"do", "resume_broker"}, {"broker", broker}});
       // Nothing but a new connection helps a consumer whose permits were dropped.
       if (audit_.commands_lost) stage_.execute(object{{"do", "close_port"}, {"broker", broker}});
@@ -165,14 +190,29 @@ class Ending {
       stage_.execute(object{{"do", "resume_client"}, {"client", name}});
   }
 
+  void heal_controllers(const std::set<std::int32_t>& except) {
+    for (const cluster::Controllers::Slot& one : cluster_.controllers().all()) {
+      const cluster::BrokerStatus status = cluster_.controllers().status(one);
+      if (status == cluster::BrokerStatus::running || except.contains(one.id)) continue;
+      stage_.execute(
+          object{{"do", status == cluster::BrokerStatus::paused ? "resume_controller" : "restart_controller"},
+                 {"controller", one.id}});
+    }
+  }
+
   // A broker may also finish its shutdown, or learn that it was unregistered, after everything was healed.
-  void start_brokers() {
+  bool start_brokers(const Minority& except) {
+    bool any = false;
     for (const std::int32_t broker : cluster_.broker_ids()) {
+      if (except.brokers.contains(broker)) continue;
       if (cluster_.status(broker) == cluster::BrokerStatus::down ||
           cluster_.broker(broker)->follower().unregistered() ||
-          (cluster_.storage().runs_with_overrides(broker) && !cluster_.broker(broker)->follower().ready()))
+          (cluster_.storage().runs_with_overrides(broker) && !cluster_.broker(broker)->follower().ready())) {
         stage_.execute(object{{"do", "restart_broker"}, {"broker", broker}});
+        any = true;
+      }
     }
+    return any;
   }
 
   std::vector<std::string> client_names() const {

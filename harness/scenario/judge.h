@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/scenario/minority.h"
 #include "harness/scenario/stage.h"
 #include "sim/clients/history_check.h"
 
@@ -22,7 +23,9 @@ struct Judgement {
 
 struct JudgeOptions {
   DurationNs patience_ns = 0;
-  bool allows_zombie = false;  // Whether the anomaly of history_zombies.h is accepted.
+  bool allows_zombie = false;         // Whether the anomaly of history_zombies.h is accepted.
+  std::optional<Minority> keep_down;  // With a value, progress_check.h applies before these servers return.
+  DurationNs longest_delay_ns = 0;    // The longest delay of any rule so far.
 };
 
 // Lets time pass, at most `patience_ns` for each thing that it waits for. `history` is that of the clients

@@ -7,6 +7,7 @@
 
 #include "harness/core/waiting_report.h"
 #include "harness/journal/json_access.h"
+#include "harness/scenario/damage_watch.h"
 #include "harness/scenario/expect.h"
 #include "harness/scenario/judge.h"
 #include "harness/scenario/replica_checks.h"
@@ -226,9 +227,18 @@ class Player {
     JudgeOptions options;
     options.patience_ns = step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns;
     options.allows_zombie = json_access::flag_at(step.call, "allow_zombie");
+    options.longest_delay_ns = longest_delay_ns_;
+    if (const cluster::json::value* const fields = step.call.if_contains("keep_down")) {
+      const StatusOr<Minority> down = read_minority(*fields, cluster_.options());
+      if (!down.ok()) return miss(step, std::string(message_of(down.status())), "invalid_argument");
+      options.keep_down = *down;
+    }
     Judgement judgement = judge(stage_, history_, witness_.known(), options);
     for (const std::string& sentence : judgement.left_out) leave_out(sentence);
     if (!judgement.stuck.empty()) end(Played::End::stuck, judgement.check, judgement.stuck);
+    // Clients from outside can damage or delete a topic without a step.
+    if (const auto alarm = damage_.false_alarm(witness_.known().deleted); alarm && !stage_.has_outsiders())
+      end(Played::End::unsafe, "storage.false-alarm", printable(*alarm));
     if (cluster::Fields(step.call).flag("no_loss", false))
       forbid_losses(stage_.cluster(), judgement.anomalies);
     const std::optional<clients::Anomaly>& stored = judgement.of_storage;
@@ -280,6 +290,7 @@ class Player {
       call = std::move(*rule);
     }
     witness_.see(step, cluster_);
+    damage_.see(step);
     Background work{step.name, &step, line_, ++history_.last};
     object answer = cluster::parse_answer(stage_.execute(call));
     if (step.word() == "add_rule" && answer.contains("rule")) arm(step, answer.at("rule"));
@@ -299,6 +310,8 @@ class Player {
   }
 
   void arm(const Step& step, const cluster::json::value& rule) {
+    if (const auto state = cluster_.rules().state(rule.to_number<RuleId>()))
+      longest_delay_ns_ = std::max(longest_delay_ns_, state->rule.delay_ns);
     // A generated step has no line.
     const std::string place =
         step.line > 0 ? "of line " + std::to_string(step.line) : cluster::json::serialize(rule);
@@ -406,6 +419,8 @@ class Player {
   cluster::Cluster& cluster_;
   clients::History& history_;
   Witness witness_;
+  DamageWatch damage_{cluster_};
+  DurationNs longest_delay_ns_ = 0;  // of all rules so far
   std::unique_ptr<Timeline> timeline_;
   std::uint64_t line_ = 0;            // the event of the step under way
   std::ptrdiff_t position_ = 0;       // of the step under way

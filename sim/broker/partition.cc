@@ -188,6 +188,9 @@ Task<void> Partition::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<
       tell_listeners();
       co_return;
     }
+    if (opened.code() == StatusCode::kDataLoss)
+      process_.trace("log.damaged"_label, hash_text(identity_.topic), identity_.index,
+                     process_.traced(message_of(opened)));
     // What is lost does not come back by itself.
     const DurationNs pause_ns = opened.code() == StatusCode::kDataLoss ? kDamagedRetry_ns : kOpenRetry_ns;
     co_await process_.back_off(pause_ns);

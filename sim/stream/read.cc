@@ -101,7 +101,13 @@ Task<StatusOr<ReadResult>> Stream::read(const ReadRequest& request) {
     const bool gone =
         decided_by_position(request, head_, trimmed) && trimmed.outcome == ReadOutcome::kTrimmed;
     if (fresh.ok() && gone) co_return trimmed;
-    if (!fresh.ok() || compacted == head_.compacted) co_return stored;
+    // Without the current head, nobody can tell damage from a trim.
+    if (fresh.code() == StatusCode::kUnavailable || fresh.code() == StatusCode::kDeadlineExceeded)
+      co_return fresh;
+    if (fresh.ok() && compacted != head_.compacted) continue;
+    process().trace("log.damaged"_label, hash_text(context_.topic), context_.key.partition,
+                    process().traced(message_of(stored.status())));
+    co_return stored;
   }
 }
 
