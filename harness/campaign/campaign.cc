@@ -30,6 +30,7 @@ Played play_watched(const Trial& trial, const Guide& guide, object& out) {
 
 object run_trial(const Trial& trial, const Guide* guide, bool twice) {
   object out;
+  ProbeWatch probes;
   const Played played =
       guide == nullptr ? scenario::play(trial.scenario, Story::left_out) : play_watched(trial, *guide, out);
   const bool fails = played.end != Played::End::good;
@@ -38,6 +39,8 @@ object run_trial(const Trial& trial, const Guide* guide, bool twice) {
   out["hash"] = std::to_string(played.hash);
   out["events"] = played.events;
   out["label"] = trial.label;
+  array& reached = out["probes"].emplace_array();
+  for (const std::string_view name : probes.reached()) reached.emplace_back(cluster::json_view(name));
   if (played.disrupted && !fails) out["disrupted"] = true;
   if (played.hash != hash_again) {
     out["kind"] = static_cast<int>(Kind::not_repeatable);
@@ -74,6 +77,8 @@ class Collector {
     // In any order: trials end as they do.
     report_.hash ^= fold64(mix64(number), hash);
     report_.progress.events += told.at("events").to_number<std::uint64_t>();
+    for (const auto& name : told.at("probes").as_array())
+      report_.unreached_probes.erase(cluster::view(name.as_string()));
     if (told.contains("disrupted")) ++report_.disrupted;
     if (told.contains("kind")) {
       const auto kind = static_cast<Kind>(told.at("kind").to_number<int>());

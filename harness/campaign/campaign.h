@@ -11,6 +11,7 @@
 #include "harness/campaign/workers.h"
 #include "harness/scenario/play.h"
 #include "harness/simulation/single_faults.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::harness::campaign {
 
@@ -59,6 +60,7 @@ struct Report {
   std::size_t situations = 0;   // that a guide has seen
   std::uint64_t disrupted = 0;  // These runs have passed although their fault made a step fail.
   std::vector<Failure> failures;
+  ProbeNames unreached_probes = Probe::all();
 };
 
 Report run_campaign(const Trials& trials, const CampaignOptions& options);

@@ -314,6 +314,10 @@ void sum_up(const FuzzArguments& arguments, const campaign::Report& report, std:
     out["kinds"] = report.failures.size();
     if (arguments.guided) out["situations"] = report.situations;
     if (report.disrupted > 0) out["disrupted"] = report.disrupted;
+    out["probes"] = Probe::all().size();
+    json::array& unreached = out["unreached_probes"].emplace_array();
+    for (const std::string_view name : report.unreached_probes)
+      unreached.emplace_back(cluster::json_view(name));
     out["format_version"] = kFuzzFormat;
     out["version"] = code_version();
     std::printf("%s\n", json::serialize(out).c_str());
@@ -329,6 +333,15 @@ void sum_up(const FuzzArguments& arguments, const campaign::Report& report, std:
     std::printf("In %s, the fault made a step fail or time out, so not every expectation was checked.\n",
                 counted(static_cast<std::int64_t>(report.disrupted), "run").c_str());
   if (arguments.guided) std::printf("%zu situations were seen\n", report.situations);
+  // The probes concern the cluster's code, and say nothing about a user's workload.
+  if (!arguments.workload.empty()) return;
+  std::string unreached;
+  for (const std::string_view name : report.unreached_probes)
+    (unreached += unreached.empty() ? "; no run reached " : ", ") += name;
+  const std::size_t probes = Probe::all().size();
+  std::fflush(stdout);
+  std::fprintf(stderr, "%zu of %zu probes were reached%s\n", probes - report.unreached_probes.size(), probes,
+               unreached.c_str());
 }
 
 // So end containers whose machine is wanted for something else. Anything up to 7 would mean that this part is

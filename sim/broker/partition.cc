@@ -6,6 +6,7 @@
 #include "sim/broker/replicas.h"
 #include "sim/faults/points.h"
 #include "sim/kernel/kernel.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::broker {
 namespace {
@@ -181,6 +182,7 @@ Task<void> Partition::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<
       log_->close();
       co_return;
     }
+    WT_PROBE(opened.code() == StatusCode::kFailedPrecondition, "partition.open.fenced");
     if (opened.ok()) break;
     if (opened.code() == StatusCode::kFailedPrecondition) {
       role_ = Role::fenced;
@@ -200,6 +202,7 @@ Task<void> Partition::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<
   const FaultSite writable = site("open.writable"_point, {});
   co_await rules_.at(process_, writable);
   if (role_ != Role::opening || leader_epoch_ != epoch) co_return;
+  WT_PROBE(state_.transactions().first_unstable_offset(), "lso.open_transaction_recovered");
   WT_INVARIANT(state_.end_offset() == log_->end_offset(), "partition.open.complete",
                name_ + ": the log ends at " + std::to_string(log_->end_offset()) + ", and is known up to " +
                    std::to_string(state_.end_offset()));
@@ -227,6 +230,7 @@ void Partition::update_boundaries() {
   state_.show_below(high_watermark_);
   const std::optional<std::int64_t> unstable = state_.transactions().first_unstable_offset();
   last_stable_ = unstable && *unstable < high_watermark_ ? std::max(*unstable, log_start_) : high_watermark_;
+  WT_PROBE(unstable && *unstable < log_start_, "lso.held_at_log_start");
   WT_INVARIANT(high_watermark_ >= old_watermark, "partition.hw.monotonic",
                name_ + ": HW went back from " + std::to_string(old_watermark) + " to " +
                    std::to_string(high_watermark_));
@@ -234,6 +238,15 @@ void Partition::update_boundaries() {
                "partition.boundaries",
                name_ + ": start " + std::to_string(log_start_) + ", LSO " + std::to_string(last_stable_) +
                    ", HW " + std::to_string(high_watermark_) + ", LEO " + std::to_string(log_end_));
+  // The producers' states and the transaction index are kept apart, and must agree on what is open.
+  const std::optional<std::int64_t> open = state_.producers().first_unstable_offset();
+  WT_INVARIANT(!open || last_stable_ <= std::max(*open, log_start_), "partition.lso.open",
+               name_ + ": LSO " + std::to_string(last_stable_) +
+                   " has passed the transaction that is open at " + std::to_string(*open));
+  const bool is_same_leader = told_.role == Role::leader && told_.leader_epoch == leader_epoch_;
+  WT_INVARIANT(!is_same_leader || last_stable_ >= told_.last_stable, "partition.lso.monotonic",
+               name_ + ": LSO went back from " + std::to_string(told_.last_stable) + " to " +
+                   std::to_string(last_stable_));
   look_for_dirt();
 }
 

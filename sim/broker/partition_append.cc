@@ -9,6 +9,7 @@
 #include "sim/faults/points.h"
 #include "sim/formats/records/batch_builder.h"
 #include "sim/kernel/kernel.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::broker {
 namespace {
@@ -233,6 +234,7 @@ void Partition::judge(Write& write, Group& group) {
   const SequenceVerdict verdict = write.judge(entry.header, known);
   if (verdict.duplicate) {
     write.result = duplicate_of(*verdict.duplicate);
+    WT_PROBE(verdict.duplicate->base_offset >= log_end_, "producer.duplicate_in_same_append");
     if (verdict.duplicate->base_offset >= log_end_) {
       group.repeats.push_back(&write);
     } else if (is_held_back(write.result.base_offset, write.options)) {
@@ -253,6 +255,11 @@ void Partition::judge(Write& write, Group& group) {
     if (unproven != Refusal::none) fault = unproven;
   }
   if (fault != Refusal::none) {
+    WT_PROBE(fault == Refusal::stale_producer_epoch && write.end == nullptr, "producer.batch_of_old_epoch");
+    WT_PROBE(fault == Refusal::stale_producer_epoch && write.end != nullptr, "marker.of_old_epoch");
+    WT_PROBE(fault == Refusal::stale_coordinator, "marker.of_old_coordinator");
+    WT_PROBE(fault == Refusal::not_verified, "marker.overtakes_verified_batch");
+    WT_PROBE(fault == Refusal::out_of_order_sequence, "producer.sequence_gap");
     process_.trace("partition.sequence_refused"_label, identity_.index, producer_id,
                    entry.header.base_sequence);
     write.result = refuse(fault);
@@ -332,6 +339,7 @@ bool Partition::take_outcome(Group& group, const AppendResult& appended, std::in
     return true;
   }
   if (appended.outcome == AppendOutcome::fenced) {
+    WT_PROBE(leads(epoch), "append.fenced_unawares");
     if (leads(epoch)) role_ = Role::fenced;
     tell_listeners();
   }
@@ -346,6 +354,7 @@ void Partition::refuse_all(const Group& group, Refusal refusal) const {
 
 // The entries are in the log: derived state takes them in, and the boundaries follow.
 Task<void> Partition::take_in(const Group& group, std::int32_t epoch) {
+  WT_PROBE(leader_epoch_ != epoch, "append.committed_by_former_leader");
   // Committed, but this broker may no longer answer for the partition.
   if (leader_epoch_ != epoch) {
     refuse_all(group, Refusal::not_leader);
@@ -425,6 +434,9 @@ void Partition::apply(const formats::Entry& entry) {
                "producer " + std::to_string(entry.header.producer_id) + " wrote with epoch " +
                    std::to_string(entry.header.producer_epoch) + " after epoch " +
                    std::to_string(producer->epoch));
+  WT_INVARIANT(entry.header.leader_epoch == leader_epoch_, "partition.append.epoch",
+               name_ + ": the leader of epoch " + std::to_string(leader_epoch_) +
+                   " applies an append of epoch " + std::to_string(entry.header.leader_epoch));
   state_.apply(entry);
   if (state_.entries().count() % kCheckpointEvery == 0) {
     process_.spawn(save_checkpoint(weak_from_this().lock()));

@@ -4,6 +4,7 @@
 
 #include "sim/kernel/finding.h"
 #include "sim/kernel/kernel.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::broker {
 namespace {
@@ -70,6 +71,7 @@ Task<WriteResult> ReplayedLog::write(const Slice& batch, const AdmissionOptions&
   result.outcome = outcome_of(result.refusal);
   result.base_offset = produced.base_offset;
   if (result.outcome == WriteOutcome::unknown) {
+    WT_PROBE(unknown_writes_ == 0, "coordinator.write.unknown");
     ++unknown_writes_;
     if (ready()) state_ = State::recovering;
   }
@@ -80,6 +82,7 @@ Task<bool> ReplayedLog::recover() {
   WT_INVARIANT(unknown_writes_ > 0, "coordinator.recovery", "a recovery has no write of unknown outcome");
   co_await partition_->settled();
   const bool known = co_await catch_up();
+  WT_PROBE(!known, "coordinator.deposed_in_recovery");
   if (--unknown_writes_ == 0 && known) state_ = State::ready;
   co_return known;
 }
@@ -114,6 +117,8 @@ Task<bool> ReplayedLog::catch_up() {
     }
     for (const formats::Entry& entry : read->entries) replay(entry);
   }
+  WT_INVARIANT(stopped() || applied_ <= partition_->log_end_offset(), "coordinator.replay.end",
+               "a coordinator has replayed records that its log does not have");
   co_return !stopped();
 }
 

@@ -6,6 +6,7 @@
 #include "sim/formats/crc32c.h"
 #include "sim/formats/records/pulsar_entry.h"
 #include "sim/kernel/finding.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::broker {
 namespace {
@@ -92,6 +93,7 @@ void TransactionIndex::add(const TransactionOwner& owner, std::int64_t offset) {
 
 void TransactionIndex::end(const TransactionOwner& owner, std::int64_t marker_offset, bool committed) {
   const auto found = open_.find(owner);
+  WT_PROBE(found == open_.end() && committed, "marker.commits_nothing");
   if (found == open_.end()) return;
   const std::int64_t first_offset = found->second;
   WT_INVARIANT(first_offset < marker_offset, "broker.transactions.marker",
@@ -105,6 +107,7 @@ void TransactionIndex::end(const TransactionOwner& owner, std::int64_t marker_of
   }
   if (committed) return;
   const std::int64_t next = by_offset_.empty() ? marker_offset + 1 : by_offset_.begin()->first;
+  WT_PROBE(next < first_offset, "lso.abort_behind_open_transaction");
   aborted_.push_back({owner, first_offset, marker_offset, next});
 }
 

@@ -8,6 +8,7 @@
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
 #include "sim/controller/plans.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::controller {
 namespace {
@@ -86,6 +87,9 @@ void emit_change(Planner& planner, const Uuid& topic_id, std::int32_t number, co
     return;
   const bool loses_replica =
       std::ranges::any_of(now.replicas, [&wanted](BrokerId one) { return !wanted.has_replica(one); });
+  WT_PROBE(elected.election == Election::from_elr, "election.from_elr");
+  WT_PROBE(elected.election == Election::last_known_leader, "election.last_known_leader");
+  WT_PROBE(elected.election == Election::unclean, "election.unclean");
   change.topic_id = topic_id;
   change.partition = number;
   change.election = elected.election;
@@ -216,6 +220,8 @@ AlterPartitions::Response plan(Planner& planner, const AlterPartitions& request)
   for (const AlterPartitions::Proposal& proposal : request.proposals) {
     const ErrorCode code =
         is_stale ? ErrorCode::kStaleBrokerEpoch : check_proposal(planner.image(), request.broker, proposal);
+    WT_PROBE(code == ErrorCode::kFencedLeaderEpoch, "isr.proposal_of_old_leader");
+    WT_PROBE(code == ErrorCode::kIneligibleReplica, "isr.proposal_with_ineligible_replica");
     response.codes.push_back(code);
     if (code != ErrorCode::kNone) continue;
     PartitionState wanted = *planner.image().partition(proposal.topic_id, proposal.partition);

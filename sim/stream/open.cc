@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/kernel/probe.h"
 #include "sim/stream/attempt.h"
 #include "sim/stream/collect.h"
 #include "sim/stream/records.h"
@@ -31,6 +32,7 @@ Task<Status> Stream::acquire(std::int64_t authority) {
     }
     // A lost answer of an earlier try: the session is ours already.
     if (mine.epoch != 0 && head_.session.epoch == mine.epoch && head_.session.token == mine.token) {
+      WT_PROBE(true, "stream.session.response_lost");
       session_ = mine;
       co_return ok_status();
     }
@@ -95,6 +97,8 @@ Task<Status> Stream::settle_pending() {
       at_end = at_start;
       at_start = newer->previous_start;
     }
+    WT_PROBE(at == candidate.attempt, "stream.open.finds_committed_append");
+    WT_PROBE(at != candidate.attempt, "stream.open.finds_abandoned_append");
     if (at != candidate.attempt || at_end <= head_.dense_start()) {
       co_await retire(candidate.attempt, candidate.start);
       continue;

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/kernel/probe.h"
 #include "sim/stream/attempt.h"
 #include "sim/stream/rows.h"
 
@@ -100,6 +101,7 @@ Task<StatusOr<ReadResult>> Stream::read(const ReadRequest& request) {
     ReadResult trimmed = snapshot_of(head_);
     const bool gone =
         decided_by_position(request, head_, trimmed) && trimmed.outcome == ReadOutcome::kTrimmed;
+    WT_PROBE(fresh.ok() && gone, "stream.read.overtaken_by_trim");
     if (fresh.ok() && gone) co_return trimmed;
     // Without the current head, nobody can tell damage from a trim.
     if (fresh.code() == StatusCode::kUnavailable || fresh.code() == StatusCode::kDeadlineExceeded)

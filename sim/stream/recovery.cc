@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "sim/faults/points.h"
+#include "sim/kernel/probe.h"
 #include "sim/stream/attempt.h"
 #include "sim/stream/records.h"
 #include "sim/stream/rows.h"
@@ -101,6 +102,8 @@ Task<void> Stream::recover(std::shared_ptr<Stream> stream, std::shared_ptr<Attem
     co_await self.process().back_off(self.context_.limits.recovery_backoff_ns
                                      << std::min(tries, kMaxBackoffShift));
   }
+  WT_PROBE(is_committed, "append.unknown.committed");
+  WT_PROBE(!is_committed, "append.unknown.absent");
   self.process().trace("append.recovery.resolved"_label, self.head_.stream, attempt->commit.start,
                        is_committed ? 1 : 0);
   co_await self.at("append.recovery.resolved"_point);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/faults/points.h"
+#include "sim/kernel/probe.h"
 #include "sim/stream/collect.h"
 #include "sim/stream/profiles.h"
 #include "sim/stream/records.h"
@@ -149,6 +150,7 @@ Task<StatusOr<StreamStorage::Found>> StreamStorage::find_or_create(const OpenReq
   metadata::Version proof_version = metadata::kAbsent;
   for (std::int32_t tries = 0; tries < kTries; ++tries) {
     StatusOr<Found> found = co_await find_binding(request);
+    WT_PROBE(found.ok() && proof_version != metadata::kAbsent, "stream.created_between_reads");
     if (found.ok()) co_return found;
     last = found.status();
     if (last.code() == StatusCode::kDeadlineExceeded) continue;

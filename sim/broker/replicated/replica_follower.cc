@@ -5,6 +5,7 @@
 #include "sim/broker/replicated/manager.h"
 #include "sim/broker/replicated/replica.h"
 #include "sim/faults/points.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::broker::replicated {
 
@@ -78,6 +79,9 @@ Task<void> Replica::truncate(const FetchedPartition& fetched) {
     }
   }
   reload();
+  WT_PROBE(fetched.prefix != nullptr, "replica.restarts_from_prefix");
+  WT_PROBE(log_->end() < fetched.position.end, "replica.truncates");
+  WT_PROBE(log_->end() < fetched.position.high_watermark, "replica.truncates_below_hw");
   if (log_->end() >= fetched.position.end) co_return;
   process().trace("replica.truncated"_label, key_.second, log_->end(),
                   hash_text(partition_.identity().topic));

@@ -5,6 +5,7 @@
 #include "sim/broker/replicated/manager.h"
 #include "sim/broker/replicated/replica.h"
 #include "sim/faults/points.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::broker::replicated {
 
@@ -163,6 +164,7 @@ Task<void> Replica::acknowledge(ProduceResult& result, std::int32_t count, const
     }
     in_time = co_await changed_.wait_until(deadline_ns);
   }
+  WT_PROBE(is_own, "replica.deposed_before_commit");
   result = partition_.refuse(Refusal::not_leader);
 }
 

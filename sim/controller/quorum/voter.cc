@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/kernel/finding.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::controller::quorum {
 
@@ -87,6 +88,7 @@ void Voter::receive(const Packet& packet, TimeNs now_ns) {
     state_.epoch = packet.epoch;
     state_.voted_for = kNoVoter;
     become(Role::unattached, kNoVoter, now_ns);
+    WT_PROBE(asks_again, "quorum.candidate_of_old_epoch");
     if (asks_again) return campaign(now_ns);
   }
   if (packet.epoch == epoch() && leader_ == kNoVoter && packet.leader != kNoVoter && packet.leader != id())

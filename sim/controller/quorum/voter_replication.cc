@@ -5,6 +5,7 @@
 
 #include "sim/controller/quorum/voter.h"
 #include "sim/kernel/finding.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::controller::quorum {
 namespace {
@@ -93,6 +94,7 @@ void Voter::on_fetch_response(const Packet& packet, const FetchResponse& respons
   if (!response.accepted || response.after != log().last().position) return;
   has_fetched_ = true;
   restart_timeout(now_ns);
+  WT_PROBE(response.diverging, "quorum.truncates");
   if (response.diverging) {
     state_.log.truncate(std::min(response.diverging->index, log().end_of(response.diverging->epoch).index));
     output_.milestones.push_back(Milestone::truncated);

@@ -7,6 +7,7 @@
 #include "sim/kafka/groups/offsets_only_group.h"
 #include "sim/kafka/groups/settings.h"
 #include "sim/kernel/kernel.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::kafka {
 namespace {
@@ -106,6 +107,7 @@ Task<void> GroupShard::recover([[maybe_unused]] Lane::Guard lane, std::string gr
   while (recovering()) {
     const bool known = co_await log_.recover();
     if (!known) co_return;
+    WT_PROBE(true, "group.unknown_write_resolved");
     follow_up(call.group, *rest);
     co_await commit(call, *rest);
   }

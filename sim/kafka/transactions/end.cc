@@ -3,6 +3,7 @@
 #include <array>
 
 #include "sim/kafka/transactions/transaction.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::kafka {
 namespace {
@@ -20,6 +21,7 @@ TransactionPlan decide(const Transaction& now, const EndRequest& request, const 
   const bool raises = end_raises_epoch(request.client_version);
   const bool rotates = raises && is_exhausted(now.producer.epoch);
   if (rotates && !context.new_producer_id) return plan_with_new_producer_id();
+  WT_PROBE(rotates, "transaction.end.exhausts_epoch");
   TransactionPlan plan;
   plan.check = "ends";
   Transaction& next = plan.next.emplace(now);
@@ -76,6 +78,8 @@ TransactionPlan end_raising_epoch(const TransactionEntry& entry, const EndReques
   const bool may_be_again = is_preparing(now.state) || complete;
   const bool again = (may_be_again && raised) || (complete && rotated);
   if (!again && !(may_be_current && current)) return refuse_plan(ErrorCode::kProducerFenced, "epoch");
+  WT_PROBE(again && raised, "transaction.end.retried");
+  WT_PROBE(again && rotated, "transaction.end.retried_with_old_id");
   if (again) return end_again(now, request.commit);
   // A transaction without partitions was never told to the coordinator: it can be aborted all the same.
   if (now.state != TransactionState::ongoing && request.commit)

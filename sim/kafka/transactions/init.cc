@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sim/kafka/transactions/transaction.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::kafka {
 namespace {
@@ -40,6 +41,7 @@ TransactionPlan raise_epoch(const Transaction& now, const InitRequest& request, 
   if (!request.expected) return begin_anew(now, request, context, raised, -1);
   if (epoch == -1 || request.expected->epoch == epoch)
     return begin_anew(now, request, context, raised, epoch);
+  WT_PROBE(request.expected->epoch == now.last_producer_epoch, "transaction.init.retried");
   // It asks again: the answer was lost.
   if (request.expected->epoch == now.last_producer_epoch)
     return begin_anew(now, request, context, now.producer, now.last_producer_epoch);
@@ -81,6 +83,8 @@ TransactionPlan plan_fence(const TransactionEntry& entry, const PlanContext& con
   next.next_producer_id = rotates ? *context.new_producer_id : -1;
   next.update_ms = context.now_ms;
   next.client_version = raises ? context.cluster_version : std::int16_t{0};
+  WT_PROBE(rotates, "transaction.fence.exhausts_epoch");
+  WT_PROBE(entry.fence_failed, "transaction.fence.after_failed_write");
   // An epoch that was raised in vain was shown to nobody: it serves again.
   int raise_by = !raises && entry.fence_failed ? 0 : 1;
   if (raises && !context.switches.abort_bumps_epoch_once) raise_by = 2;

@@ -7,6 +7,7 @@
 #include "sim/kafka/coordinators/write_settings.h"
 #include "sim/kafka/transactions/invariants.h"
 #include "sim/kernel/kernel.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::kafka {
 
@@ -212,6 +213,7 @@ void TransactionShard::take_over(const std::string& id, const Transaction& read)
   kept.entry.pending = is_preparing(kept.entry.now.state);
   process_.trace("transaction.state"_label, process_.traced(id), kept.entry.now.state,
                  kept.entry.now.producer.epoch);
+  WT_PROBE(!log_.ready() && own, "transaction.unknown_write_found");
   if (!log_.ready()) return;
   if (kept.entry.pending) begin_ending(id, kept.entry.now);
   expect(kept.entry.now);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/kernel/probe.h"
 
 namespace wt::pulsar {
 namespace {
@@ -140,6 +141,7 @@ Task<void> Cursor::write([[maybe_unused]] std::shared_ptr<Cursor> self) {
       version_ = *version;
       written_ = now;
     } else {
+      WT_PROBE(true, "pulsar.cursor.fenced");
       process_.trace("pulsar.cursor.lost"_label, hash_text(key_));
       lost_ = true;
     }

@@ -5,6 +5,7 @@
 
 #include <vector>
 #include "sim/formats/schema/protobuf.h"
+#include "sim/kernel/probe.h"
 #include "sim/pulsar/handlers/command_watcher.h"
 #include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/topics/permissions.h"
@@ -75,6 +76,7 @@ Task<void> Connection::serve() {
   }
   // A late command still takes effect after its client has gone.
   while (go_on && !ended_ && !postponed_.empty()) {
+    WT_PROBE(true, "pulsar.command.outlives_connection");
     detach_clients();
     co_await postponed_done_.wait();
   }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/faults/points.h"
+#include "sim/kernel/probe.h"
 #include "sim/pulsar/topics/topic.h"
 #include "sim/pulsar/wire/commands_connect.h"
 
@@ -306,6 +307,7 @@ Task<void> Topic::write_queue([[maybe_unused]] std::shared_ptr<Topic> self) {
     }
     count_answered(messages);
     if (appended.refusal == broker::Refusal::none) continue;
+    WT_PROBE(appended.refusal == broker::Refusal::storage_unknown, "pulsar.publish.unknown");
     process_.trace("pulsar.publish.failed"_label, hash_text(name_), appended.refusal);
     if (appended.refusal == broker::Refusal::sealed) {
       for (const Publish& message : messages) {

@@ -8,6 +8,7 @@
 
 #include "sim/controller/names.h"
 #include "sim/faults/points.h"
+#include "sim/kernel/probe.h"
 #include "sim/pulsar/transactions/transactions.h"
 
 namespace wt::pulsar {
@@ -142,6 +143,7 @@ Task<void> Transactions::abort_if_stray(const Unended& unended) {
   const TopicOrRefusal opened = co_await topics_.open(unended.second.topic, false);
   const TopicPtr* topic = std::get_if<TopicPtr>(&opened);
   if (topic == nullptr) co_return;
+  WT_PROBE(true, "pulsar.transaction.late_work_aborted");
   process_.trace("pulsar.txn.stray"_label, id.coordinator, id.sequence);
   co_await end_in(*topic, unended, false);
 }

@@ -1,0 +1,46 @@
+// Every rare state that the code marks is reached by some test.
+#include <catch2/catch.hpp>
+#include <filesystem>
+#include <string>
+
+#include "harness/campaign/quorum_plan.h"
+#include "harness/journal/text_file.h"
+#include "sim/kernel/probe.h"
+
+namespace wt::harness::campaign {
+namespace {
+
+scenario::Scenario scenario_in(const std::filesystem::path& path) {
+  return scenario::parse_scenario(read_text_file(path.string()).value()).value();
+}
+
+TEST_CASE("a search reports the probes that none of its runs has reached") {
+  CampaignOptions options;
+  options.count = 1;
+  const Report report = run_campaign(
+      [](std::uint64_t) {
+        return Trial{"", scenario_in(WT_SOURCE_DIR "/scenarios/storage_two_leaders_create_a_log.textproto")};
+      },
+      options);
+  CHECK(Probe::all().contains("stream.created_between_reads"));
+  CHECK_FALSE(report.unreached_probes.contains("stream.created_between_reads"));
+  CHECK(report.unreached_probes.contains("election.unclean"));
+}
+
+TEST_CASE("every probe is reached by a scenario file or a generated scenario") {
+  ProbeWatch watch;
+  for (const auto& file : std::filesystem::directory_iterator(WT_SOURCE_DIR "/scenarios")) {
+    if (file.path().extension() == ".textproto")
+      scenario::play(scenario_in(file.path()), scenario::Story::left_out);
+  }
+  for (std::uint64_t seed = 1; seed <= 150 && watch.reached() != Probe::all(); ++seed) {
+    for (const auto generate : {&random_trial, &replicated_trial})
+      scenario::play(with_quorum(generate(seed), seed).scenario, scenario::Story::left_out);
+  }
+  for (const std::string_view name : Probe::all()) {
+    if (!watch.reached().contains(name)) FAIL_CHECK("Write a scenario that reaches the probe " << name);
+  }
+}
+
+}  // namespace
+}  // namespace wt::harness::campaign
