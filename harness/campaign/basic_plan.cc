@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 #include <vector>
+
 #include "harness/campaign/extensions.h"
 #include "harness/campaign/kafka_workload.h"
 #include "harness/campaign/pulsar_workload.h"

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 #include <vector>
+
 #include "harness/campaign/plan_draft.h"
 
 namespace wt::harness::campaign {
@@ -33,9 +34,8 @@ class KafkaWorkload {
   void add_member(const std::string& name, const std::string& group);
 
   PlanDraft& draft_;
-  std::vector<std::pair<std::string, std::string>> groups_;  // Groups, with one member each.
-  std::vector<std::pair<std::string, std::string>>
-      transactions_;  // Transactional ids, with one producer each.
+  std::vector<std::pair<std::string, std::string>> groups_;        // Groups, with one member each.
+  std::vector<std::pair<std::string, std::string>> transactions_;  // Ids, with one producer each.
 };
 
 }  // namespace wt::harness::campaign

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 #include <vector>
+
 #include "harness/scenario/scenario.h"
 #include "sim/kernel/random.h"
 

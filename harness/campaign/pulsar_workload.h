@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 #include <utility>
+
 #include "harness/campaign/rule_faults.h"
 
 namespace wt::harness::campaign {

@@ -2,6 +2,7 @@
 
 #include <utility>
 #include <vector>
+
 #include "sim/faults/points.h"
 #include "sim/faults/rules.h"
 

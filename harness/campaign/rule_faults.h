@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+
 #include "harness/campaign/plan_draft.h"
 #include "sim/faults/point.h"
 

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+
 #include "harness/campaign/plan_draft.h"
 
 namespace wt::harness::campaign {

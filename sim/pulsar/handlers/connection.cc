@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <utility>
-
 #include <vector>
+
 #include "sim/formats/schema/protobuf.h"
 #include "sim/kernel/probe.h"
 #include "sim/pulsar/handlers/command_watcher.h"

@@ -6,10 +6,10 @@
 // So does a command that a rule postpones, with the later ones of its producer or consumer.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <memory>
 
-#include <deque>
 #include "sim/network/frame_buffer.h"
 #include "sim/pulsar/handlers/response_faults.h"
 #include "sim/pulsar/handlers/server.h"
