@@ -1,13 +1,13 @@
 // Every rare state that the code marks is reached by some test.
-#include <catch2/catch.hpp>
 #include <filesystem>
 #include <string>
 
 #include "harness/campaign/quorum_plan.h"
 #include "harness/journal/text_file.h"
 #include "sim/kernel/probe.h"
+#include "tests/catch.h"
 
-namespace wt::harness::campaign {
+namespace wt::harness::campaign::probes_test {
 namespace {
 
 scenario::Scenario scenario_in(const std::filesystem::path& path) {
@@ -43,4 +43,4 @@ TEST_CASE("every probe is reached by a scenario file or a generated scenario") {
 }
 
 }  // namespace
-}  // namespace wt::harness::campaign
+}  // namespace wt::harness::campaign::probes_test

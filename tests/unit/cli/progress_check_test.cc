@@ -1,11 +1,11 @@
 // The judge requires progress while a minority stays down. tests/defects has defects that only this finds.
-#include <catch2/catch.hpp>
 #include <string>
 
 #include "harness/scenario/damage_watch.h"
 #include "harness/scenario/play.h"
+#include "tests/catch.h"
 
-namespace wt::harness::scenario {
+namespace wt::harness::scenario::progress_check_test {
 namespace {
 
 Played played_without(const std::string& servers, const std::string& options, const std::string& steps = "") {
@@ -67,4 +67,4 @@ TEST_CASE("a report of damage is a finding unless a step has caused it") {
 }
 
 }  // namespace
-}  // namespace wt::harness::scenario
+}  // namespace wt::harness::scenario::progress_check_test

@@ -1,11 +1,10 @@
 // Kafka's returning zombie is recognised in exactly its own case.
 #include "sim/clients/history_zombies.h"
 
-#include <catch2/catch.hpp>
-
+#include "tests/catch.h"
 #include "tests/unit/clients/history_builder.h"
 
-namespace wt::clients {
+namespace wt::clients::history_zombies_test {
 namespace {
 
 // The successor aborts in epoch 1, the zombie's abort in epoch 0 returns epoch 1, and its commit there is
@@ -67,4 +66,4 @@ TEST_CASE("any other producer that gets past its fence is no returned zombie") {
 }
 
 }  // namespace
-}  // namespace wt::clients
+}  // namespace wt::clients::history_zombies_test

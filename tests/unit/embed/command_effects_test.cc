@@ -1,9 +1,11 @@
 // A command returns when its effect is there, or the effect has a wait.
-#include <catch2/catch.hpp>
 
 #include "harness/control/routes.h"
 #include "harness/control/state_waits.h"
+#include "tests/catch.h"
 #include "wavetank/cluster.h"
+
+namespace wt::command_effects_test {
 
 namespace {
 
@@ -31,3 +33,5 @@ TEST_CASE("with real delays, stop and restart return when the broker is down or 
   CHECK_FALSE(broker_wait_ends(sim, R"({"broker":2,"serving":true})"));
   CHECK(broker_wait_ends(sim, R"({"broker":1,"serving":true})"));
 }
+
+}  // namespace wt::command_effects_test

@@ -1,8 +1,10 @@
 // Neither a name nor a convenience changes what a test sees.
-#include <catch2/catch.hpp>
 #include <string>
 
+#include "tests/catch.h"
 #include "wavetank/cluster.h"
+
+namespace wt::plain_reports_test {
 
 TEST_CASE("control characters in a topic's name are escaped in the state below a timeline") {
   wavetank::Options options;
@@ -21,3 +23,5 @@ TEST_CASE("client_config leaves the metadata refresh alone, so that a client mee
   const wavetank::Cluster sim;
   CHECK(sim.client_config("g").count("topic.metadata.refresh.interval.ms") == 0);
 }
+
+}  // namespace wt::plain_reports_test
