@@ -207,10 +207,13 @@ Flaws flaws_of(const Scenario& scenario) {
 }
 
 void erase_flawed_steps(Scenario& scenario, const Flaws& tolerated) {
-  const Inventory inventory(scenario);
-  std::erase_if(scenario.steps, [&](const Step& step) {
-    return !std::ranges::includes(tolerated, inventory.flaws_of(step));
-  });
+  // An erased step may have provided what another one needs.
+  for (std::size_t erased = 1; erased > 0;) {
+    const Inventory inventory(scenario);
+    erased = std::erase_if(scenario.steps, [&](const Step& step) {
+      return !std::ranges::includes(tolerated, inventory.flaws_of(step));
+    });
+  }
 }
 
 Step fitted(Step step, const Scenario& scenario) {

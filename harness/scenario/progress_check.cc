@@ -15,6 +15,7 @@
 #include "sim/config/rows.h"
 #include "sim/controller/names.h"
 #include "sim/kafka/transactions/settings.h"
+#include "sim/pulsar/transactions/strays.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -47,6 +48,7 @@ struct ProgressBounds {
       service_ns = saturating_add(service_ns, from_ms(file.get(config::broker::kReplicaLagTimeMaxMs)));
     transaction_check_ns =
         from_ms(file.get(config::broker::kTransactionAbortTimedOutTransactionCleanupIntervalMs));
+    if (options.pulsar) transaction_check_ns = std::max(transaction_check_ns, 2 * pulsar::kStrayCheck_ns);
   }
 
   DurationNs membership_ns;

@@ -43,7 +43,7 @@ earlier one of Wavetank, into the code. `tests/defects/bank.py --build build/rel
 failure, shrinks it and writes this page. The shrunk scenario fails with the defect and passes without it. The step counts
 include every operation of a client's program. The defects named `replica-` are searched with `--log-kind replicated`. The
 runs are those of all searches up to the failure, and the CPU seconds include shrinking. The table is for the `release` build of
-version 0.3.0.
+version 0.3.0, except that `new-binding-looks-lost` and the defects named `stall-` are for the slower `dev` build of 0.4.0.
 
 | Defect | What is wrong | Found by | Runs | CPU seconds | Failed check | Steps before → after shrinking |
 |---|---|---|---|---|---|---|

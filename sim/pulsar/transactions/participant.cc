@@ -9,12 +9,11 @@
 #include "sim/controller/names.h"
 #include "sim/faults/points.h"
 #include "sim/kernel/probe.h"
+#include "sim/pulsar/transactions/strays.h"
 #include "sim/pulsar/transactions/transactions.h"
 
 namespace wt::pulsar {
 namespace {
-
-constexpr DurationNs kStrayCheck_ns = 30 * kSecond_ns;
 
 std::vector<TxnId> open_in(const broker::Partition& partition) {
   std::vector<TxnId> ids;

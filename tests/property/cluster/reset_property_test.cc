@@ -1,12 +1,14 @@
 // After any faults, a reset gives a cluster that responds like a new one to Kafka's clients, Pulsar's clients
 // and those of the schema registry. No time passes during the reset, and on a frozen clock none passes after
 // it.
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "sim/cluster/replication.h"
 #include "sim/faults/points.h"
 #include "sim/kernel/hash.h"
 #include "sim/kernel/random.h"
@@ -119,6 +121,15 @@ class SharedCluster : public test::TransactionSim {
     }
     require(R"("compact_topic","topic":"p")");
     return values;
+  }
+
+  // Lost disks can take the group or the records that it has read, and a reset brings neither back.
+  bool has_lost_group_data() const {
+    const auto is_of_group = [](const broker::replicated::Loss& loss) {
+      return loss.begin < loss.committed_end && (loss.topic == "jobs" || loss.topic == kafka::kOffsetsTopic);
+    };
+    return cluster.replication() != nullptr &&
+           std::ranges::any_of(cluster.replication()->oracle().losses(), is_of_group);
   }
 
   // Returns the former group's size and lag after one new record, and what its next member reads.
@@ -346,7 +357,7 @@ TEST_CASE("after random faults and a reset, a cluster responds like one that has
     if (is_frozen)
       REQUIRE(sim.cluster.kernel().now() - start_ns <= sim.cluster.options().link_latency.base_ns * 2500);
     REQUIRE(sim.partitions() == kPartitionsAfterwards);
-    REQUIRE(sim.respond_to_group() == Lines{"members 0", "lag 1", "next"});
+    if (!sim.has_lost_group_data()) REQUIRE(sim.respond_to_group() == Lines{"members 0", "lag 1", "next"});
     // Nothing of the faults strikes later either.
     const controller::MetadataOffset metadata_end = sim.cluster.image()->end_offset();
     sim.run(40 * kSecond_ns);
