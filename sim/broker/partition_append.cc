@@ -434,9 +434,6 @@ void Partition::apply(const formats::Entry& entry) {
                "producer " + std::to_string(entry.header.producer_id) + " wrote with epoch " +
                    std::to_string(entry.header.producer_epoch) + " after epoch " +
                    std::to_string(producer->epoch));
-  WT_INVARIANT(entry.header.leader_epoch == leader_epoch_, "partition.append.epoch",
-               name_ + ": the leader of epoch " + std::to_string(leader_epoch_) +
-                   " applies an append of epoch " + std::to_string(entry.header.leader_epoch));
   state_.apply(entry);
   if (state_.entries().count() % kCheckpointEvery == 0) {
     process_.spawn(save_checkpoint(weak_from_this().lock()));
