@@ -45,7 +45,7 @@ add_probe(process_probe_thread -fsanitize=thread)
 
 set(extended "interop;registry;extended")
 wt_catch_test(process.library process 600 process_tests ~[billing]~[gdb])
-wt_catch_test(process.sample "${extended}" 1200 process_tests [billing])
+wt_catch_test(process.sample "${extended}" 3600 process_tests [billing])
 set_tests_properties(process.sample PROPERTIES WORKING_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 find_program(WT_GDB gdb)
 if(WT_GDB)

@@ -35,7 +35,8 @@ def orders():
     while True:
         order = consumer.poll(0.2)
         if order is not None and order.error():
-            caught_up.set()
+            if order.error().name() == "_PARTITION_EOF":
+                caught_up.set()
             order = None
         if order is not None or caught_up.is_set():
             alive.set()

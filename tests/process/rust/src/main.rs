@@ -1,5 +1,6 @@
 //! `client relay faulty|correct` writes an invoice for each order. The faulty one commits while a task still bills.
 use rdkafka::consumer::{CommitMode, Consumer, StreamConsumer};
+use rdkafka::error::KafkaError;
 use rdkafka::producer::{FutureProducer, FutureRecord};
 use rdkafka::{ClientConfig, Message};
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
@@ -31,7 +32,7 @@ async fn relay(faulty: bool) {
     let mut has_read = false;
     loop {
         let next = tokio::time::timeout(Duration::from_secs(1), consumer.recv()).await;
-        has_read |= next.is_ok();
+        has_read |= matches!(next, Ok(Ok(_) | Err(KafkaError::PartitionEOF(_))));
         ALIVE.fetch_or(has_read || consumer.assignment().unwrap().count() == 0, SeqCst);
         let Ok(Ok(order)) = next else { continue };
         let job = tokio::spawn(bill(producer.clone(), order.payload().unwrap().to_vec()));
