@@ -6,6 +6,7 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
+#include "harness/process/settling.h"  // layers-ok: It is a header alone.
 #include "harness/rdkafka/call.h"
 #include "harness/rdkafka/client.h"
 #include "harness/rdkafka/group.h"
@@ -20,11 +21,7 @@ using wt::TimeNs;
 using wt::rdkafka::Process;
 using wt::rdkafka::Scheduler;
 
-constexpr DurationNs kConditionInterval_ns = 100 * wt::kMillisecond_ns;
-constexpr DurationNs kIdleCheckInterval_ns = wt::kSecond_ns;
-// It exceeds the default session.timeout.ms, for which a restarted group member may have to wait.
-constexpr DurationNs kStuckAfter_ns = 50 * wt::kSecond_ns;
-constexpr DurationNs kMaxSettling_ns = 10 * wt::kMinute_ns;
+using wt::harness::process::kConditionInterval_ns;
 
 // The real library would open sockets to whatever bootstrap.servers names.
 void check_link_order() {
@@ -98,21 +95,6 @@ std::string unfinished_work(sim::Run& run, const Scheduler& scheduler) {
   return work.empty() ? unsettled_group(run, scheduler) : work;
 }
 
-// Returns false once the services have been busy without activity for `patience_ns`, or for too long.
-bool run_until_idle(sim::Run& run, Scheduler& scheduler, DurationNs quiet_ns, DurationNs patience_ns) {
-  const TimeNs deadline_ns = wt::saturating_add(scheduler.now() + kMaxSettling_ns, quiet_ns);
-  scheduler.note_activity();
-  for (;;) {
-    const TimeNs quiet_at_ns = wt::saturating_add(scheduler.last_activity_ns(), quiet_ns);
-    scheduler.sleep_until(std::max(quiet_at_ns, scheduler.now() + kIdleCheckInterval_ns));
-    scheduler.raise_failure();
-    const DurationNs inactive_ns = scheduler.now() - scheduler.last_activity_ns();
-    if (inactive_ns >= quiet_ns && unfinished_work(run, scheduler).empty()) return true;
-    if (scheduler.has_stalled_instance()) continue;
-    if (scheduler.now() >= deadline_ns || inactive_ns >= std::max(patience_ns, quiet_ns)) return false;
-  }
-}
-
 }  // namespace
 
 void Service::launch(sim::Run& /*run*/, const std::string& name, const ServiceOptions& options,
@@ -183,15 +165,10 @@ bool wait_until(sim::Run& /*run*/, const std::function<bool()>& condition, Durat
 void settle(sim::Run& run, Duration quiet) {
   Scheduler& scheduler = scheduler_for("settle");
   require_test(scheduler, "settle");
-  const bool was_idle = run_until_idle(run, scheduler, quiet.count(), kStuckAfter_ns);
-  const TimeNs healed_from_ns = scheduler.now();
-  run.heal();
-  if (was_idle && scheduler.now() == healed_from_ns) return;
-  if (run_until_idle(run, scheduler, quiet.count(), kMaxSettling_ns)) return;
-  const std::string work = unfinished_work(run, scheduler);
-  run.expect(false, "liveness.service",
-             "The services are still not idle ten minutes after the last fault. " +
-                 (work.empty() ? "They keep writing, reading or restarting." : work));
+  wt::harness::process::Settling<Scheduler> settling(scheduler, quiet.count(),
+                                                     [&] { return unfinished_work(run, scheduler); });
+  const std::string problem = settling.settle([&run] { run.heal(); });
+  run.expect(problem.empty(), "liveness.service", problem);
 }
 
 }  // namespace rdkafka
