@@ -3,6 +3,7 @@
 
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/descriptor.pb.h>
+#include <google/protobuf/text_format.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -23,6 +24,13 @@ inline SchemaPtr parsed(std::string_view text, const std::vector<ResolvedReferen
   INFO(text.substr(0, 4000) << "\n" << message_of(schema.status()));
   REQUIRE(schema.ok());
   return *schema;
+}
+
+// In later releases of Protobuf, DebugString() hides unknown fields.
+inline std::string text_format(const pb::Message& message) {
+  std::string text;
+  REQUIRE(pb::TextFormat::PrintToString(message, &text));
+  return text;
 }
 
 inline std::string to_base64(const pb::FileDescriptorProto& file) {
@@ -86,7 +94,7 @@ inline std::string meaning_of(pb::FileDescriptorProto file) {
   pb::FileDescriptorProto linked;
   load(pool, file)->CopyTo(&linked);
   for (pb::DescriptorProto& message : *linked.mutable_message_type()) remove_what_has_no_meaning(message);
-  return linked.DebugString();
+  return text_format(linked);
 }
 
 }  // namespace wt::registry::protobuf_test

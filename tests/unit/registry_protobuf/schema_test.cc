@@ -162,7 +162,7 @@ TEST_CASE("Confluent's Protobuf options survive the way through a descriptor") {
   const std::string tagged = "d = 1 [(confluent.field_meta) = {\n    tags: [\n      \"PII\"\n    ]\n  }];\n";
   CHECK_THAT(schema->text(), Contains(tagged));
   const pb::FileDescriptorProto file = serialized(schema);
-  CHECK(file.message_type(0).field(0).options().DebugString() == "1088 {\n  3: \"PII\"\n}\n");
+  CHECK(text_format(file.message_type(0).field(0).options()) == "1088 {\n  3: \"PII\"\n}\n");
   const std::string again = parsed(to_base64(file))->text();
   CHECK_THAT(again, Contains(tagged));
   CHECK_THAT(
@@ -190,13 +190,26 @@ TEST_CASE("libprotobuf reads the defaults, optional fields and enums of a serial
   CHECK(file->enum_type(0)->value(0)->name() == "Z");
 }
 
+// The registry has no editions, and its descriptors lack the field options that define their features.
+static void remove_options_of_editions(pb::FieldDescriptorProto& field) {
+  for (const char* name : {"targets", "edition_defaults", "feature_support"}) {
+    if (const pb::FieldDescriptor* option = pb::FieldOptions::descriptor()->FindFieldByName(name))
+      pb::FieldOptions::GetReflection()->ClearField(field.mutable_options(), option);
+  }
+  if (field.options().ByteSizeLong() == 0) field.clear_options();
+}
+
 TEST_CASE("Protobuf's own descriptor.proto is read as text and as a descriptor") {
   const pb::FileDescriptor* real = pb::FileDescriptorProto::descriptor()->file();
   pb::FileDescriptorProto file;
   real->CopyTo(&file);
   file.set_name("default");
-  CHECK(meaning_of(serialized(parsed(real->DebugString()))) == meaning_of(file));
-  CHECK(meaning_of(serialized(parsed(to_base64(file)))) == meaning_of(file));
+  pb::FileDescriptorProto kept = file;
+  for (pb::DescriptorProto& message : *kept.mutable_message_type()) {
+    for (pb::FieldDescriptorProto& field : *message.mutable_field()) remove_options_of_editions(field);
+  }
+  CHECK(meaning_of(serialized(parsed(real->DebugString()))) == meaning_of(kept));
+  CHECK(meaning_of(serialized(parsed(to_base64(file)))) == meaning_of(kept));
 }
 
 TEST_CASE("a Protobuf schema beyond a limit is refused") {
