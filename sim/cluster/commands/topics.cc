@@ -169,12 +169,12 @@ using ClearTasks = PartitionTasks<ClearPart>;
 
 Task<void> clear_part(std::shared_ptr<ClearTasks> tasks, std::size_t at) {
   constexpr int kPolls = 50;
-  constexpr DurationNs kPollInterval_ns = 20 * kMillisecond_ns;
+  constexpr DurationNs kTopicPollInterval_ns = 20 * kMillisecond_ns;
   ClearPart& part = tasks->parts[at];
   const broker::Partition& log = *part.partition;
   const std::int64_t end = log.log_end_offset();
   for (int poll = 0; poll < kPolls && log.high_watermark() < end; ++poll)
-    co_await part.leader->sleep(kPollInterval_ns, TimerKind::park);
+    co_await part.leader->sleep(kTopicPollInterval_ns, TimerKind::park);
   part.has_uncommitted = log.high_watermark() < end;
   const broker::Refusal refusal = co_await pulsar::clear_partition(part.pulsar_topics, part.partition);
   if (refusal != broker::Refusal::none)
