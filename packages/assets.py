@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Collects the files that a release publishes in DIST/assets: assets.py VERSION DIST SITE. A missing one is an error."""
+"""Collects the files of a release in DIST/assets: assets.py VERSION DIST SITE. A missing one is an error."""
 import hashlib
 import shutil
 import sys

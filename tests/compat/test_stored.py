@@ -154,10 +154,12 @@ class OtherFiles(Scratch):
         for file in stored("loads/*.jsonl"):
             facts = facts_of(file)
             with self.subTest(file.name), serve("--set", "log.retention.ms=-1") as cluster:
-                status, loaded = cluster.call("POST", "/v1/load", {"data_base64": base64.b64encode(file.read_bytes()).decode()})
+                data = base64.b64encode(file.read_bytes()).decode()
+                status, loaded = cluster.call("POST", "/v1/load", {"data_base64": data})
                 self.assertEqual((status, known_part(loaded, facts["load"])), (200, facts["load"]))
                 for topic, values in facts["decoded"].items():
-                    records = cluster.call("GET", f"/v1/topics/{urllib.parse.quote(topic, safe='')}/records")[1]["records"]
+                    path = f"/v1/topics/{urllib.parse.quote(topic, safe='')}/records"
+                    records = cluster.call("GET", path)[1]["records"]
                     self.assertEqual([record["value_json"] for record in records], values)
 
     def test_newer_formats_are_rejected_as_such(self):

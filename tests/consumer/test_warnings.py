@@ -1,4 +1,4 @@
-"""The public headers and the manual's samples compile without warnings, with g++ and clang. Arguments: include folders."""
+"""The public headers and the samples compile without warnings, with g++ and clang. Arguments: include folders."""
 import pathlib
 import shutil
 import subprocess
@@ -30,7 +30,8 @@ if None in COMPILERS:
     print("skipped: it needs g++ and clang++")
     sys.exit(77)
 # Naming /usr/include would move it before the standard library's own folder.
-flags = [f"-I{ROOT}", f"-I{ROOT}/include", *(f"-isystem{folder}" for folder in sys.argv[1:] if folder not in ("", "/usr/include")),
+flags = [f"-I{ROOT}", f"-I{ROOT}/include",
+         *(f"-isystem{folder}" for folder in sys.argv[1:] if folder not in ("", "/usr/include")),
          "-Wall", "-Wextra", "-Werror", "-fsyntax-only", "-xc++", "-"]
 codes = [subprocess.run([compiler, f"-std={standard}", *flags], input=text, text=True, check=False).returncode
          for compiler in COMPILERS for standard, text in sources()]

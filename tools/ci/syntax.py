@@ -8,8 +8,8 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-LIBRARY_HEADER = re.compile(r'(?m)^#include ["<](wavetank/)?(absl|boost|google|CLI|re2|openssl|zstd|lz4|snappy|zlib|xxhash'
-                            r"|librdkafka|catch2|gtest|rapidcheck)")
+LIBRARY_HEADER = re.compile(r'(?m)^#include ["<](wavetank/)?(absl|boost|google|CLI|re2|openssl|zstd|lz4|snappy|zlib'
+                            r"|xxhash|librdkafka|catch2|gtest|rapidcheck)")
 
 
 def chosen_sources(unit: Path) -> list[str]:
@@ -17,7 +17,8 @@ def chosen_sources(unit: Path) -> list[str]:
     def uses_library(path: Path) -> bool:
         return path.exists() and bool(LIBRARY_HEADER.search(path.read_text(encoding="utf-8")))
 
-    members = re.findall(r'#include "(.*)"', unit.read_text(encoding="utf-8")) if unit.parent.name == "Unity" else [str(unit)]
+    is_batch = unit.parent.name == "Unity"
+    members = re.findall(r'#include "(.*)"', unit.read_text(encoding="utf-8")) if is_batch else [str(unit)]
     return [name for name in members if uses_library(Path(name)) or uses_library(Path(name).with_suffix(".h"))]
 
 
