@@ -17,8 +17,8 @@ using schema::FieldType;
 using schema::Table;
 
 constexpr int kPartitions = 50;
-constexpr std::int16_t kSaslHandshakeKey = 17;
-constexpr std::int16_t kSaslAuthenticateKey = 36;
+constexpr std::int16_t kHandshakeKey = 17;
+constexpr std::int16_t kAuthenticateKey = 36;
 
 // Where in a request the many elements are: the fields that lead there.
 using Way = std::vector<const Field*>;
@@ -193,7 +193,7 @@ std::vector<CrowdResult> crowd(std::size_t elements, std::optional<std::int16_t>
   std::optional<World> world;
   for (const ApiRange& range : default_profile().apis) {
     const ApiSpec* api = only_key.value_or(range.key) == range.key ? find_api(range.key) : nullptr;
-    if (api == nullptr || range.key == kSaslHandshakeKey || range.key == kSaslAuthenticateKey) continue;
+    if (api == nullptr || range.key == kHandshakeKey || range.key == kAuthenticateKey) continue;
     std::vector<Way> ways;
     Way way;
     find_arrays(*api->request, range.versions.last, way, ways);
