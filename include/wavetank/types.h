@@ -150,8 +150,7 @@ struct Options {
   bool print_timeouts = true;  // wait_until() reports to standard error when its time is over
   // A setting without effect is refused, instead of being accepted with a warning (docs/configuration.md).
   bool strict = false;
-  std::vector<std::string>
-      config_files{};  // server.properties or broker.conf; `broker_configs` override them
+  std::vector<std::string> config_files{};  // server.properties or broker.conf; `broker_configs` win
 
   // These are the options of shared storage (docs/storage.md).
   std::string storage_profile = "OBJECT_WAL";  // This is the default for new topics.
