@@ -50,10 +50,12 @@ class SummaryTest(unittest.TestCase):
     def test_a_run_without_tests_fails(self):
         self.assertEqual(summarise({}, ci="")[0], 1)
 
-    def test_a_package_without_its_tool_fails_in_ci_or_when_it_was_named(self):
-        for ci, is_named, expected in (("", False, "skipped"), ("true", False, "failed"), ("", True, "failed")):
+    def test_a_missing_tool_fails_the_making_of_a_package_and_in_ci_its_trial(self):
+        untriable = "types.SimpleNamespace(**{**vars(make.go), 'make': lambda place: []})"
+        cases = (("", "make.node", "failed"), ("", untriable, "skipped"), ("true", untriable, "failed"))
+        for ci, package, expected in cases:
             place = "types.SimpleNamespace(architecture=make.ARCHITECTURES[make.platform.machine()])"
-            script = f"import make, types; print(make.treat('node', make.node, {place}, True, {is_named}))"
+            script = f"import make, types; print(make.treat('some', {package}, {place}, True))"
             done = subprocess.run([sys.executable, "-B", "-c", script], cwd=ROOT / "packages", text=True,
                                   env={"PATH": "/nonexistent", "CI": ci}, stdout=subprocess.PIPE, check=True)
             self.assertEqual(done.stdout.splitlines()[-1], expected)
