@@ -31,8 +31,8 @@ struct ExploreOptions {
   int repeats = 2;
   Duration time{0};  // Zero means no limit.
   std::string out = "found";
-  std::string
-      service;  // A shell command that starts the service, which finds the cluster in its environment.
+  // A shell command that starts the service, which finds the cluster in its environment.
+  std::string service{};
   // It returns what the service has done outside topics, such as the rows of a table, as lines of text. It is
   // called after the test, once the input is consumed, and possibly more than once.
   std::function<std::string(Cluster&)> check{};
