@@ -37,8 +37,8 @@ OLD = {
     "harness/report/pages/shared.js": "function shared(untyped) { debugger; return untyped; }\n",
     "dev": "#!/bin/sh\necho $1\n",
 }
-PRIVATE_NAME = ('#include "sim/kernel/time.h"\nnamespace {{\nint helper() {{ return {}; }}\n}}  // namespace\n'
-                "int main() {{ return helper(); }}\n")
+PRIVATE_NAME = ('#include "sim/kernel/time.h"\nnamespace {{\nint helper{0}() {{ return 0; }}\n}}  // namespace\n'
+                "int main() {{ return helper{0}(); }}\n")
 CLEAN = {
     "sim/new/first.cc": PRIVATE_NAME.format(1),
     "sim/new/second.cc": PRIVATE_NAME.format(2),
@@ -113,6 +113,11 @@ class LintTest(unittest.TestCase):
         self.assertIn(f"9 checks ran, 0 failed; {len(OLD)} old files ignored", output)
         self.assertIn("clang-tidy: 2 files in 1 units", output)
         self.assertNotIn("splitting", output)
+
+    def test_sources_with_the_same_private_name_are_checked_apart(self):
+        code, output = lint({"sim/new/third.cc": (PRIVATE_NAME.format(1), "")})
+        self.assertEqual(code, 0, output)
+        self.assertIn("splitting", output)
 
     def test_lint_errors_fail(self):
         self.assert_reported(LINT_ERRORS, {"clang-tidy", "ruff", "gofmt", "go vet", "javac", "eslint", "shellcheck"})
