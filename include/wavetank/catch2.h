@@ -1,7 +1,6 @@
 // Prints the timeline of the running clusters below the first failure of each Catch2 test case. This header
-// is optional: only a program that includes it needs Catch2. With version 3, include it in any source of the
-// test program. With version 2, include it in the source that defines CATCH_CONFIG_MAIN, below that
-// definition.
+// is optional: only a program that includes it needs Catch2. Include it in any source of the test program,
+// in place of Catch2's own header.
 #pragma once
 
 #if __has_include(<catch2/catch_version_macros.hpp>)
