@@ -7,12 +7,14 @@
 #include <iterator>
 #include <set>
 
+#include "harness/api/campaign_assertions.h"
 #include "harness/api/campaign_explain.h"
 #include "harness/api/campaign_processes.h"
 #include "harness/api/campaign_run.h"
 #include "harness/api/cluster_impl.h"
 #include "harness/simulation/rule_request.h"
 #include "harness/simulation/single_faults.h"
+#include "harness/system/kept_recordings.h"
 #include "harness/timeline/text.h"
 
 namespace wavetank {
@@ -81,6 +83,11 @@ class Search {
                                                    std::to_string(count - 1) + ".");
     for (std::uint64_t number = 1; number < count; ++number) {
       if (!campaign_.only || *campaign_.only == number) play(number, trial(number));
+      if (!must_stop_) continue;
+      if (!campaign_.only && number + 1 < count)
+        note(absl::StrCat("The campaign has left out ", count - number - 1,
+                          " of its runs, because Catch2 would print a failed assertion in each."));
+      break;
     }
     explain_failures();
     return std::move(result_);
@@ -111,7 +118,7 @@ class Search {
              "' has no effect, because no run has passed a point with this name.");
     }
     explain_failures();
-    if (!result_.ok()) delete_superseded_recording(program_, result_.failures.front());
+    if (!result_.failures.empty()) delete_superseded_recording(program_, result_.failures.front());
     return std::move(result_);
   }
 
@@ -119,7 +126,7 @@ class Search {
   void warn(const std::string& message) {
     if (!campaign_.cluster.strict) {
       std::fprintf(stderr, "wavetank: warning: %s\n", wt::harness::printable(message).c_str());
-    } else if (result_.ok()) {
+    } else if (result_.failures.empty()) {
       throw Error(ErrorCode::invalid_argument, message);
     }
   }
@@ -128,10 +135,34 @@ class Search {
   void explain_failures() {
     for (std::size_t i = 0; campaign_.explain && i < result_.failures.size(); ++i) {
       Failure& failure = result_.failures[i];
-      if (failure.check == "repeatable") continue;
+      if (failure.check == "repeatable" || !failure.timeline.empty()) continue;
       explain_failure(program_, options_of(trial(failure.run)), campaign_.recording_folder, *shared_,
                       failure);
     }
+    leave_assertions();
+  }
+
+  void leave_assertions() const {
+    for (const Failure& failure : result_.failures) {
+      const auto found = assertions_.find(failure.check);
+      if (found != assertions_.end()) leave_to_framework(found->second, failure);
+    }
+  }
+
+  static bool has_printed_assertion(const RunImpl& run) {
+    return run.assertion() && run.assertion()->is_printed;
+  }
+
+  // A run whose assertion the framework has printed is explained from its own recording, and is the last one.
+  void take_failure(std::uint64_t number, const Trial& one, RunImpl& run) {
+    if (!run.failed()) return;
+    const std::size_t kinds = result_.failures.size();
+    add(number, one, run.check(), run.what());
+    if (run.assertion()) assertions_.emplace(run.check(), *run.assertion());
+    if (!has_printed_assertion(run)) return;
+    must_stop_ = true;
+    if (campaign_.explain && result_.failures.size() > kinds)
+      explain_run(run, campaign_.recording_folder, result_.failures.back());
   }
 
   // A run would take a rule that is rejected for a failure of the program.
@@ -147,7 +178,7 @@ class Search {
       if (fault.action.empty() || is_listed(fault)) continue;
       const auto request = wt::harness::rule_request(rule_of(fault));
       if (!request.ok()) detail::ClusterImpl::raise(request.status());
-      if (!probe) probe.emplace(options_of(chosen));
+      if (!probe) detail::ClusterImpl::of(probe.emplace(options_of(chosen))).is_campaign_run = true;
       detail::unwrap(probe->execute(json::serialize(*request)));
     }
   }
@@ -160,13 +191,13 @@ class Search {
     first.play(program_);
     ++result_.runs;
     compare(0, calm, first, {});
-    if (first.failed()) add(0, calm, first.check(), first.what());
+    take_failure(0, calm, first);
     take_remarks(0, calm, first);
     singles_ = point_faults(first.passes(), passes());
     add_own_faults(first);
     std::ranges::move(request_faults(first.passes(), passes()), std::back_inserter(singles_));
     plan(first);
-    return result_.ok();
+    return result_.failures.empty();
   }
 
   // The faults of processes find the most, so they and their pairs come before those of the cluster.
@@ -188,9 +219,11 @@ class Search {
   void compare(std::uint64_t number, const Trial& one, const RunImpl& first,
                const std::vector<Fault>& faults) {
     constexpr std::size_t kMostCommands = 1000;
+    if (has_printed_assertion(first)) return;
     shared_->snapshots.clear();
     RunImpl again(options_of(one), faults, *shared_);
     again.play(program_);
+    if (again.assertion() && !first.assertion()) take_failure(number, one, again);
     if (first.remarks().commands == 0) {
       if (first.hash() == again.hash()) return;
       return add(number, one, "repeatable",
@@ -228,7 +261,8 @@ class Search {
     ++result_.runs;
     if (!shared_->has_debugged(run) && run.check() != "process.start")
       throw Error(ErrorCode::not_found, "The run has no instance '" + campaign_.gdb + "' for Campaign::gdb.");
-    if (run.failed()) add(0, one, run.check(), run.what());
+    take_failure(0, one, run);
+    leave_assertions();
     return std::move(result_);
   }
 
@@ -259,6 +293,9 @@ class Search {
       RunImpl run(options_of(trial(0)), {probe}, *shared_);
       run.play(program_);
       add_own_faults(run);
+      if (!has_printed_assertion(run)) continue;
+      take_failure(0, {campaign_.cluster.seed, {probe}}, run);
+      return leave_assertions();
     }
   }
 
@@ -281,7 +318,8 @@ class Search {
     options.seed = trial.seed;
     options.clock = Clock::virtual_time;
     options.drive = Drive::caller;
-    options.recording = Recording::off();
+    const bool cannot_play_again = campaign_.explain && detail::framework_hooks().prints_assertions;
+    options.recording = cannot_play_again ? run_recording() : Recording::off();
     options.real_delays = true;  // without, nothing happens between two steps
     options.print_timeouts = false;
     options.timeline = false;
@@ -295,7 +333,7 @@ class Search {
     ++result_.runs;
     remember_names(run);
     const std::size_t kinds = result_.failures.size();
-    if (run.failed()) add(number, one, run.check(), run.what());
+    take_failure(number, one, run);
     const std::uint64_t commands = run.remarks().commands;
     if (commands != 0 && (result_.failures.size() > kinds || !shared_->compared_commands.contains(commands)))
       compare(number, one, run, without_counters(one.faults));
@@ -321,6 +359,8 @@ class Search {
   std::vector<std::vector<Fault>> planned_;  // These are the runs before the random pairs.
   std::set<std::string> sequels_;
   std::set<std::string> own_names_;
+  std::map<std::string, detail::Assertion> assertions_;  // These are by the check that they have failed.
+  bool must_stop_ = false;
   Result result_;
 };
 
@@ -339,14 +379,17 @@ Result Campaign::run_with(const Program& program, const std::vector<Fault>& chos
 }
 
 std::string to_string(const Failure& failure) {
+  mark_asserted(failure, &detail::AssertedFailure::is_shown);
+  return failure_text(failure);
+}
+
+std::string failure_text(const Failure& failure) {
   std::string text = absl::StrCat(failure.check, " in ", failure.times, " of them, first in run ",
                                   failure.run, " (", failure.faults, ")\n");
   if (!failure.what.empty()) absl::StrAppend(&text, "  ", failure.what, "\n");
   text += failure.timeline;
   if (!failure.repeat.empty()) absl::StrAppend(&text, "To repeat it: ", failure.repeat, "\n");
-  if (!failure.recording.empty())
-    absl::StrAppend(&text, "To see all of it: wavetank report ", wt::harness::shell_quoted(failure.recording),
-                    "\n");
+  if (!failure.recording.empty()) text += wt::harness::recording_commands(failure.recording);
   return text;
 }
 

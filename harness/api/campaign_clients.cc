@@ -102,7 +102,9 @@ class ClientCalls {
   explicit ClientCalls(SimulatedClient& client) : client_(client) {}
 
   void start(const std::string& kind, json::object options) {
-    client_.name_ = client_.run_.add_client(kind, std::move(options), client_.error_);
+    // A client that cannot start has no name, so that its destructor removes no other.
+    const std::string wanted = std::exchange(client_.name_, {});
+    client_.name_ = client_.run_.add_client(kind, wanted, std::move(options), client_.error_);
   }
 
   std::optional<json::object> call(const char* command, json::object fields = {}) {

@@ -2,18 +2,18 @@
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstdlib>
 #include <filesystem>
 #include <string_view>
 #include <system_error>
 #include <typeindex>
 
 #include "harness/api/campaign_run.h"
+#include "harness/api/cluster_impl.h"
 #include "harness/report/run_report.h"
+#include "harness/session/recording_snapshot.h"
+#include "harness/system/kept_recordings.h"
 #include "harness/timeline/event.h"
 #include "harness/timeline/text.h"
 
@@ -31,24 +31,6 @@ constexpr std::size_t kAfterFault_lines = 30;
 constexpr std::size_t kTimelineEnd_lines = 30;
 // A line of a timeline begins with its time, aligned to the right.
 constexpr std::size_t kTimePrefix_bytes = 12;
-
-// The file is new, so nobody else who can write to the folder has chosen where it leads.
-wt::StatusOr<std::string> create_recording_file(const std::string& folder) {
-  constexpr std::string_view kSuffix = ".wtj";
-  std::error_code error;
-  const std::filesystem::path parent =
-      folder.empty() ? std::filesystem::temp_directory_path(error) : std::filesystem::absolute(folder, error);
-  if (!error) std::filesystem::create_directories(parent, error);
-  std::string path = (parent / "wavetank-campaign-XXXXXX").string() + std::string(kSuffix);
-  const int descriptor = error ? -1 : ::mkstemps(path.data(), static_cast<int>(kSuffix.size()));
-  if (descriptor < 0) {
-    if (!error) error.assign(errno, std::generic_category());
-    return wt::make_status(wt::StatusCode::kUnavailable,
-                           "no recording can be created in '" + parent.string() + "': " + error.message());
-  }
-  ::close(descriptor);
-  return path;
-}
 
 void insert_events(const std::vector<ProgramEvent>& events, wt::TimeNs start_ns,
                    std::vector<std::string>& lines) {
@@ -126,33 +108,31 @@ std::vector<Fault> without_counters(std::vector<Fault> faults) {
   return faults;
 }
 
-void explain_failure(const std::function<void(Run&)>& program, Options options, const std::string& folder,
-                     SharedProcesses& shared, Failure& failure) {
-  const wt::StatusOr<std::string> path = create_recording_file(folder);
+Recording run_recording() {
+  return Recording::memory(kMaxRecording_bytes);
+}
+
+void explain_run(RunImpl& run, const std::string& folder, Failure& failure) {
+  wt::harness::Session& session = detail::ClusterImpl::of(run.cluster()).session();
+  const wt::StatusOr<std::string> path =
+      wt::harness::save_recording(wt::harness::snapshot_of(session).bytes, "campaign", folder);
   if (!path.ok()) {
     failure.timeline = "There is no timeline, because " + std::string(wt::message_of(path.status())) + ".\n";
     return;
   }
-  options.recording = Recording::file(*path, kMaxRecording_bytes);
-  std::vector<ProgramEvent> events;
-  bool repeats = false;
-  {
-    // The recording is complete only when its cluster is gone.
-    RunImpl run(options, without_counters(failure.injected), shared);
-    run.play(program);
-    events = run.events();
-    repeats = run.failed() && run.check() == failure.check;
-  }
-  if (!repeats) {
-    std::error_code ignored;
-    std::filesystem::remove(*path, ignored);
-    failure.timeline =
-        "There is no timeline, because the run did not fail in the same way when it was played again. The "
-        "program keeps state between runs, or uses a clock or random numbers of its own.\n";
-    return;
-  }
   failure.recording = *path;
-  failure.timeline = timeline_of_recording(*path, events, failure.injected.size());
+  failure.timeline = timeline_of_recording(*path, run.events(), failure.injected.size());
+}
+
+void explain_failure(const std::function<void(Run&)>& program, Options options, const std::string& folder,
+                     SharedProcesses& shared, Failure& failure) {
+  options.recording = run_recording();
+  RunImpl run(options, without_counters(failure.injected), shared);
+  run.play(program);
+  if (run.failed() && run.check() == failure.check) return explain_run(run, folder, failure);
+  failure.timeline =
+      "There is no timeline, because the run did not fail in the same way when it was played again. The "
+      "program keeps state between runs, or uses a clock or random numbers of its own.\n";
 }
 
 void delete_superseded_recording(const std::function<void(Run&)>& program, const Failure& failure) {

@@ -16,6 +16,10 @@ namespace sim {
 void explain_failure(const std::function<void(Run&)>& program, Options options, const std::string& folder,
                      SharedProcesses& shared, Failure& failure);
 
+// Does the same for a run that has been played with run_recording().
+void explain_run(RunImpl& run, const std::string& folder, Failure& failure);
+Recording run_recording();
+
 // Deletes the recording of this thread's previous call if `failure` is a simpler case of the same program. A
 // property that shrinks its faults therefore leaves only the recording of the last step.
 void delete_superseded_recording(const std::function<void(Run&)>& program, const Failure& failure);

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/api/campaign_functions.h"
 #include "sim/cluster/json_fields.h"
 #include "wavetank/campaign.h"
 

@@ -1,9 +1,14 @@
 #include "harness/api/campaign_run.h"
 
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+#include <absl/strings/str_split.h>
+
 #include <algorithm>
 #include <exception>
 #include <utility>
 
+#include "harness/api/campaign_assertions.h"
 #include "harness/api/cluster_impl.h"
 #include "harness/api/run_port.h"
 #include "harness/journal/json_access.h"
@@ -33,19 +38,45 @@ RunImpl::RunImpl(const Options& options, std::vector<Fault> faults, SharedProces
       counters_(faults_.empty() ? counters_of(detail::ClusterImpl::of(cluster_).session().options().cluster)
                                 : std::vector<Fault>()),
       began_(cluster_.now()),
-      last_call_(began_) {}
+      last_call_(began_) {
+  detail::ClusterImpl::of(cluster_).is_campaign_run = true;
+}
 
 void RunImpl::call_program(const std::function<void(Run&)>& program) {
   Run run(*this);
   try {
-    program(run);
+    with_assertions(*this, [&] { program(run); });
     count_passes();
   } catch (const Ended&) {
   } catch (const std::exception& thrown) {
     note_failure("exception", thrown.what());
   } catch (...) {
-    note_failure("exception", "The program threw what is no std::exception.");
+    note_foreign_exception();
   }
+}
+
+void RunImpl::note_foreign_exception() {
+  const auto recognise = detail::framework_hooks().recognise;
+  if (!assertion_ && recognise != nullptr) {
+    if (const std::optional<detail::Assertion> found = recognise(std::current_exception())) {
+      // A Service has noted the same exception without knowing it.
+      if (check_ == "exception" && what_.ends_with("no std::exception.")) check_.clear();
+      note_assertion(*found);
+    }
+  }
+  note_failure("exception",
+               "The program threw what is no std::exception. If that was an assertion, include "
+               "<wavetank/catch2.h> or <wavetank/rapidcheck.h>.");
+}
+
+void RunImpl::note_assertion(const detail::Assertion& assertion) {
+  if (assertion_) return;
+  assertion_ = assertion;
+  const std::string text =
+      absl::StrJoin(absl::StrSplit(assertion.text, '\n', absl::SkipWhitespace()), "\n  ");
+  note_failure(absl::StrCat("assertion at ", assertion.file.substr(assertion.file.rfind('/') + 1), ":",
+                            assertion.line),
+               absl::StrCat(assertion.file, ":", assertion.line, ": ", text));
 }
 
 // Only the end of the run shows that no peer was still to come. The wrong address then explains other
@@ -219,9 +250,12 @@ json::object RunImpl::ask(const json::object& question) {
 
 // --- clients ---
 
-std::string RunImpl::add_client(const std::string& word, json::object options, std::string& error) {
+std::string RunImpl::add_client(const std::string& word, const std::string& wanted, json::object options,
+                                std::string& error) {
   arm();
-  std::string name = "client " + std::to_string(++clients_);
+  const std::string stem = wanted.empty() ? "client " + std::to_string(++clients_) : wanted;
+  std::string name = stem;
+  for (int count = 2; !client_names_.insert(name).second; ++count) name = absl::StrCat(stem, "#", count);
   json::object request{{"do", "add_client"}, {"name", name}};
   request[word] = std::move(options);
   call(request, &error);  // a producer that could not begin is refused whatever it does
@@ -254,8 +288,7 @@ std::optional<json::object> RunImpl::call(const json::object& request, std::stri
   if (code == "timed_out") fail("liveness.client", message + " " + cluster_.waiting_report());
   if (code == "finding") fail(code, message);
   // Kafka's errors have names in capitals; all others are misuse.
-  if (code.empty() || code.front() < 'A' || code.front() > 'Z')
-    throw Error(ErrorCode::invalid_argument, message);
+  if (code.empty() || code.front() < 'A' || code.front() > 'Z') detail::unwrap(json::serialize(answer));
   if (error_name != nullptr) *error_name = code;
   return std::nullopt;
 }
@@ -272,6 +305,12 @@ std::optional<json::object> RunImpl::call(const char* word, const std::string& c
 Cluster& Run::cluster() const {
   impl_.limit_calls();
   return impl_.cluster();
+}
+Run& Run::named(const std::string& client) {
+  if (client.empty()) throw Error(ErrorCode::invalid_argument, "The name of a client cannot be empty.");
+  Run& run = impl_.named_run(client);
+  run.client_name_ = client;
+  return run;
 }
 bool Run::fault(const std::string& name) {
   return impl_.fault(name);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "sim/kernel/hash.h"
 #include "sim/kernel/random.h"
 #include "wavetank/campaign.h"
+#include "wavetank/frameworks.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -43,6 +45,8 @@ class RunImpl {
   bool failed() const noexcept { return !check_.empty(); }
   const std::string& check() const noexcept { return check_; }
   const std::string& what() const noexcept { return what_; }
+  // The first assertion of a test framework that has failed.
+  const std::optional<detail::Assertion>& assertion() const noexcept { return assertion_; }
   std::uint64_t hash() const { return wt::fold64(cluster_.trace_hash(), remarks_.trace); }
   // How often each fault point was passed, and each fault of the program's own.
   const std::map<std::string, std::uint64_t>& passes() const noexcept { return passes_; }
@@ -72,8 +76,12 @@ class RunImpl {
   bool is_healed() const noexcept { return healed_; }
   // Only the first failure of a run counts.
   void note_failure(const std::string& check, const std::string& what);
+  void note_assertion(const detail::Assertion& assertion);
   [[noreturn]] void fail(const std::string& check, const std::string& what);
-  std::string add_client(const std::string& word, json::object options, std::string& error);
+  Run& named_run(const std::string& client) { return named_runs_.try_emplace(client, *this).first->second; }
+  // Returns the name, which is numbered if `wanted` is empty or has been used.
+  std::string add_client(const std::string& word, const std::string& wanted, json::object options,
+                         std::string& error);
   void remove_client(const std::string& name) noexcept;
   // The answer, or nothing and the error when a client was refused or gave up.
   std::optional<json::object> call(const json::object& request, std::string* error = nullptr);
@@ -84,6 +92,7 @@ class RunImpl {
   struct Ended {};  // thrown through the program
 
   void call_program(const std::function<void(Run&)>& program);
+  void note_foreign_exception();
   void judge_processes();
   void count_passes();
   void note_hits();
@@ -111,6 +120,9 @@ class RunImpl {
   std::map<std::string, std::int64_t> observers_;  // rules, by site_of()
   std::map<std::string, std::uint64_t> passes_;
   std::map<std::string, std::uint64_t> own_passes_;
+  std::map<std::string, Run> named_runs_;
+  std::set<std::string> client_names_;
+  std::optional<detail::Assertion> assertion_;
   std::string check_;
   std::string what_;
 };

@@ -1,6 +1,10 @@
 // Cluster of the public interface.
+#include <cstdio>
+
 #include "harness/api/cluster_impl.h"
 #include "harness/api/display.h"
+#include "harness/api/failure_recordings.h"
+#include "harness/control/counterparts.h"
 #include "harness/journal/json_access.h"
 #include "harness/simulation/replay_session.h"
 #include "sim/cluster/json_fields.h"
@@ -28,6 +32,26 @@ json::object on_broker(std::string_view name, int broker) {
 
 [[noreturn]] void no_broker(int id) {
   throw Error(ErrorCode::not_found, "There is no broker " + std::to_string(id) + ".");
+}
+
+constexpr const char* kNoSockets =
+    "a cluster in virtual time has no sockets. In a campaign, use simulated clients or a sim::Process.";
+
+std::string url_or_warning(detail::ClusterImpl& cluster, const std::string& method, std::string url) {
+  if (!url.empty()) return url;
+  const bool is_virtual = cluster.options().clock == Clock::virtual_time;
+  cluster.warn(method, method + "() is empty, because " +
+                           (is_virtual ? kNoSockets : "the replicated log keeps Pulsar's ports closed."));
+  return url;
+}
+
+// It is no warning, because wavetank::rdkafka works with any address, also in a strict run.
+std::string address_or_notice(std::string address) {
+  static std::atomic<bool> has_noticed = false;
+  if (address.empty() && !has_noticed.exchange(true))
+    std::fprintf(stderr, "wavetank: Kafka's address is empty, which only wavetank::rdkafka accepts: %s\n",
+                 kNoSockets);
+  return address;
 }
 
 void check_recording(const wt::Status& status) {
@@ -60,31 +84,37 @@ Replay to_replay(const wt::StatusOr<wt::harness::JournalReader>& opened) {
 
 }  // namespace
 
-Cluster::Cluster(const Options& options) : impl_(std::make_shared<detail::ClusterImpl>(options)) {}
+Cluster::Cluster(const Options& options) : impl_(std::make_shared<detail::ClusterImpl>(options)) {
+  detail::watch_recording(*impl_);
+}
 // Whoever is in a call of another thread gets Error{stopped} now, and holds what is behind the cluster until
 // it is out.
 Cluster::~Cluster() {
   if (impl_->display() != nullptr) impl_->display()->withdraw();
   impl_->session().stop();
+  detail::retire_recording(*impl_);
 }
 
 // --- where clients connect ---
 
 std::string Cluster::kafka_bootstrap() const {
   const auto impl = impl_;
-  return impl->session().bootstrap();
+  return address_or_notice(impl->session().bootstrap());
 }
 
 std::string Cluster::pulsar_url() const {
-  return impl_->session().pulsar_url();
+  const auto impl = impl_;
+  return url_or_warning(*impl, "pulsar_url", impl->session().pulsar_url());
 }
 
 std::string Cluster::admin_url() const {
-  return impl_->session().admin_url();
+  const auto impl = impl_;
+  return url_or_warning(*impl, "admin_url", impl->session().admin_url());
 }
 
 std::string Cluster::registry_url() const {
-  return impl_->session().registry_url();
+  const auto impl = impl_;
+  return url_or_warning(*impl, "registry_url", impl->session().registry_url());
 }
 
 std::string Cluster::tls_ca_file() const {
@@ -102,7 +132,7 @@ std::string Cluster::tls_client_file() const {
 std::string Cluster::broker_address(int id) const {
   const auto impl = impl_;
   for (const wt::harness::BrokerAddress& address : impl->session().addresses()) {
-    if (address.broker == id) return address.address;
+    if (address.broker == id) return address_or_notice(address.address);
   }
   no_broker(id);
 }
@@ -298,12 +328,10 @@ BrokerStatus Cluster::broker_status(int broker) const {
 }
 
 int Cluster::crash_leader(const std::string& topic, int partition) {
-  const int leader = this->partition(topic, partition).leader;
-  if (leader < 0)
-    throw Error(ErrorCode::not_found,
-                "The partition " + topic + "-" + std::to_string(partition) + " has no leader.");
-  crash(leader);
-  return leader;
+  const auto impl = impl_;
+  return impl->tell({{"do", "crash_leader"}, {"topic", topic}, {"partition", partition}})
+      .at("broker")
+      .to_number<int>();
 }
 
 void Cluster::move_leader(const std::string& topic, int partition, int to) {
@@ -395,13 +423,13 @@ void Cluster::reset_connection(std::uint64_t connection) {
 std::string Cluster::execute(std::string_view request) {
   const auto impl = impl_;
   impl->check_callable(true);
-  return impl->session().execute(std::string(request));
+  return wt::harness::with_counterpart(request, impl->session().execute(std::string(request)));
 }
 
 std::string Cluster::query(std::string_view request) const {
   const auto impl = impl_;
   impl->check_callable(true);
-  return impl->session().query(std::string(request));
+  return wt::harness::with_counterpart(request, impl->session().query(std::string(request)));
 }
 
 // --- what happened ---
@@ -457,6 +485,7 @@ void Cluster::flush_recording() {
 void Cluster::stop_recording() {
   const auto impl = impl_;
   impl->check_callable(true);
+  impl->has_stopped_recording = true;
   check_recording(impl->session().stop_recording());
 }
 

@@ -61,9 +61,12 @@ std::map<std::string, std::string> Cluster::client_config(const std::string& gro
 std::map<std::string, std::string> Cluster::client_config(const std::string& group,
                                                           const std::string& user) const {
   const auto impl = impl_;
-  Settings settings{{"bootstrap.servers", kafka_bootstrap()}, {"reconnect.backoff.ms", "10"},
-                    {"reconnect.backoff.max.ms", "50"},       {"retry.backoff.ms", "20"},
-                    {"log.connection.close", "false"},        {"log_level", "2"}};
+  Settings settings{{"bootstrap.servers", impl->session().bootstrap()},
+                    {"reconnect.backoff.ms", "10"},
+                    {"reconnect.backoff.max.ms", "50"},
+                    {"retry.backoff.ms", "20"},
+                    {"log.connection.close", "false"},
+                    {"log_level", "2"}};
   const wt::harness::SessionOptions& options = impl->session().options();
   const wt::cluster::SecurityProtocol protocol =
       wt::cluster::listeners_of(options.cluster.security).value().front().protocol;

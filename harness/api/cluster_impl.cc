@@ -44,7 +44,9 @@ class InPredicate {
 ErrorCode code_from_name(std::string_view name) {
   if (name == "not_found") return ErrorCode::not_found;
   if (name == "already_exists") return ErrorCode::already_exists;
-  if (name == "timed_out" || name == "unavailable") return ErrorCode::timed_out;
+  if (name == "timed_out") return ErrorCode::timed_out;
+  if (name == "unavailable") return ErrorCode::unavailable;
+  if (name == "interrupted") return ErrorCode::interrupted;
   if (name == "finding") return ErrorCode::finding;
   if (name == "stopped") return ErrorCode::stopped;
   return ErrorCode::invalid_argument;

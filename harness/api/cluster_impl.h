@@ -52,6 +52,8 @@ class ClusterImpl {
   // only printed.
   void warn(const std::string& name, const std::string& message);
 
+  std::atomic<bool> is_campaign_run = false;
+  std::atomic<bool> has_stopped_recording = false;
   std::atomic<bool> has_tracked_requests = false;
   std::atomic<bool> has_named_default_user = false;
 

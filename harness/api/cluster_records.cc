@@ -140,6 +140,13 @@ json::array next_step(const std::vector<TopicRecord>& records, std::size_t first
 
 }  // namespace
 
+bool detail::has_same_content(const TopicRecord& one, const TopicRecord& other) {
+  // A record that is still to be encoded has only its JSON text.
+  return one.value == other.value && (one.value || one.value_json == other.value_json) &&
+         one.key == other.key && (one.key || one.key_json == other.key_json) &&
+         headers_to_write(one) == headers_to_write(other);
+}
+
 std::vector<TopicRecord> Cluster::write(const std::string& topic, std::vector<TopicRecord> records) {
   const auto impl = impl_;
   // The command takes at least one record, and the query rejects an unknown topic as it would.

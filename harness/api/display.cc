@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/api/cluster_impl.h"
+#include "harness/api/failure_recordings.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -25,6 +26,10 @@ Displays& displays() {
 
 Display& display_of(ClusterImpl& cluster) {
   cluster.check_callable(true);
+  if (cluster.is_campaign_run)
+    throw Error(ErrorCode::invalid_argument,
+                "A run of a campaign has no live page or timeline. Result::report() has the timeline of a "
+                "failed run, and the command that shows its page.");
   if (cluster.display() == nullptr)
     throw Error(ErrorCode::invalid_argument,
                 "The cluster has no timeline, because Options::timeline is off.");
@@ -80,6 +85,7 @@ std::string failure_timelines() {
 }
 
 void forget_destroyed_clusters() {
+  detail::forget_retired_recording();
   const std::scoped_lock lock(detail::displays().mutex);
   detail::displays().unwound.clear();
 }

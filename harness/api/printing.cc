@@ -80,8 +80,9 @@ class StructText {
 }  // namespace
 
 std::string printed(ErrorCode code) {
-  return enumerator_name(code, {"invalid_argument", "not_found", "already_exists", "timed_out",
-                                "would_deadlock", "finding", "incomplete", "stopped", "interrupted"});
+  return enumerator_name(
+      code, {"invalid_argument", "not_found", "already_exists", "timed_out", "would_deadlock", "finding",
+             "incomplete", "stopped", "interrupted", "unavailable"});
 }
 
 std::string printed(Clock clock) {

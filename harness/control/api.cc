@@ -100,6 +100,10 @@ ControlCall plan(const HttpRequest& request) {
   return answered_with(std::move(response));
 }
 
+std::string ControlBackend::keep_recording(const std::string& /*name*/) {
+  return cluster::error_answer("unavailable", "This host has no folder for recordings.");
+}
+
 int status_of_code(std::string_view code) {
   struct Row {
     std::string_view code;
@@ -176,6 +180,8 @@ std::optional<HttpResponse> carry_out(const std::shared_ptr<const ControlCall>& 
       return respond(*call, backend.end_advance());
     case ControlCall::Kind::flush:
       return respond(*call, backend.flush_recording());
+    case ControlCall::Kind::keep:
+      return respond(*call, backend.keep_recording(call->name));
     case ControlCall::Kind::overview:
       return respond(*call, backend.overview(call->after));
     case ControlCall::Kind::addresses: {

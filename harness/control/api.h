@@ -63,12 +63,14 @@ struct ControlCall {
     overview,  // with what has happened after the change `after`
     flush,     // the recording
     addresses,
+    keep,  // the recording, under `name`
   };
   Kind kind = Kind::answered;
   std::vector<std::string> requests;  // JSON calls of sim/cluster/commands.h
   DurationNs by_ns = 0;
   bool silence_counts = false;
   std::uint64_t after = 0;
+  std::string name;
   RuleWait wait;
   StateWait state;
   int success_status = 200;
@@ -107,6 +109,8 @@ class ControlBackend {
   // How all stands, with the events of the story that are new or changed since the change `after`.
   virtual std::string overview(std::uint64_t after) = 0;
   virtual std::string flush_recording() = 0;
+  // Only a host can write files, so by default it refuses.
+  virtual std::string keep_recording(const std::string& name);
 };
 
 // plan, carry out, respond. `told` gets the response, exactly once, wherever the backend calls back: a call

@@ -150,6 +150,32 @@ struct FlushedRecording {
   }
 };
 
+struct KeepRecordingRequest {
+  std::string name;
+
+  void describe(Table& table) {
+    table.name("KeepRecording");
+    table.field("name", name, "The name of the test, whose letters and digits go into the name of the file.");
+  }
+};
+
+struct KeptRecording {
+  std::string path;
+  std::string text;
+
+  void describe(Table& table) {
+    table.name("KeptRecording");
+    table.field("path", path, "The file, on the machine of the cluster.");
+    table.field("text", text, "The lines that say how to replay and show it.");
+  }
+};
+
+ControlCall plan_keep_recording(const json::object& fields) {
+  ControlCall call = call_of(ControlCall::Kind::keep);
+  call.name = commands::read<KeepRecordingRequest>(fields)->name;
+  return call;
+}
+
 struct LinkAction {
   std::string action;
   bool both_ways = false;
@@ -237,6 +263,11 @@ SessionCommands make_session_commands() {
   all.add<FlushedRecording>("flush_recording", &type_of<Nothing>, &plan_plain<ControlCall::Kind::flush>,
                             "Writes what has been recorded so far to the file.")
       .route("POST", "/v1/recording/flush");
+  all.add<KeptRecording>("keep_recording", &type_of<KeepRecordingRequest>, &plan_keep_recording,
+                         "Saves the run so far in the folder for the recordings of failed tests, unless it "
+                         "is recorded to a file.")
+      .route("POST", "/v1/recording/keep")
+      .example(R"({"name":"test_orders"})");
   return all;
 }
 

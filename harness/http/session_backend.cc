@@ -3,6 +3,7 @@
 #include <future>
 
 #include "harness/explore/recording_checks.h"
+#include "harness/session/recording_snapshot.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness {
@@ -55,6 +56,10 @@ std::string SessionBackend::overview(std::uint64_t after) {
 
 std::string SessionBackend::flush_recording() {
   return call([this] { return core_->flush_recording(); });
+}
+
+std::string SessionBackend::keep_recording(const std::string& name) {
+  return keep_snapshot(snapshot_of(session_), name);
 }
 
 std::string SessionBackend::addresses() {

@@ -26,6 +26,7 @@ class SessionBackend final : public ControlBackend {
   // thread. After the session's end: of all that is left, at once.
   void follow(const std::function<void(std::string)>& told);
   std::string flush_recording() override;
+  std::string keep_recording(const std::string& name) override;
   // The timeline lists the requests of clients from now on.
   void follow_requests();
   // The timeline cannot see by itself that a clock advance begins.

@@ -94,7 +94,7 @@ void Recorder::checkpoints() {
   seen_checkpoints_ = all.size();
 }
 
-void Recorder::finish() {
+void Recorder::encode_end() {
   checkpoints();
   EndPayload payload;
   payload.trace_hash = kernel_->trace().hash();
@@ -103,6 +103,16 @@ void Recorder::finish() {
   payload.outputs = hashes_.all();
   scratch_.clear();
   encode(scratch_, payload);
+}
+
+std::string Recorder::ending_for_copy() {
+  encode_end();
+  writer_.flush();
+  return writer_.frame_of(stamp(EntryKind::end), scratch_.view());
+}
+
+void Recorder::finish() {
+  encode_end();
   writer_.append(stamp(EntryKind::end), scratch_.view());
   writer_.flush();
 }

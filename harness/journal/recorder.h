@@ -43,6 +43,8 @@ class Recorder {
   void flush() { writer_.flush(); }
   // The last entry. Without it the recording counts as partial.
   void finish();
+  // Flushes, and returns the bytes that complete a copy of the recording so far. The recording goes on.
+  std::string ending_for_copy();
 
   // False once the recording can no longer be complete; status() says why.
   bool intact() const noexcept { return writer_.intact(); }
@@ -50,6 +52,7 @@ class Recorder {
   std::uint64_t written_bytes() const noexcept { return writer_.written_bytes(); }
 
  private:
+  void encode_end();
   Entry stamp(EntryKind kind) const;
   Entry stamp_input(EntryKind kind, ConnectionId connection);
 

@@ -15,6 +15,18 @@ constexpr std::size_t kCarriedFrom_bytes = kReadBlock_bytes / 4;
 // Kept free of entries, so that the marker of an overflow always fits.
 constexpr std::uint64_t kMarkerRoom_bytes = 256;
 
+class StringSink final : public JournalSink {
+ public:
+  explicit StringSink(std::string& out) : out_(out) {}
+  Status write(std::span<const std::uint8_t> bytes) override {
+    out_.append(bytes.begin(), bytes.end());
+    return ok_status();
+  }
+
+ private:
+  std::string& out_;
+};
+
 }  // namespace
 
 JournalWriter::JournalWriter(std::unique_ptr<JournalSink> sink, std::uint64_t limit_bytes)
@@ -100,6 +112,18 @@ void JournalWriter::flush() {
   if (entries_in_frame_ == 0 || !intact_) return;
   entries_in_frame_ = 0;
   write_frame();
+}
+
+std::string JournalWriter::frame_of(const Entry& entry, std::span<const std::uint8_t> payload) const {
+  std::string frame;
+  if (ended_ || !intact_) return frame;
+  JournalWriter branch(std::make_unique<StringSink>(frame), limit_bytes_);
+  branch.next_sequence_ = next_sequence_;
+  branch.last_step_ = last_step_;
+  branch.last_time_ns_ = last_time_ns_;
+  branch.append(entry, payload);
+  branch.flush();
+  return frame;
 }
 
 // The frame with what it carries, piece by piece.

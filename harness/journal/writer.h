@@ -44,6 +44,9 @@ class JournalWriter {
   void append(const Entry& entry);
   // One write to the sink.
   void flush();
+  // Returns the frame that this entry would be after a flush, and changes nothing. It is empty once the
+  // recording has ended.
+  std::string frame_of(const Entry& entry, std::span<const std::uint8_t> payload) const;
 
   // False after an overflow or a failed write: the recording is partial for good.
   bool intact() const noexcept { return intact_; }

@@ -1,5 +1,6 @@
 #include "harness/scenario/scenario.h"
 
+#include "harness/control/counterparts.h"
 #include "harness/scenario/schema.h"
 #include "harness/session/session_json.h"
 #include "harness/simulation/rule_request.h"
@@ -99,7 +100,10 @@ StatusOr<cluster::ClusterOptions> options_of(const object& cluster) {
 
 StatusOr<Scenario> parse_scenario(std::string_view text) {
   const StatusOr<ParsedFile> file = parse_file(text);
-  if (!file.ok()) return file.status();
+  if (!file.ok()) {
+    const std::string complaint(message_of(file.status()));
+    return make_status(file.status().code(), complaint + scenario_counterpart(complaint));
+  }
   const google::protobuf::Message& message = *file->scenario;
   const google::protobuf::Reflection& read = *message.GetReflection();
   const google::protobuf::Descriptor& type = *message.GetDescriptor();

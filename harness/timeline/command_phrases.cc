@@ -42,6 +42,7 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"resume_broker", "resume broker {broker}"},
     {"close_port", "close the port of broker {broker}"},
     {"open_port", "open the port of broker {broker}"},
+    {"crash_leader", "crash the leader of {topic}[-{partition}]"},
     {"move_leader", "move the leader of {topic}[-{partition}][ to broker {to}]"},
     {"move_leaders", "move all leaders[ of {topic}]"},
     {"move_coordinator", "move the coordinator of {type} {key}[ to broker {to}]"},

@@ -14,8 +14,12 @@ namespace wt::harness::wasm {
 class Backend final : public ControlBackend {
  public:
   // `client_warnings` returns the paragraph below the timeline.
-  Backend(SessionCore& core, std::string addresses, std::function<std::string()> client_warnings)
-      : core_(core), addresses_(std::move(addresses)), client_warnings_(std::move(client_warnings)) {}
+  Backend(SessionCore& core, std::string addresses, std::function<std::string()> client_warnings,
+          std::function<std::string(const std::string&)> keep)
+      : core_(core),
+        addresses_(std::move(addresses)),
+        client_warnings_(std::move(client_warnings)),
+        keep_(std::move(keep)) {}
 
   CoreBackend& core() noexcept { return core_; }
 
@@ -28,6 +32,7 @@ class Backend final : public ControlBackend {
     return timeline += client_warnings_();
   }
   std::string addresses() override { return addresses_; }
+  std::string keep_recording(const std::string& name) override { return keep_(name); }
 
   std::string query(std::string request) override { return core_.query(std::move(request)); }
   void advance(DurationNs by_ns, bool silence_counts, Callback<std::string> done) override {
@@ -47,6 +52,7 @@ class Backend final : public ControlBackend {
   CoreBackend core_;
   const std::string addresses_;
   const std::function<std::string()> client_warnings_;
+  const std::function<std::string(const std::string&)> keep_;
 };
 
 }  // namespace wt::harness::wasm

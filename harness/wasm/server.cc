@@ -8,6 +8,7 @@
 #include <cstring>
 #include <utility>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "harness/config/key_stores.h"
 #include "harness/config/listener_ports.h"
@@ -187,7 +188,9 @@ Status Server::start(const json::object& opened) {
     status = complete<Status>([this](auto done) { core_->wait_until_ready(done); });
   if (!status.ok()) return status;
   // The timeline begins here, so that it has the topics, or the recorded run.
-  backend_.emplace(*core_, json::serialize(addresses()), [this] { return client_warnings(); });
+  backend_.emplace(
+      *core_, json::serialize(addresses()), [this] { return client_warnings(); },
+      [this](const std::string& name) { return recording_to_keep(name); });
   if (resumption_) backend_->core().timeline().follow_requests();
   status = resumption_ ? cli::resume(*core_, host_clock, *std::exchange(resumption_, std::nullopt))
                        : data_.fill(
@@ -311,6 +314,19 @@ void Server::run_calls() {
       send_http(answered, response);
     });
   }
+}
+
+// The module cannot list or create folders, so the host's recordings.js turns this into the response.
+std::string Server::recording_to_keep(const std::string& name) {
+  if (recorder_ == nullptr) return cluster::error_answer("not_found", "This cluster is not recorded.");
+  const std::string ending = recorder_->ending_for_copy();
+  json::object snapshot{{"name", name},
+                        {"path", options_.recording.path},
+                        {"problem", std::string(message_of(recorder_->status()))}};
+  if (recorded_) snapshot["base64"] = absl::Base64Escape(std::string(recorded_->copy().text()) + ending);
+  json::object fields;
+  fields["recording_to_keep"] = std::move(snapshot);
+  return cluster::ok_answer(fields);
 }
 
 std::string Server::client_warnings() {

@@ -55,6 +55,7 @@ class Server final : private Host {
   cluster::json::object addresses() const;
   std::string advertised_host() const;
   std::string client_warnings();
+  std::string recording_to_keep(const std::string& name);
   void look(bool is_last);
 
   StatusOr<ListenerAddress> open_listener(std::size_t index, const ListenerSpec& listener) override;

@@ -595,6 +595,18 @@ struct MoveLeaderRequest {
   }
 };
 
+struct CrashLeaderRequest {
+  // The name of the topic.
+  std::string topic{};
+  // The index of the partition. The default is 0.
+  std::optional<std::int32_t> partition{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("topic", self.topic);
+    visit("partition", self.partition);
+  }
+};
+
 struct MoveLeadersRequest {
   // The name of the topic. Without it, the leaders of all topics move.
   std::optional<std::string> topic{};
@@ -2044,6 +2056,15 @@ struct MovedLeader {
   }
 };
 
+struct CrashedLeader {
+  // The id of the broker that was the leader.
+  std::int32_t broker{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("broker", self.broker);
+  }
+};
+
 struct MovedLeaders {
   // The number of partitions that have a new leader.
   std::int64_t moved{};
@@ -3331,6 +3352,10 @@ class Client {
   // Moves the leadership of a partition to another broker.
   MovedLeader move_leader(const MoveLeaderRequest& fields) const {
     return detail::call<MovedLeader>(*cluster_, "do", "move_leader", fields);
+  }
+  // Kills the broker that leads a partition, as `crash_broker` does.
+  CrashedLeader crash_leader(const CrashLeaderRequest& fields) const {
+    return detail::call<CrashedLeader>(*cluster_, "do", "crash_leader", fields);
   }
   // Moves the leadership of every partition that has another replica.
   MovedLeaders move_leaders(const MoveLeadersRequest& fields = {}) const {

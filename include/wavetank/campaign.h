@@ -42,6 +42,9 @@ class WAVETANK_API Run {
   // With all that a cluster can do. Faults begin when the first client comes. Ask for it again in each round
   // of a loop: so a program that goes on for ever is ended.
   Cluster& cluster() const;
+  // Names a client in timelines and rules: `Producer shop(run.named("shop"))`. The second client of a name is
+  // "shop#2". The result is this run in every other respect.
+  Run& named(const std::string& client);
   // A fault of the program's own, such as a crash between two steps: true in the runs that want it here.
   bool fault(const std::string& name);
   // A number from 0 to bound - 1, drawn from the seed.
@@ -65,13 +68,15 @@ class WAVETANK_API Run {
   };
   // Returns all committed records of a topic, by partition. Throws Error if they cannot all be read.
   std::vector<Record> records(const std::string& topic);
-  // What does not hold is a failure of that name, and ends the run.
+  // What does not hold is a failure of that name, and ends the run. The assertions of Catch2, GoogleTest and
+  // RapidCheck fail a run too, if the program includes Wavetank's header for the framework.
   void expect(bool holds, const std::string& check, const std::string& what = {});
 
  private:
   friend class SimulatedClient;
   friend class Process;
   RunImpl& impl_;
+  std::string client_name_;
 };
 using Record = Run::Record;
 
@@ -98,7 +103,7 @@ class WAVETANK_API SimulatedClient {
   const std::string& name() const { return name_; }
 
  protected:
-  explicit SimulatedClient(Run& run) : run_(run.impl_) {}
+  explicit SimulatedClient(Run& run) : run_(run.impl_), name_(run.client_name_) {}
   ~SimulatedClient();
 
  private:
@@ -228,7 +233,8 @@ struct WAVETANK_API Result {
   std::vector<Fault> unreached{};
   // These say what was set for the runtimes of processes, and what limits their runs (wavetank/process.h).
   std::vector<std::string> notes{};
-  [[nodiscard]] bool ok() const { return failures.empty(); }
+  // A GoogleTest that never asks this fails if one of its assertions has failed in a run.
+  [[nodiscard]] bool ok() const;
   std::string report() const;
 };
 
@@ -242,7 +248,7 @@ struct WAVETANK_API Campaign {
   std::uint64_t pairs = 0;              // random runs, each with a seed of its own
   std::optional<std::uint64_t> only{};  // this one run, to look at it
   bool explain = true;                  // A failing run is played again for its timeline and its recording.
-  std::string recording_folder{};       // If it is empty, recordings go to the folder for temporary files.
+  std::string recording_folder{};       // If it is empty, recordings go where those of failed tests do.
   // run_with() puts this instance of a Process under gdb: "billing" is the first, and "billing#2" the second.
   std::string gdb{};
   // The campaign and its copies keep the snapshots of their processes here. Leave it alone.
@@ -257,20 +263,51 @@ struct WAVETANK_API Campaign {
                                 const std::vector<Fault>& chosen) const;
 };
 
+}  // namespace sim
+
+namespace detail {
+WAVETANK_API std::vector<sim::Fault> drawn_faults(const std::vector<sim::Fault>& candidates,
+                                                  std::uint64_t seed, int most);
+WAVETANK_API std::vector<std::vector<sim::Fault>> shrunk_faults(const std::vector<sim::Fault>& faults,
+                                                                const std::vector<sim::Fault>& candidates);
+WAVETANK_API std::string described(const sim::Fault& fault);
+WAVETANK_API std::string described(const sim::Record& record);
+WAVETANK_API std::string described(const sim::Failure& failure);
+}  // namespace detail
+
+// Argument-dependent lookup finds the functions below. They are templates, so that a program's own functions
+// of the same names take precedence.
+namespace sim {
+
 // These two are the generator of wavetank/rapidcheck.h, for any other property testing library.
 // Returns 1 to `most` of the candidates, or none without candidates. Those that programs survive least often
 // are the most likely. A fault may get any pass between the lowest and the highest that is listed for it.
-WAVETANK_API std::vector<Fault> draw_faults(const std::vector<Fault>& candidates, std::uint64_t seed,
-                                            int most);
+template <class = void>
+std::vector<Fault> draw_faults(const std::vector<Fault>& candidates, std::uint64_t seed, int most) {
+  return detail::drawn_faults(candidates, seed, most);
+}
 // Returns the lists to try in place of a failing one, simplest first.
-WAVETANK_API std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults,
-                                                           const std::vector<Fault>& candidates);
+template <class = void>
+std::vector<std::vector<Fault>> shrink_faults(const std::vector<Fault>& faults,
+                                              const std::vector<Fault>& candidates) {
+  return detail::shrunk_faults(faults, candidates);
+}
 
 // A fault is printed as the C++ code that Campaign::run_with accepts.
-WAVETANK_API std::string to_string(const Fault& fault);
-WAVETANK_API std::string to_string(const Record& record);
-WAVETANK_API std::string to_string(const Failure& failure);
-inline std::string to_string(const Result& result) {
+template <class = void>
+std::string to_string(const Fault& fault) {
+  return detail::described(fault);
+}
+template <class = void>
+std::string to_string(const Record& record) {
+  return detail::described(record);
+}
+template <class = void>
+std::string to_string(const Failure& failure) {
+  return detail::described(failure);
+}
+template <class = void>
+std::string to_string(const Result& result) {
   return result.report();
 }
 
@@ -278,7 +315,6 @@ template <class Value>
 inline constexpr bool kPrintsItself = std::is_same_v<Value, Fault> || std::is_same_v<Value, Record> ||
                                       std::is_same_v<Value, Failure> || std::is_same_v<Value, Result>;
 
-// The operators are templates, so that those which a program defines for itself take precedence.
 template <class Traits, class Value, std::enable_if_t<kPrintsItself<Value>, int> = 0>
 std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out, const Value& value) {
   return out << sim::to_string(value);
@@ -290,6 +326,16 @@ bool operator==(const Fault& a, const Fault& b) {
 }
 template <class = void>
 bool operator!=(const Fault& a, const Fault& b) {
+  return !(a == b);
+}
+// Like TopicRecords, records are equal if their keys, values and headers are.
+template <class = void>
+bool operator==(const Record& a, const Record& b) {
+  return a.key == b.key && (a.has_key == b.has_key || !a.key.empty()) && a.value == b.value &&
+         a.has_value == b.has_value && a.headers == b.headers;
+}
+template <class = void>
+bool operator!=(const Record& a, const Record& b) {
   return !(a == b);
 }
 

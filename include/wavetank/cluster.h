@@ -15,12 +15,14 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <initializer_list>
 #include <map>
 #include <memory>
 #include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "wavetank/printing.h"
@@ -32,6 +34,9 @@ inline namespace v1 {
 namespace detail {
 class ClusterImpl;
 class ViewImpl;
+
+template <class Text>
+using IfText = std::enable_if_t<std::is_convertible_v<const Text&, std::string_view>, int>;
 }  // namespace detail
 
 // An armed fault rule. Copies are the same rule. Outlives neither rule nor cluster: then calls throw.
@@ -176,6 +181,7 @@ class WAVETANK_API Cluster {
   ~Cluster();
 
   // --- where clients connect ---
+  // An address is empty if the cluster has no such port, as in a campaign. The call then says so.
   std::string kafka_bootstrap() const;  // "127.0.0.1:…,127.0.0.1:…"
   std::string pulsar_url() const;       // "pulsar://127.0.0.1:…,127.0.0.1:…"
   std::string admin_url() const;        // "http://127.0.0.1:…": Pulsar's admin interface
@@ -194,6 +200,12 @@ class WAVETANK_API Cluster {
 
   // --- topics ---
   void create_topic(const std::string& name, const TopicSpec& spec = {});
+  // This and the short forms of write() are templates, so that a list in braces is never ambiguous.
+  template <class Count, std::enable_if_t<std::is_integral_v<Count>, int> = 0>
+  void create_topic(const std::string& name, Count partitions,
+                    const std::map<std::string, std::string>& configs = {}) {
+    create_topic(name, TopicSpec{static_cast<int>(partitions), -1, configs});
+  }
   void delete_topic(const std::string& name);
   // Deletes all records of a topic. Offsets go on counting, so running consumers miss nothing.
   void clear(const std::string& topic);
@@ -205,6 +217,25 @@ class WAVETANK_API Cluster {
   // Writes records without a client, so no rule at `kafka.*` acts. Returns them with partition and offset.
   // Many records are written in several steps, so those before a failure may have been written.
   std::vector<TopicRecord> write(const std::string& topic, std::vector<TopicRecord> records);
+  template <class Record, std::enable_if_t<std::is_same_v<Record, TopicRecord>, int> = 0>
+  std::vector<TopicRecord> write(const std::string& topic, const Record& record) {
+    return write(topic, std::vector<TopicRecord>(1, record));
+  }
+  // These write values without keys: `write("orders", "a")` and `write("orders", {"a", "b"})`.
+  template <class Text, detail::IfText<Text> = 0>
+  std::vector<TopicRecord> write(const std::string& topic, const Text& value) {
+    return write(topic, std::vector<std::string_view>(1, value));
+  }
+  template <class Text, detail::IfText<Text> = 0>
+  std::vector<TopicRecord> write(const std::string& topic, std::initializer_list<Text> values) {
+    return write(topic, std::vector<std::string_view>(values.begin(), values.end()));
+  }
+  template <class Text, detail::IfText<Text> = 0>
+  std::vector<TopicRecord> write(const std::string& topic, const std::vector<Text>& values) {
+    std::vector<TopicRecord> all(values.size());
+    for (std::size_t i = 0; i < all.size(); ++i) all[i].value.emplace(std::string_view(values[i]));
+    return write(topic, std::move(all));
+  }
   // Reads to the end, as a read_committed consumer does, one partition after the other. -1 means all.
   std::vector<TopicRecord> records(const std::string& topic, int partition = -1, std::int64_t from = 0) const;
 
@@ -315,6 +346,33 @@ class WAVETANK_API Cluster {
   void flush_recording();
   // Completes the recording here: what happens later is not in it.
   void stop_recording();
+  // Saves the run so far as a failed test does (docs/recordings.md), and returns the file. Recording goes on.
+  std::string keep_recording(const std::string& name = {});
+
+  struct Verdict {
+    struct Anomaly {
+      std::string check{};  // An example is "history.lost".
+      std::string topic{};
+      std::string message{};
+    };
+    std::vector<Anomaly> anomalies{};
+    std::vector<std::string> warnings{};    // These habits of the clients are risky, but may be intended.
+    std::vector<std::string> not_judged{};  // These say what could not be checked.
+    std::string report{};
+
+    [[nodiscard]] bool ok() const { return anomalies.empty() && not_judged.empty(); }
+    template <class Traits>
+    friend std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
+                                                        const Verdict& verdict) {
+      return out << verdict.report.c_str();
+    }
+  };
+  // Checks what clients have done so far (docs/history-checker.md). In the topics `exactly_once`, no two
+  // records may have the same key and value. Throws Error{not_found} if the cluster is not recorded.
+  [[nodiscard]] Verdict judge(std::initializer_list<std::string> exactly_once = {}) {
+    return judge(std::vector<std::string>(exactly_once));
+  }
+  [[nodiscard]] Verdict judge(const std::vector<std::string>& exactly_once);
 
   // --- the names that the Python package has for calls above ---
   std::string bootstrap() const { return kafka_bootstrap(); }
@@ -331,8 +389,7 @@ class WAVETANK_API Cluster {
 // Returns the timelines that belong below a failure: those of all clusters in this process that are running
 // or that an exception has destroyed since the last call. wavetank/catch2.h and wavetank/gtest.h call it.
 WAVETANK_API std::string failure_timelines();
-// Drops the timeline of a cluster that an exception has destroyed. Those two headers call it before each
-// test.
+// Drops the timeline and the recording of a destroyed cluster. Those two headers call it before each test.
 WAVETANK_API void forget_destroyed_clusters();
 
 // These repeat a recording without sockets.

@@ -29,6 +29,7 @@ enum class ErrorCode {
   incomplete,      // the recording has reached its limit, or its file cannot be written
   stopped,         // the cluster has been destroyed or could not start
   interrupted,     // end_advance() came before the jump was over
+  unavailable,     // The server that has to do the work is down or not ready.
 };
 
 // What misuse and failed calls throw. what() is a sentence.
@@ -219,6 +220,21 @@ struct TopicRecord {
   std::string value_error{};
   std::string key_error{};
 };
+
+namespace detail {
+WAVETANK_API bool has_same_content(const TopicRecord& one, const TopicRecord& other);
+}  // namespace detail
+
+// Records are equal if their keys, values and headers are, wherever and whenever they were stored. The
+// operators are templates, so that a program's own take precedence.
+template <class = void>
+bool operator==(const TopicRecord& one, const TopicRecord& other) {
+  return detail::has_same_content(one, other);
+}
+template <class = void>
+bool operator!=(const TopicRecord& one, const TopicRecord& other) {
+  return !detail::has_same_content(one, other);
+}
 
 // A partition as its leader has it; offsets are -1 while nobody leads.
 struct Partition {

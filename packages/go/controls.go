@@ -146,9 +146,9 @@ func (tank *Tank) Resume(broker int) { tank.t.Helper(); tank.broker(broker, "res
 // CrashLeader crashes whoever leads the partition, and says who it was.
 func (tank *Tank) CrashLeader(topic string, partition int) int {
 	tank.t.Helper()
-	leader := tank.Partition(topic, partition).Leader
-	tank.Crash(leader)
-	return leader
+	var crashed struct{ Broker int }
+	tank.Call("POST", "/v1/commands/crash_leader", fields{"topic": topic, "partition": partition}, &crashed)
+	return crashed.Broker
 }
 
 // MoveLeader makes a broker the leader, or any other one when `to` is -1; it says who leads now.

@@ -167,13 +167,26 @@ func (tank *Tank) checkWarnings() {
 	}
 }
 
+// keptRecording saves the recording of a failed test, and returns the lines to print.
+func (tank *Tank) keptRecording() string {
+	var kept struct{ Text string }
+	response, err := tank.request("POST", "/v1/recording/keep", fields{"name": tank.t.Name()})
+	if err == nil {
+		err = json.Unmarshal(response, &kept)
+	}
+	if err != nil {
+		return "No recording was kept. " + err.Error()
+	}
+	return kept.Text
+}
+
 func (tank *Tank) end() {
 	if tank.Control != "" {
 		tank.checkWarnings()
 	}
 	if tank.t.Failed() && tank.Control != "" {
 		if story, err := tank.request("GET", "/v1/story", nil); err == nil {
-			tank.t.Logf("what the cluster saw\n%s%s", story, tank.errors.String())
+			tank.t.Logf("what the cluster saw\n%s%s%s", story, tank.errors.String(), tank.keptRecording())
 		}
 	}
 	tank.client.CloseIdleConnections()

@@ -376,6 +376,13 @@ export interface MoveLeaderRequest {
   reopen?: boolean;
 }
 
+export interface CrashLeaderRequest {
+  /** The name of the topic. */
+  topic: string;
+  /** The index of the partition. The default is 0. */
+  partition?: number;
+}
+
 export interface MoveLeadersRequest {
   /** The name of the topic. Without it, the leaders of all topics move. */
   topic?: string;
@@ -1066,6 +1073,11 @@ export interface GetLiveViewRequest {
   after?: number;
 }
 
+export interface KeepRecordingRequest {
+  /** The name of the test, whose letters and digits go into the name of the file. The default is . */
+  name?: string;
+}
+
 export interface TopicSummary {
   /** The name as Kafka shows it. */
   name: string;
@@ -1429,6 +1441,11 @@ export interface MovedLeader {
   leader: number;
   /** The new leader epoch. */
   leader_epoch: number;
+}
+
+export interface CrashedLeader {
+  /** The id of the broker that was the leader. */
+  broker: number;
 }
 
 export interface MovedLeaders {
@@ -2248,6 +2265,13 @@ export interface FlushedRecording {
   path: string | null;
 }
 
+export interface KeptRecording {
+  /** The file, on the machine of the cluster. */
+  path: string;
+  /** The lines that say how to replay and show it. */
+  text: string;
+}
+
 /** Each method runs one command, and rejects with a WavetankError when the cluster does. */
 export class Api {
   constructor(call: (name: string, request: object) => Promise<unknown>);
@@ -2317,6 +2341,8 @@ export class Api {
   restartBookie(request: RestartBookieRequest): Promise<void>;
   /** Moves the leadership of a partition to another broker. */
   moveLeader(request: MoveLeaderRequest): Promise<MovedLeader>;
+  /** Kills the broker that leads a partition, as `crash_broker` does. */
+  crashLeader(request: CrashLeaderRequest): Promise<CrashedLeader>;
   /** Moves the leadership of every partition that has another replica. */
   moveLeaders(request?: MoveLeadersRequest): Promise<MovedLeaders>;
   /** Returns the coordinator of a group or a transactional id. */
@@ -2492,4 +2518,8 @@ export class Api {
   getLiveView(request?: GetLiveViewRequest): Promise<LiveView>;
   /** Writes what has been recorded so far to the file. */
   flushRecording(): Promise<FlushedRecording>;
+  /**
+   * Saves the run so far in the folder for the recordings of failed tests, unless it is recorded to a file.
+   */
+  keepRecording(request?: KeepRecordingRequest): Promise<KeptRecording>;
 }

@@ -38,6 +38,7 @@ class Api {
   async crashBookie(request = {}) { await this.#call('crash_bookie', request); }
   async restartBookie(request = {}) { await this.#call('restart_bookie', request); }
   async moveLeader(request = {}) { return this.#call('move_leader', request); }
+  async crashLeader(request = {}) { return this.#call('crash_leader', request); }
   async moveLeaders(request = {}) { return this.#call('move_leaders', request); }
   async getCoordinator(request = {}) { return this.#call('get_coordinator', request); }
   async moveCoordinator(request = {}) { return this.#call('move_coordinator', request); }
@@ -121,6 +122,7 @@ class Api {
   async changeLink(request = {}) { await this.#call('change_link', request); }
   async getLiveView(request = {}) { return this.#call('get_live_view', request); }
   async flushRecording() { return this.#call('flush_recording', {}); }
+  async keepRecording(request = {}) { return this.#call('keep_recording', request); }
 }
 
 module.exports = {Api};

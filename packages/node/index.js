@@ -349,9 +349,7 @@ class Wavetank {
 
   on(point) { return new RuleBuilder(this, point); }
   async crashLeader(topic, partition = 0) {
-    const {leader} = await this.partition(topic, partition);
-    await this.crash(leader);
-    return leader;
+    return (await this.api.crashLeader({topic, partition})).broker;
   }
   async moveLeader(topic, partition = 0, to) {
     return (await this.call('POST', `/v1/topics/${quoted(topic)}/partitions/${partition}/move`, {to})).leader;
@@ -424,10 +422,19 @@ for (const verb of ['crash', 'stop', 'restart', 'pause', 'resume']) {
 const start = options => Wavetank.start(options);
 const attach = (control, options) => Wavetank.attach(control, options);
 
+const keptRecording = (tank, name) =>
+  tank.api.keepRecording({name}).then(kept => kept.text, error => `No recording was kept. ${error.message}\n`);
+
+// node:test, Vitest and Jest each have the name of the test in another place.
+const testName = context =>
+  String(context?.task?.name ?? context?.name ?? globalThis.expect?.getState?.().currentTestName ?? '');
+
 // Runners show the message, the stack, or both; the stack begins with the message.
-async function addStory(error, tank) {
+async function addStory(error, tank, name) {
+  // Mocha and Vitest skip a test by throwing.
+  const kept = /^Pending(Error)?$/.test(error.constructor?.name) ? '' : await keptRecording(tank, name);
   const {message, stack = ''} = error;
-  const value = `${message}\n\nwhat the cluster saw\n${await tank.story().catch(String)}`;
+  const value = `${message}\n\nwhat the cluster saw\n${await tank.story().catch(String)}${kept}`;
   const at = stack.indexOf(message);
   const after = at < 0 ? `\n${stack}` : stack.slice(at + message.length);
   const hidden = {configurable: true, writable: true};
@@ -436,10 +443,13 @@ async function addStory(error, tank) {
 }
 
 // This blocks, so that the runner's own timer cannot fire before the timeline has arrived.
-function describeTimeout(tank) {
-  const code = `require('node:http').get(process.argv[1], response => response.pipe(process.stdout))
-    .on('error', error => console.log(error.message))`;
-  const {stdout} = spawnSync(process.execPath, ['-e', code, `${tank.control}/v1/story`],
+function describeTimeout(tank, name) {
+  const code = `(async ([, control, body]) => {
+    process.stdout.write(await (await fetch(control + '/v1/story')).text());
+    const kept = await (await fetch(control + '/v1/recording/keep', {method: 'POST', body})).json();
+    process.stdout.write(kept.text ?? 'No recording was kept. ' + kept.error.message);
+  })(process.argv).catch(error => console.log(error.message))`;
+  const {stdout} = spawnSync(process.execPath, ['-e', code, tank.control, JSON.stringify({name})],
                              {encoding: 'utf8', timeout: 10_000, env: {...process.env, NODE_OPTIONS: ''}});
   const waits = [...pendingWaits.get(tank) ?? []].map(wait => `${wait.complaint}\n`).join('');
   return `${waits}\nwhat the cluster saw\n${stdout || 'The cluster does not answer.'}`;
@@ -451,7 +461,7 @@ async function runTest(tank, test, more) {
     await tank.checkWarnings();
   } catch (error) {
     // Jest has several kinds of Error.
-    if (typeof error?.message === 'string') await addStory(error, tank);
+    if (typeof error?.message === 'string') await addStory(error, tank, testName(more[0]));
     throw error;
   }
 }
@@ -469,7 +479,7 @@ function withWavetank(options, test) {
       // A runner's timeout does not reject the test's promise, so its error would have no timeline.
       const expire = report => {
         if (!tank) return;
-        report(describeTimeout(tank));
+        report(describeTimeout(tank, testName(context)));
         tank.close();
       };
       const timer = limit > TIMEOUT_MARGIN_MS && limit < 2 ** 31 && setTimeout(expire, limit - TIMEOUT_MARGIN_MS, text => {

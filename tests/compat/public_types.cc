@@ -4,6 +4,8 @@
 #include "wavetank/campaign.h"
 #include "wavetank/cluster.h"
 #include "wavetank/explore.h"
+#include "wavetank/frameworks.h"
 #include "wavetank/process.h"
 #include "wavetank/rdkafka.h"
+#include "wavetank/scenario.h"
 #include "wavetank/wavetank.h"

@@ -28,3 +28,14 @@ find_package(Python3 COMPONENTS Interpreter REQUIRED)
 add_test(NAME consumer.warnings COMMAND_EXPAND_LISTS COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_warnings.py
          "$<TARGET_PROPERTY:Catch2::Catch2,INTERFACE_INCLUDE_DIRECTORIES>")
 set_tests_properties(consumer.warnings PROPERTIES LABELS consumer TIMEOUT 900 SKIP_RETURN_CODE 77)
+
+find_package(GTest)
+if(GTest_FOUND)
+  add_executable(with_gtest frameworks/with_gtest.cc)
+  target_link_libraries(with_gtest PRIVATE wavetank::wavetank GTest::gtest_main rapidcheck)
+  add_executable(with_catch2 frameworks/with_catch2.cc)
+  target_link_libraries(with_catch2 PRIVATE wavetank::wavetank wt_catch)
+  add_test(NAME consumer.frameworks COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/frameworks/test_frameworks.py
+           $<TARGET_FILE:wavetank> $<TARGET_FILE:with_gtest> $<TARGET_FILE:with_catch2>)
+  set_tests_properties(consumer.frameworks PROPERTIES LABELS consumer TIMEOUT 300)
+endif()

@@ -196,6 +196,13 @@ func (client *Client) MoveLeader(request MoveLeaderRequest) (MovedLeader, error)
 	return response, err
 }
 
+// CrashLeader kills the broker that leads a partition, as `crash_broker` does.
+func (client *Client) CrashLeader(request CrashLeaderRequest) (CrashedLeader, error) {
+	var response CrashedLeader
+	err := client.call("crash_leader", request, &response)
+	return response, err
+}
+
 // MoveLeaders moves the leadership of every partition that has another replica.
 func (client *Client) MoveLeaders(request MoveLeadersRequest) (MovedLeaders, error) {
 	var response MovedLeaders
@@ -704,6 +711,14 @@ func (client *Client) FlushRecording() (FlushedRecording, error) {
 	return response, err
 }
 
+// KeepRecording saves the run so far in the folder for the recordings of failed tests, unless it is recorded
+// to a file.
+func (client *Client) KeepRecording(request KeepRecordingRequest) (KeptRecording, error) {
+	var response KeptRecording
+	err := client.call("keep_recording", request, &response)
+	return response, err
+}
+
 type NewHeader struct {
 	// The name.
 	Name string `json:"name"`
@@ -1135,6 +1150,14 @@ type MoveLeaderRequest struct {
 
 	// Whether the leader opens its log again when no other broker can lead. The default is false.
 	Reopen bool `json:"reopen,omitempty"`
+}
+
+type CrashLeaderRequest struct {
+	// The name of the topic.
+	Topic string `json:"topic"`
+
+	// The index of the partition. The default is 0.
+	Partition *int `json:"partition,omitempty"`
 }
 
 type MoveLeadersRequest struct {
@@ -1955,6 +1978,11 @@ type GetLiveViewRequest struct {
 	After *int64 `json:"after,omitempty"`
 }
 
+type KeepRecordingRequest struct {
+	// The name of the test, whose letters and digits go into the name of the file. The default is .
+	Name *string `json:"name,omitempty"`
+}
+
 type TopicSummary struct {
 	// The name as Kafka shows it.
 	Name string `json:"name"`
@@ -2430,6 +2458,11 @@ type MovedLeader struct {
 
 	// The new leader epoch.
 	LeaderEpoch int `json:"leader_epoch"`
+}
+
+type CrashedLeader struct {
+	// The id of the broker that was the leader.
+	Broker int `json:"broker"`
 }
 
 type MovedLeaders struct {
@@ -3473,4 +3506,12 @@ type LiveView struct {
 type FlushedRecording struct {
 	// The file of the recording, or null for a recording in memory.
 	Path *string `json:"path"`
+}
+
+type KeptRecording struct {
+	// The file, on the machine of the cluster.
+	Path string `json:"path"`
+
+	// The lines that say how to replay and show it.
+	Text string `json:"text"`
 }

@@ -11,7 +11,7 @@ const NEEDS_LINUX = process.env.WAVETANK_ENGINE === 'wasm' && 'explore needs the
 const HANGS = `withWavetank({topics: ['orders']}, tank => tank.wait({topic: 'orders', leo: 9, timeoutMs: 60_000}))`;
 const EACH = `test.each([7])('each', withWavetank((tank, row) => tank.wait({group: 'row-' + row})), 1500);`;
 const REQUIRE = `const {explore, withWavetank} = require('wavetank');`;
-const REPORT = /waited in vain for {"topic":"orders","leo":9}[^]*what the cluster saw[^]*orders-0: leader/;
+const REPORT = /waited in vain for {"topic":"orders","leo":9}[^]*what the cluster saw[^]*orders-0: leader[^]*wavetank replay/;
 // This service appends each order to a file, again when it is redelivered.
 const SINK = `const {Kafka} = require("kafkajs");
   const consumer = new Kafka({brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(",")}).consumer({groupId: "sink"});

@@ -1,6 +1,7 @@
 // The HTTP server of the control API. The routes, and the check of where a request comes from, are the module's.
 'use strict';
 const http = require('node:http');
+const {withKeptRecording} = require('./recordings.js');
 
 const MOST_BODY_BYTES = 1024 * 1024;
 const IDLE_MS = 30_000;
@@ -55,7 +56,8 @@ function createControlServer(engine, sockets, started) {
       await started;
       const head = {method: request.method, target: request.url, headers: request.headers};
       try {
-        response.on('close', engine.request(head, Buffer.concat(parts), async ({status, headers, body}) => {
+        response.on('close', engine.request(head, Buffer.concat(parts), async result => {
+          const {status, headers, body} = withKeptRecording(result);
           // The response to a restart promises an open port.
           await sockets.settled;
           response.writeHead(status, {...headers, 'Content-Length': body.length}).end(body);

@@ -566,6 +566,11 @@ class MovedLeader(TypedDict):
     leader_epoch: int
 
 
+class CrashedLeader(TypedDict):
+    # The id of the broker that was the leader.
+    broker: int
+
+
 class MovedLeaders(TypedDict):
     # The number of partitions that have a new leader.
     moved: int
@@ -1439,6 +1444,13 @@ class FlushedRecording(TypedDict):
     path: str | None
 
 
+class KeptRecording(TypedDict):
+    # The file, on the machine of the cluster.
+    path: str
+    # The lines that say how to replay and show it.
+    text: str
+
+
 class Api:
     """Each method runs one command, and raises WavetankError when the cluster rejects it."""
 
@@ -1981,6 +1993,24 @@ class Api:
             "reopen": reopen,
         }
         return cast("MovedLeader", self._run("move_leader", fields))
+
+    def crash_leader(
+        self,
+        *,
+        topic: str,
+        partition: int | None = None,
+    ) -> CrashedLeader:
+        """
+        Kills the broker that leads a partition, as `crash_broker` does.
+
+        :param topic: The name of the topic.
+        :param partition: The index of the partition. The default is 0.
+        """
+        fields: dict[str, Any] = {
+            "topic": topic,
+            "partition": partition,
+        }
+        return cast("CrashedLeader", self._run("crash_leader", fields))
 
     def move_leaders(
         self,
@@ -3643,3 +3673,20 @@ class Api:
         fields: dict[str, Any] = {
         }
         return cast("FlushedRecording", self._run("flush_recording", fields))
+
+    def keep_recording(
+        self,
+        *,
+        name: str | None = None,
+    ) -> KeptRecording:
+        """
+        Saves the run so far in the folder for the recordings of failed tests, unless it is recorded to a
+        file.
+
+        :param name: The name of the test, whose letters and digits go into the name of the file. The default
+        is .
+        """
+        fields: dict[str, Any] = {
+            "name": name,
+        }
+        return cast("KeptRecording", self._run("keep_recording", fields))

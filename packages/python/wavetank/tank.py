@@ -15,7 +15,7 @@ import tempfile
 import urllib.parse
 import warnings
 import weakref
-from typing import Any, Iterable, Literal, Mapping
+from typing import Any, Callable, Iterable, Literal, Mapping
 
 from .api import Api
 from .data import dump_to_file, load_file
@@ -46,6 +46,16 @@ _UNDERSCORED = {"log_level", "on_commit", "on_delivery"}
 
 # For those who tell what clusters saw.
 running: weakref.WeakSet[Wavetank] = weakref.WeakSet()
+# While pytest runs a test, this gets each cluster that an exception is about to close.
+on_unwinding: list[Callable[[Wavetank], None]] = []
+
+
+def keep_recording(tank: Wavetank, test: str) -> Answer:
+    """Returns the `path` of a failed test's recording, which is None without one, and the `text` to print."""
+    try:
+        return Answer(tank.api.keep_recording(name=test))
+    except WavetankError as error:
+        return Answer(path=None, text=f"No recording was kept. {error}\n")
 
 
 def program() -> str:
@@ -370,9 +380,7 @@ class Wavetank:
 
     def crash_leader(self, topic: str, partition: int = 0) -> int:
         """Crashes whoever leads the partition, and says who it was."""
-        leader = self.partition(topic, partition).leader
-        self.crash(leader)
-        return leader
+        return self.api.crash_leader(topic=topic, partition=partition)["broker"]
 
     def move_leader(self, topic: str, partition: int = 0, to: int | None = None) -> int:
         """Another leader, or any other one; says who it is now."""
@@ -484,6 +492,14 @@ class Wavetank:
         try:
             if kind is None:
                 self.check_warnings()
+            elif on_unwinding:
+                on_unwinding[-1](self)
+            elif issubclass(kind, AssertionError):
+                print(keep_recording(self, "test").text, end="", file=sys.stderr)
+        except WavetankError:
+            if on_unwinding:
+                on_unwinding[-1](self)
+            raise
         finally:
             self.close()
 

@@ -65,6 +65,38 @@ Result<MovedLeader> move_leader(const Context& context, const MoveLeaderRequest&
   return pending.settle();
 }
 
+struct CrashLeaderRequest {
+  std::string topic;
+  std::int32_t partition = 0;
+
+  void describe(Table& table) {
+    table.name("CrashLeader");
+    table.field("topic", topic, "The name of the topic.").required();
+    table.field("partition", partition, "The index of the partition.").between(0, kMaxId);
+  }
+};
+
+struct CrashedLeader {
+  std::int32_t broker = -1;
+
+  void describe(Table& table) {
+    table.name("CrashedLeader");
+    table.field("broker", broker, "The id of the broker that was the leader.");
+  }
+};
+
+Result<CrashedLeader> crash_leader(const Context& context, const CrashLeaderRequest& request) {
+  const std::string name = controller::kafka_topic_name(request.topic);
+  const std::string index = std::to_string(request.partition);
+  const std::optional<PartitionView> partition = context.cluster.partition(name, request.partition);
+  if (!partition) return not_found("There is no partition " + index + " of a topic '" + name + "'.");
+  if (!context.cluster.has_broker(partition->leader))
+    return not_found("The partition " + name + "-" + index + " has no leader.");
+  context.cluster.crash(partition->leader);
+  run_ready(context);
+  return CrashedLeader{partition->leader};
+}
+
 struct MoveLeadersRequest {
   std::optional<std::string> topic;
   bool reopen = false;
@@ -238,6 +270,10 @@ Subject leader_commands() {
           command<&move_leader>("move_leader", "Moves the leadership of a partition to another broker.")
               .route("POST", "/v1/topics/{name:topic}/partitions/{n:partition}/move")
               .example(R"({"topic":"orders","partition":0,"to":2})"),
+          command<&crash_leader>("crash_leader",
+                                 "Kills the broker that leads a partition, as `crash_broker` does.")
+              .route("POST", "/v1/topics/{name:topic}/partitions/{n:partition}/crash_leader")
+              .example(R"({"topic":"orders","partition":0})"),
           command<&move_leaders>("move_leaders",
                                  "Moves the leadership of every partition that has another replica.")
               .route("POST", "/v1/leaders/move")

@@ -172,6 +172,11 @@ public final class Api {
     return new MovedLeader(call.apply("move_leader", request.fields()));
   }
 
+  /** Kills the broker that leads a partition, as {@code crash_broker} does. */
+  public CrashedLeader crashLeader(CrashLeaderRequest request) {
+    return new CrashedLeader(call.apply("crash_leader", request.fields()));
+  }
+
   /** Moves the leadership of every partition that has another replica. */
   public MovedLeaders moveLeaders(MoveLeadersRequest request) {
     return new MovedLeaders(call.apply("move_leaders", request.fields()));
@@ -597,6 +602,13 @@ public final class Api {
   /** Writes what has been recorded so far to the file. */
   public FlushedRecording flushRecording() {
     return new FlushedRecording(call.apply("flush_recording", Map.of()));
+  }
+
+  /**
+   * Saves the run so far in the folder for the recordings of failed tests, unless it is recorded to a file.
+   */
+  public KeptRecording keepRecording(KeepRecordingRequest request) {
+    return new KeptRecording(call.apply("keep_recording", request.fields()));
   }
 
   public static final class NewHeader extends ApiObject {
@@ -1391,6 +1403,19 @@ public final class Api {
     /** Whether the leader opens its log again when no other broker can lead. The default is false. */
     public MoveLeaderRequest reopen(boolean reopen) {
       set("reopen", reopen);
+      return this;
+    }
+  }
+
+  public static final class CrashLeaderRequest extends ApiObject {
+    /** {@code topic}: The name of the topic. */
+    public CrashLeaderRequest(String topic) {
+      set("topic", topic);
+    }
+
+    /** The index of the partition. The default is 0. */
+    public CrashLeaderRequest partition(int partition) {
+      set("partition", partition);
       return this;
     }
   }
@@ -2866,6 +2891,17 @@ public final class Api {
     }
   }
 
+  public static final class KeepRecordingRequest extends ApiObject {
+    public KeepRecordingRequest() {
+    }
+
+    /** The name of the test, whose letters and digits go into the name of the file. The default is . */
+    public KeepRecordingRequest name(String name) {
+      set("name", name);
+      return this;
+    }
+  }
+
   public static final class TopicSummary extends ApiObject {
     TopicSummary(Object json) {
       super(json);
@@ -3728,6 +3764,17 @@ public final class Api {
     /** The new leader epoch. */
     public int leaderEpoch() {
       return get("leader_epoch", ApiObject::asInteger);
+    }
+  }
+
+  public static final class CrashedLeader extends ApiObject {
+    CrashedLeader(Object json) {
+      super(json);
+    }
+
+    /** The id of the broker that was the leader. */
+    public int broker() {
+      return get("broker", ApiObject::asInteger);
     }
   }
 
@@ -5660,6 +5707,22 @@ public final class Api {
     /** The file of the recording, or null for a recording in memory. */
     public String path() {
       return get("path", ApiObject::asString);
+    }
+  }
+
+  public static final class KeptRecording extends ApiObject {
+    KeptRecording(Object json) {
+      super(json);
+    }
+
+    /** The file, on the machine of the cluster. */
+    public String path() {
+      return get("path", ApiObject::asString);
+    }
+
+    /** The lines that say how to replay and show it. */
+    public String text() {
+      return get("text", ApiObject::asString);
     }
   }
 }

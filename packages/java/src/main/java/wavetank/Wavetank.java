@@ -86,6 +86,9 @@ public final class Wavetank extends WavetankCluster
   public void afterEach(ExtensionContext context) {
     try {
       if (isRunning()) checkWarnings();
+    } catch (WavetankException failure) {
+      explain(context, failure);
+      throw failure;
     } finally {
       closeUnlessRetained();
     }
@@ -112,8 +115,20 @@ public final class Wavetank extends WavetankCluster
 
   @Override
   public void handleTestExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
-    failure.addSuppressed(new Story(story()));
+    explain(context, failure);
     throw failure;
+  }
+
+  @Override
+  public void handleAfterEachMethodExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
+    if (context.getExecutionException().isEmpty()) explain(context, failure);
+    throw failure;
+  }
+
+  private void explain(ExtensionContext context, Throwable failure) {
+    boolean isSkipped = failure.getClass().getName().equals("org.opentest4j.TestAbortedException");
+    String test = context == null ? "" : context.getDisplayName();
+    failure.addSuppressed(new Story(story() + (isSkipped ? "" : keptRecording(test))));
   }
 
   private static final class Story extends Exception {

@@ -467,9 +467,8 @@ public class WavetankCluster implements AutoCloseable {
 
   /** Crashes whoever leads the partition, and says who it was. */
   public int crashLeader(String topic, int partition) {
-    int leader = partition(topic, partition).leader();
-    crash(leader);
-    return leader;
+    Answer crashed = call("POST", "/v1/commands/crash_leader", Map.of("topic", topic, "partition", partition));
+    return (int) crashed.number("broker");
   }
 
   /** Makes a broker the leader, or any other one with -1; says who leads now. */
@@ -534,6 +533,15 @@ public class WavetankCluster implements AutoCloseable {
       return request("GET", "/v1/story", null) + said();
     } catch (WavetankException error) {
       return error.getMessage();
+    }
+  }
+
+  /** Saves the recording of a failed test, and returns the lines to print. */
+  String keptRecording(String test) {
+    try {
+      return call("POST", "/v1/recording/keep", Map.of("name", test)).text("text");
+    } catch (WavetankException error) {
+      return "No recording was kept. " + error.getMessage();
     }
   }
 

@@ -1,0 +1,135 @@
+#include "harness/system/kept_recordings.h"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/numbers.h>
+#include <absl/strings/str_cat.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <system_error>
+
+#include "harness/timeline/text.h"
+
+namespace wt::harness {
+namespace {
+
+constexpr std::string_view kKeptPrefix = "wavetank-";
+constexpr std::string_view kKeptSuffix = ".wtj";
+constexpr std::string_view kKeptRandomPart = "-XXXXXX";
+constexpr std::size_t kMaxKeptName_bytes = 80;
+constexpr std::size_t kMostKeptFiles = 1000;
+constexpr std::uint32_t kDefaultKept_mib = 256;
+
+std::uintmax_t kept_limit_bytes() {
+  const char* const text = std::getenv("WAVETANK_RECORDINGS_MIB");
+  std::uint32_t limit_mib = kDefaultKept_mib;
+  if (text != nullptr && *text != '\0' && !absl::SimpleAtoi(text, &limit_mib)) {
+    limit_mib = kDefaultKept_mib;
+    std::fprintf(stderr, "wavetank: warning: WAVETANK_RECORDINGS_MIB is no whole number, so %u applies.\n",
+                 limit_mib);
+  }
+  return std::uintmax_t{limit_mib} << 20;
+}
+
+// Everybody can write to the folder for temporary files, so another user may have taken the name.
+std::filesystem::path private_recordings_folder(std::error_code& error) {
+  std::filesystem::path folder =
+      std::filesystem::temp_directory_path(error) / absl::StrCat("wavetank-recordings-", ::geteuid());
+  if (error) return folder;
+  struct stat found {};
+  if ((::mkdir(folder.c_str(), S_IRWXU) != 0 && errno != EEXIST) || ::lstat(folder.c_str(), &found) != 0) {
+    error.assign(errno, std::generic_category());
+  } else if (!S_ISDIR(found.st_mode) || found.st_uid != ::geteuid()) {
+    error = std::make_error_code(std::errc::permission_denied);
+  }
+  return folder;
+}
+
+std::filesystem::path recordings_folder(const std::string& given, std::error_code& error) {
+  const char* const chosen = given.empty() ? std::getenv("WAVETANK_RECORDINGS") : given.c_str();
+  if (chosen == nullptr || *chosen == '\0') return private_recordings_folder(error);
+  std::filesystem::path folder = std::filesystem::absolute(chosen, error);
+  if (!error) std::filesystem::create_directories(folder, error);
+  return folder;
+}
+
+std::string kept_name_pattern(std::string_view name) {
+  std::string pattern(kKeptPrefix);
+  for (const char letter : name.empty() ? "test" : name.substr(0, kMaxKeptName_bytes))
+    pattern += absl::ascii_isalnum(static_cast<unsigned char>(letter)) ? letter : '_';
+  return pattern.append(kKeptRandomPart).append(kKeptSuffix);
+}
+
+bool is_kept_name(const std::string& name) {
+  const std::size_t dash = name.find('-', kKeptPrefix.size());
+  return name.starts_with(kKeptPrefix) && name.ends_with(kKeptSuffix) && dash != std::string::npos &&
+         dash + kKeptRandomPart.size() + kKeptSuffix.size() == name.size();
+}
+
+// The file is new, so nobody else who can write to the folder has chosen where it leads.
+std::error_code write_kept_file(std::string& pattern, std::string_view bytes) {
+  const int descriptor = ::mkostemps(pattern.data(), static_cast<int>(kKeptSuffix.size()), O_CLOEXEC);
+  if (descriptor < 0) return {errno, std::generic_category()};
+  int error = 0;
+  while (!bytes.empty() && error == 0) {
+    const ssize_t written = ::write(descriptor, bytes.data(), bytes.size());
+    if (written >= 0) bytes.remove_prefix(static_cast<std::size_t>(written));
+    if (written < 0 && errno != EINTR) error = errno;
+  }
+  if (::close(descriptor) != 0 && error == 0) error = errno;
+  if (error != 0) ::unlink(pattern.c_str());
+  return {error, std::generic_category()};
+}
+
+}  // namespace
+
+StatusOr<std::string> save_recording(std::string_view bytes, std::string_view name,
+                                     const std::string& folder) {
+  std::error_code error;
+  const std::filesystem::path parent = recordings_folder(folder, error);
+  std::string path = (parent / kept_name_pattern(name)).string();
+  if (!error) error = write_kept_file(path, bytes);
+  if (error) {
+    return make_status(StatusCode::kUnavailable, "no recording can be created in '" +
+                                                     printable(parent.string()) + "': " + error.message());
+  }
+  if (folder.empty()) prune_recordings(path);
+  return path;
+}
+
+void prune_recordings(const std::string& newest) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;  // Other tests may prune the folder at the same time.
+  const auto size_of = [&ignored](const fs::path& file) {
+    const std::uintmax_t size_bytes = fs::file_size(file, ignored);
+    return ignored ? 0 : size_bytes;
+  };
+  std::multimap<fs::file_time_type, fs::path, std::greater<>> others;
+  for (fs::directory_iterator at(fs::path(newest).parent_path(), ignored); at != fs::directory_iterator();
+       at.increment(ignored)) {
+    if (at->path() != newest && is_kept_name(at->path().filename().string()) && at->is_regular_file(ignored))
+      others.emplace(at->last_write_time(ignored), at->path());
+  }
+  const std::uintmax_t limit_bytes = kept_limit_bytes();
+  std::uintmax_t total_bytes = size_of(newest);
+  std::size_t count = 1;
+  for (const auto& other : others) {
+    total_bytes += size_of(other.second);
+    if (++count > kMostKeptFiles || total_bytes > limit_bytes) fs::remove(other.second, ignored);
+  }
+}
+
+std::string recording_commands(const std::string& path) {
+  return absl::StrCat("To replay it: wavetank replay ", shell_quoted(path),
+                      "\nTo see all of it: wavetank report ", shell_quoted(path), "\n");
+}
+
+}  // namespace wt::harness
