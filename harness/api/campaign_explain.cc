@@ -88,7 +88,7 @@ std::string timeline_of_recording(const std::string& path, const std::vector<Pro
   if (!report.ok()) return "There is no timeline: " + std::string(wt::message_of(report.status())) + "\n";
   std::vector<std::string> lines = absl::StrSplit(report->text, '\n', absl::SkipEmpty());
   insert_events(events, journal->head().epoch_ns, lines);
-  std::string text = "what happened, in seconds since the cluster began:\n" +
+  std::string text = report->diagnosis + "what happened, in seconds since the cluster began:\n" +
                      abridged_timeline(lines, fault_count + kMostRulesOfProgram);
   if (!report->problem.empty()) absl::StrAppend(&text, "The timeline ends early: ", report->problem, "\n");
   return text;

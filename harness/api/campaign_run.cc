@@ -12,6 +12,7 @@
 #include "harness/api/cluster_impl.h"
 #include "harness/api/run_port.h"
 #include "harness/journal/json_access.h"
+#include "harness/simulation/campaign_notes.h"
 #include "harness/simulation/rule_request.h"
 #include "sim/kernel/warnings.h"
 
@@ -183,6 +184,7 @@ void RunImpl::heal() {
   healed_ = true;
   count_passes();
   note_hits();
+  cluster_.execute(wt::harness::kHealBeginsNote);
   cluster_.remove_rules();
   cluster_.execute(R"({"do":"heal"})");
   // A member would wait five minutes for the response to a JoinGroup. bring_back() opens the ports again.
@@ -194,11 +196,12 @@ void RunImpl::heal() {
   const TimePoint limit = cluster_.now() + kPatience;
   for (;;) {
     bring_back();
-    if (is_well()) return;
+    if (is_well()) break;
     if (cluster_.now() >= limit)
       fail("liveness.partition", "Not every partition is well again. " + cluster_.waiting_report());
     cluster_.advance(kLook);
   }
+  cluster_.execute(wt::harness::kHealEndsNote);
 }
 
 // What runs is left alone: to start it again would be one more fault.
@@ -265,6 +268,7 @@ std::string RunImpl::add_client(const std::string& word, const std::string& want
 // Also while the run ends with a failure.
 void RunImpl::remove_client(const std::string& name) noexcept {
   try {
+    cluster_.execute(wt::harness::kClientLeavesNote);
     cluster_.execute(json::serialize(json::object{{"do", "remove_client"}, {"client", name}}));
   } catch (const Error&) {  // the cluster has ended before its client
   }

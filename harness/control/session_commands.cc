@@ -119,19 +119,36 @@ struct CutLink {
   }
 };
 
+struct DiagnosedTrouble {
+  std::string kind;
+  std::string text;
+  std::vector<std::string> partitions;
+
+  void describe(Table& table) {
+    table.name("Trouble");
+    table.field("kind", kind, "One of `lost`, `leader`, `lso`, `fenced`, `group` and `subscription`.");
+    table.field("text", text, "What is wrong, in words that may change between releases.");
+    table.field("partitions", partitions, "The partitions that it affects, such as `orders-1`.");
+  }
+};
+
 struct LiveView : commands::Overview {
   std::string clock;
   std::int64_t change = 0;
   std::vector<commands::Json> events;
   std::vector<CutLink> links;
+  std::vector<DiagnosedTrouble> diagnosis;
 
   void describe(Table& table) {
     Overview::describe(table);
     table.name("LiveView");
     table.field("clock", clock, "The mode of the clock.");
     table.field("change", change, "The number of the latest change of the timeline.");
-    table.field("events", events, "The latest 2,000 events of the timeline that have changed since `after`.");
+    table.field("events", events,
+                "The latest 2,000 events of the timeline that have changed since `after`, and earlier "
+                "important ones.");
     table.field("links", links, "The links that are blocked or clogged.");
+    table.field("diagnosis", diagnosis, "What is wrong with the cluster. It is empty for a healthy one.");
   }
 };
 

@@ -68,11 +68,20 @@ std::string state_response(SessionCore& core, const StateWait& wait, const State
   json::object fields = look.state.contains("error") ? json::object() : look.state;
   fields["reached"] = look.reached;
   if (!look.reached)
-    fields["report"] = as_utf8(awaited_state_text(core, wait, look.state) + "\n") + core.waiting_report();
+    fields["report"] =
+        core.diagnosis() + as_utf8(awaited_state_text(core, wait, look.state) + "\n") + core.pending_work();
   return cluster::ok_answer(fields);
 }
 
 }  // namespace
+
+CoreBackend::CoreBackend(SessionCore& core) : core_(core), timeline_(core.simulated()) {
+  core_.set_diagnosis([this] { return diagnosis_text(timeline_.diagnose(kAtTheEnd)); });
+}
+
+CoreBackend::~CoreBackend() {
+  core_.set_diagnosis(nullptr);
+}
 
 void CoreBackend::execute(std::string request, Callback<std::string> done) {
   core_.execute(std::move(request), kCallWait_ns, std::move(done));
@@ -139,7 +148,7 @@ void CoreBackend::refresh_timeline() {
 
 std::string CoreBackend::story() {
   std::string text = timeline_.failure_text();
-  return text += core_.waiting_report();
+  return text += core_.pending_work();
 }
 
 std::string CoreBackend::overview(std::uint64_t after) {
@@ -148,6 +157,7 @@ std::string CoreBackend::overview(std::uint64_t after) {
   refresh_timeline();
   out["clock"] = std::string(clock_mode_name(core_.options().clock));
   out["links"] = timeline_.cut_links();
+  out["diagnosis"] = timeline_.live_diagnosis();
   out["change"] = timeline_.events().last_change();
   out["events"] = describe_events(timeline_.events(), core_.simulated().kernel().epoch(), after, kMostEvents);
   return json::serialize(out);

@@ -15,7 +15,8 @@ namespace wt::harness {
 class CoreBackend final : public ControlBackend {
  public:
   // The timeline begins now. Calls that are under way need only `core`, and may outlive the backend.
-  explicit CoreBackend(SessionCore& core) : core_(core), timeline_(core.simulated()) {}
+  explicit CoreBackend(SessionCore& core);
+  ~CoreBackend() override;
 
   void execute(std::string request, Callback<std::string> done) override;
   std::string query(std::string request) override { return core_.simulated().query(request); }

@@ -185,7 +185,7 @@ Status SessionCore::end_advance() {
                                : make_status(StatusCode::kNotFound, "No advance is in progress.");
 }
 
-std::string SessionCore::waiting_report() {
+std::string SessionCore::pending_work() {
   std::string report = harness::waiting_report(simulated_.cluster());
   if (options_.clock == ClockMode::frozen) report += "  the clock is frozen: only advance() moves it\n";
   return as_utf8(std::move(report));

@@ -48,7 +48,11 @@ class SessionCore {
   Status end_advance();
 
   // Says who waits for whom and when something happens next, for a wait that has timed out.
-  std::string waiting_report();
+  std::string waiting_report() { return diagnosis() + pending_work(); }
+  // These are the two parts of that report. The first is empty unless a timeline has been set to write it.
+  std::string diagnosis() const { return diagnose_ ? diagnose_() : ""; }
+  std::string pending_work();
+  void set_diagnosis(std::function<std::string()> diagnose) { diagnose_ = std::move(diagnose); }
 
   // These return why the recording is partial, or FailedPrecondition if there is none.
   Status flush_recording();
@@ -62,6 +66,7 @@ class SessionCore {
 
   const CoreOptions& options_;
   SimulatedCluster& simulated_;
+  std::function<std::string()> diagnose_;
   Runner& runner_;
 };
 

@@ -118,6 +118,7 @@ class ObservedRun final : public OutputReceiver {
     result_ = replay_on(simulated, journal, replay_options);
     if (is_page_) samples_.sample_all();
     timeline_.give_up_lost();
+    troubles_ = timeline_.diagnose(kAtTheEnd);
     if (const cluster::Replication* const replication = simulated.cluster().replication()) {
       for (const auto& loss : replication->oracle().losses()) lost_acknowledged_ += loss.acknowledged;
     }
@@ -134,6 +135,7 @@ class ObservedRun final : public OutputReceiver {
   const PartitionSamples& samples() const noexcept { return samples_; }
   const ReplayResult& result() const noexcept { return result_; }
   std::int64_t lost_acknowledged() const noexcept { return lost_acknowledged_; }
+  const std::vector<Trouble>& troubles() const noexcept { return troubles_; }
   std::string notice() const { return printable(other_release_notice(result_)); }
   std::string problem() const {
     if (result_.difference && result_.made_by.empty()) return printable(result_.difference->text);
@@ -159,6 +161,7 @@ class ObservedRun final : public OutputReceiver {
   Timeline timeline_;
   PartitionSamples samples_;
   ReplayResult result_;
+  std::vector<Trouble> troubles_;
   std::int64_t lost_acknowledged_ = 0;
   std::uint64_t turns_ = 0;
   std::uint64_t leader_changes_ = 0;
@@ -201,6 +204,7 @@ std::string run_as_json(const ObservedRun& run, const std::vector<const Timeline
   out.raw(",\"problem\":").text(run.problem()).raw(",\"finding\":").text(run.result().finding);
   out.raw(",\"notice\":").text(run.notice());
   out.raw(",\"lost_acknowledged\":").number(run.lost_acknowledged());
+  out.raw(",\"diagnosis\":").raw(cluster::json::serialize(describe_troubles(run.troubles())));
   out.raw(",\"kinds\":[");
   for (std::size_t i = 0; i <= static_cast<std::size_t>(TimelineEvent::Kind::replay); ++i)
     out.raw(i == 0 ? "" : ",").text(kind_name(static_cast<TimelineEvent::Kind>(i)));
@@ -250,6 +254,7 @@ RunReport report_run(SimulatedCluster& simulated, const JournalReader& journal,
   out.text = options.form == Form::page ? page_of(run, options.name) : text_of(run);
   out.events = run.events().all().size();
   out.problem = run.problem();
+  out.diagnosis = diagnosis_text(run.troubles());
   if (!run.notice().empty()) out.notices.push_back(run.notice());
   if (run.events().dropped() > 0) {
     out.notices.push_back("the first " + std::to_string(run.events().dropped()) +

@@ -24,6 +24,7 @@ struct RunReport {
   std::string problem;       // why it does not reach the end of the run, or empty
   // What else a reader must know: that another release made the recording, or that events are left out.
   std::vector<std::string> notices;
+  std::string diagnosis;  // the paragraph on the troubles at the end of the run, or empty
 };
 
 // Fails if the file is no recording of a cluster. A recording of this release that comes out differently is

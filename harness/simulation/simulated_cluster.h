@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "harness/journal/simulated.h"
+#include "harness/simulation/campaign_notes.h"
 #include "harness/simulation/skipped_time.h"
 #include "sim/cluster/commands.h"
 
@@ -52,7 +53,7 @@ class SimulatedCluster final : public Simulated {
   std::string execute(std::string_view request) override {
     if (take_introduction(request) || take_moved_ports(request)) return R"({"ok":true})";
     if (told_) told_(request);
-    if (skipped_ms_in(request)) return R"({"ok":true})";
+    if (skipped_ms_in(request) || is_campaign_note(request)) return R"({"ok":true})";
     std::string response = commands_.execute(request);
     if (executed_) executed_(response);
     return response;

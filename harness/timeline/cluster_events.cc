@@ -28,6 +28,7 @@ std::string leader_text(std::int32_t leader) {
 struct Changes {
   std::vector<std::string> topics;
   std::vector<std::string> leaders;
+  std::vector<std::string> leaderless;  // the partitions that have just lost their leader
 
   void add(const controller::TopicState* before, const controller::TopicState* now) {
     if (now == nullptr) return topics.push_back(before->name + " is deleted");
@@ -39,6 +40,7 @@ struct Changes {
       const controller::PartitionState& was = *before->partition(number);
       const controller::PartitionState& is = *now->partition(number);
       if (was.leader == is.leader && was.leader_epoch == is.leader_epoch) continue;
+      if (was.leader >= 0 && is.leader < 0) leaderless.push_back(now->name + "-" + std::to_string(number));
       leaders.push_back(now->name + "-" + std::to_string(number) + ": leader " + leader_text(was.leader) +
                         " → " + leader_text(is.leader) + ", epoch " + std::to_string(is.leader_epoch));
     }
@@ -111,6 +113,12 @@ bool ClusterEvents::on_record(const TraceRecord& record) {
       return true;
     case ("replica.truncated"_label).hash():
       add_partition(record, "is truncated to offset " + std::to_string(record.b));
+      return true;
+    case ("partition.duplicate"_label).hash():
+      if (TimelineEvent* const event =
+              add_partition(record, "receives a duplicate of the batch at offset " +
+                                        std::to_string(record.b) + " and does not store it again"))
+        event->rare = true;
       return true;
     case ("disk.failed"_label).hash():
       add_process(record.actor, "cannot write to its disk and halts");
@@ -193,6 +201,9 @@ void ClusterEvents::compare_metadata() {
         *image_, *now, [&](const auto* before, const auto* after) { changes.add(before, after); });
   }
   image_ = std::move(now);
+  history_.metadata_changed_ns = cluster_.kernel().now();
+  for (const std::string& name : changes.leaderless)
+    remembered(history_.leaderless_since_ns, name) = cluster_.kernel().now();
   if (!changes.topics.empty() && !faults_only_)
     events_.add(Kind::topic, "controller", joined_sentences(changes.topics));
   if (changes.leaders.empty()) return;
@@ -204,8 +215,8 @@ void ClusterEvents::compare_metadata() {
 }
 
 // The record has the partition's number and the hash of its topic's name.
-void ClusterEvents::add_partition(const TraceRecord& record, const std::string& what) {
-  if (image_ == nullptr || faults_only_) return;
+TimelineEvent* ClusterEvents::add_partition(const TraceRecord& record, const std::string& what) {
+  if (image_ == nullptr || faults_only_) return nullptr;
   // All names are hashed at once, because one clock advance can reach every partition.
   if (!topics_.contains(record.c)) {
     topics_.clear();
@@ -213,9 +224,9 @@ void ClusterEvents::add_partition(const TraceRecord& record, const std::string& 
         [this](const controller::TopicState& topic) { topics_[hash_text(topic.name)] = topic.name; });
   }
   const auto topic = topics_.find(record.c);
-  if (topic == topics_.end()) return;
-  events_.add(Kind::topic, server_name(cluster_.kernel(), record.actor),
-              topic->second + "-" + std::to_string(record.a) + " " + what);
+  if (topic == topics_.end()) return nullptr;
+  return &events_.add(Kind::topic, server_name(cluster_.kernel(), record.actor),
+                      topic->second + "-" + std::to_string(record.a) + " " + what);
 }
 
 }  // namespace wt::harness

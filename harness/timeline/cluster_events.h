@@ -5,6 +5,7 @@
 #include <string>
 
 #include "harness/timeline/event.h"
+#include "harness/timeline/trouble_history.h"
 #include "sim/broker/replicated/oracle.h"
 #include "sim/cluster/cluster.h"
 
@@ -18,8 +19,12 @@ std::string loss_text(const broker::replicated::Loss& loss);
 class ClusterEvents {
  public:
   // For `faults_only` see TimelineOptions.
-  ClusterEvents(cluster::Cluster& cluster, EventList& events, bool faults_only)
-      : cluster_(cluster), events_(events), faults_only_(faults_only), image_(cluster.image()) {}
+  ClusterEvents(cluster::Cluster& cluster, EventList& events, TroubleHistory& history, bool faults_only)
+      : cluster_(cluster),
+        events_(events),
+        history_(history),
+        faults_only_(faults_only),
+        image_(cluster.image()) {}
 
   // Returns false if records with that label never matter here.
   bool on_record(const TraceRecord& record);
@@ -30,12 +35,14 @@ class ClusterEvents {
  private:
   void add_process(ProcessId process, std::string_view what);
   void add_hit(const TraceRecord& record);
-  void add_partition(const TraceRecord& record, const std::string& what);
+  // Returns the event, or null if it is not listed.
+  TimelineEvent* add_partition(const TraceRecord& record, const std::string& what);
   void add_loss(const TraceRecord& record, bool has_grown);
   void compare_metadata();
 
   cluster::Cluster& cluster_;
   EventList& events_;
+  TroubleHistory& history_;
   bool faults_only_;
   controller::ImagePtr image_;
   std::uint64_t leader_changes_ = 0;

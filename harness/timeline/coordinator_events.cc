@@ -9,14 +9,6 @@ namespace {
 
 using Kind = TimelineEvent::Kind;
 
-constexpr std::size_t kMostNames = 10'000;  // Beyond that, all remembered ones are forgotten.
-
-template <class Key>
-std::string& remembered(std::map<Key, std::string>& names, const Key& key) {
-  if (names.size() >= kMostNames && !names.contains(key)) names.clear();
-  return names[key];
-}
-
 const kafka::Group* find_group(const cluster::Cluster& cluster, const std::string& id) {
   for (const std::int32_t broker : cluster.broker_ids()) {
     const kafka::GroupCoordinator* const groups = cluster.group_coordinator(broker);
@@ -61,17 +53,18 @@ bool CoordinatorEvents::on_record(const TraceRecord& record, const TracedTexts& 
       add_member(record, texts, "times out");
       return true;
     case ("group.rebalance.preparing"_label).hash():
-      add_group(texts.behind(record.a), "rebalances");
+      add_group(texts.behind(record.a), Rebalance::begins, "rebalances");
       return true;
     case ("group.stable"_label).hash():
-      add_group(texts.behind(record.a), "is stable, generation " + std::to_string(record.c));
+      add_group(texts.behind(record.a), Rebalance::ends, "is stable, generation " + std::to_string(record.c));
       return true;
     case ("group.empty"_label).hash():
-      add_group(texts.behind(record.a), "is empty");
+      add_group(texts.behind(record.a), Rebalance::ends, "is empty");
       return true;
     case ("group.consumer.epoch"_label).hash():
     case ("group.streams.epoch"_label).hash():
-      add_group(texts.behind(record.a), "rebalances, epoch " + std::to_string(record.c));
+      add_group(texts.behind(record.a), Rebalance::new_epoch,
+                "rebalances, epoch " + std::to_string(record.c));
       return true;
     case ("transaction.state"_label).hash():
       add_transaction(texts.behind(record.a));
@@ -82,8 +75,14 @@ bool CoordinatorEvents::on_record(const TraceRecord& record, const TracedTexts& 
 }
 
 // A group is not found while a new coordinator replays its log, and what happened then is no news.
-void CoordinatorEvents::add_group(const std::string& id, std::string_view what) {
+void CoordinatorEvents::add_group(const std::string& id, Rebalance rebalance, std::string_view what) {
   if (find_group(cluster_, id) != nullptr) events_.add(Kind::group, "group " + id, what);
+  // The history needs it anyway, because a new group has its first epoch before it can be found.
+  const TimeNs now_ns = cluster_.kernel().now();
+  TroubleHistory::Group& past = remembered(history_.groups, id);
+  if (rebalance != Rebalance::ends && !past.is_rebalancing) past.rebalance_ns = now_ns;
+  if (rebalance != Rebalance::begins) past.assigned_ns = now_ns;
+  past.is_rebalancing = rebalance == Rebalance::begins;
 }
 
 void CoordinatorEvents::add_member(const TraceRecord& record, const TracedTexts& texts,
@@ -93,7 +92,14 @@ void CoordinatorEvents::add_member(const TraceRecord& record, const TracedTexts&
   if (group == nullptr) return;
   std::string& name = remembered(members_, record.b);
   if (name.empty()) name = name_of_member(*group, texts.behind(record.b));
-  events_.add(Kind::group, "group " + id, (name.empty() ? "a member" : name) + " " + std::string(what));
+  events_.add(Kind::group, "group " + id, (name.empty() ? "a member" : name) + " " + std::string(what)).rare =
+      what == "times out";
+  // Members that go together, as at a shutdown, count once.
+  std::deque<TimeNs>& departures_ns = remembered(history_.groups, id).departures_ns;
+  if (what == "joins" || (!departures_ns.empty() && record.time_ns - departures_ns.back() < kSecond_ns))
+    return;
+  if (departures_ns.size() == TroubleHistory::Group::kDepartures) departures_ns.pop_front();
+  departures_ns.push_back(record.time_ns);
 }
 
 void CoordinatorEvents::add_transaction(const std::string& id) {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
+#include <tuple>
 #include <vector>
 
 #include "harness/timeline/text.h"
@@ -10,6 +12,17 @@ namespace wt::harness {
 namespace {
 
 using Kind = TimelineEvent::Kind;
+
+constexpr std::size_t kMostImportant = 200;
+
+auto wording_of(const TimelineEvent& event) {
+  return std::tie(event.who, event.what, event.result);
+}
+
+// A client or a rule may repeat itself without end, whereas each crash of a broker counts.
+bool may_repeat(const TimelineEvent& event) {
+  return event.kind != Kind::broker;
+}
 
 double in_ms(DurationNs duration_ns) {
   const std::int64_t duration_us = duration_ns / kMicrosecond_ns;
@@ -24,6 +37,11 @@ std::string_view kind_name(Kind kind) {
                                        "transaction", "time", "schema", "warning", "replay"});
   static_assert(kNames.size() == static_cast<std::size_t>(Kind::replay) + 1);
   return kNames[static_cast<std::size_t>(kind)];
+}
+
+bool is_important(const TimelineEvent& event) {
+  return event.failed || event.rare || event.kind == Kind::broker || event.kind == Kind::leader ||
+         event.kind == Kind::warning;
 }
 
 TimeNs listed_at(const TimelineEvent& event) {
@@ -56,7 +74,7 @@ TimelineEvent& EventList::add(TimelineEvent event) {
   event.changed = ++changes_;
   event.last_ns = listed_at(event);
   if (!event.routine) last_notable_ = event.id;
-  if (!events_.empty() && events_.size() >= most_events_) events_.pop_front();
+  if (!events_.empty() && events_.size() >= most_events_) drop_oldest();
   return events_.emplace_back(std::move(event));
 }
 
@@ -67,6 +85,33 @@ TimelineEvent& EventList::add(Kind kind, std::string_view who, std::string_view 
   event.who = printable(who);
   event.what = printable(what);
   return add(std::move(event));
+}
+
+void EventList::drop_oldest() {
+  TimelineEvent& oldest = events_.front();
+  const auto reads_the_same = [&oldest](const TimelineEvent& kept) {
+    return wording_of(kept) == wording_of(oldest);
+  };
+  if (is_important(oldest) &&
+      !(may_repeat(oldest) && std::any_of(kept_.rbegin(), kept_.rend(), reads_the_same))) {
+    if (kept_.size() == kMostImportant) kept_.pop_front();
+    kept_.push_back(std::move(oldest));
+  }
+  events_.pop_front();
+}
+
+std::vector<const TimelineEvent*> EventList::important_before(std::uint64_t id, std::size_t most) const {
+  std::vector<const TimelineEvent*> found;
+  std::set<std::tuple<std::string_view, std::string_view, std::string_view>> seen;
+  for (const std::deque<TimelineEvent>* const list : {&kept_, &events_}) {
+    for (const TimelineEvent& event : *list) {
+      if (event.id >= id) break;
+      if (is_important(event) && (!may_repeat(event) || seen.emplace(wording_of(event)).second))
+        found.push_back(&event);
+    }
+  }
+  if (found.size() > most) found.erase(found.begin(), found.end() - static_cast<std::ptrdiff_t>(most));
+  return found;
 }
 
 TimelineEvent* EventList::change(std::uint64_t id) {
@@ -82,6 +127,10 @@ cluster::json::array describe_events(const EventList& events, TimeNs start_ns, s
   for (auto at = events.all().rbegin(); at != events.all().rend() && chosen.size() < most; ++at) {
     if (at->changed > after) chosen.push_back(&*at);
   }
+  const std::uint64_t first_id = chosen.size() == most && most > 0 ? chosen.back()->id : events.dropped() + 1;
+  const std::vector<const TimelineEvent*> earlier = events.important_before(first_id, kMostImportant);
+  std::copy_if(earlier.rbegin(), earlier.rend(), std::back_inserter(chosen),
+               [after](const TimelineEvent* event) { return event->changed > after; });
   cluster::json::array out;
   for (auto at = chosen.rbegin(); at != chosen.rend(); ++at) {
     const TimelineEvent& event = **at;
@@ -96,6 +145,7 @@ cluster::json::array describe_events(const EventList& events, TimeNs start_ns, s
     if (!event.result.empty()) item["result"] = event.result;
     if (event.broker >= 0) item["broker"] = event.broker;
     if (event.failed) item["failed"] = true;
+    if (is_important(event)) item["important"] = true;
     if (event.routine) item["routine"] = true;
     if (event.times > 1) {
       item["times"] = event.times;

@@ -5,6 +5,7 @@
 #include <deque>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/cluster/json_fields.h"
 #include "sim/kernel/kernel.h"
@@ -39,6 +40,7 @@ struct TimelineEvent {
   std::string result;  // "offsets 0 to 1"
   bool failed = false;
   bool routine = false;      // It changed nothing, like an empty Fetch.
+  bool rare = false;         // It is important, although it is no failure and its kind is frequent.
   bool by_response = false;  // It is listed at its response, because nobody cares when a long poll began.
   std::uint64_t times = 1;   // Equal events are counted in one, which then lasts until `last_ns`.
   TimeNs last_ns = 0;
@@ -47,6 +49,8 @@ struct TimelineEvent {
 };
 
 std::string_view kind_name(TimelineEvent::Kind kind);
+// Whether it is a fault, a failure or a change of the cluster, and so must not drown in ordinary traffic.
+bool is_important(const TimelineEvent& event);
 // The time that decides the event's place in a listing.
 TimeNs listed_at(const TimelineEvent& event);
 // "rdkafka          Produce orders-0, 1 record at broker 3: offset 0"
@@ -67,6 +71,9 @@ class EventList {
   TimelineEvent* change(std::uint64_t id);
 
   const std::deque<TimelineEvent>& all() const noexcept { return events_; }
+  // Returns the newest `most` important events before the event `id`, oldest first. Some may have been
+  // dropped from all(). Of events that read the same, only the first is returned.
+  std::vector<const TimelineEvent*> important_before(std::uint64_t id, std::size_t most) const;
   std::uint64_t last_change() const noexcept { return changes_; }
   // How many of the oldest events have been dropped to make room.
   std::uint64_t dropped() const noexcept { return last_id_ - events_.size(); }
@@ -74,16 +81,19 @@ class EventList {
   std::uint64_t last_notable() const noexcept { return last_notable_; }
 
  private:
+  void drop_oldest();
+
   const Kernel& kernel_;
   std::size_t most_events_;
   std::deque<TimelineEvent> events_;
+  std::deque<TimelineEvent> kept_;  // the newest important ones that have been dropped
   std::uint64_t last_id_ = 0;
   std::uint64_t last_notable_ = 0;
   std::uint64_t changes_ = 0;
 };
 
 // The newest `most` events that were added or changed since the change `after`, as the control API returns
-// them. Times are milliseconds since `start_ns`.
+// them, behind the important ones that came earlier. Times are milliseconds since `start_ns`.
 cluster::json::array describe_events(const EventList& events, TimeNs start_ns, std::uint64_t after,
                                      std::size_t most);
 

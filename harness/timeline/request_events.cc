@@ -38,9 +38,12 @@ void RequestEvents::on_request(const kafka::SeenRequest& seen, const schema::Any
 void RequestEvents::on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
   auto found = waiting_.extract({seen.connection, seen.correlation_id});
   if (found.empty()) return;
-  const ResponsePhrase response = describe_response(body, found.mapped().request);
+  const broker::Broker* const server = cluster_.broker(seen.broker);
+  const ResponsePhrase response =
+      describe_response(body, found.mapped().request, server == nullptr ? nullptr : &server->image());
   TimelineEvent& event = found.mapped().event;
   event.took_ns = seen.time_ns - event.time_ns;
+  if (!response.request.empty()) event.what = printable(response.request);
   event.result = printable(response.text);
   event.failed = response.failed;
   event.routine = response.routine;
@@ -54,7 +57,7 @@ void RequestEvents::on_answer(const kafka::SeenRequest& seen, const schema::AnyM
 
 void RequestEvents::give_up_lost() {
   for (auto at = waiting_.begin(); at != waiting_.end();) {
-    if (streams_.exists(at->first.first)) {
+    if (cluster_.streams().exists(at->first.first)) {
       ++at;
       continue;
     }

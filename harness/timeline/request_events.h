@@ -7,15 +7,15 @@
 
 #include "harness/timeline/event.h"
 #include "harness/timeline/request_phrases.h"
-#include "sim/network/byte_stream.h"
+#include "sim/cluster/cluster.h"
 
 namespace wt::harness {
 
 class RequestEvents final : public kafka::RequestWatcher {
  public:
   // For `in_full` see TimelineOptions.
-  RequestEvents(const Streams& streams, EventList& events, bool in_full)
-      : streams_(streams), events_(events), in_full_(in_full) {}
+  RequestEvents(cluster::Cluster& cluster, EventList& events, bool in_full)
+      : cluster_(cluster), events_(events), in_full_(in_full) {}
 
   void on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
   void on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
@@ -32,7 +32,7 @@ class RequestEvents final : public kafka::RequestWatcher {
   void complete(TimelineEvent event);
   void count_routine(TimelineEvent event);
 
-  const Streams& streams_;
+  cluster::Cluster& cluster_;
   EventList& events_;
   bool in_full_;
   std::map<RequestId, Waiting> waiting_;

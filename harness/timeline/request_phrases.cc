@@ -6,6 +6,7 @@
 #include "harness/timeline/text.h"
 #include "sim/formats/records/batch_header.h"
 #include "sim/kafka/groups/consumer/consumer_protocol.h"
+#include "sim/kafka/server/rejections.h"
 #include "sim/kafka/wire/api.h"
 #include "sim/kafka/wire/messages/classic_groups.h"
 #include "sim/kafka/wire/messages/coordinator.h"
@@ -41,36 +42,6 @@ Content content_of(const std::optional<SliceList>& records) {
   return content;
 }
 
-// "offset 4", "offsets 4 to 6"
-std::string offsets(std::int64_t first, std::int64_t count) {
-  if (count <= 1) return "offset " + std::to_string(first);
-  return "offsets " + std::to_string(first) + " to " + std::to_string(first + count - 1);
-}
-
-// The first error in a message, wherever it is.
-ErrorCode first_error(const schema::Table& table, const void* object) {
-  for (const schema::Field& field : table.all()) {
-    const void* value = schema::value_of(field, object);
-    if (value == nullptr) continue;
-    if (field.hint == schema::Hint::kErrorCode && field.array == nullptr) {
-      const auto code = static_cast<ErrorCode>(static_cast<std::int16_t>(schema::load_16(value)));
-      if (code != ErrorCode::kNone) return code;
-    }
-    if (field.type != schema::FieldType::kStruct) continue;
-    if (field.array == nullptr) {
-      const ErrorCode code = first_error(*field.element, value);
-      if (code != ErrorCode::kNone) return code;
-      continue;
-    }
-    const schema::Elements elements = schema::elements_of(field, value);
-    for (std::size_t i = 0; i < elements.count; ++i) {
-      const ErrorCode code = first_error(*field.element, elements[i]);
-      if (code != ErrorCode::kNone) return code;
-    }
-  }
-  return ErrorCode::kNone;
-}
-
 bool is_routine(std::string_view api) {
   constexpr auto kRoutine = std::to_array<std::string_view>(
       {"Fetch", "Heartbeat", "ConsumerGroupHeartbeat", "Metadata", "FindCoordinator", "ApiVersions",
@@ -91,23 +62,80 @@ std::string and_more(std::size_t count) {
   return count == 0 ? "" : " and " + std::to_string(count) + " more";
 }
 
-ResponsePhrase produced(const ProduceResponse& response, const RequestPhrase& request) {
-  if (response.responses.size() != 1 || response.responses[0].partition_responses.size() != 1) return {};
-  const std::int64_t base = response.responses[0].partition_responses[0].base_offset;
-  return {base < 0 ? "" : offsets(base, request.records)};
+// Healthy clients meet these errors whenever they start or rebalance.
+bool is_protocol_step(const schema::AnyMessage& response, ErrorCode code) {
+  return code == ErrorCode::kMemberIdRequired || code == ErrorCode::kConcurrentTransactions ||
+         code == ErrorCode::kCoordinatorLoadInProgress ||
+         (code == ErrorCode::kRebalanceInProgress && response.get<HeartbeatResponse>() != nullptr) ||
+         (code == ErrorCode::kCoordinatorNotAvailable && response.get<FindCoordinatorResponse>() != nullptr);
 }
 
-ResponsePhrase fetched(const FetchResponse& response) {
-  Content all;
+// What a response says about each partition that has news, so that no outcome stands beside another's name.
+class PartitionNews {
+ public:
+  explicit PartitionNews(const controller::MetadataImage* image) : image_(image) {}
+
+  void add(const std::string& topic, const Uuid& topic_id, std::int32_t index, ErrorCode code,
+           const std::string& text) {
+    const controller::TopicState* const known =
+        topic.empty() && image_ != nullptr ? image_->topic(topic_id) : nullptr;
+    const std::string name = known != nullptr ? known->name : topic.empty() ? topic_id.text() : topic;
+    const bool failed = code != ErrorCode::kNone;
+    // Errors come first, because only the first few partitions are named.
+    items_.emplace(failed ? items_.begin() + errors_++ : items_.end(), name + "-" + std::to_string(index),
+                   failed ? std::string(error_name(code)) : text);
+  }
+  bool empty() const noexcept { return items_.empty(); }
+  // "orders-1 and 2 more"
+  std::string partitions() const { return items_.front().first + and_more(items_.size() - 1); }
+  ResponsePhrase phrase() const {
+    constexpr std::size_t kMostNamed = 3;
+    if (items_.size() == 1) return {items_.front().second, errors_ > 0};
+    const std::size_t named = std::min(kMostNamed, items_.size());
+    std::string text;
+    for (std::size_t i = 0; i < named; ++i)
+      text += (i == 0 ? "" : "; ") + items_[i].second + " in " + items_[i].first;
+    return {text + and_more(items_.size() - named), errors_ > 0};
+  }
+
+ private:
+  const controller::MetadataImage* image_;
+  std::vector<std::pair<std::string, std::string>> items_;
+  std::ptrdiff_t errors_ = 0;
+};
+
+ResponsePhrase produced(const ProduceResponse& response, const RequestPhrase& request, PartitionNews& news) {
+  const bool is_single =
+      more_partitions(response.responses, &ProduceResponse::TopicProduceResponse::partition_responses) == 0;
+  for (const auto& topic : response.responses) {
+    for (const auto& partition : topic.partition_responses) {
+      const std::int64_t base = partition.base_offset;
+      news.add(topic.name, topic.topic_id, partition.index, partition.error_code,
+               base < 0    ? ""
+               : is_single ? offsets_text(base, request.records)
+                           : "from " + offsets_text(base, 1));
+    }
+  }
+  return news.phrase();
+}
+
+std::string content_text(const Content& content) {
+  return counted(content.records, "record") + " from " + offsets_text(content.first_offset, 1);
+}
+
+ResponsePhrase fetched(const FetchResponse& response, PartitionNews& news) {
   for (const auto& topic : response.responses) {
     for (const auto& partition : topic.partitions) {
       const Content content = content_of(partition.records);
-      if (all.first_offset < 0) all.first_offset = content.first_offset;
-      all.records += content.records;
+      if (content.records > 0 || partition.error_code != ErrorCode::kNone)
+        news.add(topic.topic, topic.topic_id, partition.partition_index, partition.error_code,
+                 content_text(content));
     }
   }
-  if (all.records == 0) return {"no records", false, true};
-  return {counted(all.records, "record") + " from " + offsets(all.first_offset, 1)};
+  if (news.empty()) return {"no records", false, true};
+  ResponsePhrase out = news.phrase();
+  out.request = "Fetch " + news.partitions();
+  return out;
 }
 
 bool acknowledges(const ShareFetchRequest& request) {
@@ -119,21 +147,28 @@ bool acknowledges(const ShareFetchRequest& request) {
 }
 
 // "3 records from offset 4, delivery 2"
-ResponsePhrase acquired(const ShareFetchResponse& response, const RequestPhrase& request) {
-  Content all;
-  std::int16_t delivery = 0;
+ResponsePhrase acquired(const ShareFetchResponse& response, const RequestPhrase& request,
+                        PartitionNews& news) {
   for (const auto& topic : response.responses) {
     for (const auto& partition : topic.partitions) {
+      Content content;
+      std::int16_t delivery = 0;
       for (const auto& range : partition.acquired_records) {
-        if (all.first_offset < 0) all.first_offset = range.first_offset;
-        all.records += range.last_offset - range.first_offset + 1;
+        if (content.first_offset < 0) content.first_offset = range.first_offset;
+        content.records += range.last_offset - range.first_offset + 1;
         delivery = std::max(delivery, range.delivery_count);
       }
+      const ErrorCode code =
+          partition.error_code != ErrorCode::kNone ? partition.error_code : partition.acknowledge_error_code;
+      if (content.records == 0 && code == ErrorCode::kNone) continue;
+      news.add("", topic.topic_id, partition.partition_index, code,
+               content_text(content) + (delivery > 1 ? ", delivery " + std::to_string(delivery) : ""));
     }
   }
-  if (all.records == 0) return {"no records", false, request.routine};
-  return {counted(all.records, "record") + " from " + offsets(all.first_offset, 1) +
-          (delivery > 1 ? ", delivery " + std::to_string(delivery) : "")};
+  if (news.empty()) return {"no records", false, request.routine};
+  ResponsePhrase out = news.phrase();
+  out.request = "ShareFetch " + news.partitions() + " of group " + request.group;
+  return out;
 }
 
 ResponsePhrase synced(const SyncGroupResponse& response) {
@@ -156,11 +191,17 @@ ResponsePhrase synced(const SyncGroupResponse& response) {
 
 }  // namespace
 
+std::string offsets_text(std::int64_t first, std::int64_t count) {
+  if (count <= 1) return "offset " + std::to_string(first);
+  return "offsets " + std::to_string(first) + " to " + std::to_string(first + count - 1);
+}
+
 RequestPhrase describe_request(const SeenRequest& seen, const schema::AnyMessage& body) {
   const ApiSpec* const api = find_api(seen.api_key);
   RequestPhrase out;
   out.text = api == nullptr ? "request" : api->name;
   out.routine = is_routine(out.text);
+  out.group = seen.group;
   if (!seen.topic.empty()) out.text += " " + seen.topic;
   if (!seen.topic.empty() && seen.partition >= 0) out.text += "-" + std::to_string(seen.partition);
   if (const auto* produce = body.get<ProduceRequest>()) {
@@ -185,13 +226,19 @@ RequestPhrase describe_request(const SeenRequest& seen, const schema::AnyMessage
   return out;
 }
 
-ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPhrase& request) {
+ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPhrase& request,
+                                 const controller::MetadataImage* image) {
+  PartitionNews news(image);
+  if (const auto* produce = body.get<ProduceResponse>()) return produced(*produce, request, news);
+  if (const auto* fetch = body.get<FetchResponse>();
+      fetch != nullptr && fetch->error_code == ErrorCode::kNone)
+    return fetched(*fetch, news);
+  if (const auto* fetch = body.get<ShareFetchResponse>();
+      fetch != nullptr && fetch->error_code == ErrorCode::kNone)
+    return acquired(*fetch, request, news);
   const ErrorCode code = first_error(body.table(), body.object());
-  if (code != ErrorCode::kNone) return {std::string(error_name(code)), true, false};
+  if (code != ErrorCode::kNone) return {std::string(error_name(code)), !is_protocol_step(body, code), false};
   ResponsePhrase out;
-  if (const auto* produce = body.get<ProduceResponse>()) out = produced(*produce, request);
-  if (const auto* fetch = body.get<FetchResponse>()) return fetched(*fetch);
-  if (const auto* share_fetch = body.get<ShareFetchResponse>()) return acquired(*share_fetch, request);
   if (const auto* join = body.get<JoinGroupResponse>())
     out.text = "generation " + std::to_string(join->generation_id);
   if (const auto* sync = body.get<SyncGroupResponse>()) out = synced(*sync);

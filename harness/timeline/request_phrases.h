@@ -3,12 +3,17 @@
 
 #include <string>
 
+#include "sim/controller/image.h"
 #include "sim/kafka/server/controls.h"
 
 namespace wt::harness {
 
+// "offset 4", "offsets 4 to 6"
+std::string offsets_text(std::int64_t first, std::int64_t count);
+
 struct RequestPhrase {
   std::string text;
+  std::string group;
   std::int64_t records = 0;  // that the request writes
   bool routine = false;      // Clients repeat it while nothing happens.
   bool one_way = false;      // The client expects no response.
@@ -16,10 +21,13 @@ struct RequestPhrase {
 RequestPhrase describe_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body);
 
 struct ResponsePhrase {
-  std::string text;      // empty if it succeeded and there is nothing to add
-  bool failed = false;   // Then the text is the error's name.
-  bool routine = false;  // It belongs to a routine request and has no news.
+  std::string text;       // empty if it succeeded and there is nothing to add
+  bool failed = false;    // The text names an error, and not one that is a step of the protocol.
+  bool routine = false;   // It belongs to a routine request and has no news.
+  std::string request{};  // It replaces the text of a fetch, and names the partitions that had news.
 };
-ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPhrase& request);
+// The image, which may be null, gives the names of topic ids.
+ResponsePhrase describe_response(const schema::AnyMessage& body, const RequestPhrase& request,
+                                 const controller::MetadataImage* image);
 
 }  // namespace wt::harness

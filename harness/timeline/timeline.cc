@@ -8,10 +8,13 @@
 #include "harness/timeline/command_phrases.h"
 #include "harness/timeline/coordinator_events.h"
 #include "harness/timeline/cut_links.h"
+#include "harness/timeline/diagnosis.h"
+#include "harness/timeline/incident_events.h"
 #include "harness/timeline/pulsar_events.h"
 #include "harness/timeline/request_events.h"
 #include "harness/timeline/schema_events.h"
 #include "harness/timeline/text.h"
+#include "sim/cluster/replication.h"
 
 namespace wt::harness {
 
@@ -19,10 +22,11 @@ namespace wt::harness {
 class Timeline::Observer final : public TraceObserver {
  public:
   Observer(cluster::Cluster& cluster, EventList& events, const TimelineOptions& options)
-      : servers(cluster, events, options.faults_only),
-        requests(cluster.streams(), events, options.in_full),
+      : servers(cluster, events, history, options.faults_only),
+        requests(cluster, events, options.in_full),
         pulsar(cluster, events, options.in_full),
-        coordinators_(cluster, events),
+        incidents(cluster.kernel(), events, history),
+        coordinators_(cluster, events, history),
         kernel_(cluster.kernel()),
         events_(events),
         faults_only_(options.faults_only) {}
@@ -34,9 +38,11 @@ class Timeline::Observer final : public TraceObserver {
     texts_.clear();
   }
 
+  TroubleHistory history;
   ClusterEvents servers;
   RequestEvents requests;
   PulsarEvents pulsar;
+  IncidentEvents incidents;
   CutLinks links;
 
  private:
@@ -46,6 +52,7 @@ class Timeline::Observer final : public TraceObserver {
     if (!faults_only_) is_known |= links.on_record(record);
     if (!faults_only_) is_known |= coordinators_.on_record(record, texts_);
     if (!faults_only_) is_known |= add_pulsar_event(kernel_, record, texts_, events_);
+    if (!faults_only_) is_known |= incidents.on_record(record, texts_);
     is_known |= add_schema_event(kernel_, record, texts_, events_);
     return is_known;
   }
@@ -89,6 +96,7 @@ Timeline::~Timeline() {
 
 void Timeline::follow_requests() {
   follows_requests_ = true;
+  observer_->incidents.leave_out_requests();
   cluster_.controls().watcher = &observer_->requests;
   cluster_.pulsar_watcher() = &observer_->pulsar;
 }
@@ -123,6 +131,7 @@ void Timeline::set_outcome(std::uint64_t event, std::string_view outcome, bool f
 }
 
 void Timeline::add_advance(DurationNs by_ns) {
+  if (is_healing_) return;
   const std::int64_t ms = by_ns / kMillisecond_ns;
   events_.add(TimelineEvent::Kind::time, "clock",
               "skips " + (ms % 1000 == 0 ? std::to_string(ms / 1000) + " s" : std::to_string(ms) + " ms"));
@@ -139,11 +148,21 @@ void Timeline::add_skipped_time(std::int64_t skipped_ms) {
   event->what = "skips " + std::to_string(skipped_ns_ / kSecond_ns) + " s of idle time";
 }
 
+void Timeline::take_note(std::string_view note) {
+  client_leaves_ = note == kClientLeavesNote;
+  if (client_leaves_) return;
+  is_healing_ = note == kHealBeginsNote;
+  if (is_healing_) events_.add(TimelineEvent::Kind::call, kTestActor, "heal the cluster");
+}
+
 // The event is added first, so that it stands before everything that the command causes.
 void Timeline::on_execute(std::string_view request) {
   if (const std::optional<std::int64_t> skipped_ms = skipped_ms_in(request))
     return add_skipped_time(*skipped_ms);
+  if (is_campaign_note(request)) return take_note(request);
+  diagnosis_reuses_ = 0;
   command_ = cluster::parse_object(request).value_or(cluster::json::object());
+  if (std::exchange(client_leaves_, false) || (is_healing_ && !command_.contains("client"))) command_.clear();
   cluster::Fields fields(command_);
   const std::string name = fields.text("do", "");
   if (name == "track_requests" && fields.flag("on", false)) follow_requests();
@@ -162,19 +181,53 @@ void Timeline::on_executed(std::string_view response) {
   const bool failed = response.starts_with(R"({"error")");
   if (failed && command_event_ == 0 && command.contains("do")) command_event_ = add_command(command);
   if (command_event_ == 0) return;
+  if (!failed && cluster::Fields(command).text("do", "") == "reset") {
+    TroubleHistory& history = observer_->history = {};
+    if (const cluster::Replication* const replication = cluster_.replication())
+      history.first_loss =
+          replication->oracle().dropped_losses() + std::ssize(replication->oracle().losses());
+  }
   // A response that is too long to be parsed here has too much in it for a line of the timeline.
   if (const StatusOr<cluster::json::object> fields = cluster::parse_object(response); fields.ok())
     set_outcome(command_event_, describe_outcome(*fields), failed);
 }
 
+std::vector<Trouble> Timeline::diagnose(const Patience& patience) {
+  return harness::diagnose(cluster_, observer_->history, patience);
+}
+
+// A page asks several times a second. Calls are counted as well as time, because the clock may be frozen.
+const cluster::json::array& Timeline::live_diagnosis() {
+  constexpr std::int64_t kLargeCluster_partitions = 500;
+  constexpr int kMostReuses = 9;
+  constexpr DurationNs kLongestReuse_ns = 4 * kSecond_ns;
+  if (diagnosis_reuses_-- > 0 && cluster_.kernel().now() - diagnosed_ns_ < kLongestReuse_ns)
+    return diagnosis_;
+  std::int64_t partitions = 0;
+  if (const controller::ImagePtr image = cluster_.image())
+    image->for_each_topic(
+        [&](const controller::TopicState& topic) { partitions += topic.partition_count(); });
+  diagnosis_reuses_ = partitions >= kLargeCluster_partitions ? kMostReuses : 0;
+  diagnosed_ns_ = cluster_.kernel().now();
+  return diagnosis_ = describe_troubles(diagnose(kWhileRunning));
+}
+
 std::string Timeline::failure_text() {
   constexpr std::size_t kMostLines = 300;
+  constexpr std::size_t kMostEarlierLines = 30;
   give_up_lost();
   const std::deque<TimelineEvent>& all = events_.all();
   const std::size_t first = all.size() > kMostLines ? all.size() - kMostLines : 0;
-  std::string out = "what happened, in seconds since the cluster began:\n";
-  if (first + events_.dropped() > 0)
-    out += "  … " + std::to_string(first + events_.dropped()) + " earlier lines\n";
+  std::string out =
+      diagnosis_text(diagnose(kAtTheEnd)) + "what happened, in seconds since the cluster began:\n";
+  const std::uint64_t earlier = first + events_.dropped();
+  const std::vector<const TimelineEvent*> important =
+      events_.important_before(earlier + 1, kMostEarlierLines);
+  if (earlier > 0)
+    out += "  … " + std::to_string(earlier) +
+           (important.empty() ? " earlier lines\n" : " earlier lines, among them:\n");
+  for (const TimelineEvent* const event : important) out += to_text(*event, cluster_.kernel().epoch()) + "\n";
+  if (!important.empty()) out += "  …\n";
   for (std::size_t i = first; i < all.size(); ++i) out += to_text(all[i], cluster_.kernel().epoch()) + "\n";
   if (!follows_requests_) out += "  requests are not listed; POST /v1/requests turns that on\n";
   return out + state_text(cluster_);

@@ -12,6 +12,7 @@
 
 #include "harness/simulation/simulated_cluster.h"
 #include "harness/timeline/event.h"
+#include "harness/timeline/trouble.h"
 
 namespace wt::harness {
 
@@ -61,14 +62,20 @@ class Timeline {
   // Returns the links that are blocked or clogged, as the live view lists them.
   cluster::json::array cut_links() const;
 
-  // What is shown below a failed test: the latest events, then the state of rules, partitions, groups and
-  // subscriptions.
+  // Returns what is wrong with the cluster now, and what has gone wrong since the last reset.
+  std::vector<Trouble> diagnose(const Patience& patience);
+  // Returns the diagnosis as the live view has it. That of a large cluster may be a few seconds old.
+  const cluster::json::array& live_diagnosis();
+
+  // What is shown below a failed test: the diagnosis, the latest events, then the state of rules, partitions,
+  // groups and subscriptions.
   std::string failure_text();
 
  private:
   class Observer;
 
   void add_skipped_time(std::int64_t skipped_ms);
+  void take_note(std::string_view note);
   void on_execute(std::string_view request);
   void on_executed(std::string_view response);
 
@@ -78,12 +85,19 @@ class Timeline {
   std::unique_ptr<Observer> observer_;
   std::uint64_t warning_observer_ = 0;
   bool follows_requests_ = false;
+  // These hide a campaign's own commands: all until heal() returns, or the next one.
+  bool is_healing_ = false;
+  bool client_leaves_ = false;
   // The command that is being executed, and its event, or 0 if it is listed only when it is rejected.
   cluster::json::object command_;
   std::uint64_t command_event_ = 0;
   // The latest event for skipped idle time, and the sum that it shows.
   std::uint64_t skip_event_ = 0;
   DurationNs skipped_ns_ = 0;
+  // The latest live diagnosis, its time, and how often it may still be returned.
+  cluster::json::array diagnosis_;
+  TimeNs diagnosed_ns_ = 0;
+  int diagnosis_reuses_ = 0;
 };
 
 }  // namespace wt::harness

@@ -2206,6 +2206,15 @@ export interface CutLink {
   clogged: boolean;
 }
 
+export interface Trouble {
+  /** One of `lost`, `leader`, `lso`, `fenced`, `group` and `subscription`. */
+  kind: string;
+  /** What is wrong, in words that may change between releases. */
+  text: string;
+  /** The partitions that it affects, such as `orders-1`. */
+  partitions: Array<string>;
+}
+
 export interface LiveView {
   /** The id of the cluster. */
   cluster_id: string;
@@ -2254,10 +2263,12 @@ export interface LiveView {
   clock: string;
   /** The number of the latest change of the timeline. */
   change: number;
-  /** The latest 2,000 events of the timeline that have changed since `after`. */
+  /** The latest 2,000 events of the timeline that have changed since `after`, and earlier important ones. */
   events: Array<unknown>;
   /** The links that are blocked or clogged. */
   links: Array<CutLink>;
+  /** What is wrong with the cluster. It is empty for a healthy one. */
+  diagnosis: Array<Trouble>;
 }
 
 export interface FlushedRecording {

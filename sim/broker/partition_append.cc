@@ -234,6 +234,8 @@ void Partition::judge(Write& write, Group& group) {
   const SequenceVerdict verdict = write.judge(entry.header, known);
   if (verdict.duplicate) {
     write.result = duplicate_of(*verdict.duplicate);
+    process_.trace("partition.duplicate"_label, identity_.index, write.result.base_offset,
+                   hash_text(identity_.topic));
     WT_PROBE(verdict.duplicate->base_offset >= log_end_, "producer.duplicate_in_same_append");
     if (verdict.duplicate->base_offset >= log_end_) {
       group.repeats.push_back(&write);

@@ -1,7 +1,7 @@
 # The pages in a real browser. Exit code 77: there is none here; the test says which package has it.
 find_package(Python3 COMPONENTS Interpreter)
 if(Python3_FOUND AND TARGET wavetank)
-  set(tests page cluster_page report)
+  set(tests page cluster_page report diagnosis)
   if(NOT WT_SANITIZE)
     list(APPEND tests snippets)  # It links a plain program against the library.
   endif()

@@ -89,7 +89,8 @@ def look_at_loss(page):
                          .map(timeline.placeOf)""")
     assert len(places) >= 50 and len(places) - len(set(places)) >= 10, places
     page.fill("#search", "COORDINATOR_NOT_AVAILABLE FindCoordinator totals-1")
-    result = "document.querySelector('.event.failed:not([hidden]) .result')"
+    # Every first consumer meets this error, so it is no failure.
+    result = "document.querySelector('.event:not(.failed, [hidden]) .result')"
     assert page.run(f"{result}.innerText") == "COORDINATOR_NOT_AVAILABLE"
     assert page.run(f"{result}.scrollWidth <= {result}.clientWidth"), "the name of the error is cut"
     assert not page.complaints, page.complaints

@@ -45,6 +45,20 @@ function keep(parent, items, keyOf, build) {
   for (const element of old.values()) element.remove();
 }
 
+function setFolded(toggle, folded) {
+  toggle.ariaExpanded = String(!folded);
+  toggle.closest('section').classList.toggle('folded', folded);
+}
+for (const toggle of document.querySelectorAll('.fold')) toggle.onclick = () => setFolded(toggle, toggle.ariaExpanded === 'true');
+
+// Only a page that opens on a trouble folds by itself, because later somebody may be using the controls.
+function showDiagnosis(isFirstLook) {
+  const troubles = state.diagnosis;
+  $('diagnosis-section').hidden = !troubles.length;
+  keep($('diagnosis'), troubles.map(({kind, text}, place) => ({kind, text, place})), one => one.place, buildTrouble);
+  if (isFirstLook) for (const toggle of document.querySelectorAll('.fold')) setFolded(toggle, troubles.length > 0);
+}
+
 function showCluster() {
   const leads = new Map();
   for (const {topic, leader} of partitions) {

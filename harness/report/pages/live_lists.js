@@ -10,13 +10,18 @@ let rows = [];
 
 function readPartitions() {
   const before = new Map(partitions.map(partition => [partition.key, partition.leo]));
+  const troubled = troubledPartitions(state.diagnosis);
   partitions = state.topics.flatMap(topic => topic.partitions.map((numbers, number) => {
     const partition = {topic: topic.name, number, key: `${topic.name}-${number}`,
                        replicas: topic.replicas[number], isr: topic.isr[number]};
     state.columns.forEach((column, i) => { partition[column] = numbers[i]; });
     partition.changed = before.has(partition.key) && before.get(partition.key) !== partition.leo;
+    const trouble = state.diagnosis[troubled.get(partition.key)];
+    if (trouble) partition.trouble = {kind: trouble.kind};
     return partition;
   }));
+  const place = ({key}) => troubled.get(key) ?? state.diagnosis.length;
+  if (troubled.size) partitions.sort((a, b) => place(a) - place(b));
 }
 
 function choosePartitions() {
@@ -67,7 +72,10 @@ function fillRow(row, partition, place, deepest) {
   row.look = look;
   const {leader, leader_epoch: epoch, log_start: start, lso, hw, leo} = partition;
   const [name, mark, replicas, ofEpoch, log, ...numbers] = row.children;
-  name.replaceChildren(make('span', {title: partition.key}, partition.key), ...lossMarks(partition));
+  const {key, trouble} = partition;
+  const marks = [...lossMarks(partition)];
+  if (trouble && !marks.length) marks.push(make(`span.pill.${troubleColour(trouble)}`, {}, troubleLabels[trouble.kind]));
+  name.replaceChildren(make('span', {title: key}, make('bdi', {dir: 'ltr'}, key)), ...marks);
   replicas.replaceChildren(...replicaMarks(partition));
   mark.replaceChildren(brokerMark(leader));
   ofEpoch.textContent = epoch;
@@ -113,16 +121,43 @@ function showChosen() {
   ].filter(Boolean));
 }
 
-// Reading records is a command that a recording keeps, so it happens only on a click.
-$('read').addEventListener('click', async () => {
-  const limit = 10;
-  const {key, topic, number, log_start: start, lso} = partitions.find(one => one.key === chosen);
-  const page = await act('read_records', {topic, partition: number, from: Math.max(0, start, lso - limit), limit});
-  if (!page || key !== chosen) return;
+// Returns the last offset from which `limit` records can be read, or `start`. Markers, aborted records and compaction
+// leave gaps of any size, so it looks back in doubling steps and then halves the interval.
+async function startOfLatest(fields, start, end) {
+  const isEnough = async from => {
+    const {records, more} = await runCommand('read_records', {...fields, from, decode: false});
+    return records.length === fields.limit || Boolean(more);
+  };
+  let low = Math.max(0, start, end - fields.limit);
+  let high = low + 1;
+  while (low > Math.max(0, start) && !await isEnough(low)) [low, high] = [Math.max(0, start, 2 * low - end), low];
+  while (high - low > 1) {
+    const middle = Math.floor((low + high) / 2);
+    if (await isEnough(middle)) low = middle; else high = middle;
+  }
+  return low;
+}
+
+async function showLatestRecords() {
+  const {key, topic, number, log_start: start, lso, hw} = partitions.find(one => one.key === chosen);
+  const fields = {topic, partition: number, limit: 10};
+  const page = await act('read_records', {...fields, from: await startOfLatest(fields, start, lso)});
+  if (!page) return;
+  const lines = page.records.filter(({offset}) => hw === lso || offset < lso).map(record => buildRecord(topic, record));
+  if (hw > lso) {
+    const all = {...fields, uncommitted: true};
+    const held = await runCommand('read_records', {...all, from: await startOfLatest(all, lso, hw)});
+    lines.push(make('li.warn', {}, `An open transaction holds back everything from offset ${grouped(lso)} on. The latest of it, committed or not:`),
+               ...held.records.map(record => buildRecord(topic, record)));
+  }
+  if (key !== chosen) return;
   $('records').partition = key;
-  $('records').replaceChildren(...page.records.map(record => buildRecord(topic, record)));
-  if (!page.records.length) $('records').append(make('li.quiet', {}, 'no records'));
-});
+  $('records').replaceChildren(...lines);
+  if (!lines.length) $('records').append(make('li.quiet', {}, hw > start ? 'no committed records' : 'no records'));
+}
+
+// Reading records is a command that a recording keeps, so it happens only on a click.
+$('read').addEventListener('click', () => showLatestRecords().catch(error => complain(error.message)));
 $('write').addEventListener('submit', event => {
   event.preventDefault();
   const {topic, number} = partitions.find(one => one.key === chosen);

@@ -3,6 +3,7 @@
 // --- what happens ---
 
 const mostEvents = 600;
+const mostImportant = 200;
 let follows = true;  // the newest event is in sight
 
 function buildEvent(event) {
@@ -19,8 +20,15 @@ function buildEvent(event) {
   return line;
 }
 
-const wanted = event => (event.routine ? $('routine').checked : true) &&
+const wanted = event => (event.routine ? $('routine').checked : true) && (event.important || !$('important').checked) &&
     `${event.who} ${event.what} ${event.result || ''}`.toLowerCase().includes($('search').value.toLowerCase());
+
+// Returns what comes before the newest `most` items, except for the latest important ones.
+function surplus(items, most) {
+  const earlier = items.slice(0, -most);
+  const kept = new Set(earlier.filter(({event}) => event.important).slice(-mostImportant));
+  return earlier.filter(item => !kept.has(item));
+}
 
 function showEvents(fresh) {
   const list = $('events').firstElementChild;
@@ -35,11 +43,10 @@ function showEvents(fresh) {
       after = after.previousElementSibling;
     after ? after.after(entry.line) : list.prepend(entry.line);
   }
-  if (follows) while (list.childElementCount > mostEvents) list.firstElementChild.remove();
-  for (const id of events.keys()) {
-    if (events.size <= 5000) break;
-    events.get(id).line?.remove();
-    events.delete(id);
+  if (follows) for (const line of surplus([...list.children], mostEvents)) line.remove();
+  for (const {event, line} of surplus([...events.values()], 5000)) {
+    line?.remove();
+    events.delete(event.id);
   }
   if (follows && fresh.length) $('events').scrollTop = $('events').scrollHeight;
 }
@@ -58,6 +65,7 @@ $('events').addEventListener('scroll', () => {
 new ResizeObserver(() => { if (follows) $('events').scrollTop = $('events').scrollHeight; }).observe($('events'));
 $('newest').addEventListener('click', () => { $('events').scrollTop = $('events').scrollHeight; });
 $('search').addEventListener('input', showAllEvents);
+$('important').addEventListener('change', showAllEvents);
 $('routine').addEventListener('change', showAllEvents);
 
 // --- time, code, and the round ---
@@ -79,7 +87,8 @@ function showState() {
   const cuts = cutsOf(state.links).length;
   const harm = [state.finding && `an invariant was violated: ${state.finding}`,
                 (lost || unlisted) && `${unlisted ? 'at least ' : ''}${counted(lost, 'acknowledged record')} lost`].filter(Boolean);
-  const faults = [down && `${counted(down, 'broker')} not running`, cuts && `${counted(cuts, 'link')} cut`,
+  const faults = [state.diagnosis.length && !harm.length && 'see the diagnosis',
+                  down && `${counted(down, 'broker')} not running`, cuts && `${counted(cuts, 'link')} cut`,
                   !state.settled && 'not settled'].filter(Boolean);
   const line = $('state');
   line.className = harm.length ? 'broken' : faults.length ? 'waits' : '';
@@ -111,10 +120,12 @@ async function lookOnce() {
   if (state && (startedNs !== answer.start_ns || answer.time_ns < state.time_ns || answer.change < change))
     return host ? forgetCluster() : location.reload();  // another cluster
   startedNs = answer.start_ns;
+  const isFirstLook = !state;
   state = answer;
   change = answer.change;
   readPartitions();
   showState();
+  showDiagnosis(isFirstLook);
   showCluster();
   showPartitions();
   showLists();

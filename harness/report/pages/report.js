@@ -176,6 +176,8 @@ addEventListener('DOMContentLoaded', async () => {
   $('problem').textContent = [finding && `An invariant was violated: ${finding}`, problem && `Not to the end of the run: ${problem}`,
                               notice && `${notice[0].toUpperCase()}${notice.slice(1)}.`].filter(Boolean).join('\n');
   $('problem').hidden = !$('problem').textContent;
+  $('diagnosis').replaceChildren(...run.diagnosis.map(buildTrouble));
+  $('diagnosis').hidden = !run.diagnosis.length;
   chooseListed();
   timeline.begin();
   showList();

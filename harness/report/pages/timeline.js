@@ -69,7 +69,11 @@ const timeline = (() => {
     }
     // Those in which most happens come first.
     partitions.sort((a, b) => b.failed.length - a.failed.length || b.points.length - a.points.length || a.name.localeCompare(b.name, undefined, {numeric: true}));
-    lanes.push(...[...byName.values()].sort((a, b) => a.group - b.group), ...partitions);
+    // A few troubled ones stand above all other lanes, and the rest of them before the healthy ones.
+    const ranks = troubledPartitions(run.diagnosis);
+    const troubled = partitions.filter(one => ranks.has(one.name)).sort((a, b) => ranks.get(a.name) - ranks.get(b.name));
+    lanes.push(...troubled.slice(0, 4), ...[...byName.values()].sort((a, b) => a.group - b.group), ...troubled.slice(4),
+               ...partitions.filter(one => !ranks.has(one.name)));
     let top = axis;
     let group = 0;
     for (const one of lanes) {
@@ -137,6 +141,7 @@ const timeline = (() => {
     const middle = top + lane.height / 2;
     const marks = [];
     visible(lane, (number, at, right, event) => marks.push([number, at, event]));
+    marks.sort((a, b) => a[0] - b[0]);
     marks.forEach(([number, at, event], i) => {
       const kind = kindOf(event);
       const colour = ['rule', 'replay', 'warning'].includes(kind) ? colours.warn : event[FLAGS] & FAILED ? colours.bad :
@@ -147,7 +152,9 @@ const timeline = (() => {
       pen.arc(at, middle, 3.5, 0, 7);
       pen.fill();
       const room = (i + 1 < marks.length ? marks[i + 1][1] : width) - at - 16;
-      const text = run.texts[event[WHAT]];
+      // A mark may stand for several events, and what holds to its right is the last of them.
+      const last = lane.events[countUpTo(lane.events, one => places[one], placeAt(at + 1)) - 1] ?? number;
+      const text = run.texts[run.events[kind === 'transaction' || kind === 'group' ? last : number][WHAT]];
       if (room < 34) return;
       pen.fillText(pen.measureText(text).width <= room ? text : shortened(pen, text, room), at + 8, middle + 0.5);
     });
@@ -207,7 +214,7 @@ const timeline = (() => {
     }
   }
 
-  // Colour says who leads, the curve how far the log has grown; what is not readable yet is lighter.
+  // Colour says who leads, the curve how far the log has grown; what is not readable yet is amber.
   function drawPartition(pen, lane, top) {
     const {points, places: at, most, height} = lane;
     const bottom = top + height - 4;
@@ -226,8 +233,10 @@ const timeline = (() => {
       pen.fillStyle = ofBroker(leader);
       pen.globalAlpha = leader < 0 ? 0.3 : 0.1;
       pen.fillRect(left, top + 3, span, height - 7);
-      pen.globalAlpha = 0.18;
+      pen.globalAlpha = 0.3;
+      pen.fillStyle = colours.warn;
       pen.fillRect(left, high(leo), span, Math.max(0, high(lso) - high(leo)));
+      pen.fillStyle = ofBroker(leader);
       pen.globalAlpha = 0.42;
       const level = leo < 0 ? bottom : high(lso);
       pen.fillRect(left, level, span, bottom - level);
@@ -235,6 +244,12 @@ const timeline = (() => {
       if (leo > 0) pen.fillRect(left, high(leo) - 1, span, 1.5);
     }
     pen.globalAlpha = 1;
+    const [, , , , , hw, lso] = points[Math.max(0, countUpTo(at, place => place, to) - 1)];
+    if (lso < hw) {
+      const text = `held at offset ${grouped(lso)}`;
+      pen.fillStyle = colours.ink;
+      pen.fillText(text, width - pen.measureText(text).width - 14, top + height / 2);
+    }
     visible(lane, (number, left, right, event) => drawLoss(pen, lossOf(event), left, top, height));
   }
   function drawLoss(pen, [, , first, last], at, top, height) {
@@ -333,7 +348,9 @@ const timeline = (() => {
     const middle = top + lane.height / 2 + 0.5;
     const plain = lane.kind === 'partition' || lane.kind === 'client' || lane.kind === 'marks';
     pen.fillStyle = plain ? colours['ink-2'] : ofBroker(lane.broker);
-    pen.fillText(pen.measureText(lane.name).width < labels - 30 ? lane.name : shortened(pen, lane.name, labels - 30), 20, middle);
+    const number = lane.kind === 'partition' ? lane.name.slice(lane.name.lastIndexOf('-')) : '';
+    const room = labels - 30;
+    pen.fillText(pen.measureText(lane.name).width < room ? lane.name : shortened(pen, lane.name, room - pen.measureText(number).width) + number, 20, middle);
   }
 
   // How many events there are, and how many failures, in each 3 px of the whole run.

@@ -3428,6 +3428,17 @@ type CutLink struct {
 	Clogged bool `json:"clogged"`
 }
 
+type Trouble struct {
+	// One of `lost`, `leader`, `lso`, `fenced`, `group` and `subscription`.
+	Kind string `json:"kind"`
+
+	// What is wrong, in words that may change between releases.
+	Text string `json:"text"`
+
+	// The partitions that it affects, such as `orders-1`.
+	Partitions []string `json:"partitions"`
+}
+
 type LiveView struct {
 	// The id of the cluster.
 	ClusterID string `json:"cluster_id"`
@@ -3496,11 +3507,14 @@ type LiveView struct {
 	// The number of the latest change of the timeline.
 	Change int64 `json:"change"`
 
-	// The latest 2,000 events of the timeline that have changed since `after`.
+	// The latest 2,000 events of the timeline that have changed since `after`, and earlier important ones.
 	Events []json.RawMessage `json:"events"`
 
 	// The links that are blocked or clogged.
 	Links []CutLink `json:"links"`
+
+	// What is wrong with the cluster. It is empty for a healthy one.
+	Diagnosis []Trouble `json:"diagnosis"`
 }
 
 type FlushedRecording struct {

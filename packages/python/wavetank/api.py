@@ -1384,6 +1384,15 @@ class CutLink(TypedDict):
     clogged: bool
 
 
+class Trouble(TypedDict):
+    # One of `lost`, `leader`, `lso`, `fenced`, `group` and `subscription`.
+    kind: str
+    # What is wrong, in words that may change between releases.
+    text: str
+    # The partitions that it affects, such as `orders-1`.
+    partitions: list[str]
+
+
 class _LiveViewRequired(TypedDict):
     # The id of the cluster.
     cluster_id: str
@@ -1426,10 +1435,12 @@ class _LiveViewRequired(TypedDict):
     clock: str
     # The number of the latest change of the timeline.
     change: int
-    # The latest 2,000 events of the timeline that have changed since `after`.
+    # The latest 2,000 events of the timeline that have changed since `after`, and earlier important ones.
     events: list[Any]
     # The links that are blocked or clogged.
     links: list[CutLink]
+    # What is wrong with the cluster. It is empty for a healthy one.
+    diagnosis: list[Trouble]
 
 
 class LiveView(_LiveViewRequired, total=False):

@@ -18,6 +18,7 @@
 #include "sim/kafka/server/listeners.h"
 #include "sim/kafka/server/member_voices.h"
 #include "sim/kafka/server/own_names.h"
+#include "sim/kafka/server/rejections.h"
 #include "sim/kafka/server/service.h"
 #include "sim/kafka/share/leader.h"
 #include "sim/kernel/kernel.h"
@@ -421,6 +422,7 @@ Task<Reply> KafkaServer::run_handler(RequestContext& context) {
   } else {
     reply = co_await inner(context);
   }
+  trace_stale_producer(context, reply);
   co_return reply;
 }
 

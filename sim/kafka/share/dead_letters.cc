@@ -9,6 +9,7 @@
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
 #include "sim/formats/records/batch_builder.h"
+#include "sim/kafka/handlers/partition_errors.h"
 #include "sim/kernel/kernel.h"
 
 namespace wt::kafka {
@@ -101,6 +102,21 @@ struct DeadLetterQueues::Job {
   broker::PartitionIdentity source;
   ShareWindow::DeadRange range;
 
+  // Returns the job for the offsets from `first` to before `end`.
+  Job part(std::int64_t first, std::int64_t end) const {
+    Job narrowed = *this;
+    narrowed.range.first_offset = first;
+    narrowed.range.last_offset = end - 1;
+    return narrowed;
+  }
+
+  void trace_outcome(Process& process, ErrorCode code) const {
+    process.trace("share.dead_letters.range"_label, process.traced(source.name()), range.first_offset,
+                  range.last_offset + 1 - range.first_offset);
+    const TraceValue who = process.traced(group);
+    process.trace("share.dead_letters"_label, who, process.traced(topic), code);
+  }
+
   void add(std::int64_t offset, const CopiedRecord& copied, std::int64_t now_ms,
            formats::BatchBuilder& builder) const {
     const std::string partition_text = std::to_string(source.index);
@@ -158,6 +174,7 @@ Task<void> DeadLetterQueues::append(const Job& job, const Slice& batch) {
   using broker::Refusal;
   Process& process = broker_.process();
   Refusal refusal = Refusal::not_leader;
+  bool may_be_written = false;
   for (int attempt = 0; attempt < kDeadLetterAttempts; ++attempt) {
     const DurationNs backoff_ns = kDeadLetterBackoff_ns << attempt;
     if (attempt > 0) co_await process.sleep(backoff_ns, TimerKind::park);
@@ -170,9 +187,11 @@ Task<void> DeadLetterQueues::append(const Job& job, const Slice& batch) {
         std::make_unique<Message<DeadLetterAppend>>(DeadLetterAppend{{topic->topic_id, partition}, batch});
     const auto response = co_await peers_.ask(leader, about, std::move(message));
     if (response.ok()) refusal = response->refusal;
+    may_be_written |= response.ok() ? refusal == Refusal::storage_unknown : leader >= 0;
     if (refusal != Refusal::not_leader && refusal != Refusal::opening) break;
   }
-  process.trace("share.dead_letters"_label, hash_text(job.group), job.source.index, refusal);
+  const ErrorCode code = refusal == Refusal::bad_batch ? ErrorCode::kInvalidRecord : error_of(refusal);
+  job.trace_outcome(process, refusal != Refusal::none && may_be_written ? ErrorCode::kRequestTimedOut : code);
   if (refusal == Refusal::bad_batch)
     warn_of_loss(job, "it is compacted and the record has no key, or the record exceeds max.message.bytes");
 }
@@ -188,7 +207,13 @@ Task<void> DeadLetterQueues::write(const std::string& group, broker::Partition& 
   const std::int64_t end = std::min(range.last_offset + 1, source.log_end_offset());
   if (job.topic.empty() || offset >= end) co_return;
   const bool has_topic = co_await find_topic(job);
-  if (!has_topic) co_return;
+  if (!has_topic) {
+    const bool exists = broker_.image().topic(job.topic) != nullptr;
+    job.part(offset, end)
+        .trace_outcome(broker_.process(),
+                       exists ? ErrorCode::kInvalidConfig : ErrorCode::kUnknownTopicOrPartition);
+    co_return;
+  }
   const auto max_bytes =
       static_cast<std::size_t>(controller::topic_configs(broker_.image(), job.topic, broker_.id())
                                    .get(config::topic::kMaxMessageBytes));
@@ -197,6 +222,7 @@ Task<void> DeadLetterQueues::write(const std::string& group, broker::Partition& 
   while (offset < end) {
     if (copies && offset >= copied.end) copied = co_await copy_records(source, offset, end, max_bytes);
     formats::BatchBuilder builder;
+    const std::int64_t first = offset;
     for (; offset < (copies ? copied.end : end); ++offset) {
       const CopiedRecord& record = copied.by_offset[offset];
       const bool fits = builder.size_bytes() + record.size_bytes() + overhead_bytes <= max_bytes;
@@ -205,7 +231,8 @@ Task<void> DeadLetterQueues::write(const std::string& group, broker::Partition& 
       copied.by_offset.erase(offset);
     }
     const Slice batch = builder.build();
-    co_await append(job, batch);
+    const Job part = job.part(first, offset);
+    co_await append(part, batch);
   }
 }
 

@@ -85,8 +85,15 @@ Task<TransactionPlan> TransactionCoordinator::run(const TransactionCall& call,
 }
 
 Task<TransactionPlan> TransactionCoordinator::init(const TransactionCall& call, const InitRequest& request) {
-  const TransactionPlanner planner = [&request](const TransactionEntry* entry, const PlanContext& context) {
-    return plan_init(entry, request, context);
+  const TransactionPlanner planner = [this, &call, &request](const TransactionEntry* entry,
+                                                             const PlanContext& context) {
+    TransactionPlan planned = plan_init(entry, request, context);
+    if (planned.next && entry != nullptr && !request.expected) {
+      Process& process = services_.broker.process();
+      process.trace("transaction.taken_over"_label, process.traced(call.transactional_id),
+                    entry->now.producer.epoch);
+    }
+    return planned;
   };
   TransactionPlan plan = co_await run(call, planner);
   co_return plan;

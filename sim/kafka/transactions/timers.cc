@@ -86,10 +86,15 @@ bool TransactionShard::abort(std::string_view id) {
 Task<void> TransactionShard::time_out(std::string id, bool early, [[maybe_unused]] Self self) {
   TransactionCall call;
   call.transactional_id = id;
-  const TransactionPlanner planner = [early](const TransactionEntry* entry, const PlanContext& context) {
+  const TransactionPlanner planner = [this, &id, early](const TransactionEntry* entry,
+                                                        const PlanContext& context) {
     const bool open = entry != nullptr && !entry->pending && entry->now.state == TransactionState::ongoing;
     const bool late = open && (early || is_timed_out(entry->now, context.now_ms));
-    return late ? plan_fence(*entry, context) : refuse_plan(ErrorCode::kNone, "ended_in_time");
+    if (!late) return refuse_plan(ErrorCode::kNone, "ended_in_time");
+    TransactionPlan fence = plan_fence(*entry, context);
+    const Label why = early ? "transaction.aborted_by_command"_label : "transaction.timed_out"_label;
+    if (fence.next) process_.trace(why, process_.traced(id), entry->now.producer.epoch);
+    return fence;
   };
   const TransactionPlan plan = co_await run(call, planner);
   // What could not be written now is tried at the next check.

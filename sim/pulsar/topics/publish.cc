@@ -103,7 +103,15 @@ void Topic::add_producer(const std::shared_ptr<Producer>& producer, const Comman
   applicant.mode = command.producer_access_mode;
   applicant.topic_epoch = command.topic_epoch;
   const Producers::Verdict verdict = admission_.apply(applicant);
+  const auto trace_fenced = [this](const Producer& loser, std::string_view successor) {
+    const TraceValue who = process_.traced(loser.name);
+    const TraceValue where = process_.traced(partition_->identity().name());
+    process_.trace("pulsar.producer.fenced"_label, who, where, process_.traced(successor));
+  };
+  if (verdict.refusal && applicant.topic_epoch && applicant.topic_epoch < admission_.epoch())
+    trace_fenced(*producer, "");
   for (const ProducerKey key : verdict.evicted) {
+    trace_fenced(*producers_[key], producer->name);
     producers_[key]->closed = producers_[key]->fenced = true;
     note_left(*producers_[key]);
     producers_.erase(key);

@@ -5570,6 +5570,30 @@ public final class Api {
     }
   }
 
+  public static final class Trouble extends ApiObject {
+    Trouble(Object json) {
+      super(json);
+    }
+
+    /**
+     * One of {@code lost}, {@code leader}, {@code lso}, {@code fenced}, {@code group} and {@code
+     * subscription}.
+     */
+    public String kind() {
+      return get("kind", ApiObject::asString);
+    }
+
+    /** What is wrong, in words that may change between releases. */
+    public String text() {
+      return get("text", ApiObject::asString);
+    }
+
+    /** The partitions that it affects, such as {@code orders-1}. */
+    public List<String> partitions() {
+      return get("partitions", listOf(ApiObject::asString));
+    }
+  }
+
   public static final class LiveView extends ApiObject {
     LiveView(Object json) {
       super(json);
@@ -5688,7 +5712,10 @@ public final class Api {
       return get("change", ApiObject::asLong);
     }
 
-    /** The latest 2,000 events of the timeline that have changed since {@code after}. */
+    /**
+     * The latest 2,000 events of the timeline that have changed since {@code after}, and earlier important
+     * ones.
+     */
     public List<Object> events() {
       return get("events", listOf(ApiObject::asObject));
     }
@@ -5696,6 +5723,11 @@ public final class Api {
     /** The links that are blocked or clogged. */
     public List<CutLink> links() {
       return get("links", listOf(CutLink::new));
+    }
+
+    /** What is wrong with the cluster. It is empty for a healthy one. */
+    public List<Trouble> diagnosis() {
+      return get("diagnosis", listOf(Trouble::new));
     }
   }
 
