@@ -1,5 +1,6 @@
 // The workloads of random scenarios. Each decides from the seed whether it takes part, and then adds its own
-// set-up, its faults and what it asks of the judge to the basic plan.
+// set-up, its faults and what it asks of the judge to the basic plan. The checks of its clients are in
+// harness/scenario/workload_checks.h, where a scenario file gets them too.
 #include <array>
 #include <string>
 #include <utility>

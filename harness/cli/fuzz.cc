@@ -335,13 +335,8 @@ void sum_up(const FuzzArguments& arguments, const campaign::Report& report, std:
   if (arguments.guided) std::printf("%zu situations were seen\n", report.situations);
   // The probes concern the cluster's code, and say nothing about a user's workload.
   if (!arguments.workload.empty()) return;
-  std::string unreached;
-  for (const std::string_view name : report.unreached_probes)
-    (unreached += unreached.empty() ? "; no run reached " : ", ") += name;
-  const std::size_t probes = Probe::all().size();
-  std::fflush(stdout);
-  std::fprintf(stderr, "%zu of %zu probes were reached%s\n", probes - report.unreached_probes.size(), probes,
-               unreached.c_str());
+  print_probes(Probe::all().size(),
+               std::vector<std::string>(report.unreached_probes.begin(), report.unreached_probes.end()));
 }
 
 // So end containers whose machine is wanted for something else. Anything up to 7 would mean that this part is
@@ -357,6 +352,15 @@ int exit_code_without(const Status& played) {
 }
 
 }  // namespace
+
+void print_probes(std::size_t probes, const std::vector<std::string>& unreached) {
+  std::string names;
+  for (const std::string& name : unreached)
+    (names += names.empty() ? "; no run reached " : ", ") += printable(name);
+  std::fflush(stdout);
+  std::fprintf(stderr, "%zu of %zu probes were reached%s\n", probes - unreached.size(), probes,
+               names.c_str());
+}
 
 int fuzz(const FuzzArguments& arguments) {
   ::signal(SIGINT, take_signal);

@@ -92,6 +92,38 @@ struct Size {
   }
 };
 
+// The probes that no part has reached. They are unknown unless all parts report on the same ones.
+class MergedProbes {
+ public:
+  void add(const json::object& summary) {
+    const json::value* const listed = summary.if_contains("unreached_probes");
+    if (listed == nullptr || !listed->is_array()) {
+      agree_ = false;
+      return;
+    }
+    std::set<std::string> names;
+    for (const json::value& name : listed->as_array()) {
+      if (name.is_string()) names.emplace(cluster::view(name.as_string()));
+    }
+    const auto count = static_cast<std::size_t>(number_at<std::uint64_t>(summary, "probes"));
+    agree_ = agree_ && count == count_.value_or(count) && names.size() == listed->as_array().size() &&
+             names.size() <= count;
+    if (!count_) unreached_.assign(names.begin(), names.end());
+    std::erase_if(unreached_, [&names](const std::string& name) { return !names.contains(name); });
+    count_ = count;
+  }
+
+  bool are_reported() const noexcept { return count_.has_value(); }
+  bool are_known() const noexcept { return count_ && agree_; }
+  std::size_t count() const { return count_.value_or(0); }
+  const std::vector<std::string>& unreached() const noexcept { return unreached_; }
+
+ private:
+  std::optional<std::size_t> count_;
+  std::vector<std::string> unreached_;
+  bool agree_ = true;
+};
+
 class Merger {
  public:
   // Takes the results in one file. Returns what is wrong with it, or nothing.
@@ -150,6 +182,7 @@ class Merger {
   }
 
   const std::map<std::string, json::object>& findings() const noexcept { return findings_; }
+  const MergedProbes& probes() const noexcept { return probes_; }
   std::size_t parts() const noexcept { return runs_.size(); }
   std::uint64_t runs() const {
     std::uint64_t sum = 0;
@@ -201,6 +234,7 @@ class Merger {
                     number_at<std::uint64_t>(answer, "shards"), number_at<std::uint64_t>(answer, "shard"),
                     number_at<std::uint64_t>(answer, "planned")};
     if (answer.contains("version")) versions_.insert(text_at(answer, "version"));
+    probes_.add(answer);
     std::uint64_t& runs = runs_[part];
     runs = std::max(runs, number_at<std::uint64_t>(answer, "runs"));
   }
@@ -221,6 +255,7 @@ class Merger {
 
   std::map<Part, std::uint64_t> runs_;
   std::set<std::string> versions_;
+  MergedProbes probes_;
   std::map<std::string, json::object> findings_;
   // How often each kind was found, by the first run that did: it belongs to one part.
   std::map<std::string, std::map<std::string, std::uint64_t>> times_;
@@ -257,17 +292,27 @@ int merge_parts(const FuzzArguments& arguments) {
                 printable_lines(text_at(finding, "problem")).c_str(), printable(way_back(finding)).c_str());
   }
   const std::vector<std::string> missing = merger.missing();
+  const MergedProbes& probes = merger.probes();
+  const bool has_probes = probes.are_known() && merger.versions().size() <= 1;
+  if (!has_probes && probes.are_reported())
+    std::fputs("wavetank: warning: the probes are left out, because the parts may not have the same ones\n",
+               stderr);
   if (arguments.json) {
     json::object out;
     out["runs"] = merger.runs();
     out["kinds"] = merger.findings().size();
     out["missing"] = json::array(missing.begin(), missing.end());
+    if (has_probes) {
+      out["probes"] = probes.count();
+      out["unreached_probes"] = json::array(probes.unreached().begin(), probes.unreached().end());
+    }
     out["format_version"] = kFuzzFormat;
     std::printf("%s\n", json::serialize(out).c_str());
   } else {
     std::printf("%llu runs in %zu parts; %zu kinds of failures\n",
                 static_cast<unsigned long long>(merger.runs()), merger.parts(), merger.findings().size());
     for (const std::string& part : missing) std::printf("MISSING  %s\n", part.c_str());
+    if (has_probes) print_probes(probes.count(), probes.unreached());
   }
   return missing.empty() ? code : std::max(code, kExitDamaged);
 }

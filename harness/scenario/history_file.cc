@@ -10,6 +10,8 @@
 
 #include "harness/journal/build_info.h"
 #include "harness/journal/text_file.h"
+#include "harness/scenario/inferred_epochs.h"
+#include "harness/scenario/zombie_check.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness::scenario {
@@ -126,6 +128,14 @@ class EventReader {
       known.read_committed = isolation == "read_committed";
       agree(who, "isolation", isolation, fields);
     }
+    if (fields.has("transactional_id") || fields.has("transaction_version")) {
+      const std::string id = fields.text("transactional_id");
+      const std::int64_t version = fields.number("transaction_version", std::nullopt, 0, 2);
+      if (!fields.ok()) return;
+      agree(who, "transactional_id", id, fields);
+      agree(who, "transaction_version", std::to_string(version), fields);
+      epochs_.initialize(who, id, version == 2);
+    }
     if (fields.flag("reads_all", false)) out_.read_all.push_back(who);
   }
   // All that a client did is judged by what is known of it, so that it cannot change on the way.
@@ -183,6 +193,7 @@ class EventReader {
     write.ended = line_;
     if (good || fields.has("partition")) write.place.second = partition(fields);
     if (!good) return;
+    epochs_.acknowledge_write(write.transaction);
     if (fields.has("entry")) {
       out_.history.clients[write.client].publishes = true;
       write.id = message_id(fields);
@@ -272,15 +283,20 @@ class EventReader {
   std::uint32_t transaction(std::uint32_t who, const std::string& name) {
     const auto next = static_cast<std::uint32_t>(out_.history.transactions.size() + 1);
     const auto [at, is_new] = transactions_.try_emplace({who, name}, next);
-    if (is_new) out_.history.transactions.push_back({Fate::refused, 0});
+    if (is_new) {
+      out_.history.transactions.push_back({Fate::refused, 0});
+      epochs_.begin(who, next);
+    }
     return at->second;
   }
   void end_transaction(Fields& fields, const std::string& event) {
     const std::uint32_t who = client(fields);
-    History::Transaction& ended = out_.history.transactions[transaction(who, fields.text("transaction")) - 1];
+    const std::uint32_t number = transaction(who, fields.text("transaction"));
+    History::Transaction& ended = out_.history.transactions[number - 1];
     // When only the end is told, somebody has asked for it at any time before.
     if (event == "commit" && ended.ending == 0) ended.ending = line_;
     ended.fate = event == "commit" ? Fate::unknown : event == "committed" ? Fate::done : Fate::refused;
+    epochs_.end(number, ended.fate);
   }
 
   void describe(Fields& fields) {
@@ -352,6 +368,7 @@ class EventReader {
   }
 
   WrittenHistory out_;
+  InferredEpochs epochs_{out_.history};
   History::Moment line_ = 0;
   bool deletes_ = false;                                               // the record of this line
   std::map<std::uint32_t, History::Moment> subscribed_;                // Pulsar's consumers
@@ -363,6 +380,21 @@ class EventReader {
   std::size_t unmatched_answers_ = 0;  // Each has a write besides that of its send.
   std::map<std::pair<std::uint32_t, std::string>, std::uint32_t> transactions_;
 };
+
+std::vector<clients::Anomaly> check_with_each_reader(const History& history, const WrittenHistory& written) {
+  std::vector<clients::Anomaly> found = clients::check_history(history, written.audit);
+  for (const std::uint32_t reader : written.read_all) {
+    const History::Client& known = history.clients[reader];
+    if (known.name == written.audit.committed) continue;
+    clients::Audit alone = written.audit;
+    alone.all = known.read_committed ? "" : known.name;
+    alone.committed = known.read_committed ? known.name : "";
+    for (clients::Anomaly& one : clients::check_history(history, alone)) {
+      if (std::ranges::count(found, one.kind, &clients::Anomaly::kind) == 0) found.push_back(std::move(one));
+    }
+  }
+  return found;
+}
 
 }  // namespace
 
@@ -388,18 +420,16 @@ StatusOr<WrittenHistory> read_history(std::istream& input) {
 }
 
 std::vector<clients::Anomaly> anomalies_of(const WrittenHistory& written) {
-  std::vector<clients::Anomaly> found = clients::check_history(written.history, written.audit);
-  for (const std::uint32_t reader : written.read_all) {
-    const History::Client& known = written.history.clients[reader];
-    if (known.name == written.audit.committed) continue;
-    clients::Audit alone = written.audit;
-    alone.all = known.read_committed ? "" : known.name;
-    alone.committed = known.read_committed ? known.name : "";
-    for (clients::Anomaly& one : clients::check_history(written.history, alone)) {
-      if (std::ranges::count(found, one.kind, &clients::Anomaly::kind) == 0) found.push_back(std::move(one));
-    }
-  }
-  return found;
+  std::vector<clients::Anomaly> all = check_with_each_reader(written.history, written);
+  if (all.empty()) return all;
+  std::vector<clients::Anomaly> unexplained = all;
+  const auto zombie = blame_zombies(written.history, all.front().what, [&](const History& rest) {
+    unexplained = check_with_each_reader(rest, written);
+    return unexplained.empty();
+  });
+  if (!zombie) return unexplained;
+  all.insert(all.begin(), *zombie);
+  return all;
 }
 
 }  // namespace wt::harness::scenario

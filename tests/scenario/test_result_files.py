@@ -1,0 +1,102 @@
+"""Files give the results of the runs that wrote them: merged shards their probes, and histories their zombie."""
+import json
+import subprocess
+import sys
+import tempfile
+import unittest
+
+PROGRAM = sys.argv.pop(1)
+
+
+def wavetank(*arguments):
+    return subprocess.run([PROGRAM, *arguments], capture_output=True, text=True, check=False)
+
+
+def on_file(lines, *arguments):
+    with tempfile.NamedTemporaryFile("w") as file:
+        print(*map(json.dumps, lines), sep="\n", file=file, flush=True)
+        return wavetank(*arguments, file.name)
+
+
+def shard(number, **more):
+    return {"runs": 1, "planned": 1, "first": 1, "shards": 2, "shard": number, "version": "1", **more}
+
+
+class MergedProbes(unittest.TestCase):
+    def test_shards_reach_what_the_whole_search_reaches(self):
+        whole, *parts = (json.loads(wavetank("fuzz", "--seeds", "2", "--json", "--shard", part).stdout)
+                         for part in ("0/1", "0/2", "1/2"))
+        merged = json.loads(on_file(parts, "fuzz", "--json", "--merge").stdout)
+        self.assertEqual((merged["probes"], merged["unreached_probes"]), (whole["probes"], whole["unreached_probes"]))
+
+    def test_one_shard_is_enough_to_reach_a_probe(self):
+        parts = [shard(0, probes=4, unreached_probes=["a", "b"]), shard(1, probes=4, unreached_probes=["b", "c"])]
+        self.assertEqual(on_file(parts, "fuzz", "--merge").stderr, "3 of 4 probes were reached; no run reached b\n")
+
+    def test_unknown_probes_do_not_count_as_reached(self):
+        good = {"probes": 1, "unreached_probes": ["a"]}
+        changes = [{"probes": 2}, {"version": "2"}, *({"unreached_probes": bad} for bad in (None, [1], ["b", "c"]))]
+        for other in [{}, *(good | change for change in changes)]:
+            with self.subTest(other):
+                done = on_file([shard(0, **good), shard(1, **other)], "fuzz", "--json", "--merge")
+                self.assertNotIn("probes", done.stdout)
+                self.assertIn("the probes are left out", done.stderr)
+
+
+def producer(name, version, transactional_id="shop"):
+    return [{"event": "client", "client": name, "transactional_id": transactional_id, "transaction_version": version}]
+
+
+def transaction(client, value, offset, end):
+    own = {"client": client, "transaction": value}
+    record = {"topic": "orders", "partition": 0, "value": value, **own}
+    response = {"event": "refused"} if offset is None else {"event": "sent", "offset": offset}
+    return [{"event": "send", **record}, response | record, {"event": end, **own}]
+
+
+ZOMBIE = {
+    "zombie": producer("old", 2),
+    "between": [],
+    "successor": producer("new", 1),
+    "abort": transaction("new", "a", 2, "aborted"),
+    "comeback": transaction("old", "b", None, "aborted"),
+    "loss": transaction("old", "c", 2, "committed"),
+    "later": [],
+    "audit": [{"event": "client", "client": "audit", "isolation": "read_committed", "reads_all": True}],
+}
+
+
+def checks_with(**changes):
+    done = on_file([line for lines in (ZOMBIE | changes).values() for line in lines], "judge", "--json")
+    return [finding["check"] for finding in json.loads(done.stdout)["findings"]]
+
+
+class Zombies(unittest.TestCase):
+    def test_the_zombie_is_named_before_its_anomalies(self):
+        for between in [], transaction("old", "x", 0, "aborted"), producer("old", 2):
+            checks = checks_with(between=between)
+            self.assertEqual(checks[0], "history.zombie")
+            self.assertIn("history.lost", checks)
+
+    def test_any_other_loss_is_no_zombie(self):
+        for change in ({"zombie": []}, {"zombie": producer("old", 1)}, {"successor": producer("new", 2)},
+                       {"successor": producer("new", 1, "other")}, {"between": producer("third", 1)},
+                       {"between": transaction("old", "open", 0, "aborted")[:2]}, {"abort": []}, {"comeback": []},
+                       {"later": transaction("old", "d", 9, "committed")}):
+            with self.subTest(change):
+                checks = checks_with(**change)
+                self.assertIn("history.lost", checks)
+                self.assertNotIn("history.zombie", checks)
+
+    def test_a_fenced_zombie_is_no_anomaly(self):
+        self.assertEqual(checks_with(loss=[]), [])
+
+    def test_a_producer_has_one_id_and_one_version(self):
+        for lines in producer("a", None), producer("a", 3), producer("a", 1, None), producer("a", 1) + producer("a", 2):
+            done = on_file(lines, "judge")
+            self.assertEqual(done.returncode, 4)
+            self.assertRegex(done.stderr, "transaction_version|transactional_id")
+
+
+if __name__ == "__main__":
+    unittest.main()
