@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <iterator>
 #include <set>
+#include <utility>
 
 #include "harness/api/campaign_assertions.h"
 #include "harness/api/campaign_explain.h"
@@ -196,6 +197,7 @@ class Search {
     singles_ = point_faults(first.passes(), passes());
     add_own_faults(first);
     std::ranges::move(request_faults(first.passes(), passes()), std::back_inserter(singles_));
+    if (first.remarks().commands != 0) add_refusals_for_processes(singles_);
     plan(first);
     return result_.failures.empty();
   }
@@ -245,6 +247,7 @@ class Search {
 
   void take_remarks(std::uint64_t number, const Trial& one, const RunImpl& run) {
     for (const std::string& text : run.remarks().notes) note(text);
+    for (const std::string& text : std::exchange(shared_->oracle_notes, {})) note(text);
     for (const std::string& text : run.remarks().warnings) {
       note(text);
       if (campaign_.cluster.strict) return add(number, one, "strict", text);
@@ -319,7 +322,7 @@ class Search {
     options.clock = Clock::virtual_time;
     options.drive = Drive::caller;
     const bool cannot_play_again = campaign_.explain && detail::framework_hooks().prints_assertions;
-    options.recording = cannot_play_again ? run_recording() : Recording::off();
+    options.recording = cannot_play_again || shared_->has_oracle ? run_recording() : Recording::off();
     options.real_delays = true;  // without, nothing happens between two steps
     options.print_timeouts = false;
     options.timeline = false;
@@ -387,6 +390,7 @@ std::string failure_text(const Failure& failure) {
   std::string text = absl::StrCat(failure.check, " in ", failure.times, " of them, first in run ",
                                   failure.run, " (", failure.faults, ")\n");
   if (!failure.what.empty()) absl::StrAppend(&text, "  ", failure.what, "\n");
+  text += catalogue_names(failure.injected);
   text += failure.timeline;
   if (!failure.repeat.empty()) absl::StrAppend(&text, "To repeat it: ", failure.repeat, "\n");
   if (!failure.recording.empty()) text += wt::harness::recording_commands(failure.recording);

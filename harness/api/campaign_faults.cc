@@ -19,50 +19,13 @@ inline namespace v1 {
 namespace sim {
 namespace {
 
-// The delay of a retriable error lets other requests queue up behind the one that fails.
-constexpr std::int64_t kRetriableDelay_ms = 200;
-// Clients commit automatically every 5 s by default.
-constexpr std::int64_t kSlowResponse_ms = 6'000;
+namespace catalogue = wt::harness::catalogue;
+using catalogue::ApiRow;
+using catalogue::FaultKind;
+using catalogue::Role;
+
 // Clients give up a request, and coordinators a transaction, after 60 s by default.
 constexpr std::int64_t kStalledResponse_ms = 70'000;
-
-// What a request means to a program decides which faults it gets, and how often.
-enum class Role : std::uint8_t { write, commit, transaction_end, heartbeat, other };
-
-struct ApiRow {
-  std::string_view name;
-  Role role;
-  std::string_view retriable_error;  // A real broker can give this error to that request.
-};
-
-constexpr auto kKafkaApis = std::to_array<ApiRow>({
-    {"Produce", Role::write, "NOT_ENOUGH_REPLICAS"},
-    {"OffsetCommit", Role::commit, "NOT_COORDINATOR"},
-    {"TxnOffsetCommit", Role::commit, "NOT_COORDINATOR"},
-    {"ShareAcknowledge", Role::commit, "SHARE_SESSION_NOT_FOUND"},
-    {"EndTxn", Role::transaction_end, "NOT_COORDINATOR"},
-    {"Heartbeat", Role::heartbeat, "NOT_COORDINATOR"},
-    {"ConsumerGroupHeartbeat", Role::heartbeat, "NOT_COORDINATOR"},
-    {"ShareGroupHeartbeat", Role::heartbeat, "NOT_COORDINATOR"},
-    {"Fetch", Role::other, "NOT_LEADER_OR_FOLLOWER"},
-    {"ShareFetch", Role::other, "SHARE_SESSION_NOT_FOUND"},
-    {"ListOffsets", Role::other, "NOT_LEADER_OR_FOLLOWER"},
-    {"OffsetFetch", Role::other, "NOT_COORDINATOR"},
-    {"JoinGroup", Role::other, "NOT_COORDINATOR"},
-    {"SyncGroup", Role::other, "NOT_COORDINATOR"},
-    {"InitProducerId", Role::other, "COORDINATOR_LOAD_IN_PROGRESS"},
-    {"AddPartitionsToTxn", Role::other, "NOT_COORDINATOR"},
-    {"AddOffsetsToTxn", Role::other, "NOT_COORDINATOR"},
-});
-
-constexpr auto kPulsarCommands = std::to_array<ApiRow>({
-    {"SEND", Role::write, "PersistenceError"},
-    {"ACK", Role::commit, ""},
-    {"END_TXN", Role::transaction_end, "TransactionCoordinatorNotFound"},
-    {"NEW_TXN", Role::other, "TransactionCoordinatorNotFound"},
-    {"PRODUCER", Role::other, "ServiceNotReady"},
-    {"SUBSCRIBE", Role::other, "ServiceNotReady"},
-});
 
 struct Protocol {
   std::span<const ApiRow> apis;
@@ -73,8 +36,10 @@ struct Protocol {
 };
 
 constexpr std::array<Protocol, 2> kProtocols = {{
-    {kKafkaApis, "kafka.request.received", "kafka.request.answered", "UNKNOWN_SERVER_ERROR", "EndTxn"},
-    {kPulsarCommands, "pulsar.command.received", "pulsar.command.answered", "NotAllowedError", "END_TXN"},
+    {catalogue::kKafkaApis, "kafka.request.received", "kafka.request.answered", catalogue::kKafkaRefusal,
+     "EndTxn"},
+    {catalogue::kPulsarCommands, "pulsar.command.received", "pulsar.command.answered",
+     catalogue::kPulsarRefusal, "END_TXN"},
 }};
 
 bool is_of_pulsar(const Fault& fault) {
@@ -88,7 +53,7 @@ const Protocol& protocol_of(const Fault& fault) {
 const ApiRow* row_of(const Fault& fault) {
   const std::span<const ApiRow> apis = protocol_of(fault).apis;
   const auto found = std::ranges::find(apis, std::string_view(fault.api), &ApiRow::name);
-  return found == apis.end() ? nullptr : &*found;
+  return found == apis.end() || found->role == Role::lookup ? nullptr : &*found;
 }
 
 Fault counter_of(const Protocol& protocol, std::string_view api) {
@@ -99,24 +64,26 @@ Fault counter_of(const Protocol& protocol, std::string_view api) {
 std::vector<Fault> kinds_of(const Protocol& protocol, const ApiRow& row, bool has_members,
                             bool has_transactions) {
   std::vector<Fault> kinds;
-  const auto add = [&](const char* point, const char* action, std::string_view error = {},
+  const auto add = [&](const char* point, FaultKind kind, std::string_view error = {},
                        std::int64_t delay_ms = 0) {
-    kinds.push_back({point, action, 1, std::string(row.name), std::string(error), delay_ms});
+    kinds.push_back({point, std::string(catalogue::row_of(kind).action), 1, std::string(row.name),
+                     std::string(error), delay_ms});
   };
   const bool writes = row.role == Role::write;
-  add(protocol.received, "close_after");
-  if (!row.retriable_error.empty()) add(protocol.received, "answer", row.retriable_error, kRetriableDelay_ms);
+  add(protocol.received, FaultKind::lost_response);
+  if (!row.retriable_error.empty())
+    add(protocol.received, FaultKind::retriable, row.retriable_error, catalogue::kRetriableDelay_ms);
   if (row.role == Role::commit || row.role == Role::heartbeat || (writes && has_members))
-    add(protocol.received, "expire_member");
+    add(protocol.received, FaultKind::evict);
   if (row.role == Role::heartbeat || row.role == Role::other) return kinds;
   if (row.role == Role::transaction_end || (writes && has_transactions))
-    add(protocol.received, "abort_transaction");
-  add(protocol.received, "close");
-  add(protocol.answered, "delay", {}, kSlowResponse_ms);
-  add(protocol.answered, "crash");
+    add(protocol.received, FaultKind::fence);
+  add(protocol.received, FaultKind::lost_request);
+  add(protocol.answered, FaultKind::slow, {}, catalogue::kPastAutomaticCommit_ms);
+  add(protocol.answered, FaultKind::crash);
   if (!writes) return kinds;
-  add(protocol.received, "answer", protocol.final_error);
-  add(protocol.answered, "delay", {}, kStalledResponse_ms);
+  add(protocol.received, FaultKind::refused, protocol.final_error);
+  add(protocol.answered, FaultKind::slow, {}, kStalledResponse_ms);
   return kinds;
 }
 
@@ -132,7 +99,9 @@ std::vector<Fault> counters_of(const wt::cluster::ClusterOptions& options) {
     counters.push_back({std::string(point.name), "observe", 0});
     for (const Protocol& protocol : kProtocols) {
       if (point.name != protocol.received) continue;
-      for (const ApiRow& row : protocol.apis) counters.push_back(counter_of(protocol, row.name));
+      for (const ApiRow& row : protocol.apis) {
+        if (row.role != Role::lookup) counters.push_back(counter_of(protocol, row.name));
+      }
     }
   }
   // In strict mode a warning would be an error.
@@ -177,11 +146,41 @@ std::vector<Fault> request_faults(const std::map<std::string, std::uint64_t>& pa
   return faults;
 }
 
+void add_refusals_for_processes(std::vector<Fault>& faults) {
+  for (Fault fault : std::vector<Fault>(faults)) {
+    if (fault.error != catalogue::kPulsarRefusal) continue;
+    fault.error = catalogue::kPulsarCppRefusal;
+    faults.push_back(std::move(fault));
+  }
+}
+
+std::optional<FaultKind> kind_in_catalogue(const Fault& fault) {
+  if (fault.action.empty()) return FaultKind::of_process;
+  if (fault.api.empty() || fault.action == "hold") return std::nullopt;
+  if (fault.action == "answer")
+    return catalogue::is_refusal(fault.error) ? FaultKind::refused : FaultKind::retriable;
+  const auto* const row =
+      std::ranges::find(catalogue::kKinds, std::string_view(fault.action), &catalogue::KindRow::action);
+  if (row == catalogue::kKinds.end()) return std::nullopt;
+  return static_cast<FaultKind>(row - catalogue::kKinds.begin());
+}
+
+std::string catalogue_names(const std::vector<Fault>& faults) {
+  std::string text;
+  for (const Fault& fault : faults) {
+    const std::optional<FaultKind> kind = kind_in_catalogue(fault);
+    if (kind && kind != FaultKind::of_process)
+      absl::StrAppend(&text, "  Fault: ", std::string(catalogue::row_of(*kind).name), " ", fault.api, " #",
+                      fault.nth, "\n");
+  }
+  return text;
+}
+
 std::uint64_t request_weight(const Fault& fault) {
   const ApiRow* const row = row_of(fault);
   if (row == nullptr || row->role == Role::heartbeat || row->role == Role::other) return 1;
   const std::uint64_t of_api = row->role == Role::write ? 6 : 3;
-  if (fault.error == protocol_of(fault).final_error) return 6 * of_api;
+  if (catalogue::is_refusal(fault.error)) return 6 * of_api;
   // A client that sends a write again can duplicate or reorder records, and a commit that is fenced leaves
   // work to be done again. The other faults mostly take time.
   const bool matters = row->role == Role::write ? fault.action == "answer" : needs_recovery(fault);
@@ -190,7 +189,7 @@ std::uint64_t request_weight(const Fault& fault) {
 
 bool needs_recovery(const Fault& fault) {
   return fault.action.empty() || fault.action == "expire_member" || fault.action == "abort_transaction" ||
-         fault.error == protocol_of(fault).final_error;
+         catalogue::is_refusal(fault.error);
 }
 
 bool is_same_kind(const Fault& a, const Fault& b) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/api/campaign_functions.h"
+#include "harness/simulation/fault_catalogue.h"
 #include "sim/cluster/json_fields.h"
 #include "wavetank/campaign.h"
 
@@ -27,6 +28,13 @@ std::vector<Fault> counters_of(const wt::cluster::ClusterOptions& options);
 // only points, and the second has the faults of the Kafka APIs and Pulsar commands that the run has used.
 std::vector<Fault> point_faults(const std::map<std::string, std::uint64_t>& passes, std::uint64_t per_site);
 std::vector<Fault> request_faults(const std::map<std::string, std::uint64_t>& passes, std::uint64_t per_site);
+
+// A process may use Pulsar's C++ client, which needs a refusal of its own.
+void add_refusals_for_processes(std::vector<Fault>& faults);
+// Returns nothing for a fault at one of the cluster's own points.
+std::optional<wt::harness::catalogue::FaultKind> kind_in_catalogue(const Fault& fault);
+// Returns a line such as "  Fault: refuse Produce #2" for each fault at a request, as explore names it.
+std::string catalogue_names(const std::vector<Fault>& faults);
 
 // Returns how often a fault with an API is drawn, relative to the others with an API.
 std::uint64_t request_weight(const Fault& fault);

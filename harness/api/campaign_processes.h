@@ -30,6 +30,9 @@ class SharedProcesses {
   wt::harness::process::Snapshots snapshots;
   std::set<std::string> printed_warnings;
   std::set<std::uint64_t> compared_commands;  // A run with these has been played twice.
+  bool has_oracle = false;                    // The oracle needs a recording of each run.
+  std::set<std::string> oracle_notes;
+  bool uses_snapshots = true;
 
  private:
   std::atomic<bool> is_borrowed_ = false;

@@ -40,6 +40,7 @@ class RunImpl {
   // Adds the rules of the run's faults, unless an earlier client has caused that.
   void arm();
   bool has_faults() const;
+  const std::vector<Fault>& faults() const noexcept { return faults_; }
   // Runs the program to its end, its failure, or a violated invariant.
   void play(const std::function<void(Run&)>& program);
   bool failed() const noexcept { return !check_.empty(); }

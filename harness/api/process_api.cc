@@ -162,6 +162,7 @@ Process::Process(Run& run, const std::string& name, const std::vector<std::strin
   RunImpl& impl = run.impl_;
   process::ServiceSpec spec = spec_of_process(name, command, options);
   spec.debugged_instance = impl.shared().debugged_instance(name);
+  spec.uses_snapshot = spec.uses_snapshot && impl.shared().uses_snapshots;
   impl.arm();
   try {
     impl.port().begin_processes();

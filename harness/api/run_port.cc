@@ -131,6 +131,7 @@ std::uint64_t RunPort::connect_listener(std::size_t listener) {
 }
 
 void RunPort::write(std::uint64_t connection, std::string_view bytes) {
+  if (processes_ != nullptr) owners_.try_emplace(connection, processes_->network().owner_of(connection));
   deliver(wt::harness::EntryKind::bytes, connection, wt::Slice::copy_of(bytes));
 }
 

@@ -47,6 +47,10 @@ class RunPort final : public ClientPort,
   // Creates the supervisor of the run's processes, unless it exists. It runs beside the port's user.
   void begin_processes();
   const std::shared_ptr<wt::harness::process::Supervisor>& processes() const { return processes_; }
+  // The process behind each connection that one has written to.
+  using Owners = std::map<std::uint64_t, const wt::harness::process::Endpoint*>;
+  const Owners& owners() const { return owners_; }
+  sim::RunImpl& run_impl() const { return run_; }
 
  private:
   std::uint64_t connect_listener(std::size_t listener) override;
@@ -68,6 +72,7 @@ class RunPort final : public ClientPort,
   const wt::TimeNs began_ns_;
   std::unique_ptr<PortUser> user_;
   std::shared_ptr<wt::harness::process::Supervisor> processes_;
+  Owners owners_;
   bool has_input_ = false;
   std::vector<wt::ConnectionId> blocked_;
   std::set<wt::ConnectionId> closed_;       // The client has closed them, and the broker has not.

@@ -12,6 +12,7 @@
 
 #include "harness/cli/arguments.h"
 #include "harness/cli/explore_runs.h"
+#include "harness/cli/explore_virtual.h"
 #include "harness/explore/recording_checks.h"
 #include "harness/explore/rule_text.h"
 #include "harness/explore/summary.h"
@@ -111,6 +112,7 @@ Summary introduce(const ExploreArguments& arguments, const explore::Exploration&
   summary.language = arguments.language.empty() ? explore::language_of(command_lines) : arguments.language;
   summary.shard = arguments.shard;
   summary.shards = arguments.shards;
+  summary.warnings.insert(summary.warnings.end(), arguments.warnings.begin(), arguments.warnings.end());
   if (!arguments.serve_options.empty() && !exploration.uses_first_cluster()) {
     summary.warnings.push_back(
         "'" + absl::StrJoin(arguments.serve_options, " ") +
@@ -120,7 +122,7 @@ Summary introduce(const ExploreArguments& arguments, const explore::Exploration&
   return summary;
 }
 
-// Moves the recording of each confirmed finding out of the scratch folder, and makes its page.
+// Moves the recording of each finding out of the scratch folder, and makes its page.
 void keep_findings(const ExploreArguments& arguments, Summary& summary) {
   std::vector<std::string> unwritten = explore::keep_recordings(summary, arguments.out);
   for (explore::Finding& finding : summary.findings) {
@@ -136,6 +138,37 @@ void keep_findings(const ExploreArguments& arguments, Summary& summary) {
   for (const std::string& path : unwritten) stop_exploring(0, "Cannot write '" + path + "'.");
 }
 
+int finish_exploring(const ExploreArguments& arguments, Summary& summary, bool finished) {
+  keep_findings(arguments, summary);
+  const int exit_code = print_results(arguments, summary);
+  if (!finished) return stop_exploring(kExitInterrupted, "Interrupted.");
+  if (exit_code == kExitNeverEnds) return stop_exploring(exit_code, kNoTimeForFaults);
+  return exit_code;
+}
+
+int list_faults(const ExploreArguments& arguments, const std::vector<Trial>& trials) {
+  for (const Trial& trial : trials) print_text(arguments, "fault     " + printable(trial.name) + "\n");
+  return 0;
+}
+
+int explore_in_virtual_time(const ExploreArguments& arguments) {
+  Summary summary;
+  summary.virtual_time = true;
+  summary.command =
+      absl::StrJoin(arguments.load.empty() ? arguments.command : arguments.choices.services, " ");
+  summary.language =
+      arguments.language.empty() ? explore::language_of({arguments.command}) : arguments.language;
+  summary.shard = arguments.shard;
+  summary.shards = arguments.shards;
+  VirtualSearch search(arguments);
+  if (const std::optional<ExploreError> error = search.learn(summary))
+    return stop_exploring(error->exit_code, error->message);
+  print_text(arguments, explore::introduction_text(summary, arguments.list));
+  if (arguments.list) return list_faults(arguments, search.trials());
+  const bool finished = search.perform(summary);
+  return finish_exploring(arguments, summary, finished);
+}
+
 int explore_command(const ExploreArguments& arguments) {
   ExploreRuns runs(arguments);
   std::fputs("Running the command twice without faults.\n", stderr);
@@ -144,7 +177,7 @@ int explore_command(const ExploreArguments& arguments) {
   Summary summary = introduce(arguments, runs.exploration());
   const DurationNs tenths = runs.usual_duration_ns() / (100 * kMillisecond_ns);
   print_text(arguments, "It passes in " + std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) +
-                            " s.\n" + explore::introduction_text(summary));
+                            " s.\n" + explore::introduction_text(summary, arguments.list));
   StatusOr<std::vector<Trial>> trials = runs.exploration().trials();
   if (!trials.ok()) return stop_exploring(kExitUsage, message_of(trials.status()));
   if (trials->empty()) {
@@ -157,18 +190,11 @@ int explore_command(const ExploreArguments& arguments) {
     return explore::shard_of(trial, static_cast<std::uint64_t>(arguments.shards)) !=
            static_cast<std::uint64_t>(arguments.shard);
   });
-  if (arguments.list) {
-    for (const Trial& trial : *trials) print_text(arguments, "fault     " + printable(trial.name) + "\n");
-    return 0;
-  }
+  if (arguments.list) return list_faults(arguments, *trials);
   explore::Sweep sweep(*std::move(trials), arguments.repeats);
   const bool finished = runs.perform(sweep, summary.language);
-  explore::add_results(sweep, summary);
-  keep_findings(arguments, summary);
-  const int exit_code = print_results(arguments, summary);
-  if (!finished) return stop_exploring(kExitInterrupted, "Interrupted.");
-  if (exit_code == kExitNeverEnds) return stop_exploring(exit_code, kNoTimeForFaults);
-  return exit_code;
+  explore::add_results(sweep, arguments.choices.policy, summary);
+  return finish_exploring(arguments, summary, finished);
 }
 
 }  // namespace
@@ -185,7 +211,7 @@ int run_explore(const std::vector<std::string>& command_line) {
     return stop_exploring(kExitUsage, "--junit: cannot write '" + arguments.junit + "'.");
   if (!arguments.merged.empty()) return merge_shards(arguments);
   if (!arguments.recording.empty()) return print_recording_check(arguments);
-  return explore_command(arguments);
+  return arguments.virtual_time ? explore_in_virtual_time(arguments) : explore_command(arguments);
 }
 
 }  // namespace wt::harness::cli

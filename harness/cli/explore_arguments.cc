@@ -20,7 +20,8 @@ constexpr const char* kExploreExamples =
     "  wavetank explore --jobs 8 --time 120 --junit explore.xml -- go test -count=1 -run Ledger .\n"
     "  wavetank explore --only 'kill before Produce invoices by billing #1' -- pytest test_orders.py\n"
     "  wavetank explore --spare load-generator --target 'write:invoices' -- ./test.sh\n"
-    "  wavetank explore --service ./billing --check 'psql -Atc \"TABLE invoices\"' -- ./feed.sh\n"
+    "  wavetank explore --service ./billing --check 'cat \"$WAVETANK_RUN_DIR/ledger\"' -- ./feed.sh\n"
+    "  wavetank explore --virtual-time --time 60 --service 'python3 billing.py' -- ./feed.sh\n"
     "  wavetank explore --shard 0/2 --json -- npm test > 0.json\n"
     "  wavetank explore --merge 0.json 1.json\n"
     "  wavetank explore --recording run.wtj\n"
@@ -31,7 +32,8 @@ constexpr const char* kExploreExamples =
     "WAVETANK_EXPLORE_OPTIONS may hold further options.\n"
     "\n"
     "Exit codes: 0 the service survived the faults that were tried; 1 the test fails under a fault; 2 wrong\n"
-    "usage; 4 the test, the service or the check fails without faults; 5 records are lost, duplicated or\n"
+    "usage; 4 the test, the service or the check fails without faults; 5 records are lost, wrong, duplicated "
+    "or\n"
     "reordered, or wrongly read or committed, or the output of the check differs; 6 the service is stuck;\n"
     "7 Wavetank itself failed; 8 the command never connects; 9 it never ends, or --time is over before\n"
     "the first fault; 10 no service was seen at work; 11 the result is inconclusive; 127 the command cannot\n"
@@ -93,9 +95,13 @@ void add_fault_options(CLI::App& app, ExploreArguments& out) {
   auto* only = add_repeatable(app, "--only", out.choices.only, "FAULT", "Try only the fault of this name.");
   app.add_flag("--pairs", out.choices.pairs, "Also try pairs of faults, after the single ones")
       ->excludes(only);
-  app.add_flag("--list", out.list, "Print the roles and the faults, and try none");
-  app.add_option("--service", out.choices.service,
-                 "Shell command of the service, which explore then starts, kills and restarts itself")
+  app.add_flag("--list", out.list, "Print the roles, the limits and the faults, and try none");
+  add_repeatable(app, "--without", out.choices.without, "PATTERN",
+                 "Leave out the faults whose names begin with these words.");
+  app.add_option("--service", out.choices.services,
+                 "Shell command of the service, which explore then starts, kills and restarts itself. With "
+                 "--virtual-time it can be repeated")
+      ->allow_extra_args(false)
       ->option_text("COMMAND");
   add_repeatable(
       app, "--spare", out.choices.overrides.spare, "PATTERN",
@@ -110,8 +116,9 @@ void add_verdict_options(CLI::App& app, ExploreArguments& out) {
                  "Shell command that prints the service's effects outside topics. It runs once the input is "
                  "consumed, and must print the same lines as without faults")
       ->option_text("COMMAND");
-  add_repeatable(app, "--allow", out.choices.policy.allow, "VERDICT[:TOPIC]",
-                 "Accept this verdict, also when the test fails.");
+  add_repeatable(
+      app, "--allow", out.choices.policy.allow, "VERDICT[:TOPIC]",
+      "Accept this verdict, also when the test fails, or one of the doubts untried and blind-check.");
   add_repeatable(app, "--exactly-once", out.choices.policy.exactly_once, "TOPIC",
                  "Report duplicates in this topic as a finding even after a redelivery.");
   app.add_option("--repeats", out.repeats, "How often a fault is repeated to confirm a finding")
@@ -149,7 +156,7 @@ void add_run_options(CLI::App& app, ExploreArguments& out) {
   app.add_option(
          "--timeout", out.timeout_s,
          "Time limit of one run. By default it is 300 without faults, and with a fault 120 plus five times "
-         "the duration without")
+         "the duration without. It also replaces the 30 s in which a service must start")
       ->option_text("SECONDS")
       ->check(CLI::Range(std::int64_t{1}, kYear_s));
   add_skip_options(app, out.skip);
@@ -163,6 +170,24 @@ void add_run_options(CLI::App& app, ExploreArguments& out) {
   app.add_option("--recording", out.recording, "Run nothing, and print the warnings for a recording")
       ->option_text("FILE")
       ->excludes(merge);
+}
+
+void add_virtual_time_options(CLI::App& app, ExploreArguments& out) {
+  app.option_defaults()->group("Virtual time");
+  auto* flag =
+      app.add_flag("--virtual-time", out.virtual_time,
+                   "Run the command once, and then only the services, deterministically and with every fault "
+                   "at every occurrence. Pairs and random lists follow until --time ends")
+          ->needs("--service");
+  add_repeatable(app, "--load", out.load, "FILE",
+                 "Take the input from this file, and do not run the command.")
+      ->needs(flag);
+  app.add_option("--outside-port", out.outside_ports,
+                 "Let the services reach a real server at this port of 127.0.0.1. It can be repeated.")
+      ->allow_extra_args(false)
+      ->option_text("PORT")
+      ->check(CLI::Range(1, 65535))
+      ->needs(flag);
 }
 
 void add_output_options(CLI::App& app, ExploreArguments& out) {
@@ -190,9 +215,10 @@ void add_options(CLI::App& app, ExploreArguments& out) {
   add_verdict_options(app, out);
   add_cluster_options(app, out);
   add_run_options(app, out);
+  add_virtual_time_options(app, out);
   add_output_options(app, out);
-  for (const char* name : {"--jobs", "--time", "--timeout", "--repeats", "--shard", "--out", "--language",
-                           "--junit", "--service", "--check"})
+  for (const char* name :
+       {"--jobs", "--time", "--timeout", "--repeats", "--shard", "--out", "--language", "--junit", "--check"})
     app.get_option(name)->take_last();
 }
 
@@ -239,15 +265,21 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
     if (const Status valid = explore::check_allowed(entry); !valid.ok())
       return wrong_usage("--allow: " + std::string(message_of(valid)));
   }
-  for (const auto& [name, command] :
-       {std::pair("--service", &out.choices.service), std::pair("--check", &out.check)}) {
-    if (app.count(name) > 0 && absl::StripAsciiWhitespace(*command).empty())
-      return wrong_usage(std::string(name) + " needs a command.");
+  const auto is_blank = [](const std::string& command) {
+    return absl::StripAsciiWhitespace(command).empty();
+  };
+  std::vector<std::string>& services = out.choices.services;
+  if (std::ranges::any_of(services, is_blank)) return wrong_usage("--service needs a command.");
+  if (app.count("--check") > 0 && is_blank(out.check)) return wrong_usage("--check needs a command.");
+  if (services.size() > 1 && !out.virtual_time) {
+    services.erase(services.begin(), services.end() - 1);
+    out.warnings.emplace_back("Only the last --service is started. Several need --virtual-time.");
   }
+  if (out.timeout_s > 0) out.choices.start_patience_ns = out.timeout_s * kSecond_ns;
   if (!out.test_name.empty()) out.out += "/" + folder_name(out.test_name);
   const bool runs_nothing = !out.merged.empty() || !out.recording.empty();
   if (runs_nothing && !out.command.empty()) return wrong_usage("--merge and --recording take no command.");
-  if (!runs_nothing && out.command.empty())
+  if (!runs_nothing && out.command.empty() && out.load.empty())
     return wrong_usage(
         "Name the test's command after '--', as in 'wavetank explore -- pytest test_orders.py'.");
   std::vector<std::string> serve = out.serve_options;

@@ -16,6 +16,10 @@ struct ExploreArguments {
   explore::Choices choices;
   std::string check;  // a shell command
   SkipArguments skip;
+  bool virtual_time = false;
+  std::vector<std::string> load;
+  std::vector<std::uint16_t> outside_ports;
+  std::vector<std::string> warnings;
   bool list = false;
   std::size_t jobs = 1;
   std::int64_t repeats = 2;

@@ -101,6 +101,35 @@ RunEnd failure(How how, std::string_view message) {
   return {how, 0, 0, std::string(message)};
 }
 
+CheckOutput check_on(const RunClock& clock, const std::string& command, const std::string& folder,
+                     const std::vector<std::string>& variables, DurationNs limit_ns,
+                     const std::function<bool()>& pause) {
+  constexpr int kTimedOut = 124;  // as timeout(1) reports it
+  const std::string text = folder + "/check-output";
+  const std::string errors = folder + "/check-errors";
+  StatusOr<cli::Child> child = cli::Child::start(
+      {"/bin/sh", "-c", R"(exec /bin/sh -c "$0" >"$1" 2>"$2")", command, text, errors}, variables);
+  if (!child.ok()) return {1, "", std::string(message_of(child.status()))};
+  std::ofstream(folder + "/checks", std::ios::app)
+      << json::serialize(json::object{{"event", "check"}, {"pid", std::abs(child->target())}}) << '\n';
+  const auto is_too_long = [](const std::string& path) {
+    std::error_code error;
+    const std::uintmax_t size_bytes = std::filesystem::file_size(path, error);
+    return !error && size_bytes > kMaxCheckOutput_bytes;
+  };
+  for (const TimeNs start_ns = clock.now_ns();
+       !child->exit_code() || is_too_long(text) || is_too_long(errors);) {
+    const bool floods = is_too_long(text) || is_too_long(errors);
+    if (!floods && clock.now_ns() - start_ns < limit_ns && pause()) continue;
+    if (!child->exit_code()) ::kill(child->target(), SIGKILL);
+    return {kTimedOut, "",
+            floods ? "The check printed more than 16 MiB."
+                   : "The check did not end within " + std::to_string(limit_ns / kSecond_ns) + " s.",
+            true};
+  }
+  return {*child->exit_code(), read_file(text), read_file(errors)};
+}
+
 // Watches the user's command, and concludes each cluster that the test is done with.
 class Watch {
  public:
@@ -115,6 +144,7 @@ class Watch {
       const auto pid = static_cast<int>(number_at(ready_file(setup_.folder, cluster), "pid"));
       conclude(cluster, end.how == How::exited && is_running(pid));
     }
+    end.is_given_up = given_up_;
     return interrupted_ ? failure(How::interrupted, "") : end;
   }
 
@@ -124,7 +154,7 @@ class Watch {
     for (DurationNs look_ns = setup_.first_look_ns; !interrupted_;) {
       const DurationNs took_ns = clock_.now_ns() - start_ns;
       if (const std::optional<int> code = command.exit_code()) return {How::exited, *code, took_ns, ""};
-      if (took_ns > setup_.timeout_ns) return {How::timed_out, 0, took_ns, ""};
+      if (took_ns > setup_.timeout_ns || is_given_up()) return {How::timed_out, 0, took_ns, ""};
       if (setup_.is_decided && took_ns >= look_ns) {
         clock_.before_work();
         if (setup_.is_decided()) return {How::decided, 0, took_ns, ""};
@@ -141,8 +171,8 @@ class Watch {
       if (interrupted_ || command.exit_code()) continue;
       const DurationNs next_ns = std::min(setup_.timeout_ns, setup_.is_decided ? look_ns : kNever_ns);
       interrupted_ = asks_to_end(clock_.pause_until(
-          next_ns - (clock_.now_ns() - start_ns), [this] { return closing_cluster().has_value(); },
-          awaited_signals()));
+          next_ns - (clock_.now_ns() - start_ns),
+          [this] { return closing_cluster().has_value() || is_given_up(); }, awaited_signals()));
     }
     return failure(How::interrupted, "");
   }
@@ -161,7 +191,7 @@ class Watch {
     EndingHooks hooks{may_wait ? setup_.timeout_ns : 0,
                       [this](DurationNs duration_ns) { return sleep(duration_ns); }, nullptr};
     hooks.now_ns = [this] { return clock_.now_ns(); };
-    if (!setup_.check.empty()) hooks.check = [this, cluster] { return check(cluster); };
+    if (!setup_.check.empty() && !given_up_) hooks.check = [this, cluster] { return check(cluster); };
     clock_.before_work();
     setup_.conclude(cluster, hooks);
     const std::string ending = cluster_folder(setup_.folder, cluster) + "/ending.json";
@@ -169,38 +199,17 @@ class Watch {
   }
 
   CheckOutput check(std::size_t cluster) {
-    constexpr int kTimedOut = 124;  // as timeout(1) reports it
-    const std::string text = setup_.folder + "/check-output";
-    const std::string errors = setup_.folder + "/check-errors";
     std::vector<std::string> variables = texts_at(ready_file(setup_.folder, cluster), "variables");
     variables.insert(variables.end(), variables_.begin(), variables_.end());
-    StatusOr<cli::Child> child = cli::Child::start(
-        {"/bin/sh", "-c", R"(exec /bin/sh -c "$0" >"$1" 2>"$2")", setup_.check, text, errors}, variables);
-    if (!child.ok()) return {1, "", std::string(message_of(child.status()))};
-    std::ofstream(setup_.folder + "/checks", std::ios::app)
-        << json::serialize(json::object{{"event", "check"}, {"pid", std::abs(child->target())}}) << '\n';
-    const auto is_too_long = [](const std::string& path) {
-      std::error_code error;
-      const std::uintmax_t size_bytes = std::filesystem::file_size(path, error);
-      return !error && size_bytes > kMaxCheckOutput_bytes;
-    };
-    const DurationNs limit_ns = std::min(kLongestCheck_ns, setup_.timeout_ns);
-    for (const TimeNs start_ns = clock_.now_ns();
-         !child->exit_code() || is_too_long(text) || is_too_long(errors);) {
-      const bool floods = is_too_long(text) || is_too_long(errors);
-      if (!floods && clock_.now_ns() - start_ns < limit_ns && pause(kPoll_ns)) continue;
-      if (!child->exit_code()) ::kill(child->target(), SIGKILL);
-      return {kTimedOut, "",
-              floods ? "The check printed more than 16 MiB."
-                     : "The check did not end within " + std::to_string(limit_ns / kSecond_ns) + " s.",
-              true};
-    }
-    return {*child->exit_code(), read_file(text), read_file(errors)};
+    return check_on(clock_, setup_.check, setup_.folder, variables,
+                    std::min(kLongestCheck_ns, setup_.timeout_ns), [this] { return pause(kPoll_ns); });
   }
+
+  bool is_given_up() { return given_up_ = given_up_ || (setup_.is_out_of_time && setup_.is_out_of_time()); }
 
   bool pause(DurationNs duration_ns) {
     interrupted_ = interrupted_ || !pause_on(clock_, duration_ns);
-    return !interrupted_;
+    return !interrupted_ && !is_given_up();
   }
 
   // Unlike pause(), it does not return early when a child ends.
@@ -208,7 +217,7 @@ class Watch {
     const TimeNs end_ns = clock_.now_ns() + duration_ns;
     while (duration_ns > 0 && pause(duration_ns)) duration_ns = end_ns - clock_.now_ns();
     clock_.before_work();
-    return !interrupted_;
+    return !interrupted_ && !is_given_up();
   }
 
   const RunSetup& setup_;
@@ -216,6 +225,7 @@ class Watch {
   const std::vector<std::string> variables_;
   std::set<std::size_t> concluded_;
   bool interrupted_ = false;
+  bool given_up_ = false;
 };
 
 RunEnd start_and_watch(const RunSetup& setup, RunClock& clock, std::vector<std::string> run_variables) {
@@ -267,6 +277,17 @@ RunEnd perform_run(const RunSetup& setup) {
   RunEnd end = start_and_watch(setup, **clock, variables);
   end_descendants(setup, **clock);
   return end;
+}
+
+CheckOutput run_check(const std::string& command, const std::string& folder,
+                      const std::vector<std::string>& variables) {
+  return check_on(RunClock(), command, folder, variables, kLongestCheck_ns, [] {
+    sigset_t child;
+    sigemptyset(&child);
+    sigaddset(&child, SIGCHLD);
+    RunClock().pause_for(kPoll_ns, child);
+    return true;
+  });
 }
 
 std::string output_of_run(const std::string& folder) {

@@ -31,6 +31,7 @@ struct RunSetup {
   // It is asked now and then, from `first_look_ns` on, whether the result is certain already.
   std::function<bool()> is_decided;
   DurationNs first_look_ns = 0;
+  std::function<bool()> is_out_of_time;
 };
 
 struct RunEnd {
@@ -39,11 +40,16 @@ struct RunEnd {
   int exit_code = 0;
   DurationNs took_ns = 0;
   std::string message;  // why the command or the cluster did not start
+  bool is_given_up = false;
 };
 
 // It takes over the calling process, which must be a child of a RunPool. When it returns, every process that
 // the run has started is gone, even one that has left its process group or lost its parent.
 RunEnd perform_run(const RunSetup& setup);
+
+// Runs --check without a cluster, in a process that has a RunPool or is the child of one.
+CheckOutput run_check(const std::string& command, const std::string& folder,
+                      const std::vector<std::string>& variables);
 
 // What the command and the clusters have printed.
 std::string output_of_run(const std::string& folder);

@@ -23,7 +23,7 @@ constexpr const char* kHowToConnect =
     "Its clients must use KAFKA_BOOTSTRAP_SERVERS or PULSAR_SERVICE_URL, or a fixture of this Wavetank "
     "release.";
 
-// Runs that are still going after this many tenths of --time are given up, which leaves time for the report.
+// Runs that are still going after this many tenths of --time are given up, and judged as far as they got.
 constexpr std::int64_t kLastTenth = 11;
 
 std::string quoted(const std::string& heading, const std::string& output) {
@@ -72,7 +72,7 @@ explore::RunSetup ExploreRuns::next_setup() {
   if (arguments_.time_s > 0) setup.grace_ns = std::min(setup.grace_ns, arguments_.time_s * kSecond_ns / 25);
   setup.number = ++runs_;
   setup.folder = scratch_.folder_of(setup.number);
-  setup.timeout_ns = runs_ <= kLearningRuns ? kLearningTimeout_ns : 120 * kSecond_ns + 5 * usual_ns_;
+  setup.timeout_ns = runs_ <= kLearningRuns ? kLearningTimeout_ns : 120 * kSecond_ns + 5 * whole_run_ns_;
   if (arguments_.timeout_s > 0) setup.timeout_ns = arguments_.timeout_s * kSecond_ns;
   return setup;
 }
@@ -91,21 +91,26 @@ std::string ExploreRuns::quoted_service_output() const {
 
 std::optional<ExploreError> ExploreRuns::learn() {
   if (!scratch_.exists()) return ExploreError{kExitDied, "Cannot create a temporary folder."};
-  while (runs_ < kLearningRuns || pool_.running() > 0) {
-    if (runs_ < kLearningRuns && pool_.running() < arguments_.jobs) {
+  const std::size_t count = arguments_.virtual_time ? 1 : kLearningRuns;
+  while (runs_ < count || pool_.running() > 0) {
+    if (runs_ < count && pool_.running() < arguments_.jobs) {
       explore::RunSetup setup = next_setup();
       setup.plan = explore::plan_without_faults(arguments_.choices);
       setup.concludes_failed_test = false;
       setup.conclude = [&](std::size_t cluster, const explore::EndingHooks& hooks) {
         explore::conclude_without_faults(arguments_.choices, setup.folder, cluster, hooks);
       };
+      setup.plan["dumps"] = arguments_.virtual_time;
       const auto work = [&setup] {
+        const Clock::time_point start = Clock::now();
         const RunEnd end = explore::perform_run(setup);
-        explore::write_file(setup.folder + "/end.json",
-                            json::serialize(json::object{{"how", static_cast<int>(end.how)},
-                                                         {"exit_code", end.exit_code},
-                                                         {"took_ns", end.took_ns},
-                                                         {"message", explore::to_array({end.message})[0]}}));
+        explore::write_file(
+            setup.folder + "/end.json",
+            json::serialize(json::object{{"how", static_cast<int>(end.how)},
+                                         {"exit_code", end.exit_code},
+                                         {"took_ns", end.took_ns},
+                                         {"whole_ns", std::chrono::nanoseconds(Clock::now() - start).count()},
+                                         {"message", explore::to_array({end.message})[0]}}));
       };
       if (!pool_.start(setup.number, work)) return ExploreError{kExitDied, "Cannot start a process."};
       continue;
@@ -117,7 +122,7 @@ std::optional<ExploreError> ExploreRuns::learn() {
     if (!arguments_.list && is_past(10)) return ExploreError{kExitNeverEnds, kNoTimeForFaults};
   }
   StatusOr<explore::Exploration> learned =
-      explore::Exploration::learn_from(scratch_.folder_of(1), scratch_.folder_of(2), arguments_.choices);
+      explore::Exploration::learn_from(scratch_.folder_of(1), scratch_.folder_of(count), arguments_.choices);
   if (!learned.ok()) {
     int exit_code = kExitDied;
     if (learned.status().code() == StatusCode::kFailedPrecondition) exit_code = kExitFailsWithoutFaults;
@@ -125,7 +130,28 @@ std::optional<ExploreError> ExploreRuns::learn() {
     return ExploreError{exit_code, printable_lines(std::string(message_of(learned.status())))};
   }
   exploration_ = *std::move(learned);
+  if (!arguments_.list && !arguments_.virtual_time)
+    exploration_.probe_check(std::bind_front(&ExploreRuns::probe, this));
   return std::nullopt;
+}
+
+// The probe has the number of the next run, so it also sees what an earlier exploration has left for that.
+std::optional<explore::CheckOutput> ExploreRuns::probe(json::object plan, bool runs_test,
+                                                       std::size_t cluster) {
+  explore::RunSetup setup = next_setup();
+  if (!runs_test) {
+    --runs_;
+    setup.folder += "-probe";
+    setup.command = {"/bin/sh", "-c", ":"};
+  }
+  setup.plan = std::move(plan);
+  setup.timeout_ns = 2 * whole_run_ns_ + 5 * kSecond_ns;
+  setup.conclude = [&](std::size_t number, const explore::EndingHooks& hooks) {
+    if (number == cluster) explore::conclude_with_check(setup.folder, cluster, hooks.check());
+  };
+  pool_.start(setup.number, [&setup] { explore::perform_run(setup); });
+  while (pool_.running() > 0 && !pool_.interrupted()) pool_.wait();
+  return explore::read_ending(setup.folder, cluster).check;
 }
 
 std::optional<ExploreError> ExploreRuns::check_learning_run(std::size_t run) {
@@ -135,6 +161,7 @@ std::optional<ExploreError> ExploreRuns::check_learning_run(std::size_t run) {
   const std::int64_t code = explore::number_at(end, "exit_code");
   const DurationNs took_ns = explore::number_at(end, "took_ns");
   usual_ns_ = std::max(usual_ns_, took_ns);
+  whole_run_ns_ = std::max({whole_run_ns_, took_ns, explore::number_at(end, "whole_ns")});
   if (!end.is_object() || how == RunEnd::How::interrupted)
     return ExploreError{kExitDied, "The process of a run was killed."};
   if (how == RunEnd::How::no_cluster) return ExploreError{kExitDied, explore::text_at(end, "message")};
@@ -171,6 +198,7 @@ std::optional<ExploreError> ExploreRuns::check_learning_run(std::size_t run) {
 explore::FinishedRun ExploreRuns::run_trial(explore::RunSetup setup, const explore::Trial& trial,
                                             const explore::Job& job) const {
   setup.plan = exploration_.plan_of(trial);
+  setup.is_out_of_time = [this] { return is_past(kLastTenth); };
   setup.first_look_ns = usual_ns_ + explore::kCertainAfter_ns;
   setup.is_decided = [&] { return exploration_.is_decided(trial, job, setup.folder, usual_ns_); };
   setup.conclude = [&](std::size_t cluster, const explore::EndingHooks& hooks) {
@@ -178,8 +206,11 @@ explore::FinishedRun ExploreRuns::run_trial(explore::RunSetup setup, const explo
   };
   const RunEnd end = explore::perform_run(setup);
   const bool stopped = end.how != RunEnd::How::exited;
-  explore::FinishedRun run{
-      setup.folder, {stopped || end.exit_code != 0, explore::output_of_run(setup.folder), stopped}, "", ""};
+  explore::FinishedRun run{setup.folder,
+                           {stopped || end.exit_code != 0, explore::output_of_run(setup.folder), stopped},
+                           "",
+                           "",
+                           end.is_given_up};
   if (end.how == RunEnd::How::timed_out) run.test_words = "timed out";
   if (end.how == RunEnd::How::decided) run.test_words = "was stopped early";
   if (end.how >= RunEnd::How::interrupted) run.problem = "The run did not take place. " + end.message;
@@ -224,10 +255,10 @@ bool ExploreRuns::perform(explore::Sweep& sweep, const std::string& language) {
     clear_progress();
     std::fputs(printable_lines(explore::sighting_text(outcome, language)).c_str(), stderr);
   };
-  while (!pool_.interrupted() && !is_past(kLastTenth)) {
+  while (!pool_.interrupted()) {
     if (is_past(10)) sweep.stop_trying();
     if (const std::optional<explore::Job> job =
-            pool_.running() < arguments_.jobs ? sweep.next() : std::nullopt) {
+            pool_.running() < arguments_.jobs && !is_past(kLastTenth) ? sweep.next() : std::nullopt) {
       const std::size_t run = start(sweep.trial(*job), *job);
       jobs[run] = *job;
       if (run == 0) finish(run, *job);

@@ -37,13 +37,16 @@ class ExploreRuns {
   std::string quoted_service_output() const;
 
   const explore::Exploration& exploration() const noexcept { return exploration_; }
-  DurationNs usual_duration_ns() const noexcept { return usual_ns_; }
+  DurationNs usual_duration_ns() const noexcept { return whole_run_ns_; }
+  // With --virtual-time it is the only run, and its last cluster has been dumped.
+  std::string first_folder() const { return scratch_.folder_of(1); }
 
  private:
   using Clock = std::chrono::steady_clock;
 
   explore::RunSetup next_setup();
   std::optional<ExploreError> check_learning_run(std::size_t run);
+  std::optional<explore::CheckOutput> probe(explore::json::object plan, bool runs_test, std::size_t cluster);
   bool is_past(std::int64_t tenths_of_time) const;
   explore::FinishedRun run_trial(explore::RunSetup setup, const explore::Trial& trial,
                                  const explore::Job& job) const;
@@ -61,7 +64,8 @@ class ExploreRuns {
   Clock::time_point last_finish_ = began_;
   explore::RunPool pool_;
   std::size_t runs_ = 0;
-  DurationNs usual_ns_ = 0;
+  DurationNs usual_ns_ = 0;  // of the test
+  DurationNs whole_run_ns_ = 0;
   explore::Exploration exploration_;
 };
 

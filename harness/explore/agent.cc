@@ -15,12 +15,10 @@
 #include "harness/explore/run_folder.h"
 #include "harness/gateway/client_processes.h"
 #include "harness/gateway/launch_watch.h"
-#include "harness/simulation/rule_request.h"
+#include "harness/system/data_files.h"
 
 namespace wt::harness::explore {
 namespace {
-
-constexpr std::chrono::seconds kBrokerDowntime(1);
 
 thread_local std::string assigned_run_folder;
 
@@ -30,19 +28,6 @@ std::optional<std::size_t> claim_number(const std::string& run_folder) {
     if (::mkdir(cluster_folder(run_folder, number).c_str(), S_IRWXU) == 0) return number;
     if (errno != EEXIST) return std::nullopt;
   }
-}
-
-Status add_rule(Session& session, const json::value& rule) {
-  const StatusOr<json::object> request = rule_request(rule.as_object());
-  if (!request.ok()) return request.status();
-  const json::value response = parse_or_null(session.execute(json::serialize(*request)));
-  if (flag_at(response, "ok")) return ok_status();
-  return make_status(StatusCode::kInternal, text_at(member(response, "error"), "message"));
-}
-
-bool has_struck(cluster::Cluster& cluster, std::uint32_t rule) {
-  const auto state = cluster.rules().state(rule);
-  return state && state->hits > 0;
 }
 
 }  // namespace
@@ -91,12 +76,12 @@ Status Agent::attach(Session& session, bool fixture, const std::vector<std::stri
   options.root = fixture ? ::getppid() : 0;
   options.is_spared = [this](int pid) { return is_host(pid); };
   if (!run_folder_.empty()) join_run(session, variables, options);
-  Status installed = session.driver().call(
-      [&] { ClientProcesses::install(session.driver(), session.simulated().cluster(), std::move(options)); });
+  Status installed = session.driver().call([&] {
+    processes_ =
+        &ClientProcesses::install(session.driver(), session.simulated().cluster(), std::move(options));
+  });
   if (!installed.ok() || run_folder_.empty()) return installed;
-  for (const json::value& fault : items(member(plan_, "faults"))) {
-    if (Status added = add_rule(session, member(fault, "rule")); !added.ok()) return added;
-  }
+  if (Status armed = steps_->arm(); !armed.ok()) return armed;
   const json::object ready{{"pid", embedded_ ? 0 : ::getpid()}, {"variables", to_array(variables)}};
   is_ready_ = write_file(folder_ + "/ready.json", json::serialize(ready));
   return is_ready_ ? ok_status() : make_status(StatusCode::kInternal, "Cannot write to '" + folder_ + "'.");
@@ -127,17 +112,19 @@ void Agent::join_run(Session& session, const std::vector<std::string>& variables
     log(event, kernel.now() - kernel.epoch());
   };
   options.on_poll = [this, &session] {
-    arm_late_rules(session);
-    restart_crashed_broker(session);
-    for (ReplicationFault& fault : replication_faults_) fault.poll();
+    steps_->poll();
+    dump_if_asked(session);
   };
   options.test_has_ended = [this] { return file_exists(folder_ + "/closing"); };
   options.wants_restart = [this] { return file_exists(folder_ + "/restart"); };
   add_faults(session, options);
-  if (text_at(plan_, "service").empty()) return;
+  if (texts_at(plan_, "services").empty()) return;
   std::vector<std::string> environment = texts_at(plan_, "variables");
   environment.insert(environment.end(), variables.begin(), variables.end());
-  options.service = shell_launch(text_at(plan_, "service"), text_at(plan_, "folder"), environment);
+  for (const std::string& command : texts_at(plan_, "services")) {
+    if (std::optional<Launch> launch = shell_launch(command, text_at(plan_, "folder"), environment))
+      options.services.push_back(*std::move(launch));
+  }
   // The service belongs to the last cluster that the test starts, which the runs without faults discover.
   options.wants_service = [this] {
     const json::value& known = member(plan_, "service_cluster");
@@ -147,62 +134,41 @@ void Agent::join_run(Session& session, const std::vector<std::string>& variables
 }
 
 void Agent::add_faults(Session& session, ClientProcessOptions& options) {
-  // The rules of the plan are the first of the cluster, so their ids count from 1.
-  for (std::uint32_t id = 0; const json::value& fault : items(member(plan_, "faults"))) {
-    const auto kind = static_cast<FaultKind>(number_at(fault, "kind"));
+  const json::array faults = items(member(plan_, "faults"));
+  for (std::uint32_t id = 0; const json::value& fault : faults) {
     options.generations[++id] = static_cast<int>(number_at(fault, "generations"));
     options.supervise = flag_at(plan_, "supervise");
-    if (kind == FaultKind::crash) crash_rules_.insert(id);
-    if (kind == FaultKind::deliver_twice) late_rules_[id] = member(fault, "late_rule").as_object();
-    if (is_replication_fault(kind))
-      add_replication_fault(session, kind, text_at(member(fault, "rule"), "topic"), id);
   }
+  FaultSteps::Hooks hooks;
+  hooks.now_ns = [] {
+    return std::chrono::nanoseconds(std::chrono::steady_clock::now().time_since_epoch()).count();
+  };
+  hooks.kill = [this, &session](std::uint32_t rule, DurationNs wait_ns) {
+    std::this_thread::sleep_for(std::chrono::nanoseconds(wait_ns));
+    (void)session.driver().call([&] { processes_->kill_client_of(rule); });
+  };
+  hooks.log = [this, &session](const std::string& text, bool struck) {
+    // Only the driver's thread writes to the log.
+    (void)session.driver().call([&] {
+      const Kernel& kernel = session.simulated().kernel();
+      log_ << json::serialize(json::object{{"event", "cluster"},
+                                           {"text", text},
+                                           {"struck", struck},
+                                           {"time_ns", kernel.now() - kernel.epoch()}})
+           << '\n'
+           << std::flush;
+    });
+  };
+  steps_.emplace(session, faults, std::move(hooks));
 }
 
-void Agent::arm_late_rules(Session& session) {
-  std::erase_if(late_rules_, [&session](const auto& late) {
-    const auto is_held = [&] { return has_struck(session.simulated().cluster(), late.first); };
-    if (!session.driver().call(is_held).value_or(false)) return false;
-    // If the rule is rejected, the verdict says that the fault had no effect.
-    (void)add_rule(session, late.second);
-    (void)session.execute(json::serialize(json::object{{"do", "release_rule"}, {"rule", late.first}}));
-    return true;
-  });
-}
-
-void Agent::add_replication_fault(Session& session, FaultKind kind, const std::string& topic,
-                                  std::uint32_t rule) {
-  replication_faults_.emplace_back(
-      session, kind, topic, rule, [this, &session](const std::string& text, bool struck) {
-        // Only the driver's thread writes to the log.
-        (void)session.driver().call([&] {
-          const Kernel& kernel = session.simulated().kernel();
-          log_ << json::serialize(json::object{{"event", "cluster"},
-                                               {"text", text},
-                                               {"struck", struck},
-                                               {"time_ns", kernel.now() - kernel.epoch()}})
-               << '\n'
-               << std::flush;
-        });
-      });
-}
-
-void Agent::restart_crashed_broker(Session& session) {
-  if (crash_rules_.empty() && !restart_at_) return;
-  std::vector<std::int32_t> down;
-  (void)session.driver().call([&] {
-    cluster::Cluster& cluster = session.simulated().cluster();
-    if (std::erase_if(crash_rules_, [&cluster](std::uint32_t rule) { return has_struck(cluster, rule); }) > 0)
-      restart_at_ = std::chrono::steady_clock::now() + kBrokerDowntime;
-    for (const std::int32_t broker : cluster.broker_ids()) {
-      if (cluster.status(broker) == cluster::BrokerStatus::down) down.push_back(broker);
-    }
-  });
-  if (!restart_at_ || std::chrono::steady_clock::now() < *restart_at_) return;
-  restart_at_.reset();
-  for (const std::int32_t broker : down)
-    (void)session.driver().execute(
-        json::serialize(json::object{{"do", "restart_broker"}, {"broker", broker}}));
+void Agent::dump_if_asked(Session& session) const {
+  if (!file_exists(folder_ + "/dump") || file_exists(folder_ + "/dumped")) return;
+  const StatusOr<std::unique_ptr<DumpFile>> file = DumpFile::open(folder_ + "/dump.jsonl");
+  const auto execute = [&session](std::string request) { return session.execute(std::move(request)); };
+  const json::value response = file.ok() ? (*file)->write({}, execute) : json::object();
+  write_file(folder_ + "/dumped",
+             std::string(message_of(file.status())) + text_at(member(response, "error"), "message"));
 }
 
 // The user's command, a process that has started this cluster, or the command of `serve -- COMMAND`.

@@ -12,10 +12,11 @@
 #include <string>
 #include <vector>
 
-#include "harness/explore/replication_fault.h"
+#include "harness/explore/fault_steps.h"
 #include "harness/session/session.h"
 
 namespace wt::harness {
+class ClientProcesses;
 class LaunchWatch;
 struct ClientProcessOptions;
 struct ProcessEvent;
@@ -50,9 +51,7 @@ class Agent {
  private:
   void join_run(Session& session, const std::vector<std::string>& variables, ClientProcessOptions& options);
   void add_faults(Session& session, ClientProcessOptions& options);
-  void arm_late_rules(Session& session);
-  void add_replication_fault(Session& session, FaultKind kind, const std::string& topic, std::uint32_t rule);
-  void restart_crashed_broker(Session& session);
+  void dump_if_asked(Session& session) const;
   bool is_host(int pid) const;
   void describe(int pid);
   void log(const ProcessEvent& event, TimeNs time_ns);
@@ -67,12 +66,8 @@ class Agent {
   std::ofstream log_;
   std::unique_ptr<LaunchWatch> launches_;
   std::set<int> described_;
-  // After attach(), only the supervisor's thread uses these four.
-  std::map<std::uint32_t, json::object>
-      late_rules_;  // Each is armed when the rule with that id holds a request.
-  std::vector<ReplicationFault> replication_faults_;
-  std::set<std::uint32_t> crash_rules_;
-  std::optional<std::chrono::steady_clock::time_point> restart_at_;
+  std::optional<FaultSteps> steps_;
+  ClientProcesses* processes_ = nullptr;  // Only the driver's thread uses it.
 };
 
 }  // namespace wt::harness::explore

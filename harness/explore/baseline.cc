@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/explore/checks.h"
+#include "harness/explore/effects.h"
 #include "harness/explore/plan.h"
 #include "harness/timeline/text.h"
 #include "sim/faults/rules.h"
@@ -52,6 +53,7 @@ void learn_topic_names(const History& first, const History& second, Baseline& ba
     if (!best.empty() && std::count_if(ones.begin(), ones.end(), selects) == 1) {
       baseline.topic_patterns.push_back(best);
     } else {
+      baseline.has_unmatched_topic = true;
       baseline.limits.push_back("The topic " + topic +
                                 " has no recognisable counterpart in the second run, so it is "
                                 "not judged. Give it a fixed prefix or suffix of its own.");
@@ -76,7 +78,12 @@ struct Run {
   // Returns nothing when the test sends such a request too.
   std::optional<SiteUse> use_of(const Site& site) const {
     SiteUse use{site, 0, true};
-    use.can_rewind = site.api == "Fetch" && rewinds(site);
+    std::set<std::size_t> fetches;
+    for (const Delivery& delivery : history.deliveries) {
+      if (delivery.at.topic == site.topic && site.matches(history.requests[delivery.request]))
+        fetches.insert(delivery.request);
+    }
+    use.deliveries = fetches.size();
     for (const ClientRequest& request : history.requests) {
       if (!site.matches(request)) continue;
       if (!roles.is_service(request)) return std::nullopt;
@@ -87,7 +94,9 @@ struct Run {
       for (const Activity& activity : roles.activities) {
         if (use.main_pid == 0 && activity.pid == request.pid) use.main_pid = activity.main_pid;
       }
-      ++use.count;
+      if (use.count == 0 || request.time_ns <= history.work_end_ns) ++use.count;
+      const auto software = history.software.find(request.connection);
+      use.is_pulsar_cpp = software != history.software.end() && software->second.starts_with("Pulsar-CPP");
       use.wants_receipt = use.wants_receipt || request.wants_receipt;
     }
     return use;
@@ -101,18 +110,36 @@ struct Run {
     });
   }
 
-  // A service that writes in transactions relies on never seeing a committed record again.
-  bool rewinds(const Site& fetch) const {
-    const auto is_transactional = [this](const ClientRequest& request) {
-      return request.api == "EndTxn" && roles.is_service(request);
-    };
-    // A client that also asks for the end of the log may reset its position to either.
-    const auto wants_other = [](const ClientRequest& request) {
-      return request.api == "ListOffsets" && !request.wants_earliest;
-    };
-    return service_sends(fetch.topic, [](const ClientRequest& request) { return request.wants_earliest; }) &&
-           !service_sends(fetch.topic, wants_other) &&
-           std::none_of(history.requests.begin(), history.requests.end(), is_transactional);
+  void measure(Baseline& baseline) const {
+    std::set<int> started;
+    std::set<TimeNs> deliveries;
+    for (const Delivery& delivery : history.deliveries) {
+      if (roles.is_service(history.requests[delivery.request])) deliveries.insert(delivery.time_ns);
+    }
+    std::optional<TimeNs> last_ns;
+    for (const ClientRequest& request : history.requests) {
+      if (!roles.is_service(request)) continue;
+      if (started.insert(request.pid).second)
+        baseline.start_ns = std::max(baseline.start_ns, request.time_ns);
+      const auto later = deliveries.upper_bound(request.time_ns);
+      if (later == deliveries.begin() || !(request.writes() || (request.commits() && !baseline.commits_late)))
+        continue;
+      const DurationNs step_ns = request.time_ns - std::max(*std::prev(later), last_ns.value_or(0));
+      if (!last_ns) baseline.reaction_ns = request.time_ns - *deliveries.begin();
+      baseline.longest_step_ns = std::max(baseline.longest_step_ns, step_ns);
+      last_ns = request.time_ns;
+    }
+  }
+
+  // No write shows when a sink works, but one commit for everything, long after the last record, is late.
+  bool has_one_late_commit() const {
+    std::map<std::pair<std::string, std::int32_t>, std::int64_t> offsets;
+    return !history.commits.empty() && !history.deliveries.empty() &&
+           std::ranges::all_of(history.commits, [&](const OffsetCommit& commit) {
+             const RecordPosition& at = commit.at;
+             return offsets.try_emplace({at.topic, at.partition}, at.offset).first->second == at.offset &&
+                    history.requests[commit.request].time_ns > history.deliveries.back().time_ns + kSecond_ns;
+           });
   }
 
   bool commits_while_working() const {
@@ -125,6 +152,7 @@ struct Run {
     const auto last_write =
         std::find_if(requests.rbegin(), requests.rend(), by_service(&ClientRequest::writes));
     const bool is_sink = last_write == requests.rend();
+    if (is_sink && has_one_late_commit()) return false;
     return std::any_of(requests.begin(), is_sink ? requests.end() : last_write.base(),
                        by_service(&ClientRequest::commits));
   }
@@ -149,7 +177,11 @@ void learn_sites(const Run& first, const Run& second, Baseline& baseline) {
     const std::optional<SiteUse> other = second.use_of(site);
     if (one && other && other->count > 0) {
       SiteUse& use = baseline.sites.emplace_back(*one);
-      use.count = std::min(one->count, other->count);
+      // In virtual time, every run repeats the first one up to its fault.
+      if (first.history.work_end_ns == kNever_ns) {
+        use.count = std::min(one->count, other->count);
+        use.deliveries = std::min(one->deliveries, other->deliveries);
+      }
       use.restartable = one->restartable && other->restartable;
     } else if ((!one || !other) && changes_state(site.api)) {
       baseline.limits.push_back(
@@ -178,8 +210,13 @@ void learn_output(const Activity& writer, const Run& first, const Run& second, B
   std::size_t received = 0;
   for (const std::string& input : inputs) received += baseline.inputs.at(input);
   ExpectedOutput& output = baseline.outputs[writer.topic] =
-      expect_output(first.history, second.history, writer.topic, std::move(inputs));
+      expect_output(first.history, second.history, writer.topic, std::move(inputs),
+                    Lineage(first.history, baseline.first_inputs, baseline.internal_inputs));
   output.one_per_input = received == ones.size();
+  std::size_t given = 0;
+  for (const std::string& input : baseline.first_inputs) given += baseline.inputs.at(input);
+  output.is_aggregate =
+      ones.size() < std::min(received, given) && !output.is_traced && output.identity.has_stable_key();
   if (output.identity.counts_only())
     baseline.limits.push_back("Only the number of records in " + writer.topic +
                               " is judged, because all their fields vary.");
@@ -194,16 +231,55 @@ void learn_input(const Activity& reader, const Run& first, const Run& second, Ba
     baseline.committed_inputs.insert(topic);
   if (first.service_sends(topic, [](const ClientRequest& request) { return request.api == "OffsetFetch"; }))
     baseline.group_inputs.insert(topic);
+  if (second.names.contains(reader.group)) baseline.groups.try_emplace(topic, reader.group);
+  const auto has_writer = [&](bool service) {
+    return std::ranges::any_of(first.roles.activities, [&](const Activity& one) {
+      return one.writes && one.topic == topic && one.service == service;
+    });
+  };
+  const bool is_internal = !has_writer(false) && (has_writer(true) || baseline.inputs[topic] == 0);
+  (is_internal ? baseline.internal_inputs : baseline.first_inputs).insert(topic);
 }
 
-void learn_limits(Baseline& baseline) {
+// A stage that every input passes on its way to another service is an effect by itself.
+bool is_detour(const std::string& topic, const Baseline& baseline) {
+  if (!baseline.internal_inputs.contains(topic) || names_dead_letters(topic)) return false;
+  std::set<int> readers;
+  std::set<int> writers;
+  for (const Activity& activity : baseline.roles.activities) {
+    if (activity.topic != topic) continue;
+    if (!activity.service) return false;
+    (activity.writes ? writers : readers).insert(activity.main_pid);
+  }
+  if (baseline.outputs.at(topic).one_per_input && readers != writers) return false;
+  return baseline.check || std::ranges::any_of(baseline.outputs, [&](const auto& output) {
+           return !baseline.inputs.contains(output.first) && output.second.upstream.contains(topic);
+         });
+}
+
+void learn_paths(Baseline& baseline) {
+  for (auto& [topic, output] : baseline.outputs) {
+    std::vector<std::string> open(output.inputs.begin(), output.inputs.end());
+    while (!open.empty()) {
+      const auto earlier = baseline.outputs.find(open.back());
+      const bool is_new = output.upstream.insert(open.back()).second;
+      open.pop_back();
+      if (is_new && earlier != baseline.outputs.end())
+        open.insert(open.end(), earlier->second.inputs.begin(), earlier->second.inputs.end());
+    }
+  }
+  for (auto& [topic, output] : baseline.outputs) output.is_detour = is_detour(topic, baseline);
+}
+
+void learn_limits(Baseline& baseline, bool in_virtual_time) {
   for (const auto& [process, obstacle] : baseline.roles.unkillable) {
     baseline.limits.push_back("Kills and pauses are left out for " +
                               (process.empty() ? "a process that the command did not start" : process) +
                               ", because " + obstacle + ". See --service.");
   }
   if (!baseline.inputs.empty() && baseline.outputs.empty() && !baseline.check) {
-    baseline.limits.emplace_back(
+    baseline.limits.emplace(
+        baseline.limits.begin(),
         "The service writes no topic that can be compared, so only the test can notice a loss. See --check.");
   }
   if (baseline.check && baseline.check->text.empty())
@@ -213,6 +289,12 @@ void learn_limits(Baseline& baseline) {
     baseline.limits.push_back("The service did not commit " + topic +
                               " before the test ended, so no fault is aimed at its commits. If it commits "
                               "automatically, lower auto.commit.interval.ms in the test.");
+  }
+  if (!in_virtual_time && baseline.commits_late && baseline.outputs.empty() &&
+      !baseline.committed_inputs.empty()) {
+    baseline.limits.emplace_back(
+        "The service commits only after all its work, so no kill shows a commit that overtakes it. Lower "
+        "auto.commit.interval.ms in the test, or see --virtual-time.");
   }
   if (!baseline.roles.guess.empty()) {
     baseline.limits.push_back("The roles are a guess: " + baseline.roles.guess +
@@ -233,8 +315,8 @@ void learn_limits(Baseline& baseline) {
   }
   for (const std::string& command : baseline.roles.guessed_commands) {
     constexpr std::size_t kMaxCommand_bytes = 120;
-    baseline.limits.push_back("The command for a restart is a guess from /proc: " +
-                              shortened(command, kMaxCommand_bytes) + ". See --service.");
+    baseline.limits.push_back(std::string(kGuessedCommand) + shortened(command, kMaxCommand_bytes) +
+                              ". See --service.");
   }
 }
 
@@ -261,6 +343,7 @@ void generalize_topics(const Baseline& baseline, History& history) {
   for (ClientRequest& request : history.requests)
     std::for_each(request.topics.begin(), request.topics.end(), generalize);
   for (WrittenRecord& record : history.records) generalize(record.at.topic);
+  for (WrittenRecord& record : history.loaded) generalize(record.at.topic);
   for (Delivery& delivery : history.deliveries) generalize(delivery.at.topic);
   for (OffsetCommit& commit : history.commits) generalize(commit.at.topic);
   for (std::string topic : std::exchange(history.blocked_topics, {})) {
@@ -303,12 +386,14 @@ Baseline learn(History first, History second, const RoleOverrides& overrides,
         std::max(committed_records(one.history, activity.topic).size(),
                  committed_records(other.history, activity.topic).size());
   }
-  for (const Run* run : {&one, &other}) {
+  learn_paths(baseline);
+  for (const Run* run : {&other, &one}) {
+    run->measure(baseline);
     baseline.has_aborted_read |= find_aborted_read(run->history, run->roles, true).has_value();
     baseline.has_foreign_commit |= find_foreign_commit(run->history, run->roles).has_value();
   }
   baseline.warnings = find_warnings(one.history, one.roles);
-  learn_limits(baseline);
+  learn_limits(baseline, one.history.work_end_ns != kNever_ns);
   return baseline;
 }
 

@@ -70,7 +70,24 @@ Lines other_failure(const Lines& lines) {
   });
   Lines excerpt;
   std::remove_copy_if(first, lines.end(), std::back_inserter(excerpt), is_stack_frame);
-  return excerpt;
+  // node:test prints the two values last, each over many lines.
+  const auto labelled = [&excerpt](const char* label) {
+    return std::find_if(excerpt.begin(), excerpt.end(), [label](const std::string& line) {
+      return absl::StartsWith(absl::StripLeadingAsciiWhitespace(line), label);
+    });
+  };
+  const auto expected = labelled("expected:");
+  const auto actual = labelled("actual:");
+  if (expected >= actual || actual == excerpt.end()) return excerpt;
+  const auto end = std::max(actual + 1, labelled("operator:"));
+  const auto joined = [](auto from, auto to) {
+    std::string line = absl::StrJoin(from, to, " ");
+    absl::RemoveExtraAsciiWhitespace(&line);
+    return line;
+  };
+  Lines brief(excerpt.begin(), excerpt.begin() + std::min<std::ptrdiff_t>(4, expected - excerpt.begin()));
+  brief.insert(brief.end(), {joined(expected, actual), joined(actual, end)});
+  return brief;
 }
 
 Lines recognised_failure(const std::string& output) {
@@ -116,9 +133,9 @@ bool may_concern_process(const std::string& output) {
 
 // Each client library has its own words for UNKNOWN_SERVER_ERROR and NotAllowedError.
 bool names_refusal(const std::string& output) {
-  return has_any(
-      output, {"unknown_server_error", "unknownserver", "unknownerror", "notallowed", "unknown broker error",
-               "experienced an unexpected error", "unexpected (unknown?) server error"});
+  return has_any(output, {"unknown_server_error", "unknownserver", "unknownerror", "notallowed",
+                          "checksumerror", "unknown broker error", "experienced an unexpected error",
+                          "unexpected (unknown?) server error"});
 }
 
 Lines differing_lines(const CheckOutput& expected, const CheckOutput& actual) {

@@ -10,8 +10,6 @@ namespace wt::harness::explore {
 namespace {
 
 constexpr DurationNs kShortestPause_ns = 100 * kMillisecond_ns;
-// A declared service may need this long to start and to receive or write its first record.
-constexpr DurationNs kStartPatience_ns = 30 * kSecond_ns;
 // A declared service that has failed is started again within two seconds, unless it has failed too often.
 constexpr DurationNs kRestartPatience_ns = 5 * kSecond_ns;
 constexpr DurationNs kBetweenChecks_ns = kSecond_ns;
@@ -62,7 +60,7 @@ std::optional<Look> look_at(const EndingSetup& setup) {
   if (setup.baseline == nullptr) {
     look.idle_ns = 0;
     const bool starts = setup.has_service && !has_begun(baseline, *history);
-    look.patience_ns = starts ? kStartPatience_ns : std::max(look.patience_ns, kSecond_ns);
+    look.patience_ns = starts ? setup.start_patience_ns : std::max(look.patience_ns, kSecond_ns);
     if (look.service_has_failed) look.patience_ns = kRestartPatience_ns;
   }
   return look;
@@ -71,8 +69,8 @@ std::optional<Look> look_at(const EndingSetup& setup) {
 // Returns whether the service was still alive when it had finished or had stopped making progress.
 bool wait_for_service(const EndingSetup& setup, const EndingHooks& hooks, Look& look) {
   // A restart would hide that the service was stuck when the test stopped it.
-  const bool restartable =
-      !setup.trial.faults.empty() && setup.trial.faults.back().restartable && look.idle_ns < kStuckAfter_ns;
+  const bool restartable = !setup.trial.faults.empty() && setup.trial.faults.back().restartable &&
+                           look.idle_ns < stuck_after(*setup.baseline);
   const TimeNs start_ns = hooks.now_ns();
   TimeNs progress_ns = start_ns - look.idle_ns;
   for (DurationNs cost_ns = 0; hooks.now_ns() - start_ns < hooks.limit_ns;) {
@@ -109,7 +107,26 @@ CheckOutput settled_check(const EndingSetup& setup, const EndingHooks& hooks) {
   return output;
 }
 
+json::object check_to_json(const CheckOutput& output) {
+  return {
+      {"exit_code", output.exit_code}, {"text", as_utf8(output.text)}, {"errors", as_utf8(output.errors)}};
+}
+
+void await_dump(const EndingSetup& setup, const EndingHooks& hooks) {
+  const std::string folder = cluster_folder(setup.run_folder, setup.cluster);
+  write_file(folder + "/dump", "");
+  const TimeNs deadline_ns = hooks.now_ns() + hooks.limit_ns;
+  while (!file_exists(folder + "/dumped") && hooks.now_ns() < deadline_ns && hooks.pause(kShortestPause_ns)) {
+  }
+}
+
 }  // namespace
+
+void conclude_with_check(const std::string& run_folder, std::size_t cluster, const CheckOutput& output) {
+  json::object ending;
+  ending["check"] = check_to_json(output);
+  write_file(cluster_folder(run_folder, cluster) + "/ending.json", json::serialize(ending));
+}
 
 void conclude(const EndingSetup& setup, const EndingHooks& hooks) {
   write_file(cluster_folder(setup.run_folder, setup.cluster) + "/closing", "");
@@ -123,11 +140,8 @@ void conclude(const EndingSetup& setup, const EndingHooks& hooks) {
       ending["waited"] = wait_for_service(setup, hooks, *look);
     ending["service_has_failed"] = look->service_has_failed;
   }
-  if (hooks.check) {
-    const CheckOutput output = settled_check(setup, hooks);
-    ending["check"] = {
-        {"exit_code", output.exit_code}, {"text", as_utf8(output.text)}, {"errors", as_utf8(output.errors)}};
-  }
+  if (hooks.check) ending["check"] = check_to_json(settled_check(setup, hooks));
+  if (flag_at(parse_or_null(read_file(setup.run_folder + "/plan.json")), "dumps")) await_dump(setup, hooks);
   write_file(cluster_folder(setup.run_folder, setup.cluster) + "/ending.json", json::serialize(ending));
 }
 

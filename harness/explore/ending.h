@@ -28,10 +28,14 @@ struct EndingSetup {
   Trial trial;
   RoleOverrides overrides;
   bool has_service = false;  // by --service
+  DurationNs start_patience_ns = 0;
 };
 
 // Writes the cluster's ending.json.
 void conclude(const EndingSetup& setup, const EndingHooks& hooks);
+
+// The same with nothing but this output of the check.
+void conclude_with_check(const std::string& run_folder, std::size_t cluster, const CheckOutput& output);
 
 struct Ending {
   TimeNs test_end_ns = kNever_ns;

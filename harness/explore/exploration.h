@@ -18,11 +18,30 @@ struct Choices {
   Policy policy;
   std::vector<std::string> only;
   bool pairs = false;
-  std::string service;  // a shell command
+  std::vector<std::string> services;  // shell commands
+  std::vector<std::string> without;
+  // A declared service may need this long to start and to receive or write its first record.
+  DurationNs start_patience_ns = 30 * kSecond_ns;
 };
 
 // Returns InvalidArgument unless the entry is VERDICT or VERDICT:TOPIC.
 Status check_allowed(const std::string& entry);
+
+// These return why the runs without faults are no basis for an exploration.
+Status check_fitness(const CheckOutput& first, const CheckOutput& second);
+Status check_work(const std::vector<Baseline>& baselines, const std::string& folder);
+// Returns NotFound when a choice names a client or topic that the test does not have.
+Status check_names(const std::vector<Baseline>& baselines, const Choices& choices);
+
+// Whether the check has printed the expected lines although the service has done no work.
+bool is_blind(const Baseline& baseline, const std::optional<CheckOutput>& without_work);
+inline constexpr const char* kBlindCheckDoubt =
+    "The check prints the expected lines before the service has done anything, so it cannot show a loss. "
+    "Start each run from an empty database, such as one in WAVETANK_RUN_DIR, or see --allow blind-check.";
+
+// Judges a run whose topics have been generalized, and collects the evidence of a failure.
+Outcome assess(const Baseline& baseline, const Trial& trial, const History& history, const TestResult& test,
+               const Policy& policy);
 
 // A run stops before the test's own deadline when its verdict is certain and nothing has moved for this long.
 // A commit of librdkafka can take nearly 3 s to recover from an error, so less would take that for a stall.
@@ -39,6 +58,7 @@ struct FinishedRun {
   TestResult test;
   std::string test_words;  // for Outcome::test; empty: they follow from `test`
   std::string problem;     // why the run did not take place
+  bool is_given_up = false;
 };
 
 class Exploration {
@@ -48,6 +68,12 @@ class Exploration {
   static StatusOr<Exploration> learn_from(const std::string& first_folder, const std::string& second_folder,
                                           Choices choices);
 
+  // It runs a plan, with or without the test, and returns the output of the check on that cluster.
+  using CheckRun =
+      std::function<std::optional<CheckOutput>(json::object plan, bool runs_test, std::size_t cluster)>;
+  // Shows that the check can fail, or else leaves a doubt for the introduction.
+  void probe_check(const CheckRun& run);
+
   // The roles, warnings and limits.
   Summary introduction() const;
   // Those of the client processes, with the test's first.
@@ -56,6 +82,7 @@ class Exploration {
   bool uses_first_cluster() const noexcept {
     return !cluster_numbers_.empty() && cluster_numbers_.front() == 0;
   }
+  std::size_t last_cluster() const { return cluster_numbers_.back(); }
   // Returns NotFound when a choice names a fault, client or topic that the test does not have.
   StatusOr<std::vector<Trial>> trials() const;
 
@@ -72,17 +99,17 @@ class Exploration {
                     const std::string& notes) const;
 
  private:
-  Status check_names() const;
   StatusOr<History> history_of(const Trial& trial, const std::string& folder) const;
   Outcome judge_run(const Trial& trial, FinishedRun run) const;
 
   Choices choices_;
+  bool has_blind_check_ = false;
   std::vector<Baseline> baselines_;
   std::vector<std::size_t> cluster_numbers_;  // by baseline
   std::vector<std::vector<std::string>> command_lines_;
 };
 
-// Copies the recording of each confirmed finding to the folder `out`, and forgets the others. It returns the
+// Copies the recording of each finding to the folder `out`. It returns the
 // files that it could not write.
 std::vector<std::string> keep_recordings(Summary& summary, const std::string& out);
 

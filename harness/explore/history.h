@@ -34,6 +34,9 @@ struct ClientRequest {
   bool resent = false;          // The same message has been sent in the same Pulsar transaction before.
   bool wants_earliest = false;  // It is a ListOffsets for the start of a log.
   bool unordered = false;  // It reads through a Shared subscription or a share group, which keep no order.
+  bool stands_in = false;  // It counts as hit only because it is the last request before a fault elsewhere.
+  // A client library's own retry of a write has the same value here, and a new send of the application not.
+  std::uint64_t fingerprint = 0;
 
   bool writes() const { return api == "Produce" || api == "SEND"; }
   // A member of a share group acknowledges with either request.
@@ -125,11 +128,13 @@ struct ClusterEvent {
   TimeNs time_ns = 0;
   std::string text;
   bool struck = false;  // With this step, the fault has had its effect.
+  std::string who = "cluster";
 };
 
 struct History {
   std::vector<ClientRequest> requests;
   std::vector<WrittenRecord> records;  // The records of a partition are in the order of their offsets.
+  std::vector<WrittenRecord> loaded;   // These were delivered from topics that no client has written.
   std::vector<Delivery> deliveries;
   std::vector<OffsetCommit> commits;
   // The records that each share group has received and has neither accepted nor rejected.
@@ -147,6 +152,7 @@ struct History {
   std::size_t service_starts = 0;   // of the command of --service, including those before the first fault
   bool service_has_failed = false;  // Its latest start has ended with an error, or without connecting.
   TimeNs end_ns = 0;
+  TimeNs work_end_ns = kNever_ns;  // Later requests are those of an idle service.
   bool frozen_clock = false;
   std::string violation;  // an invariant of Wavetank itself that was violated
   std::string problem;    // why the history is incomplete; empty when it is complete

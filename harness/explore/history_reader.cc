@@ -7,6 +7,7 @@
 #include "harness/explore/json_access.h"
 #include "harness/explore/kafka_tap.h"
 #include "harness/explore/pulsar_tap.h"
+#include "harness/explore/stored_records.h"
 #include "harness/simulation/replay_session.h"
 #include "sim/faults/points.h"
 
@@ -79,6 +80,13 @@ StatusOr<History> read_history(const JournalReader& journal, std::size_t planned
   }
   taps.kafka.finish(simulated);
   taps.pulsar.finish();
+  std::set<std::string> known;
+  for (const WrittenRecord& record : history.records) known.insert(record.at.topic);
+  for (const Delivery& delivery : history.deliveries) {
+    if (!known.insert(delivery.at.topic).second) continue;
+    for (WrittenRecord& record : read_stored_records(simulated, delivery.at.topic).records)
+      history.loaded.push_back(std::move(record));
+  }
   return history;
 }
 

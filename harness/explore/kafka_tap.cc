@@ -13,6 +13,7 @@
 #include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/messages/offsets.h"
 #include "sim/kafka/wire/messages/transactions.h"
+#include "sim/kernel/hash.h"
 
 namespace wt::harness::explore {
 namespace {
@@ -112,21 +113,24 @@ void KafkaTap::take_produce(const kafka::ProduceRequest& produce, Pending& pendi
     note_topic(request, name);
     for (const auto& partition : topic.partition_data) {
       std::int64_t index = 0;
-      for_each_record(partition.records,
-                      [&](const formats::BatchHeader& header, const formats::RecordView& view) {
-                        WrittenRecord& record = pending.records.emplace_back();
-                        record.at = {name, partition.index, index++};
-                        record.key = copy_of(view.key);
-                        record.value = copy_of(view.value);
-                        cluster::commands::DecodedRecord decoded = codecs_.decode(name, view);
-                        record.key_json = std::move(decoded.key.json);
-                        record.value_json = std::move(decoded.value.json);
-                        record.value_error = decoded.value.error.value_or("");
-                        record.request = pending.request;
-                        record.transactional = header.transactional();
-                        record.idempotent = header.has_producer_id();
-                        pending.producer = {header.producer_id, header.producer_epoch};
-                      });
+      for_each_record(partition.records, [&](const formats::BatchHeader& header,
+                                             const formats::RecordView& view) {
+        WrittenRecord& record = pending.records.emplace_back();
+        record.at = {name, partition.index, index++};
+        record.key = copy_of(view.key);
+        record.value = copy_of(view.value);
+        cluster::commands::DecodedRecord decoded = codecs_.decode(name, view);
+        record.key_json = std::move(decoded.key.json);
+        record.value_json = std::move(decoded.value.json);
+        record.value_error = decoded.value.error.value_or("");
+        record.request = pending.request;
+        if (request.fingerprint == 0)
+          request.fingerprint = fold64(hash_text(name + record.key.value_or("") + record.value.value_or("")),
+                                       static_cast<std::uint64_t>(header.base_timestamp));
+        record.transactional = header.transactional();
+        record.idempotent = header.has_producer_id();
+        pending.producer = {header.producer_id, header.producer_epoch};
+      });
       // With acks=0 no response tells the offsets, so finish() looks the records up in the log.
       if (produce.acks == 0) add_records(pending, name, partition.index, log_ends_[{name, partition.index}]);
     }

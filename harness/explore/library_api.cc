@@ -70,11 +70,13 @@ class FunctionRuns {
   }
 
   Exploration learn_test() {
-    const Choices choices{{options_.spare, options_.target},
-                          {options_.allow, options_.exactly_once},
-                          options_.only,
-                          options_.pairs,
-                          options_.service};
+    const Choices choices{
+        {options_.spare, options_.target},
+        {options_.allow, options_.exactly_once},
+        options_.only,
+        options_.pairs,
+        options_.service.empty() ? std::vector<std::string>() : std::vector{options_.service},
+        {}};
     while (runs_ < 2) {
       const TestResult result = run(plan_without_faults(choices), [&](const EndingHooks& hooks) {
         conclude_without_faults(choices, folder(), 0, hooks);
@@ -92,6 +94,14 @@ class FunctionRuns {
     if (learned.status().code() == StatusCode::kNotFound)
       give_up(std::string(message_of(learned.status())), wavetank::ErrorCode::not_found);
     if (!learned.ok()) give_up(std::string(message_of(learned.status())), wavetank::ErrorCode::incomplete);
+    learned->probe_check([this](json::object plan, bool runs_test, std::size_t) {
+      std::optional<CheckOutput> output;
+      run(
+          std::move(plan), [&output](const EndingHooks& hooks) { output = hooks.check(); }, runs_test);
+      std::error_code ignored;
+      std::filesystem::remove_all(scratch_.folder_of(runs_--), ignored);
+      return output;
+    });
     return *std::move(learned);
   }
 
@@ -128,7 +138,8 @@ class FunctionRuns {
  private:
   std::string folder() const { return scratch_.folder_of(runs_); }
 
-  TestResult run(json::object plan, const std::function<void(const EndingHooks&)>& end) {
+  TestResult run(json::object plan, const std::function<void(const EndingHooks&)>& end,
+                 bool runs_test = true) {
     constexpr DurationNs kLongestEnding_ns = 2 * kMinute_ns;
     ++runs_;
     const RunDirScope run_dir{user_folder(folder())};
@@ -138,7 +149,7 @@ class FunctionRuns {
       give_up("Cannot write to '" + folder() + "'.", wavetank::ErrorCode::stopped);
     Agent::assign_next_cluster(folder());
     wavetank::Cluster tested(options_.cluster);
-    TestResult result = guarded([&] { return test_(tested); });
+    TestResult result = guarded([&] { return !runs_test || test_(tested); });
     EndingHooks hooks{kLongestEnding_ns,
                       [](DurationNs duration_ns) {
                         std::this_thread::sleep_for(std::chrono::nanoseconds(duration_ns));
@@ -172,7 +183,7 @@ wavetank::ExploreResult explore_function(const Test& test, const wavetank::Explo
   const Exploration exploration = runs.learn_test();
   Summary summary = exploration.introduction();
   summary.language = "cpp";
-  const std::string introduction = introduction_text(summary);
+  const std::string introduction = introduction_text(summary, true);
   StatusOr<std::vector<Trial>> trials = exploration.trials();
   if (!trials.ok())
     give_up(introduction + std::string(message_of(trials.status())), wavetank::ErrorCode::not_found);
@@ -180,7 +191,7 @@ wavetank::ExploreResult explore_function(const Test& test, const wavetank::Explo
     give_up(introduction + "No request could be attributed to a service. Name its clients in 'target'.");
   Sweep sweep(*std::move(trials), options.repeats);
   runs.perform(exploration, sweep);
-  add_results(sweep, summary);
+  add_results(sweep, {options.allow, {}}, summary);
   const std::vector<std::string> unwritten = keep_recordings(summary, options.out);
   wavetank::ExploreResult result;
   result.faults_planned = sweep.planned();

@@ -4,6 +4,8 @@
 #include <array>
 
 #include "harness/explore/checks.h"
+#include "harness/explore/effects.h"
+#include "harness/explore/fault_effect.h"
 #include "harness/explore/known_defects.h"
 #include "harness/explore/progress.h"
 
@@ -12,11 +14,11 @@ namespace {
 
 using Kind = VerdictKind;
 
-constexpr std::array kVerdictNames = {"passed",        "redelivered", "surfaced",      "diverted",
-                                      "allowed",       "forced",      "own-kill",      "missed",
-                                      "not-judged",    "timed-out",   "not-restarted", "lost",
-                                      "aborted-read",  "reordered",   "duplicate",     "foreign-commit",
-                                      "check-differs", "stuck",       "test-fails",    "internal-error"};
+constexpr std::array kVerdictNames = {
+    "passed",       "redelivered", "surfaced",      "diverted",  "allowed",        "forced",
+    "own-kill",     "missed",      "not-judged",    "timed-out", "not-restarted",  "lost",
+    "aborted-read", "wrong-value", "reordered",     "duplicate", "foreign-commit", "check-differs",
+    "stuck",        "test-fails",  "internal-error"};
 // A test that still reads a topic this long after the fault is waiting for a record.
 constexpr DurationNs kWaitingAfter_ns = 3 * kSecond_ns;
 constexpr DurationNs kTeardown_ns = 5 * kSecond_ns;
@@ -31,6 +33,8 @@ constexpr std::array kLossCauses = {
               "The leader had not flushed the record, and no other replica was in sync; more replicas "
               "prevent this.")};
 
+constexpr const char* kGuessedLoss = "guess";
+
 Verdict make(Kind kind, std::string sentence, std::string topic = "") {
   return {kind, std::move(topic), std::move(sentence), "", ""};
 }
@@ -44,7 +48,10 @@ class Judge {
         history_(history),
         test_(test),
         policy_(policy),
-        progress_(progress_of(baseline, trial, history)) {
+        progress_(progress_of(baseline, trial, history)),
+        effects_(follow_inputs(baseline, history, test.check)) {
+    if (test.settled && progress_.awaited != AwaitedEffect::redelivery)
+      progress_.awaited = AwaitedEffect::none;
     for (const ClientRequest& request : history.requests) {
       if (request.hit) hits_.push_back(&request);
     }
@@ -78,7 +85,7 @@ class Judge {
     if (changed("spared")) return make(Kind::not_judged, "The client's process could not be signalled.");
     if (hits_.empty()) return make(Kind::missed, "The request that the fault was aimed at never came.");
     if (progress_.awaited == AwaitedEffect::kill) return make(Kind::missed, "The run ended before the kill.");
-    if (is_replication_fault(trial_.faults.front().kind) &&
+    if (trial_.faults.size() == 1 && is_replication_fault(trial_.faults.front().kind) &&
         std::none_of(history_.cluster_events.begin(), history_.cluster_events.end(),
                      [](const ClusterEvent& event) { return event.struck; }))
       return make(Kind::missed, "The topic took no write, or the test ended, before the leader could fail.");
@@ -93,7 +100,7 @@ class Judge {
       return make(Kind::not_judged,
                   "The run ended before the service was at work again. The test's deadline must allow for a "
                   "restart.");
-    for (const auto& [topic, expected] : baseline_.outputs) compare(topic, expected);
+    for (const auto& [topic, account] : effects_.topics) judge_topic(topic, account);
     if (const auto read = find_aborted_read(history_, baseline_.roles, true);
         read && !baseline_.has_aborted_read)
       add(Kind::aborted_read, read->topic, read->sentence);
@@ -127,9 +134,7 @@ class Judge {
   }
 
   bool is_allowed(Kind kind, const std::string& topic) const {
-    return std::any_of(policy_.allow.begin(), policy_.allow.end(), [&](const std::string& entry) {
-      return entry == verdict_name(kind) || entry == verdict_name(kind) + ":" + topic;
-    });
+    return policy_.allows(verdict_name(kind)) || policy_.allows(verdict_name(kind) + ":" + topic);
   }
 
   Verdict unless_allowed(Kind kind, const std::string& topic, const std::string& sentence) const {
@@ -154,7 +159,7 @@ class Judge {
   }
 
   bool changed(const std::string& what) const { return has_change(history_, what); }
-  bool is_stalled() const { return idle_time(baseline_, history_) >= kStuckAfter_ns; }
+  bool is_stalled() const { return idle_time(baseline_, history_) >= stuck_after(baseline_); }
 
   // A start long after the fault and shortly before the end follows the test's own stop of its service.
   bool was_replaced() const {
@@ -179,23 +184,50 @@ class Judge {
 
   // --- outputs ---
 
-  void compare(const std::string& topic, const ExpectedOutput& expected) {
-    const Difference difference = compare_output(expected, committed_records(history_, topic));
-    if (difference.missing > difference.unknown) judge_missing(topic, expected, difference);
-    if (difference.extra > 0) judge_extra(topic, expected, difference);
-    if (!difference.first_early.empty())
+  void judge_topic(const std::string& topic, const TopicEffects& account) {
+    const auto output = baseline_.outputs.find(topic);
+    if (!account.missing.empty()) judge_missing(topic, output->second, account);
+    if (!account.wrong.empty()) judge_wrong(topic, account.wrong.front());
+    if (!account.diverted.empty())
+      add(Kind::diverted, topic, topic + " lacks " + account.diverted.front() + ".");
+    if (account.copies > 0) judge_copies(topic, output->second, account);
+    if (!account.repeated.empty()) {
+      const bool once =
+          is_promised_once(topic) || (output != baseline_.outputs.end() && output->second.transactional);
+      add(once ? Kind::wrong_value : Kind::redelivered, topic,
+          topic + " also has " + account.repeated.front() + ", after its input was delivered again.");
+    }
+    if (!account.first_early.empty())
       add(Kind::reordered, topic,
-          topic + " has " + difference.first_early + " ahead of a record that precedes it without faults.");
+          topic + " has " + account.first_early + " ahead of a record that precedes it without faults.");
+  }
+
+  // A value can be compared only with one that was made from the same input.
+  void judge_wrong(const std::string& topic, const std::string& record) {
+    if (progress_.input_grew)
+      return add(Kind::not_judged, topic,
+                 "The test wrote more input than without faults, so " + topic + " cannot be compared.");
+    const bool is_aggregate = baseline_.outputs.contains(topic) && baseline_.outputs.at(topic).is_aggregate;
+    if (is_aggregate && has_input_left()) {
+      unfinished_output_ = topic + " has " + record;
+      return;
+    }
+    add(Kind::wrong_value, topic,
+        topic + " has a record that the runs without faults never wrote: " + record + ".");
+  }
+
+  bool is_promised_once(const std::string& topic) const {
+    return std::ranges::count(policy_.exactly_once, topic) > 0;
   }
 
   // A service that has stalled has lost a record already if it has committed more than it has written.
   void count_committed_inputs(const std::string& topic, const ExpectedOutput& expected,
-                              const Difference& difference) {
-    if (!expected.one_per_input || !(test_.failed || test_.waited) || !is_stalled() ||
-        !topic_with_more_records(topic).empty() || difference.superseded > 0)
+                              const TopicEffects& account) {
+    if (!expected.one_per_input || !(test_.failed || test_.waited) || !is_stalled() || progress_.input_grew ||
+        !std::ranges::includes(baseline_.first_inputs, expected.inputs))
       return;
     std::int64_t committed = 0;
-    std::int64_t written = difference.unknown - difference.missing;
+    std::int64_t written = -std::ssize(account.missing);
     for (const std::string& input : expected.inputs) {
       committed += static_cast<std::int64_t>(input_progress(history_, baseline_.roles, input).committed);
       written += static_cast<std::int64_t>(baseline_.inputs.at(input));
@@ -207,36 +239,32 @@ class Judge {
             " input records that the service has committed, and the service makes no more progress.");
   }
 
-  void judge_missing(const std::string& topic, const ExpectedOutput& expected, const Difference& difference) {
-    const std::string lack = topic + " lacks " + difference.first_missing;
+  // The record is nowhere, so what remains to decide is whether it can still come.
+  void judge_missing(const std::string& topic, const ExpectedOutput& expected, const TopicEffects& account) {
+    const std::string lack = topic + " lacks " + account.missing.front();
     const LogLoss* const loss = loss_in(topic);
     // Input that the brokers have lost as well will not be delivered again.
-    const bool waiting =
-        std::any_of(expected.inputs.begin(), expected.inputs.end(), [&](const std::string& input) {
-          return progress_.unfinished.contains(input) && (loss == nullptr || loss_in(input) == nullptr);
-        });
+    const bool waiting = std::ranges::any_of(expected.upstream, [&](const std::string& input) {
+      return progress_.unfinished.contains(input) && (loss == nullptr || loss_in(input) == nullptr);
+    });
     if (waiting || history_.blocked_topics.contains(topic)) {
       // A test that counts records stops early when some of them are duplicates.
-      if (difference.missing >
-          difference.extra + difference.unknown + (test_.failed ? 0 : difference.superseded))
-        unfinished_output_ = lack;
-      if (waiting && loss == nullptr) count_committed_inputs(topic, expected, difference);
+      if (test_.waited || std::ssize(account.missing) > account.copies) unfinished_output_ = lack;
+      if (waiting && loss == nullptr) count_committed_inputs(topic, expected, account);
       return;
     }
     if (loss != nullptr) {
       const auto& [cause, explanation] = kLossCauses.at(static_cast<std::size_t>(loss->cause));
       return add(Kind::lost, topic, lack + ", although a broker had acknowledged it. " + explanation, cause);
     }
-    if (const std::string other = topic_with_more_records(topic); !other.empty())
-      return add(Kind::diverted, topic, lack + ", and " + other + " has more records than without faults.");
     const bool went_on = any_request_after_hit([&](const ClientRequest& request) {
       return request.writes() && request.handled && request.error.empty() && uses(request, topic);
     });
     // A test that has passed may have stopped the service in the middle of its work.
-    if (!test_.failed && !test_.waited && !went_on) return;
-    // An aggregation may skip intermediate updates of a key.
-    if (!test_.failed && !expected.inputs.empty() && difference.superseded == difference.missing) return;
-    if (progress_.awaited == AwaitedEffect::takeover && !went_on) return;
+    if (!went_on && ((!test_.failed && !test_.waited) || progress_.awaited == AwaitedEffect::takeover)) {
+      unfinished_output_ = lack;
+      return;
+    }
     if (!expected.inputs.empty())
       return add(Kind::lost, topic, lack + ", although the service has committed all its input.");
     // Without input, the service may have handed the error to its caller, and then nothing was promised.
@@ -255,16 +283,20 @@ class Judge {
     unfinished_output_ = lack;
   }
 
-  void judge_extra(const std::string& topic, const ExpectedOutput& expected, const Difference& difference) {
-    const std::string twice = topic + " has " + difference.first_extra + " more often than without faults";
-    if (progress_.input_grew)
+  void judge_copies(const std::string& topic, const ExpectedOutput& expected, const TopicEffects& account) {
+    const std::string twice = topic + " has " + account.first_copy + " more often than without faults";
+    const bool has_copied_input =
+        !is_promised_once(topic) && std::ranges::any_of(expected.inputs, [this](const std::string& input) {
+          return effects_.topics.contains(input) && effects_.topics.at(input).copies > 0 &&
+                 !baseline_.outputs.at(input).transactional;
+        });
+    if (progress_.input_grew || has_copied_input)
       return add(Kind::redelivered, topic, twice + ", because its input was written twice.");
     const bool resent = any_request_after_hit(
         [&topic](const ClientRequest& request) { return request.resent && uses(request, topic); });
     if (expected.transactional && !resent)
       return add(Kind::duplicate, topic, twice + ", although it is written in transactions.");
-    const bool promised = std::count(policy_.exactly_once.begin(), policy_.exactly_once.end(), topic) > 0;
-    const Kind kind = promised ? Kind::duplicate : Kind::redelivered;
+    const Kind kind = is_promised_once(topic) ? Kind::duplicate : Kind::redelivered;
     if (resent) {
       return add(kind, topic,
                  twice +
@@ -279,7 +311,10 @@ class Judge {
       return add(kind, topic, twice + ", because a producer without idempotence sent it again.");
     // In Pulsar, deduplication is a policy of the broker and is off by default, so the service is not to
     // blame.
-    if (hits_.front()->pulsar && !trial_.has(FaultKind::slow))
+    if (any_request_after_hit([&topic](const ClientRequest& request) {
+          return request.api == "SEND" && uses(request, topic);
+        }) &&
+        !trial_.has(FaultKind::slow))
       return add(kind, topic,
                  twice + ", because its producer sent it again and the topic has no deduplication.");
     add(Kind::duplicate, topic,
@@ -290,23 +325,6 @@ class Judge {
   static bool uses(const ClientRequest& request, const std::string& topic) {
     return std::count(request.topics.begin(), request.topics.end(), topic) > 0;
   }
-
-  // Duplicates in another output do not count: only records that the runs without faults never wrote there.
-  std::string topic_with_more_records(const std::string& besides) const {
-    for (const WrittenRecord& record : history_.records) {
-      const std::string& topic = record.at.topic;
-      if (topic == besides || record.state != WriteState::committed || topic.starts_with("__")) continue;
-      if (record.request && history_.requests[*record.request].time_ns < hits_.front()->time_ns) continue;
-      const auto output = baseline_.outputs.find(topic);
-      if (output == baseline_.outputs.end()
-              ? !baseline_.record_counts.contains(topic) || was_empty(topic)
-              : !output->second.counts.contains(output->second.identity.of(record)))
-        return topic;
-    }
-    return "";
-  }
-
-  bool was_empty(const std::string& topic) const { return baseline_.record_counts.at(topic) == 0; }
 
   bool has_own_process() const {
     const auto process = history_.processes.find(hits_.front()->pid);
@@ -322,9 +340,9 @@ class Judge {
   // --- effects outside topics ---
 
   void compare_check() {
-    if (!baseline_.check || !test_.check || progress_.awaited != AwaitedEffect::none ||
-        !progress_.unread.empty())
-      return;
+    const bool is_over = progress_.awaited == AwaitedEffect::none ||
+                         (test_.waited && progress_.awaited == AwaitedEffect::redelivery);
+    if (!baseline_.check || !test_.check || !is_over || !progress_.unread.empty()) return;
     is_checked_ = differing_lines(*baseline_.check, *test_.check).empty();
     // The test may have stopped the service in the middle of its work.
     if (is_checked_ || (progress_.commit_is_due && !test_.waited && !test_.failed)) return;
@@ -332,10 +350,13 @@ class Judge {
       unfinished_output_ = "the output of the check is incomplete";
       return;
     }
+    is_checked_ = true;
+    if (!effects_.check_diverted_to.empty())
+      return add(Kind::diverted, "",
+                 "The check lacks the lines of records that went to " + effects_.check_diverted_to + ".");
     add(Kind::check_differs, "",
         std::string("The output of the check differs from that without faults") +
             (progress_.redelivery_ns ? ", after input was delivered again." : "."));
-    is_checked_ = true;
   }
 
   // --- nothing is wrong on the wire ---
@@ -369,6 +390,8 @@ class Judge {
                   "The run ended before another instance took over the work that was left.");
     if (test_.waited && (!progress_.unread.empty() || !unfinished_output_.empty())) return stuck();
     if (progress_.awaited == AwaitedEffect::redelivery) {
+      if (test_.waited)
+        return make(Kind::not_judged, "No input was delivered again, so that was not tested.");
       return make(Kind::not_judged,
                   "The run ended before the input was delivered again. Let the test wait for that, or see "
                   "--service.");
@@ -376,14 +399,24 @@ class Judge {
     if (baseline_.check && !is_checked_)
       return make(Kind::not_judged,
                   "The service was stopped before it had finished the work that the check looks at.");
-    if (baseline_.outputs.empty() && !baseline_.check && !test_saw_effect()) {
+    if (baseline_.outputs.empty() && !baseline_.check && (test_.settled || !test_saw_effect())) {
       return make(Kind::not_judged,
                   "The test may have ended before the fault had its effect, and nothing else looks at it. "
                   "See --check.");
     }
+    const auto accepted = std::ranges::find(notes_, Kind::allowed, &Verdict::kind);
+    if (accepted != notes_.end()) return *accepted;
+    const auto unjudged = std::ranges::find(notes_, Kind::not_judged, &Verdict::kind);
+    if (unjudged != notes_.end()) return *unjudged;
+    if (!unfinished_output_.empty())
+      return make(Kind::not_judged,
+                  "The test ended before the service had written all its output. See --service.");
+    if (const std::string reason = absent_effect(trial_, history_); !reason.empty())
+      return make(Kind::not_judged, reason);
     if (!notes_.empty()) return notes_.front();
-    return hits_.size() < trial_.faults.size() ? make(Kind::missed, "Only one of the two faults struck.")
-                                               : Verdict{};
+    const auto rules = std::ssize(trial_.faults) -
+                       std::ranges::count(trial_.faults, FaultKind::of_process, &PlannedFault::kind);
+    return std::ssize(hits_) < rules ? make(Kind::missed, "Not all of the faults struck.") : Verdict{};
   }
 
   Verdict explain_failed_test() const {
@@ -413,9 +446,9 @@ class Judge {
                                  ". The work for a record that it had committed before the kill is probably "
                                  "lost; this is a guess, which "
                                  "--check can confirm.";
-    return make(
-        is_allowed(Kind::lost, input) || is_allowed(Kind::test_fails, "") ? Kind::allowed : Kind::lost,
-        sentence, input);
+    return Verdict{
+        is_allowed(Kind::lost, input) || is_allowed(Kind::test_fails, "") ? Kind::allowed : Kind::lost, input,
+        sentence, "", kGuessedLoss};
   }
 
   bool has_input_left() const {
@@ -428,7 +461,7 @@ class Judge {
   // The service has passed the error on, or has stopped reading while the test went on.
   bool has_given_up() const {
     if (test_names_error()) return true;
-    const TimeNs recently_ns = std::min(test_.end_ns, history_.end_ns) - kStuckAfter_ns;
+    const TimeNs recently_ns = std::min(test_.end_ns, history_.end_ns) - stuck_after(baseline_);
     return !baseline_.inputs.empty() && hits_.back()->time_ns < recently_ns &&
            !any_request_after_hit([&](const ClientRequest& request) {
              return request.time_ns > recently_ns && !request.topics.empty() &&
@@ -456,7 +489,8 @@ class Judge {
   const History& history_;
   const TestResult& test_;
   const Policy& policy_;
-  const Progress progress_;
+  Progress progress_;
+  const Effects effects_;
   std::vector<const ClientRequest*> hits_;
   std::string unfinished_output_;  // what is missing and may still come
   bool is_checked_ = false;        // The output of the check has been compared with the expected one.
@@ -474,6 +508,14 @@ std::optional<VerdictKind> verdict_from_name(const std::string& name) {
   const auto* const found = std::find(kVerdictNames.begin(), kVerdictNames.end(), name);
   if (found == kVerdictNames.end()) return std::nullopt;
   return static_cast<VerdictKind>(found - kVerdictNames.begin());
+}
+
+bool is_proved(const Verdict& verdict) {
+  return is_failure(verdict.kind) && verdict.kind < Kind::check_differs && verdict.cause != kGuessedLoss;
+}
+
+bool Policy::allows(const std::string& entry) const {
+  return std::ranges::count(allow, entry) > 0;
 }
 
 Verdict judge(const Baseline& baseline, const Trial& trial, const History& history, const TestResult& test,

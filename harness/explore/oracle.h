@@ -15,7 +15,7 @@ enum class VerdictKind : std::uint8_t {
   passed,
   redelivered,  // duplicates that at-least-once delivery permits
   surfaced,     // The service told its caller about the injected error.
-  diverted,     // A record went to another topic, such as a dead-letter topic.
+  diverted,     // The record itself went to another topic, such as a dead-letter topic.
   allowed,      // by --allow
   forced,       // It takes an unclean election, which the topic does not permit by itself.
   own_kill,     // The test fails only because its handle of the service's process has seen the kill.
@@ -25,6 +25,7 @@ enum class VerdictKind : std::uint8_t {
   not_restarted,
   lost,
   aborted_read,
+  wrong_value,
   reordered,
   duplicate,
   foreign_commit,
@@ -52,6 +53,9 @@ struct Verdict {
   std::string cause;
 };
 
+// Whether the traffic shows the failure, so that neither a busy machine nor the test can have feigned it.
+bool is_proved(const Verdict& verdict);
+
 struct TestResult {
   bool failed = false;  // This includes a test that was stopped.
   std::string output;
@@ -60,11 +64,18 @@ struct TestResult {
   bool waited = false;        // After the test, the service was alive and had time to finish its work.
   std::optional<CheckOutput> check;
   bool fails_at_any_kill = false;  // It fails in the same way when the service is killed before any work.
+  bool settled = false;            // The run has gone on in virtual time until nothing more could come.
 };
+
+// These entries of Policy::allow concern a whole exploration.
+inline constexpr const char* kUntried = "untried";
+inline constexpr const char* kBlindCheck = "blind-check";
 
 struct Policy {
   std::vector<std::string> allow;         // "duplicate", or "duplicate:TOPIC"
   std::vector<std::string> exactly_once;  // topics in which even a redelivery must leave no duplicate
+
+  bool allows(const std::string& entry) const;
 };
 
 // The topics of the history must have been generalized.

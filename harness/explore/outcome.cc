@@ -22,7 +22,8 @@ std::string line_of(const ClientRequest& request) {
   what += request.details;
   if (!request.error.empty()) what += ": " + request.error;
   if (!request.handled) what += ": not handled";
-  return line_at(request.time_ns, request.client_id, request.hit ? what + "   <- the fault" : what);
+  return line_at(request.time_ns, request.client_id,
+                 request.hit && !request.stands_in ? what + "   <- the fault" : what);
 }
 
 // Only clients have a name here, so the shell of --service takes that of a client which it has started.
@@ -57,6 +58,7 @@ json::object outcome_to_json(const Outcome& outcome) {
   out["rules"] = outcome.rules;
   out["steps"] = outcome.steps;
   out["recording"] = outcome.recording;
+  out["input"] = outcome.input;
   return out;
 }
 
@@ -75,6 +77,7 @@ Outcome outcome_from_json(const json::value& value) {
   outcome.rules = items(member(value, "rules"));
   outcome.steps = text_at(value, "steps");
   outcome.recording = text_at(value, "recording");
+  outcome.input = text_at(value, "input");
   return outcome;
 }
 
@@ -100,7 +103,7 @@ std::vector<std::string> timeline_around_fault(const Baseline& baseline, const H
     lines.emplace(history.changes[i].time_ns, line_of(history.changes[i], history));
   for (std::size_t i = 0; i < std::min(kMostEvents, history.cluster_events.size()); ++i) {
     const ClusterEvent& event = history.cluster_events[i];
-    lines.emplace(event.time_ns, line_at(event.time_ns, "cluster", event.text));
+    lines.emplace(event.time_ns, line_at(event.time_ns, event.who, event.text));
   }
   std::vector<std::string> timeline;
   timeline.reserve(lines.size());

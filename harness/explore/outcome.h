@@ -8,6 +8,9 @@
 
 namespace wt::harness::explore {
 
+// Outcome::test of a run that was still going when --time ended.
+inline constexpr const char* kGivenUp = "was given up";
+
 struct Outcome {
   std::string fault;  // the name of the trial
   Verdict verdict;
@@ -18,6 +21,7 @@ struct Outcome {
   json::array rules;
   std::string steps;      // what a test must do besides arming the rules
   std::string recording;  // its path
+  std::string input;      // In virtual time, the file with the test's records.
 };
 
 json::object outcome_to_json(const Outcome& outcome);

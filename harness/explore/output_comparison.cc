@@ -11,28 +11,6 @@ namespace {
 using Identities = std::vector<std::string>;
 using Partition = std::pair<std::string, std::int32_t>;
 
-struct Words {
-  std::set<std::string> all;
-  std::set<std::string> listed;
-};
-
-Words words_of(const WrittenRecord& record) {
-  Words words;
-  std::string word;
-  int depth = 0;
-  for (const char c : record.readable_value() + " ") {
-    const auto byte = static_cast<unsigned char>(c);
-    if (absl::ascii_isalnum(byte) || !absl::ascii_isascii(byte) || c == '-' || c == '_' || c == '.') {
-      word += c;
-      continue;
-    }
-    if (!word.empty() && depth > 0) words.listed.insert(word);
-    if (!word.empty()) words.all.insert(std::exchange(word, ""));
-    depth += c == '[' ? 1 : c == ']' ? -1 : 0;
-  }
-  return words;
-}
-
 // --- order ---
 
 // The first occurrences of the identities under each key. A key that spans partitions has no order.
@@ -155,23 +133,44 @@ std::optional<Difference> compare_items(const ExpectedOutput& expected, const Re
   std::map<std::size_t, std::size_t> sizes;
   for (const auto& [item, index] : expected.items) ++sizes[index];
   std::map<std::string, std::size_t> absent = expected.items;
+  Difference difference;
   bool regrouped = false;
   for (const WrittenRecord* record : records) {
     std::map<std::size_t, std::size_t> held;
     const Words words = words_of(*record);
     for (const std::string& word : expected.items_are_listed ? words.listed : words.all) {
-      if (const auto item = expected.items.find(word); item != expected.items.end()) ++held[item->second];
-      absent.erase(word);
+      const auto item = expected.items.find(word);
+      if (item == expected.items.end()) continue;
+      ++held[item->second];
+      if (absent.erase(word) == 0 && difference.extra++ == 0)
+        difference.first_extra = "the item '" + word + "'";
     }
+    if (held.empty()) difference.unknown.push_back(record);
     regrouped = regrouped || held.size() > 1 ||
                 (held.size() == 1 && held.begin()->second < sizes.at(held.begin()->first));
+    // Without a list, a record that stands for one input and has lost a word has a wrong value.
+    const auto is_part = [&sizes](const auto& one) { return one.second < sizes.at(one.first); };
+    if (!expected.items_are_listed && (expected.one_per_input || expected.is_traced) &&
+        std::ranges::any_of(held, is_part))
+      return std::nullopt;
   }
   // Outside a list, an absent word may be a count or a sum that has changed with the grouping.
   if (!regrouped || (!absent.empty() && !expected.items_are_listed)) return std::nullopt;
-  Difference difference;
-  difference.missing = std::ssize(absent);
-  if (!absent.empty()) difference.first_missing = "the item '" + absent.begin()->first + "'";
+  for (const auto& [item, index] : absent) difference.missing.push_back({"the item '" + item + "'"});
   return difference;
+}
+
+// How often an aggregation publishes depends on time, so a key that ends with the right record is right.
+void drop_superseded(const ExpectedOutput& expected, const Records& records, Difference& difference) {
+  std::map<std::string, std::string> last;
+  for (const WrittenRecord* record : records) last[record->key.value_or("")] = expected.identity.of(*record);
+  const auto ends_right = [&](const WrittenRecord* record) {
+    const auto order = record->key ? expected.orders.find(*record->key) : expected.orders.end();
+    return order != expected.orders.end() && order->second.back() == last[order->first];
+  };
+  std::erase_if(difference.unknown, ends_right);
+  std::erase_if(difference.missing,
+                [&](const MissingRecord& one) { return ends_right(&one.expected->example); });
 }
 
 }  // namespace
@@ -185,19 +184,22 @@ Records committed_records(const History& history, const std::string& topic) {
 }
 
 ExpectedOutput expect_output(const History& first, const History& second, const std::string& topic,
-                             std::set<std::string> inputs) {
+                             std::set<std::string> inputs, const Lineage& lineage) {
   const Records ones = committed_records(first, topic);
   const Records others = committed_records(second, topic);
   ExpectedOutput output;
   output.inputs = std::move(inputs);
   output.identity = RecordIdentity(ones, others);
   for (const WrittenRecord* record : ones) {
-    const std::string identity = output.identity.of(*record);
-    ++output.counts[identity];
-    output.quotes.try_emplace(identity, output.identity.quote(*record));
+    ExpectedRecord& expected = output.records[output.identity.of(*record)];
+    const WrittenRecord* const source = ++expected.count == 1 ? lineage.source_of(*record) : nullptr;
+    expected.example = *record;
+    expected.source = source == nullptr ? std::nullopt : std::optional(*source);
     output.transactional = output.transactional || record->transactional;
     output.idempotent = output.idempotent || record->idempotent;
   }
+  output.is_traced =
+      std::ranges::all_of(output.records, [](const auto& one) { return one.second.source.has_value(); });
   learn_orders(first, ones, others, output);
   learn_items(ones, others, output);
   return output;
@@ -209,24 +211,22 @@ Difference compare_output(const ExpectedOutput& expected, const Records& records
   std::map<std::string, std::int64_t> counts;
   for (const WrittenRecord* record : records) {
     const std::string identity = expected.identity.of(*record);
-    ++(expected.counts.contains(identity) ? counts[identity] : difference.unknown);
+    ++counts[identity];
+    if (!expected.records.contains(identity)) difference.unknown.push_back(record);
   }
-  for (const auto& [identity, count] : expected.counts) {
-    const std::int64_t surplus = counts[identity] - count;
-    if (surplus < 0 && difference.missing == 0) difference.first_missing = expected.quotes.at(identity);
-    if (surplus > 0 && difference.extra == 0) difference.first_extra = expected.quotes.at(identity);
-    (surplus < 0 ? difference.missing : difference.extra) += std::abs(surplus);
+  for (const auto& [identity, usual] : expected.records) {
+    const std::int64_t surplus = counts[identity] - usual.count;
+    if (surplus > 0 && difference.extra == 0) difference.first_extra = expected.identity.quote(usual.example);
+    difference.extra += std::max<std::int64_t>(0, surplus);
+    for (std::int64_t i = surplus; i < 0; ++i)
+      difference.missing.push_back({expected.identity.quote(usual.example), &usual});
   }
-  for (const auto& [key, order] : expected.orders) {
-    if (key.empty() || order.empty() || counts[order.back()] == 0) continue;
-    difference.superseded +=
-        std::count_if(order.begin(), order.end(), [&](const std::string& one) { return counts[one] == 0; });
-  }
-  if (difference.unknown > 0) return difference;
+  if (expected.is_aggregate) drop_superseded(expected, records, difference);
   std::map<std::string, Identities> orders = orders_by_key(records, expected.identity);
   for (const auto& [key, sequence] : expected.sequences) {
     const std::optional<std::string> early = first_out_of_order(sequence, orders[key]);
-    if (early && difference.first_early.empty()) difference.first_early = expected.quotes.at(*early);
+    if (early && difference.first_early.empty())
+      difference.first_early = expected.identity.quote(expected.records.at(*early).example);
   }
   return difference;
 }

@@ -3,10 +3,12 @@
 #include <algorithm>
 
 #include "harness/explore/checks.h"
+#include "harness/explore/effects.h"
 
 namespace wt::harness::explore {
 namespace {
 
+constexpr DurationNs kStuckAfter_ns = 3 * kSecond_ns;
 // This allows for the start of a process and a rebalance.
 constexpr DurationNs kInputPatience_ns = 15 * kSecond_ns;
 // Clients commit automatically every 5 s by default.
@@ -28,7 +30,9 @@ AwaitedEffect awaited_effect(const Baseline& baseline, const Trial& trial, const
   if (std::none_of(history.requests.begin(), history.requests.end(),
                    [](const ClientRequest& request) { return request.hit; }))
     return AwaitedEffect::none;
-  if (trial.has(FaultKind::stall_and_kill) && !has_change(history, "killed")) return AwaitedEffect::kill;
+  if ((trial.has(FaultKind::stall_and_kill) || trial.has(FaultKind::kill_during)) &&
+      !has_change(history, "killed"))
+    return AwaitedEffect::kill;
   const bool is_source = baseline.inputs.empty();
   const bool has_work = is_source ? progress.output_is_missing : !progress.unfinished.empty();
   const bool took_over = replacement_sent(
@@ -40,28 +44,46 @@ AwaitedEffect awaited_effect(const Baseline& baseline, const Trial& trial, const
         return fault.kind == FaultKind::evict || fault.kind == FaultKind::fence ||
                (fault.kind == FaultKind::lost_request && fault.site.api == "ACK");
       });
-  const bool is_due = trial.has(FaultKind::deliver_twice) || (voids_commit && !is_source && has_work);
+  const bool is_due = trial.has(FaultKind::rebalance) || (voids_commit && !is_source && has_work);
   return is_due && !progress.redelivery_ns ? AwaitedEffect::redelivery : AwaitedEffect::none;
+}
+
+// What the service has to read of a topic that it writes itself depends on the run.
+std::size_t records_due(const Baseline& baseline, const History& history, const std::string& topic) {
+  if (!baseline.internal_inputs.contains(topic)) return baseline.inputs.at(topic);
+  // Pulsar delivers batches as one, so only the backlog tells.
+  const auto group = baseline.groups.find(topic);
+  const auto backlog = history.backlogs.find({topic, group == baseline.groups.end() ? "" : group->second});
+  if (backlog != history.backlogs.end() && backlog->second == 0) return 0;
+  // A changelog is read only to restore state.
+  const std::size_t written = committed_records(history, topic).size();
+  return baseline.inputs.at(topic) < baseline.record_counts.at(topic)
+             ? std::min(written, baseline.inputs.at(topic))
+             : written;
 }
 
 }  // namespace
 
+DurationNs stuck_after(const Baseline& baseline) {
+  return std::max(kStuckAfter_ns, 2 * baseline.longest_step_ns);
+}
+
 Progress progress_of(const Baseline& baseline, const Trial& trial, const History& history) {
   Progress progress;
-  for (const auto& [topic, expected] : baseline.inputs) {
+  for (const auto& [topic, usual] : baseline.inputs) {
+    const std::size_t expected = records_due(baseline, history, topic);
     const InputProgress input = input_progress(history, baseline.roles, topic);
     if (input.received < expected) progress.unread.insert(topic);
     if (input.received < expected || input.uncommitted) progress.unfinished.insert(topic);
-    if (input.received > expected && !baseline.outputs.contains(topic)) progress.input_grew = true;
+    if (input.received > usual && baseline.first_inputs.contains(topic) && !baseline.outputs.contains(topic))
+      progress.input_grew = true;
     if (baseline.committed_inputs.contains(topic) && (input.uncommitted || input.read_after_commit))
       progress.commit_is_due = true;
     if (input.redelivery_ns)
       progress.redelivery_ns = std::min(*input.redelivery_ns, progress.redelivery_ns.value_or(kNever_ns));
   }
-  for (const auto& [topic, expected] : baseline.outputs) {
-    const Difference difference = compare_output(expected, committed_records(history, topic));
-    progress.output_is_missing = progress.output_is_missing || difference.missing > difference.unknown;
-  }
+  for (const auto& [topic, account] : follow_inputs(baseline, history).topics)
+    progress.output_is_missing = progress.output_is_missing || !account.missing.empty();
   progress.replacement_worked = replacement_sent(history, [&baseline](const ClientRequest& request) {
     return baseline.inputs.empty() || request.reads() || request.api == "JoinGroup" ||
            request.api == "OffsetFetch";
@@ -77,9 +99,10 @@ Progress progress_of(const Baseline& baseline, const Trial& trial, const History
 }
 
 DurationNs patience_for(const Baseline& baseline, const Progress& progress) {
-  if (progress.awaited != AwaitedEffect::none || !progress.unread.empty()) return kInputPatience_ns;
-  if (progress.commit_is_due) return kCommitPatience_ns;
-  if (progress.output_is_missing) return kOutputPatience_ns;
+  if (progress.awaited != AwaitedEffect::none || !progress.unread.empty())
+    return std::max(kInputPatience_ns, 2 * baseline.start_ns + stuck_after(baseline));
+  if (progress.commit_is_due) return std::max(kCommitPatience_ns, stuck_after(baseline));
+  if (progress.output_is_missing) return std::max(kOutputPatience_ns, stuck_after(baseline));
   const bool commits_all =
       !baseline.inputs.empty() && baseline.committed_inputs.size() == baseline.inputs.size();
   return commits_all && !progress.redelivery_ns ? 0 : kSilence_ns;

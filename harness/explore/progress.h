@@ -10,7 +10,7 @@
 namespace wt::harness::explore {
 
 // A service that has made no progress for this long when its test fails counts as stuck.
-inline constexpr DurationNs kStuckAfter_ns = 3 * kSecond_ns;
+DurationNs stuck_after(const Baseline& baseline);
 
 enum class AwaitedEffect : std::uint8_t { none, kill, takeover, redelivery };
 

@@ -6,6 +6,8 @@
 #include "sim/cluster/subscriptions.h"
 #include "sim/controller/names.h"
 #include "sim/formats/schema/protobuf.h"
+#include "sim/kernel/hash.h"
+#include "sim/pulsar/wire/commands_connect.h"
 #include "sim/pulsar/wire/commands_consume.h"
 #include "sim/pulsar/wire/commands_publish.h"
 #include "sim/pulsar/wire/frame.h"
@@ -60,7 +62,9 @@ void PulsarTap::on_command(std::uint64_t connection) {
   const pulsar::CommandInfo* const info = pulsar::find_command(frame->type);
   request.api = info == nullptr ? "UNKNOWN" : info->name;
   const auto type = static_cast<CommandType>(frame->type);
-  if (type == CommandType::producer) {
+  if (type == CommandType::connect) {
+    history_.software[connection] = decoded<pulsar::CommandConnect>(*frame).client_version;
+  } else if (type == CommandType::producer) {
     const auto command = decoded<pulsar::CommandProducer>(*frame);
     if (command.user_provided_producer_name) request.client_id = command.producer_name.value_or("");
     link.producers[command.producer_id] = open(request, command.topic);
@@ -73,6 +77,7 @@ void PulsarTap::on_command(std::uint64_t connection) {
   } else if (type == CommandType::send) {
     const auto command = decoded<pulsar::CommandSend>(*frame);
     copy_names(link.producers, command.producer_id, request);
+    request.fingerprint = fold64(mix64(command.producer_id + 1), command.sequence_id);
     request.in_pulsar_transaction = command.txnid_most_bits.has_value() && !request.topics.empty();
     if (request.in_pulsar_transaction) {
       const std::string& topic = request.topics.front();

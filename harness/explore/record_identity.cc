@@ -35,11 +35,24 @@ void add_json(const JsonValue& value, const std::string& path, Fields& fields) {
   }
 }
 
+// Two runs at the same time agree in a time of day or in the seconds since 1970, and a third does not.
+std::string without_clock_readings(std::string text) {
+  std::string shape = " " + text + " ";
+  for (char& c : shape) c = c >= '0' && c <= '9' ? '0' : c == ':' ? ':' : ' ';
+  for (std::size_t at = 0; (at = shape.find("00:00:00", at)) != std::string::npos; at += 8)
+    text.replace(at - 1, 8, "00:00:00");
+  std::replace(shape.begin(), shape.end(), ':', ' ');
+  for (std::size_t at = 0; (at = shape.find(" 0000000000 ", at)) != std::string::npos; ++at) {
+    if (text.compare(at, 2, "17") >= 0 && text.compare(at, 2, "21") < 0) text.replace(at + 2, 8, "00000000");
+  }
+  return text;
+}
+
 Fields fields_of(const WrittenRecord& record) {
   Fields fields;
   if (record.key) fields[kKey] = record.key_json.value_or(*record.key);
   if (!record.value) return fields;
-  const std::string value = record.readable_value();
+  const std::string value = without_clock_readings(record.readable_value());
   if (const JsonValue parsed = tree_of(value); parsed.is_object()) {
     add_json(parsed, "value", fields);
     return fields;
@@ -101,10 +114,14 @@ std::string RecordIdentity::quote(const WrittenRecord& record) const {
     }
     value = registry::print_json(members);
   } else {
+    const std::string masked = without_clock_readings(value);
     std::string stable_words;
     for (std::size_t start = 0, word = 0; start <= value.size(); ++word) {
       const std::size_t end = std::min(value.find_first_of(kSeparators, start), value.size());
-      stable_words += stable_.contains(word_field(word)) ? value.substr(start, end - start) : "*";
+      stable_words += stable_.contains(word_field(word)) &&
+                              masked.compare(start, end - start, value, start, end - start) == 0
+                          ? value.substr(start, end - start)
+                          : "*";
       stable_words += value.substr(end, 1);
       start = end + 1;
     }

@@ -24,6 +24,7 @@ class RecordIdentity {
   // A short, printable form for a report. It leaves out a key and the JSON members that vary.
   std::string quote(const WrittenRecord& record) const;
   bool has_stable_key() const;
+  bool has_stable_value() const { return stable_.size() > (has_stable_key() ? 1U : 0U); }
   bool counts_only() const noexcept { return stable_.empty(); }
 
  private:

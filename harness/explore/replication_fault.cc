@@ -22,11 +22,16 @@ std::string name_of(const cluster::PartitionView& partition) {
 }  // namespace
 
 ReplicationFault::ReplicationFault(Session& session, FaultKind kind, std::string topic, std::uint32_t rule,
-                                   Log log)
-    : session_(session), kind_(kind), topic_(std::move(topic)), rule_(rule), log_(std::move(log)) {}
+                                   Log log, std::function<TimeNs()> now_ns)
+    : session_(session),
+      kind_(kind),
+      topic_(std::move(topic)),
+      rule_(rule),
+      log_(std::move(log)),
+      now_ns_(std::move(now_ns)) {}
 
 void ReplicationFault::poll() {
-  const bool due = Clock::now() >= deadline_;
+  const bool due = now_ns_() >= deadline_ns_;
   switch (stage_) {
     case Stage::armed: {
       const auto hits = session_.driver().call([this] {
@@ -161,7 +166,7 @@ void ReplicationFault::remove_hold() {
 
 void ReplicationFault::enter(Stage stage, milliseconds limit) {
   stage_ = stage;
-  deadline_ = Clock::now() + limit;
+  deadline_ns_ = now_ns_() + limit.count() * kMillisecond_ns;
 }
 
 }  // namespace wt::harness::explore

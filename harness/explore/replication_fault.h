@@ -21,13 +21,13 @@ class ReplicationFault {
   using Log = std::function<void(const std::string& text, bool struck)>;
 
   // `topic` is the filter of the rule with the id `rule`.
-  ReplicationFault(Session& session, FaultKind kind, std::string topic, std::uint32_t rule, Log log);
+  ReplicationFault(Session& session, FaultKind kind, std::string topic, std::uint32_t rule, Log log,
+                   std::function<TimeNs()> now_ns);
 
   // Takes the next step if it is due. It must not be called on the driver's thread.
   void poll();
 
  private:
-  using Clock = std::chrono::steady_clock;
   enum class Stage : std::uint8_t { armed, writing, written, electing, down, over };
 
   std::vector<cluster::PartitionView> partitions();
@@ -47,8 +47,9 @@ class ReplicationFault {
   std::string topic_;
   std::uint32_t rule_;
   Log log_;
+  std::function<TimeNs()> now_ns_;
   Stage stage_ = Stage::armed;
-  Clock::time_point deadline_;
+  TimeNs deadline_ns_ = 0;
   std::vector<cluster::PartitionView> before_;
   cluster::PartitionView target_;  // This is the first partition that the service has written to since.
   std::optional<std::int64_t> hold_;

@@ -1,7 +1,5 @@
 #include "harness/explore/run_folder.h"
 
-#include <stdlib.h>
-
 #include <filesystem>
 
 #include "harness/explore/history_reader.h"
@@ -48,17 +46,6 @@ bool has_clients(const std::string& run_folder) {
     if (history.ok() && !history->requests.empty()) return true;
   }
   return false;
-}
-
-Scratch::Scratch() {
-  std::error_code error;
-  path_ = fs::absolute(fs::temp_directory_path(error) / "wavetank-explore-XXXXXX", error).string();
-  if (::mkdtemp(path_.data()) == nullptr) path_.clear();
-}
-
-Scratch::~Scratch() {
-  std::error_code ignored;
-  if (exists()) fs::remove_all(path_, ignored);
 }
 
 }  // namespace wt::harness::explore

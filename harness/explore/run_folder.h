@@ -14,6 +14,7 @@
 //   cluster-N/ready.json   the cluster's process id (0 in the library), and its addresses
 //   cluster-N/closing      The test is done with the cluster, which stays until `ending.json` exists.
 //   cluster-N/restart      It asks the cluster to start a service that the test has stopped again.
+//   cluster-N/dump         It asks the cluster to write `dump.jsonl`, and then its error to `dumped`.
 //   cluster-N/ending.json  what happened after the test, including the output of --check
 #pragma once
 
@@ -21,6 +22,7 @@
 #include <vector>
 
 #include "harness/explore/history.h"
+#include "harness/process/scratch.h"
 #include "sim/kernel/status.h"
 
 namespace wt::harness::explore {
@@ -37,20 +39,6 @@ StatusOr<History> history_of_cluster(const std::string& run_folder, std::size_t 
 // Whether a client has sent a request to any cluster of the run.
 bool has_clients(const std::string& run_folder);
 
-// A temporary folder for the runs, which is removed with this object.
-class Scratch {
- public:
-  Scratch();
-  Scratch(const Scratch&) = delete;
-  Scratch& operator=(const Scratch&) = delete;
-  ~Scratch();
-
-  bool exists() const noexcept { return !path_.empty(); }
-  const std::string& path() const noexcept { return path_; }
-  std::string folder_of(std::size_t run) const { return path_ + "/" + std::to_string(run); }
-
- private:
-  std::string path_;
-};
+using Scratch = process::Scratch;
 
 }  // namespace wt::harness::explore

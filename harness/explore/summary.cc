@@ -8,8 +8,8 @@
 namespace wt::harness::explore {
 namespace {
 
-// Version 2 has added verdicts, which a reader of version 1 would take for internal errors.
-constexpr int kFormat = 2;
+// Versions 2 and 3 have added verdicts, which an earlier reader would take for internal errors.
+constexpr int kFormat = 3;
 
 Status invalid(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
@@ -20,6 +20,8 @@ void add_new(std::vector<std::string>& all, const std::vector<std::string>& more
     if (std::count(all.begin(), all.end(), line) == 0) all.push_back(line);
   }
 }
+
+}  // namespace
 
 void add_finding(std::vector<Finding>& all, const Finding& finding) {
   const auto same = std::find_if(all.begin(), all.end(), [&](const Finding& other) {
@@ -32,13 +34,15 @@ void add_finding(std::vector<Finding>& all, const Finding& finding) {
   same->faults = std::move(faults);
 }
 
-}  // namespace
-
 bool counts(const Finding& finding) {
   return finding.confirmed && finding.example.verdict.known_defect.empty();
 }
 
 bool is_conclusive(const Summary& summary) {
+  const auto is_unexplained = [](const Finding& finding) {
+    return finding.example.verdict.known_defect.empty();
+  };
+  if (!summary.doubts.empty() || std::ranges::any_of(summary.findings, is_unexplained)) return false;
   bool survived = summary.planned == 0;
   for (const Outcome& outcome : summary.outcomes) {
     const VerdictKind kind = outcome.verdict.kind;
@@ -48,10 +52,21 @@ bool is_conclusive(const Summary& summary) {
   return survived;
 }
 
-void add_results(const Sweep& sweep, Summary& summary) {
+void add_results(const Sweep& sweep, const Policy& policy, Summary& summary) {
   summary.planned = static_cast<std::int64_t>(sweep.planned());
   summary.outcomes = sweep.outcomes();
   summary.findings = sweep.findings();
+  note_untried(sweep.trials(), policy, summary);
+}
+
+void note_untried(const std::vector<Trial>& trials, const Policy& policy, Summary& summary) {
+  std::set<std::string> tried;
+  for (const Outcome& outcome : summary.outcomes) tried.insert(outcome.fault);
+  const auto first = std::ranges::find_if(
+      trials, [&tried](const Trial& trial) { return trial.is_essential() && !tried.contains(trial.name); });
+  if (first == trials.end() || policy.allows(kUntried)) return;
+  summary.doubts.push_back("Not all kills and refusals were tried, such as '" + first->name +
+                           "'. Raise --time or --jobs, or see --allow untried.");
 }
 
 json::object summary_to_json(const Summary& summary) {
@@ -65,6 +80,8 @@ json::object summary_to_json(const Summary& summary) {
   out["roles"] = to_array(summary.roles);
   out["warnings"] = to_array(summary.warnings);
   out["limits"] = to_array(summary.limits);
+  out["doubts"] = to_array(summary.doubts);
+  out["virtual_time"] = summary.virtual_time;
   json::array runs;
   for (const Outcome& outcome : summary.outcomes) {
     json::object run = outcome_to_json(outcome);
@@ -100,6 +117,8 @@ StatusOr<Summary> summary_from_json(const json::value& value) {
   summary.roles = texts_at(value, "roles");
   summary.warnings = texts_at(value, "warnings");
   summary.limits = texts_at(value, "limits");
+  summary.doubts = texts_at(value, "doubts");
+  summary.virtual_time = flag_at(value, "virtual_time");
   for (const json::value& run : items(member(value, "runs")))
     summary.outcomes.push_back(outcome_from_json(run));
   for (const json::value& one : items(member(value, "findings"))) {
@@ -116,15 +135,18 @@ StatusOr<Summary> merge_summaries(const std::vector<Summary>& parts) {
   all.command = parts[0].command;
   all.language = parts[0].language;
   all.roles = parts[0].roles;
+  all.virtual_time = parts[0].virtual_time;
   std::set<std::int64_t> seen;
   for (const Summary& part : parts) {
-    if (part.command != all.command || part.shards != parts[0].shards)
+    if (part.command != all.command || part.virtual_time != all.virtual_time ||
+        part.shards != parts[0].shards)
       return invalid("The files come from different commands or different numbers of shards.");
     if (!seen.insert(part.shard).second)
       return invalid("Shard " + std::to_string(part.shard) + " is given twice.");
     all.planned += part.planned;
     add_new(all.warnings, part.warnings);
     add_new(all.limits, part.limits);
+    add_new(all.doubts, part.doubts);
     all.outcomes.insert(all.outcomes.end(), part.outcomes.begin(), part.outcomes.end());
     for (const Finding& finding : part.findings) add_finding(all.findings, finding);
   }

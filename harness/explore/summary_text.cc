@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "harness/explore/rule_text.h"
 #include "harness/explore/summary.h"
@@ -41,19 +42,23 @@ std::string finding_text(const Finding& finding, const std::string& language) {
              std::to_string(finding.repeats) + " repeats. ";
   if (finding.repeats == 0 && example.verdict.known_defect.empty()) facts += "It was not repeated. ";
   add(facts + (example.test.empty() ? "" : "The test " + example.test + "."));
-  if (!finding.confirmed) add("It is not confirmed and does not count.");
+  if (!finding.confirmed && example.verdict.known_defect.empty())
+    add("It is not confirmed, so it is no finding, but neither has the service passed.");
   if (!example.verdict.known_defect.empty())
     add("This is a known defect: " + example.verdict.known_defect + ".");
-  if (counts(finding)) {
+  if (example.verdict.known_defect.empty()) {
     std::for_each(example.timeline.begin(), example.timeline.end(), add);
     text += evidence_text(example);
   }
   const std::optional<VerdictKind> note = verdict_from_name(example.verdict.cause);
-  if (example.verdict.kind == VerdictKind::test_fails && note && is_survival(*note))
+  // A test that fails after a redelivery may have seen a double effect, which no topic shows.
+  if (example.verdict.kind == VerdictKind::test_fails &&
+      (note == VerdictKind::surfaced || note == VerdictKind::forced))
     add("Accept:   --allow " + example.verdict.cause +
         ", if the test demands more than the service promises");
-  add("Repeat:   " + only_option(example.fault, language));
-  if (!finding.confirmed) return text;
+  add("Repeat:   " + only_option(example.fault, language) +
+      (example.input.empty() ? "" : " --load " + shell_quoted(example.input)));
+  if (!example.verdict.known_defect.empty()) return text;
   for (const json::value& rule : example.rules) add("Rule:     " + rule_text(rule, language));
   if (!example.steps.empty()) add("Then:     " + example.steps);
   if (example.recording.empty()) return text;
@@ -78,11 +83,16 @@ std::string notes_text(const std::vector<Outcome>& outcomes, const std::string& 
     }
   }
   std::string text;
+  // The faults are tried in the order of their importance, so the first gap is the one to show.
+  bool has_gap = false;
   for (const auto& [first, count] : notes) {
+    const bool is_gap =
+        first->verdict.kind == VerdictKind::missed || first->verdict.kind == VerdictKind::not_judged;
+    if (is_gap && std::exchange(has_gap, true)) continue;
     text += labelled(is_survival(first->verdict.kind) ? "note" : "unknown",
                      verdict_name(first->verdict.kind) + ": " + first->verdict.sentence);
     text += kIndent + counted(count, "fault") + ", such as " + only_option(first->fault, language) +
-            ". The test " + first->test + ".\n" + evidence_text(*first);
+            (first->test.empty() ? "" : ". The test " + first->test) + ".\n" + evidence_text(*first);
   }
   return text;
 }
@@ -153,11 +163,18 @@ std::string sighting_text(const Outcome& outcome, const std::string& language) {
          evidence_text(outcome) + kIndent + "Repeat:   " + only_option(outcome.fault, language) + "\n";
 }
 
-std::string introduction_text(const Summary& summary) {
+std::string introduction_text(const Summary& summary, bool all_limits) {
   std::string text;
   for (const std::string& role : summary.roles) text += printable(role) + "\n";
   for (const std::string& warning : summary.warnings) text += labelled("warning", warning);
-  for (const std::string& limit : summary.limits) text += labelled("limit", limit);
+  std::vector<std::string> limits = summary.limits;
+  if (!all_limits) {
+    // A wrong guess shows as a failed restart.
+    std::erase_if(limits, [](const std::string& limit) { return limit.starts_with(kGuessedCommand); });
+    if (limits.size() > 1)
+      limits = {limits[0] + " --list shows " + counted(std::ssize(limits) - 1, "more limit") + "."};
+  }
+  for (const std::string& limit : limits) text += labelled("limit", limit);
   return text;
 }
 
@@ -168,6 +185,7 @@ std::string results_text(const Summary& summary) {
       if (counts(finding) == counting) text += "\n" + finding_text(finding, summary.language);
     }
   }
+  for (const std::string& doubt : summary.doubts) text += "\n" + labelled("doubt", doubt);
   return text + "\n" + last_line(summary);
 }
 
@@ -185,14 +203,20 @@ std::string junit_text(const Summary& summary) {
       ++failures;
       cases += "<failure message=\"" + message + "\">" +
                xml_escaped(finding_text(*finding, summary.language)) + "</failure>";
-    } else if (verdict.kind == VerdictKind::timed_out || verdict.kind == VerdictKind::not_restarted) {
+    } else if (verdict.kind == VerdictKind::timed_out || verdict.kind == VerdictKind::not_restarted ||
+               (is_failure(verdict.kind) && verdict.known_defect.empty())) {
       ++errors;
       cases += "<error message=\"" + message + "\"/>";
-    } else if (!is_survival(verdict.kind) || outcome.test != "passes") {
+    } else if (!is_survival(verdict.kind) || (outcome.test != "passes" && !summary.virtual_time)) {
       ++skipped;
       cases += "<skipped message=\"" + message + "\"/>";
     }
     cases += "</testcase>\n";
+  }
+  for (const std::string& doubt : summary.doubts) {
+    ++errors;
+    cases += R"(  <testcase classname="wavetank.explore" name="doubt"><error message=")" +
+             xml_escaped(doubt) + "\"/></testcase>\n";
   }
   const std::int64_t untried = untried_count(summary);
   if (untried > 0) {
@@ -201,9 +225,10 @@ std::string junit_text(const Summary& summary) {
              counted(untried, "fault") + " left untried\"/></testcase>\n";
   }
   return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"" + xml_escaped(summary.command) +
-         "\" tests=\"" + std::to_string(summary.outcomes.size() + (untried > 0 ? 1 : 0)) + "\" failures=\"" +
-         std::to_string(failures) + "\" errors=\"" + std::to_string(errors) + "\" skipped=\"" +
-         std::to_string(skipped) + "\">\n" + cases + "  <system-out>" +
+         "\" tests=\"" +
+         std::to_string(summary.outcomes.size() + summary.doubts.size() + (untried > 0 ? 1 : 0)) +
+         "\" failures=\"" + std::to_string(failures) + "\" errors=\"" + std::to_string(errors) +
+         "\" skipped=\"" + std::to_string(skipped) + "\">\n" + cases + "  <system-out>" +
          xml_escaped(introduction_text(summary) + results_text(summary)) + "</system-out>\n</testsuite>\n";
 }
 

@@ -13,6 +13,8 @@ constexpr int kMostAttempts = 3;
 
 // An anomaly on the wire is evidence by itself. A timeout may be the fault of a busy machine.
 bool is_confirmed(const Finding& finding, std::int64_t repeats) {
+  if (is_proved(finding.example.verdict)) return true;
+  if (finding.example.test == kGivenUp && finding.recurrences == 0) return false;
   if (finding.example.verdict.kind < VerdictKind::stuck) return repeats == 0 || finding.recurrences > 0;
   return repeats == 0 || 2 * finding.recurrences > repeats;
 }
@@ -43,6 +45,7 @@ std::optional<Job> Sweep::next() {
 }
 
 bool Sweep::finish(const Job& job, const Outcome& outcome) {
+  if (outcome.test == kGivenUp && (job.finding || !is_failure(outcome.verdict.kind))) return false;
   if (!job.finding) {
     const VerdictKind kind = outcome.verdict.kind;
     std::erase_if(outcomes_, [&outcome](const Outcome& earlier) {
@@ -64,7 +67,11 @@ bool Sweep::finish(const Job& job, const Outcome& outcome) {
   finding.confirmed = is_confirmed(finding, repeats_);
   --confirmations_[*job.finding].unfinished;
   confirm_next(*job.finding);
-  return false;
+  const bool is_known = std::ranges::any_of(findings_, [&outcome](const Finding& one) {
+    return have_same_cause(one.example.verdict, outcome.verdict);
+  });
+  return !is_known && is_failure(outcome.verdict.kind) && add_failure(job, outcome) &&
+         outcome.verdict.known_defect.empty();
 }
 
 void Sweep::abandon() {

@@ -46,6 +46,7 @@ class Sweep {
   // No run will finish any more. A failure counts unless its repeats so far speak against it.
   void abandon();
 
+  const std::vector<Trial>& trials() const noexcept { return trials_; }
   const Trial& trial(const Job& job) const { return trials_[job.trial]; }
   const std::vector<Outcome>& outcomes() const noexcept { return outcomes_; }  // without the repeats
   const std::vector<Finding>& findings() const noexcept { return findings_; }

@@ -68,9 +68,12 @@ bool ClientProcesses::Peer::belongs_to(int process) const {
   return pid == process || std::count(ancestors.begin(), ancestors.end(), process) > 0;
 }
 
-void ClientProcesses::install(Driver& driver, cluster::Cluster& cluster, ClientProcessOptions options) {
+ClientProcesses& ClientProcesses::install(Driver& driver, cluster::Cluster& cluster,
+                                          ClientProcessOptions options) {
   if (options.root == 0) options.root = ::getpid();
-  driver.set_plugin(std::make_shared<ClientProcesses>(driver, cluster, std::move(options)));
+  const auto processes = std::make_shared<ClientProcesses>(driver, cluster, std::move(options));
+  driver.set_plugin(processes);
+  return *processes;
 }
 
 ClientProcesses::ClientProcesses(Driver& driver, cluster::Cluster& cluster, ClientProcessOptions options)
@@ -79,6 +82,7 @@ ClientProcesses::ClientProcesses(Driver& driver, cluster::Cluster& cluster, Clie
     const std::lock_guard lock(mutex_);
     switch (notice.kind) {
       case FaultNotice::Kind::hit:
+        if (options_.generations.contains(notice.rule)) hit_connections_[notice.rule] = notice.connection;
         if (!options_.supervise) break;
         supervise(main_process(signal_target(notice.connection), notice.rule));
         note_pulsar_openers();
@@ -119,6 +123,11 @@ void ClientProcesses::on_finish() {
 }
 
 // --- on the driver's thread ---
+
+void ClientProcesses::kill_client_of(std::uint32_t rule) {
+  const std::lock_guard lock(mutex_);
+  kill(hit_connections_[rule], rule, true);
+}
 
 void ClientProcesses::emit(Event kind, int pid, ConnectionId connection) const {
   if (options_.on_event) options_.on_event({kind, pid, connection});
@@ -290,18 +299,19 @@ void ClientProcesses::run() {
 }
 
 void ClientProcesses::follow_requests(const std::vector<Supervised*>& services) {
-  const bool wanted = options_.service && options_.wants_service();
-  if (wanted && declared_ == nullptr) {
-    {
-      const std::lock_guard lock(mutex_);
-      declared_ = &services_.emplace_back();
-      declared_->launch = *options_.service;
-    }
-    start_instance(*declared_);
+  const bool wanted = !options_.services.empty() && options_.wants_service();
+  while (wanted && declared_.size() < options_.services.size()) {
+    std::unique_lock lock(mutex_);
+    Supervised& service = services_.emplace_back();
+    service.launch = options_.services[declared_.size()];
+    declared_.insert(&service);
+    lock.unlock();
+    start_instance(service);
   }
   // SIGKILL counts as a stop on purpose, so the service does not come back.
-  if (!wanted && declared_ != nullptr) {
-    for (const Instance& instance : declared_->instances) kill_tree(instance.pid);
+  for (const Supervised* service : declared_) {
+    if (wanted) break;
+    for (const Instance& instance : service->instances) kill_tree(instance.pid);
   }
   if (!options_.wants_restart || !options_.wants_restart()) return;
   for (Supervised* service : services) {
@@ -339,10 +349,10 @@ void ClientProcesses::check(Supervised& service) {
     if (!killed) post({Event::exited, instance.pid});
     // Requests that the process sent before it died are handled first. A declared service starts before the
     // test has prepared its topics and tables, so it gets longer after each failure.
-    const bool backs_off = &service == declared_ && !killed;
+    const bool backs_off = declared_.contains(&service) && !killed;
     if (!sleep(kPollInterval * (backs_off ? 1 << std::min(service.restarts, 5) : 1))) return;
     end_sessions(instance.pid);
-    if (killed && &service == declared_) service.restarts = 0;
+    if (killed && declared_.contains(&service)) service.restarts = 0;
     if (service.instances.empty() && service.restarts++ < kMostRestarts) start_instance(service);
   }
 }
@@ -419,7 +429,7 @@ void ClientProcesses::start_instance(Supervised& service) {
   if (pid < 0) return post({Event::unstartable});
   children_.insert(pid);
   service.instances.push_back({pid, state_of_process(pid).value_or(ProcessState{}).start_ticks});
-  post({Event::started, pid, 0, &service == declared_});
+  post({Event::started, pid, 0, declared_.contains(&service)});
 }
 
 }  // namespace wt::harness

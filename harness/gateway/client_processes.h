@@ -29,7 +29,7 @@ struct ProcessEvent {
   Kind kind = Kind::connected;
   int pid = 0;  // 0: the process is unknown
   ConnectionId connection = 0;
-  bool declared = false;  // The process that was started is ClientProcessOptions::service.
+  bool declared = false;  // The process that was started is one of the declared services.
 };
 
 struct ClientProcessOptions {
@@ -46,7 +46,7 @@ struct ClientProcessOptions {
   std::string output;  // The processes that are started here append to this file; empty: standard error.
 
   // The following need `on_poll`, and the supervisor's thread asks the two functions after it.
-  std::optional<Launch> service;  // It is started here, and kept running while `wants_service` holds.
+  std::vector<Launch> services;  // They are started here, and kept running while `wants_service` holds.
   std::function<bool()> wants_service;
   std::function<bool()> wants_restart;  // Whether to start the services that were stopped on purpose again.
 };
@@ -55,11 +55,14 @@ class ClientProcesses final : public DriverPlugin {
  public:
   // Replaces the driver's plugin. Call it before the driver starts or on its thread, before any client
   // connects.
-  static void install(Driver& driver, cluster::Cluster& cluster, ClientProcessOptions options = {});
+  static ClientProcesses& install(Driver& driver, cluster::Cluster& cluster,
+                                  ClientProcessOptions options = {});
 
   ClientProcesses(Driver& driver, cluster::Cluster& cluster, ClientProcessOptions options);
   void on_accept(ConnectionId connection, int descriptor) override;
   void on_finish() override;
+  // Kills and restarts the process that a rule of `generations` has hit. Call it on the driver's thread.
+  void kill_client_of(std::uint32_t rule);
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -125,7 +128,8 @@ class ClientProcesses final : public DriverPlugin {
   std::map<ConnectionId, Instance> paused_;
   std::map<std::string, ConnectionId> pulsar_openers_;  // by transaction, as of the last fault
   std::list<Supervised> services_;
-  Supervised* declared_ = nullptr;  // It runs ClientProcessOptions::service.
+  std::set<const Supervised*> declared_;                   // They run ClientProcessOptions::services.
+  std::map<std::uint32_t, ConnectionId> hit_connections_;  // by rule
   std::vector<Takeover> takeovers_;
   std::set<int> children_;  // They were started here and are not collected yet.
   std::set<int> killed_;    // They are supervised, and their end has not been seen yet.

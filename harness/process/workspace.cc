@@ -44,17 +44,11 @@ Workspace::Workspace() : library_(::memfd_create("wavetank-shim", MFD_CLOEXEC)) 
       static_cast<ssize_t>(wavetank_shim_bytes))
     throw_system_problem("writing to a memfd", errno);
   const Descriptor input = open_socket_pair(janitor_input_);
-  path_ = std::filesystem::canonical(std::filesystem::temp_directory_path()) / "wavetank-processes-XXXXXX";
-  if (::mkdtemp(path_.data()) == nullptr) throw_system_problem("creating '" + path_ + "'", errno);
-  try {
-    janitor_ = spawn_child({"/bin/sh",
-                            {"sh", "-c", kJanitorScript, "wavetank-janitor", path_},
-                            {"PATH=/usr/bin:/bin"},
-                            {{0, input.get()}}});
-  } catch (const Problem&) {
-    ::rmdir(path_.c_str());
-    throw;
-  }
+  if (!scratch_.exists()) throw_system_problem("creating a temporary folder", errno);
+  janitor_ = spawn_child({"/bin/sh",
+                          {"sh", "-c", kJanitorScript, "wavetank-janitor", scratch_.path()},
+                          {"PATH=/usr/bin:/bin"},
+                          {{0, input.get()}}});
 }
 
 Workspace::~Workspace() {
@@ -63,7 +57,7 @@ Workspace::~Workspace() {
 }
 
 std::string Workspace::next_folder() {
-  return path_ + "/" + std::to_string(++folders_);
+  return scratch_.folder_of(++folders_);
 }
 
 void Workspace::add_group(pid_t leader) {

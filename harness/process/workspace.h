@@ -6,6 +6,7 @@
 #include <string>
 
 #include "harness/process/channel.h"
+#include "harness/process/scratch.h"
 
 namespace wt::harness::process {
 
@@ -40,7 +41,7 @@ class Workspace {
  private:
   void tell_janitor();
 
-  std::string path_;
+  Scratch scratch_{"processes"};
   Descriptor library_;
   Descriptor janitor_input_;
   pid_t janitor_ = 0;

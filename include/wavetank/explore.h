@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "wavetank/campaign.h"
 #include "wavetank/cluster.h"
 
 namespace wavetank {
@@ -34,7 +35,8 @@ struct ExploreOptions {
   // A shell command that starts the service, which finds the cluster in its environment.
   std::string service{};
   // It returns what the service has done outside topics, such as the rows of a table, as lines of text. It is
-  // called after the test, once the input is consumed, and possibly more than once.
+  // called after the test, once the input is consumed, and possibly more than once. One more call, on a
+  // cluster without the test, shows that it can fail.
   std::function<std::string(Cluster&)> check{};
 };
 
@@ -52,7 +54,8 @@ struct ExploreResult {
   std::size_t faults_tried = 0;  // It is lower than faults_planned when the time ran out.
   std::vector<ExploreFinding> findings{};
   std::string report{};  // It is the text that `wavetank explore` prints.
-  // It is false when the service has survived no fault, or when it could not be started again in some run.
+  // It is false when the service has survived no fault, a failure did not recur, or the report names another
+  // doubt.
   bool conclusive = true;
 
   bool ok() const { return findings.empty() && conclusive; }
@@ -82,6 +85,17 @@ std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& o
 // The folder of the present run, which starts empty and which the service finds in WAVETANK_RUN_DIR. Call it
 // on the thread of the test or the check. Outside an exploration it returns an empty string.
 WAVETANK_API std::string explore_run_dir();
+
+namespace sim {
+
+// Returns a function for this campaign in which explore's oracle judges the processes (wavetank/process.h).
+// `program` writes the input, starts them, calls Process::settle, and returns their effects outside topics as
+// lines, if they have any. A run fails under its verdict, such as "lost", and a known defect of a client
+// library becomes a note. Throws Error if `program` fails without faults.
+WAVETANK_API std::function<void(Run&)> with_oracle(const Campaign& campaign,
+                                                   const std::function<std::string(Run&)>& program);
+
+}  // namespace sim
 
 }  // namespace v1
 }  // namespace wavetank

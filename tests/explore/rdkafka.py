@@ -1,10 +1,14 @@
 """Just enough of librdkafka for the sample service and its test, through ctypes."""
 import ctypes
-import ctypes.util
 import os
 from ctypes import POINTER, c_char_p, c_int, c_int32, c_int64, c_size_t, c_void_p
 
-LIBRARY = ctypes.util.find_library("rdkafka")
+# ctypes.util would start a child process, which a service in virtual time cannot do.
+LIBRARY = "librdkafka.so.1"
+try:
+    ctypes.CDLL(LIBRARY)
+except OSError:
+    LIBRARY = None
 PRODUCER, CONSUMER, ANY_PARTITION, COPY = 0, 1, -1, 2
 
 

@@ -53,7 +53,9 @@ class Twins(unittest.TestCase):
         faults = [line.removeprefix("fault").strip() for line in listed.splitlines() if line.startswith("fault")][:10]
         options = ["--json", "--repeats", "1", *(f"--only={fault}" for fault in faults)]
         corrected = json.loads(self.explore("corrected", *options, code=0).stdout)
-        judged = [run for run in corrected["runs"] if not run["known_defect"]]
+        # These services can finish their work before a kill that no request triggers.
+        judged = [run for run in corrected["runs"] if not run["known_defect"]
+                  and not (run["fault"].startswith("kill while") and "left no work" in run["message"])]
         self.assertEqual([run for run in judged if run["verdict"] != "passed"], [])
         buggy = json.loads(self.explore("buggy", *options, code=5).stdout)
         [finding] = [one for one in buggy["findings"] if not one["known_defect"]]
@@ -69,13 +71,22 @@ class Sqlite(Twins):
     def test_twins(self):
         finding = self.compare_twins()
         self.assertEqual(finding["differences"][0], "- total 6")
-        self.assertIn("deliver twice at Fetch input by rdkafka #1", finding["faults"])
+        self.assertIn("rebalance at Fetch input by rdkafka #1", finding["faults"])
 
     def test_the_service_and_the_check_follow_the_cluster_that_the_test_starts(self):
         done = self.explore("buggy", "--only", "kill before OffsetCommit input by rdkafka #1", "--repeats", "0", code=5,
                             command=[PROGRAM, "serve", *CLUSTER, "--", *FEED])
         self.assertIn("    - total 6\n    + total 7\n", done.stdout)
         self.assertIn("meter.py  is started again", done.stdout)
+
+    def test_a_database_that_is_not_emptied_is_a_doubt(self):
+        self.check = "WAVETANK_RUN_DIR=. " + self.check
+        options = ["--service", "WAVETANK_RUN_DIR=. " + python(str(HERE / "effects/meter.py"), "corrected"),
+                   "--jobs", "1", "--only", "kill before OffsetCommit input by rdkafka #1"]
+        self.assertIn("before the service has done anything", self.explore("", *options, code=11).stdout)
+        empties = python("-Sc", "import sqlite3; sqlite3.connect('meter.db')"
+                                ".executescript('DELETE FROM seen; UPDATE total SET kwh = 0')")
+        self.explore("", *options, code=0, command=["sh", "-c", f"{empties}; {shlex.join(FEED)}"])
 
     def test_an_unfit_check_is_rejected(self):
         self.check = "echo run $WAVETANK_RUN"

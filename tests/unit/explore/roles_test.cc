@@ -104,14 +104,15 @@ TEST_CASE("a declared service is the service, whatever its name and its traffic 
   CHECK(infer_roles(history).restartable == std::map<int, int>{{kTest, 1}});
 }
 
-TEST_CASE("input is delivered twice only to a consumer that would read it again, and not to transactions") {
+TEST_CASE("a rebalance is planned for a group member, and keeps its former name") {
   Script script;
   script.history = billing();
-  CHECK_FALSE(plans(script.history, "deliver twice"));
-  script.request(kService, "ListOffsets", "orders").wants_earliest = true;
-  CHECK(plans(script.history, "deliver twice at Fetch orders"));
-  script.request(kService, "EndTxn", "");
-  CHECK_FALSE(plans(script.history, "deliver twice"));
+  CHECK_FALSE(plans(script.history, "rebalance"));
+  script.request(kService, "OffsetFetch", "orders").group = "billing";
+  CHECK(plans(script.history, "rebalance at Fetch orders"));
+  CHECK(find_trial({learn(script.history, script.history)}, "deliver twice at Fetch orders by rdkafka")
+            .value()
+            .has(FaultKind::rebalance));
 }
 
 TEST_CASE("a member that never commits is named, and its write is stalled until it has") {

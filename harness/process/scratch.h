@@ -1,0 +1,35 @@
+// A temporary folder with a numbered folder for each run. It is removed with its owner.
+#pragma once
+
+#include <cstdint>
+#include <cstdlib>
+#include <filesystem>
+#include <string>
+
+namespace wt::harness::process {
+
+class Scratch {
+ public:
+  explicit Scratch(const std::string& purpose = "explore") {
+    std::error_code error;
+    const std::filesystem::path parent =
+        std::filesystem::canonical(std::filesystem::temp_directory_path(error), error);
+    path_ = parent / ("wavetank-" + purpose + "-XXXXXX");
+    if (error || ::mkdtemp(path_.data()) == nullptr) path_.clear();
+  }
+  Scratch(const Scratch&) = delete;
+  Scratch& operator=(const Scratch&) = delete;
+  ~Scratch() {
+    std::error_code ignored;
+    if (exists()) std::filesystem::remove_all(path_, ignored);
+  }
+
+  bool exists() const noexcept { return !path_.empty(); }
+  const std::string& path() const noexcept { return path_; }
+  std::string folder_of(std::uint64_t run) const { return path_ + "/" + std::to_string(run); }
+
+ private:
+  std::string path_;
+};
+
+}  // namespace wt::harness::process

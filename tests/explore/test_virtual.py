@@ -1,0 +1,65 @@
+"""`wavetank explore --virtual-time` with the sample services."""
+import json
+import os
+import platform
+import re
+import shlex
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+import rdkafka
+import test_effects
+from test_effects import CLUSTER, FEED, HERE, PROGRAM, python
+
+
+class Virtual(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+        (self.folder / "values").write_text("al\nbo\n")
+
+    def explore(self, *words, code):
+        done = subprocess.run([PROGRAM, "explore", "--virtual-time", *CLUSTER, "--jobs", "2", *words], cwd=self.folder,
+                              env={**os.environ, "PYTHONPATH": str(HERE)}, capture_output=True, text=True, timeout=900)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout or done.stderr
+
+    def test_a_finding_is_shrunk_and_repeats_exactly(self):
+        service = ["--service", python("-m", "effects.meter", "buggy"), "--check", test_effects.Sqlite.check,
+                   "--repeats", "1"]
+        report = self.explore(*service, "--only", "lose response to Metadata by rdkafka #1 + kill before OffsetCommit "
+                              "input by rdkafka #1", "--", *FEED, code=5)
+        self.assertIn("It ran once, in real time", report)
+        repeat = shlex.split(re.search("Repeat: +(.*)", report)[1])
+        self.assertEqual(repeat[1], "kill before OffsetCommit input by rdkafka #1")
+        again = self.explore(*service, *repeat, "--", *FEED, code=5)
+        self.assertEqual(*(text[text.index("CHECK-DIFFERS"):text.index("Repeat:")] for text in (report, again)))
+        subprocess.run([PROGRAM, "replay", "found/check-differs.wtj"], cwd=self.folder, check=True, capture_output=True)
+
+    def test_several_services_share_a_folder_and_shards_share_the_faults(self):
+        faults = {"kill after Produce greetings by rdkafka #1": "redelivered",
+                  "effects.archive: crash before write to archive #2": "passed",
+                  "rebalance at Fetch signups by rdkafka #1": "redelivered"}
+        words = ["--service", python("-m", "greeter", "corrected"), "--service", python("-m", "effects.archive"),
+                 "--check", 'cat "$WAVETANK_RUN_DIR/archive"', "--topic", "greetings", "--load", "signups=values",
+                 "--load", "input=values", "--json", *(f"--only={fault}" for fault in faults)]
+        runs = [run for shard in ("0/2", "1/2")
+                for run in json.loads(self.explore(*words, "--shard", shard, code=0))["runs"]]
+        self.assertEqual(sorted((run["fault"], run["verdict"]) for run in runs), sorted(faults.items()))
+
+    def test_what_cannot_be_explored_is_explained(self):
+        self.assertIn("requires --service", self.explore("--", "true", code=2))
+        load = ["--load", "input=values", "--service"]
+        self.assertIn("See --check", self.explore(*load, python("-m", "effects.archive"), code=11))
+        self.assertIn("child process", self.explore(*load, python("-c", "import os; os.fork()"), code=4))
+
+
+if __name__ == "__main__":
+    if rdkafka.LIBRARY is None or platform.machine() != "x86_64":
+        print("virtual time needs librdkafka and x86-64")
+        sys.exit(77)
+    unittest.main()
