@@ -37,7 +37,7 @@ if(NOT WT_PROGRAM)
   return()
 endif()
 
-wt_library(tools FOLDERS scenario campaign skip cli EXCEPT cli/program DEPS embed
+wt_library(tools FOLDERS scenario campaign convert skip cli EXCEPT cli/program DEPS embed
            LINK CLI11::CLI11 protobuf::libprotobuf)
 include(scenario/schema.cmake)
 include(skip/preload.cmake)

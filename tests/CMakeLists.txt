@@ -52,7 +52,7 @@ wt_precompile(wt_corpus_main)
 target_link_libraries(wt_corpus_main PRIVATE absl::status absl::statusor)
 add_custom_target(corpora)  # The programs of the tests whose names begin with "fuzz.".
 wt_tier(fuzz)
-foreach(folder compat consumer data readme docs interop explore parity process rdkafka skip browser defects)
+foreach(folder compat consumer data readme docs interop explore parity process rdkafka convert skip browser defects)
   add_subdirectory(${folder})
 endforeach()
 if(NOT WT_SANITIZE)

@@ -112,6 +112,12 @@ struct FuzzArguments {
   std::vector<std::string> merged;  // instead of playing: what parts have answered as JSON
 };
 
+struct ConvertArguments {
+  std::string file;
+  std::string out;    // Without it, the scenario goes to standard output.
+  std::string check;  // With it, the scenario is shrunk.
+};
+
 struct Arguments {
   // `none`: exit at once with `exit_code`, after printing `out` and `error`.
   enum class Command : std::uint8_t {
@@ -127,6 +133,7 @@ struct Arguments {
     explain,
     format,
     judge,
+    convert,
     fuzz,
     version
   };
@@ -143,6 +150,7 @@ struct Arguments {
   RunArguments run;  // also of explain
   FormatArguments format;
   JudgeArguments judge;
+  ConvertArguments convert;
   FuzzArguments fuzz;
   ReportArguments report;
 };

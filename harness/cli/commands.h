@@ -17,6 +17,7 @@ int run(const RunArguments& arguments);
 int explain(const RunArguments& arguments);
 int format(const FormatArguments& arguments);
 int judge(const JudgeArguments& arguments);
+int convert_recording(const ConvertArguments& arguments);
 int fuzz(const FuzzArguments& arguments);
 int merge_parts(const FuzzArguments& arguments);
 int report(const ReportArguments& arguments);

@@ -33,6 +33,32 @@ constexpr const char* kFuzzExamples =
     "scenario file for 'wavetank run'. The exit code is the highest one of 'run' among the failures, 7 if a\n"
     "worker process died, or 143 if SIGTERM ended the search.";
 
+constexpr const char* kConvertExamples =
+    "Examples:\n"
+    "  wavetank convert run.wtj -o run.textproto\n"
+    "  wavetank convert found/lost.wtj --shrink lost -o lost_order.textproto\n"
+    "\n"
+    "Simulated clients do what the recorded ones did, and the scenario expects what was seen.\n"
+    "\n"
+    "Exit codes:\n"
+    "  0  The scenario reproduces the recording.\n"
+    "  1  The check of --shrink does not fail, so the whole scenario was written.\n"
+    "  3  The scenario was written, but does not reproduce the recording.\n"
+    "  4  The recording is missing, damaged or partial, or the scenario cannot be written.";
+
+void add_convert(CLI::App& app, ConvertArguments& out) {
+  CLI::App& convert_app = *app.add_subcommand("convert", "Turn a recording into a scenario file, and run it");
+  convert_app.footer(kConvertExamples);
+  convert_app.add_option("file", out.file, "The recording of a test, a campaign or a finding")->required();
+  convert_app.add_option("-o,--out", out.out, "The scenario file. Without it, the scenario is printed")
+      ->option_text("FILE");
+  convert_app
+      .add_option("--shrink", out.check,
+                  "Shrink the scenario while this check fails: lost[:TOPIC], duplicate[:TOPIC], or one that "
+                  "'wavetank run' reports, such as history.lost")
+      ->option_text("CHECK");
+}
+
 void add_fuzz(CLI::App& app, FuzzArguments& out) {
   CLI::App& fuzz_app =
       *app.add_subcommand("fuzz", "Search for bugs by checking many runs with injected faults");
@@ -137,6 +163,7 @@ void add_scenario_commands(CLI::App& app, Arguments& out) {
       "The exit code is 0 if all checks pass, 4 if the history is damaged, and 5 if a safety check fails.");
   judge_app.add_option("file", out.judge.file, "The history; '-' is standard input")->required();
   judge_app.add_flag("--json", out.judge.json, "Print the result as one JSON object");
+  add_convert(app, out.convert);
   add_fuzz(app, out.fuzz);
 }
 
@@ -145,6 +172,7 @@ Status take_scenario_command(const CLI::App& app, Arguments& out) {
   if (app.got_subcommand("explain")) out.command = Arguments::Command::explain;
   if (app.got_subcommand("fmt")) out.command = Arguments::Command::format;
   if (app.got_subcommand("judge")) out.command = Arguments::Command::judge;
+  if (app.got_subcommand("convert")) out.command = Arguments::Command::convert;
   if (app.got_subcommand("fuzz")) out.command = Arguments::Command::fuzz;
   if (out.command == Arguments::Command::run && out.run.files.empty() && !out.run.schema) {
     out.command = Arguments::Command::none;

@@ -34,6 +34,8 @@ static int run(const Arguments& arguments) {
       return wt::harness::cli::format(arguments.format);
     case Arguments::Command::judge:
       return wt::harness::cli::judge(arguments.judge);
+    case Arguments::Command::convert:
+      return wt::harness::cli::convert_recording(arguments.convert);
     case Arguments::Command::fuzz:
       return arguments.fuzz.merged.empty() ? wt::harness::cli::fuzz(arguments.fuzz)
                                            : wt::harness::cli::merge_parts(arguments.fuzz);

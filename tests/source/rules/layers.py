@@ -16,7 +16,7 @@ NEIGHBOURS = {"clients": {"kafka", "pulsar", "registry"}, "kafka": {"registry"},
 # A folder of harness/ may include sim/, itself and the folders before it. The first list is the session core.
 HARNESS_CORE = ["journal", "simulation", "timeline", "report", "control", "core"]
 HARNESS = HARNESS_CORE + ["system", "gateway", "config", "session", "skip", "process", "explore", "http", "api",
-                          "rdkafka", "scenario", "campaign", "cli", "wasm"]
+                          "rdkafka", "scenario", "campaign", "convert", "cli", "wasm"]
 # It is a library of its own, which sees only this header of the other one.
 RDKAFKA_PORT = "harness/api/client_port.h"
 

@@ -1,0 +1,61 @@
+#include "harness/convert/conversion.h"
+
+#include <algorithm>
+
+#include "harness/scenario/play.h"
+
+namespace wt::harness::convert {
+namespace {
+
+constexpr std::size_t kMostDetailsTried = 32;
+
+Conversion attempt(const Transcript& transcript, const std::set<Detail>& left_out) {
+  Conversion conversion = write_scenario(transcript, left_out);
+  conversion.difference = find_difference(conversion.scenario, transcript);
+  return conversion;
+}
+
+}  // namespace
+
+std::string find_difference(const scenario::Scenario& written, const Transcript& transcript) {
+  const StatusOr<scenario::Scenario> read = scenario::parse_scenario(scenario::to_text(written));
+  if (!read.ok()) return "It is not valid: " + std::string(message_of(read.status()));
+  const scenario::Played played = scenario::play(*read, scenario::Story::left_out);
+  if (played.check == transcript.violation) return "";
+  if (played.check.empty()) return "It does not violate " + transcript.violation + ".";
+  const auto step = std::ranges::find(read->steps, played.line, &scenario::Step::line);
+  return (step == read->steps.end() ? "" : "At the step '" + scenario::in_words(*step) + "': ") +
+         played.problem;
+}
+
+Conversion convert(const Transcript& transcript) {
+  // The counts of a rule fit only the clients that it was written for.
+  std::set<Detail> always;
+  if (transcript.has_real_clients) always.insert(kOriginalRules);
+  Conversion whole = attempt(transcript, always);
+  if (whole.difference.empty()) return whole;
+  // The least valuable details come first.
+  std::vector<Detail> details = {transcript.has_real_clients ? kMembership : kOriginalRules};
+  for (Detail detail = kResults + 1; detail < std::min(transcript.details.size(), kMostDetailsTried);
+       ++detail)
+    details.push_back(detail);
+  details.insert(transcript.has_real_clients ? details.end() : details.begin() + 1, kResults);
+  for (const Detail detail : details) {
+    std::set<Detail> left_out = always;
+    left_out.insert(detail);
+    if (Conversion less = attempt(transcript, left_out); less.difference.empty()) return less;
+  }
+  std::set<Detail> all(details.begin(), details.end());
+  for (Detail detail = kResults; detail < transcript.details.size(); ++detail) all.insert(detail);
+  all.insert(kOriginalRules);
+  Conversion best = attempt(transcript, all);
+  std::ranges::reverse(details);
+  for (const Detail detail : details) {
+    std::set<Detail> left_out = best.left_out;
+    left_out.erase(detail);
+    if (Conversion more = attempt(transcript, left_out); more.difference.empty()) best = std::move(more);
+  }
+  return best.difference.empty() ? best : whole;
+}
+
+}  // namespace wt::harness::convert

@@ -1,0 +1,26 @@
+// Turns a transcript into a scenario, and runs it to see whether it reproduces the recording.
+#pragma once
+
+#include "harness/convert/transcript.h"
+#include "harness/scenario/scenario.h"
+
+namespace wt::harness::convert {
+
+struct Conversion {
+  scenario::Scenario scenario{};
+  std::set<std::string> notes{};  // Each sentence names something that the scenario lacks.
+  std::string difference{};       // It is empty if the scenario reproduces the recording.
+  std::set<Detail> left_out{};
+};
+
+// Writes the steps and expectations, and runs nothing.
+Conversion write_scenario(const Transcript& transcript, const std::set<Detail>& left_out);
+// Runs the scenario as its file would be read, and returns how it ends otherwise than the transcript.
+std::string find_difference(const scenario::Scenario& written, const Transcript& transcript);
+// Keeps as many details as it can.
+Conversion convert(const Transcript& transcript);
+
+// `whole` is the conversion of the transcript. An error says that the check does not fail in it.
+StatusOr<Conversion> shrink(const Transcript& transcript, const Conversion& whole, const std::string& check);
+
+}  // namespace wt::harness::convert

@@ -1,0 +1,328 @@
+#include "harness/convert/draft.h"
+
+#include <absl/strings/escaping.h>
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+
+#include "sim/cluster/commands/rule_names.h"
+#include "sim/controller/names.h"
+#include "sim/faults/points.h"
+
+namespace wt::harness::convert {
+namespace {
+
+// Simulated clients have other names and make other requests, so such filters and all counts are left out.
+json::object rule_for_one_hit(const FaultRule& rule, std::uint64_t hits, FaultAction action) {
+  json::object call{
+      {"do", "add_rule"}, {"point", rule.point}, {"action", fault_action_name(action)}, {"once", true}};
+  if (!rule.topic.empty()) call["topic"] = rule.topic;
+  if (!rule.group.empty()) call["group"] = rule.group;
+  if (rule.partition) call["partition"] = *rule.partition;
+  if (rule.target_broker >= 0) call["target_broker"] = rule.target_broker;
+  if (const auto api = cluster::commands::api_name_at(rule.point, rule.api_key.value_or(-1)))
+    call[rule.point.starts_with("pulsar") ? "command" : "api"] = *api;
+  const FaultStep* const step = hits <= rule.steps.size() ? &rule.steps[hits - 1] : nullptr;
+  if (const std::int32_t code = step != nullptr ? step->error_code : rule.error_code; code != 0)
+    call["error"] = cluster::commands::error_name_at(rule.point, code).value_or(std::to_string(code));
+  if (const DurationNs delay_ns = step != nullptr ? step->delay_ns : rule.delay_ns; delay_ns > 0)
+    call["delay_us"] = delay_ns / kMicrosecond_ns;
+  return call;
+}
+
+Records records_of_send(const json::object& call, const std::string& topic) {
+  const auto bytes_of = [&call](const std::string& text) {
+    std::string bytes;
+    return json_access::flag_at(call, "base64") && absl::Base64Unescape(text, &bytes) ? bytes : text;
+  };
+  Record record{.place = {topic, number_at<std::int32_t>(call, "partition")}};
+  if (member(call, "key").is_string()) record.key = bytes_of(text_at(call, "key"));
+  Records records;
+  for (const std::string& value : json_access::texts_at(call, "value"))
+    records.emplace_back(record).value = bytes_of(value);
+  return records;
+}
+
+}  // namespace
+
+Records records_in(const json::object& from, const std::string& topic) {
+  Records records;
+  for (const json::value& one : items(member(from, "records"))) {
+    records.push_back({{json_access::optional_text(member(one, "topic")).value_or(topic),
+                        number_at<std::int32_t>(one, "partition")},
+                       number_at(one, "offset", -1),
+                       json_access::bytes_at(one, "key"),
+                       json_access::bytes_at(one, "value")});
+  }
+  return records;
+}
+
+bool Draft::is_real(ConnectionId connection) {
+  const auto [known, is_new] = is_real_.try_emplace(connection, false);
+  if (is_new) {
+    known->second =
+        std::ranges::count(simulated_.streams().connections_of(simulated_.outside_node()), connection) > 0;
+    transcript_.has_real_clients = transcript_.has_real_clients || known->second;
+  }
+  return known->second;
+}
+
+std::size_t Draft::add_client(Client client) {
+  transcript_.clients.push_back(std::move(client));
+  return transcript_.clients.size() - 1;
+}
+
+void Draft::leave(std::size_t client) {
+  if (connections_.erase(client) > 0) add({.kind = Action::Kind::leave, .client = client});
+}
+
+Detail Draft::add_detail(const std::string& subject) {
+  transcript_.details.push_back(
+      absl::StrCat(subject, " after ", to_ms(simulated_.kernel().now() - simulated_.kernel().epoch()),
+                   " ms is left out, because simulated clients do not meet it in the same way."));
+  return transcript_.details.size() - 1;
+}
+
+ActionRef Draft::append(Action action) {
+  action.begin_ns = action.end_ns = simulated_.kernel().now();
+  return transcript_.actions.insert(transcript_.actions.end(), std::move(action));
+}
+
+ActionRef Draft::add(Action action) {
+  catch_up();
+  for (const auto& [operation, command] : pending_) command->is_background = true;
+  return append(std::move(action));
+}
+
+void Draft::catch_up() {
+  collect_responses(simulated_.kernel().now());
+  add_topics();
+  add_crashes();
+  for (auto at = connections_.begin(); at != connections_.end();) {
+    std::erase_if(at->second, [this](ConnectionId connection) { return !is_open(connection); });
+    if (at->second.empty()) append({.kind = Action::Kind::disconnect, .client = at->first});
+    at = at->second.empty() ? connections_.erase(at) : std::next(at);
+  }
+}
+
+// A topic that appears during a command is the work of that command.
+void Draft::add_topics() {
+  const controller::ImagePtr image = cluster().image();
+  if (image == nullptr || image == image_) return;
+  image_ = image;
+  const bool is_unasked = !executing_ && pending_.empty() && transcript_.has_real_clients;
+  std::set<std::string> before = std::exchange(topics_, {});
+  image->for_each_topic([&](const controller::TopicState& topic) {
+    if (controller::is_internal_topic(topic.name)) return;
+    topics_.insert(topic.name);
+    if (before.erase(topic.name) > 0 || !is_unasked) return;
+    json::object call{{"do", "create_topic"}, {"name", topic.name}, {"partitions", topic.partition_count()}};
+    if (cluster().options().replicated) call["replication_factor"] = topic.partition(0)->replicas.size();
+    json::object& configs = call["configs"].emplace_object();
+    for (const auto& [key, value] : image->configs(controller::ConfigResourceType::topic, topic.name))
+      configs[key] = value;
+    append({.call = std::move(call)});
+  });
+  if (!is_unasked) return;
+  for (const std::string& topic : before) append({.call = {{"do", "delete_topic"}, {"name", topic}}});
+}
+
+void Draft::add_crashes() {
+  for (const std::int32_t broker : cluster().broker_ids()) {
+    if (cluster().status(broker) != cluster::BrokerStatus::down) {
+      dead_brokers_.erase(broker);
+    } else if (dead_brokers_.insert(broker).second && crash_) {
+      append({.call = {{"do", "crash_broker"}, {"broker", broker}}, .unless = std::exchange(crash_, {})});
+    }
+  }
+}
+
+ActionRef Draft::begin(Action action, ConnectionId connection) {
+  see(*action.client, connection);
+  action.has_effect = false;
+  const auto added = add(std::move(action));
+  open_.push_back({added, connection});
+  return added;
+}
+
+// A request that a rule has held takes effect after whatever has happened meanwhile.
+void Draft::close(ActionRef action) {
+  const auto open = std::ranges::find(open_, action, &Open::action);
+  if (open == open_.end()) return;
+  action->end_ns = simulated_.kernel().now();
+  if (open->is_held) {
+    action->begin_ns = action->end_ns;
+    transcript_.actions.splice(transcript_.actions.end(), transcript_.actions, action);
+  }
+  open_.erase(open);
+  last_closed_ = action;
+}
+
+void Draft::confirm(ActionRef action) {
+  close(action);
+  action->has_effect = true;
+}
+
+void Draft::refuse(ActionRef action, const std::string& error) {
+  close(action);
+  if (action->has_effect || error.empty() || !action->error.empty()) return;
+  action->error = error;
+  if (!action->needs)
+    action->needs = add_detail("The error " + error + " of " + client(*action->client).name);
+}
+
+void Draft::on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action) {
+  const auto state = cluster().rules().state(rule);
+  if (action == FaultAction::observe || !state) return;
+  if (const auto added = rules_.find(rule); added != rules_.end()) added->second->has_effect = true;
+  std::erase_if(open_, [this](const Open& open) { return !is_open(open.connection); });
+  // One request can hold several actions. A rule that has no such request before it meets the next one.
+  auto first = open_.end();
+  if (!open_.empty()) first = std::ranges::find(open_, open_.back().connection, &Open::connection);
+  const bool holds = action == FaultAction::hold || action == FaultAction::pause_client;
+  const bool is_arrival =
+      point_hash == "kafka.request.received"_point.hash || point_hash == "pulsar.command.received"_point.hash;
+  for (auto open = first; holds && is_arrival && open != open_.end(); ++open) open->is_held = true;
+  // The order of the steps and `remove_client` express these.
+  if (holds || action == FaultAction::kill_client || action == FaultAction::kill_client_after) return;
+  const Detail detail =
+      add_detail("The fault " + std::string(fault_action_name(action)) + " at " + state->rule.point);
+  if (fault_action_name(action).starts_with("crash")) crash_ = detail;
+  const auto hit = append({.kind = Action::Kind::hit,
+                           .call = rule_for_one_hit(state->rule, state->hits, action),
+                           .needs = detail});
+  std::optional<ActionRef> struck = executing_;
+  if (!struck && !pending_.empty()) struck = pending_.rbegin()->second;
+  if (point_hash == "kafka.request.answered"_point.hash && last_closed_ &&
+      (*last_closed_)->end_ns == hit->end_ns) {
+    struck = last_closed_;
+    if (!(*struck)->needs) (*struck)->needs = detail;
+    first = open_.end();
+  }
+  if (first != open_.end()) struck = first->action;
+  for (auto open = first; open != open_.end(); ++open) open->action->needs = detail;
+  if (!struck) return;
+  hit->begin_ns = hit->end_ns = (*struck)->begin_ns;
+  transcript_.actions.splice(*struck, transcript_.actions, hit);
+}
+
+// A campaign heals everything again and again, whether it was broken or not.
+bool Draft::changes_nothing(const json::object& call) {
+  const std::string word = text_at(call, "do");
+  if (word == "open_port") {
+    const auto broker = number_at<std::int32_t>(call, "broker");
+    return std::ranges::count(cluster().broker_ids(), broker) == 0 || cluster().accepts(broker);
+  }
+  if (word == "set_disk_bytes") return !call.contains("size_bytes") && !commands_.contains(word);
+  if (word == "heal")
+    return !commands_.contains("block") && !commands_.contains("clog") && !commands_.contains("damage");
+  return word.empty() || word == "read_records" || word == "dump" || word.ends_with("_requests");
+}
+
+void Draft::on_call(std::string_view request) {
+  const StatusOr<json::object> call = cluster::parse_object(request);
+  if (!call.ok() || changes_nothing(*call)) return;
+  const std::string word = text_at(*call, "do");
+  if (word == "reset_connection") return note("The command reset_connection is left out.");
+  // A real member has another id in the scenario. Its expiry is added when its group rebalances.
+  if (word == "expire_member" && transcript_.has_real_clients &&
+      !simulated_.clients().all().contains(text_at(*call, "member")))
+    return;
+  commands_.insert(word);
+  Action action{.call = *call};
+  if (call->contains("transaction")) action.needs = add_detail("The command " + word);
+  const std::string* const own_topic = simulated_.clients().topic_of(text_at(*call, "client"));
+  const std::string topic = own_topic != nullptr ? *own_topic : text_at(*call, "topic");
+  action.records = word == "send" ? records_of_send(*call, topic) : records_in(*call, topic);
+  executing_ = add(std::move(action));
+}
+
+void Draft::on_response(std::string_view response) {
+  if (!executing_) return;
+  const json::object fields = cluster::parse_answer(response);
+  if (fields.contains("pending")) {
+    pending_[number_at<std::uint64_t>(fields, "pending")] = *executing_;
+  } else {
+    take_response(*executing_, fields);
+  }
+  executing_.reset();
+}
+
+void Draft::collect_responses(TimeNs time_ns) {
+  std::erase_if(pending_, [&](const auto& one) {
+    if (!simulated_.answered(one.first)) return false;
+    const std::string question = json::serialize(json::object{{"get", "operation"}, {"id", one.first}});
+    take_response(one.second, cluster::parse_answer(simulated_.query(question)));
+    if (!one.second->is_background) one.second->end_ns = time_ns;
+    return true;
+  });
+}
+
+void Draft::take_response(ActionRef command, const json::object& response) {
+  add_topics();
+  const std::string error = text_at(member(response, "error"), "code");
+  const std::string word = text_at(command->call, "do");
+  if (error == "invalid_argument") {
+    command->has_effect = false;
+    return;
+  }
+  command->error = error;
+  if (word == "poll") command->records = records_in(response, "");
+  if (word != "add_rule" || !error.empty()) return;
+  command->has_effect = false;  // Its first hit changes that.
+  command->call["rule"] = response.at("rule");
+  rules_[number_at<RuleId>(response, "rule")] = command;
+}
+
+void Draft::settle_sends() {
+  std::map<Record::Content, std::int64_t> unclaimed;
+  for (const Record& record : transcript_.stored) ++unclaimed[record.content()];
+  const auto claim = [&unclaimed](const Action& send) {
+    for (const Record& record : send.records) --unclaimed[record.content()];
+  };
+  for (const Action& action : transcript_.actions) {
+    if (action.kind == Action::Kind::send ? action.has_effect : action.call.contains("records"))
+      claim(action);
+  }
+  for (Action& send : transcript_.actions) {
+    if (send.kind != Action::Kind::send || send.has_effect || !send.error.empty()) continue;
+    const auto left = unclaimed.find(send.records.front().content());
+    if (left == unclaimed.end())
+      note("A send to " + send.records.front().place.first + " that was never stored is left out.");
+    send.has_effect = left != unclaimed.end() && left->second > 0;
+    if (send.has_effect) claim(send);
+  }
+}
+
+void Draft::finish() {
+  for (const auto& [operation, command] : pending_) command->is_background = true;
+  settle_sends();
+  std::list<Action>& actions = transcript_.actions;
+  // A simulated producer repeats by itself a batch whose response a fault has taken.
+  std::map<std::size_t, std::pair<Record::Content, Detail>> struck;
+  std::optional<Detail> last_hit;
+  for (auto at = actions.begin(); at != actions.end(); ++at) {
+    if (at->kind == Action::Kind::hit) last_hit = at->needs;
+    if (!at->client || !at->has_effect) continue;
+    const std::optional<Detail> fault = std::exchange(at->needs, {});
+    if (at->kind != Action::Kind::send) continue;
+    const auto before = struck.extract(*at->client);
+    if (before && before.mapped().first == at->records.front().content()) at->unless = before.mapped().second;
+    if (fault && fault == last_hit) struck[*at->client] = {at->records.front().content(), *fault};
+  }
+  actions.remove_if([](const Action& action) { return !action.has_effect && action.error.empty(); });
+  // The end of the run takes all clients with it.
+  actions.remove_if([this](const Action& action) {
+    return action.begin_ns == transcript_.end_ns && transcript_.violation.empty() &&
+           (action.kind == Action::Kind::disconnect || text_at(action.call, "do").starts_with("remove_"));
+  });
+  // A client that acts again had only lost its connections.
+  std::set<std::size_t> acts_later;
+  for (auto at = actions.end(); at != actions.begin();) {
+    if (!(--at)->client || at->kind == Action::Kind::expire) continue;
+    if (!acts_later.insert(*at->client).second && at->kind == Action::Kind::disconnect)
+      at = actions.erase(at);
+  }
+}
+
+}  // namespace wt::harness::convert

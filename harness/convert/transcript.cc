@@ -1,0 +1,174 @@
+#include "harness/convert/transcript.h"
+
+#include <absl/strings/str_join.h>
+
+#include <algorithm>
+
+#include "harness/convert/draft.h"
+#include "harness/journal/payloads.h"
+#include "harness/scenario/scenario.h"
+#include "harness/scenario/schema.h"
+#include "harness/simulation/replay_session.h"
+#include "sim/cluster/option_table.h"
+#include "sim/cluster/subscriptions.h"
+#include "sim/controller/names.h"
+#include "sim/network/http_server.h"
+
+namespace wt::harness::convert {
+namespace {
+
+class HitObserver final : public TraceObserver {
+ public:
+  explicit HitObserver(Draft& draft) : draft_(draft) {}
+  void on_record(const TraceRecord& record) override {
+    draft_.collect_responses(last_ns_);
+    last_ns_ = record.time_ns;
+    if (record.label->name == std::string_view("fault.hit"))
+      draft_.on_hit(static_cast<RuleId>(record.a), record.b, static_cast<FaultAction>(record.c));
+  }
+
+ private:
+  Draft& draft_;
+  TimeNs last_ns_ = 0;
+};
+
+// Only what differs from the defaults of a scenario is written.
+void describe_cluster(const cluster::ClusterOptions& options, Transcript& out) {
+  if (!options.link_latency.is_zero()) out.cluster["real_delays"] = true;
+  const json::object usual = cluster::parse_answer(cluster::to_json(*scenario::options_of(out.cluster)));
+  const std::set<std::string> implied = {"epoch_ns",   "pulsar",   "registry",
+                                         "cluster_id", "warnings", "static_configs"};
+  const json::object recorded = cluster::parse_answer(cluster::to_json(options));
+  json::object configs = recorded.at("static_configs").as_object();
+  std::vector<std::string> missing;
+  for (const auto& option : recorded) {
+    const std::string name(cluster::key_of(option));
+    if (implied.contains(name) || option.value() == member(usual, name)) continue;
+    const auto row = std::ranges::find(cluster::option_rows(), name, &cluster::OptionRow::name);
+    if (name == "seed") {
+      out.cluster[name] = options.seed;
+    } else if (name == "group_configs") {
+      for (const auto& [key, value] : options.group_configs) {
+        if (member(usual.at(name), key) != value) configs[key] = std::to_string(value);
+      }
+    } else if (scenario::message_type("Cluster")->FindFieldByName(name) != nullptr) {
+      out.cluster[name] = option.value();
+    } else if (row != cluster::option_rows().end() && !row->config.empty()) {
+      configs[cluster::json_view(row->config)] =
+          row->is_truth ? json::serialize(option.value()) : std::to_string(row->get(options) / row->unit);
+    } else {
+      missing.push_back(name);
+    }
+  }
+  if (!configs.empty()) out.cluster["broker_configs"] = std::move(configs);
+  if (!missing.empty())
+    out.notes.insert("A scenario cannot set these options of the cluster: " + absl::StrJoin(missing, ", ") +
+                     ".");
+}
+
+void read_final_topic(SimulatedCluster& simulated, const std::string& topic, Transcript& out) {
+  json::object call{{"do", "read_records"}, {"topic", topic}, {"decode", false}};
+  const auto read = [&] {
+    json::object response = cluster::parse_answer(simulated.execute(json::serialize(call)));
+    if (!response.contains("pending")) return response;
+    const auto operation = number_at<std::uint64_t>(response, "pending");
+    simulated.kernel().run_until_condition([&] { return simulated.answered(operation); },
+                                           simulated.kernel().now() + kMinute_ns);
+    return cluster::parse_answer(
+        simulated.query(json::serialize(json::object{{"get", "operation"}, {"id", operation}})));
+  };
+  const json::object committed = read();
+  if (!committed.contains("records")) {
+    out.notes.insert("The topic " + topic + " cannot be read at the end, so nothing is expected of it.");
+    return;
+  }
+  if (!items(member(committed, "more")).empty())
+    out.notes.insert("Only the first page of `read_records` is expected of the topic " + topic + ".");
+  out.logs[topic] = records_in(committed, topic);
+  call["uncommitted"] = true;
+  for (Record& record : records_in(read(), topic)) out.stored.push_back(std::move(record));
+  const auto subscriptions = cluster::subscriptions_of(simulated.cluster(), topic);
+  if (!subscriptions) return;
+  for (const cluster::SubscriptionView& view : cluster::taken_together(*subscriptions)) {
+    if (view.durable) out.backlogs[{topic, view.name}] = view.backlog;
+  }
+}
+
+void read_final_state(SimulatedCluster& simulated, Transcript& out) {
+  for (const std::string& group : simulated.cluster().groups()) {
+    const json::object state = cluster::parse_answer(
+        simulated.query(json::serialize(json::object{{"get", "group"}, {"group", group}})));
+    for (const json::value& one : items(member(state, "offsets"))) {
+      out.offsets[group][{text_at(one, "topic"), number_at<std::int32_t>(one, "partition")}] =
+          number_at(one, "offset");
+    }
+  }
+  const controller::ImagePtr image = simulated.cluster().image();
+  if (image == nullptr) {
+    out.notes.insert("No controller runs at the end, so nothing is expected of the topics.");
+    return;
+  }
+  image->for_each_topic([&](const controller::TopicState& topic) {
+    if (!controller::is_internal_topic(topic.name)) read_final_topic(simulated, topic.name, out);
+  });
+}
+
+ReplayResult replay_into(Draft& draft, SimulatedCluster& simulated, const JournalReader& journal) {
+  const auto kafka_watcher = watch_kafka_clients(draft);
+  const auto pulsar_watcher = watch_pulsar_clients(draft);
+  HitObserver observer(draft);
+  simulated.cluster().controls().watcher = kafka_watcher.get();
+  simulated.cluster().pulsar_watcher() = pulsar_watcher.get();
+  simulated.on_execute([&draft](std::string_view request) { draft.on_call(request); });
+  simulated.on_executed([&draft](std::string_view response) { draft.on_response(response); });
+  const std::vector<ListenerSpec> listeners = simulated.listeners();
+  ReplayOptions watching;
+  watching.trace = &observer;
+  watching.on_input = [&](const Entry& input) {
+    draft.catch_up();
+    AcceptPayload accepted;
+    if (input.kind == EntryKind::accept && decode(input.payload.bytes(), accepted) &&
+        accepted.listener < listeners.size() && listeners[accepted.listener].service == kHttpService)
+      draft.note("HTTP requests to the schema registry and to Pulsar's admin API are left out.");
+  };
+  ReplayResult result = replay_on(simulated, journal, watching);
+  draft.catch_up();
+  simulated.cluster().controls().watcher = nullptr;
+  simulated.cluster().pulsar_watcher() = nullptr;
+  simulated.on_execute(nullptr);
+  simulated.on_executed(nullptr);
+  return result;
+}
+
+}  // namespace
+
+StatusOr<Transcript> transcribe(const JournalReader& journal) {
+  const StatusOr<cluster::ClusterOptions> options = recorded_options(journal.head());
+  if (!options.ok()) return options.status();
+  Transcript out;
+  out.details = {"",
+                 "Consumers commit without joining their groups, because simulated members would get other "
+                 "partitions or could not make the same commits.",
+                 "Only the final state is expected, because single steps have other results."};
+  describe_cluster(*options, out);
+  SimulatedCluster simulated(*options);
+  Draft draft(simulated, out);
+  const ReplayResult result = replay_into(draft, simulated, journal);
+  if (!result.complete)
+    out.problem = result.problem.empty() && result.difference ? result.difference->text : result.problem;
+  if (!result.equal && !result.made_by.empty()) {
+    out.notes.insert("Version " + result.made_by +
+                     " made the recording. The scenario follows its replay, in which " +
+                     to_text(result.responses) + ".");
+  }
+  out.end_ns = simulated.kernel().now();
+  if (simulated.kernel().finding()) {
+    out.violation = simulated.kernel().finding()->check;
+  } else {
+    read_final_state(simulated, out);
+  }
+  draft.finish();
+  return out;
+}
+
+}  // namespace wt::harness::convert

@@ -1,0 +1,191 @@
+// The recordings of campaigns become scenarios with the records that the campaign's own function has read.
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include "tests/catch.h"
+#include "tests/process/billing_check.h"
+#include "tests/rdkafka/twins.h"
+
+namespace convert_campaigns {
+namespace {
+
+namespace sim = wavetank::sim;
+using Program = std::function<void(sim::Run&)>;
+
+constexpr int kScreenLines = 40;
+constexpr std::size_t kMostRuns = 2000;
+
+std::string text_of(const std::string& path) {
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
+  return text.str();
+}
+
+struct Converted {
+  bool ok = false;
+  std::string text;  // The scenario, or else also what went wrong.
+};
+
+// Runs the scenario with one more step, which the converter has not written.
+Converted convert(const std::string& recording, const std::string& flags, const std::string& last_step = "") {
+  const std::string file = recording + ".textproto";
+  const auto run = [&file](const std::string& arguments) {
+    return std::system(
+               ("'" WT_PROGRAMS "/wavetank' " + arguments + " '" + file + "' >'" + file + ".log' 2>&1")
+                   .c_str()) == 0;
+  };
+  Converted converted{run("convert '" + recording + "' " + flags + " -o"), text_of(file)};
+  std::ofstream(file, std::ios::app) << last_step;
+  converted.ok = converted.ok && run("run");
+  if (!converted.ok) converted.text += recording + "\n" + text_of(file + ".log");
+  std::filesystem::remove(file);
+  std::filesystem::remove(file + ".log");
+  return converted;
+}
+
+struct Recorded {
+  std::string path;
+  std::string invoices;  // A step that expects them.
+};
+
+// Only a failed run keeps its recording.
+Recorded record(sim::Campaign campaign, const Program& program, const std::vector<sim::Fault>& faults) {
+  campaign.explain = true;
+  Recorded recorded;
+  const auto read_invoices = [&recorded](sim::Run& run) {
+    std::string records;
+    for (const sim::Record& invoice : run.records("invoices"))
+      records += (records.empty() ? "" : ", ") + ("{ value: '" + invoice.value + "' }");
+    recorded.invoices = "step { read_records { topic: 'invoices' } expect { record: [" + records + "] } }\n";
+  };
+  const auto failing = [&](sim::Run& run) {
+    try {
+      program(run);
+      run.expect(false, "recorded");
+    } catch (...) {
+      read_invoices(run);
+      throw;
+    }
+  };
+  recorded.path = campaign.run_with(failing, faults).failures.at(0).recording;
+  return recorded;
+}
+
+// Returns the shrunk scenario of the first run that fails.
+std::string convert_finding(const Program& program) {
+  const sim::Campaign campaign = twins::campaign();
+  std::vector<sim::Fault> faults = campaign.faults(program);
+  // The faults of the service itself, and then those of its requests, find these bugs soonest.
+  std::ranges::stable_sort(
+      faults, {}, [](const sim::Fault& one) { return std::pair(!one.action.empty(), one.api.empty()); });
+  for (std::size_t run = 0; run < kMostRuns; ++run) {
+    // Some bugs need several faults.
+    const bool is_single = run < faults.size() && (faults[run].action.empty() || !faults[run].api.empty());
+    const auto chosen = is_single ? std::vector{faults[run]} : sim::draw_faults(faults, run, 8);
+    const sim::Result result = campaign.run_with(program, chosen);
+    if (result.ok()) continue;
+    const std::string& check = result.failures[0].check;
+    const Recorded recorded = record(campaign, program, chosen);
+    Converted converted = convert(recorded.path, "", recorded.invoices);
+    if (converted.ok && check.starts_with("order."))
+      converted = convert(recorded.path, check == "order.lost" ? "--shrink lost" : "--shrink duplicate");
+    INFO(check << "\n" << converted.text);
+    CHECK(converted.ok);
+    if (check.starts_with("order.")) CHECK(std::ranges::count(converted.text, '\n') <= kScreenLines);
+    if (converted.ok) std::filesystem::remove(recorded.path);
+    return converted.text;
+  }
+  FAIL("No fault fails.");
+  return "";
+}
+
+// Simulated clients of both protocols, with a transaction and a group. It commits before it sends.
+void bridge(sim::Run& run) {
+  for (const char* topic : {"orders", "invoices"}) run.cluster().create_topic(topic);
+  sim::Producer shop(run, "shop");
+  for (const char* order : {"1", "2", "3"}) {
+    if (!shop.begin() || !shop.send("orders", order) || !shop.commit()) (void)shop.abort();
+  }
+  sim::Consumer orders(run, "billing", {"orders"});
+  sim::PulsarProducer invoices(run, "invoices");
+  const auto polled = orders.try_poll().value_or(std::vector<sim::Record>());
+  for (const sim::Record& order : polled) {
+    (void)orders.commit();
+    if (!run.fault("forgets the order")) (void)invoices.send("invoice " + order.value);
+  }
+  run.heal();
+  run.expect(run.records("invoices").size() >= polled.size(), "order.lost");
+}
+
+// A conversion that fails must say so, and nine in ten must succeed.
+void convert_random_campaigns(std::uint64_t count) {
+  std::vector<Program> programs = {bridge};
+  for (const twins::Twin& twin : twins::kTwins) programs.push_back(twins::program(twin, true));
+  std::vector<std::vector<sim::Fault>> faults(programs.size());
+  std::ranges::transform(programs, faults.begin(),
+                         [](const Program& one) { return twins::campaign().faults(one); });
+  std::uint64_t reproduced = 0;
+  for (std::uint64_t seed = 1; seed <= count; ++seed) {
+    const std::size_t which = seed % programs.size();
+    sim::Campaign campaign = twins::campaign();
+    campaign.cluster.seed = seed;
+    const Recorded recorded = record(campaign, programs[which], sim::draw_faults(faults[which], seed, 4));
+    const Converted converted = convert(recorded.path, "", recorded.invoices);
+    if (converted.ok) {
+      ++reproduced;
+      std::filesystem::remove(recorded.path);
+    } else {
+      WARN("seed " << seed << "\n" << converted.text);
+      CHECK_THAT(converted.text, Catch::Contains("does not reproduce the recording"));
+    }
+  }
+  CHECK(reproduced * 10 >= count * 9);
+}
+
+}  // namespace
+
+TEST_CASE("The zombie's finding shrinks to one order that two instances bill", "[quick]") {
+  const std::string text = convert_finding(twins::program(twins::kTwins[4], true));
+  CHECK_THAT(text, Catch::Contains("is in invoices more than once") && Catch::Contains("pause_client") &&
+                       Catch::Contains("commit_transaction"));
+}
+
+TEST_CASE("Random campaigns become scenarios with the same records", "[quick]") {
+  convert_random_campaigns(10);
+}
+
+TEST_CASE("Many random campaigns become scenarios with the same records", "[samples]") {
+  convert_random_campaigns(70);
+}
+
+TEST_CASE("The finding of each sample service becomes a short scenario", "[samples]") {
+  SECTION("bridge") {
+    convert_finding(bridge);
+  }
+  for (const twins::Twin& twin : twins::kTwins) {
+    SECTION(twin.name) {
+      convert_finding(twins::program(twin, true));
+    }
+  }
+  for (const std::string design : {"relay", "pool", "buffer", "transact"}) {
+    SECTION(design) {
+      convert_finding(
+          billing_check::Billing{{WT_PROGRAMS "/process_billing", design, "faulty"}, design == "transact"});
+    }
+  }
+}
+
+// test_convert.py installs the service, and gives its command with one word in each line.
+TEST_CASE("The finding of an installed service becomes a short scenario", "[.installed]") {
+  const char* const command = std::getenv("WT_SERVICE");
+  REQUIRE(command != nullptr);
+  billing_check::Billing billing;
+  std::istringstream words(command);
+  for (std::string word; std::getline(words, word);) billing.command.push_back(word);
+  convert_finding(billing);
+}
+
+}  // namespace convert_campaigns
