@@ -335,10 +335,9 @@ class Search {
     run.play(program_);
     ++result_.runs;
     remember_names(run);
-    const std::size_t kinds = result_.failures.size();
     take_failure(number, one, run);
     const std::uint64_t commands = run.remarks().commands;
-    if (commands != 0 && (result_.failures.size() > kinds || !shared_->compared_commands.contains(commands)))
+    if (commands != 0 && (run.failed() || !shared_->compared_commands.contains(commands)))
       compare(number, one, run, without_counters(one.faults));
     take_remarks(number, one, run);
     return run.struck();

@@ -41,8 +41,11 @@ void check_launch(const process::Launch& launch) {
                        "The environment variable '" + name + "' is not valid.");
   for (const auto& file : launch.files) {
     const std::filesystem::path path = std::filesystem::path(file.first).lexically_normal();
-    require_of_process(path.is_relative() && path.has_filename() && *path.begin() != "..",
+    require_of_process(path.is_relative() && path.has_filename() && path != "." && *path.begin() != "..",
                        "The file '" + file.first + "' must lie inside the folder of its process.");
+    for (auto folder = path.parent_path(); !folder.empty(); folder = folder.parent_path())
+      require_of_process(!launch.files.contains(folder),
+                         "'" + folder.string() + "' cannot be both a file and a folder.");
   }
 }
 
@@ -81,9 +84,7 @@ class SettlingProcesses {
   explicit SettlingProcesses(RunImpl& run) : run_(run), supervisor_(*run.port().processes()) {}
 
   wt::TimeNs now() const { return run_.port().now_ns(); }
-  void sleep_until(wt::TimeNs time_ns) {
-    run_.port().run_until([] { return false; }, time_ns);
-  }
+  void sleep_until(wt::TimeNs time_ns) { run_.port().sleep_until(time_ns); }
   void raise_failure() { run_.port().raise_failure(); }
   void note_activity() { supervisor_.note_activity(); }
   wt::TimeNs last_activity_ns() const { return supervisor_.last_activity_ns(); }
@@ -212,7 +213,7 @@ std::optional<int> Process::wait(Duration timeout) {
 }
 
 int Process::starts() const {
-  return state_->service().starts;
+  return state_->service().succession.starts();
 }
 
 std::string Process::output() const {
@@ -225,7 +226,7 @@ std::string Process::folder() const {
 
 std::optional<std::string> Process::read_file(const std::string& path) const {
   std::ifstream file(folder() + "/" + path, std::ios::binary);
-  if (!file) return std::nullopt;
+  if (!file || std::filesystem::is_directory(folder() + "/" + path)) return std::nullopt;
   return std::string(std::istreambuf_iterator<char>(file), {});
 }
 

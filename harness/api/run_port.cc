@@ -96,6 +96,17 @@ void RunPort::run_until(const std::function<bool()>& done, std::int64_t limit_ns
   runner_.run_until([&] { return run_.failed() || done(); }, limit_ns);
 }
 
+void RunPort::sleep_until(wt::TimeNs time_ns) {
+  sleeps_until_ns_ = time_ns;
+  run_until([] { return false; }, time_ns);
+}
+
+wt::TimeNs RunPort::passive_until_ns() const {
+  const bool has_work =
+      user_ != nullptr || !blocked_.empty() || !to_reset_.empty() || simulated_.streams().external_pending();
+  return has_work ? 0 : std::min(sleeps_until_ns_, kernel_.next_due());
+}
+
 void RunPort::run() {
   do {
     has_input_ = false;

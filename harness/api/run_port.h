@@ -42,6 +42,8 @@ class RunPort final : public ClientPort,
   bool failed() const override { return run_.failed() || kernel_.finding().has_value(); }
   [[noreturn]] void end_program() override { run_.fail("finding", "An invariant was violated."); }
 
+  // Only a failure ends it early, which lets processes run ahead of the cluster.
+  void sleep_until(wt::TimeNs time_ns);
   // Ends the program if the run has failed.
   void raise_failure();
   // Creates the supervisor of the run's processes, unless it exists. It runs beside the port's user.
@@ -57,6 +59,7 @@ class RunPort final : public ClientPort,
   bool offer_fault(const std::string& name, const std::vector<std::string>& sequels) override {
     return run_.process_fault(name, sequels);
   }
+  wt::TimeNs passive_until_ns() const override;
   void become_guest();
   void on_outputs(std::vector<wt::harness::Output>& outputs) override;
   void run() override;
@@ -77,6 +80,7 @@ class RunPort final : public ClientPort,
   std::vector<wt::ConnectionId> blocked_;
   std::set<wt::ConnectionId> closed_;       // The client has closed them, and the broker has not.
   std::vector<wt::ConnectionId> to_reset_;  // They were written to after the client had closed them.
+  wt::TimeNs sleeps_until_ns_ = 0;
   wt::TimeNs clock_ns_ = 0;
   std::uint64_t clock_reads_ = 0;  // These are the reads since the virtual clock overtook clock_ns_.
 };

@@ -25,7 +25,7 @@ std::string without_numbers(const std::string& name) {
 }
 
 bool can_have_successor(const Instance& instance) {
-  return instance.facts.can_be_replaced && instance.number == instance.service->starts &&
+  return instance.facts.can_be_replaced && instance.service->succession.is_latest(instance.number) &&
          instance.kill_at_ns == kNever_ns;
 }
 
@@ -45,7 +45,7 @@ void Supervisor::offer_crash(Instance& instance, const std::string& when) {
 void Supervisor::offer_handover(Instance& instance, const std::string& when) {
   const ServiceSpec& spec = instance.service->spec;
   if (offer(instance, spec.joins && can_have_successor(instance), "second instance " + when))
-    start_successor(instance, 0);
+    instance.service->succession.plan_start(instance.number, now());
   if (offer(instance, spec.terminates && instance.kill_at_ns == kNever_ns, "SIGTERM " + when))
     send_sigterm(instance, true);
 }
@@ -76,8 +76,7 @@ bool Supervisor::before_effect(Instance& instance, const Message& message, const
   if (!offer(instance, spec.stalls && can_have_successor(instance), "stall " + when))
     return !offer_slowness(instance, when);
   instance.is_stalled = true;
-  instance.due_ns = now() + spec.stall_ns;
-  start_successor(instance, spec.restart_delay_ns);
+  instance.due_ns = instance.service->succession.begin_stall(instance.number, now());
   return false;
 }
 

@@ -38,6 +38,10 @@ Problem describe_problem(std::int64_t problem, std::int64_t number, const std::s
       return {"process.address", StrCat("looks up the host '", text, "'", undeclared)};
     case problem_unix_socket:
       return {"process.address", StrCat("uses the Unix socket '", text, "'", undeclared)};
+    case problem_pipe:
+      return {"process.start",
+              StrCat("gets a pipe or a here-document from its wrapper script as descriptor ", number,
+                     ", which its instances cannot share. Redirect from or to a file.")};
     case problem_spin:
       return {"process.stuck",
               StrCat("has a loop without system calls in its thread ", number,

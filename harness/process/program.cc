@@ -153,6 +153,8 @@ std::string find_program(const std::string& name, const std::string& folder, con
     std::error_code ignored;
     if (::access(path.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(path, ignored)) return path;
   }
+  if (name.find(' ') != std::string::npos)
+    refuse_program(name, "is no program. Give each argument as a string of its own");
   refuse_program(name, searches ? "is not on PATH" : "is no executable file");
 }
 

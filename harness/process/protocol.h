@@ -35,11 +35,13 @@ enum ShimKind {
   shim_shutdown,  // Either side sends no more on the link `a`.
   shim_close,     // Either side has given up the link `a`.
   shim_output,
+  shim_ahead,     // What follows happens at the time `a`, which is before the horizon.
   shim_problem,   // `a` is a ShimProblem, which `b` and the payload detail.
   shim_snapshot,  // The process waits for shim_fork or shim_reap. `a` is the result of the previous one.
 
   // The campaign sends these.
   shim_resume,    // `a` is the response, and `b` the time.
+  shim_horizon,   // Nothing else happens before the time `a`, so until then the shim needs no shim_idle.
   shim_data,      // `a` is the link.
   shim_incoming,  // The link `a` arrives at the port `b`.
   shim_signal,    // `a` is its number.
@@ -54,6 +56,7 @@ enum ShimProblem {
   problem_address,
   problem_host_name,
   problem_unix_socket,
+  problem_pipe,
   problem_spin,
   problem_limit,
   problem_machine,

@@ -10,7 +10,6 @@
 
 namespace wt::harness::process {
 
-inline constexpr int kMaxServiceStarts = 200;
 inline constexpr DurationNs kConditionInterval_ns = 100 * kMillisecond_ns;
 
 // Lets services work until they are idle. `Services` has now(), sleep_until(), raise_failure(),

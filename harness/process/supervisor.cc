@@ -10,7 +10,6 @@
 #include <filesystem>
 
 #include "harness/process/problem.h"
-#include "harness/process/settling.h"
 #include "harness/process/spawn.h"
 #include "sim/kernel/hash.h"
 
@@ -106,19 +105,19 @@ Service& Supervisor::add(ServiceSpec spec) {
     launch.fill(folder_);
   }
   remarks_.commands = fold64(remarks_.commands, hash_text(absl::StrJoin(launch.command, " ")));
+  service.succession = {spec.restart_delay_ns, spec.stall_ns};
   service.spec = std::move(spec);
   start(services_.emplace_back(std::move(service)));
   return services_.back();
 }
 
 void Supervisor::start(Service& service) {
-  service.start_at_ns = kNever_ns;
   guard(service, [&] {
     const Launch& launch = service.spec.launch;
     Instance& instance = instances_.emplace_back();
     instance.service = &service;
     instance.service_name = launch.name;
-    instance.number = ++service.starts;
+    instance.number = service.succession.note_start();
     instance.due_ns = now();
     instance.snapshot = service.snapshot
                             ? service.snapshot
@@ -132,17 +131,16 @@ void Supervisor::start(Service& service) {
   });
 }
 
-void Supervisor::start_successor(const Instance& instance, DurationNs delay_ns) {
-  Service& service = *instance.service;
-  if (instance.number == service.starts)
-    service.start_at_ns = std::min(service.start_at_ns, now() + delay_ns);
+// No fault rule brings back a service that the test has terminated.
+void Supervisor::plan_restart(const Instance& instance) {
+  if (instance.restarts.value_or(true)) instance.service->succession.plan_restart(instance.number, now());
 }
 
 // --- ending ---
 
 void Supervisor::remove(Service& service) {
   service.is_removed = true;
-  service.start_at_ns = kNever_ns;
+  service.succession.cancel_start();
   crash(service);
 }
 
@@ -151,7 +149,7 @@ void Supervisor::crash(Service& service) {
 }
 
 void Supervisor::terminate(Service& service) {
-  service.start_at_ns = kNever_ns;
+  service.succession.cancel_start();
   for_instances(service, [this](Instance& instance) { send_sigterm(instance, false); });
 }
 
@@ -182,16 +180,14 @@ void Supervisor::end(Instance& instance, const std::string& reason) {
   note_event(instance, "ends with " + cause);
   note_activity();
   if (reason.empty()) judge_end(instance, status);
-  if (instance.number != service.starts) return;
+  if (!service.succession.is_latest(instance.number)) return;
   service.exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
   service.exit_reason = cause;
+  service.last_words = last_words(instance);
   if (!service.spec.restarts || !instance.restarts.value_or(status != 0)) return;
-  if (service.starts >= kMaxServiceStarts) {
-    throw Problem{"liveness.service",
-                  absl::StrCat("was started ", service.starts, " times. It last ended with ", cause, ".",
-                               last_words(instance))};
-  }
-  start_successor(instance, service.spec.restart_delay_ns);
+  if (service.succession.is_exhausted())
+    throw Problem{"liveness.service", service.succession.describe_exhaustion(cause) + service.last_words};
+  plan_restart(instance);
 }
 
 // A restart would hide these defects. An abort is how C++ ends after an uncaught exception.
@@ -208,7 +204,7 @@ void Supervisor::judge_end(const Instance& instance, int status) {
 }
 
 bool Supervisor::has_ended(const Service& service) const {
-  return service.start_at_ns == kNever_ns &&
+  return !service.succession.awaits_start() &&
          std::ranges::none_of(instances_, [&service](const Instance& instance) {
            return instance.service == &service && instance.pid != 0;
          });
@@ -225,14 +221,14 @@ void Supervisor::kill_client(std::uint64_t connection, bool restart) {
   if (instance == nullptr) return;
   instance->kill_at_ns = now();
   instance->kill_reason = "a crash by a fault rule";
-  if (restart) start_successor(*instance, instance->service->spec.restart_delay_ns);
+  if (restart) plan_restart(*instance);
 }
 
 void Supervisor::hold_client(std::uint64_t connection, bool restart) {
   auto* const instance = static_cast<Instance*>(network_.owner_of(connection));
   if (instance == nullptr) return;
   instance->held_connections.insert(connection);
-  if (restart) start_successor(*instance, instance->service->spec.restart_delay_ns);
+  if (restart) plan_restart(*instance);
 }
 
 void Supervisor::release_client(std::uint64_t connection) {
@@ -253,7 +249,7 @@ TimeNs Supervisor::due_ns(const Instance& instance) {
 
 TimeNs Supervisor::next_due_ns() const {
   TimeNs next_ns = kNever_ns;
-  for (const Service& service : services_) next_ns = std::min(next_ns, service.start_at_ns);
+  for (const Service& service : services_) next_ns = std::min(next_ns, service.succession.next_start_ns());
   for (const Instance& instance : instances_) next_ns = std::min(next_ns, due_ns(instance));
   return next_ns;
 }
@@ -261,7 +257,7 @@ TimeNs Supervisor::next_due_ns() const {
 void Supervisor::run() {
   while (next_due_ns() <= now() && !surroundings_.failed()) {
     for (Service& service : services_) {
-      if (service.start_at_ns <= now()) start(service);
+      if (service.succession.next_start_ns() <= now()) start(service);
     }
     for (Instance& instance : instances_) {
       if (due_ns(instance) > now() || surroundings_.failed()) continue;
@@ -293,9 +289,9 @@ bool Supervisor::may_still_act() const {
 
 std::string Supervisor::unfinished_work() const {
   for (const Service& service : services_) {
-    if (service.start_at_ns != kNever_ns)
-      return absl::StrCat(service.spec.launch.name, " is about to start again after ", service.exit_reason,
-                          ".");
+    if (service.succession.awaits_start())
+      return absl::StrCat(service.spec.launch.name, " ", Succession::describe_wait(service.exit_reason),
+                          service.last_words);
   }
   for (const Instance& instance : instances_) {
     if (instance.pid == 0 || instance.is_paused) continue;

@@ -7,6 +7,7 @@
 
 #include "harness/process/network.h"
 #include "harness/process/snapshot.h"
+#include "harness/process/succession.h"
 
 namespace wt::harness::process {
 
@@ -26,10 +27,10 @@ struct Service {
   std::shared_ptr<Snapshot> snapshot;
   std::string folder;
   std::string output;
-  TimeNs start_at_ns = kNever_ns;
-  int starts = 0;
-  int exit_code = 0;  // These two are of the latest instance.
+  Succession succession;
+  int exit_code = 0;  // These three are of the latest instance.
   std::string exit_reason;
+  std::string last_words;
   bool is_removed = false;
   std::set<std::string> file_effects;
 };
@@ -45,6 +46,8 @@ struct Instance : Endpoint {
   int processor = -1;
   TimeNs due_ns = 0;
   bool has_begun = false;
+  bool is_ahead = false;     // Its turn goes on at `due_ns`.
+  bool got_records = false;  // This concerns the current turn.
   bool is_paused = false;
   bool is_stalled = false;  // The stall ends at `due_ns`.
   std::set<std::uint64_t> held_connections;
@@ -98,7 +101,7 @@ class Supervisor {
   void for_instances(Service& service, const std::function<void(Instance&)>& action);
   void note_event(const Instance& instance, const std::string& what);
   void warn(const Instance& instance, const std::string& what);
-  void start_successor(const Instance& instance, DurationNs delay_ns);
+  void plan_restart(const Instance& instance);
   void send_sigterm(Instance& instance, bool restarts);
   // Without a reason, the instance has ended by itself.
   void end(Instance& instance, const std::string& reason);
@@ -109,6 +112,7 @@ class Supervisor {
   void take_turn(Instance& instance);
   void handle(Instance& instance, const Message& message);
   void respond(Instance& instance, std::int64_t value);
+  TimeNs horizon_ns(const Instance& instance) const;
   void greet(Instance& instance);
   void print(Instance& instance, const std::string& text);
   void show_line(Instance& instance);

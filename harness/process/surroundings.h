@@ -27,6 +27,8 @@ class Surroundings {
   virtual ~Surroundings() = default;
 
   virtual TimeNs now_ns() const = 0;
+  // Neither the cluster nor the test acts before this time, unless a process causes that.
+  virtual TimeNs passive_until_ns() const = 0;
   // Takes a listener of SimulatedCluster, and returns 0 if it refuses the connection.
   virtual std::uint64_t connect_listener(std::size_t listener) = 0;
   virtual void write(std::uint64_t connection, std::string_view bytes) = 0;

@@ -1,6 +1,7 @@
 // An instance's turn lasts until all of its threads wait. The cluster's clock stands still meanwhile.
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <cstdio>
 
 #include "harness/process/debugger.h"
@@ -23,19 +24,19 @@ constexpr std::size_t kLastSanitizerLines = 150;
 
 void Supervisor::take_turn(Instance& instance) {
   OneProcessor::bring(instance.pid, instance.processor);
-  bool got_records = false;
+  instance.got_records = false;
   if (!std::exchange(instance.has_begun, true)) {
     for (const Message& message : instance.snapshot->prologue()) handle(instance, message);
   } else if (std::exchange(instance.is_stalled, false)) {
     note_event(instance, "continues");
     note_activity();
     respond(instance, -1);
-  } else {
+  } else if (!std::exchange(instance.is_ahead, false)) {
     for (auto& arrivals = instance.arrivals; !arrivals.empty() && arrivals.front().time_ns <= now();
          arrivals.pop_front()) {
       instance.channel.queue(arrivals.front().message);
       if (arrivals.front().news != WireTap::News::none) note_activity();
-      if (arrivals.front().news == WireTap::News::records) got_records = true;
+      if (arrivals.front().news == WireTap::News::records) instance.got_records = true;
     }
     respond(instance, 0);
   }
@@ -46,9 +47,10 @@ void Supervisor::take_turn(Instance& instance) {
       remarks_.trace = fold64(fold64(remarks_.trace, static_cast<std::uint64_t>(message->a ^ message->b)),
                               hash_text(message->payload));
     }
-    if (message->kind == shim_idle) {
+    if (message->kind == shim_idle || message->kind == shim_ahead) {
+      instance.is_ahead = message->kind == shim_ahead;
       instance.due_ns = message->a;
-      if (got_records) after_effect(instance, "receiving records");
+      if (instance.got_records) after_effect(instance, "receiving records");
       return;
     }
     handle(instance, *message);
@@ -59,7 +61,25 @@ void Supervisor::take_turn(Instance& instance) {
 void Supervisor::respond(Instance& instance, std::int64_t value) {
   if (instance.pid == 0) return;
   if (instance.kill_at_ns <= now()) return end(instance, instance.kill_reason);
+  instance.channel.queue({shim_horizon, horizon_ns(instance)});
   instance.channel.send({shim_resume, value, now()});
+}
+
+// Most turns of a client only serve its timers. Before this time nobody can tell whether they have happened,
+// so the instance takes them on its own, which saves two context switches each.
+TimeNs Supervisor::horizon_ns(const Instance& instance) const {
+  // A turn with records ends with faults, and a hold begins at the end of the turn.
+  if (instance.got_records || !instance.held_connections.empty()) return 0;
+  TimeNs time_ns = std::min(surroundings_.passive_until_ns(), instance.kill_at_ns);
+  if (!instance.arrivals.empty()) time_ns = std::min(time_ns, instance.arrivals.front().time_ns);
+  for (const Service& service : services_) {
+    if (!service.spec.outside_ports.empty()) return 0;
+    time_ns = std::min(time_ns, service.succession.next_start_ns());
+  }
+  for (const Instance& other : instances_) {
+    if (&other != &instance) time_ns = std::min(time_ns, due_ns(other));
+  }
+  return time_ns;
 }
 
 void Supervisor::handle(Instance& instance, const Message& message) {

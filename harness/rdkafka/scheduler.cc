@@ -14,7 +14,6 @@ namespace {
 
 // Responses take this long, so that several requests can be in flight and no retry loop stops the clock.
 constexpr DurationNs kRoundTrip_ns = kMillisecond_ns;
-constexpr int kMaxStarts = 200;
 constexpr std::uint64_t kMaxRequests = 200'000;
 constexpr int kExitCodeOfCrash = 137;
 constexpr int kExitCodeOfException = 134;
@@ -36,8 +35,9 @@ void warn_of_untested_shutdown() {
   static std::atomic<bool> printed = false;
   if (printed.exchange(true)) return;
   std::fputs(
-      "wavetank: warning: A service handles SIGTERM, but wavetank::rdkafka never sends it, so the campaign "
-      "does not test its shutdown.\n",
+      "wavetank: warning: A service handles SIGTERM, but wavetank::rdkafka refuses to send it, because "
+      "the handler would act on all instances and runs. So the campaign does not test its shutdown. Run the "
+      "service as a sim::Process, which has this fault.\n",
       stderr);
 }
 
@@ -174,10 +174,8 @@ void Scheduler::exit(int code, std::string reason) {
 // The service continues before its background threads do, which is the order that is dangerous for it.
 void Scheduler::stall() {
   Process& process = *current_;
-  ServiceState& service = *process.service;
-  if (service.latest == &process) service.start_at_ns = now() + service.options.restart_delay.count();
   process.stalled = true;
-  sleep_until(saturating_add(now(), service.options.stall.count()));
+  sleep_until(process.service->succession.begin_stall(process.instance, now()));
   process.stalled = false;
   port_.note_event(process.name, absl::StrCat("instance ", process.instance, " continues"));
   note_activity();
@@ -197,16 +195,15 @@ void Scheduler::add_service(const std::shared_ptr<ServiceState>& service) {
 }
 
 void Scheduler::start_instance(const std::shared_ptr<ServiceState>& service) {
-  service->start_at_ns = kNever_ns;
-  if (service->starts == kMaxStarts) {
-    return port_.note_failure("liveness.service",
-                              absl::StrCat(service->name, " was started ", kMaxStarts,
-                                           " times. It last ended with ", service->latest->exit_reason, "."));
+  if (service->succession.is_exhausted()) {
+    service->succession.cancel_start();
+    return port_.note_failure(
+        "liveness.service",
+        service->name + " " + service->succession.describe_exhaustion(service->latest->exit_reason));
   }
-  ++service->starts;
   Process& process = *processes_.emplace_back(std::make_unique<Process>());
   process.name = service->name;
-  process.instance = service->starts;
+  process.instance = service->succession.note_start();
   process.service = service;
   process.main = service->main;
   process.fiber = std::make_unique<Fiber>([this, &process] { run_main(process); });
@@ -301,8 +298,8 @@ void Scheduler::bury(Process& process) {
   if (!service.destroyed)
     port_.note_event(process.name,
                      absl::StrCat("instance ", process.instance, " ends with ", process.exit_reason));
-  if (service.latest == &process && process.exit_code != 0 && service.options.restarts && !service.destroyed)
-    service.start_at_ns = std::min(service.start_at_ns, now() + service.options.restart_delay.count());
+  if (process.exit_code != 0 && service.options.restarts && !service.destroyed)
+    service.succession.plan_restart(process.instance, now());
 }
 
 void Scheduler::raise_failure() {
@@ -339,7 +336,7 @@ bool Scheduler::run_workers() {
 
 bool Scheduler::run_processes() {
   for (const std::shared_ptr<ServiceState>& service : services_) {
-    if (service->start_at_ns <= now()) start_instance(service);
+    if (service->succession.next_start_ns() <= now()) start_instance(service);
   }
   bool any = false;
   for (std::size_t i = 0; i < processes_.size() && !port_.failed(); ++i) {
@@ -363,7 +360,7 @@ bool Scheduler::is_runnable(const Process& process) const {
 std::int64_t Scheduler::next_due_ns() const {
   TimeNs due_ns = kNever_ns;
   for (const std::shared_ptr<ServiceState>& service : services_)
-    due_ns = std::min(due_ns, service->start_at_ns);
+    due_ns = std::min(due_ns, service->succession.next_start_ns());
   for (const Worker* worker : workers_) {
     if (!worker->process().is_frozen()) due_ns = std::min(due_ns, worker->wake_ns());
   }
@@ -385,9 +382,8 @@ bool Scheduler::has_stalled_instance() const {
 
 std::string Scheduler::unfinished_work() const {
   for (const std::shared_ptr<ServiceState>& service : services_) {
-    if (service->start_at_ns != kNever_ns)
-      return absl::StrCat(service->name, " is about to start again after ", service->latest->exit_reason,
-                          ".");
+    if (service->succession.awaits_start())
+      return service->name + " " + harness::process::Succession::describe_wait(service->latest->exit_reason);
   }
   for (const std::unique_ptr<Process>& process : processes_) {
     if (process->fiber != nullptr && !process->paused && process->is_frozen())
@@ -452,9 +448,7 @@ void Scheduler::on_signal(std::uint64_t connection, Signal signal, bool restart)
   Process& process = found->second->worker.process();
   if (signal == Signal::kill) crash(process, "a crash by a fault rule");
   if (signal == Signal::pause) process.held_connections.insert(connection);
-  ServiceState& service = *process.service;
-  if (restart && service.latest == &process)
-    service.start_at_ns = now() + service.options.restart_delay.count();
+  if (restart) process.service->succession.plan_restart(process.instance, now());
 }
 
 }  // namespace wt::rdkafka

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "harness/api/client_port.h"
+#include "harness/process/succession.h"  // layers-ok: It is a header alone.
 #include "harness/rdkafka/fiber.h"
 #include "harness/rdkafka/owned.h"
 #include "harness/rdkafka/watchdog.h"
@@ -223,7 +224,6 @@ struct wavetank::rdkafka::Service::State {
   ServiceOptions options;
   std::function<int()> main;
   wt::rdkafka::Process* latest = nullptr;
-  wt::TimeNs start_at_ns = wt::kNever_ns;
-  int starts = 0;
+  wt::harness::process::Succession succession;
   bool destroyed = false;
 };

@@ -111,6 +111,7 @@ void Service::launch(sim::Run& /*run*/, const std::string& name, const ServiceOp
   state_ = std::make_shared<State>();
   state_->name = name;
   state_->options = options;
+  state_->succession = {options.restart_delay.count(), options.stall.count()};
   state_->main = std::move(main);
   scheduler.add_service(state_);
   scheduler.start_instance(state_);
@@ -118,7 +119,7 @@ void Service::launch(sim::Run& /*run*/, const std::string& name, const ServiceOp
 
 Service::~Service() {
   state_->destroyed = true;
-  state_->start_at_ns = wt::kNever_ns;
+  state_->succession.cancel_start();
   if (state_->scheduler != nullptr) crash();
 }
 
@@ -126,14 +127,14 @@ std::optional<int> Service::wait(Duration timeout) {
   Scheduler& scheduler = scheduler_of(*state_);
   require_test(scheduler, "Service::wait");
   const auto has_ended = [&] {
-    return state_->start_at_ns == wt::kNever_ns && scheduler.instances_of(*state_).empty();
+    return !state_->succession.awaits_start() && scheduler.instances_of(*state_).empty();
   };
   if (!run_until(scheduler, has_ended, timeout)) return std::nullopt;
   return state_->latest->exit_code;
 }
 
 int Service::starts() const {
-  return state_->starts;
+  return state_->succession.starts();
 }
 
 void Service::crash() {

@@ -1,6 +1,14 @@
 # sim::Process through the shared library. README.md describes these tests.
 find_package(Python3 COMPONENTS Interpreter)
+
+function(add_skipped name needs)
+  message(STATUS "The test process.${name} will be skipped, because it needs ${needs}.")
+  add_test(NAME process.${name} COMMAND ${CMAKE_COMMAND} -E echo "skipped: It needs ${needs}.")
+  set_tests_properties(process.${name} PROPERTIES LABELS process SKIP_REGULAR_EXPRESSION skipped)
+endfunction()
+
 if(NOT TARGET wt_shim OR NOT TARGET PkgConfig::rdkafka OR NOT Python3_FOUND)
+  add_skipped(library "x86-64, librdkafka and Python")
   return()
 endif()
 
@@ -50,6 +58,8 @@ set_tests_properties(process.sample PROPERTIES WORKING_DIRECTORY ${CMAKE_BINARY_
 find_program(WT_GDB gdb)
 if(WT_GDB)
   wt_catch_test(process.gdb process 600 process_tests [gdb])
+else()
+  add_skipped(gdb gdb)
 endif()
 
 function(add_runtime name labels)

@@ -35,7 +35,7 @@ bool repeats(Billing billing, std::uint64_t runs) {
 // first failure and its repetition if `stops_early`.
 sim::Result search(const Billing& billing, std::uint64_t runs, bool stops_early) {
   sim::Campaign campaign = small_campaign();
-  campaign.pairs = stops_early ? 0 : runs - std::min<std::uint64_t>(runs, 300);
+  campaign.pairs = stops_early ? 0 : runs;
   std::uint64_t played = 0;
   std::uint64_t passed = 0;
   sim::Result result = campaign.run([&](sim::Run& run) {
@@ -60,7 +60,7 @@ bool finds(const Billing& billing, std::uint64_t runs) {
 bool passes(const Billing& billing, std::uint64_t runs) {
   const sim::Result result = search(billing, runs, false);
   std::cout << result.report();
-  return result.ok();
+  return result.ok() && result.runs == runs;
 }
 
 rusage usage_of(int who) {
@@ -95,6 +95,12 @@ void measure(const Billing& billing, std::uint64_t runs) {
   }
   std::cout << static_cast<double>(runs) / (cpu_seconds() - began) << " runs per CPU second, " << failures
             << " failed\n";
+  for (const int who : {RUSAGE_SELF, RUSAGE_CHILDREN}) {
+    const rusage usage = usage_of(who);
+    std::cout << (who == RUSAGE_SELF ? "test: " : "services: ") << usage.ru_nvcsw + usage.ru_nivcsw
+              << " context switches, " << usage.ru_minflt << " page faults, at most " << usage.ru_maxrss
+              << " KiB\n";
+  }
 }
 
 }  // namespace

@@ -104,6 +104,39 @@ TEST_CASE("pipes, epoll, timers and signals work in virtual time") {
   require_ok(Once({kProbe, "descriptors"}).result);
 }
 
+TEST_CASE("signals interrupt, restart and cancel frequent calls") {
+  require_ok(Once({kProbe, "interrupted"}).result);
+}
+
+TEST_CASE("a process that runs ahead during settle does everything at the same time") {
+  const std::string fault = GENERATE("crash after Produce", "second instance after Produce");
+  std::set<std::vector<std::int64_t>> histories;
+  for (const bool settles : {true, false}) {
+    const auto program = [&](sim::Run& run) {
+      for (const char* topic : {"orders", "invoices"}) run.cluster().create_topic(topic);
+      run.cluster().write("orders", {{"1"}, {"2"}});
+      sim::Process billing(run, "billing", {kBilling, "buffer", "correct"});
+      if (settles) sim::Process::settle(run, 30s);
+      if (!settles) CHECK(!billing.wait(30s));
+      std::vector<std::int64_t> times;
+      for (const auto& invoice : run.cluster().records("invoices")) times.push_back(invoice.timestamp_ms);
+      CHECK(times.size() >= 2);
+      histories.insert(times);
+    };
+    play(program, {{"billing: " + fault, "", 1}});
+  }
+  CHECK(histories.size() == 1);
+}
+
+TEST_CASE("a program may replace a file and keep its attributes") {
+  play([](sim::Run& run) {
+    sim::Process process(run, "probe", {"sed", "-i", "s/1/2/", "etc/count"}, {{}, {{"etc/count", "1"}}});
+    CHECK(process.wait() == 0);
+    CHECK(process.read_file("etc/count") == "2");
+    CHECK(!process.read_file("etc"));
+  });
+}
+
 TEST_CASE("a wrapper script may run commands before its exec") {
   sim::ProcessOptions options;
   options.snapshot = GENERATE(true, false);
@@ -291,6 +324,29 @@ TEST_CASE("a run that does not repeat says where it differs") {
   CHECK_THAT(outside.result.report(), Contains(scratch_file() + "', which is outside its folder"));
 }
 
+TEST_CASE("a later failure of the same check is played again too") {
+  const auto program = [](sim::Run& run) {
+    const bool first = run.fault("first");
+    const bool second = run.fault("second");
+    sim::Process process(run, "probe", {"sh", "-c", "exec \"$0\" $MODE", kProbe},
+                         {{{"MODE", second ? "rdrand" : "threads"}}});
+    run.expect(process.wait() == 0 && !first && !second, "struck");
+  };
+  sim::Campaign campaign = small_campaign();
+  campaign.pairs = 0;
+  CHECK_THAT(campaign.run(program).report(), Contains("struck in 2") && Contains("repeatable in 1"));
+}
+
+TEST_CASE("a service that never starts well is reported with its last output") {
+  const auto program = [](sim::Run& run) {
+    sim::ProcessOptions options;
+    options.restart_delay = 5min;
+    const sim::Process process(run, "probe", {"cat", "nothing"}, options);
+    sim::Process::settle(run);
+  };
+  check_failure(small_campaign().run_with(program, {}), "liveness.service", "cat: nothing");
+}
+
 TEST_CASE("a warning says when addresses cannot be fixed") {
   // Like Docker's, this filter refuses the call. It ends with its thread.
   const auto without_personality = [] {
@@ -311,6 +367,11 @@ TEST_CASE("invalid options are refused") {
   check_failure(Once(Command()).result, "exception", "must not be empty");
   check_failure(Once({kProbe}, {{}, {{"a/../../b", ""}}}).result, "exception", "inside the folder");
   check_failure(Once({kProbe}, {{{"A=B", ""}}}).result, "exception", "'A=B'");
+  check_failure(Once({kProbe}, {{}, {{"a", ""}, {"a/b", ""}}}).result, "exception",
+                "both a file and a folder");
+  check_failure(Once({"cat -n"}).result, "process.start", "a string of its own");
+  check_failure(Once({"bash", "-c", "exec cat < <(echo)"}).result, "process.start",
+                "Redirect from or to a file");
 }
 
 // --- cleaning up ---

@@ -12,7 +12,7 @@ foreach(part library twins)
   wt_catch_test(rdkafka.${part} rdkafka 1200 rdkafka_tests [${part}])
 endforeach()
 add_test(NAME rdkafka.sigterm COMMAND rdkafka_tests [sigterm])
-set_tests_properties(rdkafka.sigterm PROPERTIES LABELS rdkafka PASS_REGULAR_EXPRESSION "does not test its shutdown.*All tests passed")
+set_tests_properties(rdkafka.sigterm PROPERTIES LABELS rdkafka PASS_REGULAR_EXPRESSION "does not test its shutdown.*sim::Process.*All tests passed")
 
 add_executable(rdkafka_bench_simulated bench_simulated.cc)
 target_link_libraries(rdkafka_bench_simulated PRIVATE rdkafka_services wavetank::rdkafka)

@@ -3,7 +3,8 @@
 
 typedef struct {
   Handler* handler;
-  bool may_switch;  // Another thread may run before the call.
+  bool may_switch;   // Another thread may run before the call.
+  bool is_frequent;  // It gets a shortcut, so its handler may use neither the context nor a signal mask.
   Paths paths;
 } Row;
 
@@ -25,11 +26,13 @@ static long has_no_child(Call* call) {
 
 #define CALL(name, function) [SYS_##name] = {.handler = (function)}
 #define SWITCHING(name, function) [SYS_##name] = {.handler = (function), .may_switch = true}
+#define FREQUENT(name, function) \
+  [SYS_##name] = {.handler = (function), .may_switch = true, .is_frequent = true}
 #define WITH_PATHS(name, function, ...) [SYS_##name] = {.handler = (function), .paths = {__VA_ARGS__}}
 
 static const Row kRows[] = {
     // Threads and processes.
-    SWITCHING(futex, on_futex),
+    FREQUENT(futex, on_futex),
     CALL(clone, on_clone),
     CALL(fork, on_clone),
     CALL(vfork, on_clone),
@@ -78,18 +81,18 @@ static const Row kRows[] = {
     // Descriptors.
     SWITCHING(read, on_read),
     SWITCHING(readv, on_read),
-    SWITCHING(recvfrom, on_read),
-    SWITCHING(recvmsg, on_read),
+    FREQUENT(recvfrom, on_read),
+    FREQUENT(recvmsg, on_read),
     SWITCHING(write, on_write),
     SWITCHING(writev, on_write),
-    SWITCHING(sendto, on_write),
-    SWITCHING(sendmsg, on_write),
+    FREQUENT(sendto, on_write),
+    FREQUENT(sendmsg, on_write),
     SWITCHING(sendmmsg, on_sendmmsg),
-    SWITCHING(poll, on_poll),
+    FREQUENT(poll, on_poll),
     SWITCHING(ppoll, on_poll),
     SWITCHING(select, on_select),
     SWITCHING(pselect6, on_select),
-    SWITCHING(epoll_wait, on_epoll_wait),
+    FREQUENT(epoll_wait, on_epoll_wait),
     SWITCHING(epoll_pwait, on_epoll_wait),
     SWITCHING(epoll_pwait2, on_epoll_wait),
     CALL(epoll_create, on_epoll_create),
@@ -144,6 +147,8 @@ static const Row kRows[] = {
     CALL(umask, pass),
     CALL(fgetxattr, pass),
     CALL(flistxattr, pass),
+    CALL(fsetxattr, pass),
+    CALL(fremovexattr, pass),
     WITH_PATHS(stat, on_stat, 1, 0, false, NULL),
     WITH_PATHS(lstat, on_stat, 1, 0, false, NULL),
     WITH_PATHS(newfstatat, on_stat, 2, 0, true, NULL),
@@ -163,6 +168,10 @@ static const Row kRows[] = {
     WITH_PATHS(chmod, pass, 1, 0, false, ""),
     WITH_PATHS(chown, pass, 1, 0, false, ""),
     WITH_PATHS(lchown, pass, 1, 0, false, ""),
+    WITH_PATHS(setxattr, pass, 1, 0, false, ""),
+    WITH_PATHS(lsetxattr, pass, 1, 0, false, ""),
+    WITH_PATHS(removexattr, pass, 1, 0, false, ""),
+    WITH_PATHS(lremovexattr, pass, 1, 0, false, ""),
     WITH_PATHS(utime, pass, 1, 0, false, ""),
     WITH_PATHS(utimes, pass, 1, 0, false, ""),
     WITH_PATHS(mkdirat, pass, 2, 0, true, ""),
@@ -250,6 +259,17 @@ static const Row kRows[] = {
     CALL(splice, is_unsuitable),
 };
 
+long perform_call(Call* call) {
+  const Row* row = &kRows[call->number];
+  spend(effort_call);
+  if (row->may_switch) {
+    trace(call->number);
+    now_ns += kMicrosecond_ns;
+    maybe_switch();
+  }
+  return row->paths.first == 0 ? row->handler(call) : call_with_paths(call, &row->paths, row->handler);
+}
+
 void on_system_call(int signal, siginfo_t* info, void* context) {
   const greg_t* r = ((ucontext_t*)context)->uc_mcontext.gregs;
   Call call = {.number = info->si_syscall,
@@ -257,13 +277,8 @@ void on_system_call(int signal, siginfo_t* info, void* context) {
                .context = context};
   if (call.number < 0 || call.number >= COUNT_OF(kRows) || kRows[call.number].handler == NULL)
     give_up(problem_system_call, call.number, "");
-  const Row* row = &kRows[call.number];
-  spend(effort_call);
-  if (row->may_switch) {
-    trace(call.number);
-    now_ns += kMicrosecond_ns;
-    maybe_switch();
-  }
-  finish_call(
-      &call, row->paths.first == 0 ? row->handler(&call) : call_with_paths(&call, &row->paths, row->handler));
+  const bool is_done = self->has_result;
+  self->has_result = false;
+  if (kRows[call.number].is_frequent) add_shortcut(&call);
+  finish_call(&call, is_done ? self->result : perform_call(&call));
 }

@@ -8,12 +8,14 @@ struct ShimSetup setup;
 
 static char outgoing[1 << 14], incoming[1 << 14];
 static long outgoing_size, incoming_begin, incoming_end;
+static int64_t horizon_ns;  // See shim_horizon. Any message may have consequences, and so ends it.
+static int64_t ahead_ns;    // The campaign has yet to learn of this time, unless it is 0.
 
 static _Noreturn void leave(void) {
   for (;;) REAL(exit_group, 1);
 }
 
-void flush_channel(void) {
+static void send_queued(void) {
   for (long sent = 0; sent < outgoing_size;) {
     const long size = REAL(sendto, kShimChannel, outgoing + sent, outgoing_size - sent, MSG_NOSIGNAL);
     if (size <= 0) leave();
@@ -24,7 +26,7 @@ void flush_channel(void) {
 
 static void queue_bytes(const char* bytes, long size) {
   while (size > 0) {
-    if (outgoing_size == sizeof outgoing) flush_channel();
+    if (outgoing_size == sizeof outgoing) send_queued();
     const long piece = smaller(size, COUNT_OF(outgoing) - outgoing_size);
     memcpy(outgoing + outgoing_size, bytes, piece);
     outgoing_size += piece;
@@ -33,7 +35,27 @@ static void queue_bytes(const char* bytes, long size) {
   }
 }
 
+bool run_ahead(int64_t time_ns) {
+  if (time_ns == kNever_ns || time_ns + wall_offset_ns >= horizon_ns) return false;
+  ahead_ns = time_ns + wall_offset_ns;
+  now_ns = time_ns;
+  return true;
+}
+
+static void stop_running_ahead(void) {
+  const struct ShimMessage message = {shim_ahead, 0, ahead_ns, 0};
+  if (ahead_ns != 0) queue_bytes((const char*)&message, sizeof message);
+  ahead_ns = horizon_ns = 0;
+}
+
+void flush_channel(void) {
+  stop_running_ahead();
+  send_queued();
+}
+
 void post_parts(enum ShimKind kind, long a, long b, const struct iovec* parts, long count) {
+  if (kind == shim_idle) ahead_ns = 0;  // That message has a later time.
+  stop_running_ahead();
   struct ShimMessage message = {kind, 0, a, b};
   for (long i = 0; i < count; ++i) message.size_bytes += parts[i].iov_len;
   queue_bytes((const char*)&message, sizeof message);
@@ -70,7 +92,9 @@ struct ShimMessage await_resume(void) {
       if (message.b != 0 && message.b - wall_offset_ns > now_ns) now_ns = message.b - wall_offset_ns;
       return message;
     }
-    if (message.kind == shim_signal) {
+    if (message.kind == shim_horizon) {
+      horizon_ns = outgoing_size == 0 ? message.a : 0;
+    } else if (message.kind == shim_signal) {
       raise_signal(NULL, (int)message.a);
     } else {
       on_link_message(&message);

@@ -42,14 +42,6 @@ static enum Place place_of(int folder, const char* path) {
   return after_prefix(rest, "/" WT_SCRATCH_FOLDER) != NULL ? place_scratch : place_folder;
 }
 
-static const char* base_name(const char* path) {
-  const char* name = path;
-  for (; *path != 0; ++path) {
-    if (path[0] == '/' && path[1] != 0) name = path + 1;
-  }
-  return name;
-}
-
 static const char* link_of(int descriptor) {
   static char link[32];
   char digits[8] = {0};
@@ -110,8 +102,7 @@ void adopt_inherited_files(void) {
   for (int descriptor = 0; descriptor < kShellDescriptors; ++descriptor) {
     if (REAL(fcntl, descriptor, F_GETFD) < 0) continue;
     const char* path = target_of(link_of(descriptor));
-    if (path[0] != '/')
-      give_up(problem_operation, descriptor, "a pipe from its wrapper script as descriptor");
+    if (path[0] != '/') give_up(problem_pipe, descriptor, "");
     if (after_prefix(path, "/memfd:") != NULL) {
       attach_object(descriptor, new_object(kind_output, O_WRONLY));
     } else {

@@ -1,5 +1,6 @@
 #include "machine.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <sys/prctl.h>
 
@@ -51,6 +52,13 @@ void set_real_handler(int signal, uintptr_t handler) {
   REAL(rt_sigaction, signal, action, NULL, sizeof(uint64_t));
 }
 
+bool overwrite_code(const void* code, const void* bytes, long size) {
+  const long memory = REAL(open, "/proc/self/mem", O_RDWR);
+  const long written = REAL(pwrite64, memory, bytes, size, code);
+  REAL(close, memory);
+  return written == size;
+}
+
 void* prepare_stack(char* top, uintptr_t tls, void (*entry)(void)) {
   const uintptr_t default_float_modes = 0x037f00001f80;
   uintptr_t* frame = (uintptr_t*)((uintptr_t)top & ~(uintptr_t)15) - 32;
@@ -94,6 +102,14 @@ const char* after_prefix(const char* text, const char* prefix) {
 bool is_same_text(const char* text, const char* other) {
   const char* rest = after_prefix(text, other);
   return rest != NULL && *rest == 0;
+}
+
+const char* base_name(const char* path) {
+  const char* name = path;
+  for (; *path != 0; ++path) {
+    if (path[0] == '/' && path[1] != 0) name = path + 1;
+  }
+  return name;
 }
 
 char* join_text(char* out, size_t capacity, const char* first, const char* second) {

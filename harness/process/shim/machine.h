@@ -39,6 +39,7 @@ Handler pass;
 bool trap_system_calls(void);
 // The handler may also be SIG_DFL.
 void set_real_handler(int signal, uintptr_t handler);
+bool overwrite_code(const void* code, const void* bytes, long size);
 
 void switch_stack(void** from, void* to);
 // Returns a stack pointer for switch_stack() that calls `entry` with this TLS.
@@ -50,6 +51,7 @@ _Noreturn void load_registers(const greg_t* registers);
 // Returns what follows the prefix, or null.
 const char* after_prefix(const char* text, const char* prefix);
 bool is_same_text(const char* text, const char* other);
+const char* base_name(const char* path);
 // Cuts the result to the capacity, and returns it.
 char* join_text(char* out, size_t capacity, const char* first, const char* second);
 uint64_t next_random(uint64_t* state);

@@ -125,6 +125,7 @@ static void on_fault_of_child(void) {
 long refuse_child(Call* call, long flags) {
   if (call->number != SYS_vfork && (flags & CLONE_VFORK) == 0) give_up(problem_child, 0, "");
   if (flags != 0 && call->a[1].n != 0) call->context->uc_mcontext.gregs[REG_RSP] = call->a[1].n;
+  forbid_shortcuts();
   set_real_handler(SIGSYS, (uintptr_t)on_call_of_child);
   set_real_handler(SIGSEGV, (uintptr_t)on_fault_of_child);
   return 0;
@@ -190,6 +191,7 @@ static void take_control(void) {
   adopt_inherited_files();
   if (*auxiliary(AT_SYSINFO_EHDR) != 0) redirect_vdso((const Elf64_Ehdr*)*auxiliary(AT_SYSINFO_EHDR));
   start_signals();
+  allow_shortcuts();
   apply_setup();
 }
 

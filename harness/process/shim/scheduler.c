@@ -77,7 +77,8 @@ void wake_io_waiters(void) {
 
 static void end_turn(int64_t due_ns) {
   if (setup.is_instance) {
-    ask(shim_idle, due_ns == kNever_ns ? kNever_ns : due_ns + wall_offset_ns, (long)trace_hash);
+    if (!run_ahead(due_ns))
+      ask(shim_idle, due_ns == kNever_ns ? kNever_ns : due_ns + wall_offset_ns, (long)trace_hash);
   } else if (due_ns < setup.now_ns + setup.warm_up_ns - wall_offset_ns) {
     now_ns = due_ns;
   } else {

@@ -14,6 +14,7 @@
 enum { kMicrosecond_ns = 1000, kMillisecond_ns = 1000000, kSecond_ns = 1000000000 };
 // A handler returns the negative of this for EINTR, if SA_RESTART applies to its call.
 enum { kRestartable = 512 };
+enum { kSystemCall_bytes = 2 };
 
 // --- channel.c ---
 
@@ -27,6 +28,9 @@ struct ShimMessage await_resume(void);
 long ask(enum ShimKind kind, long a, long b);
 // Returns when the campaign lets the effect happen. Other threads may have run by then.
 void announce(enum ShimKind kind, long a, const struct iovec* parts, long count);
+// Moves the clock to that time without a word to the campaign, or returns false if it lies beyond the
+// horizon.
+bool run_ahead(int64_t time_ns);
 void receive_setup(void);
 _Noreturn void give_up(enum ShimProblem problem, long number, const char* text);
 
@@ -48,6 +52,8 @@ typedef struct {
   int held_locks;
   bool was_woken;
   bool is_of_client;
+  bool has_result;  // A shortcut has made the call, which the next trap only finishes.
+  long result;
   uint64_t blocked_signals, pending_signals, awaited_signals;
   stack_t signal_stack;
   gregset_t first_registers;
@@ -124,4 +130,11 @@ Handler on_getrandom, on_getpid, on_getppid, on_uname, on_sysinfo, on_getaffinit
 
 Handler on_execve;
 long refuse_child(Call* call, long flags);
+long perform_call(Call* call);
 void on_system_call(int signal, siginfo_t* info, void* context);
+
+// --- shortcuts.c ---
+
+void allow_shortcuts(void);
+void forbid_shortcuts(void);
+void add_shortcut(const Call* call);

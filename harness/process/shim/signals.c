@@ -3,7 +3,7 @@
 
 #include "descriptors.h"
 
-enum { kSignals = 64, kSystemCall_bytes = 2, kSmallestSignalStack_bytes = 32 << 10 };
+enum { kSignals = 64, kSmallestSignalStack_bytes = 32 << 10 };
 
 typedef struct {
   uintptr_t handler, flags, restorer;

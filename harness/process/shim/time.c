@@ -108,16 +108,14 @@ void redirect_vdso(const Elf64_Ehdr* vdso) {
   const Elf64_Shdr* table = sections;
   while (table->sh_type != SHT_DYNSYM) ++table;
   const Elf64_Sym* symbols = (const Elf64_Sym*)(base + table->sh_offset);
-  const long memory = REAL(open, "/proc/self/mem", O_RDWR);
   for (size_t i = 0; i < table->sh_size / sizeof *symbols; ++i) {
     const uintptr_t target = replacement_of(base + sections[table->sh_link].sh_offset + symbols[i].st_name);
     if (target == 0) continue;
     unsigned char jump[] = {0x48, 0xb8, [10] = 0xff, 0xe0};  // movabs $target, %rax; jmp *%rax
     memcpy(jump + 2, &target, sizeof target);
-    if (REAL(pwrite64, memory, jump, sizeof jump, base + symbols[i].st_value) != sizeof jump)
+    if (!overwrite_code(base + symbols[i].st_value, jump, sizeof jump))
       give_up(problem_machine, 0, "a process cannot replace its own clock through /proc/self/mem");
   }
-  REAL(close, memory);
 }
 
 long on_clock_gettime(Call* call) {

@@ -1,7 +1,9 @@
 // `probe NAME` does one thing that the simulation must control or diagnose.
 #define _GNU_SOURCE
+#include <poll.h>
 #include <pthread.h>
 #include <sched.h>
+#include <semaphore.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -116,6 +118,36 @@ static void tick(void (*on_sigterm)(int)) {
   for (; !stops; sleep(1)) EXPECT(write(1, ".", 1) == 1);
 }
 
+static sem_t alarms;
+
+static void count_alarm(int signal) {
+  if (signal == SIGALRM) sem_post(&alarms);
+}
+
+static void* poll_for_ever(void* unused) {
+  while (poll(NULL, 0, 300) == 0) {
+  }
+  return unused;
+}
+
+// The later rounds take the shim's shortcuts.
+static void interrupt_calls(void) {
+  sem_init(&alarms, 0, 0);
+  signal(SIGALRM, count_alarm);
+  for (int round = 0; round < 3; ++round) {
+    alarm(1);
+    EXPECT(poll(NULL, 0, 5000) == -1 && sem_trywait(&alarms) == 0);
+    alarm(1);
+    EXPECT(sem_wait(&alarms) == 0);
+    pthread_t thread;
+    void* result = NULL;
+    pthread_create(&thread, NULL, poll_for_ever, NULL);
+    sleep(1);
+    pthread_cancel(thread);
+    EXPECT(pthread_join(thread, &result) == 0 && result == PTHREAD_CANCELED);
+  }
+}
+
 static void print_rdrand(void) {
   long value = 0;
   __asm__ volatile("rdrand %0" : "=r"(value));
@@ -132,6 +164,7 @@ int main(int count, char** words) {
   EXPECT(count >= 2);
   if (IS("chance")) print_chance();
   if (IS("descriptors")) use_descriptors();
+  if (IS("interrupted")) interrupt_calls();
   if (IS("graceful")) tick(stop);
   if (IS("stubborn")) tick(SIG_IGN);
   if (IS("plain")) tick(SIG_DFL);
