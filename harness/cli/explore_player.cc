@@ -114,7 +114,8 @@ void tell_cluster(ws::RunImpl& impl, const explore::json::object& command) {
 void expire_departed(ws::RunImpl& impl, std::set<const process::Instance*>& departed) {
   for (const process::Instance& instance : impl.port().processes()->instances()) {
     const bool is_gone = instance.pid == 0 || !instance.held_connections.empty();
-    if (!is_gone || instance.number == instance.service->starts || !departed.insert(&instance).second)
+    if (!is_gone || instance.service->succession.is_latest(instance.number) ||
+        !departed.insert(&instance).second)
       continue;
     for (const std::string& group : impl.cluster().groups()) {
       for (const auto& member : impl.cluster().group(group).members) {
