@@ -50,7 +50,7 @@ LIMITS = {
         ("Calls during which no time passes", "harness/api/campaign_run.cc", "kMostCallsAtOnce", "`liveness.program`"),
         ("Requests in a run with `wavetank::rdkafka`", "harness/rdkafka/scheduler.cc", "kMaxRequests",
          "The run fails."),
-        ("Starts of one service in such a run", "harness/rdkafka/scheduler.cc", "kMaxStarts", "The run fails."),
+        ("Starts of one service in such a run", "harness/process/succession.h", "kMaxStarts", "The run fails."),
     ],
     "Pulsar": [
         ("Messages that a batch claims to have", "sim/formats/records/pulsar_entry.cc", "kMostMessages",
