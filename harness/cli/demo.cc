@@ -1,4 +1,4 @@
-// `wavetank demo`: a short story over real sockets. Everything that it claims is checked.
+// `wavetank demo`: a zombie is fenced through a leader crash. Everything that it claims is checked.
 #include <cstdio>
 
 #include "harness/cli/commands.h"
@@ -31,18 +31,20 @@ class Story {
   }
   json::object call(const std::string& request);
   cluster::PartitionView partition();
-  void show(const cluster::PartitionView& view);
+  static std::string offsets_of(const cluster::PartitionView& view);
+  // These two stop at the first request that fails.
+  std::string error_of(std::initializer_list<const char*> requests);
+  bool perform(std::initializer_list<const char*> requests);
+  std::string poll_pulsar();
 
-  bool create_topic();
-  bool produce();
-  bool crash_during_append();
+  bool open_transaction();
+  bool take_over_through_a_crash();
+  bool wake_the_zombie();
   bool consume();
-  bool move_time();
   bool replay_run();
 
   Session& session_;
   DemoClient client_;
-  ProducerIdentity producer_;
   int steps_ = 0;
   int broken_ = 0;
 };
@@ -58,77 +60,85 @@ cluster::PartitionView Story::partition() {
   return view.ok() && *view ? **view : cluster::PartitionView();
 }
 
-void Story::show(const cluster::PartitionView& view) {
-  say("   orders-0: leader " + std::to_string(view.leader) + ", epoch " + std::to_string(view.leader_epoch) +
-      ", LEO " + std::to_string(view.leo) + ", HW " + std::to_string(view.hw) + ", LSO " +
-      std::to_string(view.lso));
+std::string Story::offsets_of(const cluster::PartitionView& view) {
+  return "high watermark " + std::to_string(view.hw) + ", LSO " + std::to_string(view.lso);
 }
 
-bool Story::create_topic() {
-  step("Create the topic 'orders' with one partition that any of three brokers may lead.");
-  const json::object answer =
-      call(R"({"do":"create_topic","name":"orders","partitions":1,"replication_factor":3})");
-  return promise(answer.contains("ok"), "the topic exists");
+std::string Story::error_of(std::initializer_list<const char*> requests) {
+  for (const char* request : requests) {
+    const json::object response = call(request);
+    if (response.contains("error")) return json::value_to<std::string>(response.at("error").at("code"));
+  }
+  return {};
 }
 
-bool Story::produce() {
-  step("Produce two records with an idempotent producer, over a real socket.");
-  const StatusOr<ProducerIdentity> identity = client_.init_producer();
-  if (!promise(identity.ok(), "the producer has an id")) return false;
-  producer_ = *identity;
-  const StatusOr<Produced> produced = client_.produce("orders", 0, {"one", "two"}, producer_, 0);
-  if (!produced.ok())
-    return promise(false, "the records were acknowledged: " + std::string(message_of(produced.status())));
-  promise(produced->base_offset == 0, "acknowledged at offset " + std::to_string(produced->base_offset));
+bool Story::perform(std::initializer_list<const char*> requests) {
+  const std::string error = error_of(requests);
+  return error.empty() || promise(false, "a command failed with " + error);
+}
+
+std::string Story::poll_pulsar() {
+  const json::object response = call(R"({"do":"poll","client":"warehouse"})");
+  if (!response.contains("records")) return json::serialize(response);
+  std::string values;
+  for (const json::value& record : response.at("records").as_array())
+    values += " " + json::serialize(record.at("value"));
+  return values.empty() ? " nothing" : values;
+}
+
+bool Story::open_transaction() {
+  step("A Kafka producer writes \"tea\" in a transaction, and stalls before its commit.");
+  if (!perform({R"({"do":"create_topic","name":"orders","partitions":1,"replication_factor":3})",
+                R"({"do":"add_client","name":"warehouse",
+                    "pulsar_consumer":{"topic":"orders","subscription":"warehouse"}})",
+                R"({"do":"add_client","name":"zombie","kafka_producer":{"transactional_id":"shop"}})",
+                R"({"do":"begin_transaction","client":"zombie"})",
+                R"({"do":"send","client":"zombie","topic":"orders","value":["tea"]})"}))
+    return false;
   const cluster::PartitionView view = partition();
-  show(view);
-  return promise(view.leo == 2 && view.hw == 2 && view.lso == 2, "two records, all committed");
+  promise(view.hw == 1 && view.lso == 0, offsets_of(view) + ": the open transaction holds consumers back");
+  const std::string values = poll_pulsar();
+  return promise(values == " nothing", "a Pulsar consumer of the same topic gets" + values);
 }
 
-bool Story::crash_during_append() {
-  step("Arm a fault: the leader crashes after the next append is durable and before it responds.");
+bool Story::take_over_through_a_crash() {
+  step("A successor writes \"coffee\". The leader crashes between append and response.");
   const cluster::PartitionView before = partition();
-  const json::object armed = call(
-      R"({"do":"add_rule","point":"kafka.produce.appended","topic":"orders","action":"crash_leader","count":1})");
-  if (!promise(armed.contains("rule"), "the rule is armed at kafka.produce.appended")) return false;
-  say("   Produce a third record: the client sees a broken connection, finds the new leader and sends it "
-      "again.");
-  const StatusOr<Produced> produced = client_.produce("orders", 0, {"three"}, producer_, 2);
-  if (!produced.ok())
-    return promise(false, "the record was acknowledged: " + std::string(message_of(produced.status())));
+  if (!perform({R"({"do":"add_client","name":"successor","kafka_producer":{"transactional_id":"shop"}})",
+                R"({"do":"add_rule","point":"kafka.produce.appended","action":"crash_leader","count":1})",
+                R"({"do":"begin_transaction","client":"successor"})",
+                R"({"do":"send","client":"successor","topic":"orders","value":["coffee"]})",
+                R"({"do":"commit_transaction","client":"successor"})"}))
+    return false;
+  // The commit's marker follows its response.
+  if (!session_.advance(kSecond_ns).ok()) return promise(false, "the clock has advanced");
   const cluster::PartitionView view = partition();
-  show(view);
-  promise(produced->attempts > 1, "it took " + std::to_string(produced->attempts) + " attempts");
   promise(view.leader != before.leader && view.leader_epoch > before.leader_epoch,
-          "broker " + std::to_string(before.leader) + " is dead, broker " + std::to_string(view.leader) +
+          "broker " + std::to_string(before.leader) + " is dead, and broker " + std::to_string(view.leader) +
               " leads");
-  promise(produced->base_offset == 2, "acknowledged at offset " + std::to_string(produced->base_offset));
-  return promise(view.leo == 3 && view.hw == 3,
-                 "the log has one copy: the retry was recognized as a duplicate");
+  return promise(view.hw == 4 && view.lso == 4, offsets_of(view) + ": two records, an abort and a commit");
+}
+
+bool Story::wake_the_zombie() {
+  step("Ten virtual minutes later, the zombie wakes up and commits.");
+  if (!session_.advance(10 * kMinute_ns).ok()) return promise(false, "the clock has advanced");
+  const std::string error = error_of({R"({"do":"commit_transaction","client":"zombie"})"});
+  return promise(error == "PRODUCER_FENCED", "the coordinator responds with " + error);
 }
 
 bool Story::consume() {
-  step("Consume from the beginning.");
+  step("The aborted record is in the log, but Pulsar never shows it.");
   const StatusOr<std::vector<ClientRecord>> records = client_.fetch("orders", 0, 0);
   if (!records.ok()) return promise(false, "records were read: " + std::string(message_of(records.status())));
   std::string text;
-  for (const ClientRecord& record : *records)
-    text += " " + std::to_string(record.offset) + "=" + record.value;
-  return promise(text == " 0=one 1=two 2=three", "read:" + text);
-}
-
-bool Story::move_time() {
-  step("Advance the clock by ten minutes.");
-  const TimeNs before_ns = session_.now();
-  const Status moved = session_.advance(10 * kMinute_ns);
-  promise(moved.ok() && session_.now() - before_ns >= 10 * kMinute_ns,
-          "the cluster is ten minutes older, at once");
-  const StatusOr<std::vector<ClientRecord>> records = client_.fetch("orders", 0, 2);
-  return promise(records.ok() && records->size() == 1, "the client's connection is still open and can fetch");
+  for (const ClientRecord& record : *records) text += " \"" + record.value + "\"";
+  promise(text == R"( "tea" "coffee")", "a read_uncommitted Fetch over a real socket gets" + text);
+  const std::string values = poll_pulsar();
+  return promise(values == R"( "coffee")", "the Pulsar consumer gets" + values);
 }
 
 bool Story::replay_run() {
-  step("Replay the recording of this run, without sockets.");
+  step("The recording of this run replays without sockets.");
   const std::uint64_t hash = session_.trace_hash();
   if (Status stopped = session_.stop_recording(); !stopped.ok()) {
     return promise(false, "the recording is complete: " + std::string(message_of(stopped)));
@@ -145,9 +155,9 @@ bool Story::replay_run() {
 }
 
 bool Story::tell() {
-  (void)(create_topic() && produce() && crash_during_append() && consume() && move_time());
+  (void)(open_transaction() && take_over_through_a_crash() && wake_the_zombie() && consume());
   replay_run();
-  say(broken_ == 0 ? "\nAll checks passed.\n" : "\n" + std::to_string(broken_) + " checks failed.\n");
+  say(broken_ == 0 ? "\nAll checks passed." : "\n" + std::to_string(broken_) + " checks failed.");
   return broken_ == 0;
 }
 
@@ -170,11 +180,11 @@ int demo(const DemoArguments& arguments) {
     std::fprintf(stderr, "wavetank: %s\n", std::string(message_of(control.status())).c_str());
     return 1;
   }
-  std::printf("A Kafka cluster of three brokers in this process: %s\n", session.bootstrap().c_str());
-  std::printf("Its control API: %s/v1\n", (*control)->url().c_str());
+  std::printf("Three brokers now serve Kafka and Pulsar in this process, on a virtual clock.\n");
   bool fine = Story(session).tell();
   if (!arguments.once) {
-    std::printf("The cluster goes on until Ctrl-C. Look at it in a browser: %s\n", (*control)->url().c_str());
+    std::printf("\nThe cluster goes on until Ctrl-C. Look at it in a browser: %s\n",
+                (*control)->url().c_str());
     std::printf("Or try for example:\n");
     std::printf("  kcat -b %s -L\n", session.bootstrap().c_str());
     std::printf("  curl %s/v1/topics/orders\n", (*control)->url().c_str());

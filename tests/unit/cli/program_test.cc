@@ -310,7 +310,10 @@ TEST_CASE("the demonstration keeps its promises") {
   INFO(story);
   CHECK(demo.wait() == 0);
   CHECK(story.find("FAILED:") == std::string::npos);
-  CHECK(story.find("All checks passed.") != std::string::npos);
+  for (const char* part : {"LSO 0", "is dead", "PRODUCER_FENCED", "the Pulsar consumer gets \"coffee\"\n",
+                           "events are identical", "All checks passed."})
+    CHECK(story.find(part) != std::string::npos);
+  CHECK(std::ranges::count(story, '\n') <= 24);
 }
 
 TEST_CASE("the version") {
