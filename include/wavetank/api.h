@@ -7,6 +7,7 @@
 #pragma once
 
 #include "wavetank/api_values.h"
+#include "wavetank/bindings.h"
 
 // clang-format off
 namespace wavetank {
@@ -3672,4 +3673,21 @@ class Client {
 }  // namespace api
 }  // namespace v1
 }  // namespace wavetank
+
+WAVETANK_BIND_ONLY(wavetank::api::LoadRequest,
+    &wavetank::api::LoadRequest::data,
+    &wavetank::api::LoadRequest::data_base64,
+    &wavetank::api::LoadRequest::more,
+    &wavetank::api::LoadRequest::transfer,
+    &wavetank::api::LoadRequest::shift_timestamps,
+    &wavetank::api::LoadRequest::replace);
+WAVETANK_BIND_ONLY(wavetank::api::DumpRequest,
+    &wavetank::api::DumpRequest::topics,
+    &wavetank::api::DumpRequest::shut_down,
+    &wavetank::api::DumpRequest::transfer);
+WAVETANK_BIND_ONLY(wavetank::api::BrokerState,
+    &wavetank::api::BrokerState::id,
+    &wavetank::api::BrokerState::status,
+    &wavetank::api::BrokerState::fenced,
+    &wavetank::api::BrokerState::address);
 // clang-format on

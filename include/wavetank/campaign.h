@@ -23,6 +23,7 @@
 #include <type_traits>
 #include <vector>
 
+#include "wavetank/bindings.h"
 #include "wavetank/cluster.h"
 
 namespace wavetank {
@@ -342,3 +343,10 @@ bool operator!=(const Record& a, const Record& b) {
 }  // namespace sim
 }  // namespace v1
 }  // namespace wavetank
+
+WAVETANK_BIND_ONLY(wavetank::sim::Campaign, &wavetank::sim::Campaign::cluster,
+                   &wavetank::sim::Campaign::passes, &wavetank::sim::Campaign::pairs,
+                   &wavetank::sim::Campaign::only, &wavetank::sim::Campaign::explain,
+                   &wavetank::sim::Campaign::recording_folder);
+WAVETANK_BIND_ONLY(wavetank::sim::Result, &wavetank::sim::Result::runs, &wavetank::sim::Result::failures,
+                   &wavetank::sim::Result::unreached);

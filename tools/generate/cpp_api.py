@@ -5,6 +5,8 @@ from model import NOTICE, Api, Command, Struct, Type, comment
 
 SCALARS = {"bool": "bool", "int32": "std::int32_t", "int64": "std::int64_t", "decimal": "double",
            "string": "std::string", "loose": "std::string", "json": "Json"}
+# These structs have gained members since their release, when they had so many (wavetank/bindings.h).
+RELEASED_MEMBERS = {"BrokerState": 4, "DumpRequest": 3, "LoadRequest": 6}
 
 HEAD = f"""// {NOTICE}
 //
@@ -15,6 +17,7 @@ HEAD = f"""// {NOTICE}
 #pragma once
 
 #include "wavetank/api_values.h"
+#include "wavetank/bindings.h"
 
 // clang-format off
 namespace wavetank {{
@@ -35,7 +38,6 @@ TAIL = """
 }  // namespace api
 }  // namespace v1
 }  // namespace wavetank
-// clang-format on
 """
 
 
@@ -68,7 +70,14 @@ def _method(command: Command) -> list[str]:
             f"    return {call};", "  }"]
 
 
+def _binding(struct: Struct) -> str:
+    name = f"wavetank::api::{struct.name}"
+    members = "".join(f",\n    &{name}::{field.name}" for field in struct.fields[:RELEASED_MEMBERS[struct.name]])
+    return f"WAVETANK_BIND_ONLY({name}{members});"
+
+
 def render(api: Api) -> str:
     types = [line for struct in api.requests + api.responses for line in _struct(struct)]
     methods = [line for command in api.commands for line in _method(command)]
-    return "\n".join([HEAD, *types, CLIENT, *methods, TAIL])
+    bindings = [_binding(struct) for struct in api.requests + api.responses if struct.name in RELEASED_MEMBERS]
+    return "\n".join([HEAD, *types, CLIENT, *methods, TAIL, *bindings, "// clang-format on", ""])

@@ -1,0 +1,67 @@
+"""Released C++ source keeps compiling although a struct gains a member. Argument: the compiler."""
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+
+import layout
+from released import HERE, ROOT, gone, promised
+
+COMPILER = sys.argv.pop(1)
+HEADERS = f'#include "{HERE}/public_types.cc"\n#include "wavetank/api.h"\n'
+
+
+def compile_source(text, *options):
+    return subprocess.run([COMPILER, "-std=c++17", f"-I{ROOT}/include", *options, "-xc++", "-"], input=HEADERS + text,
+                          capture_output=True, text=True, check=False)
+
+
+def structs_in(entry, scope=()):
+    """Yields the name and the members of each public struct."""
+    name = entry.attributes.get("name", "")
+    if entry.tag in ("namespace", "structure_type", "class_type"):
+        scope = scope if name == "v1" else (*scope, name)
+        if scope[0] != "wavetank" or name == "detail" or "<" in name:
+            return
+    members = [child.attributes["name"] for child in entry.children
+               if child.tag == "member" and "data_member_location" in child.attributes]
+    if entry.tag == "structure_type" and members:
+        yield "::".join(scope), members
+    for child in entry.children:
+        yield from structs_in(child, scope)
+
+
+def present_structs():
+    with tempfile.TemporaryDirectory() as folder:
+        path = pathlib.Path(folder, "types.o")
+        compile_source("", "-c", "-gdwarf-4", "-fno-eliminate-unused-debug-types", "-o", path).check_returncode()
+        return dict(structs_in(layout.read_entries(path)))
+
+
+def released_structs():
+    return {name: members for name, *members in map(str.split, promised("bindings"))}
+
+
+class Sources(unittest.TestCase):
+    maxDiff = None
+
+    def test_no_struct_is_gone(self):
+        released = released_structs()
+        now = {" ".join([name, *released.get(name, members)]) for name, members in present_structs().items()}
+        self.assertEqual([], gone("bindings", now))
+
+    def test_structured_bindings_name_the_released_members(self):
+        checks = [f"{{ auto& it = *std::allocator<{name}>().allocate(1); auto& [{', '.join(members)}] = it; "
+                  + " ".join(f"assert(&{member} == &it.{member});" for member in members) + " }"
+                  for name, members in released_structs().items()]
+        self.assertGreater(len(checks), 100)
+        with tempfile.TemporaryDirectory() as folder:
+            done = compile_source("#include <cassert>\nint main() {\n" + "\n".join(checks) + "}", "-o", f"{folder}/a")
+            self.assertEqual([], re.findall(r".*error.*", done.stderr), "See WAVETANK_BIND_ONLY in bindings.h.")
+            subprocess.run([f"{folder}/a"], check=True)
+
+
+if __name__ == "__main__":
+    unittest.main()
