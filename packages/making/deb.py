@@ -27,6 +27,7 @@ Maintainer: The Wavetank authors <wavetank@localhost>
 Section: libdevel
 Priority: optional
 Depends: libc6 (>= 2.34), libgcc-s1, libstdc++6 (>= 11)
+Recommends: wavetank (= {version})
 Installed-Size: {size}
 Description: Kafka and Pulsar cluster for tests in C and C++ programs
  The library of Wavetank with its headers, its CMake package and its pkg-config files.

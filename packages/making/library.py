@@ -1,4 +1,5 @@
-"""The portable library: an archive with libwavetank.so, the C libraries, the headers and the package files."""
+"""The portable library: an archive with libwavetank.so, the C libraries, the headers, the package files and the
+program."""
 
 import pathlib
 import shlex
@@ -42,6 +43,9 @@ def make(place: Place) -> list[pathlib.Path]:
     prefix = place.empty("library-package") / f"lib{place.unpacked.name}"
     assemble(place, prefix)
     copy_files(place.unpacked, prefix, "LICENSE", "THIRD-PARTY-NOTICES.txt")
+    # The library starts the program for scenarios, and a failed test prints its commands.
+    (prefix / "bin").mkdir()
+    copy_files(place.unpacked, prefix / "bin", "wavetank")
     with tarfile.open(archive_of(place), "w:gz", compresslevel=6) as archive:
         archive.add(prefix, prefix.name)
     return [archive_of(place)]
