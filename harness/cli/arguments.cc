@@ -105,11 +105,20 @@ constexpr const char* kInspectExamples =
     "Examples:\n"
     "  wavetank inspect run.wtj\n"
     "  wavetank inspect run.wtj --most 20\n"
-    "  wavetank inspect run.wtj --story";
+    "  wavetank inspect run.wtj --story\n"
+    "\n"
+    "Exit codes:\n"
+    "  0  The recording was printed.\n"
+    "  4  It cannot be read, or only in part.";
 
 constexpr const char* kReportExamples =
     "Examples:\n"
-    "  wavetank report run.wtj -o run.html";
+    "  wavetank report run.wtj -o run.html\n"
+    "\n"
+    "Exit codes:\n"
+    "  0  The report shows the whole run.\n"
+    "  1  The report cannot be written.\n"
+    "  4  The recording cannot be read, or only in part.";
 
 // Adds an option whose value `--help` shows as `placeholder`.
 template <class Value>

@@ -147,10 +147,14 @@ void add_scenario_commands(CLI::App& app, Arguments& out) {
                   "Write a recording of one file, for 'wavetank replay' and 'report'")
       ->option_text("FILE");
   CLI::App& explain_app = *app.add_subcommand("explain", "Describe scenario files in plain sentences");
-  explain_app.footer("Examples:\n  wavetank explain scenarios/zombie_producer.textproto");
+  explain_app.footer(
+      "Examples:\n  wavetank explain scenarios/zombie_producer.textproto\n\n"
+      "The exit code is 4 if a file cannot be read.");
   explain_app.add_option("file", out.run.files, "Scenario files, or folders of them")->required();
   CLI::App& format_app = *app.add_subcommand("fmt", "Format scenario files");
-  format_app.footer("Examples:\n  wavetank fmt scenarios/\n  wavetank fmt --check scenarios/");
+  format_app.footer(
+      "Examples:\n  wavetank fmt scenarios/\n  wavetank fmt --check scenarios/\n\n"
+      "The exit code is 4 if a file cannot be read or written.");
   format_app.add_option("file", out.format.files, "Scenario files, or folders of them")->required();
   format_app.add_flag("--check", out.format.check,
                       "Change nothing. List the unformatted files, and exit with 1 if there are any");

@@ -28,7 +28,7 @@ class Site(unittest.TestCase):
 
     def test_the_search_finds_the_pages_of_a_word(self):
         self.open("index.html")
-        for word, name in (("zombie", "explore.html"), ("LSO", "transactions.html"), ("unclean", "replication.html")):
+        for word, name in (("zombie", "fencing.html"), ("LSO", "transactions.html"), ("unclean", "replication.html")):
             with self.subTest(word):
                 self.search(word)
                 marked = f"/^{word}/i.test(document.querySelector('.md-search-result mark')?.textContent)"
@@ -45,10 +45,19 @@ class Site(unittest.TestCase):
         self.page.click(".tabbed-labels label", "Go")
         self.page.eventually("document.querySelector('.tabbed-content').innerText.includes('tank.On(')")
 
-    def test_every_page_links_the_playground(self):
+    def test_the_site_has_four_parts_and_the_playground_if_that_is_built(self):
         self.open("reference/limits.html")
-        link = self.page.run("[...document.querySelectorAll('.md-tabs a')].find(a => /Playg/.test(a.text)).pathname")
-        self.assertTrue(pathlib.Path(link).is_file(), link)
+        tabs = self.page.run("[...document.querySelectorAll('.md-tabs a')].map(tab => tab.text.trim())")
+        playground = ["Playground"] if (SITE / "playground.html").exists() else []
+        self.assertEqual(["Start", "How-to guides", "Reference", "Internals", *playground], tabs)
+
+    def test_no_sample_is_cut_off(self):
+        for width in (420, 1366):
+            self.page.look(width, 800)
+            for name in ("index.html", "tutorial.html", "fencing.html"):
+                self.open(name)
+                hidden = "[...document.querySelectorAll('pre > code')].map(c => c.scrollWidth - c.clientWidth)"
+                self.assertEqual({0}, set(self.page.run(hidden)), (name, width))
 
     def test_no_page_loads_anything_from_the_network(self):
         pages = [page for page in SITE.rglob("*.html") if page.name != "playground.html"]

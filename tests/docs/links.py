@@ -6,7 +6,7 @@ import unittest
 import urllib.parse
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-CODE = ("cmake", "harness", "packages", "sim", "tests", "tools")
+CODE = ("cmake", "examples", "harness", "packages", "sim", "tests", "tools")
 FENCED = re.compile(r"^```.*?^```$", re.DOTALL | re.MULTILINE)
 LINK = re.compile(r"\]\(([^)\s]+)\)|\b(?:src|srcset|href)=\"([^\"]+)\"")
 
@@ -48,6 +48,8 @@ def problems_in(root):
                 yield f"{page.relative_to(root)}: {link}: no such file"
             elif anchor and target.suffix == ".md" and anchor not in anchors_of(target):
                 yield f"{page.relative_to(root)}: {link}: no such heading"
+            elif page in (*manual, root / "README.md") and target.is_relative_to(root / "tests"):
+                yield f"{page.relative_to(root)}: {link}: the manual does not link into tests/"
     contents = root / "docs/contents.md"
     listed = {contents, *(target for _, target, _ in links_of(contents))}
     for page in manual:
@@ -69,10 +71,12 @@ class Links(unittest.TestCase):
                 "[`a`](docs/a.md#kafkas-set_x) [b](docs/a.md#kafkas-set_x-1) [c](docs/a.md#comment) [d](gone.md)\n"
                 '<img src="gone.png"> `[e](code.md)` [f](https://example.com/gone)\n')
             (root / "docs/a.md").write_text("# Kafka's `set_x`\n## Kafka's `set_x`\n```sh\n# comment\n```\n")
-            (root / "docs/b.md").write_text("# B\n[self](#b)\n")
+            (root / "docs/b.md").write_text("# B\n[self](#b) [tests](../tests)\n")
+            (root / "tests").mkdir()
             (root / "docs/contents.md").write_text("[a](a.md)\n")
             self.assertEqual(["README.md: docs/a.md#comment: no such heading", "README.md: gone.md: no such file",
                               "README.md: gone.png: no such file",
+                              "docs/b.md: ../tests: the manual does not link into tests/",
                               "add docs/b.md to tools/site/mkdocs.yml, and run ./dev generate"],
                              list(problems_in(root)))
 

@@ -44,6 +44,22 @@ class Samples(unittest.TestCase):
         self.assertTrue(commands)
         self.assertLessEqual(commands, set(re.findall(r"^  (\w+) ", usage, re.MULTILINE)))
 
+    def test_the_help_names_the_exit_code_for_an_unreadable_file(self):
+        for command in ("replay", "inspect", "report", "run", "explain", "fmt", "judge"):
+            with self.subTest(command), tempfile.TemporaryDirectory() as folder:
+                code = subprocess.run([PROGRAM, command, "missing"], cwd=folder, capture_output=True).returncode
+                usage = subprocess.check_output([PROGRAM, command, "--help"], text=True)
+                self.assertRegex(usage, rf"(?is)exit code.* {code} ")
+
+    def test_a_command_that_should_fail_must_do_so(self):
+        self.assertEqual(0, follow_text("```sh\nfalse  # This fails.\n```\n").returncode)
+        self.assertEqual(1, follow_text("```sh\ntrue  # This fails.\ntrue\n```\n").returncode)
+
+    def test_a_diff_changes_its_file(self):
+        page = "```sh\nseq 3 > a.txt\n```\n```diff\n--- a.txt\n-%s\n 2\n+4\n```\n```sh\ncat a.txt\n```\n"
+        self.assertEqual("2\n4\n3\n", follow_text(page % 1).stdout)
+        self.assertEqual(1, follow_text(page % 7).returncode)
+
     def test_a_failing_command_fails_the_page(self):
         done = follow_text("```python\n# a/b.py\nprint('it\\'s')\n```\n```sh\ncat a/b.py\nfalse\ntrue\n```\n")
         self.assertEqual(1, done.returncode)

@@ -1,14 +1,14 @@
 """Keeps the manual short, and the README's figures those of the benchmarks. With --list it prints each page's words.
 
-The README and all pages of docs/ count, with their tables and inline code. Generated pages, code blocks, markup and the
-targets of links do not."""
+The start pages and the how-to guides count, with their tables and inline code. Generated pages, code blocks, markup and
+the targets of links do not."""
 import pathlib
 import re
 import sys
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-MAX_WORDS = 40_000
+MAX_WORDS = 12_000
 NOT_PROSE = re.compile(r"^<!-- sample: .*?^<!-- end of sample -->$|^```.*?^```$|"
                        r"<!--.*?-->|^ *<[a-z/][^>]*>|(?<=\])\([^)]*\)", re.DOTALL | re.MULTILINE)
 
@@ -20,7 +20,9 @@ def words_of(text):
 
 
 def words_by_page():
-    pages = [ROOT / "README.md", *sorted(ROOT.glob("docs/**/*.md"))]
+    navigation = re.search(r"- Start:(.*)- Reference:", (ROOT / "tools/site/mkdocs.yml").read_text(), re.DOTALL)[1]
+    names = re.findall(r"\S+\.md", navigation)
+    pages = [ROOT / ("README.md" if name == "index.md" else f"docs/{name}") for name in names]
     return {str(page.relative_to(ROOT)): words_of(page.read_text()) for page in pages}
 
 

@@ -34,11 +34,9 @@ void bills_every_order(wavetank::sim::Run& run) {
 
 TEST_CASE("The manual's service loses no order", "[twins]") {
   const wavetank::sim::Campaign campaign = twins::campaign();
-  // sample: property
   const auto lists = wavetank::sim::fault_lists(campaign.faults(bills_every_order));
   REQUIRE(rc::check("no order is lost", [&] {
     const wavetank::sim::Result result = campaign.run_with(bills_every_order, *lists);
     if (!result.ok()) RC_FAIL(result.report());
   }));
-  // end of sample
 }

@@ -1,4 +1,4 @@
-// sample: fencing
+// sample: fencing_campaign
 // fencing_test.cc
 #include <wavetank/campaign.h>
 #include <wavetank/catch2.h>

@@ -94,7 +94,8 @@ def render_contents(root: pathlib.Path) -> str:
     navigation = (root / "tools/site/mkdocs.yml").read_text(encoding="utf-8").partition("\nnav:\n")[2]
     outside = {"index.md": "../README.md", "changelog.md": "../CHANGELOG.md"}
     parts = []
-    for part, entries in re.findall(r"^  - (.+):\n((?:      - .+\n)+)", navigation, re.MULTILINE):
-        pages = re.findall(r"- (.+): (\S+\.md)", entries)
-        parts += [f"## {part}", "\n".join(f"- [{title}]({outside.get(page, page)})" for title, page in pages)]
+    for part, entries in re.findall(r"^  - (.+):\n((?: {6,}- .+\n)+)", navigation, re.MULTILINE):
+        pages = re.findall(r"^ {6}( *)- (.+): ?(\S*)$", entries, re.MULTILINE)
+        parts += [f"## {part}", "\n".join(f"{indent}- [{title}]({outside.get(page, page)})" if page else f"- {title}"
+                                          for indent, title, page in pages)]
     return _page("All pages", "`./dev docs` builds these pages into a site with a search.", parts)

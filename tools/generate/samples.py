@@ -11,11 +11,14 @@ from collections import defaultdict
 
 # The title, the name of the code block and the sources of each language, in the order of the tabs.
 LANGUAGES = (
-    ("C++", "cpp", ("tests/readme/*.cc", "tests/rdkafka/samples_test.cc", "tests/process/sample_test.cc")),
-    ("Python", "python", ("packages/python/tests/test_samples.py",)),
-    ("Java", "java", ("packages/java/tests/src/test/java/orders/SamplesTest.java",)),
-    ("Node", "js", ("packages/node/test/samples.test.js",)),
-    ("Go", "go", ("packages/go/tests/samples_test.go",)),
+    ("C++", "cpp", ("examples/cpp-*/*.cc", "examples/tutorial/*.cc", "examples/tutorial/*.h", "tests/readme/*.cc",
+                    "tests/rdkafka/samples_test.cc", "tests/process/sample_test.cc")),
+    ("Python", "python", ("examples/python/*.py", "examples/tutorial-python/*.py",
+                          "packages/python/tests/test_samples.py")),
+    ("Java", "java", ("examples/java-spring/src/test/java/shop/*.java",
+                      "packages/java/tests/src/test/java/orders/SamplesTest.java")),
+    ("Node", "js", ("examples/node/*.js", "packages/node/test/samples.test.js")),
+    ("Go", "go", ("examples/go/*.go", "packages/go/tests/samples_test.go")),
 )
 IN_TEST = re.compile(r"(?://|#) sample: (\w+)\n(.*?)^[ \t]*(?://|#) end of sample$", re.DOTALL | re.MULTILINE)
 IN_PAGE = re.compile(r"^<!-- sample: (\w+) -->\n.*?^<!-- end of sample -->$", re.DOTALL | re.MULTILINE)
@@ -27,7 +30,7 @@ def _read_samples(root: pathlib.Path) -> dict[str, list[tuple[str, str]]]:
     for title, fence, patterns in LANGUAGES:
         for path in sorted(path for pattern in patterns for path in root.glob(pattern)):
             for name, code in IN_TEST.findall(path.read_text(encoding="utf-8")):
-                samples[name].append((title, f"```{fence}\n{textwrap.dedent(code)}```"))
+                samples[name].append((title, f"```{fence}\n{textwrap.dedent(code).rstrip()}\n```"))
     return dict(samples)
 
 

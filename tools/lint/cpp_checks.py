@@ -68,7 +68,9 @@ def _included_headers(root: Path, sources: list[str]) -> set[str]:
     found: set[str] = set()
     left = list(sources)
     while left:
-        named = (folder / name for name in _INCLUDE.findall(_text(left.pop())) for folder in (root, root / "include"))
+        source = left.pop()
+        folders = (root, root / "include", Path(source).parent)
+        named = (folder / name for name in _INCLUDE.findall(_text(source)) for folder in folders)
         new = {str(path) for path in named if path.is_file()} - found
         found |= new
         left += new
@@ -94,6 +96,8 @@ class _Tidy:
         self._workspace = workspace
         self._paths = paths
         self._flags = _preprocessor_flags(workspace)
+        if any(Path(path).is_relative_to(workspace.root / "examples") for path in paths):
+            self._flags.append(f"-isystem{workspace.client_headers()}")
 
     def check(self, paths: list[str]) -> list[str]:
         findings = self._run(paths)

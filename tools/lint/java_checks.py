@@ -53,6 +53,7 @@ def javac(workspace: Workspace, names: list[str]) -> list[str]:
         output = workspace.run("javac", "-Xlint:all", "-Xmaxwarns", "10000", "-proc:none", "-encoding", "UTF-8",
                                "-J-Duser.language=en", "-d", workspace.new_folder(),
                                "-classpath", _class_path(workspace, pom),
-                               "-sourcepath", f"{source_root}:{_FIXTURE}/src/main/java", *members)
+                               "-sourcepath", f"{source_root}:{pom.parent}/src/main/java:{_FIXTURE}/src/main/java",
+                               *members)
         findings += diagnostics.in_files(output, _DIAGNOSTIC, members)
     return findings

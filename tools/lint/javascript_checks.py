@@ -37,6 +37,9 @@ def tsc(workspace: Workspace, names: list[str]) -> list[str]:
         else:
             program = ["--lib", "es2023,esnext.disposable", "--module", "nodenext", "--typeRoots",
                        str(modules / "@types"), *members]
+        if folder.parts[:1] == ("examples",):
+            # The clients' types are among the tools.
+            program += ["--module", "preserve", "--baseUrl", str(modules)]
         # Declaration files take most of the time, so they are checked only when one of them is new.
         if not any(".d." in member for member in members):
             program.append("--skipLibCheck")

@@ -69,6 +69,13 @@ class Workspace:
                       [["npm", "install", "--ignore-scripts", "--no-package-lock", "--no-audit", "--no-fund"]])
         return folder
 
+    def client_headers(self) -> Path:
+        """Returns a folder with the headers of the clients in conda.txt, which Debian does not have."""
+        folder = self.tools / "clients"
+        self._install(folder, "conda.txt", [["micromamba", "create", "--yes", "--quiet", "--no-deps", "--channel",
+                                             "conda-forge", "--prefix", folder / "env", "--file", "conda.txt"]])
+        return folder / "env/include"
+
     def _install(self, folder: Path, manifest: str, commands: Sequence[Sequence[str | Path]]) -> None:
         """Runs the commands in an empty folder, unless they have already succeeded for this manifest."""
         self.tools.mkdir(parents=True, exist_ok=True)

@@ -19,13 +19,9 @@ ROOT = HERE.parents[1]
 DOCS = ROOT / "docs"
 PLAYGROUND = ROOT / "dist/playground.html"
 RENAMED = {ROOT / "README.md": "index.md", ROOT / "CHANGELOG.md": "changelog.md"}
-LEXERS = {".h": "cpp", ".cc": "cpp", ".c": "c", ".java": "java", ".proto": "protobuf", ".py": "python"}
+LEXERS = {".h": "cpp", ".cc": "cpp", ".c": "c", ".java": "java", ".proto": "protobuf", ".py": "python",
+          ".go": "go", ".js": "js", ".mjs": "js", ".xml": "xml", ".yml": "yaml"}
 NOT_SEARCHED = "---\nsearch:\n  exclude: true\n---\n"
-WITHOUT_PLAYGROUND = f"""{NOT_SEARCHED}# The playground
-
-[The playground](wasm.md#the-playground) runs a cluster in the browser. To put it here, run `./dev package wasm`
-and then `./dev docs`.
-"""
 
 # Code is matched first, so that nothing in it is taken for a link.
 LINK = re.compile(r'^```(?s:.*?)^```$|`[^`\n]*`|\[(?P<text>[^\[\]]*)\]\((?P<link>[^):\s]+)\)|'
@@ -78,6 +74,7 @@ def prepare(folder: pathlib.Path) -> None:
     pages = folder / "docs"
     shutil.copytree(DOCS / "pictures", pages / "pictures")
     shutil.copy(HERE / "iframe-worker.js", pages)
+    shutil.copy(HERE / "manual.css", pages)
     waiting = [*RENAMED, *DOCS.rglob("*.md")]
     while waiting:
         page = waiting.pop()
@@ -86,8 +83,11 @@ def prepare(folder: pathlib.Path) -> None:
         if page.is_file() and not copy.exists():
             copy.parent.mkdir(parents=True, exist_ok=True)
             copy.write_text(adapted(page, waiting), encoding="utf-8")
-    (pages / "playground.md").write_text(WITHOUT_PLAYGROUND, encoding="utf-8")
-    shutil.copy(HERE / "mkdocs.yml", folder)
+    config = (HERE / "mkdocs.yml").read_text(encoding="utf-8")
+    if PLAYGROUND.exists():
+        (pages / "playground.md").write_text(NOT_SEARCHED, encoding="utf-8")  # main() replaces its page.
+        config += "  - Playground: playground.md\n"
+    (folder / "mkdocs.yml").write_text(config, encoding="utf-8")
 
 
 def installed_mkdocs(tools: pathlib.Path) -> pathlib.Path:

@@ -20,6 +20,8 @@ plugins:
       separator: '[\s\-,:!=\[\]()"`/]+|\.(?!\d)'
   - offline
 
+extra_css: [manual.css]
+
 extra:
   # The offline plug-in would fetch a script of this name.
   polyfills: [iframe-worker.js]
@@ -41,69 +43,84 @@ markdown_extensions:
 nav:
   - Start:
       - Overview: index.md
-      - C++ and C: cpp.md
-      - Python: python.md
-      - Java: java.md
-      - Node: node.md
-      - Go: go.md
-      - The program and other languages: any-language.md
-      - macOS, Windows and the browser: wasm.md
-      - The container image: container.md
-      - Migrating: migrating.md
-  - Writing tests:
-      - The embedded library: embedding.md
-      - Fixtures: fixtures.md
-      - Faults: faults.md
-      - The clock: clock.md
-      - Transactions: transactions.md
-      - Replication: replication.md
-      - The controller quorum: quorum.md
-      - Shared storage: storage.md
-      - Share groups: share-groups.md
-      - Streams groups: streams-groups.md
-      - The schema registry: schemas.md
-      - Security: security.md
-      - Configuration: configuration.md
-      - Timelines and recordings: recordings.md
-      - Loading, dumping and resuming: data.md
-      - The control API: control-api.md
-  - Finding bugs:
-      - Choosing a method: choosing.md
-      - Exploring faults: explore.md
-      - Campaigns in C++: campaigns.md
-      - Campaigns on unchanged programs: processes.md
-      - Campaigns on librdkafka code: rdkafka.md
-      - Scenarios: scenarios.md
-      - Fuzzing: fuzzing.md
-      - The history checker: history-checker.md
-  - Compatibility:
-      - Kafka: kafka.md
-      - Pulsar: pulsar.md
-      - Pulsar schemas: pulsar-schemas.md
-      - Both protocols on one topic: interoperability.md
-      - What is missing or differs: differences.md
-      - Known client defects: client-defects.md
-      - Client test suites: clients.md
+      - Three concepts: concepts.md
+      - Tutorial in C++: tutorial.md
+      - Tutorial in Python: tutorial-python.md
+      - Projects to copy: examples.md
+      - Install and first test:
+          - C++ and C: cpp.md
+          - Python: python.md
+          - Java: java.md
+          - Node: node.md
+          - Go: go.md
+          - Other languages: any-language.md
+      - Real bugs: real-bugs.md
+  - How-to guides:
+      - Fence a zombie: fencing.md
+      - Crash a leader in a test: failover.md
+      - Test Kafka and Pulsar together: both-protocols.md
+      - Test a timeout without waiting: timeouts.md
+      - Search a service for bugs: explore.md
+      - Search a program from C++: processes.md
+      - Test a property under all faults: campaigns.md
+      - Understand and keep a failure: debugging.md
+      - Replace Testcontainers or a mock: migrating.md
+      - Run in a container: container.md
+      - Run on macOS or Windows: wasm.md
   - Reference:
-      - Command line: reference/cli.md
-      - Options: reference/options.md
-      - Methods: reference/methods.md
-      - Commands: reference/commands.md
-      - Fault points: reference/fault-points.md
-      - Kafka's configs: reference/kafka-configs.md
-      - Pulsar's settings: reference/pulsar-settings.md
-      - The format of dumps and seed files: reference/dump-format.md
-      - Processes: reference/processes.md
-      - Limits: reference/limits.md
-      - Control functions: control-functions.md
       - Glossary: glossary.md
-  - The project:
-      - Architecture: architecture.md
-      - Design reasons: design-reasons.md
-      - Contributing: contributing.md
-      - Checks: checks.md
-      - Benchmarks: benchmarks.md
-      - Bug bank: bug-bank.md
+      - Controlling a cluster:
+          - The embedded library: embedding.md
+          - Fixtures: fixtures.md
+          - Faults: faults.md
+          - The clock: clock.md
+          - Configuration: configuration.md
+          - Timelines and recordings: recordings.md
+          - The diagnosis: reference/diagnosis.md
+          - Converting a recording: reference/convert.md
+          - Loading, dumping and resuming: data.md
+          - The control API: control-api.md
+          - Control functions: control-functions.md
+      - Searches:
+          - Choosing a method: choosing.md
+          - Explore: reference/explore.md
+          - Processes: reference/processes.md
+          - The librdkafka model: rdkafka.md
+          - Scenarios: scenarios.md
+          - Fuzzing: fuzzing.md
+          - The history checker: history-checker.md
+      - Kafka and Pulsar:
+          - Kafka: kafka.md
+          - Pulsar: pulsar.md
+          - Both protocols on one topic: interoperability.md
+          - Transactions: transactions.md
+          - Replication: replication.md
+          - The controller quorum: quorum.md
+          - Share groups: share-groups.md
+          - Streams groups: streams-groups.md
+          - The schema registry: schemas.md
+          - Pulsar schemas: pulsar-schemas.md
+          - Security: security.md
+          - What is missing or differs: differences.md
+          - Known client defects: client-defects.md
+      - Lists:
+          - Command line: reference/cli.md
+          - Options: reference/options.md
+          - Methods: reference/methods.md
+          - Commands: reference/commands.md
+          - Fault points: reference/fault-points.md
+          - Kafka's configs: reference/kafka-configs.md
+          - Pulsar's settings: reference/pulsar-settings.md
+          - The format of dumps and seed files: reference/dump-format.md
+          - Limits: reference/limits.md
       - Releases: releases.md
       - Changelog: changelog.md
-  - Playground: playground.md
+  - Internals:
+      - Architecture: architecture.md
+      - Design reasons: design-reasons.md
+      - Shared storage: storage.md
+      - Contributing: contributing.md
+      - Checks: checks.md
+      - Client test suites: clients.md
+      - Benchmarks: benchmarks.md
+      - Bug bank: bug-bank.md

@@ -1,0 +1,76 @@
+#include "shop.h"
+
+#include <wavetank/catch2.h>
+#include <wavetank/cluster.h>
+
+// sample: fencing
+TEST_CASE("A zombie is fenced, and Pulsar never shows its order") {
+  wavetank::Cluster tank;  // Three brokers now listen on loopback.
+  tank.create_topic("orders");
+  tank.create_topic("payments");
+
+  Shop zombie(tank.client_config());     // Shop uses librdkafka.
+  zombie.order("tea");                   // Its transaction stays open.
+  Shop successor(tank.client_config());  // It has the same transactional id.
+  successor.order("coffee");
+  successor.pay("coffee");
+
+  CHECK_THROWS(zombie.pay("tea"));
+  Warehouse warehouse(tank.pulsar_url());  // Warehouse uses Pulsar's client.
+  CHECK(warehouse.next_order() == "coffee");
+}
+// end of sample
+
+// sample: failover
+TEST_CASE("An order survives a leader crash") {
+  wavetank::Cluster tank;
+  tank.create_topic("orders");
+  tank.create_topic("payments");
+  // Crash the leader after it appends the order and before it responds.
+  auto crash = tank.on("kafka.produce.appended").topic("orders").once().crash_leader();
+
+  Shop shop(tank.client_config());
+  shop.order("tea");
+  shop.pay("tea");
+
+  CHECK(crash.hits() == 1);
+  CHECK(tank.records("orders").size() == 1);
+}
+// end of sample
+
+// sample: interop
+TEST_CASE("A Pulsar consumer gets an order once Kafka has committed it") {
+  wavetank::Cluster tank;
+  tank.create_topic("orders");
+  tank.create_topic("payments");
+  Warehouse warehouse(tank.pulsar_url());
+  Shop shop(tank.client_config());
+
+  shop.order("tea");
+  CHECK(tank.partition("orders").hw == 1);   // The order is stored,
+  CHECK(tank.partition("orders").lso == 0);  // but consumers stop before it.
+  shop.pay("tea");
+
+  CHECK(warehouse.next_order() == "tea");
+}
+// end of sample
+
+// sample: pulsar_fencing
+TEST_CASE("A Pulsar zombie is fenced, and Kafka never shows its price") {
+  wavetank::Cluster tank;
+  tank.create_topic("prices");
+  pulsar::Client client(tank.pulsar_url());
+  pulsar::ProducerConfiguration options;
+  pulsar::Producer zombie, successor;
+  options.setAccessMode(pulsar::ProducerConfiguration::Exclusive);
+  REQUIRE(client.createProducer("prices", options, zombie) == pulsar::ResultOk);
+  pulsar::ProducerConfiguration fencing;
+  fencing.setAccessMode(pulsar::ProducerConfiguration::ExclusiveWithFencing);
+  REQUIRE(client.createProducer("prices", fencing, successor) == pulsar::ResultOk);
+
+  const auto price = pulsar::MessageBuilder().setContent("3").build();
+  CHECK(zombie.send(price) == pulsar::ResultProducerFenced);
+  CHECK(tank.records("prices").empty());
+  client.close();
+}
+// end of sample

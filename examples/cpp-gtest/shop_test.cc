@@ -1,0 +1,71 @@
+#include "shop.h"
+
+#include <wavetank/gtest.h>
+#include <wavetank/process.h>
+#include <wavetank/rapidcheck.h>
+
+class ShopTest : public testing::Test {
+ protected:
+  ShopTest() {
+    tank.create_topic("orders");
+    tank.create_topic("payments");
+  }
+  wavetank::Cluster tank;
+};
+
+TEST_F(ShopTest, AZombieIsFencedAndPulsarNeverShowsItsOrder) {
+  Shop zombie(tank.client_config());
+  zombie.order("tea");
+  Shop successor(tank.client_config());
+  successor.order("coffee");
+  successor.pay("coffee");
+
+  EXPECT_THROW(zombie.pay("tea"), std::runtime_error);
+  EXPECT_EQ(Warehouse(tank.pulsar_url()).next_order(), "coffee");
+}
+
+TEST_F(ShopTest, AnOrderSurvivesALeaderCrash) {
+  // Crash the leader after it appends the order and before it responds.
+  auto crash = tank.on("kafka.produce.appended").topic("orders").once().crash_leader();
+
+  Shop shop(tank.client_config());
+  shop.order("tea");
+  shop.pay("tea");
+
+  EXPECT_EQ(crash.hits(), 1U);
+  EXPECT_EQ(tank.records("orders").size(), 1U);
+}
+
+TEST_F(ShopTest, APulsarConsumerGetsAnOrderOnceKafkaHasCommittedIt) {
+  Warehouse warehouse(tank.pulsar_url());
+  Shop shop(tank.client_config());
+
+  shop.order("tea");
+  EXPECT_EQ(tank.partition("orders").hw, 1);
+  EXPECT_EQ(tank.partition("orders").lso, 0);
+  shop.pay("tea");
+
+  EXPECT_EQ(warehouse.next_order(), "tea");
+}
+
+// sample: process_property
+namespace sim = wavetank::sim;
+
+static void every_order_is_paid(sim::Run& run) {
+  run.cluster().create_topic("orders");
+  run.cluster().create_topic("payments");
+  const sim::Process checkout(run, "checkout", {"./checkout"});
+  sim::Process::settle(run);
+  ASSERT_FALSE(run.records("orders").empty());
+  EXPECT_EQ(run.records("orders").size(), run.records("payments").size());
+}
+
+TEST(Checkout, EveryOrderIsPaidUnderAnyFaults) {
+  const sim::Campaign campaign;
+  const auto lists = sim::fault_lists(campaign.faults(every_order_is_paid));
+  EXPECT_TRUE(rc::check([&] {
+    const sim::Result result = campaign.run_with(every_order_is_paid, *lists);
+    if (!result.ok()) RC_FAIL(result.report());
+  }));
+}
+// end of sample

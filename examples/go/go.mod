@@ -1,0 +1,9 @@
+module shop
+
+go 1.24
+
+require (
+	github.com/apache/pulsar-client-go v0.19.0
+	github.com/twmb/franz-go v1.22.3
+	wavetank v0.0.0
+)

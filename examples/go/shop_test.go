@@ -1,0 +1,97 @@
+package shop
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/apache/pulsar-client-go/pulsar"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"wavetank"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func open(t *testing.T, tank *wavetank.Tank) *Shop {
+	shop, err := Open(kgo.SeedBrokers(tank.Brokers()...), kgo.MetadataMinAge(50*time.Millisecond))
+	must(t, err)
+	t.Cleanup(shop.Close)
+	return shop
+}
+
+// firstOrder returns the first order that a Pulsar consumer gets.
+func firstOrder(t *testing.T, tank *wavetank.Tank) string {
+	client, err := pulsar.NewClient(pulsar.ClientOptions{URL: tank.PulsarURL})
+	must(t, err)
+	defer client.Close()
+	consumer, err := client.Subscribe(pulsar.ConsumerOptions{Topic: "orders", SubscriptionName: "warehouse",
+		SubscriptionInitialPosition: pulsar.SubscriptionPositionEarliest})
+	must(t, err)
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	message, err := consumer.Receive(ctx)
+	must(t, err)
+	return string(message.Payload())
+}
+
+// sample: fencing
+func TestAZombieIsFencedAndPulsarNeverShowsItsOrder(t *testing.T) {
+	tank := wavetank.Start(t, wavetank.Topics("orders", "payments"))
+	zombie, successor := open(t, tank), open(t, tank) // They have one transactional id.
+	must(t, zombie.Order(t.Context(), "tea"))         // Its transaction stays open.
+	must(t, successor.Order(t.Context(), "coffee"))
+	must(t, successor.Pay(t.Context(), "coffee"))
+
+	if err := zombie.Pay(t.Context(), "tea"); !errors.Is(err, kerr.InvalidProducerEpoch) {
+		t.Errorf("the zombie got %v", err)
+	}
+	if order := firstOrder(t, tank); order != "coffee" {
+		t.Errorf("the Pulsar consumer got %q", order)
+	}
+}
+
+// end of sample
+
+// sample: failover
+func TestAnOrderSurvivesALeaderCrash(t *testing.T) {
+	tank := wavetank.Start(t, wavetank.Topics("orders", "payments"))
+	// Crash the leader after it appends the order and before it responds.
+	crash := tank.On("kafka.produce.appended").Topic("orders").Once().CrashLeader()
+
+	shop := open(t, tank)
+	must(t, shop.Order(t.Context(), "tea"))
+	must(t, shop.Pay(t.Context(), "tea"))
+
+	if hits, orders := crash.Hits(), tank.Records("orders"); hits != 1 || len(orders) != 1 {
+		t.Errorf("got %d crashes and %d orders, want one of each", hits, len(orders))
+	}
+}
+
+// end of sample
+
+// sample: interop
+func TestPulsarGetsAnOrderOnceKafkaHasCommittedIt(t *testing.T) {
+	tank := wavetank.Start(t, wavetank.Topics("orders", "payments"))
+	shop := open(t, tank)
+
+	must(t, shop.Order(t.Context(), "tea"))
+	// The order is stored, but consumers stop before it.
+	if state := tank.Partition("orders", 0); state.HW != 1 || state.LSO != 0 {
+		t.Errorf("got %+v", state)
+	}
+	must(t, shop.Pay(t.Context(), "tea"))
+
+	if order := firstOrder(t, tank); order != "tea" {
+		t.Errorf("the Pulsar consumer got %q", order)
+	}
+}
+
+// end of sample
