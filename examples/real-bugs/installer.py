@@ -1,0 +1,134 @@
+"""Installs a released client with its language's package manager, and builds a test against it."""
+from __future__ import annotations
+
+import fcntl
+import hashlib
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+from collections.abc import Callable, Iterable
+from pathlib import Path
+
+from entries import Entry, GalleryError
+
+ROOT = Path(__file__).resolve().parents[2]
+_POM = """<project><modelVersion>4.0.0</modelVersion>
+<groupId>example</groupId><artifactId>client</artifactId><version>1</version>
+<dependencies>
+<dependency><groupId>{}</groupId><artifactId>{}</artifactId><version>{}</version></dependency>
+</dependencies>
+</project>"""
+
+
+def _call(folder: Path, *words: str | Path) -> None:
+    command = list(map(str, words))
+    if shutil.which(command[0]) is None:
+        raise GalleryError(f"This entry needs {command[0]}, which is not on PATH.")
+    done = subprocess.run(command, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, errors="replace",
+                          check=False)
+    if done.returncode != 0:
+        raise GalleryError(f"{done.stdout}{done.stderr}This command has failed: {shlex.join(command)}")
+
+
+class Installer:
+    def __init__(self, build: Path) -> None:
+        self._build = build
+        self._cache = build / "real-bugs"
+
+    def command_for(self, entry: Entry, version: str) -> list[str]:
+        """Returns the command that runs the test with this version of its client."""
+        prepare = {".py": self._python, ".java": self._java, ".cc": self._cpp, ".go": self._go, ".mjs": self._node}
+        return ["env", f"WAVETANK_PROGRAM={self._build}/bin/wavetank", *prepare[entry.path.suffix](entry, version)]
+
+    def _cached(self, name: str, fill: Callable[[Path], None], sources: Iterable[Path] = ()) -> Path:
+        """Fills a folder anew unless that has succeeded with the same sources."""
+        self._cache.mkdir(exist_ok=True)
+        folder = self._cache / re.sub(r"[^\w.-]", "-", name)
+        digest = hashlib.sha256(b"".join(path.read_bytes() for path in sorted(sources))).hexdigest()
+        with open(f"{folder}.lock", "w", encoding="utf-8") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            stamp = folder / f"done-{digest}"
+            if not stamp.exists():
+                shutil.rmtree(folder, ignore_errors=True)
+                folder.mkdir()
+                fill(folder)
+                stamp.touch()
+        return folder
+
+    def _python(self, entry: Entry, version: str) -> list[str]:
+        def install(folder: Path) -> None:
+            try:
+                _call(folder, sys.executable, "-m", "pip", "install", "--quiet", "--only-binary=:all:", "--no-compile",
+                      "--target", folder, f"{entry.client}=={version}")
+            except GalleryError as error:
+                raise GalleryError(f"{error}\nAll of the old clients have wheels for Python 3.11.") from None
+
+        client = self._cached(f"{sys.implementation.cache_tag}-{entry.client}-{version}", install)
+        # -S hides other installed versions, and PYTHONOPTIMIZE would remove the assertions.
+        return [f"PYTHONPATH={client}:{ROOT}/packages/python", "PYTHONOPTIMIZE=", "NO_COLOR=1", sys.executable, "-S",
+                str(entry.path)]
+
+    def _jars(self, library: str, version: str) -> str:
+        def install(folder: Path) -> None:
+            group, _, artifact = library.partition(":")
+            (folder / "pom.xml").write_text(_POM.format(group, artifact, version), encoding="utf-8")
+            _call(folder, "mvn", "--batch-mode", "--quiet", "-DoutputDirectory=.",
+                  "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies")
+
+        return f"{self._cached(f'{library}-{version}', install)}/*"
+
+    def _java(self, entry: Entry, version: str) -> list[str]:
+        def javac(*arguments: str | Path) -> Callable[[Path], None]:
+            return lambda folder: _call(folder, "javac", "-J-XX:TieredStopAtLevel=1", "-encoding", "UTF-8",
+                                        "-proc:none", "-d", folder, *arguments)
+
+        sources = ROOT / "packages/java/src/main/java"
+        files = list(sources.rglob("*.java"))
+        junit = self._jars("org.junit.jupiter:junit-jupiter-api", "5.10.2")
+        build_fixture = javac("-cp", junit, "-sourcepath", sources, sources / "wavetank/WavetankCluster.java")
+        libraries = f"{self._cached('java-fixture', build_fixture, files)}:{self._jars(entry.client, version)}"
+        classes = self._cached(f"{entry.name}-{version}", javac("-cp", libraries, entry.path), [entry.path, *files])
+        return ["java", "-ea", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", f"{classes}:{libraries}",
+                entry.path.stem]
+
+    def _cpp(self, entry: Entry, version: str) -> list[str]:
+        def install(folder: Path) -> None:
+            _call(folder, "micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge",
+                  "--prefix", folder / "env", f"{entry.client}=={version}")
+
+        def build(folder: Path) -> None:
+            _call(folder, *shlex.split(os.environ.get("CXX") or "c++"), "-std=c++20", f"-I{ROOT}/include",
+                  f"-I{client}/include", entry.path, "-o", "test", f"-L{self._build}/harness", "-lwavetank",
+                  f"-L{client}/lib", "-lrdkafka++", "-Wl,--allow-shlib-undefined")
+
+        client = self._cached(f"conda-{entry.client}-{version}", install) / "env"
+        sources = [entry.path, *entry.path.parent.glob("*.h"), *(ROOT / "include").rglob("*.h")]
+        return [f"LD_LIBRARY_PATH={client}/lib:{self._build}/harness",
+                str(self._cached(f"{entry.name}-{version}", build, sources) / "test")]
+
+    def _go(self, entry: Entry, version: str) -> list[str]:
+        def build(folder: Path) -> None:
+            shutil.copytree(fixture, folder / "wavetank")
+            # The released module embeds the program, for which WAVETANK_PROGRAM stands in here.
+            (folder / "wavetank/program.gz").touch()
+            shutil.copy(entry.path, folder)
+            _call(folder, "go", "mod", "init", "bugs")
+            _call(folder, "go", "mod", "edit", f"-require={entry.client}@v{version}", "-require=wavetank@v0.0.0",
+                  "-replace=wavetank=./wavetank")
+            _call(folder, "go", "test", "-mod=mod", "-vet=off", "-c", "-o", "test")
+
+        fixture = ROOT / "packages/go"
+        return [str(self._cached(f"{entry.name}-{version}", build, [entry.path, *fixture.rglob("*.go")]) / "test")]
+
+    def _node(self, entry: Entry, version: str) -> list[str]:
+        def install(folder: Path) -> None:
+            _call(folder, "npm", "install", "--prefix", folder, "--ignore-scripts", "--no-audit", "--no-fund",
+                  f"{entry.client}@{version}")
+            (folder / "node_modules/wavetank").symlink_to(ROOT / "packages/node")
+            # Node looks for imports beside the test.
+            shutil.copy(entry.path, folder)
+
+        return ["node", str(self._cached(f"{entry.name}-{version}", install, [entry.path]) / entry.path.name)]
