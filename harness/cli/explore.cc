@@ -2,6 +2,7 @@
 #include "harness/cli/explore.h"
 
 #include <absl/strings/str_join.h>
+#include <absl/strings/str_split.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -156,8 +157,10 @@ int explore_in_virtual_time(const ExploreArguments& arguments) {
   summary.virtual_time = true;
   summary.command =
       absl::StrJoin(arguments.load.empty() ? arguments.command : arguments.choices.services, " ");
-  summary.language =
-      arguments.language.empty() ? explore::language_of({arguments.command}) : arguments.language;
+  std::vector<std::vector<std::string>> command_lines = {arguments.command};
+  for (const std::string& service : arguments.choices.services)
+    command_lines.push_back(absl::StrSplit(service, ' ', absl::SkipEmpty()));
+  summary.language = arguments.language.empty() ? explore::language_of(command_lines) : arguments.language;
   summary.shard = arguments.shard;
   summary.shards = arguments.shards;
   VirtualSearch search(arguments);
@@ -172,8 +175,10 @@ int explore_in_virtual_time(const ExploreArguments& arguments) {
 int explore_command(const ExploreArguments& arguments) {
   ExploreRuns runs(arguments);
   std::fputs("Running the command twice without faults.\n", stderr);
-  if (const std::optional<ExploreError> error = runs.learn())
+  if (const std::optional<ExploreError> error = runs.learn()) {
+    for (const std::string& warning : arguments.warnings) stop_exploring(0, "warning: " + warning);
     return stop_exploring(error->exit_code, error->message);
+  }
   Summary summary = introduce(arguments, runs.exploration());
   const DurationNs tenths = runs.usual_duration_ns() / (100 * kMillisecond_ns);
   print_text(arguments, "It passes in " + std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) +

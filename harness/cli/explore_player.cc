@@ -144,8 +144,32 @@ void wake_zombies(ws::RunImpl& impl) {
   }
 }
 
-void work_under_faults(ws::RunImpl& impl, ws::Run& run, explore::FaultSteps& steps,
-                       TimeNs at_least_until_ns) {
+// Returns why a run without faults is not worth continuing, or an empty text.
+std::string reason_to_give_up(ws::RunImpl& impl) {
+  // A service may exit a few times until its peer or its topic exists.
+  constexpr int kMostFailedStarts = 20;
+  if (explore::is_interrupt_pending()) return "It was interrupted.";
+  for (const process::Instance& instance : impl.port().processes()->instances()) {
+    if (instance.number >= kMostFailedStarts && instance.pid == 0)
+      return instance.service_name + " has failed " + std::to_string(instance.number) +
+             " times. If it needs a server besides the cluster, see --outside-port.";
+  }
+  return "";
+}
+
+void play_until(ws::RunImpl& impl, ws::Run& run, const explore::Trial& trial,
+                const std::function<bool()>& condition, DurationNs limit_ns) {
+  std::string reason;
+  const auto is_over = [&] {
+    if (trial.faults.empty()) reason = reason_to_give_up(impl);
+    return !reason.empty() || condition();
+  };
+  (void)ws::Process::wait_until(run, is_over, std::chrono::nanoseconds(limit_ns));
+  if (!reason.empty()) impl.fail("process.start", reason);
+}
+
+void work_under_faults(ws::RunImpl& impl, ws::Run& run, const explore::Trial& trial,
+                       explore::FaultSteps& steps, TimeNs at_least_until_ns) {
   // No step of a fault follows the service's last activity by more than this.
   constexpr DurationNs kQuiet_ns = 7 * kSecond_ns;
   const process::OneProcessor processor;
@@ -157,7 +181,7 @@ void work_under_faults(ws::RunImpl& impl, ws::Run& run, explore::FaultSteps& ste
     return impl.port().now_ns() >
            std::max(at_least_until_ns, impl.port().processes()->last_activity_ns() + kQuiet_ns);
   };
-  (void)ws::Process::wait_until(run, is_quiet, std::chrono::minutes(10));  // Settling reports a busy service.
+  play_until(impl, run, trial, is_quiet, 10 * kMinute_ns);  // Settling reports a busy service.
 }
 
 explore::json::array virtual_faults(const explore::Trial& trial) {
@@ -211,11 +235,11 @@ void VirtualPlayer::serve(ws::RunImpl& impl, ws::Run& run, const explore::Trial&
   std::exception_ptr ending;
   try {
     // A service that never connects is reported as one without work.
-    (void)ws::Process::wait_until(
-        run, [&impl] { return !impl.port().owners().empty(); },
-        std::chrono::nanoseconds(arguments_.choices.start_patience_ns));
+    play_until(
+        impl, run, trial, [&impl] { return !impl.port().owners().empty(); },
+        arguments_.choices.start_patience_ns);
     impl.port().processes()->note_activity();
-    work_under_faults(impl, run, steps, epoch_ns + work_end_ns);
+    work_under_faults(impl, run, trial, steps, epoch_ns + work_end_ns);
     work_end_ns = impl.port().processes()->last_activity_ns() - epoch_ns;
     ws::Process::settle(run, std::chrono::seconds(3));
   } catch (...) {

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
@@ -29,11 +30,13 @@ constexpr DurationNs kLongestCheck_ns = kMinute_ns;
 constexpr std::size_t kMaxCheckOutput_bytes = std::size_t{16} << 20;
 // After SIGTERM the clusters get time to finish recording.
 constexpr DurationNs kClusterGrace_ns = 20 * kSecond_ns;
+constexpr std::array kInterrupts = {SIGINT, SIGTERM, SIGHUP};
 
 sigset_t awaited_signals() {
   sigset_t signals;
   sigemptyset(&signals);
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGCHLD}) sigaddset(&signals, signal);
+  for (const int signal : kInterrupts) sigaddset(&signals, signal);
+  sigaddset(&signals, SIGCHLD);
   return signals;
 }
 
@@ -286,8 +289,15 @@ CheckOutput run_check(const std::string& command, const std::string& folder,
     sigemptyset(&child);
     sigaddset(&child, SIGCHLD);
     RunClock().pause_for(kPoll_ns, child);
-    return true;
+    return !is_interrupt_pending();
   });
+}
+
+bool is_interrupt_pending() {
+  sigset_t pending;
+  ::sigpending(&pending);
+  return std::ranges::any_of(kInterrupts,
+                             [&pending](int signal) { return sigismember(&pending, signal) == 1; });
 }
 
 std::string output_of_run(const std::string& folder) {

@@ -51,6 +51,9 @@ RunEnd perform_run(const RunSetup& setup);
 CheckOutput run_check(const std::string& command, const std::string& folder,
                       const std::vector<std::string>& variables);
 
+// Tells a process with a RunPool, while it is too busy to call wait(), whether a signal asks it to end.
+bool is_interrupt_pending();
+
 // What the command and the clusters have printed.
 std::string output_of_run(const std::string& folder);
 

@@ -25,6 +25,40 @@ ExploreError failure_without_faults(int exit_code, std::string sentence, const V
   return {exit_code, sentence};
 }
 
+// The services' output is quoted separately.
+std::string failure_sentence(const VirtualRun& run) {
+  return run.failure_text.substr(0, run.failure_text.find(" It last printed"));
+}
+
+// Returns the names of the services whose effects neither a topic nor the check shows, by process id.
+std::map<int, std::string> unobserved_services(const explore::Baseline& baseline) {
+  if (baseline.check) return {};
+  std::map<int, std::string> readers;
+  std::set<int> writers;
+  for (const explore::Activity& activity : baseline.roles.activities) {
+    if (activity.writes) {
+      writers.insert(activity.main_pid);
+    } else if (activity.service) {
+      readers[activity.main_pid] = activity.process;
+    }
+  }
+  for (const int writer : writers) {
+    // A service that only writes, such as an outbox relay, may publish the effects of the others.
+    if (readers.erase(writer) == 0) return {};
+  }
+  return readers;
+}
+
+bool aims_only_at(const explore::Trial& trial, int pid, const std::string& name) {
+  return std::ranges::all_of(trial.faults, [&](const explore::PlannedFault& fault) {
+    return fault.main_pid == pid || fault.point.starts_with(name + ": ");
+  });
+}
+
+std::string unobserved_sentence(const std::string& name) {
+  return name + " writes no topic, so nothing shows whether it loses or repeats its work. See --check.";
+}
+
 explore::VerdictKind verdict_of_failure(const std::string& check) {
   using explore::VerdictKind;
   if (check == "process.crashed" || check == "process.sanitizer") return VerdictKind::test_fails;
@@ -113,7 +147,7 @@ std::optional<ExploreError> VirtualSearch::learn_services(explore::Summary& summ
     if (run.failure.empty() && run.history.problem.empty()) continue;
     return failure_without_faults(
         kExitFailsWithoutFaults,
-        "A run without faults fails in virtual time: " + run.failure_text + run.history.problem +
+        "A run without faults fails in virtual time: " + failure_sentence(run) + run.history.problem +
             (run.failure == "process.address" ? " See --service and --outside-port." : ""),
         run);
   }
@@ -146,7 +180,9 @@ std::optional<ExploreError> VirtualSearch::learn_services(explore::Summary& summ
   summary.roles.insert(summary.roles.begin(), roles.begin(), roles.end());
   std::ranges::copy(baseline_.warnings, std::back_inserter(summary.warnings));
   std::ranges::copy(first.remarks.warnings, std::back_inserter(summary.warnings));
-  summary.limits = baseline_.limits;
+  for (const auto& [pid, name] : unobserved_services(baseline_))
+    summary.limits.push_back(unobserved_sentence(name));
+  std::ranges::copy(baseline_.limits, std::back_inserter(summary.limits));
   if (!arguments_.outside_ports.empty())
     summary.limits.emplace_back("Runs repeat only as far as the outside peers do.");
   lists_.emplace(baseline_, first.passes, first.sequels);
@@ -161,7 +197,9 @@ std::optional<ExploreError> VirtualSearch::learn(explore::Summary& summary) {
   ::setenv("TMPDIR", scratch_.path().c_str(), 1);
   std::fputs("Running the services twice in virtual time, without faults.\n", stderr);
   try {
-    if (std::optional<ExploreError> error = learn_services(summary)) return error;
+    std::optional<ExploreError> error = learn_services(summary);
+    if (explore::is_interrupt_pending()) return ExploreError{kExitInterrupted, "Interrupted."};
+    if (error) return error;
   } catch (const wavetank::Error& error) {
     return ExploreError{kExitUsage, error.what()};
   }
@@ -201,11 +239,15 @@ explore::Outcome VirtualSearch::attempt(VirtualPlayer& player, const explore::Tr
   // Only a run that was stuck has had the time to show a loss.
   if (!run.failure.empty() && !(ending == VerdictKind::stuck && explore::is_failure(verdict.kind))) {
     verdict = {policy.allows(explore::verdict_name(ending)) ? VerdictKind::not_judged : ending, "",
-               run.failure_text.substr(0, run.failure_text.find(" It last printed")), "", ""};
+               failure_sentence(run), "", ""};
     outcome.timeline = explore::timeline_around_fault(baseline_, run.history);
   }
   if (run.missed_fault && explore::is_survival(verdict.kind))
     verdict = {VerdictKind::missed, "", "Not all of the faults struck.", "", ""};
+  for (const auto& [pid, name] : unobserved_services(baseline_)) {
+    if (explore::is_survival(verdict.kind) && aims_only_at(trial, pid, name))
+      verdict = {VerdictKind::not_judged, "", unobserved_sentence(name), "", ""};
+  }
   if (verdict.kind >= VerdictKind::stuck)
     outcome.output = explore::last_lines(run.output, kQuotedServiceLines);
   if (explore::is_failure(verdict.kind) && explore::write_file(recording, run.recording))

@@ -4,9 +4,11 @@ import os
 import platform
 import re
 import shlex
+import signal
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from pathlib import Path
 
@@ -56,6 +58,41 @@ class Virtual(unittest.TestCase):
         load = ["--load", "input=values", "--service"]
         self.assertIn("See --check", self.explore(*load, python("-m", "effects.archive"), code=11))
         self.assertIn("child process", self.explore(*load, python("-c", "import os; os.fork()"), code=4))
+
+    def test_a_service_that_keeps_failing_is_given_up(self):
+        report = self.explore("--load", "input=values", "--service", "cat absent", code=4)
+        self.assertIn("cat has failed 20 times", report)
+        self.assertIn("  | cat: absent", report)
+
+    def test_a_service_whose_effects_nothing_shows_does_not_pass(self):
+        result = json.loads(self.explore(
+            "--service", python("-m", "greeter", "corrected"), "--service", python("-m", "effects.archive"),
+            "--topic", "greetings", "--load", "signups=values", "--load", "input=values", "--json",
+            "--only", "kill before OffsetCommit input by rdkafka #1",
+            "--only", "effects.archive: crash after write to archive #1",
+            "--only", "kill after Produce greetings by rdkafka #1", code=0))
+        self.assertEqual([run["verdict"] for run in result["runs"]], ["not-judged", "not-judged", "redelivered"])
+        self.assertIn("effects.archive writes no topic", result["limits"][0])
+        self.assertEqual(result["language"], "python")
+
+    def test_an_interrupt_ends_the_runs_without_faults(self):
+        scratch = self.folder / "scratch"
+        scratch.mkdir()
+        for words in (["touch begun; sleep 2; sleep 1000"], ["true", "--check", "touch begun; sleep 50"]):
+            with self.subTest(words), subprocess.Popen(
+                    [PROGRAM, "explore", "--virtual-time", "--load", "input=values", "--service", *words],
+                    cwd=self.folder, env={**os.environ, "TMPDIR": str(scratch)}, stderr=subprocess.DEVNULL) as search:
+                while search.poll() is None and not (self.folder / "begun").exists():
+                    time.sleep(0.01)
+                search.send_signal(signal.SIGINT)
+                self.assertEqual(search.wait(30), 130)
+                self.assertEqual(list(scratch.iterdir()), [])
+            (self.folder / "begun").unlink()
+
+    def test_real_time_names_a_dropped_service_when_the_test_fails(self):
+        done = subprocess.run([PROGRAM, "explore", "--service", "true", "--service", "true", "--", "false"],
+                              cwd=self.folder, capture_output=True, text=True, timeout=120)
+        self.assertIn("Only the last --service is started", done.stderr)
 
 
 if __name__ == "__main__":
