@@ -165,13 +165,17 @@ std::optional<FaultKind> kind_in_catalogue(const Fault& fault) {
   return static_cast<FaultKind>(row - catalogue::kKinds.begin());
 }
 
+std::string catalogue_name(const Fault& fault) {
+  const std::optional<FaultKind> kind = kind_in_catalogue(fault);
+  if (!kind || kind == FaultKind::of_process) return "";
+  return absl::StrCat(std::string(catalogue::row_of(*kind).name), " ", fault.api, " #", fault.nth);
+}
+
 std::string catalogue_names(const std::vector<Fault>& faults) {
   std::string text;
   for (const Fault& fault : faults) {
-    const std::optional<FaultKind> kind = kind_in_catalogue(fault);
-    if (kind && kind != FaultKind::of_process)
-      absl::StrAppend(&text, "  Fault: ", std::string(catalogue::row_of(*kind).name), " ", fault.api, " #",
-                      fault.nth, "\n");
+    if (const std::string name = catalogue_name(fault); !name.empty())
+      absl::StrAppend(&text, "  Fault: ", name, "\n");
   }
   return text;
 }

@@ -33,7 +33,9 @@ std::vector<Fault> request_faults(const std::map<std::string, std::uint64_t>& pa
 void add_refusals_for_processes(std::vector<Fault>& faults);
 // Returns nothing for a fault at one of the cluster's own points.
 std::optional<wt::harness::catalogue::FaultKind> kind_in_catalogue(const Fault& fault);
-// Returns a line such as "  Fault: refuse Produce #2" for each fault at a request, as explore names it.
+// Returns explore's name of a fault at a request, such as "refuse Produce #2". It is empty for other faults.
+std::string catalogue_name(const Fault& fault);
+// Returns a line such as "  Fault: refuse Produce #2" for each fault at a request.
 std::string catalogue_names(const std::vector<Fault>& faults);
 
 // Returns how often a fault with an API is drawn, relative to the others with an API.

@@ -2,13 +2,13 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <tuple>
 
 #include "harness/api/cluster_impl.h"
 #include "harness/explore/checks.h"
 #include "harness/explore/history_reader.h"
+#include "harness/explore/wire_check.h"
 #include "harness/session/recording_snapshot.h"
 #include "harness/timeline/text.h"
 
@@ -35,13 +35,16 @@ class TrafficJudge {
       if (request.writes() || request.reads()) used.insert(request.topics.begin(), request.topics.end());
     }
     if (used.empty()) verdict_.not_judged.emplace_back("No client has written or read a topic.");
-    check_losses();
+    check_dropped_writes();
     check_clients();
     std::set<std::string> topics(exactly_once.begin(), exactly_once.end());
     for (const std::string& topic : cluster_.topics()) {
       if (used.contains(topic)) topics.insert(topic);
     }
     for (const std::string& topic : topics) check_log(topic, std::ranges::count(exactly_once, topic) > 0);
+    for (const std::string& topic : used) {
+      if (!topics.contains(topic)) check_traffic(topic, {});  // The topic has been deleted.
+    }
     write_report();
     return std::move(verdict_);
   }
@@ -52,13 +55,13 @@ class TrafficJudge {
       verdict_.anomalies.push_back({"history." + kind, topic, wt::harness::printable(message)});
   }
 
-  void check_losses() {
+  // The history checker expects only acknowledged records.
+  void check_dropped_writes() {
     for (const traffic::WrittenRecord& record : history_.records) {
-      const bool is_lost = record.state == traffic::WriteState::lost;
-      if (!is_lost && record.state != traffic::WriteState::dropped) continue;
+      if (record.state != traffic::WriteState::dropped) continue;
       add("lost", record.at.topic,
           absl::StrCat(record.at.topic, "-", record.at.partition, " lacks ", judged_value(record.value),
-                       is_lost ? ", which was acknowledged." : ", which was sent with acks=0."));
+                       ", which was sent with acks=0."));
     }
   }
 
@@ -66,27 +69,20 @@ class TrafficJudge {
     traffic::RoleOverrides everybody;
     everybody.target = {"*"};
     const traffic::Roles roles = traffic::infer_roles(history_, everybody);
-    if (const auto found = traffic::find_aborted_read(history_, roles, true))
-      add("aborted-read", found->topic, found->sentence);
     if (const auto found = traffic::find_foreign_commit(history_, roles))
       add("foreign-commit", found->topic, found->sentence);
     verdict_.warnings = traffic::find_warnings(history_, traffic::infer_roles(history_));
   }
 
   void check_log(const std::string& topic, bool is_exactly_once) {
+    std::vector<TopicRecord> log;
     try {
-      const std::vector<TopicRecord> log = cluster_.records(topic);
-      check_duplicates(topic, log, is_exactly_once);
-      std::map<std::string, std::map<int, std::int64_t>> committed;
-      for (const traffic::OffsetCommit& commit : history_.commits) {
-        const traffic::ClientRequest& request = history_.requests[commit.request];
-        if (commit.at.topic == topic && commit.state == traffic::WriteState::committed)
-          committed[request.group][commit.at.partition] = commit.at.offset;
-      }
-      for (const auto& [group, ends] : committed) check_group(topic, log, group, ends);
+      log = cluster_.records(topic);
     } catch (const Error& error) {
       verdict_.not_judged.push_back("The topic " + topic + " cannot be read. " + error.what());
     }
+    check_duplicates(topic, log, is_exactly_once);
+    check_traffic(topic, log);
   }
 
   // Only the test knows whether equal records are intended.
@@ -107,30 +103,15 @@ class TrafficJudge {
     }
   }
 
-  // A Fetch names no group, so its client id stands for the member. A group may start at any offset.
-  void check_group(const std::string& topic, const std::vector<TopicRecord>& log, const std::string& group,
-                   const std::map<int, std::int64_t>& ends) {
-    std::set<std::string> members;
-    for (const traffic::ClientRequest& request : history_.requests) {
-      if (!request.pulsar && request.group == group) members.insert(request.client_id);
-    }
-    std::map<int, std::set<std::int64_t>> received;
-    for (const traffic::Delivery& delivery : history_.deliveries) {
-      const traffic::ClientRequest& request = history_.requests[delivery.request];
-      if (delivery.at.topic == topic && request.api == "Fetch" && members.contains(request.client_id))
-        received[delivery.at.partition].insert(delivery.at.offset);
-    }
+  void check_traffic(const std::string& topic, const std::vector<TopicRecord>& log) {
+    std::vector<traffic::WrittenRecord> stored;
     for (const TopicRecord& record : log) {
-      const std::set<std::int64_t>& offsets = received[record.partition];
-      const auto end = ends.find(record.partition);
-      const bool is_passed = !offsets.empty() && end != ends.end() && record.offset > *offsets.begin() &&
-                             record.offset < end->second;
-      if (!is_passed || offsets.contains(record.offset)) continue;
-      return add("unseen", topic,
-                 absl::StrCat("The group ", group, " has committed offset ", end->second, " of ", topic, "-",
-                              record.partition, ", but no member has received ", judged_value(record.value),
-                              " at ", record.offset, "."));
+      stored.emplace_back().at = {topic, record.partition, record.offset};
+      stored.back().value = record.value;
     }
+    const auto everybody = [](const traffic::ClientRequest&) { return true; };
+    for (const wt::clients::Anomaly& found : traffic::check_wire(history_, topic, stored, everybody))
+      add(found.kind, topic, found.what);
   }
 
   void write_report() {

@@ -117,6 +117,16 @@ Trial with_fault(const scenario::Scenario& workload, const Fault& fault);
 // The same for a workload that is not written to outlast every fault: its steps may fail or time out.
 Trial with_disruption(const scenario::Scenario& workload, const Fault& fault);
 
+// A fault of the catalogue that explore and campaigns use too.
+struct RequestFault {
+  std::string name;  // "refuse Produce #2"
+  cluster::json::object rule;
+};
+// Returns each fault of each request that the workload makes, at `passes` of its occurrences.
+StatusOr<std::vector<RequestFault>> request_faults_of(const scenario::Scenario& workload,
+                                                      std::uint64_t passes, const Wanted& wanted = nullptr);
+Trial with_request_fault(const scenario::Scenario& workload, const RequestFault& fault, bool may_disrupt);
+
 // --- random plans ---
 
 // Some clients, some troubles, drawn from the seed. Each plan leaves out half of what there is, since much of

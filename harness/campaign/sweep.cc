@@ -1,6 +1,7 @@
 // All single faults, one after the other.
 #include <map>
 
+#include "harness/api/campaign_faults.h"
 #include "harness/campaign/campaign.h"
 #include "sim/faults/points.h"
 #include "sim/faults/rules.h"
@@ -9,6 +10,7 @@
 namespace wt::harness::campaign {
 namespace {
 
+namespace campaigns = wavetank::sim;
 using cluster::json::object;
 using scenario::Scenario;
 using scenario::Step;
@@ -156,27 +158,38 @@ std::size_t place_of_faults(const Scenario& workload) {
   return 0;
 }
 
-Step rule_step(const std::string& name, const Fault& fault) {
+Step rule_step(const std::string& name, const object& rule) {
   Step step;
   step.name = name;
   step.call["do"] = "add_rule";
-  for (const auto& field : rule_of(fault)) step.call[field.key()] = field.value();
+  for (const auto& field : rule) step.call[field.key()] = field.value();
   return step;
+}
+
+Scenario with_rules(Scenario workload, const std::vector<Step>& rules) {
+  const auto at = static_cast<std::ptrdiff_t>(place_of_faults(workload));
+  workload.steps.insert(workload.steps.begin() + at, rules.begin(), rules.end());
+  return workload;
+}
+
+// Counts the passes at which the rule could act.
+void add_dormant_rule(const std::string& name, object rule, std::vector<Step>& steps) {
+  constexpr std::int64_t kNever = 1'000'000'000;
+  rule["nth"] = kNever;
+  steps.push_back(rule_step(name, rule));
+  // A rule that a step looks at need not be hit.
+  steps.emplace_back().call = {{"get", "rule"}, {"rule", name}};
 }
 
 // Adds the rules that count the passes of a point without acting.
 void add_counters(const FaultPoint& point, std::vector<Step>& steps) {
   const std::string name(point.name);
-  steps.push_back(rule_step(name, {name, "observe", 0}));
+  steps.push_back(rule_step(name, rule_of({name, "observe", 0})));
   // A rule skips the Pulsar commands for which its action is impossible, such as those without a response.
   if (!name.starts_with("pulsar.command.")) return;
-  constexpr std::uint64_t kNever = 1'000'000'000;
   for (const std::string_view action : fault_actions_at(point)) {
     if (action == "observe" || action == "crash_broker") continue;
-    const std::string counter = name + " " + std::string(action);
-    steps.push_back(rule_step(counter, {name, std::string(action), kNever}));
-    // A rule that a step looks at need not be hit.
-    steps.emplace_back().call = {{"get", "rule"}, {"rule", counter}};
+    add_dormant_rule(name + " " + std::string(action), rule_of({name, std::string(action)}), steps);
   }
 }
 
@@ -193,8 +206,7 @@ std::string play_calm(const Scenario& workload) {
       cluster::json::serialize(object{{"passes", std::move(passes)}, {"problem", played.problem}}));
 }
 
-// Without a fault. A child plays it, which can be ended.
-StatusOr<Calm> watch(Scenario workload, const Wanted& wanted) {
+std::vector<Step> point_counters(const Scenario& workload) {
   std::vector<Step> counters;
   const bool has_registry = scenario::simulated_options(workload).registry;
   for (const FaultPoint& point : kFaultPoints) {
@@ -202,8 +214,11 @@ StatusOr<Calm> watch(Scenario workload, const Wanted& wanted) {
     if (point.name.starts_with("registry.") && !has_registry) continue;
     add_counters(point, counters);
   }
-  const auto at = static_cast<std::ptrdiff_t>(place_of_faults(workload));
-  workload.steps.insert(workload.steps.begin() + at, counters.begin(), counters.end());
+  return counters;
+}
+
+// Without a fault. A child plays it, which can be ended.
+StatusOr<Calm> watch(const Scenario& workload, const Wanted& wanted) {
   std::optional<Calm> calm;
   const auto take = [&calm](std::uint64_t, const std::optional<std::string>& told) {
     calm.emplace();
@@ -224,6 +239,14 @@ StatusOr<Calm> watch(Scenario workload, const Wanted& wanted) {
   return *std::move(calm);
 }
 
+StatusOr<Calm> count_requests(const Scenario& workload, const std::vector<Step>& counters,
+                              const Wanted& wanted) {
+  StatusOr<Calm> calm = watch(with_rules(workload, counters), wanted);
+  if (!calm.ok() || calm->problem.empty()) return calm;
+  return make_status(StatusCode::kFailedPrecondition,
+                     "The requests of the workload cannot be counted: " + calm->problem);
+}
+
 }  // namespace
 
 Scenario default_workload() {
@@ -235,7 +258,7 @@ Scenario startup_workload() {
 }
 
 StatusOr<Sweep> sweep_of(const Scenario& workload, std::uint64_t passes, const Wanted& wanted) {
-  const StatusOr<Calm> calm = watch(workload, wanted);
+  const StatusOr<Calm> calm = watch(with_rules(workload, point_counters(workload)), wanted);
   if (!calm.ok()) return calm.status();
   Sweep sweep;
   sweep.problem = calm->problem;
@@ -250,18 +273,46 @@ StatusOr<Sweep> sweep_of(const Scenario& workload, std::uint64_t passes, const W
 }
 
 Trial with_fault(const Scenario& workload, const Fault& fault) {
-  Trial trial;
-  trial.label = in_words(fault);
-  trial.scenario = workload;
-  const auto at = static_cast<std::ptrdiff_t>(place_of_faults(workload));
-  trial.scenario.steps.insert(trial.scenario.steps.begin() + at, rule_step("fault", fault));
-  return trial;
+  return {in_words(fault), with_rules(workload, {rule_step("fault", rule_of(fault))})};
 }
 
 Trial with_disruption(const Scenario& workload, const Fault& fault) {
   Trial trial = with_fault(workload, fault);
   trial.scenario.steps[place_of_faults(workload)].may_disrupt = true;
   return trial;
+}
+
+StatusOr<std::vector<RequestFault>> request_faults_of(const Scenario& workload, std::uint64_t passes,
+                                                      const Wanted& wanted) {
+  std::vector<Step> counters;
+  for (const campaigns::Fault& counter : campaigns::counters_of(scenario::simulated_options(workload))) {
+    if (!counter.api.empty())
+      counters.push_back(rule_step(campaigns::site_of(counter), campaigns::rule_of(counter)));
+  }
+  const StatusOr<Calm> requests = count_requests(workload, counters, wanted);
+  if (!requests.ok()) return requests.status();
+  // A rule that never acts fails its run, and not every request has a response, so each kind is counted too.
+  const std::vector<campaigns::Fault> kinds = campaigns::request_faults(requests->passes, 1);
+  counters.clear();
+  for (const campaigns::Fault& kind : kinds)
+    add_dormant_rule(campaigns::in_words(kind), campaigns::rule_of(kind), counters);
+  StatusOr<Calm> possible = count_requests(workload, counters, wanted);
+  if (!possible.ok()) return possible.status();
+  std::vector<RequestFault> faults;
+  for (campaigns::Fault fault : kinds) {
+    const std::string delay = fault.action == "delay" ? ", by " + std::to_string(fault.delay_ms) + " ms" : "";
+    for (const std::uint64_t nth : spread(possible->passes[campaigns::in_words(fault)], passes)) {
+      fault.nth = nth;
+      faults.push_back({campaigns::catalogue_name(fault) + delay, campaigns::rule_of(fault)});
+    }
+  }
+  return faults;
+}
+
+Trial with_request_fault(const Scenario& workload, const RequestFault& fault, bool may_disrupt) {
+  Step rule = rule_step("fault", fault.rule);
+  rule.may_disrupt = may_disrupt;
+  return {fault.name, with_rules(workload, {rule})};
 }
 
 }  // namespace wt::harness::campaign

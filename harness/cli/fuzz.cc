@@ -17,6 +17,7 @@
 #include "harness/cli/fuzz_format.h"
 #include "harness/journal/build_info.h"
 #include "harness/journal/text_file.h"
+#include "harness/simulation/check_names.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
@@ -186,7 +187,7 @@ void tell(const FuzzArguments& arguments, std::uint64_t all, const Failure& fail
     std::printf("%s\n", json::serialize(out).c_str());
     return;
   }
-  std::printf("\nFOUND  %s (%s), in %llu runs, first with: %s\n", failure.check.c_str(),
+  std::printf("\nFOUND  %s (%s), in %llu runs, first with: %s\n", check_title(failure.check).c_str(),
               name_of(failure.kind), static_cast<unsigned long long>(failure.times), failure.label.c_str());
   for (const std::string& label : failure.others) std::printf("       also with: %s\n", label.c_str());
   std::printf("       %zu steps became %zu in %d runs:\n", found.steps_before, found.steps, found.runs);
@@ -253,6 +254,21 @@ std::vector<Supplement> supplements() {
           {campaign::quorum_workload(true), of_quorum, ", with a quorum and a replicated log"}};
 }
 
+// These runs come last, so that the numbers in stored results still name the same runs.
+StatusOr<Runs> with_request_runs(const Runs& runs, scenario::Scenario workload,
+                                 const FuzzArguments& arguments, const campaign::Wanted& wanted) {
+  auto listed = campaign::request_faults_of(workload, arguments.passes, wanted);
+  if (!listed.ok()) return listed.status();
+  const std::uint64_t count = runs.count + listed->size();
+  return Runs{[runs, workload = std::move(workload), faults = *std::move(listed),
+               may_disrupt = !arguments.workload.empty()](std::uint64_t number) {
+                if (number < runs.count) return runs.trials(number);
+                const campaign::RequestFault& fault = faults[number - runs.count];
+                return campaign::with_request_fault(workload, fault, may_disrupt);
+              },
+              count};
+}
+
 StatusOr<Runs> sweep_runs(const FuzzArguments& arguments, scenario::Scenario workload,
                           const Patience& patience) {
   const auto wanted = [&patience] { return !patience.is_over(); };
@@ -261,7 +277,8 @@ StatusOr<Runs> sweep_runs(const FuzzArguments& arguments, scenario::Scenario wor
   std::vector<std::string> missed = sweep->unreached;
   // The steps of the built-in workloads must succeed under every fault.
   const auto inject = arguments.workload.empty() ? &campaign::with_fault : &campaign::with_disruption;
-  Runs runs = runs_of(std::move(workload), *std::move(sweep), inject);
+  const bool fails_anyway = !sweep->problem.empty();
+  Runs runs = runs_of(workload, *std::move(sweep), inject);
   for (Supplement& supplement : arguments.workload.empty() ? supplements() : std::vector<Supplement>()) {
     StatusOr<campaign::Sweep> part = campaign::sweep_of(supplement.workload, arguments.passes, wanted);
     if (!part.ok()) return part.status();
@@ -283,7 +300,8 @@ StatusOr<Runs> sweep_runs(const FuzzArguments& arguments, scenario::Scenario wor
   std::string unreached;
   for (const std::string& point : missed) unreached += (unreached.empty() ? "" : ", ") + point;
   if (!unreached.empty()) std::fprintf(stderr, "the workload never passes %s\n", unreached.c_str());
-  return runs;
+  if (fails_anyway) return runs;
+  return with_request_runs(runs, std::move(workload), arguments, wanted);
 }
 
 // The runs of one machine of many.

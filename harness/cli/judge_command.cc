@@ -7,6 +7,7 @@
 #include "harness/cli/commands.h"
 #include "harness/journal/text_file.h"
 #include "harness/scenario/history_file.h"
+#include "harness/simulation/check_names.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/json_fields.h"
 
@@ -51,7 +52,7 @@ void print(const JudgeArguments& arguments, const scenario::WrittenHistory& writ
   const std::size_t reads = history.reads.size() + history.deliveries.size();
   if (!arguments.json) {
     for (const clients::Anomaly& anomaly : anomalies)
-      std::printf("history.%s: %s\n", anomaly.kind.c_str(), printable(anomaly.what).c_str());
+      std::printf("%s: %s\n", check_title(check_id(anomaly.kind)).c_str(), printable(anomaly.what).c_str());
     std::printf("%zu writes and %zu reads of %zu clients: %s\n", written.sends, reads, history.clients.size(),
                 anomalies.empty() ? "no anomaly found" : "anomalies found");
     if (!missing.empty())

@@ -65,7 +65,7 @@ void add_fuzz(CLI::App& app, FuzzArguments& out) {
   fuzz_app.footer(kFuzzExamples);
   CLI::Option_group& what = *fuzz_app.add_option_group("What to run (choose one)");
   CLI::Option* const sweep =
-      what.add_flag("--sweep", out.sweep, "Inject one fault per run, for every fault point and action");
+      what.add_flag("--sweep", out.sweep, "Inject one fault per run, at every fault point and request");
   CLI::Option* const seeds =
       what.add_option("--seeds", out.seeds, "Run this many generated scenarios")
           ->check(CLI::Range(std::int64_t{1}, std::numeric_limits<std::int64_t>::max()));

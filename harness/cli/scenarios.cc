@@ -17,6 +17,7 @@
 #include "harness/journal/text_file.h"
 #include "harness/scenario/play.h"
 #include "harness/scenario/schema.h"
+#include "harness/simulation/check_names.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
@@ -153,7 +154,7 @@ void report(const RunArguments& arguments, const File& file, const scenario::Sce
   }
   std::printf("FAIL  %s\n", title.c_str());
   tell_story(played);
-  std::printf("%s: %s: %s\n", place.c_str(), played.check.c_str(), played.problem.c_str());
+  std::printf("%s: %s: %s\n", place.c_str(), check_title(played.check).c_str(), played.problem.c_str());
   if (arguments.trace) std::printf("%s", played.last_events.c_str());
 }
 

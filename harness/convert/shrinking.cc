@@ -11,6 +11,7 @@
 
 #include "harness/campaign/campaign.h"
 #include "harness/convert/conversion.h"
+#include "harness/simulation/check_names.h"
 
 namespace wt::harness::convert {
 namespace {
@@ -290,7 +291,7 @@ class RecordShrinker {
 };
 
 // The cluster is at fault here, so the fuzzer's shrinker applies. It needs steps without expectations.
-std::optional<Conversion> shrink_finding(Conversion whole, const std::string& check) {
+std::optional<Conversion> shrink_finding(Conversion whole, const std::string& name) {
   StatusOr<scenario::Scenario> read = scenario::parse_scenario(scenario::to_text(whole.scenario));
   if (!read.ok()) return std::nullopt;
   std::erase_if(read->steps,
@@ -299,10 +300,11 @@ std::optional<Conversion> shrink_finding(Conversion whole, const std::string& ch
     if (std::exchange(step.expect, std::nullopt)) step.may_fail = true;
   }
   read->steps.emplace_back().call = {{"do", "judge"}};
-  if (check == "history.lost") read->steps.back().call["no_loss"] = true;
-  if (scenario::play(*read, scenario::Story::left_out).check != check) return std::nullopt;
+  if (name == "history.lost") read->steps.back().call["no_loss"] = true;
+  const std::string check = scenario::play(*read, scenario::Story::left_out).check;
+  if (check != name && check != check_id(name)) return std::nullopt;
   whole.scenario = campaign::shrink(*read, check, kMostShrinkingRuns).scenario;
-  whole.scenario.about = "The check " + check + " fails.";
+  whole.scenario.about = "The check " + check_title(check) + " fails.";
   return whole;
 }
 

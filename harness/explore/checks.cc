@@ -6,6 +6,8 @@
 #include <set>
 #include <utility>
 
+#include "harness/explore/wire_check.h"
+
 namespace wt::harness::explore {
 namespace {
 
@@ -198,14 +200,15 @@ std::vector<std::string> find_warnings(const History& history, const Roles& role
 }
 
 std::optional<Anomaly> find_aborted_read(const History& history, const Roles& roles, bool by_service) {
-  const std::set<RecordPosition> aborted = aborted_positions(history);
-  for (const Delivery& delivery : history.deliveries) {
-    const ClientRequest& fetch = history.requests[delivery.request];
-    if (!fetch.read_uncommitted || !aborted.contains(delivery.at)) continue;
-    if (roles.resembles_service(fetch, delivery.at.topic) != by_service) continue;
-    return Anomaly{delivery.at.topic, client_of(fetch) + " read offset " +
-                                          std::to_string(delivery.at.offset) + " of " + delivery.at.topic +
-                                          " with read_uncommitted, and its transaction was aborted."};
+  std::set<std::string> topics;
+  for (const RecordPosition& at : aborted_positions(history)) topics.insert(at.topic);
+  for (const std::string& topic : topics) {
+    const auto is_judged = [&](const ClientRequest& fetch) {
+      return roles.resembles_service(fetch, topic) == by_service;
+    };
+    for (const clients::Anomaly& found : check_wire(history, topic, {}, is_judged)) {
+      if (found.kind == "aborted-read") return Anomaly{topic, found.what};
+    }
   }
   return std::nullopt;
 }

@@ -12,6 +12,7 @@
 #include "harness/scenario/judge.h"
 #include "harness/scenario/replica_checks.h"
 #include "harness/scenario/witness.h"
+#include "harness/simulation/check_names.h"
 #include "harness/simulation/rule_request.h"
 #include "harness/system/file_sink.h"
 #include "harness/timeline/text.h"
@@ -244,7 +245,9 @@ class Player {
     const std::optional<clients::Anomaly>& stored = judgement.of_storage;
     if (step.expect) {
       const std::string wanted = text_at(*step.expect, "error");
-      const auto is_it = [&wanted](const clients::Anomaly& one) { return "history." + one.kind == wanted; };
+      const auto is_it = [&wanted](const clients::Anomaly& one) {
+        return check_id(one.kind) == check_id(wanted);
+      };
       if (std::ranges::any_of(judgement.anomalies, is_it)) {
         if (timeline_) timeline_->set_outcome(line_, wanted + ", as expected", false);
         return;
