@@ -38,6 +38,8 @@ bool write_conversion(const convert::Conversion& conversion, const std::string& 
 int convert_recording(const ConvertArguments& arguments) {
   if (std::error_code ignored; std::filesystem::equivalent(arguments.file, arguments.out, ignored))
     return fail_conversion(arguments.out, "the scenario would replace its recording", kExitUsage);
+  if (arguments.out.ends_with(".wtj"))
+    return fail_conversion(arguments.out, "that is the name of a recording, not of a scenario", kExitUsage);
   const StatusOr<JournalReader> journal = JournalReader::open_file(arguments.file);
   if (!journal.ok()) return fail_conversion(arguments.file, message_of(journal.status()));
   StatusOr<convert::Transcript> transcript = convert::transcribe(*journal);
@@ -48,10 +50,12 @@ int convert_recording(const ConvertArguments& arguments) {
     exit_code = kExitDamaged;
   }
   convert::Conversion conversion = convert::convert(*transcript);
-  std::string verdict = "reproduces the recording.";
+  std::string verdict =
+      transcript->problem.empty() ? "reproduces the recording." : "reproduces only a part of the recording.";
   if (!conversion.difference.empty()) {
     verdict = "does not reproduce the recording. " + conversion.difference;
     exit_code = std::max(exit_code, kExitDifference);
+    if (!arguments.check.empty()) conversion.notes.insert("The scenario is not shrunk.");
   } else if (!arguments.check.empty()) {
     tell_of_conversion("Shrinking " + counted(std::ssize(conversion.scenario.steps), "step") + "…");
     if (StatusOr<convert::Conversion> small = convert::shrink(*transcript, conversion, arguments.check);

@@ -152,7 +152,7 @@ void report(const RunArguments& arguments, const File& file, const scenario::Sce
     for (const std::string& sentence : played.not_judged) std::printf("      %s\n", sentence.c_str());
     return;
   }
-  std::printf("FAIL  %s\n", title.c_str());
+  std::printf("FAIL  %s\n%s", title.c_str(), played.diagnosis.c_str());
   tell_story(played);
   std::printf("%s: %s: %s\n", place.c_str(), check_title(played.check).c_str(), played.problem.c_str());
   if (arguments.trace) std::printf("%s", played.last_events.c_str());
@@ -196,8 +196,11 @@ int run_file(const RunArguments& arguments, const File& file) {
     played.check = "repeatable";
     played.problem = "the run is not deterministic; a second run had the hash " + hash_text(again->hash);
   }
-  if (code != 0 && !arguments.story)
-    played.story = again.ok() && !again->story.empty() ? again->story : scenario::play(*parsed).story;
+  if (code != 0 && !arguments.story) {
+    Played explained = again.ok() && !again->story.empty() ? *again : scenario::play(*parsed);
+    played.story = std::move(explained.story);
+    played.diagnosis = std::move(explained.diagnosis);
+  }
   report(arguments, file, *parsed, played, code);
   return again.ok() ? code : failed(again.status(), std::max(code, kExitDamaged));
 }

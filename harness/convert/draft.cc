@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/convert/loads.h"
 #include "sim/cluster/commands/rule_names.h"
 #include "sim/controller/names.h"
 #include "sim/faults/points.h"
@@ -311,6 +312,7 @@ void Draft::finish() {
     if (fault && fault == last_hit) struck[*at->client] = {at->records.front().content(), *fault};
   }
   actions.remove_if([](const Action& action) { return !action.has_effect && action.error.empty(); });
+  expand_loads(actions, std::ssize(cluster().broker_ids()));
   // The end of the run takes all clients with it.
   actions.remove_if([this](const Action& action) {
     return action.begin_ns == transcript_.end_ns && transcript_.violation.empty() &&

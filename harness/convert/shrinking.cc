@@ -312,16 +312,21 @@ std::optional<Conversion> shrink_finding(Conversion whole, const std::string& na
 
 StatusOr<Conversion> shrink(const Transcript& transcript, const Conversion& whole, const std::string& check) {
   const std::pair<std::string, std::string> parts = absl::StrSplit(check, absl::MaxSplits(':', 1));
-  if (parts.first != "lost" && parts.first != "duplicate") {
+  const bool is_of_records = parts.first == "lost" || parts.first == "duplicate";
+  if (!is_of_records) {
     if (std::optional<Conversion> small = shrink_finding(whole, check)) return *std::move(small);
+  } else if (!parts.second.empty() && !transcript.logs.contains(parts.second)) {
+    return make_status(StatusCode::kNotFound,
+                       "The recording ends without a readable topic '" + parts.second + "'.");
   } else if (const auto evidence =
                  (parts.first == "lost" ? find_loss : find_duplicate)(transcript, parts.second)) {
     Conversion small = RecordShrinker(transcript, whole).keep_only(evidence->records);
     small.scenario.about = evidence->sentence;
     return small;
   }
-  std::string message =
-      "The check '" + check + "' does not fail. A recording does not hold the checks of your test.";
+  std::string message = "The check '" + check + "' does not fail" +
+                        (is_of_records ? "" : ", or 'wavetank run' has none of that name") +
+                        ". A recording does not hold the checks of your test.";
   if (find_loss(transcript, "")) message += " Try 'lost'.";
   if (find_duplicate(transcript, "")) message += " Try 'duplicate'.";
   if (!transcript.violation.empty()) message += " Try '" + transcript.violation + "'.";

@@ -14,7 +14,6 @@ namespace {
 using scenario::Step;
 
 constexpr std::int64_t kRebalance_ms = 120'000;  // It outlasts the session of a dead member.
-constexpr std::int64_t kNewTopic_ms = 500;
 constexpr std::int64_t kFinalState_ms = 10'000;
 constexpr std::size_t kLongestClientName = 40;
 
@@ -96,6 +95,12 @@ void fit_to_schema(json::object& fields, const google::protobuf::Descriptor& typ
     } else {
       fit(value, field);
     }
+  }
+}
+
+void erase_default_counts(json::object& call) {
+  for (const char* field : {"partitions", "replication_factor"}) {
+    if (number_at(call, field) == -1) call.erase(field);
   }
 }
 
@@ -259,17 +264,6 @@ class StepWriter {
     }
   }
 
-  void prepare_command(const std::string& word, json::object& call) {
-    for (const char* field : {"partitions", "replication_factor"}) {
-      if (number_at(call, field) == -1) call.erase(field);
-    }
-    // A scenario has a schema registry only if a step names it.
-    if (word == "load" && !std::exchange(has_registry_, true)) add({{"get", "registry"}});
-    // Unlike a client, `write_records` does not wait for the leader of a new topic.
-    if (word == "create_topic") has_new_topic_ = transcript_.cluster.contains("real_delays");
-    if (word == "write_records" && std::exchange(has_new_topic_, false))
-      add({{"do", "advance"}, {"ms", kNewTopic_ms}});
-  }
   void write_command(const Action& action) {
     json::object call = action.call;
     const std::string word = text_at(call, "do");
@@ -285,7 +279,7 @@ class StepWriter {
     if (call.contains("rule")) call["rule"] = rule;
     if (word == "send" && json_access::flag_at(call, "base64") && !action.records.empty())
       put_values(call, action.records, action.records.front().key);
-    prepare_command(word, call);
+    erase_default_counts(call);
     Step& step = add(std::move(call), action.error);
     if (word == "add_rule") step.name = rule;
     if (word == "poll" && action.error.empty()) step.expect = expected_values(action.records);
@@ -451,8 +445,6 @@ class StepWriter {
   TimeNs now_ns_ = 0;
   std::optional<TimeNs> written_ns_;  // The steps so far reach this time of the recording.
   bool is_cluster_busy_ = false;
-  bool has_registry_ = false;
-  bool has_new_topic_ = false;
   std::map<ActorId, Actor> actors_;
   std::map<std::size_t, std::set<Place>> places_;  // What each consumer ever reads or commits.
   std::map<std::pair<std::string, Place>, std::int64_t> committed_;

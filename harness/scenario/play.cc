@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "harness/core/waiting_report.h"
@@ -66,7 +67,10 @@ class Player {
     stage_.begin();
     const TimelineOptions listed{.most_events = scenario_.steps.size() + kMostOtherEvents,
                                  .faults_only = true};
-    if (story == Story::written) timeline_ = std::make_unique<Timeline>(cluster_, listed);
+    if (story == Story::written) {
+      timeline_ = std::make_unique<Timeline>(cluster_, listed);
+      troubles_ = std::make_unique<Timeline>(cluster_, TimelineOptions{.most_events = kMostOtherEvents});
+    }
     Kernel& kernel = cluster_.kernel();
     bool prepared = false;
     for (const Step& step : scenario_.steps) {
@@ -92,6 +96,8 @@ class Player {
     for (const Warning& warning : kernel.warnings().all())
       played_.warnings.push_back(printable(warning.message));
     if (timeline_) played_.story = timeline_lines();
+    if (troubles_ && played_.end != Played::End::good && !kernel.finding())
+      played_.diagnosis = printable_lines(diagnosis_text(troubles_->diagnose(kAtTheEnd)));
     played_.hash = kernel.trace().hash();
     played_.events = kernel.steps();
     played_.duration_ns = kernel.now() - kernel.epoch();
@@ -192,10 +198,27 @@ class Player {
     if (!stage_.let_in()) end(Played::End::missed, "clients", "The clients from outside cannot come.");
   }
 
+  // With delays, a new leader takes a moment to open its log. Clients retry, but these commands do not.
+  void wait_for_open_logs(const Step& step) {
+    static const std::set<std::string> kOnLogs = {"write_records", "read_records", "load"};
+    if (cluster_.options().link_latency.is_zero() || !kOnLogs.contains(step.word())) return;
+    if (step.may_fail || (step.expect && step.expect->contains("error"))) return;
+    const auto are_open = [this, topic = text_at(step.call, "topic")] {
+      if (topic.empty()) return cluster_.settled();
+      for (std::int32_t number = 0;; ++number) {
+        const auto partition = cluster_.partition(topic, number);
+        if (!partition) return true;
+        if (partition->leader >= 0 && !partition->writable) return false;
+      }
+    };
+    if (!are_open()) stage_.wait(are_open, saturating_add(cluster_.kernel().now(), kSecond_ns));
+  }
+
   void perform(const Step& step) {
     const std::string word = step.word();
     position_ = &step - scenario_.steps.data();
     note_disruption();
+    wait_for_open_logs(step);
     if (timeline_) line_ = timeline_->add_command(step.call);
     if (word == "advance") {
       cluster::Fields fields(step.call);
@@ -296,6 +319,7 @@ class Player {
     damage_.see(step);
     Background work{step.name, &step, line_, ++history_.last};
     object answer = cluster::parse_answer(stage_.execute(call));
+    if (troubles_ && step.word() == "reset" && !answer.contains("error")) troubles_->forget_troubles();
     if (step.word() == "add_rule" && answer.contains("rule")) arm(step, answer.at("rule"));
     if (const auto* const pending = answer.if_contains("pending")) {
       work.operation = pending->to_number<std::uint64_t>();
@@ -425,6 +449,8 @@ class Player {
   DamageWatch damage_{cluster_};
   DurationNs longest_delay_ns_ = 0;  // of all rules so far
   std::unique_ptr<Timeline> timeline_;
+  // The diagnosis needs the events of groups and transactions, which `timeline_` leaves out.
+  std::unique_ptr<Timeline> troubles_;
   std::uint64_t line_ = 0;            // the event of the step under way
   std::ptrdiff_t position_ = 0;       // of the step under way
   std::ptrdiff_t disrupted_end_ = 0;  // The steps before this position may fail.
@@ -439,10 +465,11 @@ class Player {
 cluster::ClusterOptions simulated_options(const Scenario& scenario) {
   cluster::ClusterOptions options = scenario.options;
   for (const Step& step : scenario.steps) {
-    options.pulsar =
-        options.pulsar || step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer");
+    const bool loads = step.word() == "load";  // A file can hold schemas and subscriptions.
+    options.pulsar = options.pulsar || (loads && !options.replicated) ||
+                     step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer");
     // A scenario that does not use the schema registry runs without one, and so keeps its trace hash.
-    options.registry = options.registry || step.word().find("registry") != std::string::npos ||
+    options.registry = options.registry || loads || step.word().find("registry") != std::string::npos ||
                        text_at(step.call, "point").starts_with("registry") ||
                        text_at(step.call, "from") == "registry" || text_at(step.call, "to") == "registry";
   }

@@ -33,9 +33,10 @@ struct Played {
   std::map<std::string, std::uint64_t> hits;  // of rules, by the names of their steps
   std::map<std::string, std::uint64_t> passes;  // These matched the filters of those rules, hit or not.
   std::string last_events;                      // of a run that did not end well
+  std::string diagnosis;  // Such a run has one if its timeline is written and the cluster is in trouble.
 };
 
-// Without sockets brokers have a side for Pulsar only where the story has such clients.
+// Without sockets brokers have a side for Pulsar only where the story has such clients or loads a file.
 cluster::ClusterOptions simulated_options(const Scenario& scenario);
 
 // Writing the timeline changes nothing in a run, but takes time. Without it, `Played::story` is empty.

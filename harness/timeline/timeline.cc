@@ -181,15 +181,16 @@ void Timeline::on_executed(std::string_view response) {
   const bool failed = response.starts_with(R"({"error")");
   if (failed && command_event_ == 0 && command.contains("do")) command_event_ = add_command(command);
   if (command_event_ == 0) return;
-  if (!failed && cluster::Fields(command).text("do", "") == "reset") {
-    TroubleHistory& history = observer_->history = {};
-    if (const cluster::Replication* const replication = cluster_.replication())
-      history.first_loss =
-          replication->oracle().dropped_losses() + std::ssize(replication->oracle().losses());
-  }
+  if (!failed && cluster::Fields(command).text("do", "") == "reset") forget_troubles();
   // A response that is too long to be parsed here has too much in it for a line of the timeline.
   if (const StatusOr<cluster::json::object> fields = cluster::parse_object(response); fields.ok())
     set_outcome(command_event_, describe_outcome(*fields), failed);
+}
+
+void Timeline::forget_troubles() {
+  TroubleHistory& history = observer_->history = {};
+  if (const cluster::Replication* const replication = cluster_.replication())
+    history.first_loss = replication->oracle().dropped_losses() + std::ssize(replication->oracle().losses());
 }
 
 std::vector<Trouble> Timeline::diagnose(const Patience& patience) {

@@ -62,6 +62,8 @@ class Timeline {
   // Returns the links that are blocked or clogged, as the live view lists them.
   cluster::json::array cut_links() const;
 
+  // A timeline that does not see the commands by itself needs this call after a reset.
+  void forget_troubles();
   // Returns what is wrong with the cluster now, and what has gone wrong since the last reset.
   std::vector<Trouble> diagnose(const Patience& patience);
   // Returns the diagnosis as the live view has it. That of a large cluster may be a few seconds old.

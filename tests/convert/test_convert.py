@@ -1,4 +1,5 @@
 """Runs `wavetank convert` on recordings of real clients, and runs the scenarios that it writes."""
+import json
 import os
 import runpy
 import subprocess
@@ -66,6 +67,54 @@ class Recordings(Conversions):
                              '"payout 1"', "abort_transaction", "backlog: 1",
                              'topic: "payouts" } expect { record { value: "payout 0" } }', "one for each of them")
 
+    def record_load(self, *lines):
+        lines = [{"type": "wavetank_dump", "format_version": 2}, *lines, {"type": "end"}]
+        data = "".join(json.dumps(line, separators=(",", ":")) + "\n" for line in lines)
+        (self.folder / "load.textproto").write_text(f"""cluster {{ real_delays: true }}
+            step {{ create_topic {{ name: "old" }} }} step {{ load {{ data: {json.dumps(data)} }} }}""")
+        self.wavetank("run", "load.textproto", "--record", "run.wtj")
+
+    def test_shrinks_loaded_records(self):
+        for topic in ("old", "new"):
+            self.record_load({"type": "topic", "topic": topic, "partitions": 1},
+                             *({"type": "record", "topic": topic, "partition": 0, "offset": offset, "value": value,
+                                "headers": [{"name": "via", "value": "shop"}]}
+                               for offset, value in enumerate(["tea", "jam", "tea"])))
+            text = self.convert("run.wtj", "--shrink", "duplicate")
+            self.assert_in_order(text, "write_records", '"tea"', 'name: "via" value: "shop"', '"tea"', "read_records")
+            self.assertNotIn("jam", text)
+
+    def test_keeps_a_load_that_no_write_can_replace(self):
+        for line in ({"type": "record", "topic": "old", "partition": 0, "offset": 7, "value": "tea"},
+                     {"type": "schema", "subject": "ages", "version": 1, "id": 1, "schema": '"int"'},
+                     {"type": "subscription", "subscription": "audit", "topic": "old", "offset": 0}):
+            with self.subTest(line["type"]):
+                self.record_load({"type": "topic", "topic": "old", "partitions": 1}, line)
+                self.assertIn("load {", self.convert("run.wtj"))
+
+    def test_commands_wait_for_the_leaders_of_a_new_topic(self):
+        for command in ('write_records { topic: "t" record { value: "a" } }', 'read_records { topic: "t" }',
+                        'clear_topic { topic: "t" }', "dump {}"):
+            with self.subTest(command):
+                (self.folder / "new.textproto").write_text(
+                    f'cluster {{ real_delays: true }} step {{ create_topic {{ name: "t" }} }} step {{ {command} }}')
+                self.wavetank("run", "new.textproto")
+
+    def test_a_failed_scenario_begins_with_the_diagnosis(self):
+        self.convert(min(STORED.glob("*/recordings/plain_transactions.wtj")))
+        path = self.folder / "out.textproto"
+        fencing, failure = path.read_text(), 'step { partition { topic: "missing" } }'
+        path.write_text(fencing + failure)
+        for flags in ([], ["--story"], ["--record", "run.wtj"]):
+            self.assertRegex(self.wavetank("run", path, *flags, code=1).stdout, r"^FAIL.*\ndiagnosis:\n.* was fenced")
+        path.write_text(fencing + "step { reset {} }" + failure)
+        self.assertNotIn("diagnosis", self.wavetank("run", path, code=1).stdout)
+
+    def test_does_not_take_a_misspelled_check_for_a_passed_one(self):
+        for check, message in {"lost:ordres": "without a readable topic 'ordres'", "lots": "none of that name"}.items():
+            done = self.wavetank("convert", STORED / "fe2093d/recordings/crash.wtj", "--shrink", check, code=1)
+            self.assertIn(message, done.stderr)
+
     def test_says_that_a_check_does_not_fail(self):
         for check in ("lost", "duplicate", "order.lost"):
             done = self.wavetank("convert", STORED / "fe2093d/recordings/crash.wtj", "--shrink", check, code=1)
@@ -81,15 +130,18 @@ class Recordings(Conversions):
             post(os.environ["SCHEMA_REGISTRY_URL"] + "/subjects/ages-value/versions", {"schema": '"int"'})
             post(os.environ["WAVETANK_CONTROL"] + "/v1/topics/ages/records", {"records": [{"value_json": "4"}]})"""
         self.wavetank("serve", "--topic", "ages", "--record", "run.wtj", "--", sys.executable, "-c", script)
-        done = self.wavetank("convert", "run.wtj", code=3)
-        self.assert_in_order(done.stderr, "note: HTTP requests", "does not reproduce the recording. At the step")
+        done = self.wavetank("convert", "run.wtj", "--shrink", "lost", code=3)
+        self.assert_in_order(done.stderr, "note: HTTP requests", "not shrunk",
+                             "does not reproduce the recording. At the step")
         self.assertIn("# This scenario does not reproduce its recording.", done.stdout)
 
     def test_reports_wrong_files(self):
         whole = (STORED / "fe2093d/recordings/plain.wtj").read_bytes()
         for name, content in {"run.wtj": whole, "cut.wtj": whole[:-200], "text.wtj": b"step {}"}.items():
             (self.folder / name).write_bytes(content)
-        self.assertIn("Only a part", self.wavetank("convert", "cut.wtj", code=4).stderr)
+        cut = self.wavetank("convert", "cut.wtj", code=4)
+        self.assert_in_order(cut.stderr, "Only a part", "reproduces only a part")
+        self.wavetank("convert", "cut.wtj", "-o", "run.wtj", code=2)
         for arguments in (["text.wtj"], ["missing.wtj"], ["run.wtj", "-o", "no/folder"]):
             self.assertIn(arguments[-1], self.wavetank("convert", *arguments, code=4).stderr)
         self.wavetank("convert", "run.wtj", "-o", "./run.wtj", code=2)
