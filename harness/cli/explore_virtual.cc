@@ -180,8 +180,9 @@ std::optional<ExploreError> VirtualSearch::learn_services(explore::Summary& summ
   summary.roles.insert(summary.roles.begin(), roles.begin(), roles.end());
   std::ranges::copy(baseline_.warnings, std::back_inserter(summary.warnings));
   std::ranges::copy(first.remarks.warnings, std::back_inserter(summary.warnings));
+  const bool accepts_unobserved = arguments_.choices.policy.allows(explore::kBlindCheck);
   for (const auto& [pid, name] : unobserved_services(baseline_))
-    summary.limits.push_back(unobserved_sentence(name));
+    (accepts_unobserved ? summary.limits : summary.doubts).push_back(unobserved_sentence(name));
   std::ranges::copy(baseline_.limits, std::back_inserter(summary.limits));
   if (!arguments_.outside_ports.empty())
     summary.limits.emplace_back("Runs repeat only as far as the outside peers do.");

@@ -1,4 +1,5 @@
 """`wavetank explore --virtual-time` with the sample services."""
+import http.server
 import json
 import os
 import platform
@@ -8,6 +9,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import unittest
 from pathlib import Path
@@ -53,6 +55,18 @@ class Virtual(unittest.TestCase):
                 for run in json.loads(self.explore(*words, "--shard", shard, code=0))["runs"]]
         self.assertEqual(sorted((run["fault"], run["verdict"]) for run in runs), sorted(faults.items()))
 
+    def test_an_outside_peer_shows_a_double_effect(self):
+        provider = http.server.ThreadingHTTPServer(("127.0.0.1", 0), test_effects.Provider)
+        threading.Thread(target=provider.serve_forever, daemon=True).start()
+        self.addCleanup(provider.server_close)
+        self.addCleanup(provider.shutdown)
+        port = f"export PROVIDER_PORT={provider.server_port}; "
+        for variant, code in (("buggy", 5), ("corrected", 0)):
+            provider.charges = {}
+            self.explore("--service", port + python("-m", "effects.cashier", variant), "--repeats", "1",
+                         "--check", port + test_effects.Http.check, "--outside-port", str(provider.server_port),
+                         "--only", "kill before OffsetCommit input by rdkafka #1", "--", *FEED, code=code)
+
     def test_what_cannot_be_explored_is_explained(self):
         self.assertIn("requires --service", self.explore("--", "true", code=2))
         load = ["--load", "input=values", "--service"]
@@ -70,9 +84,9 @@ class Virtual(unittest.TestCase):
             "--topic", "greetings", "--load", "signups=values", "--load", "input=values", "--json",
             "--only", "kill before OffsetCommit input by rdkafka #1",
             "--only", "effects.archive: crash after write to archive #1",
-            "--only", "kill after Produce greetings by rdkafka #1", code=0))
+            "--only", "kill after Produce greetings by rdkafka #1", code=11))
         self.assertEqual([run["verdict"] for run in result["runs"]], ["not-judged", "not-judged", "redelivered"])
-        self.assertIn("effects.archive writes no topic", result["limits"][0])
+        self.assertIn("effects.archive writes no topic", result["doubts"][0])
         self.assertEqual(result["language"], "python")
 
     def test_an_interrupt_ends_the_runs_without_faults(self):
