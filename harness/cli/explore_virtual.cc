@@ -334,7 +334,7 @@ bool VirtualSearch::perform(explore::Summary& summary) {
     for (std::size_t job = 0; job < arguments_.jobs; ++job) results.read(results_of(job), summary.language);
     if (std::chrono::steady_clock::now() - told < std::chrono::seconds(10)) continue;
     told = std::chrono::steady_clock::now();
-    std::fprintf(stderr, "%zu faults tried, %zu planned\n", results.size(), planned.size());
+    std::fprintf(stderr, "%zu runs so far; there are %zu single faults\n", results.size(), planned.size());
   }
   pool_->end_runs();
   summary.planned = std::ssize(planned);

@@ -13,7 +13,7 @@
 namespace wt::harness::explore {
 namespace {
 
-using enum FaultKind;
+using enum catalogue::FaultKind;
 
 constexpr int kSlowResponse_ms = 2500;
 

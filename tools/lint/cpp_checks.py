@@ -96,8 +96,6 @@ class _Tidy:
         self._workspace = workspace
         self._paths = paths
         self._flags = _preprocessor_flags(workspace)
-        if any(Path(path).is_relative_to(workspace.root / "examples") for path in paths):
-            self._flags.append(f"-isystem{workspace.client_headers()}")
 
     def check(self, paths: list[str]) -> list[str]:
         findings = self._run(paths)
@@ -120,9 +118,11 @@ class _Tidy:
             shutil.copy(root / config, folder / config)
         text, origins = _concatenate(paths)
         unit.write_text(text, encoding="utf-8")
+        is_example = Path(paths[0]).is_relative_to(root / "examples")
+        clients = [f"-isystem{self._workspace.client_headers()}"] if is_example else []
         output = self._workspace.run("clang-tidy-14", "--quiet", f"--header-filter=^{re.escape(str(root))}/", unit,
                                      "--", "-std=gnu11" if is_c else "-std=c++20", "-w", "-ferror-limit=0",
-                                     *self._flags,
+                                     *clients, *self._flags,
                                      *(f"-iquote{parent}" for parent in sorted(set(map(os.path.dirname, paths)))))
         located = re.sub(rf"{re.escape(str(unit))}:(\d+)", lambda match: origins[int(match[1]) - 1], output.text)
         found = diagnostics.split(located, _DIAGNOSTIC)

@@ -70,7 +70,7 @@ class Workspace:
         return folder
 
     def client_headers(self) -> Path:
-        """Returns a folder with the headers of the clients in conda.txt, which Debian does not have."""
+        """Returns a folder with the headers of the clients in conda.txt, which Debian lacks or has too old."""
         folder = self.tools / "clients"
         self._install(folder, "conda.txt", [["micromamba", "create", "--yes", "--quiet", "--no-deps", "--channel",
                                              "conda-forge", "--prefix", folder / "env", "--file", "conda.txt"]])

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string_view>
 
+#include "sim/broker/broker.h"
 #include "sim/formats/records/batch_header.h"
 #include "sim/kafka/server/server.h"
 #include "sim/kafka/wire/messages/produce.h"
