@@ -117,7 +117,7 @@ function showChosen() {
     ...others.slice(0, 8).map(({id}) => button(`Move to ${id}`, '', () => act('move_leader', {...where, to: id}))),
     leader !== replicas[0] && isr.includes(replicas[0]) && button('Elect preferred', '', () => act('elect_leader', where)),
     leader < 0 && replicated && button('Unclean election', 'harm', () => act('elect_leader', {...where, unclean: true})),
-    leader >= 0 && button('Crash its leader', 'harm', () => act('crash_broker', {broker: leader}, {leaderOf: [topic, number]})),
+    leader >= 0 && button('Crash its leader', 'harm', () => act('crash_leader', {topic, partition: number})),
   ].filter(Boolean));
 }
 

@@ -5,7 +5,6 @@
  * @typedef {object} Step
  * @property {string} command
  * @property {Fields} fields
- * @property {[string, number]} [leaderOf] The crashed broker is meant as the leader of this partition.
  * @property {number} [memberIndex] The member has no name of its own, and its id differs from run to run.
  * @property {number} [addedRule] The id that `add_rule` has returned.
  * @property {boolean} [pending]
@@ -13,7 +12,7 @@
 
 /** @type {Record<string, string>} These methods take the fields of their command, in the order in which the page gives them. */
 const shortMethods = {
-  crash_broker: 'crash', stop_broker: 'stop', restart_broker: 'restart', pause_broker: 'pause', resume_broker: 'resume',
+  crash_broker: 'crash', crash_leader: 'crash_leader', stop_broker: 'stop', restart_broker: 'restart', pause_broker: 'pause', resume_broker: 'resume',
   move_leader: 'move_leader', expire_member: 'expire', abort_transaction: 'abort',
 };
 const builderMethods = ['topic', 'partition', 'client_id', 'group', 'transactional_id', 'broker', 'api', 'command', 'once',
@@ -52,11 +51,10 @@ function builderCall(language, rule) {
  * @param {Language} language
  * @param {Step} step
  */
-function shortCall(language, {command, fields, leaderOf}) {
+function shortCall(language, {command, fields}) {
   /** @type {(name: string, ...values: unknown[]) => string} */
   const method = (name, ...values) =>
       `${language.tank}.${language.method(name)}(${values.map(value => literal(language, value)).join(', ')})`;
-  if (leaderOf) return method('crash_leader', ...leaderOf);
   if (command in shortMethods) return method(shortMethods[command], ...Object.values(fields));
   if (command === 'advance') return method('advance', new Code(language.duration(Number(fields.ms))));
   if (command === 'add_rule' && fitsBuilder(fields)) return builderCall(language, fields);
