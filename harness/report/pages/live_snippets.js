@@ -12,8 +12,8 @@
 
 /** @type {Record<string, string>} These methods take the fields of their command, in the order in which the page gives them. */
 const shortMethods = {
-  crash_broker: 'crash', crash_leader: 'crash_leader', stop_broker: 'stop', restart_broker: 'restart', pause_broker: 'pause', resume_broker: 'resume',
-  move_leader: 'move_leader', expire_member: 'expire', abort_transaction: 'abort',
+  crash_broker: 'crash', stop_broker: 'stop', restart_broker: 'restart', pause_broker: 'pause', resume_broker: 'resume',
+  crash_leader: 'crash_leader', move_leader: 'move_leader', expire_member: 'expire', abort_transaction: 'abort',
 };
 const builderMethods = ['topic', 'partition', 'client_id', 'group', 'transactional_id', 'broker', 'api', 'command', 'once',
                         'times', 'nth', 'skip', 'every', 'probability', 'restart'];
