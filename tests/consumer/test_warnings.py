@@ -22,7 +22,9 @@ int use(const Faults& all) { return draw_faults(all, 1, 1) + shrink_faults(all, 
 int* operator==(const {name}&, const {name}&);
 int* operator!=(const {name}&, const {name}&);
 int operator<<(std::ostream&, const {name}&);
-int use(std::ostream& out, const {name}& one) {{ return to_string(one) + *(one == one) + *(one != one) + (out << one); }}
+int use(std::ostream& out, const {name}& one) {{
+  return to_string(one) + *(one == one) + *(one != one) + (out << one);
+}}
 """ for name in ("sim::Fault", "sim::Record", "sim::Failure", "sim::Result", "wavetank::TopicRecord"))
 
 

@@ -11,5 +11,8 @@
     <dependency>
       <groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-api</artifactId><version>4.2.4</version>
     </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><version>5.10.2</version>
+    </dependency>
   </dependencies>
 </project>
