@@ -174,6 +174,14 @@ class Waits(Case):
                 self.assertRegex(done.stderr, rf"the main delay: thread (\d+) \(worker\) of process \1 .* {blame}\.$")
                 self.assertNotIn("warning", done.stderr)
 
+    def test_a_sleep_that_is_already_due_is_not_idle_time(self):
+        done = self.on_clock("""
+            with open('/proc/self/timerslack_ns', 'w') as slack: slack.write('20000000')
+            threading.Thread(target=time.sleep, args=(1000,), daemon=True).start()
+            for _ in range(2000): time.sleep(0)
+        """)
+        self.assertLess(skipped_s(done.stderr), 500)
+
     def test_an_alarm_survives_exec(self):
         done = self.on_clock("signal.alarm(3000); time.sleep(1000); os.execvp('sleep', ['sleep', '9000'])", code=142)
         self.assertAlmostEqual(skipped_s(done.stderr), 3000, delta=30)

@@ -125,7 +125,9 @@ static int64_t update_limit(void) {
   const int64_t now_ns = real_ns(CLOCK_MONOTONIC);
   int64_t left_ns = waiter.deadline_ns - skipped_ns - now_ns;
   if (left_ns > waiter.longest_ns) left_ns = waiter.longest_ns;
-  waiter.limit = to_timespec(now_ns + left_ns);
+  // A wait that is due has no published deadline, so it must not sleep. For a limit that has only just
+  // passed, the kernel would let it sleep for the rest of the timer slack.
+  waiter.limit = to_timespec(left_ns > 0 ? now_ns + left_ns : 0);
   if (waiter.slot != NULL) WT_STORE(waiter.slot->skipped_ns, skipped_ns);
   return left_ns;
 }
