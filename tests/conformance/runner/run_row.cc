@@ -225,6 +225,7 @@ class RowRun {
       if (!sent.ok()) return sent;
       if (flag(step, "send_only")) {
         if (flag(step, "no_answer")) exchange_.expect_nothing(*connection);
+        target_.await_reading(*connection);
         return absl::OkStatus();
       }
       absl::StatusOr<Answer> answer = exchange_.receive(*connection, wait_of(step));
@@ -261,7 +262,10 @@ class RowRun {
     if (!sent.ok()) return sent;
     const std::int64_t silence_ms = number(step, "expect_no_answer_ms", -1);
     const json::value* receive = field(step, "receive");
-    if (receive == nullptr && silence_ms < 0 && !flag(step, "expect_close")) return absl::OkStatus();
+    if (receive == nullptr && silence_ms < 0 && !flag(step, "expect_close")) {
+      target_.await_reading(*connection);
+      return absl::OkStatus();
+    }
     const Reply reply = target_.receive(*connection, silence_ms >= 0 ? silence_ms : kAnswerWait_ms);
     Answer answer{reply.kind, nullptr, ""};
     if (reply.kind == Reply::Kind::kFrame) {

@@ -16,6 +16,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/formats/byte_reader.h"
 #include "tests/conformance/runner/credentials.h"
+#include "tests/conformance/runner/peer_queue.h"
 
 namespace wt::conformance {
 
@@ -139,6 +140,16 @@ std::int64_t SocketTarget::now_ms() {
 
 void SocketTarget::sleep_ms(std::int64_t duration_ms) {
   std::this_thread::sleep_for(std::chrono::milliseconds(duration_ms));
+}
+
+// A real broker does not read behind a request that it is working on.
+void SocketTarget::await_reading(const ConnectionId& id) {
+  constexpr int kPatience_ms = 500;
+  const auto found = connections_.find(id);
+  if (found == connections_.end() || found->second == nullptr) return;
+  for (int waited_ms = 0; waited_ms < kPatience_ms && unread_by_peer_bytes(found->second->fd) > 0;
+       ++waited_ms)
+    SocketTarget::sleep_ms(1);
 }
 
 void SocketTarget::close_all() {

@@ -36,6 +36,7 @@ class SocketTarget : public Target {
   std::int64_t now_ms() override;
   absl::Status send(const ConnectionId& connection, const SliceList& bytes) override;
   Reply receive(const ConnectionId& connection, std::int64_t wait_ms) override;
+  void await_reading(const ConnectionId& connection) override;
   void close_all() override;
   void sleep_ms(std::int64_t duration_ms) override;
   absl::Status crash_broker(int broker) override;

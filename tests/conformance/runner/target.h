@@ -45,6 +45,8 @@ class Target {
   // The next frame, or that the broker closed, or nothing within wait_ms of the target's time.
   virtual Reply receive(const ConnectionId& connection, std::int64_t wait_ms) = 0;
   // Forgets every connection: a new row begins.
+  // Waits until the broker has read what was sent, so that a later step cannot overtake it.
+  virtual void await_reading(const ConnectionId& /*connection*/) {}
   virtual void close_all() = 0;
   virtual void sleep_ms(std::int64_t duration_ms) = 0;
 
