@@ -20,6 +20,6 @@ target_link_libraries(convert_tests PRIVATE rdkafka_services wavetank::rdkafka w
 target_compile_definitions(convert_tests PRIVATE WT_PROGRAMS="${CMAKE_BINARY_DIR}/bin")
 add_dependencies(convert_tests wavetank process_billing)
 set(extended "interop;registry;extended")
-wt_catch_test(convert.campaigns scenario 1200 convert_tests [quick])
+wt_catch_test(convert.campaigns convert 1200 convert_tests [quick])
 wt_catch_test(convert.samples "${extended}" 3600 convert_tests [samples])
 add_conversions(services "${extended}" Services)
