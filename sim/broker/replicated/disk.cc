@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <string>
+#include <type_traits>
 
 #include "sim/kernel/finding.h"
 
@@ -15,70 +16,92 @@ std::int64_t stored_bytes(const formats::Entry& entry) {
   return static_cast<std::int64_t>(entry.payload.size());
 }
 
+const formats::Entry& entry_of(const formats::Entry& entry) {
+  return entry;
+}
+const formats::Entry& entry_of(const SharedEntry& entry) {
+  return *entry;
+}
+
 template <class Entries>
 auto first_ending_after(const Entries& entries, std::int64_t offset) {
+  const auto is_before = [offset](const auto& entry) {
+    return entry_of(entry).header.next_offset() <= offset;
+  };
   // Followers and most consumers read at the end.
-  if (!entries.empty() && entries.back().header.base_offset <= offset)
-    return entries.back().header.next_offset() <= offset ? entries.end() : std::prev(entries.end());
-  return std::partition_point(entries.begin(), entries.end(), [offset](const formats::Entry& entry) {
-    return entry.header.next_offset() <= offset;
-  });
+  if (!entries.empty() && entry_of(entries.back()).header.base_offset <= offset)
+    return is_before(entries.back()) ? entries.end() : std::prev(entries.end());
+  return std::partition_point(entries.begin(), entries.end(), is_before);
 }
 
 // Returns false when the read has reached one of its limits.
-template <class Entries>
-bool read_from(const Entries& entries, std::int64_t offset, const LogReadLimits& limits, LogRead& out) {
-  for (auto entry = first_ending_after(entries, offset); entry != entries.end(); ++entry) {
-    const std::size_t size_bytes = formats::kafka_size_bytes(*entry);
+template <class Entries, class Element>
+bool read_from(const Entries& entries, std::int64_t offset, const LogReadLimits& limits,
+               std::vector<Element>& out, std::size_t& out_bytes) {
+  for (auto next = first_ending_after(entries, offset); next != entries.end(); ++next) {
+    const formats::Entry& entry = entry_of(*next);
+    const std::size_t size_bytes = formats::kafka_size_bytes(entry);
     const bool fits =
-        out.size_bytes + size_bytes <= limits.max_bytes || (out.entries.empty() && limits.first_may_overflow);
-    if (!fits || entry->header.base_offset >= limits.upper_offset || out.entries.size() == kMostEntriesRead)
+        out_bytes + size_bytes <= limits.max_bytes || (out.empty() && limits.first_may_overflow);
+    if (!fits || entry.header.base_offset >= limits.upper_offset || out.size() == kMostEntriesRead)
       return false;
-    out.entries.push_back(*entry);
-    out.size_bytes += size_bytes;
+    if constexpr (std::is_same_v<Element, SharedEntry>) {
+      out.push_back(*next);
+    } else {
+      out.push_back(entry);
+    }
+    out_bytes += size_bytes;
   }
   return true;
 }
 
 }  // namespace
 
-std::deque<formats::Entry>::const_iterator StoredLog::first_after(std::int64_t offset) const {
+std::deque<SharedEntry>::const_iterator StoredLog::first_after(std::int64_t offset) const {
   return first_ending_after(entries_, offset);
 }
 
 std::int32_t StoredLog::epoch_before(std::int64_t offset) const {
   if (offset <= prefix_end()) return prefix_.last_epoch;
-  return (offset == end() ? entries_.back() : *first_after(offset - 1)).header.leader_epoch;
+  return (offset == end() ? entries_.back() : *first_after(offset - 1))->header.leader_epoch;
 }
 
 EpochCache::End StoredLog::end_of_epoch(std::int32_t epoch) const {
   if (prefix_.last_epoch > epoch) return {};
-  const auto later = std::partition_point(
-      entries_.begin(), entries_.end(),
-      [epoch](const formats::Entry& entry) { return entry.header.leader_epoch <= epoch; });
+  const auto later =
+      std::partition_point(entries_.begin(), entries_.end(),
+                           [epoch](const SharedEntry& entry) { return entry->header.leader_epoch <= epoch; });
   if (later == entries_.begin()) return {prefix_.last_epoch, prefix_end()};
-  return {std::prev(later)->header.leader_epoch, std::prev(later)->header.next_offset()};
+  return {later[-1]->header.leader_epoch, later[-1]->header.next_offset()};
 }
 
 LogRead StoredLog::read(std::int64_t offset, const LogReadLimits& limits) const {
   LogRead out;
-  if (prefix_.compacted == nullptr || read_from(prefix_.compacted->entries, offset, limits, out))
-    read_from(entries_, offset, limits, out);
+  if (prefix_.compacted == nullptr ||
+      read_from(prefix_.compacted->entries, offset, limits, out.entries, out.size_bytes))
+    read_from(entries_, offset, limits, out.entries, out.size_bytes);
+  return out;
+}
+
+std::vector<SharedEntry> StoredLog::read_shared(std::int64_t offset, const LogReadLimits& limits) const {
+  std::vector<SharedEntry> out;
+  std::size_t out_bytes = 0;
+  read_from(entries_, offset, limits, out, out_bytes);
   return out;
 }
 
 void StoredLog::replay(DerivedState& state) const {
-  for (auto entry = first_after(state.end_offset()); entry != entries_.end(); ++entry) state.apply(*entry);
+  for (auto entry = first_after(state.end_offset()); entry != entries_.end(); ++entry) state.apply(**entry);
 }
 
-void StoredLog::append(const formats::Entry& entry, TimeNs now_ns, DurationNs flush_after_ns) {
-  WT_INVARIANT(entry.header.base_offset == end(), "replica.append.place",
-               "an entry at " + std::to_string(entry.header.base_offset) +
+void StoredLog::append(SharedEntry entry, TimeNs now_ns, DurationNs flush_after_ns) {
+  WT_INVARIANT(entry->header.base_offset == end(), "replica.append.place",
+               "an entry at " + std::to_string(entry->header.base_offset) +
                    " is appended to a log that ends at " + std::to_string(end()));
   if (now_ns >= flush_due_ns_) flush();
   flush_due_ns_ = std::min(flush_due_ns_, saturating_add(now_ns, flush_after_ns));
-  entries_.push_back(entry);
-  entries_bytes_ += stored_bytes(entry);
+  entries_bytes_ += stored_bytes(*entry);
+  entries_.push_back(std::move(entry));
 }
 
 void StoredLog::flush() noexcept {
@@ -90,7 +113,7 @@ void StoredLog::truncate(std::int64_t offset) {
   WT_INVARIANT(offset >= prefix_end(), "replica.truncate.prefix",
                "a log is truncated to " + std::to_string(offset) + ", inside its trimmed or compacted part");
   while (end() > offset) {
-    entries_bytes_ -= stored_bytes(entries_.back());
+    entries_bytes_ -= stored_bytes(*entries_.back());
     entries_.pop_back();
   }
   prefix_.start = std::min(prefix_.start, end());
@@ -101,10 +124,10 @@ void StoredLog::truncate(std::int64_t offset) {
 // Entries that leave the log stay known through the state of the prefix.
 void StoredLog::extend_prefix(std::int64_t offset, const SegmentLimits& limits) {
   prefix_.state.set_segment_limits(limits);
-  while (!entries_.empty() && entries_.front().header.next_offset() <= offset) {
-    prefix_.state.apply(entries_.front());
-    prefix_.last_epoch = entries_.front().header.leader_epoch;
-    entries_bytes_ -= stored_bytes(entries_.front());
+  while (!entries_.empty() && entries_.front()->header.next_offset() <= offset) {
+    prefix_.state.apply(*entries_.front());
+    prefix_.last_epoch = entries_.front()->header.leader_epoch;
+    entries_bytes_ -= stored_bytes(*entries_.front());
     entries_.pop_front();
   }
   flush();

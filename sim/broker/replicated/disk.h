@@ -11,6 +11,7 @@
 #include "sim/broker/derived_state.h"
 #include "sim/broker/epoch_cache.h"
 #include "sim/broker/partition_log.h"
+#include "sim/broker/replicated/shared_entry.h"
 #include "sim/formats/uuid.h"
 #include "sim/kernel/time.h"
 
@@ -32,14 +33,14 @@ struct LogPrefix {
   std::shared_ptr<const CompactedCopy> compacted;
 };
 
-// One replica's log: a prefix, and then entries without gaps. Replicas share the payloads of their entries.
+// One replica's log: a prefix, and then entries without gaps.
 class StoredLog {
  public:
   const LogPrefix& prefix() const noexcept { return prefix_; }
   std::int64_t start() const noexcept { return prefix_.start; }
   std::int64_t prefix_end() const noexcept { return prefix_.state.end_offset(); }
   std::int64_t end() const noexcept {
-    return entries_.empty() ? prefix_end() : entries_.back().header.next_offset();
+    return entries_.empty() ? prefix_end() : entries_.back()->header.next_offset();
   }
   std::int64_t high_watermark() const noexcept { return high_watermark_; }
   std::int64_t size_bytes() const noexcept { return entries_bytes_ + compacted_bytes_; }
@@ -52,11 +53,13 @@ class StoredLog {
   // Returns the last epoch up to `epoch` and its end. The offset is -1 if that end lies inside the prefix.
   EpochCache::End end_of_epoch(std::int32_t epoch) const;
   LogRead read(std::int64_t offset, const LogReadLimits& limits) const;
+  // Reads for a follower, whose `offset` does not lie inside the prefix.
+  std::vector<SharedEntry> read_shared(std::int64_t offset, const LogReadLimits& limits) const;
   // Applies the entries that `state` lacks.
   void replay(DerivedState& state) const;
 
   // The entry is flushed after `flush_after_ns` at the latest.
-  void append(const formats::Entry& entry, TimeNs now_ns, DurationNs flush_after_ns);
+  void append(SharedEntry entry, TimeNs now_ns, DurationNs flush_after_ns);
   void flush() noexcept;
   void save_high_watermark(std::int64_t offset) noexcept { high_watermark_ = offset; }
   // Removes the entries that end after `offset`, which must not lie inside the prefix.
@@ -68,12 +71,12 @@ class StoredLog {
   void reset(const LogPrefix& prefix);
 
  private:
-  std::deque<formats::Entry>::const_iterator first_after(std::int64_t offset) const;
+  std::deque<SharedEntry>::const_iterator first_after(std::int64_t offset) const;
   void extend_prefix(std::int64_t offset, const SegmentLimits& limits);
   void trim_prefix();
 
   LogPrefix prefix_;
-  std::deque<formats::Entry> entries_;
+  std::deque<SharedEntry> entries_;
   std::int64_t entries_bytes_ = 0;
   std::int64_t compacted_bytes_ = 0;
   std::int64_t high_watermark_ = 0;

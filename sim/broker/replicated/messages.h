@@ -34,7 +34,7 @@ struct FetchedPartition {
   std::optional<EpochCache::End> diverging;
   std::shared_ptr<const LogPrefix> prefix;  // The follower starts again from this.
 
-  std::vector<formats::Entry> entries;
+  std::vector<SharedEntry> entries;
   std::int64_t high_watermark = 0;
   std::int64_t start = 0;
   std::shared_ptr<const CompactedCopy> compacted;
@@ -42,9 +42,10 @@ struct FetchedPartition {
   // Returns the size of the records that the follower lacks. It repeats a compaction without any transfer.
   std::int64_t size_bytes() const {
     std::size_t size = 0;
-    const bool has_copy = prefix != nullptr && prefix->compacted != nullptr;
-    for (const formats::Entry& entry : has_copy ? prefix->compacted->entries : entries)
-      size += entry.payload.size();
+    for (const SharedEntry& entry : entries) size += entry->payload.size();
+    if (prefix != nullptr && prefix->compacted != nullptr) {
+      for (const formats::Entry& entry : prefix->compacted->entries) size += entry.payload.size();
+    }
     return static_cast<std::int64_t>(size);
   }
 };

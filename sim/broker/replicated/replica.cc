@@ -43,8 +43,10 @@ class Replica::Log final : public PartitionLog {
     if (!partition.leads(epoch)) {
       result.outcome = AppendOutcome::fenced;
     } else {
+      std::vector<SharedEntry> shared;
+      for (const formats::Entry& entry : entries) shared.push_back(share(entry));
       // A client gets KAFKA_STORAGE_ERROR for an unknown outcome, as it does for a failed disk in Kafka.
-      bool written = replica_->write(entries, fault.is(FaultAction::refuse));
+      bool written = replica_->write(shared, fault.is(FaultAction::refuse));
       if (written && replica_->must_flush()) written = co_await replica_->flush();
       result.outcome = written ? AppendOutcome::committed : AppendOutcome::unknown;
     }
@@ -161,18 +163,17 @@ void Replica::recheck_throttles() {
   manager_.sessions().on_changed(key_);
 }
 
-bool Replica::write(std::span<const formats::Entry> entries, bool refused) {
+bool Replica::write(std::span<const SharedEntry> entries, bool refused) {
   std::int64_t size_bytes = 0;
-  for (const formats::Entry& entry : entries) size_bytes += static_cast<std::int64_t>(entry.payload.size());
+  for (const SharedEntry& entry : entries) size_bytes += static_cast<std::int64_t>(entry->payload.size());
   if (refused || !manager_.disk().has_room_for(size_bytes)) manager_.fail_disk();
   if (manager_.has_failed_disk()) return false;
-  store(entries);
+  for (const SharedEntry& entry : entries) store(entry);
   return true;
 }
 
-void Replica::store(std::span<const formats::Entry> entries) {
-  const TimeNs now_ns = process().now();
-  for (const formats::Entry& entry : entries) log_->append(entry, now_ns, flush_after_ns_);
+void Replica::store(SharedEntry entry) {
+  log_->append(std::move(entry), process().now(), flush_after_ns_);
 }
 
 Task<bool> Replica::flush() {

@@ -74,8 +74,8 @@ class Replica final : public Replicas, public PartitionListener {
   bool leads() const noexcept { return partition_.role() == Role::leader; }
   std::int64_t log_end() const noexcept { return partition_.state_.end_offset(); }
   // Returns false, and has the broker halted, if the disk fails.
-  bool write(std::span<const formats::Entry> entries, bool refused);
-  void store(std::span<const formats::Entry> entries);
+  bool write(std::span<const SharedEntry> entries, bool refused);
+  void store(SharedEntry entry);
   bool must_flush() const { return log_->end() - log_->flushed_end(process().now()) >= flush_messages_; }
   // Returns false, and has the broker halted, if the disk fails.
   Task<bool> flush();

@@ -51,18 +51,20 @@ bool Replica::can_copy_directly() const {
 
 void Replica::copy_directly(std::span<const formats::Entry> entries) {
   const std::int64_t end = entries.back().header.next_offset();
+  std::vector<SharedEntry> shared;
+  for (const formats::Entry& entry : entries) shared.push_back(share(entry));
   for (auto& [broker, follower] : followers_) {
     if (!assignment_.in_isr(broker)) continue;
     Replica& replica = *manager_.options().direct_peer(broker)->replica(key_);
     manager_.oracle().check_follower(key_, replica.partition_, *replica.log_);
-    replica.store(entries);
+    for (const SharedEntry& entry : shared) replica.store(entry);
     for (const formats::Entry& entry : entries) replica.partition_.state_.apply(entry);
     replica.publish(end);
     *manager_.sessions().waiting_position(broker, key_) = replica.position();
     follower.end = follower.leader_end_at_fetch = end;
     follower.caught_up_ns = follower.fetched_ns = process().now();
   }
-  store(entries);
+  for (SharedEntry& entry : shared) store(std::move(entry));
   copied_end_ = end;
 }
 

@@ -95,7 +95,7 @@ Task<void> Replica::append(const FetchedPartition& fetched) {
   if (!is_current(fetched)) co_return;
   manager_.oracle().check_follower(key_, partition_, *log_);
   if (!write(fetched.entries, fault.is(FaultAction::refuse))) co_return;
-  for (const formats::Entry& entry : fetched.entries) partition_.state_.apply(entry);
+  for (const SharedEntry& entry : fetched.entries) partition_.state_.apply(*entry);
   take_offsets(fetched);
   if (must_flush()) {
     const bool flushed = co_await flush();

@@ -57,7 +57,7 @@ std::optional<FetchedPartition> Replica::serve(std::int32_t broker, std::int64_t
     if (is_throttled)
       limits.max_bytes = std::min(limits.max_bytes, manager_.leader_throttle().portion_bytes());
     limits.first_may_overflow = true;
-    out.entries = log_->read(position.end, limits).entries;
+    out.entries = log_->read_shared(position.end, limits);
   }
   out.high_watermark = partition_.high_watermark();
   out.start = log_->start();
