@@ -104,7 +104,9 @@ void RunPort::sleep_until(wt::TimeNs time_ns) {
 wt::TimeNs RunPort::passive_until_ns() const {
   const bool has_work =
       user_ != nullptr || !blocked_.empty() || !to_reset_.empty() || simulated_.streams().external_pending();
-  return has_work ? 0 : std::min(sleeps_until_ns_, kernel_.next_due());
+  // The cluster's bytes need a link's latency. So a rule's kill or pause can find a process that much ahead.
+  const wt::TimeNs arrival_ns = wt::saturating_add(kernel_.next_due(), wt::harness::process::kLinkLatency_ns);
+  return has_work ? 0 : std::min(sleeps_until_ns_, arrival_ns);
 }
 
 void RunPort::run() {

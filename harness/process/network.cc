@@ -5,8 +5,6 @@
 namespace wt::harness::process {
 namespace {
 
-// With a latency, several requests can be in flight and no retry loop stops the clock.
-constexpr DurationNs kLinkLatency_ns = kMillisecond_ns;
 constexpr std::int64_t kFirstFreePort = 40000;
 
 }  // namespace

@@ -11,6 +11,9 @@
 
 namespace wt::harness::process {
 
+// With a latency, several requests can be in flight and no retry loop stops the clock.
+inline constexpr DurationNs kLinkLatency_ns = kMillisecond_ns;
+
 enum class Wire : std::uint8_t { kafka, pulsar, http };
 
 // What a run has to say besides its verdict.
@@ -27,7 +30,7 @@ class Surroundings {
   virtual ~Surroundings() = default;
 
   virtual TimeNs now_ns() const = 0;
-  // Neither the cluster nor the test acts before this time, unless a process causes that.
+  // Nothing from the cluster or the test reaches a process before this time, unless a process causes that.
   virtual TimeNs passive_until_ns() const = 0;
   // Takes a listener of SimulatedCluster, and returns 0 if it refuses the connection.
   virtual std::uint64_t connect_listener(std::size_t listener) = 0;

@@ -129,9 +129,13 @@ std::string WireTap::on_kafka_request(const Slice& frame, ClientFacts& facts) {
   const kafka::ApiSpec* const api = prefix ? kafka::find_api(prefix->api_key) : nullptr;
   if (api == nullptr) return "";
   const std::string_view name = api->name;
+  // Nearly all requests of an idle client are these.
+  if (name == "Fetch" || name == "Heartbeat") {
+    note_open(prefix->correlation_id, {prefix->api_key, prefix->api_version, false, name == "Fetch"});
+    return "";
+  }
   bool is_effect = changes_kafka(name);
-  if (!is_among(name, {"Fetch", "ShareFetch", "OffsetCommit"}) && !name.ends_with("Heartbeat"))
-    ++facts.inquiries;
+  if (!is_among(name, {"ShareFetch", "OffsetCommit"}) && !name.ends_with("Heartbeat")) ++facts.inquiries;
   if (is_among(name, {"AddPartitionsToTxn", "EndTxn"})) facts.can_be_replaced = true;
   if (is_among(name, {"OffsetCommit", "JoinGroup", "SyncGroup", "ShareFetch"}) ||
       name.ends_with("GroupHeartbeat")) {
@@ -145,10 +149,13 @@ std::string WireTap::on_kafka_request(const Slice& frame, ClientFacts& facts) {
     if (const auto* fetch = request->body.get<kafka::ShareFetchRequest>())
       is_effect = acknowledges_records(*fetch);
   }
-  if (open_.size() == kMaxOpenRequests) open_.erase(open_.begin());
-  open_[prefix->correlation_id] = {prefix->api_key, prefix->api_version, is_effect,
-                                   is_among(name, {"Fetch", "ShareFetch"})};
+  note_open(prefix->correlation_id, {prefix->api_key, prefix->api_version, is_effect, name == "ShareFetch"});
   return is_effect ? api->name : "";
+}
+
+void WireTap::note_open(std::int32_t correlation_id, const OpenRequest& request) {
+  if (open_.size() == kMaxOpenRequests) open_.erase(open_.begin());
+  open_[correlation_id] = request;
 }
 
 WireTap::News WireTap::on_kafka_response(const Slice& frame) {
@@ -158,11 +165,13 @@ WireTap::News WireTap::on_kafka_response(const Slice& frame) {
   const auto entry = open_.extract(static_cast<std::int32_t>(correlation_id));
   if (entry.empty()) return News::none;
   const OpenRequest& request = entry.mapped();
-  if (request.is_fetch) {
+  const std::string_view body = frame.text().substr(std::min(frame.size(), sizeof correlation_id));
+  if (request.is_fetch && body != last_empty_fetch_) {
     const auto response = kafka::decode_response(*kafka::find_api(request.key), request.version, frame);
     if (response.ok() && (carries_records(response->body.get<kafka::FetchResponse>()) ||
                           carries_records(response->body.get<kafka::ShareFetchResponse>())))
       return News::records;
+    last_empty_fetch_ = body;
   }
   return request.is_effect ? News::effect_answered : News::none;
 }

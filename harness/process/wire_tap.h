@@ -40,6 +40,7 @@ class WireTap {
   };
 
   std::string on_kafka_request(const Slice& frame, ClientFacts& facts);
+  void note_open(std::int32_t correlation_id, const OpenRequest& request);
   std::string on_pulsar_request(const Slice& frame, ClientFacts& facts);
   News on_kafka_response(const Slice& frame);
   News on_pulsar_response(const Slice& frame);
@@ -49,6 +50,7 @@ class WireTap {
   FrameBuffer responses_{INT32_MAX};
   std::map<std::int32_t, OpenRequest> open_;  // by Kafka's correlation id
   std::int64_t unanswered_ = 0;               // These are of Pulsar or HTTP.
+  std::string last_empty_fetch_;              // An idle consumer gets this response again and again.
 };
 
 }  // namespace wt::harness::process
