@@ -2,6 +2,7 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <climits>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -27,12 +28,19 @@ void require_of_process(bool holds, const std::string& message) {
   if (!holds) throw Error(ErrorCode::invalid_argument, message);
 }
 
+wt::DurationNs checked_span(Duration time, const std::string& name) {
+  require_of_process(time >= Duration::zero() && time <= std::chrono::hours(24),
+                     name + " must be between zero and a day.");
+  return time.count();
+}
+
 void check_launch(const process::Launch& launch) {
   const auto lacks = [](const std::string& text, const std::string& letters) {
     return text.find_first_of(letters + '\0') == std::string::npos;
   };
   require_of_process(!launch.name.empty() && launch.name.front() != '.' && lacks(launch.name, "/#"),
                      "The name of a process must not be empty, begin with a dot, or contain '/' or '#'.");
+  require_of_process(launch.name.size() <= NAME_MAX, "The name of a process must fit into a file name.");
   require_of_process(!launch.command.empty(), "The command of a process must not be empty.");
   for (const std::string& word : launch.command)
     require_of_process(lacks(word, ""), "The command of a process must not contain a NUL.");
@@ -51,15 +59,10 @@ void check_launch(const process::Launch& launch) {
 
 process::ServiceSpec spec_of_process(const std::string& name, const std::vector<std::string>& command,
                                      const ProcessOptions& options) {
-  const auto checked = [](Duration time, const std::string& option) {
-    require_of_process(time >= Duration::zero() && time <= std::chrono::hours(24),
-                       option + " must be between zero and a day.");
-    return time.count();
-  };
   require_of_process(options.spin_limit >= std::chrono::milliseconds(10),
                      "spin_limit must be at least 10 ms.");
   process::ServiceSpec spec{.launch = {name, command, options.environment, options.files,
-                                       checked(options.spin_limit, "spin_limit")},
+                                       checked_span(options.spin_limit, "spin_limit")},
                             .uses_snapshot = options.snapshot,
                             .crashes = options.faults.crash,
                             .terminates = options.faults.sigterm,
@@ -68,11 +71,11 @@ process::ServiceSpec spec_of_process(const std::string& name, const std::vector<
                             .slows = options.faults.slow_thread,
                             .loses_links = options.faults.lost_connection,
                             .restarts = options.restarts,
-                            .restart_delay_ns = checked(options.restart_delay, "restart_delay"),
-                            .grace_ns = checked(options.grace_period, "grace_period"),
-                            .stall_ns = checked(options.stall, "stall"),
-                            .slow_ns = checked(options.slowness, "slowness"),
-                            .outside_timeout_ns = checked(options.outside_timeout, "outside_timeout"),
+                            .restart_delay_ns = checked_span(options.restart_delay, "restart_delay"),
+                            .grace_ns = checked_span(options.grace_period, "grace_period"),
+                            .stall_ns = checked_span(options.stall, "stall"),
+                            .slow_ns = checked_span(options.slowness, "slowness"),
+                            .outside_timeout_ns = checked_span(options.outside_timeout, "outside_timeout"),
                             .outside_ports = {options.outside_ports.begin(), options.outside_ports.end()}};
   check_launch(spec.launch);
   return spec;
@@ -182,7 +185,7 @@ void Process::settle(Run& run, Duration quiet) {
   require_of_process(run.impl_.port().processes() != nullptr, "Process::settle needs a run with a Process.");
   const process::OneProcessor processor;
   SettlingProcesses processes(run.impl_);
-  process::Settling<SettlingProcesses> settling(processes, quiet.count(),
+  process::Settling<SettlingProcesses> settling(processes, checked_span(quiet, "quiet"),
                                                 [&] { return processes.unfinished_work(); });
   const std::string problem = settling.settle([&processes] { processes.heal(); });
   run.expect(problem.empty(), "liveness.service", problem);

@@ -20,8 +20,12 @@ Descriptor open_socket_pair(Descriptor& other) {
 }
 
 Descriptor Channel::open(DurationNs patience_ns) {
-  patience_ms_ = patience_ns == 0 ? -1 : static_cast<int>(patience_ns / kMillisecond_ns);
+  set_patience(patience_ns);
   return open_socket_pair(socket_);
+}
+
+void Channel::set_patience(DurationNs patience_ns) {
+  patience_ms_ = patience_ns == 0 ? -1 : static_cast<int>(patience_ns / kMillisecond_ns);
 }
 
 void Channel::queue(const Message& message) {
@@ -66,7 +70,8 @@ bool Channel::fill(std::size_t size_bytes) {
     if (count == 0) {
       throw Problem{"process.stuck",
                     "waits for something outside the simulation, such as a named pipe or a command of its "
-                    "wrapper script. A script must start the service with exec."};
+                    "wrapper script. A script must start the service with exec. If it only needs longer, "
+                    "raise spin_limit."};
     }
     const ssize_t size = ::recv(socket_.get(), part.data(), part.size(), 0);
     if (size <= 0) return false;

@@ -24,6 +24,7 @@ class Channel {
  public:
   // Returns the other end. receive() throws a Problem after so much real time, unless that is 0.
   Descriptor open(DurationNs patience_ns);
+  void set_patience(DurationNs patience_ns);
   void queue(const Message& message);
   // Sends it after all that is queued, with the descriptor if there is one.
   void send(const Message& message, int descriptor = -1);

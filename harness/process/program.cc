@@ -46,7 +46,7 @@ class ProgramFile {
   std::ifstream file_;
 };
 
-[[noreturn]] void refuse_program(const std::string& path, const char* reason) {
+[[noreturn]] void refuse_program(const std::string& path, const std::string& reason) {
   throw Problem{"process.start", absl::StrCat("cannot start, because '", path, "' ", reason, ".")};
 }
 
@@ -77,6 +77,9 @@ std::string interpreter_of(const std::string& path) {
 
 void inspect_program(Program& program) {
   const std::string path = interpreter_of(program.path);
+  if (path.ends_with('\r')) refuse_program(program.path, "has the line ends of Windows. Convert them");
+  if (path != program.path && ::access(path.c_str(), X_OK) != 0)
+    refuse_program(program.path, "names '" + path + "' after #!, which is no executable file");
   ProgramFile file(path);
   const auto header = file.entry<Elf64_Ehdr>(0, 0);
   if (std::memcmp(header.e_ident, ELFMAG, SELFMAG) != 0 || header.e_machine != EM_X86_64)

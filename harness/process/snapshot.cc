@@ -14,6 +14,7 @@ namespace wt::harness::process {
 namespace {
 
 constexpr DurationNs kWarmUp_ns = kSecond_ns;
+constexpr DurationNs kScriptPatience_ns = 10 * kSecond_ns;
 constexpr std::size_t kMaxSnapshots = 16;
 constexpr std::size_t kMaxEarlyOutput_bytes = 1 << 16;
 
@@ -74,6 +75,8 @@ void Snapshot::run_to_snapshot() {
       setup.warm_up_ns = own_folder_ && program_.runtime >= runtime_python ? kWarmUp_ns : 0;
       setup.spin_limit_ns = launch_.spin_limit_ns;
       setup.pid = kShimFirstPid;
+      const bool is_script = program_.runtime == runtime_wrapper;
+      channel_.set_patience(is_script ? kScriptPatience_ns + launch_.spin_limit_ns : launch_.patience_ns());
       send_setup(channel_, setup, program_, folder_);
     } else if (message->kind == shim_problem && message->a < problem_outside_file) {
       throw describe_problem(message->a, message->b, message->payload);

@@ -201,6 +201,22 @@ void Supervisor::judge_end(const Instance& instance, int status) {
     throw Problem{"process.crashed", "ended with " + describe_status(status) + "." + last_words(instance)};
   if (signal == SIGABRT)
     remarks_.notes.insert(instance.service_name + " ended with SIGABRT in at least one run.");
+  if (WIFEXITED(status) && WEXITSTATUS(status) != 0) note_failed_exit(instance, status);
+}
+
+void Supervisor::note_failed_exit(const Instance& instance, int status) {
+  const ServiceSpec& spec = instance.service->spec;
+  if (!spec.restarts)
+    remarks_.notes.insert(instance.service_name + " ended with " + describe_status(status) +
+                          " in at least one run, and was not started again.");
+  const auto own_folder = std::filesystem::path(instance.service->folder);
+  for (const std::string& word : spec.launch.command) {
+    std::error_code ignored;
+    if (std::filesystem::is_regular_file(word, ignored) &&
+        !std::filesystem::exists(own_folder / word, ignored))
+      remarks_.notes.insert(instance.service_name + " starts in a fresh folder, which has no '" + word +
+                            "'. Give that file's absolute path.");
+  }
 }
 
 bool Supervisor::has_ended(const Service& service) const {

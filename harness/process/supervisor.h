@@ -106,6 +106,7 @@ class Supervisor {
   // Without a reason, the instance has ended by itself.
   void end(Instance& instance, const std::string& reason);
   void judge_end(const Instance& instance, int status);
+  void note_failed_exit(const Instance& instance, int status);
   static TimeNs due_ns(const Instance& instance);
 
   // --- turns.cc ---

@@ -304,6 +304,39 @@ TEST_CASE("what the simulation cannot control ends the run by name") {
                 "process.address", "'own.sock'");
 }
 
+TEST_CASE("a script that waits instead of its exec is given up soon") {
+  sim::ProcessOptions impatient;
+  impatient.spin_limit = 100ms;
+  check_failure(Once({"sh", "-c", "sleep 40; exec true"}, impatient).result, "process.stuck", "with exec");
+}
+
+TEST_CASE("a script's first line is diagnosed") {
+  const auto report_of = [](const std::string& first_line) {
+    std::ofstream(scratch_file()) << first_line << "\nexec true\n";
+    fs::permissions(scratch_file(), fs::perms::owner_all);
+    const Once once({scratch_file()});
+    take_scratch_file();
+    return once.result.report();
+  };
+  CHECK_THAT(report_of("#!/bin/sh\r"), Contains("line ends of Windows"));
+  CHECK_THAT(report_of("#!/no/such/shell"), Contains("names '/no/such/shell' after #!"));
+}
+
+TEST_CASE("a failed exit without a restart is noted, and so is a relative path") {
+  const std::string relative = fs::relative(WT_SOURCES "/README.md");
+  CHECK_THAT(Once({"cat", relative}).result.report(),
+             Contains("exit code 1 in at least one run") && Contains("which has no '" + relative + "'"));
+  CHECK_THAT(Once({"cat", WT_SOURCES "/README.md", "nothing"}).result.report(), !Contains("which has no"));
+}
+
+TEST_CASE("settle refuses a quiet time that it cannot wait for") {
+  play([](sim::Run& run) {
+    const sim::Process process(run, "probe", {"true"});
+    for (const wavetank::Duration quiet : {wavetank::Duration(-1), wavetank::Duration::max()})
+      CHECK_THROWS_WITH(sim::Process::settle(run, quiet), Contains("between zero and a day"));
+  });
+}
+
 // The query goes to the probe's own socket.
 TEST_CASE("a DNS query ends the run with the name") {
   const Once once(python(R"(
