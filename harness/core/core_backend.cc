@@ -112,6 +112,12 @@ void CoreBackend::wait_rule(const RuleWait& wait, Callback<std::string> done) {
 void CoreBackend::wait_state(const StateWait& wait, Callback<std::string> done) {
   const auto look = std::make_shared<StateLook>();
   look->expected = json::parse(wait.expected).as_object();
+  // Unlike a group or a topic, a broker cannot appear later.
+  if (const json::value* const broker = look->expected.if_contains("brokers")) {
+    const auto id = json::value_to<std::int32_t>(broker->at("id"));
+    if (!core_.simulated().cluster().has_broker(id))
+      return done(cluster::error_answer("not_found", cluster::commands::no_broker(id).message));
+  }
   auto is_over = [&core = core_, wait, look] {
     look->state = json::parse(core.simulated().query(wait.query)).as_object();
     look->reached = !look->state.contains("error") && looks_like(look->state, look->expected);

@@ -165,7 +165,11 @@ MoveLeader::Response plan(Planner& planner, const MoveLeader& request) {
     return response;
   }
   const PartitionState* partition = planner.image().partition(request.topic_id, request.partition);
-  if (partition == nullptr) return refuse(ErrorCode::kUnknownTopicOrPartition);
+  if (partition == nullptr) {
+    response.error = Error(ErrorCode::kUnknownTopicOrPartition,
+                           "The topic has no partition " + std::to_string(request.partition) + ".");
+    return response;
+  }
   response.leader = partition->leader;
   response.leader_epoch = partition->leader_epoch;
 
@@ -186,8 +190,12 @@ MoveLeader::Response plan(Planner& planner, const MoveLeader& request) {
                            "Broker " + std::to_string(to) + " is not a replica of the partition.");
     return response;
   }
-  if (!partition->in_isr(to) || partition->leader == kNoBroker)
-    return refuse(ErrorCode::kPreferredLeaderNotAvailable);
+  if (!partition->in_isr(to) || partition->leader == kNoBroker) {
+    response.error =
+        Error(ErrorCode::kPreferredLeaderNotAvailable,
+              "Broker " + std::to_string(to) + " cannot lead, because it is down or not in the ISR.");
+    return response;
+  }
   if (to == partition->leader && !request.reopen) return refuse(ErrorCode::kElectionNotNeeded);
   change_leader(planner, request.topic_id, request.partition, to);
   response.moved = 1;

@@ -1,4 +1,5 @@
 // The commands for topics and configs.
+#include "absl/strings/numbers.h"
 #include "sim/cluster/commands/client_jobs.h"
 #include "sim/cluster/commands/compaction.h"
 #include "sim/cluster/commands/controller_errors.h"
@@ -229,6 +230,10 @@ struct SetConfigsRequest {
 Result<Nothing> set_configs(const Context& context, const SetConfigsRequest& request) {
   const bool of_topic = request.type == "topic";
   if (of_topic && !request.name) return invalid("The field 'name' is missing.");
+  std::int32_t broker = 0;
+  if (!of_topic && absl::SimpleAtoi(request.name.value_or(""), &broker) &&
+      !context.cluster.has_broker(broker))
+    return no_broker(broker);
   controller::IncrementalAlterConfigs change;
   controller::IncrementalAlterConfigs::Resource& resource = change.resources.emplace_back();
   resource.name = of_topic ? controller::kafka_topic_name(*request.name) : request.name.value_or("");

@@ -112,6 +112,23 @@ TEST_CASE("a wait for a state that does not exist is rejected") {
              Contains(R"("reached":false)"));
 }
 
+TEST_CASE("a command names the broker or the partition that it cannot use") {
+  Controlled tank;
+  CHECK_THAT(tank.send("GET", "/v1/wait?broker=9&serving=true"), Contains("There is no broker 9."));
+  CHECK_THAT(tank.send("GET", "/v1/wait?broker=3&serving=true"), Contains(R"("reached":true)"));
+  const std::string configs = R"({"type":"broker","configs":{"message.max.bytes":"100000"},"name":)";
+  CHECK_THAT(tank.send("POST", "/v1/commands/set_configs", configs + R"("9"})"),
+             Contains("There is no broker 9."));
+  tank.command("set_configs", configs + R"("3"})");
+  tank.send("POST", "/v1/topics", R"({"name":"t"})");
+  tank.command("crash_broker", R"({"broker":2})");
+  const auto move = [&tank](const std::string& fields) {
+    return tank.send("POST", "/v1/commands/move_leader", R"({"topic":"t",)" + fields + "}");
+  };
+  CHECK_THAT(move(R"("to":2)"), Contains("Broker 2 cannot lead"));
+  CHECK_THAT(move(R"("partition":9)"), Contains("no partition 9"));
+}
+
 TEST_CASE("a wait knows the states of a Pulsar transaction") {
   Controlled tank(ClockMode::frozen);
   tank.send("POST", "/v1/topics", R"({"name":"t"})");
