@@ -323,6 +323,7 @@ void sum_up(const FuzzArguments& arguments, const campaign::Report& report, std:
     out["runs"] = report.progress.done;
     out["planned"] = planned;
     out["sweep"] = arguments.sweep;
+    out["log_kind"] = arguments.log_kind;
     out["first"] = arguments.first_seed;
     out["shard"] = arguments.shard;
     out["shards"] = arguments.shards;

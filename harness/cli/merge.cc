@@ -69,6 +69,7 @@ std::string way_back(const json::object& finding) {
 // A part of a search. Where a machine was lost it has been played more than once.
 struct Part {
   bool sweep;
+  bool replicated;
   std::uint64_t first;
   std::uint64_t shards;
   std::uint64_t shard;
@@ -78,7 +79,7 @@ struct Part {
 
 std::string name_of(const Part& part) {
   return "part " + std::to_string(part.shard) + "/" + std::to_string(part.shards) + " from " +
-         std::to_string(part.first) + " on";
+         std::to_string(part.first) + " on" + (part.replicated ? " of the replicated log" : "");
 }
 
 // How many runs the whole search can have, by what was planned for its parts.
@@ -153,16 +154,17 @@ class Merger {
     std::vector<std::string> out;
     std::map<Part, std::set<std::uint64_t>> there;  // shards, by what is the same in all of a search
     std::map<Part, Size> sizes;                     // … of the same searches
-    std::uint64_t next = 0;                         // seed that no part has reached
+    std::map<bool, std::uint64_t> nexts;            // for each log kind, the seed that no part has reached
     for (const auto& [part, runs] : runs_) {
       if (runs < part.planned) {
         out.push_back(std::to_string(part.planned - runs) + " of the " + std::to_string(part.planned) +
                       " runs of " + name_of(part));
       }
-      const Part search{part.sweep, part.first, part.shards, 0, 0};
+      const Part search{part.sweep, part.replicated, part.first, part.shards, 0, 0};
       there[search].insert(part.shard);
       if (part.shards > 1) sizes[search].fit(part);
       if (part.sweep || part.shards > 1) continue;
+      std::uint64_t& next = nexts[part.replicated];
       if (next > 0 && part.first > next)
         out.push_back("seeds " + std::to_string(next) + " to " + std::to_string(part.first - 1));
       next = std::max(next, part.first + part.planned);
@@ -170,7 +172,7 @@ class Merger {
     for (const auto& [search, shards] : there) {
       for (std::uint64_t shard = 0; shard < search.shards; ++shard) {
         if (!shards.contains(shard))
-          out.push_back(name_of({search.sweep, search.first, search.shards, shard, 0}));
+          out.push_back(name_of({search.sweep, search.replicated, search.first, search.shards, shard, 0}));
       }
     }
     for (const auto& [search, size] : sizes) {
@@ -230,9 +232,9 @@ class Merger {
   // Of a part that was played more than once the longest answer counts.
   void add_part(const json::object& answer) {
     const json::value* const sweep = answer.if_contains("sweep");
-    const Part part{sweep != nullptr && *sweep == true, number_at<std::uint64_t>(answer, "first"),
-                    number_at<std::uint64_t>(answer, "shards"), number_at<std::uint64_t>(answer, "shard"),
-                    number_at<std::uint64_t>(answer, "planned")};
+    const Part part{sweep != nullptr && *sweep == true,        text_at(answer, "log_kind") == "replicated",
+                    number_at<std::uint64_t>(answer, "first"), number_at<std::uint64_t>(answer, "shards"),
+                    number_at<std::uint64_t>(answer, "shard"), number_at<std::uint64_t>(answer, "planned")};
     if (answer.contains("version")) versions_.insert(text_at(answer, "version"));
     probes_.add(answer);
     std::uint64_t& runs = runs_[part];

@@ -88,6 +88,19 @@ TEST_CASE("parts of two searches do not stand for each other") {
   CHECK(parts.merge() == kExitDamaged);
 }
 
+TEST_CASE("parts of the two log kinds do not stand for each other") {
+  const auto replicated = [](std::string part) {
+    return part.insert(part.size() - 2, R"(,"log_kind":"replicated")");
+  };
+  Parts parts;
+  parts.add(shard(0) + shard(1) + replicated(shard(2)));
+  CHECK(parts.merge() == kExitDamaged);
+  parts.add(shard(2) + replicated(shard(0)) + replicated(shard(1)));
+  CHECK(parts.merge() == 0);
+  parts.add(seeds(1) + replicated(seeds(11)) + seeds(21));
+  CHECK(parts.merge() == kExitDamaged);
+}
+
 TEST_CASE("parts of a longer search are none of this one") {
   Parts parts;
   parts.add(shard(0) + shard(1));
