@@ -57,6 +57,26 @@ TEST_CASE("a new record is excused only by the redelivery of its own input, and 
   CHECK(judged(kAll, kNoJam + " out/x/9", {{"wrong-value"}, {}}) == "lost");
 }
 
+TEST_CASE("where records cannot be traced, each redelivery excuses one new record") {
+  const std::string untraced = "out/x/7 out/x/8 out/x/9";
+  CHECK(judged(untraced, untraced + " again out/x/10") == "redelivered");
+  CHECK(judged(untraced, untraced + " again out/x/10 out/x/11") == "wrong-value");
+  CHECK(judged(untraced, untraced + " out/x/10") == "wrong-value");
+}
+
+TEST_CASE("any redelivery of a Pulsar entry excuses a new record that stems from an input") {
+  const auto on_pulsar = [](const std::string& further) {
+    TestResult test;
+    test.waited = true;
+    const History usual = with_pulsar(played(kAll));
+    return name_of(judge(learn(usual, usual), {0, {PlannedFault()}, ""},
+                         with_pulsar(played("! " + kAll + further)), test, {}));
+  };
+  CHECK(on_pulsar(" again out/t/seen") == "redelivered");
+  CHECK(on_pulsar(" again out/x/seen") == "wrong-value");
+  CHECK(on_pulsar(" out/t/seen") == "wrong-value");
+}
+
 TEST_CASE("a loss is excused only by that same record in a topic for dead letters") {
   CHECK(judged(kAll, kNoJam + " parked/j/jam") == "diverted");
   CHECK(judged(kAll, kNoJam + " parked/x/failed:jam") == "diverted");
