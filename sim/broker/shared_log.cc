@@ -38,6 +38,11 @@ SharedLog::SharedLog(stream::StreamStorage& storage, const stream::PartitionKey&
 
 Task<Status> SharedLog::open(std::int32_t leader_epoch, DerivedState& state) {
   Status opened = co_await try_open(leader_epoch, state);
+  // A newer leader may have freed what this one was reading. It then refuses the second try a session.
+  if (opened.code() == StatusCode::kDataLoss) {
+    state.clear();
+    opened = co_await try_open(leader_epoch, state);
+  }
   open_error_ = opened;
   co_return opened;
 }
