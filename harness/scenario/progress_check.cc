@@ -229,7 +229,8 @@ class ProgressCheck {
   }
   std::string missing_topic() {
     if (is_pending(creation_)) return "no topic can be created";
-    if (cluster_.image()->topic(demand_.canary) != nullptr) return "";
+    // A Pulsar client that asks a broker too early takes the topic for one without partitions, for good.
+    if (cluster_.image()->topic(demand_.canary) != nullptr) return missing_membership();
     array replicas;
     for (const std::int32_t id : cluster_.broker_ids()) {
       if (is_up(id) && (replicas.empty() || !cluster_.options().single_replica)) replicas.emplace_back(id);
