@@ -118,7 +118,10 @@ Task<StatusOr<ReadResult>> Stream::read_stored(const ReadRequest& request) {
   ReadResult result = snapshot_of(snapshot);
   Collector collector(request, result);
   bool more = true;
-  const EntrySink take = [&](const formats::Entry& entry) { return more = collector.add(entry); };
+  // The rows also have what a newer session has appended behind the end that this one knows.
+  const EntrySink take = [&](const formats::Entry& entry) {
+    return more = collector.add(entry) && entry.header.next_offset() < snapshot.committed_end;
+  };
   const bool by_offset = request.coordinate == Coordinate::kOffset;
   std::int64_t position = request.from;
   if (request.from < (by_offset ? snapshot.compacted.end : snapshot.compacted.ordinal_end)) {
@@ -184,7 +187,7 @@ Task<Status> Stream::scan(std::int64_t from_offset, const EntryVisitor& visit) {
       const auto show = [&](const formats::Entry& entry) {
         visited = visit(entry);
         seen.push(entry);
-        return visited.ok();
+        return visited.ok() && entry.header.next_offset() < end;
       };
       const bool any = context_.rows->visit(keys_.stream(), position, show);
       if (!visited.ok()) co_return visited;
