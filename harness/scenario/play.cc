@@ -18,6 +18,8 @@
 #include "harness/system/file_sink.h"
 #include "harness/timeline/text.h"
 #include "harness/timeline/timeline.h"
+#include "sim/cluster/replication.h"
+#include "sim/kafka/transactions/settings.h"
 
 namespace wt::harness::scenario {
 using json_access::text_at;
@@ -413,11 +415,23 @@ class Player {
     expect(step, line_, answer);
   }
 
+  // A coordinator that has forgotten an epoch gets its markers fenced, and as in Kafka never completes them.
+  bool is_reset_of_lost_transaction(const Step& step, const object& answer) const {
+    if (step.word() != "reset" || step.expect || cluster_.replication() == nullptr ||
+        !text_at(answer.at("error").as_object(), "message").starts_with("The transaction "))
+      return false;
+    return std::ranges::any_of(cluster_.replication()->oracle().losses(), [](const auto& loss) {
+      return loss.topic == kafka::kTransactionsTopic && loss.acknowledged > 0;
+    });
+  }
+
   void expect(const Step& step, std::uint64_t line, const object& answer) {
     if (cluster_.kernel().finding()) return;
     if (timeline_) timeline_->set_outcome(line, outcome_in_words(answer, step), answer.contains("error"));
     const std::string problem = difference(answer, step.expect.value_or(object()));
     if (problem.empty()) return;
+    if (is_reset_of_lost_transaction(step, answer))
+      return leave_out("reset could not abort a transaction, because its log has lost committed records.");
     // A wrong result counts under any fault. A failure, or a wait in vain, may be the fault's own effect.
     const bool has_failed = answer.contains("error") || (step.looks() && step.within_ms) ||
                             (step.word() == "poll" && step.expect && is_short(answer, *step.expect));
