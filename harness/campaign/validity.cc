@@ -48,8 +48,7 @@ class Inventory {
     for (const Step& step : scenario.steps) {
       const std::string name = text_at(step.call, "name");
       if (step.word() == "add_client") clients_.insert(name);
-      if (step.word() == "create_topic")
-        topics_.try_emplace(name, Topic{number_at(step.call, "partitions", options_.default_partitions)});
+      if (step.word() == "create_topic") note_creation(step);
       if (scenario::compacts(step.call) && topics_.contains(name)) topics_.at(name).compacted = true;
       note_client(step.call);
       note_request(step.call);
@@ -84,6 +83,13 @@ class Inventory {
   static object body_of(const object& call, std::string_view api) {
     if (text_at(call, "do") != "request" || text_at(call, "api") != api) return {};
     return cluster::parse_object(text_at(call, "body")).value_or(object());
+  }
+  // Where the creation fails, the first client creates the topic with the default count.
+  void note_creation(const Step& step) {
+    const std::int64_t wanted = number_at(step.call, "partitions", options_.default_partitions);
+    const std::int64_t certain =
+        step.may_fail ? std::min<std::int64_t>(wanted, options_.default_partitions) : wanted;
+    topics_.try_emplace(text_at(step.call, "name"), Topic{certain, false, wanted});
   }
   void note_request(const object& call) {
     const object growth = body_of(call, "CreatePartitions");

@@ -110,6 +110,16 @@ TEST_CASE("generated scenarios of both log kinds have streams groups, outages an
   }
 }
 
+TEST_CASE("a creation that may fail promises only the default count of partitions") {
+  const auto flaws_after = [](const std::string& creation) {
+    return flaws_of(parsed(kBeginning + creation + R"(
+        step { run_program { client: "c" operation { send { topic: "u" partition: 1 value: "a" } } } })"));
+  };
+  CHECK(flaws_after("step { create_topic { name: 'u' partitions: 2 } }") == Flaws());
+  CHECK(flaws_after("step { create_topic { name: 'u' partitions: 2 } may_fail: true }") ==
+        Flaws{"missing partition u-1"});
+}
+
 TEST_CASE("a step of another scenario is fitted to the topics of this one") {
   const scenario::Scenario other = parsed("step { send { client: 'c' topic: 'u' partition: 3 value: 'a' } }");
   CHECK(to_text(fitted(other.steps.front(), parsed(kBeginning))) ==
