@@ -27,9 +27,9 @@ elseif(NOT CMAKE_BUILD_TYPE)
 endif()
 set(WT_HOT_SOURCES "")
 set(WT_HOT_OPTIMISATION -O1)
-if(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+if(CMAKE_BUILD_TYPE STREQUAL Release)
   # g++ stops inlining when a unit has grown by 40%, which a batch of sources soon has.
-  set(WT_HOT_OPTIMISATION -O3 --param=inline-unit-growth=200)
+  set(WT_HOT_OPTIMISATION -O3 $<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=200>)
 endif()
 if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE MATCHES "^(Dev|Release)$" AND WT_OPTIMISE_HOT)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/hot_sources.txt)
@@ -85,15 +85,13 @@ if(WT_SANITIZE)
 else()
   # Abseil and Boost check themselves under sanitizers and in a Debug build. Our invariants are on in every build.
   add_compile_definitions($<$<NOT:$<CONFIG:Debug>>:NDEBUG>)
-  add_compile_options(-ffunction-sections)  # for the order below
+  add_compile_options(-ffunction-sections)  # A package drops the unused ones, and a profile orders the others.
 endif()
 # lld links in a quarter of the time. g++ looks for it under its plain name, which Debian keeps in LLVM's folder.
 find_program(WT_LLD ld.lld PATHS /usr/lib/llvm-19/bin /usr/lib/llvm-14/bin)
 if(WT_LLD AND NOT CMAKE_CROSSCOMPILING)
   cmake_path(GET WT_LLD PARENT_PATH lld_folder)
   add_link_options(-fuse-ld=lld $<$<CXX_COMPILER_ID:GNU>:-B${lld_folder}>)
-  # What every record passes lies side by side: tests/bench/sockets/hot_functions.py.
-  add_link_options(LINKER:--symbol-ordering-file=${wavetank_SOURCE_DIR}/cmake/hot_functions.txt LINKER:--no-warn-symbol-ordering)
 endif()
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
   # A run must be the same as on x86-64, where char is signed. Every Arm server has the CRC32 instructions.

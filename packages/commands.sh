@@ -28,6 +28,27 @@ build_module() {
   compile "$folder" wavetank
 }
 
+# train_profile: leaves $build_root/profiled configured with a profile of these sources, and with link-time optimisation.
+# Both builds share the folder, because clang's profile names file-local functions by the path of their source.
+train_profile() {
+  local folder="$build_root/profiled" counts sources
+  counts=$(realpath -m "$folder/counts")
+  sources=$(find CMake* cmake include sim harness packages/making/training.py -type f -print0 | sort -z | xargs -0 cat | cksum)
+  setup_group profile
+  if [ "$(cat "$folder/.trained" 2>/dev/null)" != "$sources" ]; then
+    rm -rf "$counts" "$folder/.trained"
+    configure profiled "-DCMAKE_CXX_FLAGS=-fprofile-generate=$counts"
+    compile "$folder" training_programs
+    step "training"
+    python3 -B packages/making/training.py "$folder/bin" || die "the training failed; see above"
+    llvm-profdata-19 merge -o "$counts/merged.profdata" "$counts"/*.profraw
+    printf '%s' "$sources" >"$folder/.trained"
+  fi
+  # The warning is about functions that differ between the two builds, and so have no counts.
+  local flags="-fprofile-use=$counts/merged.profdata -Wno-backend-plugin -flto=thin -fuse-ld=lld"
+  configure profiled "-DCMAKE_CXX_FLAGS=$flags -Wl,--thinlto-cache-dir=$counts/linked"
+}
+
 # packaging_tools CHECK KINDS: prints the Debian packages that making these packages needs, and trying them with CHECK.
 packaging_tools() {
   if [[ "$2" == *node* ]]; then packages_of node:nodejs npm:npm; fi
@@ -36,7 +57,7 @@ packaging_tools() {
 }
 
 cmd_package() {
-  local preset=release arch check="" kinds=() options=() targets=(wavetank_portable) folder scratch sysroot
+  local preset=profiled arch check="" kinds=() options=() targets=(wavetank_portable) folder scratch sysroot
   local reference="${WT_REFERENCE:-}"
   arch=$(uname -m)
   while [ $# -gt 0 ]; do
@@ -61,10 +82,10 @@ cmd_package() {
     fi
   fi
   if [ "$arch" = "$(uname -m)" ]; then
-    configure_program "$preset"
+    if [ "$preset" = dev ]; then configure_program dev; else train_profile; fi
   else
     [ "$arch" = aarch64 ] || die "this machine makes packages for $(uname -m) and aarch64, not for '$arch'"
-    [ "$preset" = release ] || die "there is no build of every day for aarch64; leave --quick out"
+    [ "$preset" != dev ] || die "there is no build of every day for aarch64; leave --quick out"
     preset=aarch64 sysroot=$(realpath -m "$build_root/aarch64-sysroot") scratch="$scratch-aarch64"
     cross_configure
     options+=(--arch aarch64 --sysroot "$sysroot")
@@ -90,7 +111,7 @@ cmd_package() {
     ${check:+--check} ${reference:+--reference "$reference"} "${options[@]}" "${kinds[@]}"
 }
 
-# The packages are linked from the objects that the suite has just tested, and must give the same trace hashes.
+# The packages must give the same trace hashes as the program that the suite has just tested.
 cmd_release() {
   if [ $# != 0 ]; then
     [[ $# = 2 && "$1" = --assets ]] || die "release knows only --assets TAG, not '$*'"
@@ -98,7 +119,7 @@ cmd_release() {
   fi
   setup_group all
   # Only configuring puts the commit into the version.
-  rm -f "$build_root/release/.configured"
+  rm -f "$build_root"/{release,profiled}/.configured
   cmd_test release --all
   WT_REFERENCE="$build_root/release/bin/wavetank" cmd_package --check program wasm library python node java go deb container
   [ $# != 0 ] || return 0

@@ -12,6 +12,10 @@
 #include <utility>
 #include <vector>
 
+#ifdef __LLVM_INSTR_PROFILE_GENERATE
+#include <profile/instr_prof_interface.h>
+#endif
+
 namespace wt::harness::campaign {
 namespace {
 
@@ -63,6 +67,9 @@ class Worker {
         write_all(ends[1], &size_bytes, sizeof size_bytes);
         write_all(ends[1], result.data(), result.size());
       }
+#ifdef __LLVM_INSTR_PROFILE_GENERATE
+      ::__llvm_profile_dump();  // _exit would lose the counts with which the packages are optimised.
+#endif
       ::_exit(0);
     }
     ::close(ends[1]);
@@ -93,7 +100,9 @@ class Worker {
   }
   // False when somebody else has killed the process, as Linux does when memory is scarce: it may have been
   // another one's fault. What is killed a second time has brought that about itself.
-  bool is_at_fault() { return !killed_from_outside_ || std::exchange(was_killed_, true); }
+  bool is_at_fault() {
+    return !killed_from_outside_ || std::exchange(was_killed_, true);
+  }
   void end(bool kill) {
     if (from_ < 0) return;
     if (kill) ::kill(process_, SIGKILL);

@@ -27,6 +27,10 @@ target_include_directories(check_service PRIVATE ${wavetank_SOURCE_DIR})
 target_link_libraries(check_service PRIVATE wavetank::wavetank)
 add_service(billing native/billing.cc)
 add_service(bench native/bench.c ../rdkafka/services.c)
+if(TARGET bench_targets)
+  add_dependencies(training_programs process_bench)
+  add_dependencies(bench_targets check_service)
+endif()
 
 # gcc builds the probes, because its sanitizers come with it and name source lines without a child process.
 find_program(WT_GCC NAMES gcc cc REQUIRED)

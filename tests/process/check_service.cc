@@ -69,14 +69,34 @@ rusage usage_of(int who) {
   return usage;
 }
 
+double cpu_seconds(int who) {
+  const rusage usage = usage_of(who);
+  double sum = 0;
+  for (const timeval& time : {usage.ru_utime, usage.ru_stime})
+    sum += static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
+  return sum;
+}
+
 // A snapshot's CPU time, with that of its instances, counts once its campaign has ended.
 double cpu_seconds() {
-  double sum = 0;
-  for (const rusage& usage : {usage_of(RUSAGE_SELF), usage_of(RUSAGE_CHILDREN)}) {
-    for (const timeval& time : {usage.ru_utime, usage.ru_stime})
-      sum += static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
-  }
-  return sum;
+  return cpu_seconds(RUSAGE_SELF) + cpu_seconds(RUSAGE_CHILDREN);
+}
+
+// The cluster's process is measured after the service has done its work.
+bool measure_idle(const Billing& billing, int minutes) {
+  const auto program = [&](sim::Run& run) {
+    for (const char* topic : {"orders", "invoices"}) run.cluster().create_topic(topic);
+    run.cluster().write("orders", {{"1"}, {"2"}});
+    const sim::Process service(run, "billing", billing.command);
+    sim::Process::settle(run);
+    run.expect(run.records("invoices").size() == 2, "order.lost");
+    const double began = cpu_seconds(RUSAGE_SELF);
+    sim::Process::settle(run, std::chrono::minutes(minutes));
+    std::cout << (cpu_seconds(RUSAGE_SELF) - began) * 1e3 / minutes << " ms for an idle minute\n";
+  };
+  const sim::Result result = small_campaign().run_with(program, {});
+  if (!result.ok()) std::cout << result.report();
+  return result.ok();
 }
 
 // It draws its faults as tests/rdkafka/bench_simulated.cc does.
@@ -113,6 +133,7 @@ int main(int count, char** arguments) {
   if (words[0] == "repeat") return repeats(billing, runs) ? 0 : 1;
   if (words[0] == "find") return finds(billing, runs) ? 0 : 1;
   if (words[0] == "pass") return passes(billing, runs) ? 0 : 1;
+  if (words[0] == "idle") return measure_idle(billing, static_cast<int>(runs)) ? 0 : 1;
   if (words[0] != "measure") return 2;
   measure(billing, runs);
   return 0;

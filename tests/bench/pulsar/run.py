@@ -91,12 +91,16 @@ class Command(Server):
 
 
 def run_load(python, server, name, seconds):
+    return run_loader([python, "-B", os.path.join(HERE, "load.py")], server, [name], seconds)
+
+
+def run_loader(command, server, words, seconds):
     """Returns the messages a second and the server's CPU µs for each, or None if the load fails."""
     before = cpu_s(server.pids[0])
-    ran = subprocess.run([python, "-B", os.path.join(HERE, "load.py"), server.bootstrap, name, str(seconds)],
+    ran = subprocess.run([*command, server.bootstrap, *words, str(seconds)],
                          capture_output=True, text=True, timeout=60 + 10 * seconds, check=False)
     if ran.returncode != 0 or not ran.stdout.split():
-        print(f"{name}: {(ran.stderr.strip().splitlines() or ['failed'])[-1]}", file=sys.stderr)
+        print(f"{words[0]}: {(ran.stderr.strip().splitlines() or ['failed'])[-1]}", file=sys.stderr)
         return None
     messages, took = map(float, ran.stdout.split()[-2:])
     return messages / took, (cpu_s(server.pids[0]) - before) / max(messages, 1) * 1e6

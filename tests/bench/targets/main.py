@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures Wavetank's speed targets beside its peers, and prints each figure with its limit.
+"""Measures the packaged program's speed targets beside its peers, and prints each figure with its limit.
 
   ./dev bench targets -- --baseline OLD/wavetank
   ./dev bench targets -- --only raw --only pulsar
@@ -41,7 +41,9 @@ def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--bin", required=True, type=os.path.abspath, help="the folder with the built programs")
     parser.add_argument("--only", action="append", choices=rows.GROUPS, help="measure only these rows; repeatable")
-    parser.add_argument("--baseline", help="version 0.2.0's program, with whose instructions the fuzzer's are compared")
+    parser.add_argument("--baseline", help="version 0.3.0's program, with which the fuzzing plans are compared")
+    parser.add_argument("--baseline-check-service", metavar="PROGRAM",
+                        help="check_service, linked with the first library that had sim::Process (611328dd)")
     parser.add_argument("--rounds", type=positive, default=5)
     parser.add_argument("--seconds", type=seconds, default=1.0,
                         help="the length of a round; Pulsar's are twice as long")
@@ -70,8 +72,20 @@ def cells_of(row: rows.Row) -> list[str]:
     return [row.what, figure, limit, limit and ("missed" if row.is_missed() else "met"), row.detail]
 
 
+def packaged(binaries: Path) -> str:
+    """Returns a folder with the same programs, in which `wavetank` is the one that the packages have."""
+    folder = binaries / "packaged"
+    folder.mkdir(exist_ok=True)
+    targets = {path.name: path for path in binaries.iterdir() if path.is_file()}
+    for name, path in (targets | {"wavetank": binaries / "wavetank_portable"}).items():
+        (folder / name).unlink(missing_ok=True)
+        (folder / name).symlink_to(path)
+    return str(folder)
+
+
 def main() -> int:
     options = arguments()
+    options.bin = packaged(Path(options.bin))
     about = sockets.machine(options)
     lines = [["row", "figure", "limit", "", "from"]]
     failures = []

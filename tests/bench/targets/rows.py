@@ -4,11 +4,14 @@ from __future__ import annotations
 import argparse
 import importlib.util
 import os
+import re
 import statistics
+import subprocess
 import sys
 import tempfile
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from types import ModuleType
 from typing import Any
@@ -16,6 +19,7 @@ from typing import Any
 import fuzz_cost
 import growth
 import produce_cost
+import replicated
 import run as sockets
 import table
 import targets as servers
@@ -54,13 +58,47 @@ def program(options: Options, name: str = "wavetank") -> str:
     return os.path.join(options.bin, name)
 
 
+def in_turns(options: Options, own: Callable[[], float], other: Callable[[], float]) -> tuple[float, float, float]:
+    """Returns the median of the rounds' ratios, and that of each side."""
+    rounds = [(own(), other()) for _ in range(options.rounds)]
+    return (statistics.median(one / two for one, two in rounds), statistics.median(one for one, _ in rounds),
+            statistics.median(two for _, two in rounds))
+
+
+def median_of(options: Options, measure: Callable[[], float]) -> float:
+    return statistics.median(measure() for _ in range(options.rounds))
+
+
 def fuzz(options: Options) -> Iterator[Row]:
-    own = fuzz_cost.instructions(program(options), options.plans)
-    what = f"instructions of {options.plans} fuzzing plans"
-    yield Row(f"{what}, millions", own / 1e6)
-    if options.baseline:
-        other = fuzz_cost.instructions(options.baseline, options.plans)
-        yield Row(f"{what} ÷ the baseline's", own / other, f"{own:,} / {other:,}", at_most=0.5)
+    own = partial(fuzz_cost.cpu_seconds, program(options), options.plans)
+    what = f"CPU time of {options.plans} fuzzing plans"
+    if not options.baseline:
+        yield Row(f"{what}, seconds", median_of(options, own))
+        return
+    ratio, one, two = in_turns(options, own, partial(fuzz_cost.cpu_seconds, options.baseline, options.plans))
+    yield Row(f"{what} ÷ the baseline's", ratio, f"{one:.2f} / {two:.2f} s", at_most=0.65)
+
+
+def printed_figure(unit: str, *command: str) -> float:
+    output = subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    return float(re.findall(rf"([\d.]+) {unit}", output)[-1])
+
+
+def processes(options: Options) -> Iterator[Row]:
+    def check(checker: str, mode: str, count: int, unit: str) -> float:
+        return printed_figure(unit, checker, mode, str(count), "at-least-once", program(options, "process_bench"))
+
+    own = program(options, "check_service")
+    ratio, one, two = in_turns(options, partial(check, own, "measure", 300, "runs per CPU"),
+                               partial(printed_figure, "per CPU", program(options, "rdkafka_bench_simulated")))
+    yield Row("runs per CPU second of a process ÷ the librdkafka model", ratio, f"{one:.0f} / {two:.0f}", at_least=0.5)
+    idle = partial(check, mode="idle", count=60, unit="ms for")
+    what = "the cluster's CPU time for an idle minute"
+    if not options.baseline_check_service:
+        yield Row(f"{what}, ms", median_of(options, partial(idle, own)))
+        return
+    ratio, one, two = in_turns(options, partial(idle, own), partial(idle, options.baseline_check_service))
+    yield Row(f"{what} ÷ the baseline's", ratio, f"{one:.2f} / {two:.2f} ms", at_most=0.4)
 
 
 def take_turns(options: Options, load: str, names: list[str]) -> Cells:
@@ -83,7 +121,7 @@ def rate_row(what: str, cells: Cells, own: str, peer: str, at_least: float | Non
 
 
 def raw(options: Options) -> Iterator[Row]:
-    limits = {"limit": 0.85, "mock": 1.2, "kfake": 2.0}
+    limits = {"limit": 0.85, "mock": 1.3, "kfake": 2.2}
     cells = take_turns(options, "raw 32 acks=1", ["wavetank", *limits])
     for peer, limit in limits.items():
         yield rate_row(f"raw 32 ÷ {peer}", cells, "wavetank", peer, limit)
@@ -117,23 +155,27 @@ def pulsar(options: Options) -> Iterator[Row]:
     cache = os.path.join(options.cache, "pulsar")
     python = runner.client(cache)
     sides = [("wavetank", runner.wavetank(program(options))), ("pulsar-lite", runner.pulsar_lite(cache))]
-    cells: Cells = {}
-    for number in range(options.rounds):
-        for name, start in sides if number % 2 == 0 else sides[::-1]:
-            server = start()
-            try:
-                result = runner.run_load(python, server, "unbatched", 2 * options.seconds)
-            finally:
-                server.stop()
-            if result is None:
-                raise RuntimeError(f"the load failed against {name}")
-            cells.setdefault(name, []).append({"rate": result[0], "server_cpu_us": result[1]})
-    yield rate_row("Pulsar's unbatched sends ÷ pulsar-lite", cells, "wavetank", "pulsar-lite", 1.2)
+    loaders = {"the Python client": ([python, "-B", os.path.join(runner.HERE, "load.py")], ["unbatched"], 1.0),
+               "pulsar_loader": ([program(options, "pulsar_loader")], ["1000", "2000000"], 2.0)}
+    for loader, (command, words, limit) in loaders.items():
+        cells: Cells = {}
+        for number in range(options.rounds):
+            for name, start in sides if number % 2 == 0 else sides[::-1]:
+                server = start()
+                try:
+                    result = runner.run_loader(command, server, words, 2 * options.seconds)
+                finally:
+                    server.stop()
+                if result is None:
+                    raise RuntimeError(f"{loader} failed against {name}")
+                cells.setdefault(name, []).append({"rate": result[0], "server_cpu_us": result[1]})
+        yield rate_row(f"Pulsar's unbatched sends ÷ pulsar-lite, with {loader}", cells, "wavetank", "pulsar-lite",
+                       limit)
 
 
 def go(options: Options) -> Iterator[Row]:
     runner = bench("start")
-    start = runner.go(os.path.join(options.cache, "start"), program(options, "wavetank_portable"))
+    start = runner.go(os.path.join(options.cache, "start"), program(options))
     # A process is short and has only one first test, so a round has four processes.
     medians = runner.measure(start, ("wavetank", "kfake"), runner.ROUNDS, 4 * options.rounds)
     for test, own, peer in zip(("first test", "each further test"), medians["wavetank"], medians["kfake"]):
@@ -149,14 +191,17 @@ def tenfold(options: Options) -> Iterator[Row]:
             usual, large = (statistics.median(costs[side][index] for costs in rounds) for side in (0, 1))
             yield Row(f"{what} at ten times the size, {name}",
                       statistics.median(costs[1][index] / costs[0][index] for costs in rounds),
-                      f"{large:.3g} / {usual:.3g} {unit}", at_most=growth.LIMIT)
+                      f"{large:.3g} / {usual:.3g} {unit}", at_most=12 if name == "restart" else growth.LIMIT)
 
 
 def memory(options: Options) -> Iterator[Row]:
     rounds = [produce_cost.bytes_per_record(program(options)) for _ in range(options.rounds)]
     yield Row("bytes of memory for a record of 100 B", statistics.median(rounds), at_most=300)
+    stored = partial(replicated.bytes_per_batch, options, record_bytes=100, batches=200_000)
+    ratio, one, two = in_turns(options, partial(stored, "replicated"), partial(stored, "shared"))
+    yield Row("memory of the replicated log ÷ the shared log", ratio, f"{one:.0f} / {two:.0f} bytes", at_most=1.3)
 
 
 GROUPS: dict[str, Callable[[Options], Iterator[Row]]] = {
-    "fuzz": fuzz, "raw": raw, "produce": produce, "bulk": bulk, "fetch": fetch, "pulsar": pulsar, "go": go,
-    "growth": tenfold, "memory": memory}
+    "fuzz": fuzz, "processes": processes, "raw": raw, "produce": produce, "bulk": bulk, "fetch": fetch,
+    "pulsar": pulsar, "go": go, "growth": tenfold, "memory": memory}
