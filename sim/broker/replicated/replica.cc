@@ -44,6 +44,7 @@ class Replica::Log final : public PartitionLog {
       result.outcome = AppendOutcome::fenced;
     } else {
       std::vector<SharedEntry> shared;
+      shared.reserve(entries.size());
       for (const formats::Entry& entry : entries) shared.push_back(share(entry));
       // A client gets KAFKA_STORAGE_ERROR for an unknown outcome, as it does for a failed disk in Kafka.
       bool written = replica_->write(shared, fault.is(FaultAction::refuse));

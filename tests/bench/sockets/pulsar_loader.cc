@@ -61,7 +61,7 @@ std::string command(Type type, std::string_view fields) {
 
 std::string ask(const Socket& socket, Type type, std::string_view fields, Type expected) {
   require(bench::send_all(socket.get(), sized(command(type, fields))), "a request cannot be sent");
-  const std::string response = bench::receive_frame(socket.get()).value_or("");
+  std::string response = bench::receive_frame(socket.get()).value_or("");
   require(response.size() > kTypeAt && response[kTypeAt] == expected, "a request has failed");
   return response;
 }
