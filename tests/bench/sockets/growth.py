@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Checks that each measured operation needs at most 15 times the CPU time and memory for ten times the input."""
+"""Checks that each measured operation needs at most 15 times the CPU time and memory for ten times the input.
+
+A restart is measured in instructions, with valgrind, because only the smaller cluster fits into the processor's cache.
+"""
 from __future__ import annotations
 
 import argparse
@@ -37,10 +40,12 @@ def serving(program: str, *flags: str) -> Iterator[tuple[int, dict[str, str]]]:
 
 
 def cost_of(*command: str) -> Cost:
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
-        _, status, usage = os.wait4(process.pid, 0)
-    if status != 0:
-        sys.exit(f"{' '.join(command)} failed with the status {status}")
+    with tempfile.TemporaryFile("w+") as errors:
+        with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=errors) as process:
+            _, status, usage = os.wait4(process.pid, 0)
+        if status != 0:
+            errors.seek(0)
+            sys.exit(f"{errors.read()}{' '.join(command)} failed with the status {status}")
     return usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
 
 
@@ -65,16 +70,41 @@ def move_leaders(program: str, _: Path, size: int) -> Cost:
         return cpu_seconds(pid) - before, peak_mib(pid)
 
 
-def restart(program: str, _: Path, size: int) -> Cost:
+def numbered_topics(size: int) -> list[str]:
+    return [word for number in range(size) for word in ("--topic", f"t{number}")]
+
+
+def restart_repeatedly(addresses: dict[str, str]) -> None:
     """A broker crashes, the others take over its topics, and it comes back."""
-    topics = [word for number in range(size) for word in ("--topic", f"t{number}")]
-    with serving(program, "--clock", "frozen", *topics) as (pid, addresses):
+    for _ in range(RESTARTS):
+        for command in ("crash_broker", "restart_broker"):
+            post(addresses, f"/v1/commands/{command}", {"broker": 1})
+            post(addresses, "/v1/advance", {"ms": 1000})
+
+
+def restart(program: str, _: Path, size: int) -> Cost:
+    with serving(program, "--clock", "frozen", *numbered_topics(size)) as (pid, addresses):
         before = cpu_seconds(pid)
-        for _round in range(RESTARTS):
-            for command in ("crash_broker", "restart_broker"):
-                post(addresses, f"/v1/commands/{command}", {"broker": 1})
-                post(addresses, "/v1/advance", {"ms": 1000})
+        restart_repeatedly(addresses)
         return cpu_seconds(pid) - before, peak_mib(pid)
+
+
+def restart_instructions(program: str, folder: Path, size: int) -> Cost:
+    """Returns billions of instructions in place of the seconds."""
+    counts = folder / f"{size}.callgrind"
+    command = ["valgrind", "--quiet", "--tool=callgrind", "--instr-atstart=no", f"--callgrind-out-file={counts}",
+               program, "serve", "--no-record", "--clock", "frozen", *numbered_topics(size)]
+    with subprocess.Popen(command, stdout=subprocess.PIPE) as server:
+        try:
+            assert server.stdout is not None
+            addresses = json.loads(server.stdout.readline())
+            subprocess.run(["callgrind_control", "-i", "on", str(server.pid)], capture_output=True, check=True)
+            restart_repeatedly(addresses)
+            subprocess.run(["callgrind_control", "-i", "off", str(server.pid)], capture_output=True, check=True)
+        finally:
+            server.terminate()
+    total = next(line for line in counts.read_text().splitlines() if line.startswith("totals:"))
+    return int(total.split()[1]) / 1e9, restart(program, folder, size)[1]
 
 
 def report(program: str, folder: Path, size: int) -> Cost:
@@ -164,9 +194,10 @@ def main() -> int:
         parser.error(f"no operation has '{options.only}' in its name; they are {', '.join(MEASURES)}")
     worst = 0.0
     for name in names:
-        usual, large = costs(MEASURES[name], os.path.join(options.bin, "wavetank"), options.size)
+        measure, unit = (restart_instructions, "G") if name == "restart" else (MEASURES[name], "s")
+        usual, large = costs(measure, os.path.join(options.bin, "wavetank"), options.size)
         cpu, memory = large[0] / usual[0], large[1] / usual[1]
-        print(f"{name:24} {usual[0]:7.3f} s to {large[0]:7.3f} s ({cpu:4.1f} times), "
+        print(f"{name:24} {usual[0]:7.3f} {unit} to {large[0]:7.3f} {unit} ({cpu:4.1f} times), "
               f"{usual[1]:4.0f} MiB to {large[1]:4.0f} MiB ({memory:4.1f} times)", flush=True)
         worst = max(worst, cpu, memory)
     return int(worst > LIMIT)
