@@ -13,11 +13,12 @@ std::string_view without_fields(std::string_view text, int count) {
 
 }  // namespace
 
-Activity probe_activity(ThreadSource& threads, std::size_t suspect) {
+Activity probe_activity(ThreadSource& threads, std::size_t suspect, const std::function<void()>& read_waits) {
   const std::size_t count = threads.thread_count();
   if (suspect < count && threads.is_busy(suspect)) return {false, suspect};
   // A thread can wake one that has been looked at already, and then sleep. Only its CPU time gives it away.
   const std::uint64_t before_ns = threads.cpu_time_ns();
+  read_waits();
   for (std::size_t thread = 0; thread < count; ++thread) {
     if (threads.is_busy(thread)) return {false, thread};
   }

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string_view>
 
@@ -27,8 +28,8 @@ struct Activity {
 };
 
 // An idle result means that every thread was waiting at the end of the call, unless the outside woke one.
-// `suspect` is looked at first.
-Activity probe_activity(ThreadSource& threads, std::size_t suspect);
+// They were then in the same waits when `read_waits` was called. `suspect` is looked at first.
+Activity probe_activity(ThreadSource& threads, std::size_t suspect, const std::function<void()>& read_waits);
 
 // The parts of a line of /proc/PID/task/TID/stat that matter here. They point into the line.
 struct ThreadStat {

@@ -147,7 +147,7 @@ Supervisor::Round Supervisor::run_round(TimeNs deadline_ns, DurationNs elapsed_n
   }
   read_waits(waits_);
   if (real_ns >= holds_waits_until_ns_ && end_due_waits()) return Round::unsettled;
-  const Activity activity = probe_activity(tree_, suspect_);
+  const Activity activity = probe_activity(tree_, suspect_, [this] { read_waits(waits_); });
   if (activity.busy_thread) {
     note_busy(*activity.busy_thread, elapsed_ns);
     return Round::waiting;

@@ -59,12 +59,16 @@ TEST_CASE("a tree is found idle only if it is, and always once it is") {
       running[random.below(running.size())] = true;
       RacingThreads threads(running, random.below(1'000'000));
       int probes_at_rest = 0;
-      while (!probe_activity(threads, random.below(8)).is_idle) {
+      bool has_read_at_rest = false;
+      const auto read_waits = [&] { has_read_at_rest = !threads.is_any_running(); };
+      while (!probe_activity(threads, random.below(8), read_waits).is_idle) {
         // One probe may have seen the last step, and one more may find a new thread.
         if (!threads.is_any_running()) ++probes_at_rest;
         RC_ASSERT(probes_at_rest <= 2);
       }
       RC_ASSERT(!threads.is_any_running());
+      // A thread that runs has no deadline, and the clock would jump past the one that it waits for next.
+      RC_ASSERT(has_read_at_rest);
     }
   }));
 }
