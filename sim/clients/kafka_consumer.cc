@@ -129,7 +129,14 @@ Task<KafkaConsumer::Fetched> KafkaConsumer::fetch(const TopicPartition& partitio
     fetched.moved = true;
     co_return fetched;
   }
+  Witness& witness = witnesses_[partition];
+  if (error == ErrorCode::kOffsetOutOfRange && wanted.current_leader_epoch < witness.leader_epoch &&
+      witness.doubts_left > 0) {
+    --witness.doubts_left;
+    error = ErrorCode::kNotLeaderOrFollower;
+  }
   if (error == ErrorCode::kOffsetOutOfRange) {
+    witness = {};
     last_epochs_.erase(partition);
     fetched.result = co_await reset_position(partition);
     fetched.moved = true;
@@ -157,6 +164,7 @@ Task<KafkaConsumer::Fetched> KafkaConsumer::fetch(const TopicPartition& partitio
     co_return fetched;
   }
   const std::int64_t next = take(partition, data, most, out);
+  if (next != wanted.fetch_offset) witness = {wanted.current_leader_epoch};
   const bool redirected = data.preferred_read_replica >= 0;
   if (redirected) preferred_replicas_[partition] = data.preferred_read_replica;
   if (source != leader) preferred_replicas_[partition] = source;
@@ -225,7 +233,9 @@ Task<Result> KafkaConsumer::find_position(const TopicPartition& partition) {
         },
         answer);
     if (!result.ok()) co_return result;
-    positions_[partition] = answer.groups.front().topics.front().partitions.front().committed_offset;
+    const auto& committed = answer.groups.front().topics.front().partitions.front();
+    positions_[partition] = committed.committed_offset;
+    witnesses_[partition] = {committed.committed_leader_epoch, kMaxBlock_ns / kRetryBackoff_ns};
   }
   if (positions_[partition] < 0) result = co_await reset_position(partition);
   co_return result;
@@ -288,6 +298,7 @@ Task<Result> KafkaConsumer::commit() {
     auto& item = topic.partitions.emplace_back();
     item.partition_index = partition.second;
     item.committed_offset = position;
+    item.committed_leader_epoch = witnesses_[partition].leader_epoch;
   }
   if (request.topics.empty()) co_return result;
   kafka::OffsetCommitResponse answer;

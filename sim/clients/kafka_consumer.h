@@ -53,7 +53,10 @@ class KafkaConsumer {
 
   // Reads this partition too from now on.
   void assign(const TopicPartition& partition) { positions_.try_emplace(partition, kUnknown); }
-  void seek(const TopicPartition& partition, std::int64_t offset) { positions_[partition] = offset; }
+  void seek(const TopicPartition& partition, std::int64_t offset) {
+    positions_[partition] = offset;
+    witnesses_.erase(partition);
+  }
   // Waits for `count` records and takes no more; 0: takes all that can be read now.
   Task<Polled> poll(std::size_t count, DurationNs wait_ns);
   // How far it has read; -1: nowhere yet.
@@ -77,6 +80,13 @@ class KafkaConsumer {
     bool moved = false;  // there may be more
   };
 
+  // A leader epoch whose log reached the position, which commits pass on to the next member (KIP-320).
+  struct Witness {
+    std::int32_t leader_epoch = -1;
+    // How often an earlier leader is not believed. The epoch may be that of a deleted topic of the same name.
+    std::int64_t doubts_left = 0;
+  };
+
   void take_partitions();
   Task<Fetched> fetch(const TopicPartition& partition, std::size_t most, std::int32_t wait_ms,
                       std::vector<Received>& out);
@@ -94,6 +104,7 @@ class KafkaConsumer {
   std::map<TopicPartition, std::int64_t> positions_;
   // The position at which the consumer last stopped reading, and the leader epoch of the record before it.
   std::map<TopicPartition, std::pair<std::int64_t, std::int32_t>> last_epochs_;
+  std::map<TopicPartition, Witness> witnesses_;
   std::map<TopicPartition, std::int32_t> preferred_replicas_;
   std::vector<std::pair<TopicPartition, std::int64_t>> leaps_;
 };
