@@ -1,5 +1,5 @@
-// Abseil's profiler of cords needs threads. This one never samples a cord, so the other functions are not
-// called.
+// Replaces a part of the module's own copy of Abseil, whose profiler of cords needs threads and Emscripten's
+// JavaScript. This one never samples a cord, so the other functions are not called.
 #include <cstdint>
 #include <cstdlib>
 

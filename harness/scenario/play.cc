@@ -1,5 +1,7 @@
 #include "harness/scenario/play.h"
 
+#include <absl/strings/strip.h>
+
 #include <algorithm>
 #include <map>
 #include <memory>
@@ -19,6 +21,7 @@
 #include "harness/timeline/text.h"
 #include "harness/timeline/timeline.h"
 #include "sim/cluster/replication.h"
+#include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/transactions/settings.h"
 
 namespace wt::harness::scenario {
@@ -417,11 +420,16 @@ class Player {
 
   // A coordinator that has forgotten an epoch gets its markers fenced, and as in Kafka never completes them.
   bool is_reset_of_lost_transaction(const Step& step, const object& answer) const {
-    if (step.word() != "reset" || step.expect || cluster_.replication() == nullptr ||
-        !text_at(answer.at("error").as_object(), "message").starts_with("The transaction "))
-      return false;
-    return std::ranges::any_of(cluster_.replication()->oracle().losses(), [](const auto& loss) {
-      return loss.topic == kafka::kTransactionsTopic && loss.acknowledged > 0;
+    const controller::ImagePtr image = cluster_.image();
+    if (step.word() != "reset" || step.expect || cluster_.replication() == nullptr || !image) return false;
+    const controller::TopicState* const log = image->topic(kafka::kTransactionsTopic);
+    const std::string message = text_at(answer.at("error").as_object(), "message");
+    absl::string_view id = message;
+    if (log == nullptr || !absl::ConsumePrefix(&id, "The transaction '")) return false;
+    const std::int32_t partition =
+        kafka::group_partition(std::string(id.substr(0, id.rfind('\''))), log->partition_count());
+    return std::ranges::any_of(cluster_.replication()->oracle().losses(), [partition](const auto& loss) {
+      return loss.topic == kafka::kTransactionsTopic && loss.partition == partition && loss.acknowledged > 0;
     });
   }
 
