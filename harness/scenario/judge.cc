@@ -224,12 +224,18 @@ class Judge {
       answer = ending_.outcome_of(object{{"get", "operation"}, {"id", operation}});
     }
     if (answer.contains("error")) problem_ = "the logs cannot be read: " + describe_outcome(answer);
-    if (problem_.empty())
-      ending_.each_partition([this](const std::string& topic, std::int32_t number) { learn(topic, number); });
+    if (problem_.empty() && !ending_.wait([this] { return note_log_starts(); }))
+      problem_ = "not every log is open again";
   }
-  void learn(const std::string& topic, std::int32_t number) {
-    const std::int64_t log_start = cluster_.partition(topic, number)->log_start;
-    if (log_start > 0) audit_.log_starts[{topic, number}] = log_start;
+  // A step in the background may still be moving leaders, and only an open log knows its start.
+  bool note_log_starts() {
+    bool are_all_open = true;
+    ending_.each_partition([&](const std::string& topic, std::int32_t number) {
+      const auto view = cluster_.partition(topic, number);
+      are_all_open = are_all_open && view->writable;
+      if (view->log_start > 0) audit_.log_starts[{topic, number}] = view->log_start;
+    });
+    return are_all_open;
   }
 
   Ending ending_;
