@@ -119,6 +119,11 @@ void GroupMember::take_partitions(std::vector<TopicPartition> partitions) {
 }
 
 void GroupMember::take_refusal(ErrorCode error) {
+  // A deposed coordinator does not know a group that began under its successor.
+  if (error == ErrorCode::kGroupIdNotFound && generation_ > 0) {
+    client_.forget_coordinators();
+    error = ErrorCode::kUnknownMemberId;
+  }
   switch (error) {
     case ErrorCode::kRebalanceInProgress:
     case ErrorCode::kIllegalGeneration:
@@ -283,9 +288,11 @@ Task<bool> GroupMember::beat() {
 Task<bool> GroupMember::finds_change() {
   constexpr DurationNs kMetadataAge_ns = 5 * kMinute_ns;  // metadata.max.age.ms
   const bool is_old = process_.now() - looked_ns_ >= kMetadataAge_ns;
-  if (is_old) looked_ns_ = process_.now();
+  if (is_old) {
+    looked_ns_ = process_.now();
+    for (const auto& [name, partitions] : assigned_) client_.forget(name);
+  }
   for (const auto& [name, partitions] : assigned_) {
-    if (is_old) client_.forget(name);
     const KafkaClient::Topic* known = co_await client_.topic(name);
     if (known != nullptr && known->leaders.size() != partitions) co_return true;
   }
