@@ -57,7 +57,13 @@ class Inventory {
 
   Flaws flaws_of(const Step& step) const {
     Flaws flaws;
+    const std::string client = text_at(step.call, "client");
     for_each_call(step.call, [&](const object& call) { check_partition(call, flaws); });
+    for_each_call(step.call, [&](const object& call) {
+      // As if it had called assign(), the member would commit for a partition that another member owns.
+      if (text_at(call, "do") == "poll" && call.contains("topic") && members_.contains(client))
+        flaws.insert("assigned partition of the member " + client);
+    });
     check_client(step.call, flaws);
     check_nodes(step.call, flaws);
     check_fault(step, flaws);
@@ -111,6 +117,7 @@ class Inventory {
     const value& consumer = member(call, "kafka_consumer");
     if (text_at(consumer, "protocol") == "streams")
       topologies_.try_emplace(text_at(consumer, "group"), texts_at(consumer, "topics"));
+    if (!texts_at(consumer, "topics").empty()) members_.insert(text_at(call, "name"));
     if (call.contains("pulsar_consumer")) subscribed_.insert(text_at(call.at("pulsar_consumer"), "topic"));
   }
   // A streams group refuses a second topology and members of other protocols. A Pulsar consumer does not look
@@ -198,6 +205,7 @@ class Inventory {
   const cluster::ClusterOptions& options_;
   std::map<std::string, Topic> topics_;
   std::set<std::string> clients_;
+  std::set<std::string> members_;                               // These Kafka consumers subscribe.
   std::set<std::string> subscribed_;                            // These topics have Pulsar consumers.
   std::map<std::string, std::vector<std::string>> topologies_;  // The first of each streams group counts.
   bool has_old_transactions_ = false;

@@ -94,6 +94,10 @@ TEST_CASE("the requests of an operator and earlier clients decide what is a flaw
       step { add_client { name: "a" kafka_consumer { group: "g" topics: "t" } } }
       step { add_client { name: "b" kafka_consumer { group: "g" protocol: "streams" topics: "t" } } })") ==
         Flaws{"second protocol of g"});
+  CHECK(flaws_with(R"(
+      step { add_client { name: "a" kafka_consumer { group: "g" topics: "t" } } }
+      step { poll { client: "a" topic: "t" partition: 1 } })") ==
+        Flaws{"assigned partition of the member a"});
 }
 
 TEST_CASE("generated scenarios of both log kinds have streams groups, outages and an operator") {
