@@ -147,7 +147,9 @@ bool Subscription::is_deleted(const formats::PulsarView& view) const {
 bool Subscription::is_done(const formats::PulsarView& view) {
   if (cursor_->acks().is_acked(view.ordinal)) return true;
   if (std::optional<AckSet> left = left_of(view, false); left && !is_deleted(view)) {
-    if (leave_out_pending(view, *left)) return false;
+    if (AckSet unclaimed = *left; leave_out_pending(view, unclaimed)) return false;
+    // The commit will not cover what was deleted from the batch, and send() may not have run on this broker.
+    if (!left->empty()) cursor_->acks().ack_part(view.ordinal, view.message_count, *left);
     withhold(view);
     return true;
   }
