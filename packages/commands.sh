@@ -64,7 +64,8 @@ cmd_package() {
     case "$1" in
       --quick) preset=dev ;;
       --check) check=1 ;;
-      --arch) shift; arch="${1:?--arch needs an architecture, such as aarch64}" ;;
+      --arch) shift; arch="${1:-}"; [ -n "$arch" ] || die "--arch needs an architecture, such as aarch64" ;;
+      -*) die "package knows --check, --quick and --arch ARCHITECTURE, not '$1'" ;;
       program | wasm | library | python | node | java | go | deb | container) kinds+=("$1") ;;
       *) die "there is no package '$1'; packages are program, wasm, library, python, node, java, go, deb and container" ;;
     esac
@@ -143,6 +144,8 @@ cmd_conda() {
 }
 
 cmd_smoke() {
-  [[ $# = 1 && -f "$1/main.js" ]] || die "smoke needs the folder of the module, such as dist/wavetank-VERSION-wasm"
-  WT_WASM="$1" node --test tests/wasm/smoke.test.mjs
+  local folder
+  folder=$(cd "$called_from" && cd "${1:-.}" 2>/dev/null && pwd) || true
+  [[ $# = 1 && -f "$folder/main.js" ]] || die "smoke needs the folder of the module, such as dist/wavetank-VERSION-wasm"
+  WT_WASM="$folder" node --test tests/wasm/smoke.test.mjs
 }
