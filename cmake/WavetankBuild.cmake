@@ -1,6 +1,12 @@
 # Compilers, flags and the precompiled header: what every target shares.
 include_guard()
 
+if((CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 11) OR
+   (CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14))
+  message(FATAL_ERROR "${CMAKE_CXX_COMPILER} has the version ${CMAKE_CXX_COMPILER_VERSION}, which is too old for Wavetank's "
+                      "coroutines. Set CXX to g++ 12, clang 14 or a later one, and configure a new folder.")
+endif()
+
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
@@ -13,6 +19,7 @@ endif()
 set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${wavetank_BINARY_DIR}/bin)
+set(CMAKE_DEBUG_POSTFIX "")  # The C libraries and the pkg-config files name libwavetank.so.
 
 # "Dev": only the sources in hot_sources.txt are optimised. Our invariants are on, as in every build.
 # These are plain variables, because the cache may belong to a project that includes this one.
@@ -22,6 +29,7 @@ set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 if(NOT PROJECT_IS_TOP_LEVEL)
   # A user who debugs a test still wants a fast cluster, and has not asked for warnings about our sources.
   add_compile_options("$<$<CONFIG:,Debug>:-O1;-g1>" -w)
+  add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:-fexceptions;-frtti>")  # The project may have turned these off.
 elseif(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Dev CACHE STRING "" FORCE)
 endif()
@@ -47,29 +55,36 @@ endif()
 
 add_compile_options(-Wall -Wextra -Wshadow -Wno-missing-field-initializers
                     $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor>)
+# The C compiler may be of another family, because a C++ project chooses only CXX.
+function(wt_add_cxx_options)
+  foreach(option ${ARGN})
+    add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:${option}>")
+  endforeach()
+endfunction()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # g++ 12 reports bounds and overlaps in inlined std::string code that is right (GCC bugs 105329, 105651);
   # the sanitizer build watches for real ones.
-  add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-fcoroutines> -fpch-preprocess -Wno-psabi -Wno-array-bounds
-                      -Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread)
+  wt_add_cxx_options(-fcoroutines -fpch-preprocess -Wno-psabi -Wno-array-bounds -Wno-restrict -Wno-stringop-overflow
+                     -Wno-stringop-overread)
   # At -O2 it also takes the second release of a counted reference for a use after free.
-  add_compile_options($<$<CONFIG:Release>:-Wno-use-after-free>)
+  wt_add_cxx_options($<$<CONFIG:Release>:-Wno-use-after-free>)
   if(WT_UNITY_BUILD)
     # Sources of a batch count as headers here, which should not use unnamed namespaces in types that others see.
-    add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wno-subobject-linkage>)
+    wt_add_cxx_options(-Wno-subobject-linkage)
   endif()
   # Collecting garbage often costs g++ a seventh of its time. It collects when its heap has grown by the percentage
   # beyond the larger of this size, in KiB, and what the last collection left.
-  add_compile_options("SHELL:--param ggc-min-expand=30" "SHELL:--param ggc-min-heapsize=800000")
+  wt_add_cxx_options("SHELL:--param ggc-min-expand=30" "SHELL:--param ggc-min-heapsize=800000")
 else()
-  add_compile_options("SHELL:-Xclang -fno-pch-timestamp" -Wno-missing-braces -Wno-unused-command-line-argument
-                      $<$<COMPILE_LANGUAGE:CXX>:-Wno-mismatched-tags>)
+  wt_add_cxx_options("SHELL:-Xclang -fno-pch-timestamp" -Wno-missing-braces -Wno-unused-command-line-argument
+                     -Wno-mismatched-tags)
   if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 18)
     # Later versions name some of Abseil's templates differently from g++, which has built the distribution's library.
-    add_compile_options(-fclang-abi-compat=17)
+    wt_add_cxx_options(-fclang-abi-compat=17)
     # libstdc++ 12 calls a deprecated function in std::stable_sort, and these versions blame the caller.
-    add_compile_options(-Wno-deprecated-declarations)
+    wt_add_cxx_options(-Wno-deprecated-declarations)
   endif()
+  add_compile_options($<$<COMPILE_LANG_AND_ID:C,Clang>:-Wno-unused-command-line-argument>)
 endif()
 if(WT_WERROR)
   add_compile_options(-Werror)
@@ -88,10 +103,14 @@ else()
   add_compile_options(-ffunction-sections)  # A package drops the unused ones, and a profile orders the others.
 endif()
 # lld links in a quarter of the time. g++ looks for it under its plain name, which Debian keeps in LLVM's folder.
+# It silently ignores GCC's objects for link-time optimisation, which an including project can turn on in many ways.
 find_program(WT_LLD ld.lld PATHS /usr/lib/llvm-19/bin /usr/lib/llvm-14/bin)
-if(WT_LLD AND NOT CMAKE_CROSSCOMPILING)
+string(TOUPPER "${CMAKE_BUILD_TYPE}" configuration)
+if(WT_LLD AND PROJECT_IS_TOP_LEVEL AND NOT CMAKE_CROSSCOMPILING AND NOT CMAKE_INTERPROCEDURAL_OPTIMIZATION AND
+   NOT CMAKE_INTERPROCEDURAL_OPTIMIZATION_${configuration} AND
+   NOT (CMAKE_C_COMPILER_ID STREQUAL GNU AND "${CMAKE_C_FLAGS} ${CMAKE_CXX_FLAGS}" MATCHES -flto))
   cmake_path(GET WT_LLD PARENT_PATH lld_folder)
-  add_link_options(-fuse-ld=lld $<$<CXX_COMPILER_ID:GNU>:-B${lld_folder}>)
+  add_link_options(-fuse-ld=lld "$<$<OR:$<LINK_LANG_AND_ID:C,GNU>,$<LINK_LANG_AND_ID:CXX,GNU>>:-B${lld_folder}>")
 endif()
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
   # A run must be the same as on x86-64, where char is signed. Every Arm server has the CRC32 instructions.

@@ -16,8 +16,22 @@ macro(wt_need found package)
   endif()
 endmacro()
 
+# wt_check_own(target): the including project has this library already, and it becomes a part of libwavetank.so.
+function(wt_check_own target)
+  get_target_property(type ${target} TYPE)
+  get_target_property(imported ${target} IMPORTED)
+  get_target_property(is_pic ${target} POSITION_INDEPENDENT_CODE)
+  get_target_property(options ${target} COMPILE_OPTIONS)
+  if(type STREQUAL STATIC_LIBRARY AND NOT imported AND NOT is_pic AND NOT "${CMAKE_CXX_FLAGS};${options}" MATCHES -fPIC)
+    message(WARNING "${target} is not position-independent, so libwavetank.so may not link. "
+                    "Set CMAKE_POSITION_INDEPENDENT_CODE to ON before you add that library.")
+  endif()
+endfunction()
+
 find_package(Threads REQUIRED)
-if(NOT TARGET absl::statusor)  # The including project may build an Abseil of its own.
+if(TARGET absl::statusor)
+  wt_check_own(absl::statusor)
+else()
   find_package(absl QUIET)
   wt_need(absl_FOUND libabsl-dev)
 endif()
@@ -31,10 +45,15 @@ find_library(WT_SNAPPY snappy)  # Its CMake package has absolute paths, which do
 wt_need(WT_SNAPPY libsnappy-dev)
 find_path(WT_SNAPPY_INCLUDE snappy.h)
 wt_need(WT_SNAPPY_INCLUDE libsnappy-dev)
-find_library(WT_RE2 re2)  # Its pkg-config file asks for -pthread, which the precompiled header lacks.
-wt_need(WT_RE2 libre2-dev)
-find_path(WT_RE2_INCLUDE re2/re2.h)
-wt_need(WT_RE2_INCLUDE libre2-dev)
+if(TARGET re2::re2)
+  wt_check_own(re2::re2)
+  set(WT_RE2 re2::re2)
+else()
+  find_library(WT_RE2 re2)  # Its pkg-config file asks for -pthread, which the precompiled header lacks.
+  wt_need(WT_RE2 libre2-dev)
+  find_path(WT_RE2_INCLUDE re2/re2.h)
+  wt_need(WT_RE2_INCLUDE libre2-dev)
+endif()
 find_package(PkgConfig QUIET)
 wt_need(PKG_CONFIG_FOUND pkg-config)
 foreach(library zstd lz4 xxhash)

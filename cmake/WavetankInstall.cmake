@@ -1,7 +1,9 @@
 # Installing the public library: wt_install_public makes
 # find_package(wavetank CONFIG) work for users; wt_install_program adds the command-line program.
 include_guard()
-include(GNUInstallDirs)
+if(WT_INSTALL)
+  include(GNUInstallDirs)  # It writes to the cache, and so moves the files of an including project too.
+endif()
 include(CMakePackageConfigHelpers)
 
 set(WT_PACKAGE_DIR ${CMAKE_INSTALL_LIBDIR}/cmake/wavetank)
@@ -50,10 +52,13 @@ function(wt_install_c_libraries target component)
   set_target_properties(${target}_c PROPERTIES OUTPUT_NAME wavetank-c EXPORT_NAME c SOVERSION 1)
   target_include_directories(${target}_c INTERFACE
     $<BUILD_INTERFACE:${wavetank_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
-  install(TARGETS ${target}_c EXPORT ${component}Targets LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} ${part})
-  wt_install_pkg_config(wavetank-c "The C interface of Wavetank" ${component} ${ARGN})
   add_custom_target(${component}_libraries)
   add_dependencies(${component}_libraries ${target}_c)
+  if(NOT WT_INSTALL)
+    return()
+  endif()
+  install(TARGETS ${target}_c EXPORT ${component}Targets LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} ${part})
+  wt_install_pkg_config(wavetank-c "The C interface of Wavetank" ${component} ${ARGN})
 
   # These are files and not links, because ldconfig lists a library only under the soname that it contains.
   foreach(soversion ${WT_FORMER_SOVERSIONS})
@@ -93,6 +98,10 @@ function(wt_install_public target component)
   target_include_directories(${target} PUBLIC
     $<BUILD_INTERFACE:${wavetank_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
   target_compile_features(${target} INTERFACE cxx_std_17)
+  wt_install_c_libraries(${target} ${component} ${ARGN})
+  if(NOT WT_INSTALL)
+    return()
+  endif()
 
   set(part COMPONENT ${component} ${ARGN})
   set(config ${wavetank_BINARY_DIR}/package/${component}/wavetankConfig)
@@ -100,7 +109,6 @@ function(wt_install_public target component)
   install(DIRECTORY ${wavetank_SOURCE_DIR}/include/wavetank DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} ${part}
           FILES_MATCHING PATTERN "*.h")
   wt_install_pkg_config(wavetank "${PROJECT_DESCRIPTION}" ${component} ${ARGN})
-  wt_install_c_libraries(${target} ${component} ${ARGN})
   install(EXPORT ${component}Targets NAMESPACE wavetank:: DESTINATION ${WT_PACKAGE_DIR} ${part})
   configure_package_config_file(${wavetank_SOURCE_DIR}/cmake/wavetankConfig.cmake.in ${config}.cmake
     INSTALL_DESTINATION ${WT_PACKAGE_DIR})
@@ -111,7 +119,9 @@ endfunction()
 
 # wt_install_program(target): the command-line program (component "wavetank_program").
 function(wt_install_program target)
-  install(TARGETS ${target} RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT wavetank_program)
+  if(WT_INSTALL)
+    install(TARGETS ${target} RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT wavetank_program)
+  endif()
 endfunction()
 
 # wt_install_in_wheel(target): the program at its place in the Python package, for `pip install` from the sources.

@@ -35,11 +35,14 @@ function(wt_rdkafka_library name target component)
   endif()
   # A program that calls only librdkafka++ must keep this library all the same.
   target_link_options(${name} INTERFACE LINKER:--no-as-needed)
+  add_dependencies(${component}_libraries ${name})
+  if(NOT WT_INSTALL)
+    return()
+  endif()
   install(TARGETS ${name} EXPORT ${component}Targets
           LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT ${component} ${ARGN})
   wt_install_pkg_config(wavetank-rdkafka "The C API of librdkafka for Wavetank's campaigns" ${component} ${ARGN})
   file(APPEND ${wavetank_BINARY_DIR}/package/${component}/wavetank-rdkafka.pc "Requires: wavetank\n")
-  add_dependencies(${component}_libraries ${name})
 endfunction()
 
 # Adds wavetank::rdkafka, and its portable build if libwavetank.so has one.

@@ -29,6 +29,9 @@ add_test(NAME consumer.warnings COMMAND_EXPAND_LISTS COMMAND ${Python3_EXECUTABL
          "$<TARGET_PROPERTY:Catch2::Catch2,INTERFACE_INCLUDE_DIRECTORIES>")
 set_tests_properties(consumer.warnings PROPERTIES LABELS consumer TIMEOUT 900 SKIP_RETURN_CODE 77)
 
+add_test(NAME consumer.subproject COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_subproject.py)
+set_tests_properties(consumer.subproject PROPERTIES LABELS consumer TIMEOUT 600 ENVIRONMENT CMAKE=${CMAKE_COMMAND})
+
 find_package(GTest)
 if(GTest_FOUND)
   add_executable(with_gtest frameworks/with_gtest.cc)
