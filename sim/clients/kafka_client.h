@@ -25,6 +25,8 @@ struct Surroundings {
   std::vector<std::int32_t> brokers;
   std::function<NodeId(std::int32_t broker)> node_of;
   std::function<NodeId(const std::string& url)> node_at;  // that a Pulsar lookup names; 0: nobody is there
+  // The leader epoch that a broker knows for a partition, or -1. Only the history may depend on it.
+  std::function<std::int32_t(std::int32_t broker, const std::string& topic, std::int32_t partition)> epoch_at;
 };
 
 // How a request ended.

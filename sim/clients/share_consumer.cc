@@ -40,6 +40,7 @@ ShareConsumer::ShareConsumer(Process& process, const Surroundings& surroundings,
       options_(std::move(options)),
       history_(history),
       self_(self),
+      epoch_at_(surroundings.epoch_at),
       client_(process, surroundings, name, options_.request_timeout_ns),
       heartbeat_client_(process, surroundings, name) {
   client_.create_no_topics();
@@ -199,7 +200,7 @@ void ShareConsumer::count_unanswered(const Source& source, std::int32_t change) 
   if (history_ != nullptr) history_->unanswered_share_fetches[{options_.group, source.name}] += change;
 }
 
-Task<Result> ShareConsumer::fetch(std::int32_t broker, const Sources& sources, std::int32_t max_records) {
+Task<Result> ShareConsumer::fetch(std::int32_t broker, Sources sources, std::int32_t max_records) {
   Result result;
   result.error = ErrorCode::kNetworkException;
   Session& session = sessions_[broker];
@@ -218,6 +219,8 @@ Task<Result> ShareConsumer::fetch(std::int32_t broker, const Sources& sources, s
     if (!sources.contains(id)) request.forgotten_topics_data.push_back({id.first, {id.second}});
   }
   session.partitions = sources;
+  for (auto& [id, source] : sources)
+    source.brokers_epoch = epoch_at_(broker, source.name.first, source.name.second);
   const History::Moment asked = moment();
   const auto response = co_await client_.ask<kafka::ShareFetchResponse>(broker, kShareFetch, 1, request);
   if (response.ok()) result.error = response->error_code;
@@ -275,6 +278,7 @@ void ShareConsumer::take(std::int32_t broker, const PartitionId& id, const Sourc
     if (history_ != nullptr && !held.is_gap) {
       held.in_history = history_->acquisitions.size();
       history_->acquisitions.push_back({self_, source.name, offset, source.leader_epoch, asked});
+      history_->acquisitions.back().is_broker_behind = source.brokers_epoch < source.leader_epoch;
       // No order is promised, so each record is a reading session of its own.
       const History::Moment seen = moment();
       history_->reads.push_back({self_, seen, source.name, offset, held.record.value.value_or(""), seen});

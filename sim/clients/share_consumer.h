@@ -31,6 +31,7 @@ class ShareConsumer {
   struct Source {
     TopicPartition name;
     std::int32_t leader_epoch = -1;
+    std::int32_t brokers_epoch = -1;  // The broker knew this one when it was asked.
   };
   using Sources = std::map<PartitionId, Source>;
   struct Session {
@@ -53,7 +54,7 @@ class ShareConsumer {
   Task<Result> heartbeat();
   Task<Outcome> poll(std::size_t count, DurationNs wait_ns);
   Task<Result> fetch_all(std::int32_t max_records);
-  Task<Result> fetch(std::int32_t broker, const Sources& sources, std::int32_t max_records);
+  Task<Result> fetch(std::int32_t broker, Sources sources, std::int32_t max_records);
   void take(std::int32_t broker, const PartitionId& id, const Source& source,
             const kafka::ShareFetchResponse::PartitionData& data, History::Moment asked);
   Task<Result> acknowledge(const std::vector<std::string>& values, ShareAcknowledgement type);
@@ -67,6 +68,7 @@ class ShareConsumer {
   const ShareConsumerOptions options_;
   History* const history_;
   const std::uint32_t self_;
+  decltype(Surroundings::epoch_at) epoch_at_;
   KafkaClient client_;
   KafkaClient heartbeat_client_;
   std::string member_id_;

@@ -69,6 +69,12 @@ clients::Surroundings Clients::surroundings(const std::string& name) {
     }
     return NodeId{0};
   };
+  surroundings.epoch_at = [this](std::int32_t id, const std::string& name, std::int32_t partition) {
+    const broker::Broker* const broker = cluster_.broker(id);
+    const controller::TopicState* const topic = broker == nullptr ? nullptr : broker->image().topic(name);
+    const controller::PartitionState* const state = topic == nullptr ? nullptr : topic->partition(partition);
+    return state == nullptr ? -1 : state->leader_epoch;
+  };
   return surroundings;
 }
 

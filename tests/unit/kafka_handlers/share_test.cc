@@ -550,6 +550,8 @@ TEST_CASE("the history checker finds a share group's redelivered and abandoned r
   CHECK(found().empty());
   history.acquisitions[1].confirmed = 4;
   CHECK(found() == "redelivered");
+  history.acquisitions[1].is_broker_behind = true;
+  CHECK(found().empty());
 }
 
 }  // namespace kafka_handlers_share_test
