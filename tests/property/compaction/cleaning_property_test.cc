@@ -213,7 +213,7 @@ class Run {
       limits.max_bytes = 300;
       limits.first_may_overflow = true;
       const auto read = log_.world.run(log_.leader, log_.partition->read(from, limits));
-      RC_ASSERT(read && read->ok());
+      RC_ASSERT((read && read->ok()));
       RC_ASSERT(!(*read)->entries.empty());
       for (const formats::Entry& entry : (*read)->entries) {
         RC_ASSERT(entry.header.next_offset() > from);

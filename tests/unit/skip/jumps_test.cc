@@ -57,7 +57,7 @@ TEST_CASE("no jump passes a deadline in silence, and every jump ends a wait") {
       is_any_late = is_any_late || reached_ns > wait.deadline_ns;
     }
     RC_ASSERT(jump.overrun.has_value() == is_any_late);
-    RC_ASSERT(!is_any_late || jump.overrun->spins);
+    if (jump.overrun) RC_ASSERT(jump.overrun->spins);
     const auto is_due = [reached_ns](const Wait& wait) { return wait.deadline_ns <= reached_ns; };
     RC_ASSERT(std::any_of(waits.begin(), waits.end(), is_due) == !waits.empty());
   }));
