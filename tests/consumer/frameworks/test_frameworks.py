@@ -36,8 +36,9 @@ class Frameworks(unittest.TestCase):
                     text = " ".join(self.run_case(program, name).split())
                     self.assertEqual(len(re.findall(r"assertion at with_\w+\.cc:\d+ ", text)), 1, text)
                     self.assertIn("(seed 1: forgets the order, pass 1)", text)
-                    # Catch2 prints the expression itself, too.
-                    self.assertEqual(text.count("stored_orders(run)"), 1 if program == GTEST else 2, text)
+                    # Catch2 prints the expression itself, too, and may wrap a line inside it.
+                    times = text.replace(" ", "").count("stored_orders(run)")
+                    self.assertEqual(times, 1 if program == GTEST else 2, text)
 
     def test_a_test_may_expect_its_campaign_to_fail(self):
         self.run_case(GTEST, "expected", passes=True, recordings=2)
