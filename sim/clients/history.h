@@ -104,7 +104,7 @@ struct History {
     Fate finished = Fate::refused;   // whether it has accepted or rejected the record
     // When the broker confirmed an acknowledgement of any type, which a replaced leader cannot do.
     Moment confirmed = 0;
-    bool is_broker_behind = false;  // The broker had not heard of that epoch when it was asked.
+    std::int32_t brokers_epoch = 0;  // The broker knew this leader epoch when it was asked.
   };
   // A group reads on from here whatever it has read before: somebody said so, or it began at the end.
   struct Leap {

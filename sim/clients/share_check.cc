@@ -17,12 +17,14 @@ std::string record_name(const History::Place& place, std::int64_t offset) {
 }
 
 // A replaced leader may still deliver a record, so a delivery counts only if its broker proved to be the
-// leader by confirming an acknowledgement. One that was behind may have led again by then.
+// leader by confirming an acknowledgement. One that had not heard of the acceptance's epoch may have led
+// again by then.
 void check_redelivery(const History& history, const Acquisitions& all, Found& found) {
   for (const History::Acquisition* const earlier : all) {
     if (earlier->finished != Fate::done) continue;
+    const std::int32_t accepted_in = std::max(earlier->leader_epoch, earlier->brokers_epoch);
     for (const History::Acquisition* const later : all) {
-      if (later->asked < earlier->confirmed || later->confirmed == 0 || later->is_broker_behind ||
+      if (later->asked < earlier->confirmed || later->confirmed == 0 || later->brokers_epoch < accepted_in ||
           later->leader_epoch < earlier->leader_epoch)
         continue;
       found.emplace("redelivered", "'" + history.clients[later->client].name + "' has got " +

@@ -278,7 +278,7 @@ void ShareConsumer::take(std::int32_t broker, const PartitionId& id, const Sourc
     if (history_ != nullptr && !held.is_gap) {
       held.in_history = history_->acquisitions.size();
       history_->acquisitions.push_back({self_, source.name, offset, source.leader_epoch, asked});
-      history_->acquisitions.back().is_broker_behind = source.brokers_epoch < source.leader_epoch;
+      history_->acquisitions.back().brokers_epoch = source.brokers_epoch;
       // No order is promised, so each record is a reading session of its own.
       const History::Moment seen = moment();
       history_->reads.push_back({self_, seen, source.name, offset, held.record.value.value_or(""), seen});

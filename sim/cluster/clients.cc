@@ -69,10 +69,10 @@ clients::Surroundings Clients::surroundings(const std::string& name) {
     }
     return NodeId{0};
   };
-  surroundings.epoch_at = [this](std::int32_t id, const std::string& name, std::int32_t partition) {
+  surroundings.epoch_at = [this](std::int32_t id, const std::string& topic, std::int32_t partition) {
     const broker::Broker* const broker = cluster_.broker(id);
-    const controller::TopicState* const topic = broker == nullptr ? nullptr : broker->image().topic(name);
-    const controller::PartitionState* const state = topic == nullptr ? nullptr : topic->partition(partition);
+    const controller::TopicState* const known = broker == nullptr ? nullptr : broker->image().topic(topic);
+    const controller::PartitionState* const state = known == nullptr ? nullptr : known->partition(partition);
     return state == nullptr ? -1 : state->leader_epoch;
   };
   return surroundings;

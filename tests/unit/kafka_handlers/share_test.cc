@@ -550,8 +550,12 @@ TEST_CASE("the history checker finds a share group's redelivered and abandoned r
   CHECK(found().empty());
   history.acquisitions[1].confirmed = 4;
   CHECK(found() == "redelivered");
-  history.acquisitions[1].is_broker_behind = true;
+  history.acquisitions[1].leader_epoch = 2;
+  CHECK(found() == "redelivered");
+  history.acquisitions[0].brokers_epoch = 1;
   CHECK(found().empty());
+  history.acquisitions[1].brokers_epoch = 1;
+  CHECK(found() == "redelivered");
 }
 
 }  // namespace kafka_handlers_share_test
