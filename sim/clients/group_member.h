@@ -43,6 +43,7 @@ class GroupMember {
   // Its own client may be busy with a heartbeat: another one tells the group.
   Task<void> leave(KafkaClient& client);
 
+  const KafkaClient& client() const noexcept { return client_; }
   const std::string& id() const noexcept { return id_; }
   // The generation, or outside a classic group the member's epoch.
   std::int32_t generation() const noexcept { return generation_; }

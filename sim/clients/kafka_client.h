@@ -129,6 +129,7 @@ class KafkaClient {
     avoid_broker();
   }
   void forget_coordinators() { coordinators_.clear(); }
+  void adopt_coordinators(const KafkaClient& other) { coordinators_ = other.coordinators_; }
 
  private:
   Task<bool> refresh(std::int32_t broker, const std::string& topic);

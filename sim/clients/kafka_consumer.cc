@@ -223,6 +223,8 @@ Task<Result> KafkaConsumer::find_position(const TopicPartition& partition) {
     topic.name = partition.first;
     topic.partition_indexes.push_back(partition.second);
     request.require_stable = true;
+    // A real consumer has one coordinator. A look-up of its own could name a deposed one, with old offsets.
+    if (member_ != nullptr) client_.adopt_coordinators(member_->client());
     kafka::OffsetFetchResponse answer;
     result = co_await client_.ask_coordinator<kafka::OffsetFetchResponse>(
         CoordinatorOf::group, options_.member.group, 9, 8, request,
