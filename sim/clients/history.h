@@ -1,9 +1,11 @@
-// What clients did and saw, for whoever judges a run: nothing in it comes from the cluster's inside.
+// What clients did and saw, for whoever judges a run. Only what a broker knew at a share fetch comes from
+// the cluster's inside.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -149,6 +151,8 @@ struct History {
   std::vector<Acquisition> acquisitions;  // in the order of their arrival
   // By share group and partition. Each may have used up one delivery of any record.
   std::map<std::pair<std::string, Place>, std::int32_t> unanswered_share_fetches;
+  // These were fetched from a broker that had not heard that the group starts at the beginning.
+  std::set<std::pair<std::string, Place>> may_start_at_end;
   Moment last = 0;
   std::map<std::uint32_t, ProducerEpoch> epochs;  // By `Write::transaction`.
 };

@@ -25,8 +25,11 @@ struct Surroundings {
   std::vector<std::int32_t> brokers;
   std::function<NodeId(std::int32_t broker)> node_of;
   std::function<NodeId(const std::string& url)> node_at;  // that a Pulsar lookup names; 0: nobody is there
-  // The leader epoch that a broker knows for a partition, or -1. Only the history may depend on it.
+  // These tell what a broker knows, so only the history may depend on them: the leader epoch of a partition
+  // or -1, and whether a config of a group has a value.
   std::function<std::int32_t(std::int32_t broker, const std::string& topic, std::int32_t partition)> epoch_at;
+  std::function<bool(std::int32_t broker, const std::string& group, const char* key, const char* value)>
+      knows_config;
 };
 
 // How a request ended.

@@ -61,7 +61,8 @@ void check_group(const History& history, const Audit& audit, const LossEffects& 
         read.offset >= start->second || !is_judged(read.place))
       continue;
     const std::map<std::int64_t, Acquisitions>& by_offset = records[read.place];
-    if (!from_start && (by_offset.empty() || read.offset < by_offset.begin()->first)) continue;
+    const bool may_start_late = !from_start || history.may_start_at_end.contains({id, read.place});
+    if (may_start_late && (by_offset.empty() || read.offset < by_offset.begin()->first)) continue;
     const auto got = by_offset.find(read.offset);
     if (got != by_offset.end() && std::ranges::any_of(got->second, is_finished)) continue;
     const std::int64_t deliveries = got == by_offset.end() ? 0 : std::ssize(got->second);

@@ -18,6 +18,8 @@ constexpr std::int16_t kShareGroupHeartbeat = 76;
 constexpr std::int16_t kShareFetch = 78;
 constexpr std::int16_t kShareAcknowledge = 79;
 constexpr std::int8_t kGroupResource = 32;
+constexpr const char* kOffsetResetKey = "share.auto.offset.reset";
+constexpr const char* kIsolationLevelKey = "share.isolation.level";
 constexpr std::int32_t kFinalEpoch = -1;
 constexpr std::size_t kMaxShareBatch_bytes = 64UL * 1024 * 1024;
 // A member without partitions asks for them sooner than the coordinator suggests.
@@ -41,6 +43,7 @@ ShareConsumer::ShareConsumer(Process& process, const Surroundings& surroundings,
       history_(history),
       self_(self),
       epoch_at_(surroundings.epoch_at),
+      knows_config_(surroundings.knows_config),
       client_(process, surroundings, name, options_.request_timeout_ns),
       heartbeat_client_(process, surroundings, name) {
   client_.create_no_topics();
@@ -85,9 +88,9 @@ Task<Result> ShareConsumer::configure() {
   auto& resource = request.resources.emplace_back();
   resource.resource_type = kGroupResource;
   resource.resource_name = options_.group;
-  resource.configs.push_back({"share.auto.offset.reset", 0, options_.from_start ? "earliest" : "latest"});
+  resource.configs.push_back({kOffsetResetKey, 0, options_.from_start ? "earliest" : "latest"});
   resource.configs.push_back(
-      {"share.isolation.level", 0, options_.read_committed ? "read_committed" : "read_uncommitted"});
+      {kIsolationLevelKey, 0, options_.read_committed ? "read_committed" : "read_uncommitted"});
   const TimeNs deadline_ns = saturating_add(process_.now(), kMaxBlock_ns);
   for (Result result;;) {
     const std::int32_t broker = heartbeat_client_.any_broker();
@@ -196,6 +199,19 @@ Task<Result> ShareConsumer::fetch_all(std::int32_t max_records) {
   co_return result;
 }
 
+// As in Kafka, a broker that is cut off from the controllers goes on with an old epoch and the default
+// configs.
+void ShareConsumer::note_knowledge(std::int32_t broker, Sources& sources) {
+  if (history_ == nullptr) return;
+  if (!knows_config_(broker, options_.group, kIsolationLevelKey, "read_committed"))
+    history_->clients[self_].read_committed = false;
+  const bool knows_start = knows_config_(broker, options_.group, kOffsetResetKey, "earliest");
+  for (auto& [id, source] : sources) {
+    source.brokers_epoch = epoch_at_(broker, source.name.first, source.name.second);
+    if (!knows_start) history_->may_start_at_end.emplace(options_.group, source.name);
+  }
+}
+
 void ShareConsumer::count_unanswered(const Source& source, std::int32_t change) {
   if (history_ != nullptr) history_->unanswered_share_fetches[{options_.group, source.name}] += change;
 }
@@ -219,8 +235,7 @@ Task<Result> ShareConsumer::fetch(std::int32_t broker, Sources sources, std::int
     if (!sources.contains(id)) request.forgotten_topics_data.push_back({id.first, {id.second}});
   }
   session.partitions = sources;
-  for (auto& [id, source] : sources)
-    source.brokers_epoch = epoch_at_(broker, source.name.first, source.name.second);
+  note_knowledge(broker, sources);
   const History::Moment asked = moment();
   const auto response = co_await client_.ask<kafka::ShareFetchResponse>(broker, kShareFetch, 1, request);
   if (response.ok()) result.error = response->error_code;

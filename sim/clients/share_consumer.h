@@ -61,6 +61,7 @@ class ShareConsumer {
   Task<Result> send_acknowledgements(const std::vector<Held>& held, ShareAcknowledgement type);
   Task<void> abandon_session(std::int32_t broker);
   Task<void> leave();
+  void note_knowledge(std::int32_t broker, Sources& sources);
   void count_unanswered(const Source& source, std::int32_t change);
   History::Moment moment() { return history_ == nullptr ? 0 : ++history_->last; }
 
@@ -69,6 +70,7 @@ class ShareConsumer {
   History* const history_;
   const std::uint32_t self_;
   decltype(Surroundings::epoch_at) epoch_at_;
+  decltype(Surroundings::knows_config) knows_config_;
   KafkaClient client_;
   KafkaClient heartbeat_client_;
   std::string member_id_;

@@ -75,6 +75,15 @@ clients::Surroundings Clients::surroundings(const std::string& name) {
     const controller::PartitionState* const state = known == nullptr ? nullptr : known->partition(partition);
     return state == nullptr ? -1 : state->leader_epoch;
   };
+  surroundings.knows_config = [this](std::int32_t id, const std::string& group, const char* key,
+                                     const char* value) {
+    const broker::Broker* const broker = cluster_.broker(id);
+    if (broker == nullptr) return false;
+    const controller::ConfigMap& configs =
+        broker->image().configs(controller::ConfigResourceType::group, group);
+    const auto found = configs.find(key);
+    return found != configs.end() && found->second == value;
+  };
   return surroundings;
 }
 

@@ -541,6 +541,8 @@ TEST_CASE("the history checker finds a share group's redelivered and abandoned r
     return kinds;
   };
   CHECK(found() == "abandoned");
+  history.may_start_at_end.emplace("g", place);
+  CHECK(found().empty());
   history.acquisitions.push_back({0, place, 0, 0, 1, Fate::refused, 2});
   CHECK(found() == "abandoned");
   history.unanswered_share_fetches[{"g", place}] = 1;
