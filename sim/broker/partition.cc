@@ -170,6 +170,11 @@ Refusal Partition::check_reader(std::int32_t current_leader_epoch) const {
 Task<void> Partition::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<Partition> self) {
   // A predecessor of this open, or an append in flight, must be out of the way first.
   Lane::Guard lane = co_await admission_.acquire();
+  const auto give_up = [this, epoch] {
+    role_ = Role::fenced;
+    process_.trace("partition.fenced"_label, identity_.index, epoch, hash_text(identity_.topic));
+    tell_listeners();
+  };
   for (;;) {
     if (role_ != Role::opening || leader_epoch_ != epoch) co_return;
     if (replicas_ == nullptr) state_.clear();
@@ -185,9 +190,7 @@ Task<void> Partition::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<
     WT_PROBE(opened.code() == StatusCode::kFailedPrecondition, "partition.open.fenced");
     if (opened.ok()) break;
     if (opened.code() == StatusCode::kFailedPrecondition) {
-      role_ = Role::fenced;
-      process_.trace("partition.fenced"_label, identity_.index, epoch, hash_text(identity_.topic));
-      tell_listeners();
+      give_up();
       co_return;
     }
     if (opened.code() == StatusCode::kDataLoss)
@@ -202,6 +205,11 @@ Task<void> Partition::open(std::int32_t epoch, [[maybe_unused]] std::shared_ptr<
   const FaultSite writable = site("open.writable"_point, {});
   co_await rules_.at(process_, writable);
   if (role_ != Role::opening || leader_epoch_ != epoch) co_return;
+  // The log's end may then include a successor's appends, which the state lacks.
+  if (log_->is_fenced()) {
+    give_up();
+    co_return;
+  }
   WT_PROBE(state_.transactions().first_unstable_offset(), "lso.open_transaction_recovered");
   WT_INVARIANT(state_.end_offset() == log_->end_offset(), "partition.open.complete",
                name_ + ": the log ends at " + std::to_string(log_->end_offset()) + ", and is known up to " +

@@ -96,6 +96,8 @@ class PartitionLog {
 
   // No longer the writer. Late completions of what is in flight can publish nothing.
   virtual void close() = 0;
+  // Whether the log has seen that a later leader has taken it.
+  virtual bool is_fenced() const { return false; }
 
   virtual std::int64_t start_offset() const = 0;
   virtual std::int64_t end_offset() const = 0;

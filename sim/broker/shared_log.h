@@ -30,6 +30,7 @@ class SharedLog final : public PartitionLog {
   Task<Status> write_copy(const std::vector<formats::Entry>& entries) override;
   Task<Status> activate_copy(const CompactedState& compacted, const DerivedState& state) override;
   void close() override;
+  bool is_fenced() const override { return stream_ != nullptr && stream_->fenced(); }
 
   std::int64_t start_offset() const override { return stream_ ? stream_->trim_offset() : 0; }
   std::int64_t end_offset() const override { return stream_ ? stream_->committed_end() : 0; }
