@@ -12,13 +12,19 @@ namespace {
 // The first abort, or else any transaction, by producer id, epoch and protocol version.
 using EpochUsers = std::map<std::tuple<std::int64_t, std::int16_t, bool>, const History::ProducerEpoch*>;
 
-// The successor can follow the zombie into later epochs, because its InitProducerId looks like a retry too.
+// The successor can follow the zombie into later epochs and ids, because its InitProducerId looks like a
+// retry too.
 std::set<std::uint32_t> transactions_in_shared_epochs(const History& history, const EpochUsers& users,
                                                       const History::ProducerEpoch& zombie) {
+  std::set<std::int64_t> zombies_ids;  // It gets a new one when its epochs run out.
+  for (const auto& [number, one] : history.epochs) {
+    if (one.client == zombie.client) zombies_ids.insert(one.producer_id);
+  }
   std::set<std::uint32_t> shared;
   for (const auto& [number, one] : history.epochs) {
-    const bool is_later = one.producer_id == zombie.producer_id && one.epoch >= zombie.next_epoch &&
-                          (one.ended == 0 || one.ended > zombie.ended);
+    const bool follows = one.producer_id == zombie.producer_id ? one.epoch >= zombie.next_epoch
+                                                               : zombies_ids.contains(one.producer_id);
+    const bool is_later = follows && (one.ended == 0 || one.ended > zombie.ended);
     if (is_later && users.contains({one.producer_id, one.epoch, !one.is_version_2})) shared.insert(number);
   }
   return shared;
