@@ -104,11 +104,14 @@ void PulsarWorkload::add_subscriber(const std::string& name) {
   if (with_compaction_ && !type.ends_with("Shared") && !draft_.one_in(4)) options["read_compacted"] = true;
   const bool transactional = with_pulsar_acks_ && !draft_.one_in(4);
   if (transactional) options["transaction_timeout_ms"] = draft_.one_in(3) ? 1'000 : 20'000;
+  object poll{{"do", "poll"}};
+  // Through a small queue, a long backlog takes longer than a short transaction lasts, at every attempt.
+  if (transactional && options["transaction_timeout_ms"] == 1'000 && options.contains("receiver_queue_size"))
+    poll["wait_ms"] = 500;
   draft_.in_background({{"do", "add_client"}, {"name", name}, {"pulsar_consumer", std::move(options)}});
-  const object poll{{"do", "poll"}};
   object acknowledge{{"do", "acknowledge"}};
   if (!type.ends_with("Shared") && draft_.one_in(2)) acknowledge["cumulative"] = true;
-  if (transactional) return acknowledge_in_transactions(name, acknowledge);
+  if (transactional) return acknowledge_in_transactions(name, poll, acknowledge);
   // The consumer stops in the middle of a batch. A program would wait for ever when nothing is left.
   if (draft_.one_in(3)) {
     draft_.in_background(
@@ -121,7 +124,8 @@ void PulsarWorkload::add_subscriber(const std::string& name) {
   draft_.run(name, draft_.one_in(2) ? array{poll, acknowledge} : array{acknowledge, poll});
 }
 
-void PulsarWorkload::acknowledge_in_transactions(const std::string& name, const object& acknowledge) {
+void PulsarWorkload::acknowledge_in_transactions(const std::string& name, const object& poll,
+                                                 const object& acknowledge) {
   const object begin{{"do", "begin_transaction"}};
   const object end{{"do", draft_.one_in(3) ? "abort_transaction" : "commit_transaction"}};
   // The first transaction may cover only a part of a batch.
@@ -132,7 +136,7 @@ void PulsarWorkload::acknowledge_in_transactions(const std::string& name, const 
       draft_.in_background(std::move(call));
     }
   }
-  draft_.run(name, {begin, object{{"do", "poll"}}, acknowledge, end});
+  draft_.run(name, {begin, poll, acknowledge, end});
 }
 
 }  // namespace wt::harness::campaign

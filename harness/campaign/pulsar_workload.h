@@ -35,7 +35,8 @@ class PulsarWorkload {
   cluster::json::object pulsar_client();
   void add_publisher(const std::string& name);
   void add_subscriber(const std::string& name);
-  void acknowledge_in_transactions(const std::string& name, const cluster::json::object& acknowledge);
+  void acknowledge_in_transactions(const std::string& name, const cluster::json::object& poll,
+                                   const cluster::json::object& acknowledge);
 
   PlanDraft& draft_;
   bool with_pulsar_acks_;  // Most consumers acknowledge in transactions.
