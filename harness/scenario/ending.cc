@@ -138,10 +138,10 @@ bool Ending::has_read_all(const std::string& id, const Group& group, const clien
   }
   bool all = true;
   each_partition([&](const std::string& topic, std::int32_t number) {
-    if (!effects.is_intact({topic, number})) return;
+    if (!effects.is_intact({topic, number}) || !group.topics.contains(topic)) return;
+    // A step in the background may still be moving leaders, and a log that is not open looks empty.
     const auto view = cluster_.partition(topic, number);
-    const bool has_records = view && view->log_start < view->hw;
-    all = all && (!has_records || group.topics.count(topic) == 0 || done.count({topic, number}) != 0);
+    all = all && view && view->writable && (view->log_start >= view->hw || done.contains({topic, number}));
   });
   return all;
 }
