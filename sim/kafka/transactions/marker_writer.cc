@@ -42,20 +42,26 @@ FaultSite MarkerWriter::site(const FaultPoint& point, const TransactionPartition
 
 Task<WriteMarkers::Response> MarkerWriter::answer(const WriteMarkers& request) {
   WriteMarkers::Response response;
-  for (const TransactionPartition& partition : request.partitions) {
-    const ErrorCode code = co_await write(partition, request);
+  for (std::size_t index = 0; index < request.partitions.size(); ++index) {
+    const ErrorCode code = co_await write(request, index);
     response.codes.push_back(code);
   }
   co_return response;
 }
 
-Task<ErrorCode> MarkerWriter::write(const TransactionPartition& partition, const WriteMarkers& request) {
+Task<ErrorCode> MarkerWriter::write(const WriteMarkers& request, std::size_t index) {
+  const TransactionPartition& partition = request.partitions[index];
   // Nobody's: only a client can ask for it.
   if (request.producer.id < 0 || request.producer.epoch < 0) co_return ErrorCode::kUnknownServerError;
   const FaultSite received = site("txn.marker.received"_point, partition);
   co_await broker_.rules().at(process_, received);
   const broker::Found found = broker_.find(partition.topic, partition.number);
   if (found.partition == nullptr) co_return ErrorCode::kUnknownTopicOrPartition;
+  // The coordinator asks each new leader at once. Unless the producer's epoch rises, the earlier request
+  // could then end the producer's next transaction.
+  if (!end_raises_epoch(request.version) && index < request.leader_epochs.size() &&
+      request.leader_epochs[index] < found.partition->leader_epoch())
+    co_return ErrorCode::kNotLeaderOrFollower;
   broker::TransactionEnd end;
   end.producer_id = request.producer.id;
   end.producer_epoch = request.producer.epoch;

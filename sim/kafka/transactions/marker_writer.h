@@ -18,7 +18,7 @@ class MarkerWriter final : public broker::PeerService<WriteMarkers> {
   Task<WriteMarkers::Response> answer(const WriteMarkers& request) override;
 
  private:
-  Task<ErrorCode> write(const TransactionPartition& partition, const WriteMarkers& request);
+  Task<ErrorCode> write(const WriteMarkers& request, std::size_t index);
   FaultSite site(const FaultPoint& point, const TransactionPartition& partition) const;
 
   Process& process_;

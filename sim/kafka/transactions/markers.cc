@@ -75,7 +75,10 @@ Task<void> TransactionShard::deliver_markers(std::shared_ptr<Ending> ending, std
   request.committed = ending->decided.state == TransactionState::prepare_commit;
   request.coordinator_epoch = log_.leader_epoch();
   request.version = ending->decided.client_version;
-  for (const Marked& marked : *markers) request.partitions.push_back(marked.partition);
+  for (const Marked& marked : *markers) {
+    request.partitions.push_back(marked.partition);
+    request.leader_epochs.push_back(marked.leader_epoch);
+  }
   FaultNames names;
   names.transactional_ids.push_back(ending->id);
   broker::PeerCall about;

@@ -32,6 +32,7 @@ struct WriteMarkers {
   std::int32_t coordinator_epoch = -1;
   std::int16_t version = 0;  // of the transaction
   std::vector<TransactionPartition> partitions;
+  std::vector<std::int32_t> leader_epochs;  // As `partitions`. A client's request has none.
 };
 
 }  // namespace wt::kafka
