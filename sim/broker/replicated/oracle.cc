@@ -111,6 +111,8 @@ void Oracle::on_former_leader(Process& process, Lineage& lineage, const Partitio
   WT_INVARIANT(committed_end == kept || lineage.excused_epoch > leader.leader_epoch(), "cluster.acknowledged",
                name_of(leader) + " commits records up to " + std::to_string(committed_end) +
                    ", but its successor only has those before " + std::to_string(kept));
+  // It may also commit what its successor has, before the successor does.
+  lineage.committed_end = std::max(lineage.committed_end, std::min(kept, leader.high_watermark()));
   if (end <= kept) return;
   const auto known_loss = find_loss(key, leader);
   if (known_loss != losses_.end() && known_loss->begin <= kept) {
