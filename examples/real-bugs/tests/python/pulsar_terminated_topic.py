@@ -4,13 +4,14 @@
 # Affected: 3.11.0
 # Repaired: 3.13.0
 # Symptom: the send to the terminated topic has ended with Timeout
-from contextlib import closing
+from contextlib import suppress
 from http.client import HTTPConnection
 
 import pulsar
 import wavetank
 
-with wavetank.start(brokers=1) as tank, closing(pulsar.Client(tank.pulsar_url)) as client:
+with wavetank.start(brokers=1) as tank:
+    client = pulsar.Client(tank.pulsar_url)
     producer = client.create_producer("orders", send_timeout_millis=5000)
     producer.send(b"a")
     admin = HTTPConnection(tank.admin_url.removeprefix("http://"))
@@ -21,4 +22,6 @@ with wavetank.start(brokers=1) as tank, closing(pulsar.Client(tank.pulsar_url)) 
         result = producer.send(b"b")
     except pulsar.PulsarException as error:
         result = type(error).__name__
+    with suppress(pulsar.AlreadyClosed):  # The refused producer may be closing itself.
+        client.close()
     assert result == "TopicTerminated", f"the send to the terminated topic has ended with {result}"
