@@ -11,7 +11,7 @@ import tempfile
 SPECIFIC = re.compile(r'"(append|objects|metadata|ledgers|offload)\.[a-z*.]+"|-store|bookies|_WAL|log_kind|pulsar',
                       re.IGNORECASE)
 # These cut a follower off, so acks=all waits for the ISR to shrink. By default that outlasts the client's timeout.
-NEEDS_SHORT_LAG = {"former_leader_reads_cleaned_log", "marker_is_a_day_late"}
+NEEDS_SHORT_LAG = {"commit_goes_to_the_members_coordinator", "former_leader_reads_cleaned_log", "marker_is_a_day_late"}
 # DeleteRecords waits for every live replica, as in Kafka, and here one of them never learns of the new leader.
 DIFFERENT = {"former_leader_of_trimmed_log"}
 
