@@ -28,7 +28,8 @@ struct Surroundings {
   // These tell what a broker knows, so only the history may depend on them: the leader epoch of a partition
   // or -1, and whether a config of a group has a value.
   std::function<std::int32_t(std::int32_t broker, const std::string& topic, std::int32_t partition)> epoch_at;
-  std::function<bool(std::int32_t broker, const std::string& group, const char* key, const char* value)>
+  std::function<bool(std::int32_t broker, const std::string& group, std::string_view key,
+                     std::string_view value)>
       knows_config;
 };
 

@@ -4,6 +4,7 @@
 #include <optional>
 #include <tuple>
 
+#include "sim/config/rows.h"
 #include "sim/formats/records/record_batch.h"
 #include "sim/kafka/wire/messages/configs.h"
 #include "sim/kafka/wire/messages/share_groups.h"
@@ -18,8 +19,8 @@ constexpr std::int16_t kShareGroupHeartbeat = 76;
 constexpr std::int16_t kShareFetch = 78;
 constexpr std::int16_t kShareAcknowledge = 79;
 constexpr std::int8_t kGroupResource = 32;
-constexpr const char* kOffsetResetKey = "share.auto.offset.reset";
-constexpr const char* kIsolationLevelKey = "share.isolation.level";
+constexpr std::string_view kOffsetResetKey = config::group::kShareAutoOffsetReset.name;
+constexpr std::string_view kIsolationLevelKey = config::group::kShareIsolationLevel.name;
 constexpr std::int32_t kFinalEpoch = -1;
 constexpr std::size_t kMaxShareBatch_bytes = 64UL * 1024 * 1024;
 // A member without partitions asks for them sooner than the coordinator suggests.
@@ -88,9 +89,9 @@ Task<Result> ShareConsumer::configure() {
   auto& resource = request.resources.emplace_back();
   resource.resource_type = kGroupResource;
   resource.resource_name = options_.group;
-  resource.configs.push_back({kOffsetResetKey, 0, options_.from_start ? "earliest" : "latest"});
+  resource.configs.push_back({std::string(kOffsetResetKey), 0, options_.from_start ? "earliest" : "latest"});
   resource.configs.push_back(
-      {kIsolationLevelKey, 0, options_.read_committed ? "read_committed" : "read_uncommitted"});
+      {std::string(kIsolationLevelKey), 0, options_.read_committed ? "read_committed" : "read_uncommitted"});
   const TimeNs deadline_ns = saturating_add(process_.now(), kMaxBlock_ns);
   for (Result result;;) {
     const std::int32_t broker = heartbeat_client_.any_broker();

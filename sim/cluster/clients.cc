@@ -75,8 +75,8 @@ clients::Surroundings Clients::surroundings(const std::string& name) {
     const controller::PartitionState* const state = known == nullptr ? nullptr : known->partition(partition);
     return state == nullptr ? -1 : state->leader_epoch;
   };
-  surroundings.knows_config = [this](std::int32_t id, const std::string& group, const char* key,
-                                     const char* value) {
+  surroundings.knows_config = [this](std::int32_t id, const std::string& group, std::string_view key,
+                                     std::string_view value) {
     const broker::Broker* const broker = cluster_.broker(id);
     if (broker == nullptr) return false;
     const controller::ConfigMap& configs =
