@@ -38,6 +38,8 @@ train_profile() {
   if [ "$(cat "$folder/.trained" 2>/dev/null)" != "$sources" ]; then
     rm -rf "$counts" "$folder/.trained"
     configure profiled "-DCMAKE_CXX_FLAGS=-fprofile-generate=$counts"
+    # ninja would keep an object that the training does not rebuild, and lld refuses to link objects of two profiles.
+    ninja -C "$folder" -t clean >/dev/null
     compile "$folder" training_programs
     step "training"
     python3 -B packages/making/training.py "$folder/bin" || die "the training failed; see above"
