@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs the work from which the compiler learns the packages' profile: training.py BIN-FOLDER.
 
-It has the scenario files, the fuzzer, the socket loads and a search in virtual time.
+It has the scenario files, the fuzzer, the socket loads, a dump with its load, and a search in virtual time.
 """
 from __future__ import annotations
 
@@ -58,6 +58,14 @@ def load_sockets(binaries: Path, program: Path, folder: Path) -> None:
                 run(binaries / "pulsar_loader", addresses["pulsar"], window, messages, 10)
 
 
+def dump_and_load(binaries: Path, program: Path, folder: Path) -> None:
+    dump = folder / "dump.jsonl"
+    with serving(program) as addresses:
+        run(binaries / "raw_loader", addresses["kafka"], "--window", 8, "--requests", 50_000)
+        run(program, "dump", addresses["control"], "-o", dump)
+    run(program, "serve", "--load", dump, "--", "true")
+
+
 def search(binaries: Path, program: Path, folder: Path) -> None:
     lines = [{"topic": "orders", "value": f"order {number}"} for number in range(4)]
     (folder / "orders.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines))
@@ -74,6 +82,7 @@ def main() -> None:
         for kind, seeds in SEEDS.items():
             run(program, "fuzz", "--first", FIRST_SEED, "--seeds", seeds, "--log-kind", kind, folder=folder)
         load_sockets(binaries, program, folder)
+        dump_and_load(binaries, program, folder)
         if (binaries / "process_bench").exists():  # Processes need x86-64.
             search(binaries, program, folder)
 
