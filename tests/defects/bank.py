@@ -42,11 +42,11 @@ The bug bank measures what [fuzzing](fuzzing.md) can find. Each defect is a patc
 earlier one of Wavetank, into the code. `tests/defects/bank.py --build build/release` builds each patch, fuzzes until the first
 failure, shrinks it and writes this page. The shrunk scenario fails with the defect and passes without it. The step counts
 include every operation of a client's program. The defects named `replica-` are searched with `--log-kind replicated`. The
-runs are those of all searches up to the failure, and the CPU seconds include shrinking. The table is for the `release` build of
-version 0.3.0, except that `new-binding-looks-lost` and the defects named `stall-` are for the slower `dev` build of 0.4.0.
+runs are those of all searches up to the failure. Seeds run in parallel, so that count varies a little. The table is for
+version 0.4.0.
 
-| Defect | What is wrong | Found by | Runs | CPU seconds | Failed check | Steps before → after shrinking |
-|---|---|---|---|---|---|---|
+| Defect | What is wrong | Found by | Runs | Failed check | Steps before → after shrinking |
+|---|---|---|---|---|---|
 """
 
 
@@ -128,9 +128,9 @@ def search(program, right_program, name, jobs, budget):
             if subprocess.run([right_program, "run", found["file"]], capture_output=True, check=False).returncode > 1:
                 print(f"{found['file']} fails without the defect, too", flush=True)
                 continue
-            return (f"`fuzz {arguments[0]}`: {found['first']} | {runs} | {seconds:.0f} | "
+            return (f"`fuzz {arguments[0]}`: {found['first']} | {runs} | "
                     f"`{found['check']}` | {found['steps_before']} → {found['steps']}")
-    return f"{NOT_FOUND} | {runs} | {seconds:.0f} | | "
+    return f"{NOT_FOUND} | {runs} | | "
 
 
 def again(program, other, names):
