@@ -64,6 +64,8 @@ def check_deliveries(watch, consumers, log):
         if "committed" in line:
             for partition, offset in line["committed"].items():
                 committed[int(partition)] = max(committed.get(int(partition), 0), offset)
+        elif "rewound" in line:
+            committed.update({int(partition): offset for partition, offset in line["rewound"].items()})
         elif "assigned" in line:
             for partition in line["assigned"]:
                 last.pop((process, partition), None)

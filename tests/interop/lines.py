@@ -11,7 +11,8 @@
 Record n has the key "k" + (n mod 8) and the value "X-n". A program prints one JSON object a line: `acked` or
 `failed` for each record that it produced; `assigned`, `revoked`, `record`, `committed`, `commit_failed` when it
 consumes; `done` at its end. A consumer ends after N records (0: no limit), after M ms without one (0: never) or
-on SIGTERM, and then commits what it printed and leaves its group. A rate of 0 is as fast as can be.
+on SIGTERM, and then commits what it printed and leaves its group. A rate of 0 is as fast as can be. `rewound` names
+the offsets of a commit that the client has repeated in a later generation, which may have set the group back.
 
 `transform` is a member of the group that writes what it reads in upper case to the same partitions of U: what one poll
 gives and the group's offsets in one transaction. It says `ready` with the transactional id that is its own now,

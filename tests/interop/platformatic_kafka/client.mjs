@@ -113,10 +113,14 @@ class Member {
     })
   }
 
-  commit(positions) {
+  // The client repeats a refused commit in the next generation, where it can set back that of another member.
+  async commit(positions) {
     const offsets = [...positions].map(([partition, offset]) =>
       ({ topic: flags.topic, partition, offset: BigInt(offset), leaderEpoch: -1 }))
-    return within(10000, this.consumer.commit({ offsets }))
+    const { consumer } = this
+    const generation = consumer.generationId
+    await within(10000, consumer.commit({ offsets }))
+    if (consumer.generationId !== generation) emit({ rewound: Object.fromEntries(positions) })
   }
 
   // It may throw at once as well.
