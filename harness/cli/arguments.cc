@@ -7,6 +7,7 @@
 #include "harness/cli/data_arguments.h"
 #include "harness/cli/help_formatter.h"
 #include "harness/cli/scenario_arguments.h"
+#include "harness/cli/unknown_option.h"
 #include "harness/config/config_file.h"
 #include "sim/config/rows.h"
 #include "sim/formats/token/token.h"
@@ -580,9 +581,9 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
     const bool has_extras = error.get_exit_code() == static_cast<int>(CLI::ExitCodes::ExtrasError);
     const bool lacks_dashes = takes_command && command.empty() && has_extras &&
                               !app.remaining(true).empty() && !app.remaining(true).front().starts_with('-');
-    return usage_error(
-        std::string(error.what()) + (lacks_dashes ? "\nA command to run goes after '--'." : ""),
-        has_command(app, words.front()) ? words.front() + " " : "");
+    return usage_error(unknown_option_problem(app).value_or(error.what()) +
+                           (lacks_dashes ? "\nA command to run goes after '--'." : ""),
+                       has_command(app, words.front()) ? words.front() + " " : "");
   }
   if (serve_app.parsed()) {
     if (const Status fits = check_data_options(serve_app, serve.data, serve.resume); !fits.ok())

@@ -10,6 +10,7 @@
 
 #include "harness/cli/arguments.h"
 #include "harness/cli/help_formatter.h"
+#include "harness/cli/unknown_option.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -257,9 +258,10 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
     help.insert(help.find("[OPTIONS]") + std::string_view("[OPTIONS]").size(), " -- COMMAND");
     return exit_with(0, std::move(help));
   } catch (const CLI::ExtrasError& error) {
-    return wrong_usage(std::string(error.what()) + ". The test's command goes after '--'.");
+    return wrong_usage(unknown_option_problem(app).value_or(std::string(error.what()) +
+                                                            ". The test's command goes after '--'."));
   } catch (const CLI::ParseError& error) {
-    return wrong_usage(error.what());
+    return wrong_usage(unknown_option_problem(app).value_or(error.what()));
   }
   for (const std::string& entry : out.choices.policy.allow) {
     if (const Status valid = explore::check_allowed(entry); !valid.ok())

@@ -1,11 +1,13 @@
 #include "harness/cli/explore_virtual.h"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
 
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
 #include <fstream>
+#include <set>
 
 #include "harness/cli/arguments.h"
 #include "harness/cli/explore_player.h"
@@ -28,6 +30,16 @@ ExploreError failure_without_faults(int exit_code, std::string sentence, const V
 // The services' output is quoted separately.
 std::string failure_sentence(const VirtualRun& run) {
   return run.failure_text.substr(0, run.failure_text.find(" It last printed"));
+}
+
+// A service without work has often been given its input under another topic's name.
+std::string requested_topics_sentence(const explore::History& history) {
+  std::set<std::string> topics;
+  for (const explore::ClientRequest& request : history.requests)
+    topics.insert(request.topics.begin(), request.topics.end());
+  if (topics.empty()) return "";
+  return " The service has asked for '" + printable(absl::StrJoin(topics, "', '")) +
+         "'. Check that the input has records under that name.";
 }
 
 // Returns the names of the services whose effects neither a topic nor the check shows, by process id.
@@ -158,7 +170,8 @@ std::optional<ExploreError> VirtualSearch::learn_services(explore::Summary& summ
     return failure_without_faults(
         kExitNoService,
         "In virtual time the service has neither received nor written a record. Only the cluster's data is "
-        "its input there, and it is written before the service starts.",
+        "its input there, and it is written before the service starts." +
+            requested_topics_sentence(first.history),
         first);
   if (baseline_.outputs.empty() && !baseline_.check)
     return ExploreError{kExitInconclusive,

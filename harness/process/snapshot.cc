@@ -1,6 +1,7 @@
 #include "harness/process/snapshot.h"
 
 #include <sys/mman.h>
+#include <sys/wait.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -88,10 +89,14 @@ void Snapshot::run_to_snapshot() {
 }
 
 void Snapshot::explain_early_end() {
-  const std::string status = describe_status(workspace_.end_group(pid_));
+  const int wait_status = workspace_.end_group(pid_);
+  const std::string status = describe_status(wait_status);
   const std::string output = early_output().empty() ? "" : " It printed:\n" + early_output();
   if (program_.runtime != runtime_wrapper)
     throw Problem{"process.start", "ended with " + status + " while it was loading." + output};
+  // POSIX reserves these two exit codes for a command that is not executable or not found.
+  if (WIFEXITED(wait_status) && (WEXITSTATUS(wait_status) == 126 || WEXITSTATUS(wait_status) == 127))
+    throw Problem{"process.start", "cannot start, because the shell cannot find or run a command." + output};
   throw Problem{"process.child",
                 "is a script that ended with " + status +
                     ". It must start the service with exec, and cannot use the network before." + output};

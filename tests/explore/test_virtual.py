@@ -73,6 +73,12 @@ class Virtual(unittest.TestCase):
         self.assertIn("See --check", self.explore(*load, python("-m", "effects.archive"), code=11))
         self.assertIn("child process", self.explore(*load, python("-c", "import os; os.fork()"), code=4))
 
+    def test_a_misspelt_command_or_topic_is_named(self):
+        report = self.explore("--load", "input=values", "--service", "pyhton archive.py", code=4)
+        self.assertIn("cannot find or run a command", report)
+        report = self.explore("--load", "inptu=values", "--service", python("-m", "effects.archive"), code=10)
+        self.assertIn("has asked for 'input'", report)
+
     def test_a_service_that_keeps_failing_is_given_up(self):
         report = self.explore("--load", "input=values", "--service", "cat absent", code=4)
         self.assertIn("cat has failed 20 times", report)

@@ -56,8 +56,10 @@ Status JsonSequence::take_line(std::string_view line, std::int64_t number, Recei
     rest.remove_prefix(text.size());
     if (!error && !parser_.done()) parser_.write_some("\n", 1, error);
     if (error) {
+      const char* const subject =
+          number == first_line_ ? "The text" : "The value that begins here does not end in this line, and";
       return refuse_line(first_line_,
-                         absl::StrCat("The text is not valid JSON at byte ", line.size() - rest.size() + 1,
+                         absl::StrCat(subject, " is not valid JSON at byte ", line.size() - rest.size() + 1,
                                       " of line ", number, ": ", error.message(), "."));
     }
     if (std::cmp_greater(earlier_lines_.size() + text.size(), max_value_bytes_))

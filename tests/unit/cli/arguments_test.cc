@@ -28,6 +28,13 @@ TEST_CASE("serve without flags is three brokers on any ports with a clock that f
   CHECK(out.serve.control_port == 0);
 }
 
+TEST_CASE("a misspelt option is named with the nearest one of its command") {
+  CHECK_THAT(parse({"serve", "--borkers=2"}).error,
+             Catch::Contains("There is no option '--borkers'. Did you mean '--brokers'?"));
+  CHECK_THAT(parse({"fuzz", "--seds", "5", "--guided"}).error, Catch::Contains("Did you mean '--seeds'?"));
+  CHECK_THAT(parse({"demo", "--brokerz"}).error, Catch::Contains("There is no option '--brokerz'.\n"));
+}
+
 TEST_CASE("the flags of serve say what the options say") {
   const Arguments out = parse({"serve",
                                "--brokers",

@@ -107,6 +107,9 @@ TEST_CASE("a dump has committed records only, and nothing that is written while 
 TEST_CASE("a file that is refused names its line and changes nothing") {
   const auto [line, reason] = GENERATE(table<std::string, std::string>({
       {R"({"type":"record","topic":"t")", "not valid JSON"},
+      {R"({"type":"record","topic":"t")"
+       "\n{}",
+       "does not end in this line"},
       {R"([1])", "one JSON object"},
       {R"({"topic":"t"})", "neither the field 'type'"},
       {R"({"type":"recrod"})", "There is no type 'recrod'"},
