@@ -14,6 +14,14 @@ def test_records_reads_to_the_end(wavetank):
     assert [record.value for record in wavetank.records("orders")] == [*map(str, range(12_000)), "last"]
 
 
+@pytest.mark.filterwarnings("error")
+def test_a_consumer_that_would_start_at_the_end_is_warned_of(wavetank):
+    with pytest.warns(UserWarning, match=r"client_config\(group='billing'\)"):
+        assert "auto.offset.reset" not in wavetank.client_config(group_id="billing")
+    assert wavetank.client_config(group="billing")["auto.offset.reset"] == "earliest"
+    assert wavetank.client_config(group_id="billing", auto_offset_reset="latest")["group.id"] == "billing"
+
+
 @pytest.mark.wavetank(topics="orders")
 def test_records_are_encoded_and_decoded(wavetank):
     for subject, schema in (("totals", '{"type":"map","values":"long"}'), ("names", '"string"')):
