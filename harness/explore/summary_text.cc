@@ -34,7 +34,11 @@ std::string evidence_text(const Outcome& outcome) {
 std::string finding_text(const Finding& finding, const std::string& language) {
   const Outcome& example = finding.example;
   const std::string name = verdict_name(example.verdict.kind);
-  std::string text = labelled(counts(finding) ? absl::AsciiStrToUpper(name) : name, example.verdict.sentence);
+  std::string text =
+      example.verdict.known_defect.empty()
+          ? labelled(counts(finding) ? absl::AsciiStrToUpper(name) : name, example.verdict.sentence)
+          : labelled("known",
+                     name + ": A defect of the client library is the cause. " + example.verdict.sentence);
   const auto add = [&text](const std::string& line) { text += kIndent + printable(line) + "\n"; };
   std::string facts = "Caused by " + counted(std::ssize(finding.faults), "fault") + ". ";
   if (finding.repeats > 0)

@@ -203,6 +203,14 @@ TEST_CASE("one patient run tells a test that hangs from one with a long deadline
   CHECK(sweep.next().value().patient == !hangs);
 }
 
+TEST_CASE("the first line of a client's known defect does not accuse the service") {
+  Outcome outcome = outcome_of("fault", VerdictKind::stuck);
+  outcome.verdict.known_defect = "the client never fetches";
+  Summary summary;
+  summary.findings.push_back({outcome, {"fault"}, 0, 0, true, ""});
+  CHECK_THAT(results_text(summary), Catch::StartsWith("\nknown     stuck: A defect of the client library"));
+}
+
 TEST_CASE("a run that has shown nothing has its own count and is no pass") {
   Summary summary;
   summary.planned = 6;
