@@ -114,7 +114,8 @@ class Explore(unittest.TestCase):
     def test_names_a_misspelt_option_before_its_consequences(self):
         self.assertIn("no option '--servce'. Did you mean '--service'?",
                       self.explore("--virtual-time", "--servce", "true", code=2).stderr)
-        self.assertIn("Did you mean '--exactly-once'?", self.explore("--exactly-one", "out", "--", "true", code=2).stderr)
+        self.assertIn("Did you mean '--exactly-once'?",
+                      self.explore("--exactly-one", "out", "--", "true", code=2).stderr)
 
     def test_help_groups_its_options_and_shows_no_parser_internals(self):
         text = self.explore("--help", code=0).stdout
