@@ -266,8 +266,9 @@ class Wavetank:
             if named.get("group.protocol") != "consumer":  # there the broker says how often
                 config["heartbeat.interval.ms"] = 50
         elif "group.id" in named and not any(name == "auto.offset.reset" or name.startswith("share.") for name in named):
-            warnings.warn("With group_id alone, a consumer starts at the end of the log. Write "
-                          f"client_config(group={named['group.id']!r}), or set auto_offset_reset.", stacklevel=2)
+            warnings.warn("With group_id alone, a Consumer without committed offsets starts at the end of the log. "
+                          f"Write client_config(group={named['group.id']!r}), or set auto_offset_reset. "
+                          "This does not concern a ShareConsumer.", stacklevel=2)
         return {**config, **named}
 
     # --- topics and records ---
