@@ -10,7 +10,7 @@
 #include "harness/journal/json_access.h"
 #include "sim/clients/history_kept.h"
 #include "sim/clients/history_losses.h"
-#include "sim/clients/history_writes.h"
+#include "sim/clients/history_removals.h"
 #include "sim/config/rows.h"
 #include "sim/config/values.h"
 #include "sim/controller/configs.h"
@@ -185,6 +185,7 @@ std::optional<clients::Anomaly> RetentionWatch::check(const clients::History& hi
                                                       const clients::Audit& audit) const {
   if (!is_retention_known_ || trims_.empty()) return std::nullopt;
   const clients::WriteIndex writes(history, audit);
+  const clients::Removals removals(history, audit, writes);
   std::int64_t record_bytes = 0;
   for (const clients::History::Write& write : history.writes)
     record_bytes = std::max(record_bytes, std::ssize(write.value) + std::ssize(write.key.value_or("")));
@@ -212,6 +213,8 @@ std::optional<clients::Anomaly> RetentionWatch::check(const clients::History& hi
       if (first == trims.end()) continue;
       const Trim& trim = is_unplaced ? trims.back() : *first;
       if (may_go(*write, trim, record_bytes) || (has_others && trim.permission.retention_bytes)) continue;
+      // Retention judges a segment by the records that the cleaner has left in it, which may be older.
+      if (trim.permission.retention_ms && removals.may_be_compacted(*write, trim.seen + 1)) continue;
       if ((is_unplaced ? unplaced++ : write->offset) < deleted_before(trim, place.second)) continue;
       return clients::Anomaly{
           "lost", absl::StrCat("The log of ", place.first, "-", place.second, " starts at offset ",

@@ -160,10 +160,20 @@ bool Removals::may_be_gone(const History::Place& place, std::int64_t offset, Mom
   if (!log.compacted || at <= log.idle_until) return false;
   if (is_read_later && audit_.log_kind == LogKind::shared) return false;
   if (record.write == nullptr) return true;
-  const Write& write = *record.write;
-  const bool may_be_aborted =
-      write.transaction != 0 && history_.transactions[write.transaction - 1].fate != Fate::done;
-  return (may_be_aborted && is_cleanable(write)) || may_be_cleaned(log, {write, offset, &record}, at);
+  return may_be_cleaned_as_aborted(*record.write) ||
+         may_be_cleaned(log, {*record.write, offset, &record}, at);
+}
+
+bool Removals::may_be_compacted(const Write& write, Moment at) const {
+  const auto found = logs_.find(write.place);
+  if (found == logs_.end() || !found->second.compacted || at <= found->second.idle_until) return false;
+  const Log& log = found->second;
+  return may_be_cleaned_as_aborted(write) || may_be_cleaned(log, {write, lowest_offset(log, write)}, at);
+}
+
+bool Removals::may_be_cleaned_as_aborted(const Write& write) const {
+  return write.transaction != 0 && history_.transactions[write.transaction - 1].fate != Fate::done &&
+         is_cleanable(write);
 }
 
 bool Removals::may_be_missing(const Write& write) const {

@@ -40,6 +40,8 @@ class Removals {
   // The result is empty for a partition that is neither compacted nor trimmed.
   const std::map<std::int64_t, Record>& records_in(const History::Place& place) const;
   bool may_be_gone(const History::Place& place, std::int64_t offset, History::Moment at) const;
+  // Whether a cleaner alone can have removed the record, wherever the log starts.
+  bool may_be_compacted(const History::Write& write, History::Moment at) const;
   // Whether the final log may lack the record of a committed write.
   bool may_be_missing(const History::Write& write) const;
   // Whether any record with this value may have been removed, including the copies that retries have stored.
@@ -83,6 +85,7 @@ class Removals {
   void index_keys(const History::Place& place, Log& log) const;
   Key* key_of(Log& log, const History::Write& write) const;
   History::Moment replaces_after(const History::Write& write) const;
+  bool may_be_cleaned_as_aborted(const History::Write& write) const;
   bool is_cleanable(const History::Write& write) const;
   std::int64_t lowest_offset(const Log& log, const History::Write& write) const;
   static std::int64_t end_before(const Log& log, History::Moment moment);
