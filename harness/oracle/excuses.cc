@@ -168,6 +168,12 @@ bool take_dead_letter(Account& account, const WrittenRecord& hit, const Rows& ro
   return true;
 }
 
+std::int64_t records_of_missing_input(const Account& account, const Writes& without,
+                                      const std::string& topic) {
+  return std::ssize(account.baseline.writes->runs.front().of_service(topic)) -
+         std::ssize(without.of_service(topic));
+}
+
 // What the run without the diverted inputs has is as right as what the baseline has. The service may also
 // have counted those inputs, so that it lacks only as many of the baseline's records as that run does.
 void accept_run_without_input(Account& account) {
@@ -185,8 +191,7 @@ void accept_run_without_input(Account& account) {
       if (lacking.contains(row.form)) --lacking[row.form];
     }
     const bool has_all = std::ranges::none_of(lacking, [](const auto& form) { return form.second > 0; });
-    std::int64_t fewer = std::ssize(account.baseline.writes->runs.front().of_service(topic)) -
-                         std::ssize(other.of_service(topic));
+    std::int64_t fewer = records_of_missing_input(account, other, topic);
     std::erase_if(account.differences, [&](const Difference& one) {
       if (one.topic != topic) return false;
       const bool is_there = lacking.contains(one.row->form);
@@ -222,12 +227,46 @@ void leave_effects_unjudged(Account& account, const std::set<std::string>& hit_t
        "whether the other effects that are missing were its own."});
 }
 
+TimeNs time_of_write(const Account& account, const WrittenRecord& record) {
+  return record.request ? account.history.requests[*record.request].time_ns : kNever_ns;
+}
+
+bool follows_redelivery(const Account& account, const WrittenRecord& record) {
+  const std::optional<TimeNs>& redelivery_ns = account.progress.redelivery_ns;
+  return redelivery_ns && *redelivery_ns <= time_of_write(account, record);
+}
+
+// An unreadable record may have as many effects in a place as the readable one had, and at least one.
+void leave_surplus_unjudged(Account& account, const std::string& place, std::int64_t added,
+                            std::int64_t own) {
+  if (added <= std::max(own, std::ssize(account.faults.unreadable_inputs))) return;
+  account.note({VerdictKind::not_judged, "",
+                place + " has more that is new than the unreadable record can explain by itself."});
+}
+
+// A line that the check has without that record, and has more often now, is the effect of another record.
+void excuse_lines_of_unreadable_input(Account& account) {
+  const std::optional<CheckOutput>& check = account.without_input->check;
+  if (!check || account.check_difference == Symptom::none ||
+      !lines_only_in(*check, *account.check_output).empty())
+    return;
+  const CheckOutput& usual = *account.baseline.check;
+  const std::vector<std::string> all = lines_only_in(*check, {});
+  const std::vector<std::string> own = lines_only_in(usual, *check);
+  const std::vector<std::string> added = lines_only_in(*account.check_output, *check);
+  const bool has_copy =
+      std::ranges::any_of(lines_only_in(*account.check_output, usual), [&](const auto& line) {
+        return std::ranges::binary_search(all, line) && std::ranges::binary_search(added, line);
+      });
+  account.check_difference = has_copy ? Symptom::check_has_more_lines : Symptom::none;
+  leave_surplus_unjudged(account, "The output of the check", std::ssize(added), std::ssize(own));
+}
+
 }  // namespace
 
 std::string second_handling(const Account& account, const WrittenRecord& record) {
-  const TimeNs written_ns = record.request ? account.history.requests[*record.request].time_ns : kNever_ns;
-  const std::optional<TimeNs>& redelivery_ns = account.progress.redelivery_ns;
-  if (redelivery_ns && *redelivery_ns <= written_ns) return "after its input was delivered again";
+  const TimeNs written_ns = time_of_write(account, record);
+  if (follows_redelivery(account, record)) return "after its input was delivered again";
   const auto is_restart = [written_ns](const ProcessChange& change) {
     return change.kind == ProcessChange::Kind::started && change.time_ns <= written_ns;
   };
@@ -258,7 +297,8 @@ void excuse_copies(Account& account) {
     if (one.kind != Difference::Kind::copy || account.expected(one.topic).masks().promise().exactly_once)
       return false;
     std::string why = evidence(one);
-    if (why.empty() && (account.progress.input_grew || account.faults.repeats_input ||
+    if (why.empty() && (account.progress.input_grew ||
+                        (account.faults.repeats_input && follows_redelivery(account, *one.row->record)) ||
                         doubled_inputs.size() > doubled_inputs.count(one.topic)))
       why = "because its input was written twice";
     if (why.empty()) return false;
@@ -307,25 +347,28 @@ void excuse_dead_letters(Account& account) {
 void excuse_unreadable_input(Account& account) {
   if (account.faults.unreadable_inputs.empty()) return;
   const auto is_new = [](const Difference& one) { return one.kind == Difference::Kind::extra; };
-  const auto extra = std::ranges::find_if(account.differences, is_new);
-  if (extra != account.differences.end() && !account.baseline.outputs.contains(extra->topic))
+  std::erase_if(account.differences, [&](const Difference& one) {
+    if (!is_new(one) || (account.baseline.outputs.contains(one.topic) && !names_dead_letters(one.topic)))
+      return false;
     account.note(
-        {VerdictKind::diverted, extra->topic, "The unreadable record led to one in " + extra->topic + "."});
-  std::erase_if(account.differences, is_new);
-  Symptom& symptom = account.check_difference;
-  if (symptom == Symptom::check_has_more_lines) symptom = Symptom::none;
-  if (account.differences.empty() && symptom == Symptom::none) return;
+        {VerdictKind::diverted, one.topic, "The unreadable record led to one in " + one.topic + "."});
+    return true;
+  });
+  if (account.differences.empty() && account.check_difference == Symptom::none) return;
   if (account.without_input == nullptr) {
     account.diverted_inputs = account.faults.unreadable_inputs;
     account.differences.clear();
-    symptom = Symptom::none;
+    account.check_difference = Symptom::none;
     return account.note({VerdictKind::not_judged, "", "The run without the unreadable record has failed."});
   }
-  const std::optional<CheckOutput>& check = account.without_input->check;
-  if (symptom == Symptom::check_has_other_lines && check &&
-      lines_only_in(*check, *account.check_output).empty())
-    symptom = Symptom::none;
+  excuse_lines_of_unreadable_input(account);
   accept_run_without_input(account);
+  const Writes other(account.without_input->history, account.baseline.roles);
+  std::map<std::string, std::int64_t> added;
+  for (const Difference& one : account.differences) added[one.topic] += is_new(one) ? 1 : 0;
+  for (const auto& [topic, count] : added)
+    leave_surplus_unjudged(account, topic, count, records_of_missing_input(account, other, topic));
+  std::erase_if(account.differences, is_new);
 }
 
 void excuse_known_stall(Account& account) {

@@ -25,7 +25,8 @@ inline constexpr std::array kExcuses = {
     // One dead letter for each record that the fault hit. It carries that record or its input, and its topic
     // is empty without faults or is named for dead letters.
     Excuse{excuse_dead_letters},
-    // Anything new, and the absence of what a run without the unreadable input lacks too.
+    // The absence of what a run without the unreadable input lacks too, as much that is new in its place, and
+    // anything in a topic for dead letters.
     Excuse{excuse_unreadable_input},
     // Work that is left undone. The requests of one client show a known stall of its library.
     Excuse{excuse_known_stall},

@@ -226,7 +226,7 @@ class Judge {
   }
 
   // A consumer without a committed offset asks where to start. One that measures its lag asks the same, but
-  // has neither just begun nor looked for its offsets.
+  // has neither just begun nor looked for its offsets, or else it reads from the start.
   std::string skipped_input() const {
     const bool may_skip = faults_.adds_partition || (history_.commits.empty() && !progress_.redelivery_ns);
     if (ending_ != Ending::settled || !may_skip) return "";
@@ -236,11 +236,32 @@ class Judge {
       if (request.api != "ListOffsets" || request.wants_earliest || !request.error.empty()) continue;
       for (const std::string& topic : request.topics) {
         if (faults_.adds_partition ? progress_.unread.contains(topic)
-                                   : baseline_.inputs.contains(topic) && joiners.contains(request.pid))
+                                   : baseline_.inputs.contains(topic) && joiners.contains(request.pid) &&
+                                         reads_from_later_offset(request.pid, topic))
           return topic;
       }
     }
     return "";
+  }
+
+  // Whether the process has fetched a partition, but never the record with which that begins without faults.
+  bool reads_from_later_offset(int pid, const std::string& topic) const {
+    std::map<std::int32_t, std::int64_t> starts;
+    for (const Delivery& one : baseline_.first().deliveries) {
+      if (one.at.topic == topic) starts.try_emplace(one.at.partition, one.at.offset);
+    }
+    for (const Delivery& one : history_.deliveries) {
+      const auto start = one.at.topic == topic ? starts.find(one.at.partition) : starts.end();
+      if (start != starts.end() && start->second == one.at.offset &&
+          history_.requests[one.request].pid == pid)
+        starts.erase(start);
+    }
+    return std::ranges::any_of(strike_.later, [&](const ClientRequest& request) {
+      return request.pid == pid && request.api == "Fetch" &&
+             std::ranges::any_of(request.partitions, [&](const auto& one) {
+               return one.first == topic && starts.contains(one.second);
+             });
+    });
   }
 
   // A service without input may have handed the error to its caller, and then nothing was promised. The text

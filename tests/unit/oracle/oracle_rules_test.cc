@@ -323,6 +323,54 @@ TEST_CASE("a run without the input of a dead letter shows what else may differ")
   CHECK(verdict("sum/a/6", nullptr) == "not-judged");
 }
 
+TEST_CASE("an unreadable record excuses only as much as its own effects") {
+  const auto checked = [](const std::string& steps, const std::string& lines) {
+    Observation run = Play(steps, 0).observed();
+    run.check = CheckOutput{.text = absl::StrReplaceAll(lines, {{" ", "\n"}})};
+    return run;
+  };
+  const Observation usual = checked(kAll, "t j o");
+  const Baseline baseline = measure({{usual, usual, usual}});
+  const Observation without = checked(kNoJam, "t o");
+  const auto verdict = [&](const std::string& steps, const std::string& lines) {
+    const FaultFacts facts{.count = 1, .struck_ns = 0, .unreadable_inputs = {usual.history.records[1]}};
+    return verdict_name(judge(baseline, checked(steps, lines), facts, &without).verdict.kind);
+  };
+  CHECK(verdict(kNoJam + " out/j/?", "t ? o") == "passed");
+  CHECK(verdict(kNoJam + " errors/j/1 errors/j/2", "t o") == "diverted");
+  CHECK(verdict(kNoJam + " out/j/? out/t/9", "t o") == "not-judged");
+  CHECK(verdict(kNoJam, "t ? ! o") == "not-judged");
+  CHECK(verdict(kNoJam, "t t o") == "check-differs");
+  CHECK(verdict("out/t/1", "t o") == "lost");
+}
+
+TEST_CASE("a repeated input excuses no copy that precedes it") {
+  const Baseline baseline = measured({"*out/t/1 *out/j/2"});
+  const auto verdict = [&baseline](const std::string& steps) {
+    const FaultFacts facts{.count = 1, .struck_ns = 0, .repeats_input = true};
+    return verdict_name(judge(baseline, Play(steps, 0).observed(), facts).verdict.kind);
+  };
+  CHECK(verdict("*out/t/1 *out/j/2 again *out/j/2") == "redelivered");
+  CHECK(verdict("*out/t/1 *out/t/1 *out/j/2 again") == "duplicate");
+}
+
+TEST_CASE("a successor has skipped its input only if it reads from the end") {
+  const Baseline baseline = measured({kAll + " never"});
+  const auto verdict = [&baseline](bool reads) {
+    Script script;
+    script.feed();
+    script.read(kService, "orders", 0);
+    script.write(kService, "out", "t", "1");
+    script.kill();
+    script.request(kReplacement, "ListOffsets", "orders");
+    if (reads) script.request(kReplacement, "Fetch", "orders");
+    const Observation run{.history = script.history, .ending = Ending::settled};
+    return verdict_name(judge(baseline, run, {.count = 1, .struck_ns = 0}).verdict.kind);
+  };
+  CHECK(verdict(true) == "lost");
+  CHECK(verdict(false) == "stuck");
+}
+
 TEST_CASE("a retry topic is left out only where something else shows its effects") {
   const std::string ordered = "retry/j/jam out/a/tea out/a/oil out/a/jam";
   check_all({
