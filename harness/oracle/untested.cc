@@ -1,6 +1,7 @@
 #include "harness/oracle/untested.h"
 
 #include <algorithm>
+#include <set>
 
 #include "harness/oracle/inputs.h"
 
@@ -44,6 +45,18 @@ bool successor_had_work(const History& history) {
          std::ranges::any_of(history.requests, [&](const ClientRequest& one) {
            return one.writes() && is_of_replacement(history, one);
          });
+}
+
+// Returns the group in which the client that was hit had a member id, and asks for another after the fault.
+std::optional<std::string> group_joined_anew(const History& history, const Strike& strike) {
+  const ClientRequest& hit = *strike.first_hit;
+  std::set<std::string> groups;
+  for (const ClientRequest& join : history.requests) {
+    if (join.api != "JoinGroup" || join.pid != hit.pid || join.client_id != hit.client_id) continue;
+    if (&join < &hit && join.handled) groups.insert(join.group);
+    if (&join > &hit && join.lacks_member_id && groups.contains(join.group)) return join.group;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -136,10 +149,11 @@ bool waited_for_rebalance(const History& history, const Strike& strike) {
   constexpr DurationNs kLongRebalance_ns = 10 * kSecond_ns;
   constexpr DurationNs kUnanswered_ns = 3 * kSecond_ns;
   const ClientRequest* const hit = strike.first_hit;
-  if (hit == nullptr || (hit->api != "JoinGroup" && hit->api != "SyncGroup" && hit->api != "Heartbeat"))
-    return false;
+  if (hit == nullptr) return false;
+  const bool is_of_membership = hit->api == "JoinGroup" || hit->api == "SyncGroup" || hit->api == "Heartbeat";
+  const std::optional<std::string> group = is_of_membership ? hit->group : group_joined_anew(history, strike);
   for (auto join = strike.later.begin(); join != strike.later.end(); ++join) {
-    if (join->api != "JoinGroup" || join->group != hit->group) continue;
+    if (join->api != "JoinGroup" || join->group != group) continue;
     const auto next =
         std::ranges::find(join + 1, strike.later.end(), join->connection, &ClientRequest::connection);
     if (next == strike.later.end() ? !join->handled && history.end_ns - join->time_ns >= kUnanswered_ns

@@ -33,9 +33,10 @@ struct ClientRequest {
   bool hit = false;      // A fault rule acted on it.
   bool read_uncommitted = false;
   bool in_pulsar_transaction = false;
-  bool wants_receipt = false;   // It is an ACK whose client waits for a response.
-  bool resent = false;          // The same message has been sent in the same Pulsar transaction before.
-  bool wants_earliest = false;  // It is a ListOffsets for the start of a log.
+  bool wants_receipt = false;    // It is an ACK whose client waits for a response.
+  bool resent = false;           // The same message has been sent in the same Pulsar transaction before.
+  bool wants_earliest = false;   // It is a ListOffsets for the start of a log.
+  bool lacks_member_id = false;  // It is a JoinGroup that the broker took for a new member's.
   bool unordered = false;  // It reads through a Shared subscription or a share group, which keep no order.
   // A client library's own retry of a write has the same value here, and a new send of the application not.
   std::uint64_t fingerprint = 0;

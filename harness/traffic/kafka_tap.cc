@@ -208,6 +208,8 @@ void KafkaTap::on_result(const kafka::SeenRequest& seen, const schema::AnyMessag
     note_error(request, end->error_code);
     if (end->error_code == ErrorCode::kNone)
       end_transaction(pending.producer, pending.commit ? WriteState::committed : WriteState::aborted);
+  } else if (const auto* join = body.get<kafka::JoinGroupResponse>()) {
+    request.lacks_member_id = join->error_code == ErrorCode::kMemberIdRequired;
   } else if (const auto* sync = body.get<kafka::SyncGroupResponse>()) {
     const auto parsed = sync->assignment.empty() ? std::nullopt : kafka::parse_assignment(sync->assignment);
     if (!parsed) return;

@@ -169,6 +169,20 @@ TEST_CASE("a member that waits for its own former session is not stuck") {
   CHECK(run.if_failing() == "test-fails, not-judged");
 }
 
+TEST_CASE("a member that gives up its id at any other fault is not stuck either") {
+  const bool was_member = GENERATE(false, true);
+  const bool asks_for_id = GENERATE(false, true);
+  Judged run;
+  run.baseline = baseline_of(billing());
+  run.feed();
+  if (was_member) run.request(kService, "JoinGroup", "");
+  run.request(kService, "Metadata", "orders").hit = true;
+  if (asks_for_id) run.request(kService, "JoinGroup", "").lacks_member_id = true;
+  run.request(kService, "JoinGroup", "").handled = false;
+  run.wait();
+  CHECK(run.if_failing() == (was_member && asks_for_id ? "test-fails, not-judged" : "stuck"));
+}
+
 TEST_CASE("a service whose last commit has failed owes no other one") {
   Faulty run;
   run.ending = Ending::settled;
