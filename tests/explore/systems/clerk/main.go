@@ -22,7 +22,7 @@ func main() {
 	database, err := pgx.Connect(ctx, os.Getenv("DATABASE_URL"))
 	must(err)
 	client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(os.Getenv("KAFKA_BOOTSTRAP_SERVERS"), ",")...),
-		kgo.ConsumerGroup("shop"), kgo.ConsumeTopics("input"), kgo.DisableAutoCommit())
+		kgo.ConsumerGroup("shop"), kgo.ConsumeTopics("input"), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll())
 	must(err)
 	for {
 		for _, order := range client.PollFetches(ctx).Records() {
@@ -32,5 +32,6 @@ func main() {
 			}))
 			must(client.CommitRecords(ctx, order))
 		}
+		client.AllowRebalance()
 	}
 }
