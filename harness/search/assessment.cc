@@ -56,6 +56,8 @@ TimeNs time_of_fault(const History& history, std::optional<TimeNs> struck_ns) {
 
 Circumstance circumstance_of(const Verdict& verdict, const Baseline& baseline, const History& history,
                              const oracle::FaultFacts& facts) {
+  // A redelivery is a consequence of that commit, and comes only if the new owner starts from it.
+  if (verdict.kind == VerdictKind::foreign_commit) return Circumstance::undisturbed;
   const bool has_restart =
       history.has_change(ProcessChange::Kind::killed) || history.has_change(ProcessChange::Kind::exited);
   const TimeNs fault_ns = time_of_fault(history, facts.struck_ns);

@@ -18,6 +18,14 @@ bool is_confirmed_in_real_time(const Finding& finding, std::int64_t repeats) {
   return repeats == 0 || 2 * finding.recurrences > repeats;
 }
 
+// The other faults of such a list have changed only the circumstance.
+bool fails_alike_alone(const Finding& finding, const Trial& trial, const Outcome& outcome) {
+  return trial.faults.size() > 1 && oracle::have_same_cause(finding.example.verdict, outcome.verdict) &&
+         std::ranges::any_of(trial.faults, [&finding](const Fault& fault) {
+           return std::ranges::count(finding.faults, fault.name()) > 0;
+         });
+}
+
 void remove_files(Outcome& outcome) {
   for (std::string* path : {&outcome.recording, &outcome.log}) {
     if (!path->empty()) (void)std::remove(std::exchange(*path, "").c_str());
@@ -137,6 +145,9 @@ void Sweep::follow_timeouts(const Job& job, const Outcome& outcome) {
 
 bool Sweep::add_failure(const Job& job, Outcome& outcome) {
   failed_.insert(outcome.fault);
+  for (const Finding& finding : findings_) {
+    if (fails_alike_alone(finding, job.trial, outcome)) outcome.circumstance = finding.example.circumstance;
+  }
   const auto found = std::ranges::find_if(
       findings_, [&outcome](const Finding& finding) { return have_same_cause(finding.example, outcome); });
   const auto index = static_cast<std::size_t>(found - findings_.begin());

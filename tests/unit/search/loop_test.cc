@@ -89,6 +89,22 @@ TEST_CASE("One verdict in two circumstances is two findings") {
              Catch::Contains("--only 'a #1' --seed 1") && Catch::Contains("--only 'b #1'"));
 }
 
+TEST_CASE("A list belongs to the finding of a fault that fails alike alone") {
+  const VerdictKind kind_of_lists = GENERATE(VerdictKind::reordered, VerdictKind::lost);
+  Stub stub({"a", "b"}, true);
+  stub.settings.random_lists = 10;
+  stub.verdict = [kind_of_lists](const Job& job) {
+    if (job.trial.name().find("a #1") == std::string::npos) return Outcome();
+    const bool is_list = job.trial.faults.size() > 1;
+    Outcome outcome = outcome_of("", is_list ? kind_of_lists : VerdictKind::reordered);
+    outcome.circumstance = is_list ? Circumstance::restart : Circumstance::undisturbed;
+    return outcome;
+  };
+  const Summary& summary = stub.search();
+  CHECK(summary.findings.size() == (kind_of_lists == VerdictKind::reordered ? 1 : 2));
+  CHECK_THAT(results_text(summary), !Catch::Contains("without recurring"));
+}
+
 TEST_CASE(
     "Whatever fails, a search tries each fault once, ends, and has the same result with any number of jobs") {
   const std::uint64_t seed = GENERATE(range<std::uint64_t>(1, 13));
