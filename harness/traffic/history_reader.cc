@@ -72,8 +72,9 @@ void add_processes(const std::string& log, History& history) {
       history.cluster_events.insert(
           history.cluster_events.begin() + steps++,
           {number_at(event, "time_ns"), text_at(event, "text"), flag_at(event, "struck")});
-    } else if (const auto* const name = std::ranges::find(kChangeNames, what); name != kChangeNames.end()) {
-      const auto kind = static_cast<ProcessChange::Kind>(name - kChangeNames.begin());
+    } else if (const auto index = std::ranges::find(kChangeNames, what) - kChangeNames.begin();
+               index < std::ssize(kChangeNames)) {
+      const auto kind = static_cast<ProcessChange::Kind>(index);
       if (flag_at(event, "declared")) declared.insert(pid);
       if (declared.contains(pid)) history.service_has_failed = kind == ProcessChange::Kind::exited;
       // A declared service starts before any fault, and may fail until the test has prepared its tables.
