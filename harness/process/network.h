@@ -40,7 +40,8 @@ struct Link {
   std::string effect{};               // This is the effect of the latest write.
   // A service's link to a peer has these.
   std::unique_ptr<PeerTap> peer_tap{};
-  PeerTap::Request request{};  // That of the latest write.
+  // That of the latest write. With braces, g++ 12 takes its string for uninitialized when it optimises.
+  PeerTap::Request request = PeerTap::Request();
   std::size_t exchange = 0;
   bool drops_writes = false;
   TimeNs held_until_ns = 0;  // What arrives until then waits in `held`.
