@@ -8,14 +8,14 @@
 namespace wt::harness::oracle {
 
 Account::Account(const Baseline& usual, const History& run, const FaultFacts& facts, const CheckOutput* check,
-                 const Observation* run_without_input)
+                 const Observation* run_without_input, bool has_settled)
     : baseline(usual),
       history(run),
       faults(facts),
       check_output(check),
       without_input(run_without_input),
       writes(run, usual.roles),
-      progress(progress_of_inputs(usual, writes)) {
+      progress(progress_of_inputs(usual, writes, has_settled)) {
   writes.name(baseline.writes->drawn);
   for (const auto& [topic, output] : baseline.outputs) rows_[topic];
   for (const auto& [topic, records] : writes.by_service) {

@@ -14,7 +14,8 @@ namespace wt::harness::oracle {
 // It points into its arguments.
 struct Account {
   Account(const Baseline& usual, const History& run, const FaultFacts& facts,
-          const CheckOutput* check = nullptr, const Observation* run_without_input = nullptr);
+          const CheckOutput* check = nullptr, const Observation* run_without_input = nullptr,
+          bool has_settled = false);
   Account(const Account&) = delete;
   Account& operator=(const Account&) = delete;
 

@@ -6,11 +6,27 @@
 namespace wt::harness::oracle {
 namespace {
 
+bool share_partition(const RecordPosition& one, const RecordPosition& other) {
+  return one.partition == other.partition && one.topic == other.topic;
+}
+
+// A service may start at the end without faults too, and the records before that are no input.
+std::int64_t start_of_partition(const History& usual, const RecordPosition& at) {
+  std::optional<std::int64_t> start;
+  for (const Delivery& delivery : usual.deliveries) {
+    if (share_partition(delivery.at, at)) start = std::min(start.value_or(at.offset), delivery.at.offset);
+  }
+  if (start) return *start;
+  const auto end = std::ranges::find_if(
+      usual.fetches_at_end, [&at](const traffic::FetchAtEnd& one) { return share_partition(one.at, at); });
+  return end == usual.fetches_at_end.end() ? 0 : end->at.offset;
+}
+
 class InputReader {
  public:
   InputReader(const History& history, const Roles& roles) : history_(history), sides_(roles, history) {}
 
-  std::map<std::string, InputProgress> read() && {
+  std::map<std::string, InputProgress> read(const History* usual) && {
     for (const auto* records : {&history_.loaded, &history_.records}) {
       for (const WrittenRecord& record : *records) {
         if (record.state == WriteState::aborted) aborted_.insert(record.at);
@@ -27,6 +43,9 @@ class InputReader {
       topics_[commit.at.topic].last_commit = commit.request;
     }
     for (const Delivery& delivery : history_.deliveries) add_delivery(delivery);
+    if (usual != nullptr) {
+      for (const traffic::FetchAtEnd& fetch : history_.fetches_at_end) add_skip(fetch, *usual);
+    }
     for (auto& [topic, input] : inputs_) conclude(topic, input);
     return std::move(inputs_);
   }
@@ -88,6 +107,60 @@ class InputReader {
     input.open += is_open ? 1 : 0;
   }
 
+  // Returns the offset from which the consumer would have gone on. It forgets its position when it looks for
+  // the group's offsets, and one that only measures its lag has been at the end already.
+  std::int64_t position_before(const traffic::FetchAtEnd& fetch, const std::string& group) {
+    const int pid = history_.requests[fetch.request].pid;
+    std::size_t joined = 0;
+    for (std::size_t index = 0; index < fetch.request; ++index) {
+      const ClientRequest& request = history_.requests[index];
+      if (request.pid == pid && request.api == "OffsetFetch" && request.group == group) joined = index;
+    }
+    std::int64_t position = 0;
+    for (const OffsetCommit& commit : history_.commits) {
+      if (commit.request < fetch.request && commit.state == WriteState::committed &&
+          share_partition(commit.at, fetch.at) && history_.requests[commit.request].group == group)
+        position = std::max(position, commit.at.offset);
+    }
+    for (const Delivery& delivery : history_.deliveries) {
+      const ClientRequest& request = history_.requests[delivery.request];
+      if (delivery.next_request > joined && share_partition(delivery.at, fetch.at) &&
+          delivery.at.offset < fetch.at.offset &&
+          (delivery.next_request > fetch.request || request.pid == pid) &&
+          sides_.is_service(request, fetch.at.topic) && group_of(request, fetch.at.topic) == group)
+        position = std::max(position, delivery.at.offset + 1);
+    }
+    return position;
+  }
+
+  void add_skip(const traffic::FetchAtEnd& fetch, const History& usual) {
+    const ClientRequest& request = history_.requests[fetch.request];
+    const std::string& topic = fetch.at.topic;
+    if (!sides_.is_service(request, topic)) return;
+    const std::string group = group_of(request, topic);
+    const std::int64_t start = std::max(position_before(fetch, group), start_of_partition(usual, fetch.at));
+    InputProgress& input = inputs_[topic];
+    std::optional<Skip> skip;
+    for (const auto* records : {&history_.loaded, &history_.records}) {
+      for (const WrittenRecord& record : *records) {
+        const RecordPosition& at = record.at;
+        if (record.state != WriteState::committed || !share_partition(at, fetch.at) || at.offset < start ||
+            at.offset >= fetch.at.offset || !skipped_.emplace(group, at).second)
+          continue;
+        if (!skip) skip = {at};
+        skip->last_offset = at.offset;
+        if (!received_.contains({group, at})) {
+          skip->has_unreceived = true;
+          ++input.received;
+          ++topics_[topic].received[group];
+        } else if (at.offset >= committed_[{group, topic, at.partition}]) {
+          --input.open;
+        }
+      }
+    }
+    if (skip) input.skips.push_back(*skip);
+  }
+
   void conclude(const std::string& name, InputProgress& input) {
     Topic& topic = topics_[name];
     bool has_all = topic.records == 0;
@@ -112,7 +185,8 @@ class InputReader {
   std::map<std::string, InputProgress> inputs_;
   std::map<std::string, Topic> topics_;
   std::set<RecordPosition> aborted_;
-  std::set<std::pair<std::string, RecordPosition>> received_;                // with the group
+  std::set<std::pair<std::string, RecordPosition>> received_;  // with the group
+  std::set<std::pair<std::string, RecordPosition>> skipped_;
   std::map<std::tuple<int, std::string, std::string>, std::string> groups_;  // by pid, client and topic
   std::map<std::tuple<std::string, std::string, std::int32_t>, std::int64_t>
       committed_;  // by group and partition
@@ -122,8 +196,9 @@ class InputReader {
 
 }  // namespace
 
-std::map<std::string, InputProgress> read_inputs(const History& history, const Roles& roles) {
-  return InputReader(history, roles).read();
+std::map<std::string, InputProgress> read_inputs(const History& history, const Roles& roles,
+                                                 const History* usual) {
+  return InputReader(history, roles).read(usual);
 }
 
 bool is_of_replacement(const History& history, const ClientRequest& request) {

@@ -10,6 +10,13 @@
 
 namespace wt::harness::oracle {
 
+// Offsets that a consumer has passed over by starting at the end of their partition.
+struct Skip {
+  traffic::RecordPosition first;
+  std::int64_t last_offset = 0;
+  bool has_unreceived = false;  // No earlier instance has received one of the records either.
+};
+
 // A record counts once for each group that has received it, and an aborted one not at all.
 struct InputProgress {
   std::size_t received = 0;
@@ -23,8 +30,11 @@ struct InputProgress {
   std::optional<TimeNs> redelivery_ns;  // when it first received a record again
   bool read_after_commit = false;       // A consumer group has received a record again since its last commit.
   TimeNs last_new_ns = 0;               // when it last received a record for the first time
+  std::vector<Skip> skips;
 };
-std::map<std::string, InputProgress> read_inputs(const History& history, const Roles& roles);
+// With `usual`, a run without faults, it looks for skips, and counts their records as received and committed.
+std::map<std::string, InputProgress> read_inputs(const History& history, const Roles& roles,
+                                                 const History* usual = nullptr);
 
 bool is_of_replacement(const History& history, const ClientRequest& request);
 

@@ -1,5 +1,7 @@
 #include "harness/oracle/oracle.h"
 
+#include <absl/strings/str_cat.h>
+
 #include <algorithm>
 #include <array>
 #include <span>
@@ -37,7 +39,8 @@ class Judge {
  public:
   Judge(const Baseline& baseline, const Observation& run, const FaultFacts& faults,
         const Observation* without_input)
-      : account_(baseline, run.history, faults, run.check ? &*run.check : nullptr, without_input),
+      : account_(baseline, run.history, faults, run.check ? &*run.check : nullptr, without_input,
+                 run.ending == Ending::settled),
         baseline_(baseline),
         history_(run.history),
         faults_(faults),
@@ -118,6 +121,7 @@ class Judge {
         commit && !baseline_.has_foreign_commit)
       add({Kind::foreign_commit, commit->topic, commit->sentence});
     judge_check();
+    judge_skip();
     const std::optional<Verdict> excused_stall = judge_stall();
     std::ranges::stable_sort(failures_, {}, &Verdict::kind);
     if (!failures_.empty()) {
@@ -208,10 +212,8 @@ class Judge {
     }
     const bool commits = std::ranges::any_of(
         baseline_.inputs, [](const auto& one) { return one.second.is_committed && !one.second.is_internal; });
-    if (const std::string input = skipped_input(); !input.empty()) {
-      extend(lost.sentence, faults_.adds_partition
-                                ? "because the service has begun at the end of the new partition of " + input
-                                : "because the service has started again at the end of " + input);
+    if (progress_.skip) {
+      blame_skip(lost, "because");
     } else if (commits && is_work_over() && progress_.awaited != AwaitedEffect::takeover &&
                (was_left_to_finish_ || test_.failed || missing.is_overtaken)) {
       extend(lost.sentence, "although the service has committed all its input");
@@ -225,43 +227,25 @@ class Judge {
     add(std::move(lost));
   }
 
-  // A consumer without a committed offset asks where to start. One that measures its lag asks the same, but
-  // has neither just begun nor looked for its offsets, or else it reads from the start.
-  std::string skipped_input() const {
-    const bool may_skip = faults_.adds_partition || (history_.commits.empty() && !progress_.redelivery_ns);
-    if (ending_ != Ending::settled || !may_skip) return "";
-    std::set<int> joiners;
-    for (const ClientRequest& request : strike_.later) {
-      if (request.api == "OffsetFetch" || is_of_replacement(history_, request)) joiners.insert(request.pid);
-      if (request.api != "ListOffsets" || request.wants_earliest || !request.error.empty()) continue;
-      for (const std::string& topic : request.topics) {
-        if (faults_.adds_partition ? progress_.unread.contains(topic)
-                                   : baseline_.inputs.contains(topic) && joiners.contains(request.pid) &&
-                                         reads_from_later_offset(request.pid, topic))
-          return topic;
-      }
-    }
-    return "";
+  void blame_skip(Verdict& verdict, const std::string& conjunction) {
+    const auto& [first, last_offset, has_unreceived] = *progress_.skip;
+    extend(verdict.sentence, absl::StrCat(conjunction, " the service has ",
+                                          faults_.adds_partition ? "begun at the end of the new partition of "
+                                                                 : "started again at the end of ",
+                                          first.topic));
+    absl::StrAppend(&verdict.sentence, " It has skipped ",
+                    first.offset == last_offset ? "offset " : absl::StrCat("offsets ", first.offset, " to "),
+                    last_offset, " of partition ", first.partition, ", as auto.offset.reset=latest does.");
+    verdict.symptom = Symptom::skipped_input;
+    is_skip_blamed_ = true;
   }
 
-  // Whether the process has fetched a partition, but never the record with which that begins without faults.
-  bool reads_from_later_offset(int pid, const std::string& topic) const {
-    std::map<std::int32_t, std::int64_t> starts;
-    for (const Delivery& one : baseline_.first().deliveries) {
-      if (one.at.topic == topic) starts.try_emplace(one.at.partition, one.at.offset);
-    }
-    for (const Delivery& one : history_.deliveries) {
-      const auto start = one.at.topic == topic ? starts.find(one.at.partition) : starts.end();
-      if (start != starts.end() && start->second == one.at.offset &&
-          history_.requests[one.request].pid == pid)
-        starts.erase(start);
-    }
-    return std::ranges::any_of(strike_.later, [&](const ClientRequest& request) {
-      return request.pid == pid && request.api == "Fetch" &&
-             std::ranges::any_of(request.partitions, [&](const auto& one) {
-               return one.first == topic && starts.contains(one.second);
-             });
-    });
+  // Input that never reaches the service is lost, also when no topic and no check shows it.
+  void judge_skip() {
+    if (!progress_.skip || !progress_.skip->has_unreceived || is_skip_blamed_) return;
+    Verdict lost{Kind::lost, progress_.skip->first.topic, "Some input is never delivered."};
+    blame_skip(lost, "because");
+    add(std::move(lost));
   }
 
   // A service without input may have handed the error to its caller, and then nothing was promised. The text
@@ -294,12 +278,15 @@ class Judge {
       if (has_work_left_) expect("the output of the check is incomplete.");
       return;
     }
-    add({Kind::check_differs, "",
-         std::string("The output of the check differs from that without faults") +
-             (progress_.redelivery_ns && symptom != Symptom::check_lacks_lines
-                  ? ", after input was delivered again."
-                  : "."),
-         "", "", symptom});
+    Verdict differs{.kind = Kind::check_differs,
+                    .sentence = "The output of the check differs from that without faults.",
+                    .symptom = symptom};
+    if (progress_.skip && symptom != Symptom::check_has_more_lines && symptom != Symptom::check_fails) {
+      blame_skip(differs, "after");
+    } else if (progress_.redelivery_ns && symptom != Symptom::check_lacks_lines) {
+      extend(differs.sentence, "after input was delivered again");
+    }
+    add(std::move(differs));
   }
 
   // --- work that is left ---
@@ -424,6 +411,7 @@ class Judge {
   bool is_stalled_ = false;
   bool was_left_to_finish_ = false;
   bool has_work_left_ = false;
+  bool is_skip_blamed_ = false;
   bool is_checked_ = false;        // The output of the check is that of finished work.
   std::string unfinished_output_;  // what is missing and may still come
   std::map<std::string, bool> awaited_topics_;

@@ -76,10 +76,12 @@ DurationNs stuck_after(const Baseline& baseline) {
   return std::max(kStuckAfter_ns, 2 * baseline.longest_step_ns);
 }
 
-Progress progress_of_inputs(const Baseline& baseline, const Writes& writes) {
+Progress progress_of_inputs(const Baseline& baseline, const Writes& writes, bool has_settled) {
   const History& history = *writes.history;
   Progress progress;
-  std::map<std::string, InputProgress> inputs = read_inputs(history, baseline.roles);
+  // Before that, another consumer of the service may still read what one has skipped.
+  std::map<std::string, InputProgress> inputs =
+      read_inputs(history, baseline.roles, has_settled ? &baseline.first() : nullptr);
   TimeNs last_ns = last_step_ns(baseline, history);
   for (const auto& [topic, usual] : baseline.inputs) {
     const InputProgress& input = inputs[topic];
@@ -93,6 +95,12 @@ Progress progress_of_inputs(const Baseline& baseline, const Writes& writes) {
     const bool is_committed = usual.is_committed || usual.is_drained;
     if (!baseline.is_written_idly(topic)) {
       if (lacks_own || lacks_given) progress.unread.insert(topic);
+      for (Skip skip : input.skips) {
+        // A service may well resume its own topic at the end, because it knows what it has written there.
+        if (usual.is_internal && usual.received == 0) break;
+        skip.has_unreceived = skip.has_unreceived && !usual.is_internal;
+        if (!progress.skip || (skip.has_unreceived && !progress.skip->has_unreceived)) progress.skip = skip;
+      }
       if (is_committed && input.open > usual.left_open && input.is_open_since_restart) {
         progress.uncommitted.insert(topic);
         progress.withholds_commit = progress.withholds_commit || !input.has_failed_commit;

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "harness/oracle/baseline.h"
+#include "harness/oracle/inputs.h"
 
 namespace wt::harness::oracle {
 
@@ -19,6 +20,7 @@ struct Progress {
   std::set<std::string> unfinished;   // the unread inputs, and those with any record that is not committed
   bool commit_is_due = false;  // A live instance has yet to commit an input that it commits without faults.
   bool withholds_commit = false;  // An input is uncommitted, and not just because the last commit has failed.
+  std::optional<Skip> skip;       // It is looked for only in a run that has settled.
   bool output_is_missing = false;
   bool input_grew = false;  // A broker crash can make the test's own producer write its input twice.
   std::optional<TimeNs> redelivery_ns;  // when a record was first delivered again
@@ -39,7 +41,7 @@ Progress progress_of(const Baseline& baseline, const FaultFacts& faults, const H
 Progress progress_without_baseline(History history, const RoleOverrides& overrides);
 
 // The two steps of progress_of, before and after the outputs are compared.
-Progress progress_of_inputs(const Baseline& baseline, const Writes& writes);
+Progress progress_of_inputs(const Baseline& baseline, const Writes& writes, bool has_settled);
 void add_expectations(const Baseline& baseline, const FaultFacts& faults, const History& history,
                       Progress& progress);
 

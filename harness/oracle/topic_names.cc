@@ -87,6 +87,7 @@ void generalize_topics(const Baseline& baseline, History& history) {
   }
   for (Delivery& delivery : history.deliveries) generalize(delivery.at.topic);
   for (OffsetCommit& commit : history.commits) generalize(commit.at.topic);
+  for (traffic::FetchAtEnd& fetch : history.fetches_at_end) generalize(fetch.at.topic);
   for (traffic::LogLoss& loss : history.losses) generalize(loss.topic);
   for (const std::string& topic : std::exchange(history.blocked_topics, {}))
     history.blocked_topics.insert(general(topic));

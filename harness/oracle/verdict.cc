@@ -28,7 +28,8 @@ constexpr std::array kSymptomNames = {"",
                                       "check-has-other-lines",
                                       "check-fails",
                                       "silent-after-restart",
-                                      "work-left"};
+                                      "work-left",
+                                      "skipped-input"};
 
 template <class Enum, class Names>
 std::optional<Enum> enumerator_named(const Names& names, const std::string& name) {

@@ -59,6 +59,7 @@ enum class Symptom : std::uint8_t {
   check_fails,
   silent_after_restart,
   work_left,
+  skipped_input,
 };
 std::string symptom_name(Symptom symptom);  // "changed-record"
 std::optional<Symptom> symptom_from_name(const std::string& name);

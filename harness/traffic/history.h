@@ -105,6 +105,12 @@ struct OffsetCommit {
   bool foreign = false;  // The partition was not assigned to the member.
 };
 
+// A Fetch for the offset that a ListOffsets has just given its client as the end of the log.
+struct FetchAtEnd {
+  RecordPosition at;
+  std::size_t request = 0;
+};
+
 struct ClientProcess {
   std::vector<std::string> arguments;  // as it was started
   std::vector<int> ancestors;          // The parent comes first.
@@ -152,6 +158,7 @@ struct History {
   std::vector<WrittenRecord> hit_records;
   std::vector<Delivery> deliveries;
   std::vector<OffsetCommit> commits;
+  std::vector<FetchAtEnd> fetches_at_end;
   // The records that each share group has received and has neither accepted nor rejected.
   std::map<std::string, std::set<RecordPosition>> unfinished_shares;
   // The number of unacknowledged Pulsar entries at the end, by topic and subscription.

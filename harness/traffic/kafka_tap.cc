@@ -21,6 +21,7 @@ namespace {
 using kafka::ErrorCode;
 
 constexpr std::size_t kMostBatch_bytes = std::size_t{64} << 20;
+constexpr std::int64_t kLatestTimestamp = -1;
 constexpr std::int64_t kEarliestTimestamp = -2;
 
 std::optional<std::string> copy_of(const std::optional<std::span<const std::uint8_t>>& bytes) {
@@ -75,15 +76,7 @@ void KafkaTap::on_request(const kafka::SeenRequest& seen, const schema::AnyMessa
   if (const auto* produce = body.get<kafka::ProduceRequest>()) {
     take_produce(*produce, pending);
   } else if (const auto* fetch = body.get<kafka::FetchRequest>()) {
-    request.read_uncommitted = fetch->isolation_level == 0;
-    for (const auto& topic : fetch->topics) {
-      const std::string name = topic_name(topic.topic, topic.topic_id);
-      note_topic(request, name);
-      for (const auto& partition : topic.partitions) {
-        request.partitions.emplace_back(name, partition.partition);
-        fetch_offsets_[{seen.connection, name, partition.partition}] = partition.fetch_offset;
-      }
-    }
+    take_fetch(*fetch, pending);
   } else if (const auto* offsets = body.get<kafka::OffsetFetchRequest>()) {
     take_offset_fetch(*offsets, request);
   } else if (const auto* list = body.get<kafka::ListOffsetsRequest>()) {
@@ -92,6 +85,7 @@ void KafkaTap::on_request(const kafka::SeenRequest& seen, const schema::AnyMessa
       for (const auto& partition : topic.partitions) {
         request.wants_earliest = request.wants_earliest || partition.timestamp == kEarliestTimestamp;
         request.partitions.emplace_back(topic.name, partition.partition_index);
+        if (partition.timestamp == kLatestTimestamp) pending.wanted_ends.insert(request.partitions.back());
       }
     }
   } else if (const auto* commit = body.get<kafka::OffsetCommitRequest>()) {
@@ -149,6 +143,23 @@ void KafkaTap::take_produce(const kafka::ProduceRequest& produce, Pending& pendi
   request.details = ", " + std::to_string(count) + (count == 1 ? " record" : " records");
 }
 
+void KafkaTap::take_fetch(const kafka::FetchRequest& fetch, const Pending& pending) {
+  ClientRequest& request = history_.requests[pending.request];
+  request.read_uncommitted = fetch.isolation_level == 0;
+  for (const auto& topic : fetch.topics) {
+    const std::string name = topic_name(topic.topic, topic.topic_id);
+    note_topic(request, name);
+    for (const auto& partition : topic.partitions) {
+      request.partitions.emplace_back(name, partition.partition);
+      fetch_offsets_[{request.connection, name, partition.partition}] = partition.fetch_offset;
+      const auto end = told_ends_.find({request.client_id, name, partition.partition});
+      if (end == told_ends_.end() || end->second != partition.fetch_offset) continue;
+      history_.fetches_at_end.push_back({{name, partition.partition, end->second}, pending.request});
+      told_ends_.erase(end);
+    }
+  }
+}
+
 void KafkaTap::take_offset_fetch(const kafka::OffsetFetchRequest& fetch, ClientRequest& request) const {
   const auto add = [&request](const std::string& topic, const std::vector<std::int32_t>& partitions) {
     note_topic(request, topic);
@@ -200,6 +211,13 @@ void KafkaTap::on_result(const kafka::SeenRequest& seen, const schema::AnyMessag
       }
     }
     if (!request.error.empty() && !request.hit) on_hit(seen.connection);
+  } else if (const auto* list = body.get<kafka::ListOffsetsResponse>()) {
+    for (const auto& topic : list->topics) {
+      for (const auto& partition : topic.partitions) {
+        if (partition.offset > 0 && pending.wanted_ends.contains({topic.name, partition.partition_index}))
+          told_ends_[{request.client_id, topic.name, partition.partition_index}] = partition.offset;
+      }
+    }
   } else if (const auto* commit = body.get<kafka::OffsetCommitResponse>()) {
     add_commits(*commit, pending);
   } else if (const auto* transactional = body.get<kafka::TxnOffsetCommitResponse>()) {

@@ -43,6 +43,7 @@ class KafkaTap final : public kafka::RequestWatcher {
     std::size_t request = 0;
     std::vector<WrittenRecord> records;  // Their offsets count from the start of their batch.
     std::map<std::pair<std::string, std::int32_t>, std::int64_t> offsets;
+    Partitions wanted_ends;  // of a ListOffsets
     std::string member_id;
     ProducerEpoch producer = {-1, -1};
     bool commit = false;          // of an EndTxn
@@ -60,6 +61,7 @@ class KafkaTap final : public kafka::RequestWatcher {
 
   std::string topic_name(const std::string& name, const Uuid& id) const;
   void take_produce(const kafka::ProduceRequest& produce, Pending& pending);
+  void take_fetch(const kafka::FetchRequest& fetch, const Pending& pending);
   void take_offset_fetch(const kafka::OffsetFetchRequest& fetch, ClientRequest& request) const;
   void note_replication(const std::string& topic);
   template <class Commit>
@@ -84,6 +86,7 @@ class KafkaTap final : public kafka::RequestWatcher {
   std::map<std::string, std::vector<std::size_t>> unacknowledged_;  // the records with acks=0, by topic
   std::map<std::pair<std::string, std::int32_t>, std::int64_t> log_ends_;
   std::map<std::tuple<std::uint64_t, std::string, std::int32_t>, std::int64_t> fetch_offsets_;
+  std::map<std::tuple<std::string, std::string, std::int32_t>, std::int64_t> told_ends_;  // by client id
   std::map<ProducerEpoch, OpenTransaction> transactions_;
   std::map<std::string, Assignment> assignments_;  // by member id, for classic consumer groups
 };

@@ -54,6 +54,10 @@ struct Script {
     }
     return fetch;
   }
+  void fetch_at_end(int pid, const std::string& topic) {
+    request(pid, "Fetch", topic);
+    history.fetches_at_end.push_back({{topic, 0, ends[topic]}, history.requests.size() - 1});
+  }
   OffsetCommit& commit(int pid, const std::string& topic, std::int64_t offset) {
     request(pid, "OffsetCommit", topic).group = "billing";
     OffsetCommit& added = history.commits.emplace_back();

@@ -362,8 +362,9 @@ TEST_CASE("a successor has skipped its input only if it reads from the end") {
     script.read(kService, "orders", 0);
     script.write(kService, "out", "t", "1");
     script.kill();
+    for (const int pid : {kService, kReplacement}) script.history.processes[pid].declared_main = pid;
     script.request(kReplacement, "ListOffsets", "orders");
-    if (reads) script.request(kReplacement, "Fetch", "orders");
+    if (reads) script.fetch_at_end(kReplacement, "orders");
     const Observation run{.history = script.history, .ending = Ending::settled};
     return verdict_name(judge(baseline, run, {.count = 1, .struck_ns = 0}).verdict.kind);
   };
