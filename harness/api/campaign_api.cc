@@ -295,6 +295,7 @@ class CampaignCall {
       const auto found = player_.assertions().find(failure.check);
       if (found != player_.assertions().end()) leave_to_framework(found->second, failure);
     }
+    job_assertions_.count();
     if (result_.failures.empty() && has_known_defect_) restore_uncounted_assertion(uncounted_);
     return std::move(result_);
   }
@@ -306,6 +307,7 @@ class CampaignCall {
   CampaignPlayer player_;
   search::VirtualRunner runner_{player_, settings_, nullptr};
   const std::optional<detail::Assertion> uncounted_ = save_uncounted_assertion();
+  JobAssertions job_assertions_;
   bool has_known_defect_ = false;
   std::map<std::size_t, search::Trial> trials_;  // These are by the failure that still lacks its timeline.
   Result result_;

@@ -1,9 +1,13 @@
 #include "harness/api/campaign_assertions.h"
 
 #include <absl/cleanup/cleanup.h>
+#include <sys/mman.h>
 
 #include <algorithm>
+#include <array>
+#include <atomic>
 #include <mutex>
+#include <new>
 #include <utility>
 
 #include "harness/api/campaign_run.h"
@@ -15,6 +19,8 @@ namespace {
 constexpr std::size_t kMostAssertedFailures = 100;
 
 thread_local sim::RunImpl* asserting_run = nullptr;
+thread_local sim::JobAssertions* job_assertions = nullptr;
+void (*fail_test)(const detail::Assertion&) = nullptr;
 
 struct AssertedFailures {
   std::mutex mutex;
@@ -27,7 +33,23 @@ AssertedFailures& asserted_failures() {
   return *failures;
 }
 
+void leave_uncounted(const detail::Assertion& assertion) {
+  const std::scoped_lock lock(asserted_failures().mutex);
+  if (!assertion.is_printed && !asserted_failures().uncounted) asserted_failures().uncounted = assertion;
+}
+
+void* map_for_forks(std::size_t bytes) {
+  void* const memory = ::mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (memory == MAP_FAILED) throw std::bad_alloc();
+  return memory;
+}
+
 }  // namespace
+
+bool detail::on_assertion_of_job(void (*fail)(const Assertion&)) {
+  fail_test = fail;
+  return true;
+}
 
 detail::FrameworkHooks& detail::framework_hooks() {
   static FrameworkHooks hooks;
@@ -37,8 +59,8 @@ detail::FrameworkHooks& detail::framework_hooks() {
 bool detail::fail_current_run(const Assertion& assertion) {
   if (asserting_run == nullptr) return false;
   asserting_run->note_assertion(assertion);
-  const std::scoped_lock lock(asserted_failures().mutex);
-  if (!assertion.is_printed && !asserted_failures().uncounted) asserted_failures().uncounted = assertion;
+  if (job_assertions != nullptr) job_assertions->note(assertion);
+  leave_uncounted(assertion);
   return true;
 }
 
@@ -59,6 +81,41 @@ void with_assertions(RunImpl& run, const std::function<void()>& work) {
   const absl::Cleanup restore = [outer] { asserting_run = outer; };
   if (detail::framework_hooks().intercept == nullptr) return work();
   detail::framework_hooks().intercept(work);
+}
+
+// Each text ends with a zero even if its job is killed while it writes.
+struct JobAssertions::Shared {
+  std::atomic<bool> is_taken = false;
+  bool is_printed = false;
+  int line = 0;
+  std::array<char, 1024> file{};
+  std::array<char, 3000> text{};
+};
+
+JobAssertions::JobAssertions()
+    : shared_(new (map_for_forks(sizeof(Shared))) Shared), outer_(std::exchange(job_assertions, this)) {}
+
+JobAssertions::~JobAssertions() {
+  job_assertions = outer_;
+  ::munmap(shared_, sizeof(Shared));
+}
+
+void JobAssertions::note(const detail::Assertion& assertion) {
+  if (outer_ != nullptr) outer_->note(assertion);
+  has_failed_here_ = true;
+  if (shared_->is_taken.exchange(true)) return;
+  shared_->is_printed = assertion.is_printed;
+  shared_->line = assertion.line;
+  assertion.file.copy(shared_->file.data(), shared_->file.size() - 1);
+  assertion.text.copy(shared_->text.data(), shared_->text.size() - 1);
+}
+
+void JobAssertions::count() const {
+  if (!shared_->is_taken || has_failed_here_) return;
+  const detail::Assertion assertion{shared_->file.data(), shared_->line, shared_->text.data(),
+                                    shared_->is_printed};
+  leave_uncounted(assertion);
+  if (assertion.is_printed && fail_test != nullptr) fail_test(assertion);
 }
 
 std::optional<detail::Assertion> save_uncounted_assertion() {

@@ -68,6 +68,17 @@ inline bool register_catch2_scenarios(const std::string& folder) {
   return true;
 }
 
+inline void fail_catch2_case(const Assertion& assertion) {
+  const std::string text = "This assertion has failed in a job of a campaign: " + assertion.file + ":" +
+                           std::to_string(assertion.line) + ": " + assertion.text;
+#ifdef CATCH_CONFIG_PREFIX_ALL
+  CATCH_FAIL_CHECK(text);
+#else
+  FAIL_CHECK(text);
+#endif
+}
+
+inline const bool kCatch2CountsJobs = on_assertion_of_job(&fail_catch2_case);
 inline const bool kCatch2PrintsAssertions = (framework_hooks().prints_assertions = true);
 
 }  // namespace detail

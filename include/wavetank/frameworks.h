@@ -31,6 +31,9 @@ struct FrameworkHooks {
 };
 WAVETANK_API FrameworkHooks& framework_hooks();
 
+// `fail` must fail the test for an assertion that the framework has counted only in a job's process.
+WAVETANK_API bool on_assertion_of_job(void (*fail)(const Assertion& assertion));
+
 // Returns false if this thread is in no run of a campaign.
 WAVETANK_API bool fail_current_run(const Assertion& assertion);
 

@@ -1,6 +1,7 @@
 // What the tests of both frameworks assert about.
 #pragma once
 
+#include <unistd.h>
 #include <wavetank/campaign.h>
 
 namespace sim = wavetank::sim;
@@ -13,6 +14,16 @@ inline int stored_orders(sim::Run& run) {
     if (!run.fault("forgets the order")) ++stored;
   }
   return stored;
+}
+
+// Calls `check` in each run, and tells it whether that is played by the process of the test.
+inline void run_with_jobs(void (*check)(bool is_in_test)) {
+  sim::Campaign campaign;
+  campaign.jobs = 2;
+  static_cast<void>(campaign.run([check, test = getpid()](sim::Run& run) {
+    stored_orders(run);
+    check(getpid() == test);
+  }));
 }
 
 inline int leader_in_a_destroyed_cluster() {

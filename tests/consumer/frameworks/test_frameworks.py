@@ -46,6 +46,10 @@ class Frameworks(unittest.TestCase):
         self.assertIn("stored_orders(run)", self.run_case(GTEST, "printed"))
         self.assertIn("the later failure", self.run_case(GTEST, "hidden", recordings=None))
 
+    def test_an_assertion_that_fails_only_in_a_job_fails_its_test(self):
+        for program in (GTEST, CATCH2):
+            self.assertIn("is_in_test", self.run_case(program, "in_job", recordings=None))
+
     def test_a_test_may_expect_its_campaign_to_fail(self):
         self.run_case(GTEST, "expected", passes=True, recordings=2)
 

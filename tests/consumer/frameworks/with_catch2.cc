@@ -28,6 +28,9 @@ TEST_CASE("unreported") {
 TEST_CASE("ignored") {
   static_cast<void>(sim::Campaign().run(checks));
 }
+TEST_CASE("in_job") {
+  run_with_jobs([](bool is_in_test) { CHECK(is_in_test); });
+}
 
 TEST_CASE("passes") {
   CHECK_THROWS_AS(wavetank::Cluster().crash(99), wavetank::Error);

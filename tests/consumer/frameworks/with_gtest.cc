@@ -49,6 +49,9 @@ TEST(Shop, hidden) {
   };
   EXPECT_FALSE(sim::Campaign().run_with(fails_twice, {}).ok());
 }
+TEST(Shop, in_job) {
+  run_with_jobs([](bool is_in_test) { EXPECT_TRUE(is_in_test); });
+}
 TEST(Shop, shrunk) {
   check_property(expects);
 }
