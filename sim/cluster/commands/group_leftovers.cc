@@ -105,6 +105,13 @@ Task<void> remove_leftovers(const Cluster& cluster, std::shared_ptr<kafka::Group
 
 }  // namespace
 
+void renew_member_sessions(Cluster& cluster) {
+  for (const std::string& id : cluster.groups()) {
+    if (const std::shared_ptr<kafka::GroupShard> shard = shard_with_group(cluster, id))
+      shard->renew_sessions(id);
+  }
+}
+
 GroupLeftovers::GroupLeftovers(Cluster& cluster) : cluster_(cluster) {
   for (const std::string& id : cluster.groups()) {
     const std::shared_ptr<kafka::GroupShard> shard = shard_with_group(cluster, id);

@@ -10,6 +10,9 @@
 
 namespace wt::cluster::commands {
 
+// A member whose heartbeats a fault has kept away would otherwise expire during the next test.
+void renew_member_sessions(Cluster& cluster);
+
 // The leftovers of one instant. Later ones stay, so that a running client cannot delay the end for ever.
 class GroupLeftovers {
  public:

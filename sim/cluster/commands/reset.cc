@@ -154,6 +154,7 @@ Result<Nothing> reset(const Context& context, const Nothing&) {
   restore_links(context.cluster);
   restore_processes(context.cluster);
   end_throttles(context.cluster);
+  renew_member_sessions(context.cluster);
   renew_sessions(context.cluster);
   const auto work = std::make_shared<Reset>(context);
   // No time passes here, because the clock can be frozen. What the faults have held back must end before the

@@ -319,9 +319,23 @@ void GroupShard::set_timer(const GroupTimer& timer, DurationNs after_ns, TimerKi
   const std::uint64_t number = next_timer_++;
   ArmedTimer& armed = timers_[timer];
   armed.number = number;
+  if (timer.kind == GroupTimerKind::session && kind == TimerKind::silence) armed.renewal_ns = after_ns;
   armed.event = process_.schedule_at(saturating_add(process_.now(), after_ns), kind,
                                      &GroupShard::on_timer_event, this, number, park_tag);
   timer_numbers_.emplace(number, timer);
+}
+
+void GroupShard::renew_sessions(const std::string& group) {
+  if (stopped()) return;
+  std::vector<std::pair<GroupTimer, DurationNs>> sessions;
+  for (auto at = timers_.lower_bound({group, GroupTimerKind::session, ""});
+       at != timers_.end() && at->first.group == group; ++at) {
+    if (at->second.renewal_ns > 0) sessions.emplace_back(at->first, at->second.renewal_ns);
+  }
+  for (const auto& [timer, after_ns] : sessions) {
+    set_timer(timer, after_ns, TimerKind::silence, 0);
+    timers_.at(timer).renewal_ns = 0;
+  }
 }
 
 void GroupShard::cancel_timer(const GroupTimer& timer) {

@@ -82,6 +82,9 @@ class GroupShard final : public GroupHost,
   const OffsetStore& offsets() const noexcept { return offsets_; }
   // Their offsets go, as soon as the lane is free.
   void on_topics_deleted(std::shared_ptr<const DeletedTopics> topics);
+  // Starts the sessions of a group's members anew. That works once for each heartbeat, so that a member which
+  // stays silent still expires.
+  void renew_sessions(const std::string& group);
 
   // --- for modules ---
   const GroupCoordinatorOptions& options() const noexcept { return options_; }
@@ -115,6 +118,7 @@ class GroupShard final : public GroupHost,
   struct ArmedTimer {
     std::uint64_t number = 0;  // new at every setting: tells an expiry that it was overtaken
     EventId event;
+    DurationNs renewal_ns = 0;  // It is 0 unless the timer is a session that can be renewed.
   };
   using Timers = std::map<GroupTimer, ArmedTimer>;
 
