@@ -24,7 +24,11 @@ std::vector<std::string> not_judged(const scenario::WrittenHistory& written) {
   };
   const bool audited = !written.audit.all.empty() || !written.audit.committed.empty();
   std::vector<std::string> kinds;
-  if (!audited) kinds.emplace_back("lost");
+  // A cleaner may remove any record without a key.
+  const auto lacks_key = [&written](const clients::History::Write& write) {
+    return !write.key && write.offset >= 0 && written.audit.compacted.contains(write.place.first);
+  };
+  if (!audited || std::ranges::any_of(written.history.writes, lacks_key)) kinds.emplace_back("lost");
   if (written.audit.committed.empty()) {
     kinds.emplace_back("torn");
     if (!audited || any([](const auto& client) { return client.read_committed; }))

@@ -293,6 +293,10 @@ class EventReader {
     const std::uint32_t who = client(fields);
     const std::uint32_t number = transaction(who, fields.text("transaction"));
     History::Transaction& ended = out_.history.transactions[number - 1];
+    // The last word would decide, and could hide a loss.
+    if (event != "commit" && ends_of_transactions_.try_emplace(number, event).first->second != event)
+      return fields.fail("This transaction is both committed and aborted: another one needs another name.");
+    if (ended.fate == Fate::done) return;
     // When only the end is told, somebody has asked for it at any time before.
     if (event == "commit" && ended.ending == 0) ended.ending = line_;
     ended.fate = event == "commit" ? Fate::unknown : event == "committed" ? Fate::done : Fate::refused;
@@ -379,6 +383,7 @@ class EventReader {
   std::map<Sending, SendsByKey> under_way_;
   std::size_t unmatched_answers_ = 0;  // Each has a write besides that of its send.
   std::map<std::pair<std::uint32_t, std::string>, std::uint32_t> transactions_;
+  std::map<std::uint32_t, std::string> ends_of_transactions_;
 };
 
 std::vector<clients::Anomaly> check_with_each_reader(const History& history, const WrittenHistory& written) {

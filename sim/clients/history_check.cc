@@ -418,6 +418,27 @@ void settle_by_reads(History& history, const Audit& audit) {
   }
 }
 
+// A commit without a response would otherwise excuse both the transaction's records and those that they
+// replace. The judge of a scenario reads to the very end, and so sees that in the last record of each key.
+void settle_by_absence(History& history, const Audit& audit) {
+  if (audit.compacted.empty() || audit.log_kind != Audit::LogKind::unknown) return;
+  const WriteIndex writes(history, audit);
+  if (writes.reader_of_committed() < 0) return;
+  const Removals removals(history, audit, writes);
+  std::set<std::uint32_t> uncommitted;
+  for (const History::Write& write : history.writes) {
+    if (write.fate == Fate::done && writes.fate_of(write) == Fate::unknown && !removals.may_be_missing(write))
+      uncommitted.insert(write.transaction);
+  }
+  // The reads have settled every transaction of which a record is there, unless its value is ambiguous.
+  for (const History::Read& read : history.reads) {
+    const History::Write* const write = writes.write_at(read.place, read.offset, read.value);
+    if (write != nullptr && history.clients[read.client].read_committed)
+      uncommitted.erase(write->transaction);
+  }
+  for (const std::uint32_t number : uncommitted) history.transactions[number - 1].fate = Fate::refused;
+}
+
 std::vector<Anomaly> check_without_the_excused(const History& history, const Audit& audit) {
   if (!audit.losses.empty()) {
     History rest = history;
@@ -437,6 +458,7 @@ std::vector<Anomaly> check_without_the_excused(const History& history, const Aud
   std::erase_if(left.deliveries, is_gone);
   std::erase_if(left.commits, is_gone);
   if (!audit.strangers) settle_by_reads(left, audit);
+  settle_by_absence(left, audit);
   return Judge(left, audit).run();
 }
 

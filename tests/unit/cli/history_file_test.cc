@@ -69,6 +69,20 @@ TEST_CASE("transactions of real clients are judged") {
   CHECK(judged(open + transaction("aborted") + kAudit).empty());
   CHECK(judged(open + transaction("aborted") + kAudit + read("a", 0)) == "aborted-read torn ");
   CHECK(judged(open + kAudit + read("a", 0) + read("b", 1) + ended) == "early-read ");
+  CHECK(judged(open + ended + transaction("commit") + kAudit) == "lost ");
+  CHECK_THAT(judged(open + ended + transaction("aborted")), Catch::StartsWith("7: This transaction is both"));
+}
+
+TEST_CASE("a commit without a response excuses its own records or those that they replace, but not both") {
+  const std::string key = R"(,"key":"k")";
+  const std::string doubt = R"({"event":"topic","topic":"orders","compacted":true})"
+                            "\n" +
+                            sent("a", 0, key) + sent("b", 1, key + kInTransaction) + transaction("commit") +
+                            kAudit;
+  CHECK(judged(doubt + read("a", 0)).empty());
+  CHECK(judged(doubt + read("b", 1)).empty());
+  CHECK(judged(doubt) == "lost ");
+  CHECK(judged(doubt + sent("c", 3, key) + read("c", 3)).empty());
 }
 
 TEST_CASE("what a topic or a group may leave out is told in the history") {
