@@ -36,6 +36,18 @@ bool has_counts(const json::object& answer) {
   });
 }
 
+// A summary of an earlier release has none of these counts.
+bool are_gaps_possible(const json::object& summary) {
+  const auto is_possible = [runs = number_at<std::uint64_t>(summary, "runs")](const json::value& count) {
+    const std::optional<std::uint64_t> number = optional_number<std::uint64_t>(count);
+    return number && *number <= runs;
+  };
+  const json::value* const gaps = summary.if_contains("gaps");
+  return gaps == nullptr ||
+         (gaps->is_object() && is_possible(json_access::member(summary, "judged_in_part")) &&
+          std::ranges::all_of(gaps->as_object(), [&](const auto& gap) { return is_possible(gap.value()); }));
+}
+
 const std::map<std::string, int>& exit_codes() {
   static const std::map<std::string, int> kCodes = {{"missed", kExitMissed},
                                                     {"unsafe", kExitUnsafe},
@@ -240,6 +252,8 @@ class Merger {
     }
     if (result->contains("planned") && result->contains("runs")) {
       if (!has_counts(*result)) return "The summary line has a count that is missing or not a whole number.";
+      if (!are_gaps_possible(*result))
+        return "The summary line has an impossible count of partly judged runs.";
       add_part(*result);
       ended = true;
     } else if (!text_at(*result, "kind").empty() && !text_at(*result, "check").empty()) {

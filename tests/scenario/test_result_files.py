@@ -58,6 +58,19 @@ class Gaps(unittest.TestCase):
         self.assertRegex(on_file([parts[0], shard(1)], "fuzz", "--merge").stdout,
                          r"(?s)1  of_a_later_release.*1  a fenced producer.*For 1 run, the results do not say")
 
+    def test_a_merge_refuses_impossible_counts(self):
+        for counts in ({"judged_in_part": 2, "gaps": {}}, {"judged_in_part": 1, "gaps": {"zombie": "x"}}):
+            done = on_file([shard(0, **counts), shard(1)], "fuzz", "--merge")
+            self.assertEqual(done.returncode, 4)
+            self.assertIn("impossible count", done.stderr)
+
+    def test_a_history_without_keys_cannot_show_a_loss_in_a_compacted_topic(self):
+        for key, expected in (({}, ["lost"]), ({"key": "k"}, [])):
+            record = {"client": "shop", "topic": "orders", "value": "a", "partition": 0, "offset": 0, **key}
+            lines = [{"event": "topic", "topic": "orders", "compacted": True}, {"event": "sent", **record},
+                     {"event": "client", "client": "shop", "reads_all": True}, {"event": "read", **record}]
+            self.assertEqual(json.loads(on_file(lines, "judge", "--json").stdout)["not_judged"], expected)
+
 
 def producer(name, version, transactional_id="shop"):
     return [{"event": "client", "client": name, "transactional_id": transactional_id, "transaction_version": version}]

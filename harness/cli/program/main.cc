@@ -1,6 +1,7 @@
 // The `wavetank` program: parses its arguments and runs one command.
 #include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 #include <string_view>
 
 #include "harness/cli/commands.h"
@@ -51,7 +52,20 @@ static int run(const Arguments& arguments) {
   return arguments.exit_code;
 }
 
+// The packages and the shared clock read this variable, and all of them start this program.
+static bool has_known_compat() {
+  const char* const chosen = std::getenv("WAVETANK_COMPAT");
+  const std::string_view value = chosen == nullptr ? "" : chosen;
+  return value.empty() || value == "0" || value == "3" || value == "4";
+}
+
 int main(int argc, char** argv) {
+  if (!has_known_compat()) {
+    std::fputs(
+        "wavetank: WAVETANK_COMPAT must be 3 for version 0.3.0 and earlier ones, or 4 for version 0.4.0.\n",
+        stderr);
+    return wt::harness::cli::kExitUsage;
+  }
   const bool explores = argc > 1 && std::string_view(argv[1]) == "explore";
   const int code = explores ? wt::harness::cli::run_explore({argv + 2, argv + argc})
                             : run(wt::harness::cli::parse_arguments({argv + 1, argv + argc}));
