@@ -153,6 +153,19 @@ else cluster.fork().on('listening', () => net.connect(8000, '127.0.0.1').on('dat
   CHECK_THAT(output_of(Once({"npm", "start"}, options)), Contains("from a worker [ 'lo' ]"));
 }
 
+TEST_CASE("Node's ticks of a millisecond thin out while it is idle, and delay other timers only a little",
+          "[.npm]") {
+  const char* const script = R"(
+let ticks = 0;
+const ticker = setInterval(() => ++ticks, 1), began = Date.now();
+const late = ms => new Promise(done => setTimeout(() => done(Date.now() - began - ms), ms));
+Promise.all([late(10), late(160), late(3000)]).then(all => {
+  clearInterval(ticker);
+  console.log(ticks > 150 && ticks < 600, all[0] <= 2, all[1] <= 12, all[2] <= 21, ticks, all);
+}))";
+  CHECK_THAT(output_of(Once({"node", "-e", script})), Contains("true true true true"));
+}
+
 TEST_CASE("PostgreSQL is created, serves another service and recovers from a crash", "[.postgres]") {
   const char* const server = R"(
 export PGDATA="$TMPDIR/data"

@@ -265,13 +265,33 @@ static long collect_watched(Call* call) {
   return count;
 }
 
+// KafkaJS keeps a timer of one millisecond running for as long as it is connected, and its ticks would take
+// most of a run. While they find nothing to do, they therefore come a little late, as on a busy machine.
+static int slack_of_tick_ms(void) {
+  enum { kShare = 16, kMost_ms = 19 };
+  return (int)smaller(self->ticked_ns / kShare / kMillisecond_ns, kMost_ms);
+}
+
+static long wait_as_node(Call* call, int timeout_ms) {
+  const bool is_tick = timeout_ms == 1;
+  if (is_tick) timeout_ms += slack_of_tick_ms();
+  const long count = repeat_until_ready(call, collect_watched, deadline_in_ms(timeout_ms));
+  if (count != 0 || (timeout_ms != 0 && !is_tick)) {
+    self->ticked_ns = 0;
+  } else {
+    self->ticked_ns += (int64_t)timeout_ms * kMillisecond_ns;
+  }
+  return count;
+}
+
 long on_epoll_wait(Call* call) {
   const Object* epoll = hold(object_of(call->a[0].i));
   const Argument timeout = call->a[3];
   if (epoll == NULL) return -EBADF;
   if (epoll->kind != kind_epoll || call->a[2].i <= 0) return -EINVAL;
   if (call->number != SYS_epoll_wait) mask_during_call(call, call->a[4].p);
-  return repeat_until_ready(
-      call, collect_watched,
-      call->number == SYS_epoll_pwait2 ? deadline_after(timeout.p) : deadline_in_ms(timeout.i));
+  if (call->number == SYS_epoll_pwait2)
+    return repeat_until_ready(call, collect_watched, deadline_after(timeout.p));
+  if (me->traits.runtime == runtime_node) return wait_as_node(call, timeout.i);
+  return repeat_until_ready(call, collect_watched, deadline_in_ms(timeout.i));
 }

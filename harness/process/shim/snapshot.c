@@ -28,7 +28,7 @@ void receive_setup(void) {
   for (int i = 0; i < tree->thread_count; ++i) {
     Thread* thread = tree->threads[i];
     thread->effort = thread->clock_effort = thread->vain_effort = 0;
-    thread->spun_ns = thread->cpu_ns = 0;
+    thread->spun_ns = thread->cpu_ns = thread->ticked_ns = 0;
   }
   me->real_pid = (int)REAL(getpid, 0);
 }

@@ -166,6 +166,7 @@ typedef struct Thread {
   int effort, clock_effort, vain_effort;  // See spend().
   int64_t spun_ns;                        // The time since the thread last waited or made progress.
   int64_t cpu_ns;
+  int64_t ticked_ns;  // See slack_of_tick_ms().
   int held_locks;
   bool was_woken, is_of_client, awaits_preemption;
   bool has_result;  // A shortcut has made the call, which the next trap only finishes.
