@@ -9,6 +9,7 @@
 #include "harness/api/cluster_impl.h"
 #include "harness/api/run_port.h"
 #include "harness/process/spawn.h"
+#include "harness/search/command_output.h"
 #include "harness/search/run_folder.h"
 
 namespace wavetank {
@@ -207,7 +208,11 @@ void PeerGroup::prepare(Preparation& result) {
   if (!creation.empty() || !options_.prepare.empty()) start_servers();
   if (!creation.empty()) prepare_with("createdb", creation);
   const std::vector<std::string> topics = run_.cluster().topics();
-  for (const Command& command : options_.prepare) prepare_with("the preparation", command);
+  for (const Command& command : options_.prepare) {
+    // psql goes on after an error, and exits with 0. The service would then be blamed for the schema.
+    const std::string error = search::first_sql_error(prepare_with("the preparation", command));
+    if (!error.empty()) result.warnings.insert("The preparation has gone on after an error: " + error);
+  }
   for (const std::string& topic : run_.cluster().topics()) {
     if (std::ranges::count(topics, topic) == 0 && !topic.starts_with("__"))
       result.warnings.insert("The preparation creates the topic '" + topic +
@@ -224,13 +229,14 @@ void PeerGroup::prepare(Preparation& result) {
   });
 }
 
-void PeerGroup::prepare_with(const std::string& name, const Command& command) {
+std::string PeerGroup::prepare_with(const std::string& name, const Command& command) {
   Service& tool = start_tool(name, command);
   if (!await([&] { return supervisor().has_ended(tool); }, kLongestPreparation / 2))
     run_.fail("process.start", name + " is still running after five virtual minutes.");
   if (tool.exit_code != 0)
     run_.fail("process.start", name + " has ended with " + tool.exit_reason + "." + tool.last_words);
   supervisor().remove(tool);
+  return tool.output;
 }
 
 // --- the public face ---

@@ -41,7 +41,8 @@ class PeerGroup {
   std::shared_ptr<Preparation> preparation();
   std::shared_ptr<Preparation> prepare_in_own_run();
   void prepare(Preparation& result);
-  void prepare_with(const std::string& name, const Command& command);
+  // Returns what the command has printed.
+  std::string prepare_with(const std::string& name, const Command& command);
 
   RunImpl& run_;
   const PeerOptions options_;

@@ -76,7 +76,8 @@ Circumstance circumstance_of(const Verdict& verdict, const Baseline& baseline, c
   if (!had_begun && history.has_change(ProcessChange::Kind::killed) && facts.count == 1 && !facts.kills_later)
     return Circumstance::at_start;
   const bool lacks = verdict.kind == VerdictKind::lost || verdict.kind == VerdictKind::stuck ||
-                     verdict.symptom == oracle::Symptom::check_lacks_lines;
+                     verdict.symptom == oracle::Symptom::check_lacks_lines ||
+                     verdict.symptom == oracle::Symptom::skipped_input;
   if (!lacks && oracle::progress_of(baseline, facts, history).redelivery_ns) return Circumstance::redelivery;
   return has_restart ? Circumstance::restart : Circumstance::undisturbed;
 }
@@ -243,7 +244,11 @@ bool is_blind(const Baseline& baseline, const std::optional<CheckOutput>& withou
   return baseline.check && without_work && oracle::differing_lines(*baseline.check, *without_work).empty();
 }
 
-std::string blind_check_doubt(const Settings& settings) {
+std::string blind_check_doubt(const Baseline& baseline, const Settings& settings) {
+  if (baseline.check->text.empty())
+    return "The check prints nothing after the service has done its work, so it cannot show a loss. Make "
+           "sure that the service stores what the check reads, or see " +
+           settings.option("allow") + " blind-check.";
   return "The check prints the expected lines before the service has done anything, so it cannot show a "
          "loss. Start each run from an empty database, such as one in WAVETANK_RUN_DIR, or see " +
          settings.option("allow") + " blind-check.";

@@ -27,6 +27,6 @@ std::optional<SearchError> introduce(std::span<const Baseline> baselines, const 
 
 // Whether the check has printed the expected lines although the service has done no work.
 bool is_blind(const Baseline& baseline, const std::optional<CheckOutput>& without_work);
-std::string blind_check_doubt(const Settings& settings);
+std::string blind_check_doubt(const Baseline& baseline, const Settings& settings);
 
 }  // namespace wt::harness::search

@@ -151,6 +151,14 @@ bool names_refusal(const std::string& output) {
                           "unexpected (unknown?) server error"});
 }
 
+// psql prints "ERROR:", and the clients of MySQL and MariaDB "ERROR 1064".
+std::string first_sql_error(const std::string& output) {
+  for (const std::string& line : lines_of(output)) {
+    if (absl::StrContains(line, "ERROR:  ") || line.starts_with("ERROR 1")) return line;
+  }
+  return "";
+}
+
 Lines unusual_lines(const std::string& output, const std::string& usual) {
   const auto pattern_of = [](std::string line) {
     std::erase_if(line, [](char c) { return absl::ascii_isxdigit(static_cast<unsigned char>(c)); });

@@ -17,6 +17,9 @@ bool may_concern_process(const std::string& output);
 // Whether the test has printed the error that the fault `refuse` gives.
 bool names_refusal(const std::string& output);
 
+// Returns the first line with an error of an SQL client, or nothing.
+std::string first_sql_error(const std::string& output);
+
 // Returns the last lines of `output` that `usual` lacks, whatever their numbers are.
 std::vector<std::string> unusual_lines(const std::string& output, const std::string& usual);
 // Returns the heading and the last lines, each behind a bar, or nothing if there are none.

@@ -328,7 +328,7 @@ std::optional<SearchError> RealTimeRunner::survey(Survey& survey) {
   describe_gaps(settings_, survey);
   if (!settings_.lists_only && baselines_.back().check && !settings_.promises.allows_blind_check &&
       has_blind_check())
-    survey.summary.doubts.push_back(blind_check_doubt(settings_));
+    survey.summary.doubts.push_back(blind_check_doubt(baselines_.back(), settings_));
   survey.last_run = runs_;
   return std::nullopt;
 }

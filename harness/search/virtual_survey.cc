@@ -1,4 +1,5 @@
 // The runs without faults in virtual time.
+#include <absl/cleanup/cleanup.h>
 #include <absl/strings/str_join.h>
 
 #include <algorithm>
@@ -182,6 +183,22 @@ std::map<int, std::string> unobserved_services(const Baseline& baseline) {
   return readers;
 }
 
+// The roles know only the clients of the cluster, but an HTTP front gets faults too.
+void name_services_without_topics(const std::vector<Step>& steps, std::vector<std::string>& roles) {
+  std::map<std::string, bool> uses_topic;
+  for (const Step& step : steps) {
+    const faults::Moment& moment = step.fault.moment;
+    if (step.fault.kind != Kind::crash) continue;
+    uses_topic[moment.service] |=
+        moment.effect == faults::Effect::request || moment.effect == faults::Effect::delivery;
+  }
+  auto place =
+      std::ranges::find_if(roles, [](const std::string& line) { return !line.starts_with("service"); });
+  for (const auto& [service, uses] : uses_topic) {
+    if (!uses) place = roles.insert(place, "service   " + service + ": uses no topic") + 1;
+  }
+}
+
 oracle::Observation observation_of(Played& played) {
   return {*std::move(played.history), {}, std::move(played.check), oracle::Ending::settled};
 }
@@ -206,6 +223,8 @@ class ReferenceMaker {
 
   std::optional<SearchError> measure(Reference& reference) {
     const DurationNs began_ns = settings_.elapsed_ns();
+    shows_progress_ = settings_.front_end == FrontEnd::command;
+    const absl::Cleanup clear_progress = [this] { show_progress(""); };
     reference.pace = probe_pace();
     Played probe = play(reference, 0);
     if (std::optional<SearchError> error = object_to_run(probe, settings_)) return error;
@@ -270,6 +289,9 @@ class ReferenceMaker {
   }
 
  private:
+  // These are the probe, the worlds and two schedules.
+  static constexpr int kUsualRuns = kVirtualWorlds + 3;
+
   process::Pace probe_pace() const {
     return {kLongestPeriod_ns, 0, settings_.start_patience_ns(), kProbeHorizon_ns};
   }
@@ -303,7 +325,13 @@ class ReferenceMaker {
     if (world == 0) script.fault_times_ns = shared_until_ns_;
     script.is_first = runs_ == 1;
     script.run = ++runs_;
+    show_progress("Run " + std::to_string(runs_ - 1) + " without faults, of about " +
+                  std::to_string(kUsualRuns));
     return player_.play(script);
+  }
+
+  void show_progress(const std::string& line) const {
+    if (shows_progress_) settings_.tell(line, true);
   }
 
   // A service that reads only what is there at its start cannot have another schedule.
@@ -333,7 +361,7 @@ class ReferenceMaker {
     const bool accepts_blindness = settings_.promises.allows_blind_check;
     if (baseline.check && !accepts_blindness && !settings_.lists_only &&
         is_blind(baseline, player_.check_without_work(runs_ + 1)))
-      summary.doubts.push_back(blind_check_doubt(settings_) +
+      summary.doubts.push_back(blind_check_doubt(baseline, settings_) +
                                quoted_lines(" Its errors:", baseline.check->errors, 3));
     reference.unobserved = unobserved_services(baseline);
     for (const auto& [pid, name] : reference.unobserved) {
@@ -341,6 +369,7 @@ class ReferenceMaker {
           .push_back(name + " writes no topic, so nothing shows whether it loses or repeats its work. " +
                      (settings_.front_end == FrontEnd::command ? "See --check." : "Return its effects."));
     }
+    name_services_without_topics(first.steps, summary.roles);
     add_input_steps(baseline, player_.has_input_file(), settings_, reference.survey.catalogue);
     add_steps(baseline, std::move(first.steps), settings_, reference.survey);
     if (reference.test) {
@@ -361,6 +390,7 @@ class ReferenceMaker {
   const Settings& settings_;
   std::vector<TimeNs> shared_until_ns_;  // See Script::fault_times_ns.
   std::size_t runs_ = 1;                 // The test may have had this number.
+  bool shows_progress_ = false;
 };
 
 }  // namespace

@@ -140,6 +140,16 @@ class Shop(System):
 
 
 class Postgres(Shop):
+    def test_a_service_without_a_topic_is_named(self):
+        writer = "psql -Xc \"INSERT INTO orders VALUES ('own')\"; exec sleep 9999"
+        report = self.shop("polling", "--service", writer, "--list", code=0)
+        self.assertEqual(report.count(": uses no topic"), 1, report)
+
+    def test_an_error_that_psql_has_passed_over_is_quoted(self):
+        (self.folder / "more.sql").write_text("CREATE TABEL stock (item text);\n")
+        report = self.shop("polling", "--prepare", "psql -Xf more.sql", "--list", code=0)
+        self.assertRegex(report, "has gone on after an error: .*more.sql:1: ERROR: .*TABEL")
+
     def test_an_outbox_survives_what_its_twin_that_writes_twice_does_not(self):
         words = ["--json", "--jobs", "2", *(f"--only=systems.shop: {fault} to port 5432 #1" for fault in (
             "crash after COMMIT", "lost connection after COMMIT", "lost connection before COMMIT")),
