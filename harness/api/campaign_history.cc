@@ -26,6 +26,7 @@ void RunImpl::add_processes_to(search::History& history) {
   std::map<const wt::harness::process::Endpoint*, int> pids;
   for (const auto& instance : port_->processes()->instances()) {
     const int pid = pids[&instance] = pid_of(instance);
+    history.has_peer = history.has_peer || instance.service->spec.role == wt::harness::process::Role::peer;
     if (instance.service->is_test || instance.service->spec.role != wt::harness::process::Role::service) {
       history.processes[pid] = {.arguments = {instance.service_name}, .is_host = true};
       continue;

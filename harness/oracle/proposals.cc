@@ -88,6 +88,38 @@ bool is_constant(const Account& account, const std::string& topic, const std::st
   return texts_in(account.writes).size() >= usual.size() && !is_below(path, "key") && path != "partition";
 }
 
+// Returns nothing unless the parts are whole numbers that differ from each other.
+std::set<std::int64_t> distinct_numbers(const std::vector<const Part*>& parts) {
+  std::set<std::int64_t> numbers;
+  for (const Part* part : parts) {
+    std::int64_t number = 0;
+    if (!absl::SimpleAtoi(part->text, &number) || number < 0 || !numbers.insert(number).second) return {};
+  }
+  return numbers;
+}
+
+// Returns the parts that count the records without faults, and have skipped a number in this run.
+std::vector<std::string> counters_with_gaps(const Account& account, const std::string& topic) {
+  const Masks masks(account.baseline.promises.about(topic));
+  const Writes& calm = account.baseline.writes->runs.front();
+  const Rows usual_rows = masks.unmasked_rows(calm.of_service(topic), calm);
+  const Rows rows = masks.unmasked_rows(account.writes.of_service(topic), account.writes);
+  Columns columns = columns_of(rows);
+  std::vector<std::string> paths;
+  for (const auto& [path, parts] : columns_of(usual_rows)) {
+    const std::set<std::int64_t> usual = distinct_numbers(parts);
+    if (path == "partition" || path == "value" || usual.empty()) continue;
+    const std::int64_t first = *usual.begin();
+    const std::int64_t last = *usual.rbegin();
+    if (last - first != std::ssize(usual) - 1 || (first == last && first != 1)) continue;
+    std::set<std::int64_t> numbers;
+    // A copy has the number of its original.
+    for (const Part* part : columns[path]) numbers.merge(distinct_numbers({part}));
+    if (!numbers.empty() && *numbers.begin() >= first && *numbers.rbegin() > last) paths.push_back(path);
+  }
+  return paths;
+}
+
 std::vector<Proposal> candidates_after_fault(const Account& account, const std::string& topic,
                                              bool has_loss) {
   const auto output = account.baseline.outputs.find(topic);
@@ -131,6 +163,14 @@ std::vector<Proposal> candidates_after_fault(const Account& account, const std::
                               " rightly changes after a fault, as a count of attempts does",
                           {.topic = topic, .varies = {changed.begin(), changed.end()}}});
   }
+  // A database's sequence is not rolled back with the transaction that has drawn from it.
+  if (const auto serials =
+          account.history.has_peer ? counters_with_gaps(account, topic) : std::vector<std::string>();
+      !serials.empty())
+    candidates.push_back({"If " + printable(absl::StrJoin(serials, " and ")) + " in " + topic +
+                              (serials.size() == 1 ? " is" : " are") +
+                              " the database's serial number, which has a gap after a rollback",
+                          {.topic = topic, .ids = serials}});
   if (!is_output)
     candidates.push_back({"If " + topic + " only tells of incidents, and no record there stands for work",
                           {.topic = topic, .ignore = true}});

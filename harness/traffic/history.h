@@ -174,6 +174,7 @@ struct History {
   std::vector<ClusterEvent> cluster_events;
   std::size_t service_starts = 0;   // of the command of --service, including those before the first fault
   bool service_has_failed = false;  // Its latest start has ended with an error, or without connecting.
+  bool has_peer = false;            // A server such as a database has run inside the simulation.
   TimeNs end_ns = 0;
   TimeNs work_end_ns = kNever_ns;  // Later requests are those of an idle service.
   // The Unix times that the clients' own clocks showed at the start and at the end. The reader takes the

@@ -3,6 +3,7 @@
 outbox   The announcement is stored with the order, and sent from there.
 polling  It also looks into the outbox each second.
 twice    It writes twice, first to the database and then to the topic.
+serial   It announces each order with the number that it draws from a sequence.
 hopeful  It takes an error at the COMMIT for a success.
 """
 import ctypes
@@ -34,7 +35,7 @@ class CarefulProducer(rdkafka.Producer):
 
 def relay():
     for item in database.execute(f"SELECT item FROM outbox WHERE {time.time()} > 0 ORDER BY item"):
-        announcements.send(item.encode(), item.encode())
+        announcements.send(b"shop" if design == "serial" else item.encode(), item.encode())
         database.execute(f"DELETE FROM outbox WHERE item = '{item}'")
 
 
@@ -42,7 +43,10 @@ def store(item):
     global database
     database.execute("BEGIN")
     is_new = database.execute(f"INSERT INTO orders VALUES ('{item}') ON CONFLICT DO NOTHING RETURNING item")
-    if is_new and design != "twice":
+    if is_new and design == "serial":
+        announcement = f"json_build_object('item', '{item}', 'id', nextval('numbers'))::text"
+        database.execute(f"INSERT INTO outbox VALUES ({announcement})")
+    elif is_new and design != "twice":
         database.execute(f"INSERT INTO outbox VALUES ('{item}')")
     try:
         database.execute("COMMIT")

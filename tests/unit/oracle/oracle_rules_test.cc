@@ -19,7 +19,9 @@ namespace {
 //                                              transaction), ~ (without idempotence) or ^ (its library's
 //                                              retry).
 //   again, restart, twice                      jam is delivered again, the service restarts, the test repeats
-//   jam. open, never                                It commits only tea, or nothing.
+//                                              jam.
+//   open, never                                It commits only tea, or nothing.
+//   peer                                       It has a database.
 //
 // In a value, _ is a blank and ' a double quote. $id is a new id and $same the last one. $ms, $iso and $bytes
 // show the clock, and $due the next day. $pid names the process, and $jam is the value of jam, which `drawn`
@@ -67,6 +69,7 @@ class Play : Script {
     if (step == "again") read(pid_, "orders", 1);
     if (step == "twice") read(pid_, "orders", write(kTest, "orders", "j", jam_).at.offset);
     if (step == "open" || step == "never") committed_ = step == "open" ? 1 : 0;
+    if (step == "peer") history.has_peer = true;
     if (step == "restart") {
       kill();
       history.processes[pid_ = kReplacement].declared_main = kReplacement;
@@ -202,6 +205,23 @@ TEST_CASE("key, partition, headers, value, count and order all count") {
        "out/a/1 out/a/3 out/a/2"},
       {"out/a/on out/a/off out/a/on", "out/a/on out/a/on out/a/off", "reordered", "", "allow: 'reordered'"},
       {"out/a/on out/a/off out/a/on", "out/a/on again out/a/on out/a/off out/a/on", "redelivered"},
+  });
+}
+
+TEST_CASE("a gap in a database's serial numbers gets a proposal, and other numbers get none") {
+  const std::string usual = "out/t/{'id':1} out/j/{'id':2} out/o/{'id':3}";
+  const std::string gap = "out/t/{'id':1} out/j/{'id':3} out/o/{'id':4}";
+  check_all({
+      {usual, "peer " + gap, "wrong-value", "", "id: 'value.id'"},
+      {usual, "peer " + gap + " again out/j/{'id':3}", "wrong-value", "", "id: 'value.id'"},
+      {"out/1/tea out/2/jam", "peer out/2/tea out/3/jam", "lost", "", "id: 'key'"},
+      {"out/t/{'id':1}", "peer out/t/{'id':2}", "wrong-value", "", "id: 'value.id'"},
+      {usual, gap, "wrong-value"},
+      {usual, "peer out/t/{'id':1} out/j/{'id':4} out/o/{'id':4}", "wrong-value"},
+      {usual, "peer out/t/{'id':1} out/o/{'id':4}", "lost"},
+      {usual, "peer " + usual + " again out/j/{'id':4}", "wrong-value"},
+      {"out/t/{'sum':5} out/j/{'sum':9}", "peer out/t/{'sum':5} out/j/{'sum':13}", "wrong-value"},
+      {"out/t/{'sum':5}", "peer out/t/{'sum':10}", "wrong-value"},
   });
 }
 
