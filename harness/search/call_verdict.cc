@@ -12,6 +12,7 @@ namespace {
 using process::Call;
 using process::CallScript;
 
+constexpr int kSuccess = 200;
 constexpr int kFirstClientError = 400;
 constexpr int kFirstServerError = 500;
 // With more, only the cases in which all of them arrive or none does are tried.
@@ -97,7 +98,9 @@ class CallJudge {
     std::multiset<std::pair<std::string, int>> work;
     for (const Call& call : test.calls) {
       // Another protocol's messages may be polls, so only a test that fails has left some out.
-      if (is_work(call) && (!call.name.empty() || test_.failed())) work.emplace(call.name, call.status);
+      if (!is_work(call) || (call.name.empty() && !test_.failed())) continue;
+      // Any status of success makes all effects due, so 202 in place of 200 is the same work.
+      work.emplace(call.name, call.status > 0 && call.status < kFirstClientError ? kSuccess : call.status);
     }
     return work;
   }

@@ -44,6 +44,9 @@ class Inside(unittest.TestCase):
     def test_a_call_that_succeeds_must_have_its_effects(self):
         self.assertIn("LOST      orders lacks 'jam'", self.shop("eager", "go-on", "--only", BEFORE, code=5))
 
+    def test_another_status_of_success_does_not_hide_a_loss(self):
+        self.assertEqual(self.verdicts("modest", "go-on", BEFORE, code=5), ["lost"])
+
     def test_a_test_that_notices_the_loss_does_not_hide_it(self):
         scribe = ["--topic", "output", "--topic", "beats", "--service", python("-m", "effects.scribe", "plain")]
         last = "kill before Produce orders by rdkafka #3"

@@ -13,7 +13,7 @@ def call(method, path, body=None):
     link = http.client.HTTPConnection("127.0.0.1", 8080, timeout=5)
     try:
         link.request(method, path, body)
-        return link.getresponse().status == 200
+        return link.getresponse().status in (200, 202)
     except (OSError, http.client.HTTPException):
         return False
     finally:

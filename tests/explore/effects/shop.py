@@ -25,15 +25,18 @@ class Shop(http.server.BaseHTTPRequestHandler):
         item = self.rfile.read(int(self.headers["Content-Length"]))
         if time.monotonic() < warm_at:
             return self.reply(503)
-        if habit == "eager":
-            self.reply(200)
+        if habit in ("eager", "modest"):
+            self.reply(202 if is_successor else 200)
         if habit == "ledger":
             with (folder / "ledger").open("ab") as ledger:
                 ledger.write(item + b"\n")
         orders.send(item, item)
-        if habit != "eager":
+        if habit not in ("eager", "modest"):
             self.reply(200)
 
 
+is_successor = habit == "modest" and (folder / "started").exists()
+if habit == "modest":
+    (folder / "started").touch()
 warm_at = time.monotonic() + (20 if habit == "cold" else 0)
 http.server.HTTPServer(("127.0.0.1", 8080), Shop).serve_forever()
