@@ -231,7 +231,7 @@ class Judge {
     const auto& [first, last_offset, has_unreceived] = *progress_.skip;
     extend(verdict.sentence, absl::StrCat(conjunction, " the service has ",
                                           faults_.adds_partition ? "begun at the end of the new partition of "
-                                                                 : "started again at the end of ",
+                                                                 : "resumed at the end of ",
                                           first.topic));
     absl::StrAppend(&verdict.sentence, " It has skipped ",
                     first.offset == last_offset ? "offset " : absl::StrCat("offsets ", first.offset, " to "),

@@ -171,7 +171,7 @@ void add_runtime_settings(Program& program, Variables& variables) {
   // RocksDB, which Kafka Streams uses, would start a shell to find that out.
   if (program.traits.runtime == runtime_java) set("ROCKSDB_MUSL_LIBC", "false");
   if (program.traits.hides_root && ::geteuid() == 0)
-    program.settings = "the user nobody in place of root, which PostgreSQL refuses";
+    program.settings = "the user nobody, because PostgreSQL refuses root";
   if (variables.contains("GODEBUG") && absl::StrContains(variables["GODEBUG"], "fips140=o"))
     program.traits.checks_code = true;
   if (!program.traits.is_sanitized) return;

@@ -43,10 +43,16 @@ std::string line_of(const ProcessChange& change, const History& history) {
   const auto process = std::ranges::find_if(history.processes, [pid = change.pid](const auto& one) {
     return one.first == pid || (pid != 0 && one.second.declared_main == pid);
   });
+  const bool follows_end = std::ranges::any_of(history.changes, [&change](const ProcessChange& one) {
+    return one.time_ns <= change.time_ns &&
+           (one.kind == ProcessChange::Kind::killed || one.kind == ProcessChange::Kind::exited);
+  });
   return line_at(
       change.time_ns,
       process == history.processes.end() ? "the service" : oracle::process_name(process->second.arguments),
-      kWhat.at(static_cast<std::size_t>(change.kind)));
+      change.kind == ProcessChange::Kind::started && !follows_end
+          ? "gets a second instance"
+          : kWhat.at(static_cast<std::size_t>(change.kind)));
 }
 
 TimeNs time_of_fault(const History& history, std::optional<TimeNs> struck_ns) {
@@ -151,7 +157,7 @@ std::vector<std::string> timeline_around_fault(const oracle::Roles& roles, const
   for (auto at = requests.begin(); at != requests.end(); ++at) {
     const bool is_foreign = foreign != history.commits.end() && *at == &history.requests[foreign->request];
     if ((*at)->hit || is_foreign || (at - centre >= -kBefore && at - centre <= kAfter))
-      lines.emplace((*at)->time_ns, line_of(**at));
+      lines.emplace((*at)->time_ns, line_of(**at) + (is_foreign && !(*at)->hit ? "   <- foreign" : ""));
   }
   for (std::size_t i = 0; i < std::min(kMostEvents, history.cluster_events.size()); ++i) {
     const ClusterEvent& event = history.cluster_events[i];

@@ -207,7 +207,7 @@ std::string finding_evidence(const Finding& finding, const Summary& summary) {
     text +=
         indented("It did not recur without a snapshot, so it is a rare race or an effect of the snapshot.");
   if (!finding.confirmed && summary.virtual_time && finding.repeats == 0)
-    text += indented("The search ended before a run could confirm it. Repeat it without a limit on time.");
+    text += indented("The search ended before a run could confirm it. Let a search run to its end.");
   if (!finding.confirmed && !summary.command.empty())
     text += indented("It is not confirmed, so it is no finding, but neither has the service passed.");
   for (const std::string& line : example.timeline) text += indented(line);

@@ -73,7 +73,7 @@ class Inside(unittest.TestCase):
         self.assertIn("arrive in steps", self.explore(*words, "kill before Produce output by rdkafka #2", code=0))
         # Without a committed offset, its successor starts at the end again.
         report = self.explore(*words, "kill before Produce output by rdkafka #1", code=5)
-        self.assertIn("because the service has started again at the end of input", report)
+        self.assertIn("because the service has resumed at the end of input", report)
 
 
 if __name__ == "__main__":
