@@ -219,6 +219,7 @@ def produce(options: Options) -> Iterator[Row]:
 def pulsar(options: Options) -> Iterator[Row]:
     runner = bench("pulsar")
     cache = os.path.join(options.cache, "pulsar")
+    runner.client(cache)  # This installs pulsar-lite.
     sides = [("wavetank", runner.wavetank(program(options))), ("pulsar-lite", runner.pulsar_lite(cache))]
     cells: Cells = {}
     for number in range(options.rounds):
