@@ -5,7 +5,7 @@
   ./dev bench targets -- --only raw --only pulsar
 
 Times and rates are medians of the rounds, in which the servers take turns, so use an idle machine. Instructions are
-counted once, because they do not vary. A search has at most three rounds. All rows take about an hour on two cores,
+counted once, because they do not vary. A search has at most three rounds. All rows take over an hour on two cores,
 and need valgrind, PostgreSQL, Go, Node, Maven and pip.
 The exit code is 1 if a row could not be measured.
 """
