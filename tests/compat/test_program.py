@@ -119,6 +119,15 @@ class Surface(unittest.TestCase):
         self.assertEqual(gone("scenario", fields), [])
 
 
+class ChosenRelease(unittest.TestCase):
+    def test_only_a_known_release_is_accepted(self):
+        for value, code in [("", 0), ("0", 0), ("3", 0), ("4", 0), ("2", 2), ("0.4.0", 2)]:
+            with self.subTest(value), mock.patch.dict(os.environ, WAVETANK_COMPAT=value):
+                done = wavetank("--version")
+                self.assertEqual(done.returncode, code)
+                self.assertEqual("WAVETANK_COMPAT must be 3" in done.stderr, code != 0)
+
+
 class FirstRelease(unittest.TestCase):
     """What fe2093d offered and the lists of 2d2fec4 lack."""
 

@@ -70,6 +70,11 @@ class Sources(unittest.TestCase):
                                 f"-Wl,-rpath,{LIBRARY.parent}", "-o", f"{folder}/a"], check=True)
                 subprocess.run([f"{folder}/a"], check=True)
 
+    def test_an_unknown_release_does_not_compile(self):
+        done = compile_source("", "-fsyntax-only", "-DWAVETANK_COMPAT=2")
+        self.assertNotEqual(0, done.returncode)
+        self.assertIn("WAVETANK_COMPAT must be 3", done.stderr)
+
     def test_a_header_declares_no_namespace_of_another(self):
         for header, name in (("campaign.h", "api"), ("api.h", "sim"), ("explore.h", "sim")):
             source = f"#include <wavetank/{header}>\nusing namespace wavetank; int {name}; int other = {name};"
