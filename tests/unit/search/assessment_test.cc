@@ -1,4 +1,4 @@
-// The circumstance of a failure, by which a search groups its findings.
+// The circumstance of a failure, by which a search groups its findings, and the timeline that it shows.
 #include "harness/search/assessment.h"
 
 #include "tests/catch.h"
@@ -23,6 +23,33 @@ TEST_CASE("A redelivery is a circumstance of a duplicate, and none of a foreign 
   CHECK(circumstance(VerdictKind::duplicate, false) == Circumstance::undisturbed);
   CHECK(circumstance(VerdictKind::duplicate, true) == Circumstance::redelivery);
   CHECK(circumstance(VerdictKind::foreign_commit, true) == circumstance(VerdictKind::foreign_commit, false));
+}
+
+std::ptrdiff_t lines_ending_in(const Script& run, std::string_view end) {
+  return std::ranges::count_if(timeline_around_fault(baseline_of(billing()).roles, run.history, std::nullopt),
+                               [end](const std::string& line) { return line.ends_with(end); });
+}
+
+TEST_CASE("A timeline tells a restart from a second instance") {
+  Script restarted;
+  restarted.kill();
+  CHECK(lines_ending_in(restarted, "is started again") == 1);
+  CHECK(lines_ending_in(restarted, "gets a second instance") == 0);
+
+  Script doubled;
+  doubled.history.changes.push_back({0, ProcessChange::Kind::started, kService});
+  CHECK(lines_ending_in(doubled, "is started again") == 0);
+  CHECK(lines_ending_in(doubled, "gets a second instance") == 1);
+}
+
+TEST_CASE("A timeline shows a foreign commit that is far from the fault") {
+  Script run;
+  run.feed();
+  run.fault();
+  for (int order = 0; order < 3; ++order) run.bill(order);
+  CHECK(lines_ending_in(run, "<- foreign") == 0);
+  run.history.commits.back().foreign = true;
+  CHECK(lines_ending_in(run, "OffsetCommit orders   <- foreign") == 1);
 }
 
 }  // namespace
