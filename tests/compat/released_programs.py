@@ -35,6 +35,8 @@ THROW_WARNINGS = """process.on('warning', warning => {
   if (warning.stack.includes('node_modules/wavetank/')) throw warning;
 });
 """
+# This test of 0.2.0 expects an error on macOS, where a package with the module starts a cluster.
+WITHOUT_MODULE = "a machine without the program can only attach"
 EXPLORING = re.compile("explor", re.IGNORECASE)
 
 
@@ -47,6 +49,9 @@ class Release:
 
     def folder(self, part: str) -> pathlib.Path:
         return pathlib.Path(self.place.empty(f"{part}/{self.version}"))
+
+    def predates_module_in(self, installation: pathlib.Path) -> bool:
+        return self.version == "0.2.0" and any(installation.rglob("wavetank.wasm"))
 
     def copy_tests(self, source: str, target: pathlib.Path) -> None:
         shutil.copytree(self.tree / source, target, ignore=NEEDS_MODULE, dirs_exist_ok=True)
@@ -139,8 +144,9 @@ def python(release: Release) -> None:
     tools = once(release.place, "venv", install) / "bin"
     folder = release.folder("python")
     release.copy_tests("packages/python/tests", folder / "tests")
+    chosen = ["-k", f"not {WITHOUT_MODULE.replace(' ', '_')}"] if release.predates_module_in(tools.parent) else []
     for path in [folder / "tests", *release.samples("python.md", (".py",), folder / "page")]:
-        run(tools / "pytest", "-q", "-W", "error", path, folder=folder, limit=1800, PATH=path_with(tools))
+        run(tools / "pytest", "-q", "-W", "error", *chosen, path, folder=folder, limit=1800, PATH=path_with(tools))
 
 
 def node(release: Release) -> None:
@@ -159,7 +165,9 @@ def node(release: Release) -> None:
     run("node_modules/.bin/tsc", "--noEmit", "--strict", "--target", "es2022", "--module", "nodenext", "--lib",
         "es2022,esnext.disposable", "test/types.ts", folder=folder)
     tests = [*sorted(folder.glob("test/*.test.js")), *release.samples("node.md", (".test.mjs", ".test.js"), folder)]
-    run("node", "--test", *tests, folder=folder, limit=1800, PATH=path_with(home / "node_modules/.bin"),
+    # A test also runs if the name of its parent matches.
+    chosen = [f"--test-name-pattern=^(?!(<root>|{WITHOUT_MODULE})$)"] if release.predates_module_in(home) else []
+    run("node", "--test", *chosen, *tests, folder=folder, limit=1800, PATH=path_with(home / "node_modules/.bin"),
         NODE_OPTIONS=f"--require {shlex.quote(str(home / 'strict.cjs'))}")
 
 
