@@ -19,6 +19,7 @@ def test_a_shipment_survives_a_broker_crash(wavetank):
         wavetank.wait(topic="shipments", partition=0, hw=2, timeout=60)
     finally:
         bridge.kill()
+        bridge.wait()
 
     assert crash.hits == 1
     assert [record.value for record in wavetank.records("shipments")] == ["tea", "tea"]

@@ -208,8 +208,11 @@ def examples(release: Release) -> None:
                 f"wavetank-junit</artifactId><version>{release.version}<",
                 f"wavetank-junit</artifactId><version>{release.place.version}<"), encoding="utf-8")
         page = release.tree / f"docs/{name}.md" if name.startswith("tutorial") else readme
+        warnings = "-W error"
+        if (release.version, name) == ("0.4.0", "tutorial-python"):  # It never waits for the service that it kills.
+            warnings += " -W ignore:subprocess:ResourceWarning"
         release.place.follow(page, folder, "python3 -m venv .venv; . .venv/bin/activate\n" if name == "python" else "",
-                             limit=1500, CXXFLAGS=" ".join(WARNINGS), PYTEST_ADDOPTS="-W error")
+                             limit=1500, CXXFLAGS=" ".join(WARNINGS), PYTEST_ADDOPTS=warnings)
 
 
 PARTS = {part.__name__: part for part in (scenarios, addresses, cpp, python, node, go, java, examples)}
