@@ -81,11 +81,13 @@ class KafkaClient {
                                              kafka::Version version, const void* body, DurationNs more_ns);
 
   // Asks the coordinator of `key` until it says what another try would not change, or the time is over.
-  // `code_of` finds the error in the answer.
+  // `code_of` finds the error in the answer. While the coordinator does not know `needed_topic`, the client
+  // asks for its metadata, because only that request creates a topic automatically.
   template <class Response, class Request>
   Task<Result> ask_coordinator(CoordinatorOf type, const std::string& key, std::int16_t api_key,
                                kafka::Version version, const Request& request,
-                               kafka::ErrorCode (*code_of)(const Response&), Response& answer) {
+                               kafka::ErrorCode (*code_of)(const Response&), Response& answer,
+                               const std::string* needed_topic = nullptr) {
     const TimeNs deadline_ns = saturating_add(process_.now(), kMaxBlock_ns);
     Result result;
     for (;;) {
@@ -104,7 +106,14 @@ class KafkaClient {
           result.unknown = result.comes_late = true;
         }
       }
-      if (result.error != kafka::ErrorCode::kConcurrentTransactions) forget_coordinators();
+      if (result.error == kafka::ErrorCode::kUnknownTopicOrPartition && needed_topic != nullptr) {
+        forget(*needed_topic);
+        co_await topic(*needed_topic);
+        result.error = denial_;
+        if (!result.ok()) co_return result;
+      } else if (result.error != kafka::ErrorCode::kConcurrentTransactions) {
+        forget_coordinators();
+      }
       const bool again = co_await back_off(deadline_ns);
       if (!again) break;
     }

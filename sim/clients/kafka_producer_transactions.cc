@@ -20,12 +20,6 @@ ErrorCode partition_error(const kafka::AddPartitionsToTxnResponse& response) {
   return response.results_by_topic_v3_and_below.at(0).results_by_partition.at(0).partition_error_code;
 }
 
-// An unknown topic ends the retries with the coordinator, because the client has to ask for metadata first.
-ErrorCode error_of_coordinator(const kafka::AddPartitionsToTxnResponse& response) {
-  const ErrorCode error = partition_error(response);
-  return error == ErrorCode::kUnknownTopicOrPartition ? ErrorCode::kNone : error;
-}
-
 }  // namespace
 
 // Brokers tell the level of a feature to whoever asks for their versions. The Java client does so first on
@@ -74,20 +68,10 @@ Task<Result> KafkaProducer::add_partition(const Place& place) {
   topic.name = place.first;
   topic.partitions.push_back(place.second);
   kafka::AddPartitionsToTxnResponse answer;
-  const TimeNs deadline_ns = saturating_add(client_.process().now(), kMaxBlock_ns);
-  Result result;
-  for (;;) {
-    result = co_await client_.ask_coordinator<kafka::AddPartitionsToTxnResponse>(
-        CoordinatorOf::transaction, options_.transactional_id, 24, 3, request, &error_of_coordinator, answer);
-    if (!result.ok()) break;
-    if (partition_error(answer) == ErrorCode::kNone) co_return result;
-    // Only a request for metadata creates a topic automatically.
-    client_.forget(place.first);
-    co_await client_.topic(place.first);
-    result.error = ErrorCode::kRequestTimedOut;
-    const bool again = co_await client_.back_off(deadline_ns);
-    if (!again) break;
-  }
+  const Result result = co_await client_.ask_coordinator<kafka::AddPartitionsToTxnResponse>(
+      CoordinatorOf::transaction, options_.transactional_id, 24, 3, request, &partition_error, answer,
+      &place.first);
+  if (result.ok()) co_return result;
   if (fences(result.error)) co_return fail(ErrorCode::kProducerFenced);
   doom(result.error);
   co_return result;

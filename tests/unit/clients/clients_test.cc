@@ -62,6 +62,27 @@ TEST_CASE("A transactional producer fences the one before it") {
         R"({"topic":"payments","partition":0,"offset":2,"key":null,"value":"2"}]})");
 }
 
+TEST_CASE("A transactional producer gives up on a topic that it cannot create") {
+  const int version = GENERATE(1, 2);
+  const bool is_denied = GENERATE(false, true);
+  CAPTURE(version, is_denied);
+  cluster::ClusterOptions options;
+  options.features["transaction.version"] = static_cast<std::int16_t>(version);
+  options.auto_create_topics = is_denied;
+  ClientSim sim(options);
+  sim.ask(R"({"do":"add_client","name":"shop","kafka_producer":{"transactional_id":"billing"}})");
+  if (is_denied) {
+    sim.do_command(
+        R"({"do":"add_rule","point":"kafka.request.received","api_key":3,"action":"answer","error_code":29})");
+  }
+  sim.ask(R"({"do":"begin_transaction","client":"shop"})");
+  const TimeNs begun_ns = sim.cluster.kernel().now();
+  CHECK_THAT(sim.ask(R"({"do":"send","client":"shop","topic":"payments","value":["1"]})"),
+             Catch::Contains(is_denied ? "TOPIC_AUTHORIZATION_FAILED" : "REQUEST_TIMED_OUT"));
+  if (is_denied) CHECK(sim.cluster.kernel().now() - begun_ns < kSecond_ns);
+  CHECK(sim.ask(R"({"do":"abort_transaction","client":"shop"})") == R"({"ok":true})");
+}
+
 TEST_CASE("Members of a group share its partitions, and take over those of a dead one") {
   const std::string protocol = GENERATE("classic", "consumer");
   ClientSim sim;
