@@ -2,6 +2,9 @@
 // neither is ever a finding or an answer that does not fit its version.
 #include <rapidcheck.h>
 
+#include <map>
+
+#include "sim/formats/byte_reader.h"
 #include "sim/formats/schema/schema_random.h"
 #include "sim/kafka/profiles/release_profile.h"
 #include "tests/catch.h"
@@ -108,16 +111,16 @@ class Client {
     Aim(sim, seed).at(*api.request, request.object(), version);
     const std::size_t broker = seed % connections.size();
     KafkaSim::Connection& connection = connections[broker];
-    if (sim.send(connection, api, version, request.object()) < 0) return;
-    const auto frame = sim.receive(connection, 5 * kSecond_ns);
-    RC_ASSERT(sim.finding() == "");
+    const std::int32_t id = sim.send(connection, api, version, request.object());
+    if (id < 0) return;
     ++sent;
-    if (frame) {
-      ++answered;
-      const auto response = decode_response(api, version, *frame);
-      if (!response.ok())
-        RC_FAIL(std::string(api.name) + " version " + std::to_string(version) + ": " +
-                message_of(response.status()));
+    unanswered_[id] = {&api, version};
+    // A response that takes longer than this patience comes before that of the connection's next request.
+    while (unanswered_.contains(id)) {
+      const auto frame = sim.receive(connection, 5 * kSecond_ns);
+      RC_ASSERT(sim.finding() == "");
+      if (!frame) break;
+      judge(*frame);
     }
     if (connection.closed) connection = sim.connect(static_cast<std::int32_t>(broker) + 1);
     for (const RefusedRequest& refused :
@@ -132,6 +135,20 @@ class Client {
   std::vector<KafkaSim::Connection> connections;
   int sent = 0;
   int answered = 0;
+
+ private:
+  void judge(const Slice& frame) {
+    const auto request = unanswered_.extract(ByteReader(frame.bytes()).i32());
+    RC_ASSERT(!request.empty());
+    const auto [api, version] = request.mapped();
+    ++answered;
+    const auto response = decode_response(*api, version, frame);
+    if (!response.ok())
+      RC_FAIL(std::string(api->name) + " version " + std::to_string(version) + ": " +
+              message_of(response.status()));
+  }
+
+  std::map<std::int32_t, std::pair<const ApiSpec*, Version>> unanswered_;  // by correlation id
 };
 
 void send_every_version(Client& client, std::uint64_t seed) {
@@ -156,6 +173,12 @@ TEST_CASE("every API takes random requests of every version without a finding") 
     RC_ASSERT(client.answered * 10 > client.sent * 9);
   });
   CHECK(ok);
+}
+
+TEST_CASE("a response that comes after the next request is judged as that of its own request") {
+  constexpr std::uint64_t kSeedOfSlowShareFetch = 184961721046146677;
+  Client client(kSeedOfSlowShareFetch);
+  CHECK_NOTHROW(send_every_version(client, kSeedOfSlowShareFetch));
 }
 
 TEST_CASE("a fault rule can answer any request of any version with an error") {
