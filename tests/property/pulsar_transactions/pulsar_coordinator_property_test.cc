@@ -50,6 +50,7 @@ class CoordinatorModel {
       }
     }
     sim_.cluster.rules().remove_all();
+    sim_.restart_crashed();  // Rules also strike while the brokers of the last round start.
     sim_.run(3 * kMinute_ns);
   }
 
@@ -117,6 +118,12 @@ TEST_CASE("Pulsar's transactions are atomic and all end, whatever faults strike 
   const auto seed = static_cast<std::uint32_t>(GENERATE(from_range(wt::test::drawn_seeds(25))));
   CAPTURE(seed);
   CoordinatorModel model(seed);
+  model.run();
+  model.check();
+}
+
+TEST_CASE("Pulsar's transactions end after all brokers have crashed during their recovery") {
+  CoordinatorModel model(4255312166);
   model.run();
   model.check();
 }
