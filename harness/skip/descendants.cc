@@ -105,6 +105,8 @@ bool Descendants::update_list() {
 }
 
 std::optional<int> Descendants::find_unrelated(int pid) {
+  // A probe that finds a busy thread leaves the list as it is.
+  update_list();
   std::map<int, int> parents;
   for (const Thread& thread : threads_) {
     const std::optional<ThreadStat> stat = thread.tid == thread.pid ? read_stat(thread) : std::nullopt;
@@ -119,7 +121,8 @@ std::optional<int> Descendants::find_unrelated(int pid) {
   };
   if (!parents.contains(pid)) return std::nullopt;
   for (const auto& [other, parent] : parents) {
-    if (!descends(other, pid) && !descends(pid, other) && !processes_.at(other).is_exempt) return other;
+    if (descends(other, pid) || descends(pid, other)) continue;
+    if (!exemptions_.has_process(describe_process(other).key)) return other;
   }
   return std::nullopt;
 }

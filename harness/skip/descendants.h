@@ -36,7 +36,7 @@ class Descendants final : public ThreadSource {
   // Returns the index of a listed thread.
   std::optional<std::size_t> find(int pid, int tid) const;
   bool has_process(int pid) const { return processes_.contains(pid); }
-  // Returns a listed process that is neither an ancestor nor a descendant of this one, and is not exempt.
+  // Returns a process that is neither an ancestor nor a descendant of this one, and is not exempt.
   std::optional<int> find_unrelated(int pid);
   // Returns the first process that does not follow the clock. It relies on a probe that has found the tree
   // idle.

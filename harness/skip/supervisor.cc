@@ -296,8 +296,11 @@ void Supervisor::warn_of_notes() {
                            "belong to parallel tests, set WAVETANK_COMPAT=4.",
                            pid)});
   }
-  if (const int owner = std::atomic_ref(page_.advance_owner_pid).exchange(0); owner != 0) {
+  if (const int owner = load_shared(page_.advance_owner_pid); owner != 0) {
     const std::optional<int> other = tree_.find_unrelated(owner);
+    // The owner's cluster waits for this before it stops.
+    int seen = owner;
+    std::atomic_ref(page_.advance_owner_pid).compare_exchange_strong(seen, 0);
     if (other && obstacles_.is_new("wide advance")) {
       warn_({"wide advance",
              absl::StrFormat("an advance of process %d has moved the clock of %s too, which it has "

@@ -537,6 +537,28 @@ class Clusters(Case):
         """)
         self.assertRegex(done.stderr, r"has moved the clock of process \d+ \(sleep\) too")
 
+    def advance_while_the_supervisor_is_stopped(self, *options):
+        return self.on_clock("""
+            os.kill(os.getppid(), signal.SIGSTOP)
+            try:
+                neighbour = subprocess.Popen(['sleep', '30000'])
+                code = 'import wavetank; tank = wavetank.start(brokers=1); tank.advance(3600); print(); tank.close()'
+                test = subprocess.Popen([sys.executable, '-SBuc', code], stdout=subprocess.PIPE)
+                test.stdout.readline()
+                time.sleep(0.3)
+            finally:
+                os.kill(os.getppid(), signal.SIGCONT)
+            assert test.wait() == 0
+            neighbour.kill()
+            neighbour.wait()
+        """, options=options).stderr
+
+    def test_the_warning_comes_even_if_the_supervisor_is_slower_than_the_whole_test(self):
+        self.assertRegex(self.advance_while_the_supervisor_is_stopped(), r"the clock of process \d+ \(sleep\) too")
+
+    def test_a_slow_supervisor_does_not_warn_of_an_exempt_process(self):
+        self.assertNotIn("has moved", self.advance_while_the_supervisor_is_stopped("--exempt-process", "sleep"))
+
     def test_an_advance_moves_no_time_under_another_cluster_as_in_0_4_0(self):
         done = self.with_fixture("""
             os.environ['WAVETANK_COMPAT'] = '4'

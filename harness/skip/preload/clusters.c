@@ -39,12 +39,23 @@ static uint64_t owner_entry(void) {
   return (uint64_t)(strcmp(program_invocation_short_name, "wavetank") == 0 ? getppid() : getpid()) << 32;
 }
 
+// A test may end as soon as its cluster has, and the supervisor can then no longer tell who its relatives
+// were.
+static void await_look_at_advance(void) {
+  const pid_t owner = pid_of_entry(owner_entry());
+  const struct timespec pause = to_timespec(kOneMillisecond_ns);
+  const int64_t limit_ns = real_ns(CLOCK_MONOTONIC) + 2 * kOneSecond_ns;
+  while (WT_LOAD(page()->advance_owner_pid) == owner && real_ns(CLOCK_MONOTONIC) < limit_ns)
+    next()->clock_nanosleep(CLOCK_MONOTONIC, 0, &pause, NULL);
+}
+
 WT_EXPORT void wavetank_clock_note_cluster_v1(const void* cluster, bool is_running) {
   const uint64_t entry = (uint64_t)getpid() << 32 | (uint32_t)((uintptr_t)cluster % UINT32_MAX);
   if (is_running) {
     add_entry(page()->clusters, entry);
     add_entry(page()->cluster_owners, owner_entry());
   } else {
+    await_look_at_advance();
     for (int i = 0; i < kClusterSlots; ++i) replace_entry(&page()->clusters[i], entry, 0);
   }
 }
