@@ -22,6 +22,7 @@ enum class Gap : std::uint8_t {
   raw_share_request,
   real_clients,
   unknown_retention,
+  blocked_id,
   disrupted,
   failed_reset,
 };
@@ -32,7 +33,7 @@ struct GapName {
 };
 
 // They are in the order of the enumerators.
-inline constexpr std::array<GapName, 15> kGapNames = {{
+inline constexpr std::array<GapName, 16> kGapNames = {{
     {"lost_records", "a partition lost committed records, as Kafka permits"},
     {"undecided_transactions", "such a loss may have taken a transaction's marker or decision"},
     {"lost_group_state", "such a loss struck a group's coordinator"},
@@ -40,12 +41,13 @@ inline constexpr std::array<GapName, 15> kGapNames = {{
     {"stalled_clients", "the judge killed a client that such a loss kept busy"},
     {"too_few_replicas", "a partition lacked the replicas to serve while servers stayed down"},
     {"too_few_bookies", "no bookie could stay down"},
-    {"zombie", "a fenced producer got its successor's epoch, as in Kafka"},
+    {"zombie", "a zombie producer or coordinator was not fenced, as in Kafka"},
     {"changed_topic", "a topic was deleted, or written by a raw request"},
     {"share_start", "a broker did not know yet where a share group starts"},
     {"raw_share_request", "a raw request may have changed a share group"},
     {"real_clients", "real clients took part"},
     {"unknown_retention", "the judge cannot know which records may be deleted"},
+    {"blocked_id", "the judge moved a coordinator that had blocked a transactional id, as in Kafka"},
     {"disrupted", "the fault made a step fail or time out"},
     {"failed_reset", "reset could not abort a transaction whose log had lost records"},
 }};

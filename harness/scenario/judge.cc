@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "harness/core/waiting_report.h"
 #include "harness/scenario/damage_watch.h"
@@ -18,6 +19,7 @@
 #include "sim/cluster/controllers.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/storage_services.h"
+#include "sim/cluster/transactions.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -117,11 +119,15 @@ class Judge {
     const TimeNs healed_ns = cluster_.kernel().now();
     const auto are_done = [this, healed_ns] {
       if (cluster_.kernel().now() - healed_ns > kMinute_ns) remove_stalled_clients();
+      unblock_transactional_ids(healed_ns);
       return idle();
     };
+    const auto is_stable = [this, healed_ns] {
+      unblock_transactional_ids(healed_ns);
+      return stable();
+    };
     if (!ending_.wait(are_done)) return stuck("client", "not every client is done");
-    if (!ending_.wait([this] { return stable(); }))
-      return stuck("partition", "not every partition is well again");
+    if (!ending_.wait(is_stable)) return stuck("partition", "not every partition is well again");
     ending_.note_ends();
     for (const WorkloadCheck& workload : workload_checks()) {
       if (!workload.drain(ending_)) return stuck(workload.subject, workload.stuck);
@@ -242,6 +248,22 @@ class Judge {
       removed_.insert(name);
     }
   }
+  // A coordinator that has not heard of an upgrade from transaction.version 0 blocks an id until it moves.
+  void unblock_transactional_ids(TimeNs healed_ns) {
+    if (cluster_.kernel().now() - healed_ns <= kMinute_ns || std::exchange(has_sought_blocked_ids_, true))
+      return;
+    std::set<std::string> blocked;
+    for (const std::string& id : cluster::transactional_ids(cluster_)) {
+      if (const auto view = cluster::find_transaction(cluster_, id); view && view->blocked)
+        blocked.insert(id);
+    }
+    if (blocked.empty()) return;
+    stage_.execute(object{{"do", "move_leaders"}, {"topic", "__transaction_state"}, {"reopen", true}});
+    judgement_.gaps.insert(Gap::blocked_id);
+    judgement_.left_out.push_back(
+        "The judge has moved the transaction coordinators, because transaction.version 0 had blocked " +
+        clients::name_list(blocked) + ".");
+  }
   bool idle() { return busy_clients().empty() && stage_.outsiders_done(); }
   std::string busy() {
     std::string out;
@@ -304,6 +326,7 @@ class Judge {
   Judgement judgement_;
   std::string problem_;
   std::set<std::string> removed_;
+  bool has_sought_blocked_ids_ = false;
 };
 
 }  // namespace

@@ -27,7 +27,7 @@ struct Judgement {
 
 struct JudgeOptions {
   DurationNs patience_ns = 0;
-  bool allows_zombie = false;         // Whether the anomaly of history_zombies.h is accepted.
+  bool allows_zombie = false;         // Whether the anomaly of zombie_check.h is accepted.
   std::optional<Minority> keep_down;  // With a value, progress_check.h applies before these servers return.
   DurationNs longest_delay_ns = 0;    // The longest delay of any rule so far.
 };

@@ -1,4 +1,5 @@
-// The check for the zombie of sim/clients/history_zombies.h, in scenarios and in history files.
+// The check for the zombies of sim/clients/history_zombies.h and history_deposed.h, in scenarios and in
+// history files.
 #pragma once
 
 #include <functional>

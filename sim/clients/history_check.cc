@@ -194,6 +194,15 @@ class Judge {
     }
   }
 
+  // Without an offset a write is recognised by its value, which a write outside its transaction may have too.
+  bool may_be_a_twin(const History::Write& write) const {
+    if (write.offset >= 0 || writes_.only_write(write.place, write.value) != nullptr) return false;
+    return std::ranges::any_of(writes_.writes_in(write.place), [&](const History::Write* other) {
+      return other->value == write.value && other->transaction != write.transaction &&
+             writes_.fate_of(*other) != Fate::refused;
+    });
+  }
+
   void check_transactions() {
     struct Parts {
       const History::Write* there = nullptr;
@@ -203,7 +212,7 @@ class Judge {
     for (const History::Write& write : history_.writes) {
       if (!has_reader_of_committed() || write.transaction == 0 || write.fate != Fate::done) continue;
       if (is_there(committed_, write)) {
-        parts[write.transaction].there = &write;
+        if (!may_be_a_twin(write)) parts[write.transaction].there = &write;
       } else if (!removals_.may_be_missing(write)) {
         parts[write.transaction].missing = &write;
       }

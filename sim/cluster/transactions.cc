@@ -81,6 +81,7 @@ std::optional<TransactionView> find_transaction(Cluster& cluster, std::string_vi
   view.coordinator = found.broker;
   view.producer_id = now.producer.id;
   view.epoch = now.producer.epoch;
+  view.blocked = entry->blocked;
   view.timeout_ms = now.timeout_ms;
   if (now.state == kafka::TransactionState::ongoing) {
     const std::int64_t over_ms = now.start_ms + now.timeout_ms;

@@ -25,6 +25,7 @@ struct TransactionView {
   std::int64_t timeout_ms = 0;
   std::optional<std::int64_t> left_ms;  // of an open transaction, until its time is over
   std::vector<Partition> partitions;    // in the transaction
+  bool blocked = false;                 // It is refused until its coordinator moves.
 };
 
 // Nothing for an id that nobody has used, or while its coordinator is not there.

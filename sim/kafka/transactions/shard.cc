@@ -89,7 +89,8 @@ Task<TransactionPlan> TransactionShard::run(const TransactionCall& call, const T
     check_transition(call.transactional_id, entry != nullptr ? entry->now : unused, *plan.next);
     if (now.cluster_version == 0 && end_raises_epoch(plan.next->client_version)) {
       // The log's old format cannot say so, and the id waits for ever for its record.
-      ids_[std::string(call.transactional_id)].entry.pending = true;
+      TransactionEntry& waiting = ids_[std::string(call.transactional_id)].entry;
+      waiting.pending = waiting.blocked = true;
       co_return refuse_plan(ErrorCode::kUnsupportedVersion, "log_format");
     }
     const ErrorCode written = co_await write(call, *plan.next);

@@ -82,6 +82,7 @@ struct TransactionEntry {
   Transaction now;
   bool pending = false;       // a record of it is being written
   bool fence_failed = false;  // its epoch was raised here, which could not be written
+  bool blocked = false;       // It stays pending, because the log's format cannot hold its record.
 };
 
 struct TransactionPlan {
