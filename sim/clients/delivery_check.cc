@@ -115,15 +115,17 @@ class DeliveryJudge {
                                          std::to_string(id.first) + " of " + where_ + " is both '" + known +
                                          "' and '" + value + "'.");
     };
+    std::set<History::MessageId> twins;  // Kafka's readers may have found the value of another write.
     for (const History::Write* const write : writes_.writes_in(place_)) {
       if (write->id.first >= 0) take(write->id, write->value);
+      if (writes_.fate_of(*write) != Fate::done && write_of(write->value) == nullptr) twins.insert(write->id);
     }
     for (const Delivery* const one : events_.deliveries) take(one->id, one->value);
     if (audit_.deduplicated.contains(place_.first) && !audit_.strangers) check_duplicates(values);
     auto before = offsets_.end();
     for (const auto& [id, value] : values) {
       // What is there once may be the rest of several copies.
-      if (offsets_.count(value) != 1 || may_be_removed(value)) continue;
+      if (offsets_.count(value) != 1 || may_be_removed(value) || twins.contains(id)) continue;
       const auto here = offsets_.find(value);
       if (before != offsets_.end() && here->second <= before->second) {
         found_.emplace("inconsistent", "In " + where_ + " '" + value + "' lies behind '" +
