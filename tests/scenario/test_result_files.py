@@ -56,7 +56,7 @@ class Gaps(unittest.TestCase):
         merged = json.loads(on_file(parts, "fuzz", "--json", "--merge").stdout)
         self.assertEqual((merged["judged_in_part"], merged["gaps"]), (2, {"zombie": 2, "of_a_later_release": 2}))
         self.assertRegex(on_file([parts[0], shard(1)], "fuzz", "--merge").stdout,
-                         r"(?s)1  of_a_later_release.*1  a fenced producer.*For 1 run, the results do not say")
+                         r"(?s)1  of_a_later_release.*1  a zombie producer.*For 1 run, the results do not say")
 
     def test_a_merge_refuses_impossible_counts(self):
         for counts in ({"judged_in_part": 2, "gaps": {}}, {"judged_in_part": 1, "gaps": {"zombie": "x"}}):
