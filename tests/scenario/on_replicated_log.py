@@ -14,8 +14,8 @@ SPECIFIC = re.compile(r'"(append|objects|metadata|ledgers|offload)\.[a-z*.]+"|-s
 NEEDS_SHORT_LAG = {"commit_goes_to_the_members_coordinator", "former_leader_reads_cleaned_log", "marker_is_a_day_late"}
 # DeleteRecords waits for every live replica, as in Kafka, and here one of them never learns of the new leader.
 DIFFERENT = {"former_leader_of_trimmed_log"}
-# Its offset commit waits for replicas that are paused or down, so no coordinator is deposed after the first end.
-DIFFERENT |= {"deposed_coordinator_confirms_a_partition"}
+# These need writes to go on while a broker is paused or cut off, and a replicated log waits for that broker.
+DIFFERENT |= {"deposed_coordinator_confirms_a_partition", "deposed_coordinator_leaves_a_transaction_hanging"}
 
 
 def on_replicated_log(path):
