@@ -428,7 +428,7 @@ std::vector<clients::Anomaly> anomalies_of(const WrittenHistory& written) {
   std::vector<clients::Anomaly> all = check_with_each_reader(written.history, written);
   if (all.empty()) return all;
   std::vector<clients::Anomaly> unexplained = all;
-  const auto zombie = blame_zombies(written.history, all.front().what, [&](const History& rest) {
+  const auto zombie = blame_zombies(written.history, {}, all.front().what, [&](const History& rest) {
     unexplained = check_with_each_reader(rest, written);
     return unexplained.empty();
   });

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "harness/core/waiting_report.h"
 #include "harness/scenario/damage_watch.h"
 #include "harness/scenario/log_model.h"
@@ -20,6 +21,8 @@
 #include "sim/cluster/replication.h"
 #include "sim/cluster/storage_services.h"
 #include "sim/cluster/transactions.h"
+#include "sim/kafka/groups/coordinator.h"
+#include "sim/kafka/transactions/settings.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -29,6 +32,7 @@ using cluster::json::object;
 constexpr std::int64_t kLongestAudit_ms = 3'600'000;  // The judge's patience usually ends first.
 constexpr const char* kAllReader = "audit of all records";
 constexpr const char* kCommittedReader = "audit of committed records";
+constexpr const char* kOperator = "operator of the judge";
 
 std::array<WorkloadCheck, 3> workload_checks() {
   return {consumer_group_check(), share_group_check(), subscription_check()};
@@ -119,11 +123,11 @@ class Judge {
     const TimeNs healed_ns = cluster_.kernel().now();
     const auto are_done = [this, healed_ns] {
       if (cluster_.kernel().now() - healed_ns > kMinute_ns) remove_stalled_clients();
-      unblock_transactional_ids(healed_ns);
+      free_transactions(healed_ns);
       return idle();
     };
     const auto is_stable = [this, healed_ns] {
-      unblock_transactional_ids(healed_ns);
+      free_transactions(healed_ns);
       return stable();
     };
     if (!ending_.wait(are_done)) return stuck("client", "not every client is done");
@@ -143,7 +147,11 @@ class Judge {
     note_losses(cluster_, audit_);
     witness_.look_at_the_end(cluster_);
     audit_.present_since = witness_.known().present_since;
-    if (!is_sound(history_)) look_for_zombies();
+    if (!is_sound(history_)) {
+      look_for_zombies();
+    } else if (hanging_) {
+      report_zombie(*hanging_, {});
+    }
   }
   bool is_sound(const clients::History& history) {
     judgement_.anomalies = clients::check_history(history, audit_);
@@ -180,15 +188,17 @@ class Judge {
   void look_for_zombies() {
     const std::vector<clients::Anomaly> all = judgement_.anomalies;
     const std::string problem = all.empty() ? judgement_.of_storage->what : all.front().what;
-    const auto zombie =
-        blame_zombies(history_, problem, [this](const clients::History& rest) { return is_sound(rest); });
-    if (!zombie) return;
+    const auto zombie = blame_zombies(history_, witness_.deposed().confirmations(), problem,
+                                      [this](const clients::History& rest) { return is_sound(rest); });
+    if (zombie) report_zombie(*zombie, all);
+  }
+  void report_zombie(const clients::Anomaly& zombie, const std::vector<clients::Anomaly>& explained) {
     if (options_.allows_zombie) {
       judgement_.gaps.insert(Gap::zombie);
-      return judgement_.left_out.push_back(zombie->what);
+      return judgement_.left_out.push_back(zombie.what);
     }
-    judgement_.anomalies = all;
-    judgement_.anomalies.insert(judgement_.anomalies.begin(), *zombie);
+    judgement_.anomalies = explained;
+    judgement_.anomalies.insert(judgement_.anomalies.begin(), zombie);
   }
   void stuck(const std::string& who, const std::string& what) {
     if (cluster_.kernel().finding()) return;
@@ -248,21 +258,63 @@ class Judge {
       removed_.insert(name);
     }
   }
+  // Does what an operator of Kafka must do for the transactions that would otherwise wait for ever.
+  void free_transactions(TimeNs healed_ns) {
+    if (cluster_.kernel().now() - healed_ns <= kMinute_ns) return;
+    if (!std::exchange(has_sought_blocked_ids_, true)) unblock_transactional_ids();
+    for (const HangingTransaction& hanging : witness_.deposed().find_hanging()) {
+      // The marker could otherwise end the producer's next transaction.
+      if (!has_busy_producer(hanging.cause.transactional_id)) abort_hanging(hanging);
+    }
+  }
   // A coordinator that has not heard of an upgrade from transaction.version 0 blocks an id until it moves.
-  void unblock_transactional_ids(TimeNs healed_ns) {
-    if (cluster_.kernel().now() - healed_ns <= kMinute_ns || std::exchange(has_sought_blocked_ids_, true))
-      return;
+  void unblock_transactional_ids() {
     std::set<std::string> blocked;
+    std::set<std::int32_t> partitions;
     for (const std::string& id : cluster::transactional_ids(cluster_)) {
-      if (const auto view = cluster::find_transaction(cluster_, id); view && view->blocked)
-        blocked.insert(id);
+      if (const auto view = cluster::find_transaction(cluster_, id); !view || !view->blocked) continue;
+      blocked.insert(id);
+      partitions.insert(
+          kafka::group_partition(id, cluster_.image()->topic(kafka::kTransactionsTopic)->partition_count()));
     }
     if (blocked.empty()) return;
-    stage_.execute(object{{"do", "move_leaders"}, {"topic", "__transaction_state"}, {"reopen", true}});
+    for (const std::int32_t partition : partitions) {
+      stage_.execute(object{{"do", "move_leader"},
+                            {"topic", "__transaction_state"},
+                            {"partition", partition},
+                            {"reopen", true}});
+    }
     judgement_.gaps.insert(Gap::blocked_id);
-    judgement_.left_out.push_back(
-        "The judge has moved the transaction coordinators, because transaction.version 0 had blocked " +
-        clients::name_list(blocked) + ".");
+    judgement_.left_out.push_back("The judge has moved the coordinator of " + clients::name_list(blocked) +
+                                  ", which transaction.version 0 had blocked.");
+  }
+  bool has_busy_producer(const std::string& transactional_id) const {
+    const std::vector<std::string> busy = busy_clients();
+    return std::ranges::any_of(history_.clients, [&](const clients::History::Client& client) {
+      return client.transactional_id == transactional_id && std::ranges::count(busy, client.name) > 0;
+    });
+  }
+  // Sends what `kafka-transactions abort` sends.
+  void abort_hanging(const HangingTransaction& hanging) {
+    const auto& [topic, partition] = hanging.place;
+    const std::string body =
+        absl::StrCat(R"({"markers":[{"producerId":)", hanging.cause.producer_id, R"(,"producerEpoch":)",
+                     hanging.epoch, R"(,"coordinatorEpoch":)", hanging.coordinator_epoch,
+                     R"(,"transactionResult":false,"topics":[{"name":")", topic, R"(","partitionIndexes":[)",
+                     partition, "]}]}]}");
+    if (!hanging_) {
+      hanging_ = {"zombie", absl::StrCat(clients::describe(hanging.cause), " The transaction hung in ", topic,
+                                         "-", partition, " until the judge aborted it.")};
+      stage_.execute(object{{"do", "add_client"}, {"name", kOperator}, {"kafka_admin", object{}}});
+    }
+    if (std::ranges::count(busy_clients(), kOperator) > 0) return;
+    stage_.execute(object{{"do", "request"},
+                          {"client", kOperator},
+                          {"api", "WriteTxnMarkers"},
+                          {"version", 1},
+                          {"topic", topic},
+                          {"partition", partition},
+                          {"body", body}});
   }
   bool idle() { return busy_clients().empty() && stage_.outsiders_done(); }
   std::string busy() {
@@ -327,6 +379,7 @@ class Judge {
   std::string problem_;
   std::set<std::string> removed_;
   bool has_sought_blocked_ids_ = false;
+  std::optional<clients::Anomaly> hanging_;  // It names the first transaction that the judge had to abort.
 };
 
 }  // namespace

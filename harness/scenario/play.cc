@@ -64,7 +64,11 @@ bool is_short(const object& answer, const object& expected) {
 class Player {
  public:
   Player(const Scenario& scenario, Stage& stage, clients::History& history)
-      : scenario_(scenario), stage_(stage), cluster_(stage.cluster()), history_(history), witness_(history) {}
+      : scenario_(scenario),
+        stage_(stage),
+        cluster_(stage.cluster()),
+        history_(history),
+        witness_(cluster_, history) {}
   Player(const Player&) = delete;
   Player& operator=(const Player&) = delete;
 

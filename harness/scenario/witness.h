@@ -1,6 +1,7 @@
 // What the steps of a story do that clients know nothing of, for the judge at its end.
 #pragma once
 
+#include "harness/scenario/deposed_watch.h"
 #include "harness/scenario/retention_watch.h"
 #include "harness/scenario/scenario.h"
 #include "sim/clients/history_check.h"
@@ -15,7 +16,8 @@ void note_cleaners(const cluster::Cluster& cluster, clients::History::Moment now
 
 class Witness {
  public:
-  explicit Witness(clients::History& history) : history_(history) {}
+  Witness(cluster::Cluster& cluster, clients::History& history)
+      : history_(history), deposed_(cluster, history) {}
 
   // Before a step is carried out: which topics it deletes or has compacted.
   void see(const Step& step, const cluster::Cluster& cluster);
@@ -28,6 +30,7 @@ class Witness {
 
   const clients::Audit& known() const noexcept { return known_; }
   const RetentionWatch& retention() const noexcept { return retention_; }
+  const DeposedWatch& deposed() const noexcept { return deposed_; }
   // Whether a config or a step permits an unclean election in this topic.
   bool permits_unclean_election(const std::string& topic) const {
     return unclean_topics_.contains(topic) || unclean_topics_.contains("");
@@ -44,6 +47,7 @@ class Witness {
   clients::History& history_;
   clients::Audit known_;
   RetentionWatch retention_;
+  DeposedWatch deposed_;
   std::map<std::string, Uuid> topic_ids_;  // The deleted topics had these at the last look.
   std::set<std::string> unclean_topics_;   // The empty name stands for all.
   std::optional<std::uint32_t> outsider_;  // who writes without a client, in the history

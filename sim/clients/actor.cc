@@ -314,8 +314,6 @@ Task<Outcome> Actor::send(const Operation& operation) {
   Outcome outcome;
   if (producer_ != nullptr) {
     sent = co_await producer_->send(unique);
-    if (history_ != nullptr && transaction_ != 0)
-      history_->epochs[transaction_].added_by = producer_->added_by();
   } else {
     sent = co_await pulsar_producer_->send(unique);
     outcome.entry = sent.entry;
@@ -355,7 +353,6 @@ Task<Outcome> Actor::end_transaction(bool commit) {
     if (noted != nullptr && outcome.result.ok()) {
       noted->ended = ++history_->last;
       noted->next_epoch = producer_->epoch();
-      noted->ended_by = producer_->ended_by();
     }
   } else {
     outcome.result = co_await pulsar_->end_transaction(commit);

@@ -140,9 +140,6 @@ struct History {
     Moment abort_asked = 0;
     Moment ended = 0;              // The confirmation of its commit or abort.
     std::int16_t next_epoch = -1;  // The producer's epoch afterwards.
-    // The brokers that have confirmed each partition of version 1, and the end.
-    std::map<Place, std::int32_t> added_by = {};
-    std::int32_t ended_by = -1;
   };
   struct Transaction {
     Fate fate = Fate::refused;  // whether it was committed

@@ -1,59 +1,44 @@
 #include "sim/clients/history_deposed.h"
 
-#include <map>
-#include <set>
+#include <cstddef>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/clients/history_zombies.h"
 
 namespace wt::clients {
 namespace {
 
-using Offsets = std::set<std::pair<History::Place, std::int64_t>>;
-
-Offsets offsets_of_records(const History& history) {
-  Offsets offsets;
-  for (const History::Read& read : history.reads) offsets.emplace(read.place, read.offset);
-  for (const History::Write& write : history.writes) offsets.emplace(write.place, write.offset);
-  return offsets;
-}
-
-// A marker takes an offset at which nobody finds a record.
-bool may_have_marker_between(const Offsets& records, const History::Write& first,
-                             const History::Write& last) {
-  for (std::int64_t offset = first.offset + 1; offset < last.offset; ++offset) {
-    if (!records.contains({first.place, offset})) return true;
-  }
-  return false;
+// Whether the confirmed request may have been sent for this write, or to end its transaction.
+bool was_waiting_for(const StaleConfirmation& stale, const History& history, const History::Write& write) {
+  const auto found = history.epochs.find(write.transaction);
+  if (found == history.epochs.end() || write.fate == Fate::refused || write.begun > stale.at) return false;
+  const History::ProducerEpoch& transaction = found->second;
+  if (transaction.producer_id != stale.producer_id || transaction.epoch != stale.epoch) return false;
+  if (stale.places.empty()) return transaction.ended > stale.at;
+  // A batch without a response may arrive at any later time.
+  return stale.places.contains(write.place) && (write.fate == Fate::unknown || write.ended > stale.at);
 }
 
 }  // namespace
 
-std::vector<EarlyWrite> find_early_writes(const History& history) {
-  const Offsets records = offsets_of_records(history);
-  // Each client's last write to a partition, and the transaction that this write is really in.
-  std::map<std::pair<std::uint32_t, History::Place>, std::pair<const History::Write*, std::uint32_t>> last;
-  std::vector<EarlyWrite> found;
-  for (std::size_t index = 0; index < history.writes.size(); ++index) {
-    const History::Write& write = history.writes[index];
-    if (write.offset < 0 || !history.epochs.contains(write.transaction)) continue;
-    auto& kept = last[{write.client, write.place}];
-    const auto [before, open] = std::exchange(kept, {&write, write.transaction});
-    if (before == nullptr || open == write.transaction || before->offset >= write.offset) continue;
-    const History::ProducerEpoch& earlier = history.epochs.at(open);
-    const History::ProducerEpoch& later = history.epochs.at(write.transaction);
-    const auto added = later.added_by.find(write.place);
-    if (added == later.added_by.end() || earlier.ended_by < 0 || added->second == earlier.ended_by) continue;
-    if (earlier.producer_id != later.producer_id || earlier.epoch != later.epoch) continue;
-    if (may_have_marker_between(records, *before, write)) continue;
-    kept.second = open;
-    found.push_back(
-        {absl::StrCat("'", write.value, "' has joined the earlier transaction of '",
-                      history.clients[write.client].name, "', as it does in Kafka, because broker ",
-                      added->second, " has missed that broker ", earlier.ended_by, " had ended it."),
-         index, open});
+std::string describe(const StaleConfirmation& stale) {
+  std::string what = "the end of a transaction";
+  if (!stale.places.empty())
+    what = absl::StrCat(stale.places.begin()->first, "-", stale.places.begin()->second, " for a transaction");
+  return absl::StrCat("Broker ", stale.broker, " has confirmed ", what, " of '", stale.transactional_id,
+                      "' after another coordinator had replaced it, which transaction version 1 permits.");
+}
+
+bool excuse_stale_confirmation(const StaleConfirmation& stale, const History& original, History& history) {
+  // The later records of the same transaction and partition are neither added nor verified.
+  std::set<std::pair<std::uint32_t, History::Place>> astray;
+  for (std::size_t index = 0; index < original.writes.size(); ++index) {
+    const History::Write& write = original.writes[index];
+    if (was_waiting_for(stale, original, write)) astray.emplace(write.transaction, write.place);
+    if (astray.contains({write.transaction, write.place})) forget_outcome(history.writes[index], history);
   }
-  return found;
+  return !astray.empty();
 }
 
 }  // namespace wt::clients

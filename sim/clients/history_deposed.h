@@ -1,23 +1,31 @@
-// Recognises a defect that Kafka has too, before transaction version 2. A deposed coordinator has missed the
-// end of a transaction, and confirms one of its partitions for the next. The producer's records then arrive
-// before the marker, and so belong to the earlier transaction.
+// Excuses a defect of transaction version 1, in which all transactions of a producer have one epoch. A
+// deposed coordinator has missed that a transaction has ended or begun, and confirms a request of another
+// one. The records concerned then share the outcome of an earlier or a later transaction, or hang.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
-#include <vector>
 
 #include "sim/clients/history.h"
 
 namespace wt::clients {
 
-struct EarlyWrite {
-  std::string what;               // A sentence that names the record and both brokers.
-  std::size_t write = 0;          // Its index in the history.
-  std::uint32_t transaction = 0;  // The one that it has joined.
+// A coordinator has given it after a successor had written a record for the same transactional id.
+struct StaleConfirmation {
+  std::string transactional_id;
+  std::int32_t broker = -1;
+  std::int64_t producer_id = -1;
+  std::int16_t epoch = -1;
+  std::set<History::Place> places;  // They were added or verified. Without any, an end was confirmed.
+  History::Moment at = 0;
 };
 
-std::vector<EarlyWrite> find_early_writes(const History& history);
+// Returns a sentence that names the coordinator and what it has confirmed.
+std::string describe(const StaleConfirmation& stale);
+
+// Makes it unknown whether the records that relied on the confirmation were committed, and returns whether
+// there are any. They must still be in the log.
+bool excuse_stale_confirmation(const StaleConfirmation& stale, const History& original, History& history);
 
 }  // namespace wt::clients

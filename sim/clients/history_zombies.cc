@@ -55,6 +55,11 @@ std::vector<ReturnedZombie> find_returned_zombies(const History& history) {
   return found;
 }
 
+void forget_outcome(History::Write& write, History& history) {
+  history.transactions.push_back({Fate::unknown, write.begun});
+  write.transaction = static_cast<std::uint32_t>(history.transactions.size());
+}
+
 void excuse_zombie(const ReturnedZombie& zombie, History& history) {
   // The writers of transactions at each offset, with -1 for those that were not told theirs.
   std::map<std::pair<History::Place, std::int64_t>, std::set<std::uint32_t>> writers;
@@ -65,8 +70,7 @@ void excuse_zombie(const ReturnedZombie& zombie, History& history) {
   for (History::Write& write : history.writes) {
     if (write.fate == Fate::refused || !zombie.transactions.contains(write.transaction)) continue;
     // Either producer may have ended the write's transaction.
-    history.transactions.push_back({Fate::unknown, write.begun});
-    write.transaction = static_cast<std::uint32_t>(history.transactions.size());
+    forget_outcome(write, history);
     const auto has_other_writer = [&](std::int64_t offset) {
       const std::set<std::uint32_t>& clients = writers[{write.place, offset}];
       return clients.size() > clients.count(write.client);

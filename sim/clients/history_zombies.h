@@ -20,6 +20,8 @@ struct ReturnedZombie {
 
 std::vector<ReturnedZombie> find_returned_zombies(const History& history);
 
+// Gives one of the history's writes a transaction of its own, which may or may not have been committed.
+void forget_outcome(History::Write& write, History& history);
 // Makes the outcome of each write of those transactions unknown. All others keep their guarantees.
 void excuse_zombie(const ReturnedZombie& zombie, History& history);
 

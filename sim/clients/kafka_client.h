@@ -99,7 +99,6 @@ class KafkaClient {
         StatusOr<Response> told = co_await ask<Response>(broker, api_key, version, request);
         if (told.ok()) {
           answer = std::move(*told);
-          last_coordinator_ = broker;
           result.error = code_of(answer);
           if (result.ok()) result.unknown = false;
           if (!worth_a_retry(result.error)) co_return result;
@@ -121,8 +120,6 @@ class KafkaClient {
     result.error = kafka::ErrorCode::kRequestTimedOut;
     co_return result;
   }
-  // The broker that has last responded as a coordinator.
-  std::int32_t last_coordinator() const noexcept { return last_coordinator_; }
   // Waits before another try; false when there is no time for one.
   Task<bool> back_off(TimeNs deadline_ns);
 
@@ -155,7 +152,6 @@ class KafkaClient {
   std::string client_id_;
   DurationNs request_timeout_ns_;
   bool creates_topics_ = true;
-  std::int32_t last_coordinator_ = -1;
   kafka::ErrorCode denial_ = kafka::ErrorCode::kNone;
   std::size_t next_broker_ = 0;
   std::map<std::int32_t, std::unique_ptr<KafkaConnection>> connections_;

@@ -44,8 +44,6 @@ struct Sent {
 
 class KafkaProducer {
  public:
-  using Place = std::pair<std::string, std::int32_t>;
-
   KafkaProducer(Process& process, const Surroundings& surroundings, const ProducerOptions& options);
 
   // Gets a producer id. A transactional producer must do it once before anything else: whoever had its
@@ -63,9 +61,6 @@ class KafkaProducer {
   std::int64_t producer_id() const noexcept { return identity_.id; }
   std::int16_t epoch() const noexcept { return identity_.epoch; }
   bool uses_version_2() const noexcept { return raising_.value_or(false); }
-  // The brokers that have confirmed the partitions of the present transaction, and the end of the last one.
-  const std::map<Place, std::int32_t>& added_by() const noexcept { return added_by_; }
-  std::int32_t ended_by() const noexcept { return ended_by_; }
   // No other call will succeed any more …
   bool useless() const noexcept { return state_ == State::useless; }
   // … and why, or why the transaction can only be aborted.
@@ -78,6 +73,7 @@ class KafkaProducer {
     doomed,   // … and can only be aborted
     useless,  // fenced, or refused for good
   };
+  using Place = std::pair<std::string, std::int32_t>;
   struct Identity {
     std::int64_t id = -1;
     std::int16_t epoch = -1;
@@ -107,8 +103,6 @@ class KafkaProducer {
   Identity identity_;
   std::map<Place, std::int32_t> sequences_;  // of the next batch
   std::set<Place> in_transaction_;           // partitions, and groups with the partition -1
-  std::map<Place, std::int32_t> added_by_;
-  std::int32_t ended_by_ = -1;
   // Version 2 of transactions: a produce adds its partition, and each end raises the epoch.
   std::optional<bool> raising_;
   bool needs_epoch_ = false;  // after the abort, because a sequence was lost

@@ -55,8 +55,6 @@ Result KafkaProducer::begin_transaction() {
     return {ErrorCode::kInvalidTxnState, false};
   }
   state_ = State::open;
-  added_by_.clear();
-  ended_by_ = -1;
   in_transaction_.clear();
   return {};
 }
@@ -73,10 +71,7 @@ Task<Result> KafkaProducer::add_partition(const Place& place) {
   const Result result = co_await client_.ask_coordinator<kafka::AddPartitionsToTxnResponse>(
       CoordinatorOf::transaction, options_.transactional_id, 24, 3, request, &partition_error, answer,
       &place.first);
-  if (result.ok()) {
-    added_by_[place] = client_.last_coordinator();
-    co_return result;
-  }
+  if (result.ok()) co_return result;
   if (fences(result.error)) co_return fail(ErrorCode::kProducerFenced);
   doom(result.error);
   co_return result;
@@ -114,7 +109,6 @@ Task<Result> KafkaProducer::end_transaction(bool commit) {
     // Whoever was not answered in time may ask again.
     if (result.error == ErrorCode::kRequestTimedOut) co_return result;
     if (!result.ok()) co_return fail(result.error, result.unknown);
-    ended_by_ = client_.last_coordinator();
     if (*raising_) {
       identity_.id = answer.producer_id;
       identity_.epoch = answer.producer_epoch;

@@ -268,8 +268,8 @@ void Cluster::start_transactions(BrokerSlot& slot, Process& process) {
   slot.peers = &process.emplace<broker::Peers>(process, calls_, peers);
   const kafka::TransactionSettings settings =
       kafka::transaction_settings(broker_file_, slot.service->profile().switches, internal_copies(options_));
-  slot.service->set_transactions(
-      process.emplace<kafka::TransactionCoordinator>(process, *slot.broker, *slot.peers, settings));
+  slot.service->set_transactions(process.emplace<kafka::TransactionCoordinator>(
+      process, *slot.broker, *slot.peers, settings, controls_.coordinator_watcher));
   process.emplace<kafka::ProducerReports>(*slot.broker, *slot.peers);
 }
 

@@ -85,6 +85,7 @@ class ApiCaps {
   std::map<std::int16_t, schema::VersionRange> caps_;
 };
 
+class CoordinatorWatcher;
 class MutationQuotas;
 
 struct Controls {
@@ -95,6 +96,7 @@ struct Controls {
   std::map<std::uint64_t, std::string> certificate_subjects;
   std::string next_client_host;       // The next connection that a broker accepts takes this address.
   RequestWatcher* watcher = nullptr;  // outlives its place here
+  CoordinatorWatcher* coordinator_watcher = nullptr;
   ApiCaps api_caps;
   Continuation continuation;
   Speakers speakers;

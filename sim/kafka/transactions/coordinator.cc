@@ -42,17 +42,23 @@ std::vector<ErrorCode> check_partitions(const controller::MetadataImage& image,
   return codes;
 }
 
+// Version 2 is safe, because its markers raise the epoch that the partitions accept.
+bool trusts_memory(const TransactionPlan& plan, std::int16_t client_version) {
+  return plan.code == ErrorCode::kNone && !plan.next && !end_raises_epoch(client_version);
+}
+
 }  // namespace
 
 TransactionCoordinator::TransactionCoordinator(Process& process, broker::Broker& broker, broker::Peers& peers,
-                                               const TransactionSettings& settings)
+                                               const TransactionSettings& settings,
+                                               CoordinatorWatcher* const& watcher)
     : process_(process),
       broker_(broker),
       peers_(peers),
       settings_(settings),
       topic_(process, broker, transactions_topic(settings)),
       marker_writer_(process, broker, settings.switches.strict_marker_epoch),
-      services_{process, broker, peers, settings_, codec_, producer_ids_} {
+      services_{process, broker, peers, settings_, codec_, producer_ids_, watcher} {
   codec_.add(transaction_record_type());
   peers_.serve<JoinTransaction>(*this);
   peers_.serve<WriteMarkers>(marker_writer_);
@@ -104,6 +110,8 @@ Task<TransactionPlan> TransactionCoordinator::add(const TransactionCall& call, c
     return plan_add(entry, request, context);
   };
   TransactionPlan plan = co_await run(call, planner);
+  if (trusts_memory(plan, request.client_version))
+    report({call.transactional_id, request.producer, {request.partitions.begin(), request.partitions.end()}});
   co_return plan;
 }
 
@@ -112,6 +120,7 @@ Task<TransactionPlan> TransactionCoordinator::end(const TransactionCall& call, c
     return plan_end(entry, request, context);
   };
   TransactionPlan plan = co_await run(call, planner);
+  if (trusts_memory(plan, request.client_version)) report({call.transactional_id, request.producer, {}});
   co_return plan;
 }
 
@@ -141,8 +150,17 @@ Task<JoinTransaction::Response> TransactionCoordinator::answer(const JoinTransac
   for (const TransactionPartition& partition : request.partitions) {
     const bool missing = code == ErrorCode::kNone && entry->now.partitions.count(partition) == 0;
     response.codes.push_back(missing ? ErrorCode::kTransactionAbortable : code);
+    if (response.codes.back() == ErrorCode::kNone)
+      report({request.transactional_id, request.producer, {partition}});
   }
   co_return response;
+}
+
+void TransactionCoordinator::report(const Confirmation& confirmation) const {
+  if (services_.watcher == nullptr) return;
+  ErrorCode code = ErrorCode::kNone;
+  const std::shared_ptr<TransactionShard> shard = shard_of(confirmation.transactional_id, code);
+  if (shard != nullptr) services_.watcher->on_confirmation(*shard, confirmation);
 }
 
 // --- following the metadata ---

@@ -18,7 +18,7 @@ class TransactionCoordinator final : public ProcessPart,
                                      public broker::PeerService<JoinTransaction> {
  public:
   TransactionCoordinator(Process& process, broker::Broker& broker, broker::Peers& peers,
-                         const TransactionSettings& settings);
+                         const TransactionSettings& settings, CoordinatorWatcher* const& watcher);
 
   const TransactionSettings& settings() const noexcept { return settings_; }
   ProducerIds& producer_ids() noexcept { return producer_ids_; }
@@ -49,6 +49,7 @@ class TransactionCoordinator final : public ProcessPart,
 
  private:
   Task<TransactionPlan> run(const TransactionCall& call, const TransactionPlanner& planner);
+  void report(const Confirmation& confirmation) const;
   void update_shards();
   // --- questions to coordinators; defined in ask.cc ---
   struct Question;

@@ -126,6 +126,7 @@ Task<ErrorCode> TransactionShard::write(const TransactionCall& call, const Trans
   co_await pass("txn.prepared"_point, call);
   if (log_.stopped()) co_return ErrorCode::kNotCoordinator;
 
+  if (services_.watcher != nullptr) services_.watcher->on_write(*this, id);
   TransactionLogKey key;
   key.transactional_id = id;
   std::vector<CoordinatorRecord> records;

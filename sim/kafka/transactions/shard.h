@@ -20,6 +20,7 @@
 #include "sim/kafka/transactions/producer_ids.h"
 #include "sim/kafka/transactions/records.h"
 #include "sim/kafka/transactions/settings.h"
+#include "sim/kafka/transactions/watcher.h"
 
 namespace wt::kafka {
 
@@ -31,6 +32,7 @@ struct TransactionServices {
   const TransactionSettings& settings;
   const RecordCodec& codec;
   ProducerIds& producer_ids;
+  CoordinatorWatcher* const& watcher;  // It is null while nobody watches.
 };
 
 // Who asks for what; the views must live until the answer is there.
@@ -53,6 +55,7 @@ class TransactionShard final : public broker::LogFollower,
   void start() { log_.start(); }
 
   const broker::ReplayedLog& log() const noexcept { return log_; }
+  const broker::Broker& host() const noexcept { return services_.broker; }
   bool stopped() const noexcept { return log_.stopped(); }
   // What a request gets that comes now; kNone when it may enter.
   ErrorCode refusal() const noexcept;
