@@ -36,6 +36,7 @@ class KeptCheck {
     for (const History::Write& write : history_.writes) {
       if (!must_be_kept(write)) continue;
       const Log& log = logs_[write.place];
+      if (counted_as_a_retry(log, write)) continue;
       if (!has(log, write)) return lost(write, "was acknowledged, and nothing explains why it is not in");
       if (is_passed_over(log, write))
         return lost(write, "was committed, and nothing explains why readers of committed records skip it in");
@@ -76,6 +77,23 @@ class KeptCheck {
     if (write.offset < 0) return log.values.contains(write.value);
     const auto found = log.all.find(write.offset);
     return found != log.all.end() && found->second == write.value;
+  }
+
+  // A coordinator that has lost records may issue an epoch twice. The partition then takes a new batch for a
+  // retry of one in the earlier transaction, and responds with that one's offset.
+  bool counted_as_a_retry(const Log& log, const History::Write& write) const {
+    const auto own = history_.epochs.find(write.transaction);
+    const auto stored = log.all.find(write.offset);
+    if (!effects_.forgotten_producers.contains(write.client) || own == history_.epochs.end() ||
+        stored == log.all.end() || stored->second == write.value)
+      return false;
+    return std::ranges::any_of(history_.writes, [&](const History::Write& other) {
+      if (other.place != write.place || other.value != stored->second) return false;
+      const auto theirs = history_.epochs.find(other.transaction);
+      return theirs != history_.epochs.end() && theirs != own &&
+             theirs->second.producer_id == own->second.producer_id &&
+             theirs->second.epoch == own->second.epoch;
+    });
   }
 
   // The reader may have stopped at a hanging transaction, so only a later record proves a skip.

@@ -48,6 +48,21 @@ TEST_CASE("a loss that may have taken a marker excuses the transaction's outcome
   CHECK(run.kinds_if(false, false) == "lost");
 }
 
+TEST_CASE("an epoch that a coordinator has issued twice excuses only the batch that counted as a retry") {
+  Committed run;
+  const bool has_lost_state = GENERATE(false, true);
+  const auto epoch = static_cast<std::int16_t>(GENERATE(2, 3));
+  const std::int64_t offset = GENERATE(5, 6, 7);
+  run.audit.coordinator_partitions["__transaction_state"] = 1;
+  if (has_lost_state) run.audit.losses[{"__transaction_state", 0}] = {{0, 1, 1}};
+  const std::uint32_t second = run.begin_transaction();
+  run.write("k", "shipped", offset).transaction = second;
+  run.end_transaction(second, Fate::done);
+  run.history.epochs[1] = {Committed::kIdempotent, 7, 2};
+  run.history.epochs[second] = {Committed::kIdempotent, 7, epoch};
+  CHECK(run.kinds_if(true, true).empty() == (has_lost_state && epoch == 2 && offset == 5));
+}
+
 TEST_CASE("a deleted topic is excused only until every broker knows its successor") {
   Committed run;
   run.audit.deleted = {"t"};
