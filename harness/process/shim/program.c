@@ -166,6 +166,7 @@ static void plant_tree(const char* program) {
   tree->process_count = 1;
   receive_setup();
   me->pid = tree->setup.pid;
+  me->began_ns = tree->now_ns;
   me->group = me->session = kShimFirstPid - 1;
   me->traits = tree->setup.traits;
   me->user = me->effective_user = tree->real_user = (int)REAL(geteuid, 0);
