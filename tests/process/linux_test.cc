@@ -56,6 +56,15 @@ for size in 536, 537:
   CHECK(outputs_of(python(script), 10) == std::set<std::string>{"True False ", "True True "});
 }
 
+TEST_CASE("a process that reads the clock before its snapshot is not as old as the machine") {
+  const char* const script = R"(
+import os
+uptime = float(open('/proc/uptime').read().split()[0])
+began = int(open('/proc/self/stat').read().split()[21]) / os.sysconf('SC_CLK_TCK')
+print(0 <= uptime - began < 5))";
+  CHECK(output_of(Once(python(script))) == "True\n");
+}
+
 TEST_CASE("a folder is listed in alphabetical order") {
   CHECK(output_of(Once({"sh", "-c", "touch m z a q c; ls -U"})) == "a\nc\nm\nq\nz\n");
 }

@@ -293,13 +293,6 @@ static void proc_files(void) {
   snprintf(path, sizeof path, "/proc/%d/stat", getpid());
   SHOW(fscanf(fopen(path, "r"), "%d %31s %*c %d", &pid, name, &parent));
   printf("%s %d %d\n", name, pid == getpid(), parent == getppid());
-  char line[1024] = "";
-  long uptime = 0;
-  SHOW(fgets(line, sizeof line, fopen(path, "r")) != NULL);
-  SHOW(fscanf(fopen("/proc/uptime", "r"), "%ld", &uptime));
-  const char* start_time = line;
-  for (int field = 1; field < 22; ++field) start_time = strchr(start_time, ' ') + 1;
-  SHOW(uptime - strtol(start_time, NULL, 10) / sysconf(_SC_CLK_TCK) < 300);
   SHOW(access("/proc/self/cgroup", R_OK) + (open("/proc/self/cgroup", O_RDONLY) < 0));
   SHOW(access("/proc/self/nothing", F_OK));
 }
