@@ -94,6 +94,7 @@ Task<StatusOr<ReadResult>> Stream::read(const ReadRequest& request) {
   if (read_cached(request, cached)) co_return cached;
   for (;;) {
     const CompactedRef compacted = head_.compacted;
+    const std::int64_t trim_offset = head_.trim_offset;
     StatusOr<ReadResult> stored = co_await read_stored(request);
     if (stored.ok() || stored.status().code() != StatusCode::kDataLoss) co_return stored;
     // What is missing may have been trimmed or compacted, and freed meanwhile, perhaps by a new owner.
@@ -106,7 +107,8 @@ Task<StatusOr<ReadResult>> Stream::read(const ReadRequest& request) {
     // Without the current head, nobody can tell damage from a trim.
     if (fresh.code() == StatusCode::kUnavailable || fresh.code() == StatusCode::kDeadlineExceeded)
       co_return fresh;
-    if (fresh.ok() && compacted != head_.compacted) continue;
+    // The search for an ordinal also reads commits before it, which a trim may have freed.
+    if (fresh.ok() && (compacted != head_.compacted || trim_offset != head_.trim_offset)) continue;
     process().trace("log.damaged"_label, hash_text(context_.topic), context_.key.partition,
                     process().traced(message_of(stored.status())));
     co_return stored;
