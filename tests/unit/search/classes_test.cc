@@ -72,7 +72,7 @@ TEST_CASE("A lookup of a partition with input is another situation than one of a
 TEST_CASE("A class is a step with the first, a middle or the last record, at the start or while idle") {
   Life life;
   life.live(5, 2);
-  CHECK_THAT(life.classes(), Catch::UnorderedEquals(std::vector<std::string>{
+  CHECK_THAT(life.classes(), Catch::Matchers::UnorderedEquals(std::vector<std::string>{
                                  "kill before OffsetCommit by app #1",
                                  "kill before OffsetCommit by app #3",
                                  "kill before OffsetCommit by app #5",

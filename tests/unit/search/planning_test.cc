@@ -166,7 +166,7 @@ TEST_CASE("every planned fault can be named, and kills come first") {
     CHECK_FALSE(part.empty());
     shared.insert(shared.end(), part.begin(), part.end());
   }
-  CHECK_THAT(shared, Catch::UnorderedEquals(names_of(trials)));
+  CHECK_THAT(shared, Catch::Matchers::UnorderedEquals(names_of(trials)));
 }
 
 TEST_CASE("a rule is spelled for each language") {
