@@ -521,6 +521,18 @@ std::string fragile(int records) {
          std::to_string(records) + " leader_epoch: 0 } }\n";
 }
 
+// Under sanitizers, a sweep takes many seconds to list its faults, so only its progress shows how far it is.
+bool await_first_failure(const std::string& errors) {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(5);
+  while (std::chrono::steady_clock::now() < deadline) {
+    const std::string text = file_text(errors);
+    const std::size_t count_end = text.rfind(" kinds of failures");
+    if (count_end != std::string::npos && !text.substr(0, count_end).ends_with(" 0")) return true;
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+  return false;
+}
+
 }  // namespace
 
 TEST_CASE("what parts of a search find is made small and written under the numbers of its runs") {
@@ -566,9 +578,12 @@ TEST_CASE("the recording of every story replays") {
 TEST_CASE("a signal ends a search, and what was found until then is told") {
   const int signal = GENERATE(SIGINT, SIGTERM);
   Workload workload(fragile(200));
-  Child search({"fuzz", "--sweep", "--passes", "1000", "--shrink", "1", "--workload", workload.path, "--out",
-                workload.found, "--json"});
-  std::this_thread::sleep_for(std::chrono::seconds(3));
+  const std::string errors = scratch("progress");
+  Child search({"fuzz", "--sweep", "--passes", "1000", "--shrink", "1", "--jobs", "1", "--workload",
+                workload.path, "--out", workload.found, "--json"},
+               errors);
+  REQUIRE(await_first_failure(errors));
+  std::remove(errors.c_str());
   search.signal(signal);
   std::string last;
   for (std::string line = search.line(); !line.empty(); line = search.line()) last = line;
