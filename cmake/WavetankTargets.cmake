@@ -77,7 +77,7 @@ endfunction()
 function(wt_tests tier)
   cmake_parse_arguments(A "" "TIMEOUT;BATCH_BYTES" "FOLDERS;DEPS;LINK" ${ARGN})
   if(WT_SANITIZE)  # Tests that run whole clusters then take up to ten times as long.
-    math(EXPR A_TIMEOUT "3 * ${A_TIMEOUT}")
+    math(EXPR A_TIMEOUT "5 * ${A_TIMEOUT}")
   endif()
   set(home ${wavetank_SOURCE_DIR}/tests/${tier})
   if(NOT A_FOLDERS)
