@@ -1,4 +1,6 @@
 // Which occurrences form a class, and what a search does with the time that is left.
+#include <span>
+
 #include "harness/search/plan.h"
 #include "tests/catch.h"
 
