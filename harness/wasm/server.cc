@@ -98,9 +98,9 @@ StatusOr<std::unique_ptr<Server>> Server::create(cli::ServeArguments arguments, 
   }
   if (Status valid = validate(arguments.session); !valid.ok()) return valid;
   prepare(arguments.session, host_clock);
-  auto server = std::make_unique<Server>(std::move(arguments), std::move(data), std::move(resumption));
-  if (Status prepared = server->prepare_run(); !prepared.ok()) return prepared;
-  return server;
+  auto created = std::make_unique<Server>(std::move(arguments), std::move(data), std::move(resumption));
+  if (Status prepared = created->prepare_run(); !prepared.ok()) return prepared;
+  return created;
 }
 
 Server::Server(cli::ServeArguments prepared, cli::ServedData data, std::optional<cli::Resumption> resumption)
