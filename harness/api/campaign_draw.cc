@@ -158,6 +158,7 @@ class FaultDrawer {
     std::vector<std::uint64_t> weights;
     for (const SourceMix& mix : kSourceMixes) {
       std::vector<std::uint64_t> present;
+      present.reserve(kSources);
       for (std::size_t i = 0; i < kSources; ++i)
         present.push_back(sources_.at(i).families.empty() ? 0 : mix.sources.at(i));
       weights.push_back(std::ranges::max(present) > 0 ? mix.weight : 0);

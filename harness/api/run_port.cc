@@ -1,6 +1,7 @@
 #include "harness/api/run_port.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "harness/api/campaign_processes.h"
@@ -37,7 +38,7 @@ RunPort::~RunPort() {
     simulated_.cluster().rules().set_listener(nullptr);
     processes_.reset();
     delete user_.get();  // Its destructor still finds it through user().
-    (void)user_.release();
+    std::ignore = user_.release();
   }
   port_of_thread = outer_;
 }

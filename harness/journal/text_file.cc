@@ -45,7 +45,7 @@ Status check_text_size(const std::string& path) {
 StatusOr<std::string> read_text_file(const std::string& path) {
   std::ifstream file;
   if (Status opened = open_text_file(path, file); !opened.ok()) return opened;
-  const Status size = check_text_size(path);
+  Status size = check_text_size(path);
   TextReader reader(file, kMostTextFile_bytes);
   std::string text;
   for (std::string_view piece = reader.next_piece(); !piece.empty(); piece = reader.next_piece()) {

@@ -29,6 +29,7 @@ std::set<int> users_of(const Baseline& baseline, const std::string& topic, bool 
 void learn_inputs(Baseline& baseline) {
   const CalmWrites& calm = *baseline.writes;
   std::vector<std::map<std::string, InputProgress>> runs;
+  runs.reserve(calm.runs.size());
   for (const Writes& run : calm.runs) runs.push_back(read_inputs(*run.history, baseline.roles));
   std::set<std::string> committing_groups;
   for (const auto& [topic, input] : runs.front()) {

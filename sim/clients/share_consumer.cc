@@ -324,6 +324,7 @@ Task<Result> ShareConsumer::acknowledge(const std::vector<std::string>& values, 
   Result result;
   for (auto& entry : chosen) {
     std::vector<Held> ascending;
+    ascending.reserve(entry.second.size());
     for (auto& [offset, held] : entry.second) ascending.push_back(std::move(held));
     const Result one = co_await send_acknowledgements(ascending, type);
     if (!one.ok()) result = one;

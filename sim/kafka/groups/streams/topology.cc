@@ -142,6 +142,7 @@ class Configuration {
       }
     }
     std::vector<const StreamsSubtopology*> open;
+    open.reserve(topology_.subtopologies.size());
     for (const StreamsSubtopology& subtopology : topology_.subtopologies) open.push_back(&subtopology);
     while (!open.empty()) {
       const std::size_t done = std::erase_if(open, [this](const StreamsSubtopology* writer) {
