@@ -1,6 +1,6 @@
 """clang-tidy on groups of files.
 
-Nearly all of clang-tidy's time goes into the headers, so many sources are concatenated into one translation unit.
+Much of clang-tidy's time goes into the headers, so many sources are concatenated into one translation unit.
 The sources of one target fit together, because the unity build needs that too.
 The text is pasted and not included, because some checks only look at the main file.
 """
@@ -55,7 +55,9 @@ def _group(workspace: Workspace, sources: list[str]) -> list[list[str]]:
                if (found := _TARGET.search(entry["command"])) and re.fullmatch(r"wt_\w+|\w+_tests", found[1])}
     groups: dict[tuple[object, bool, bool], list[list[str]]] = {}
     for path in sources:
-        home = targets.get(path) or Path(path).parent.relative_to(workspace.root).parts[:2]
+        folders = Path(path).parent.relative_to(workspace.root).parts
+        # Fuzz targets have helpers of the same names, so their common unit would be split once for each of them.
+        home = targets.get(path) or (folders if folders[:2] == ("tests", "fuzz") else folders[:2])
         # GoogleTest's macros have the same names as Catch2's, and WAVETANK_COMPAT changes the public headers.
         units = groups.setdefault((home, "gtest.h>" in _text(path), "#define WAVETANK_COMPAT" in _text(path)), [])
         if not units or sum(map(os.path.getsize, [*units[-1], path])) > _MAX_UNIT_BYTES:
@@ -107,6 +109,14 @@ class _Tidy:
         print(f"clang-tidy: splitting a unit of {len(paths)} files after {errors[0].splitlines()[0]}", flush=True)
         return self.check(apart) + self.check([path for path in paths if path not in apart])
 
+    def _checks(self, unit: Path) -> str:
+        """Returns the checks that old files get too. The configuration's patterns would select more in version 22."""
+        listed = self._workspace.run("clang-tidy-14", "--list-checks", unit, "--")
+        names = re.findall(r"(?m)^ +(\S+)$", listed.text)
+        if listed.code or not names:
+            raise ToolError(f"clang-tidy lists no checks:\n{listed.text}")
+        return ",".join(names)
+
     def _run(self, paths: list[str]) -> list[str]:
         root, folder = self._workspace.root, self._workspace.new_folder()
         is_c = paths[0].endswith(".c")
@@ -120,7 +130,8 @@ class _Tidy:
         unit.write_text(text, encoding="utf-8")
         is_example = Path(paths[0]).is_relative_to(root / "examples")
         clients = [f"-isystem{self._workspace.client_headers()}"] if is_example else []
-        output = self._workspace.run("clang-tidy-14", "--quiet", f"--header-filter=^{re.escape(str(root))}/", unit,
+        output = self._workspace.run("clang-tidy-22", "--quiet", f"--checks=-*,{self._checks(unit)}",
+                                     f"--header-filter=^{re.escape(str(root))}/", unit,
                                      "--", "-std=gnu11" if is_c else "-std=c++20", "-w", "-ferror-limit=0",
                                      *clients, *self._flags,
                                      *(f"-iquote{parent}" for parent in sorted(set(map(os.path.dirname, paths)))))
