@@ -669,8 +669,12 @@ class Explore(Case):
         self.assertGreater(skipped_s(done.stderr), 20)
 
     def test_the_warnings_of_the_runs_are_printed_once(self):
-        done = self.explore("--", BUILD / "bin/skip_static", code=8)
-        self.assertEqual(done.stderr.count("(skip_static) lacks the clock's preload library"), 1)
+        # Two sleeps make a run so long that the summary names its main delay, however fast the machine is.
+        done = self.explore("--", "sh", "-c", '"$0"; "$0"', BUILD / "bin/skip_static", code=8)
+        *messages, summary = done.stderr.splitlines()
+        cause = "(skip_static) lacks the clock's preload library"
+        self.assertEqual(sum(message.count(cause) for message in messages), 1, done.stderr)
+        self.assertIn(cause, summary.partition("the main delay: ")[2])
 
 
 if __name__ == "__main__":
