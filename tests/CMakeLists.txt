@@ -32,7 +32,7 @@ else()  # Catch2 2 has that library only as an option.
   target_link_libraries(wt_catch INTERFACE wt_catch_main)
 endif()
 
-wt_tests(property TIMEOUT 900 BATCH_BYTES 200000 FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf)
+wt_tests(property TIMEOUT 900 FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf)
 wt_tests(unit TIMEOUT 600 FOLDERS ${WT_UNIT} DEPS tools echo LINK rapidcheck $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka>)
 set_target_properties(unit_tests PROPERTIES LINK_DEPENDS $<TARGET_FILE:wavetank>)  # some cases run it
 # With -Og g++ 12 mistrusts <regex> (GCC bug 105562).
@@ -52,9 +52,11 @@ wt_precompile(wt_corpus_main)
 target_link_libraries(wt_corpus_main PRIVATE absl::status absl::statusor)
 add_custom_target(corpora)  # The programs of the tests whose names begin with "fuzz.".
 wt_tier(fuzz)
-foreach(folder compat consumer data readme docs interop explore parity process rdkafka convert skip browser defects)
+
+# Every other folder with a CMakeLists.txt follows. The first two have programs that others use.
+file(GLOB folders RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS */CMakeLists.txt)
+list(TRANSFORM folders REPLACE "/.*" "")
+list(REMOVE_ITEM folders conformance scenario process rdkafka)
+foreach(folder process rdkafka ${folders})
   add_subdirectory(${folder})
 endforeach()
-if(NOT WT_SANITIZE)
-  add_subdirectory(source)  # It checks the sources, so one build is enough.
-endif()

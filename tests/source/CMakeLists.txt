@@ -1,4 +1,7 @@
 # The sources themselves: layers, determinism, coroutine shapes, size; the rules are tested first.
+if(WT_SANITIZE)
+  return()  # One build is enough for that.
+endif()
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 set(python ${Python3_EXECUTABLE} -B)
 
