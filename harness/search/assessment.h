@@ -1,19 +1,16 @@
-// Brings a run before the oracle, and collects the evidence of a failure.
+// Brings a run before the oracle.
 #pragma once
 
 #include <span>
 
 #include "harness/oracle/oracle.h"
+#include "harness/search/evidence.h"
 #include "harness/search/loop.h"
 
 namespace wt::harness::search {
 
 // `struck_ns` is the time at which the first fault that hits no request has struck.
 oracle::FaultFacts facts_of(const Trial& trial, std::optional<TimeNs> struck_ns = std::nullopt);
-
-// The service's writes and commits around the first fault, and what happened to its processes.
-std::vector<std::string> timeline_around_fault(const oracle::Roles& roles, const History& history,
-                                               std::optional<TimeNs> struck_ns);
 
 // Makes the outcome of a run from its judgement.
 Outcome outcome_of(const oracle::Judgement& judgement, const Baseline& baseline,
