@@ -1,4 +1,4 @@
-// The simulated clients of a campaign's run (include/wavetank/campaign.h).
+// The simulated clients of a campaign's run or of a test's own cluster (include/wavetank/campaign.h).
 #include <absl/strings/escaping.h>
 #include <absl/strings/str_cat.h>
 
@@ -90,6 +90,25 @@ json::object member_options(const std::string& group, const std::vector<std::str
   return options;
 }
 
+json::object consumer_options(const std::string& group, const std::vector<std::string>& topics) {
+  json::object options = member_options(group, topics);
+  options["session_timeout_ms"] = kSessionTimeout_ms;
+  return options;
+}
+
+json::object with_schema(json::object options, const PulsarSchemaInfo& schema) {
+  if (!schema.type.empty() || !schema.definition.empty())
+    options["schema"] = json::object{{"type", schema.type}, {"definition", schema.definition}};
+  return options;
+}
+
+json::object pulsar_producer_options(const std::string& topic, const PulsarProducerOptions& options) {
+  json::object fields{
+      {"topic", topic}, {"access_mode", options.access_mode}, {"send_timeout_ms", kDeliveryTimeout_ms}};
+  if (options.transactional) fields["transaction_timeout_ms"] = kTransactionTimeout_ms;
+  return with_schema(std::move(fields), options.schema);
+}
+
 std::string quoted_bytes(const std::string& bytes) {
   return "\"" + wt::harness::printable(bytes) + "\"";
 }
@@ -104,12 +123,40 @@ class ClientCalls {
   void start(const std::string& kind, json::object options) {
     // A client that cannot start has no name, so that its destructor removes no other.
     const std::string wanted = std::exchange(client_.name_, {});
-    client_.name_ = client_.run_.add_client(kind, wanted, std::move(options), client_.error_);
+    if (client_.run_ != nullptr) {
+      client_.name_ = client_.run_->add_client(kind, wanted, std::move(options), client_.error_);
+      return;
+    }
+    const std::string name = absl::StrCat(kind.substr(kind.rfind('_') + 1), " ", ++cluster()->client_count);
+    call_cluster({{"do", "add_client"}, {"name", name}, {kind, std::move(options)}});
+    client_.name_ = name;
+  }
+
+  void end() noexcept {
+    if (client_.name_.empty()) return;
+    const bool is_unchecked = client_.has_unchecked_poll_ && std::uncaught_exceptions() == 0;
+    const std::string sentence =
+        "The last poll of " + client_.name_ +
+        " returned no records because it failed, and the program did not call error().";
+    if (client_.run_ != nullptr) {
+      if (is_unchecked) client_.run_->note_failure("poll.unchecked", sentence);
+      return client_.run_->remove_client(client_.name_);
+    }
+    try {
+      if (is_unchecked)
+        cluster()->warn("poll.unchecked", sentence + " The error was " + client_.error_ + ".");
+      call("remove_client");
+    } catch (const Error&) {  // The cluster has ended before its client.
+    }
   }
 
   std::optional<json::object> call(const char* command, json::object fields = {}) {
     client_.error_.clear();
-    return client_.run_.call(command, client_.name_, client_.error_, std::move(fields));
+    if (client_.run_ != nullptr)
+      return client_.run_->call(command, client_.name_, client_.error_, std::move(fields));
+    fields["do"] = command;
+    fields["client"] = client_.name_;
+    return call_cluster(fields);
   }
   bool succeeds(const char* command, json::object fields = {}) {
     return call(command, std::move(fields)).has_value();
@@ -140,16 +187,32 @@ class ClientCalls {
 
   std::vector<Record> poll() {
     std::optional<std::vector<Record>> records = try_poll();
-    client_.has_unchecked_poll_ = !records && client_.run_.is_healed();
+    client_.has_unchecked_poll_ = !records && (client_.run_ == nullptr || client_.run_->is_healed());
     return std::move(records).value_or(std::vector<Record>());
   }
 
  private:
+  std::shared_ptr<detail::ClusterImpl> cluster() const {
+    if (client_.run_ != nullptr) return detail::ClusterImpl::shared(client_.run_->cluster());
+    if (auto running = client_.cluster_.lock()) return running;
+    throw Error(ErrorCode::stopped, "The cluster of this client has been destroyed.");
+  }
+
+  std::optional<json::object> call_cluster(const json::object& request) {
+    const std::string response = cluster()->execute_for_client(request);
+    namespace fields = wt::harness::json_access;
+    const std::string code =
+        fields::text_at(fields::member(wt::cluster::parse_answer(response), "error"), "code");
+    if (!detail::is_protocol_error(code)) return detail::unwrap(response);
+    client_.error_ = code;
+    return std::nullopt;
+  }
+
   int partition_of(const std::string& topic, const OutgoingRecord& record) {
     if (record.partition != -1) return record.partition;
     if (!record.key) return 0;
     const json::object answer = detail::unwrap(
-        client_.run_.cluster().query(json::serialize(json::object{{"get", "topic"}, {"topic", topic}})));
+        cluster()->session().query(json::serialize(json::object{{"get", "topic"}, {"topic", topic}})));
     return static_cast<int>((wt::formats::murmur2(*record.key) & 0x7FFFFFFFU) %
                             answer.at("partitions").as_array().size());
   }
@@ -182,16 +245,20 @@ std::vector<Record> Run::records(const std::string& topic) {
   return records;
 }
 
+// A client of a run's cluster would bypass the run, whose faults begin with its first client.
+SimulatedClient::SimulatedClient(Cluster& cluster) : cluster_(detail::ClusterImpl::shared(cluster)) {
+  if (detail::ClusterImpl::of(cluster).is_campaign_run)
+    throw Error(ErrorCode::invalid_argument, "In a campaign, give a client the run and not run.cluster().");
+}
+
 SimulatedClient::~SimulatedClient() {
-  if (has_unchecked_poll_ && std::uncaught_exceptions() == 0) {
-    run_.note_failure("poll.unchecked",
-                      "The last poll of " + name_ +
-                          " returned no records because it failed, and the program did not call error().");
-  }
-  if (!name_.empty()) run_.remove_client(name_);
+  ClientCalls(*this).end();
 }
 
 Producer::Producer(Run& run, const std::string& transactional_id) : SimulatedClient(run) {
+  start({.transactional_id = transactional_id});
+}
+Producer::Producer(Cluster& cluster, const std::string& transactional_id) : SimulatedClient(cluster) {
   start({.transactional_id = transactional_id});
 }
 Producer::~Producer() = default;
@@ -235,9 +302,11 @@ bool Producer::send_offset(const std::string& group, const std::string& topic, i
 
 Consumer::Consumer(Run& run, const std::string& group, const std::vector<std::string>& topics)
     : SimulatedClient(run) {
-  json::object options = member_options(group, topics);
-  options["session_timeout_ms"] = kSessionTimeout_ms;
-  ClientCalls(*this).start("kafka_consumer", std::move(options));
+  ClientCalls(*this).start("kafka_consumer", consumer_options(group, topics));
+}
+Consumer::Consumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics)
+    : SimulatedClient(cluster) {
+  ClientCalls(*this).start("kafka_consumer", consumer_options(group, topics));
 }
 Consumer::~Consumer() = default;
 
@@ -253,6 +322,11 @@ bool Consumer::commit() {
 
 ShareConsumer::ShareConsumer(Run& run, const std::string& group, const std::vector<std::string>& topics)
     : SimulatedClient(run) {
+  ClientCalls(*this).start("kafka_share_consumer", member_options(group, topics));
+}
+ShareConsumer::ShareConsumer(Cluster& cluster, const std::string& group,
+                             const std::vector<std::string>& topics)
+    : SimulatedClient(cluster) {
   ClientCalls(*this).start("kafka_share_consumer", member_options(group, topics));
 }
 
@@ -282,10 +356,12 @@ bool ShareConsumer::acknowledge(const std::string& value, Acknowledgement type) 
 
 PulsarProducer::PulsarProducer(Run& run, const std::string& topic, const PulsarProducerOptions& options)
     : SimulatedClient(run), topic_(topic) {
-  json::object fields{
-      {"topic", topic}, {"access_mode", options.access_mode}, {"send_timeout_ms", kDeliveryTimeout_ms}};
-  if (options.transactional) fields["transaction_timeout_ms"] = kTransactionTimeout_ms;
-  ClientCalls(*this).start("pulsar_producer", std::move(fields));
+  ClientCalls(*this).start("pulsar_producer", pulsar_producer_options(topic, options));
+}
+PulsarProducer::PulsarProducer(Cluster& cluster, const std::string& topic,
+                               const PulsarProducerOptions& options)
+    : SimulatedClient(cluster), topic_(topic) {
+  ClientCalls(*this).start("pulsar_producer", pulsar_producer_options(topic, options));
 }
 
 std::optional<std::int64_t> PulsarProducer::send(const std::string& value, int partition) {
@@ -307,8 +383,18 @@ bool PulsarProducer::abort() {
 PulsarConsumer::PulsarConsumer(Run& run, const std::string& topic, const std::string& subscription,
                                const std::string& type)
     : SimulatedClient(run) {
-  ClientCalls(*this).start("pulsar_consumer",
-                           {{"topic", topic}, {"subscription", subscription}, {"type", type}});
+  start(topic, subscription, {.type = type});
+}
+PulsarConsumer::PulsarConsumer(Cluster& cluster, const std::string& topic, const std::string& subscription,
+                               const std::string& type)
+    : SimulatedClient(cluster) {
+  start(topic, subscription, {.type = type});
+}
+
+void PulsarConsumer::start(const std::string& topic, const std::string& subscription,
+                           const PulsarConsumerOptions& options) {
+  const json::object fields{{"topic", topic}, {"subscription", subscription}, {"type", options.type}};
+  ClientCalls(*this).start("pulsar_consumer", with_schema(fields, options.schema));
 }
 
 std::vector<Record> PulsarConsumer::poll() {

@@ -19,13 +19,13 @@ std::shared_ptr<SharedProcesses> SharedProcesses::borrow(const Campaign& campaig
       if (shared->owner_ == ::getpid()) delete shared;
     });
   }
+  const TimePoint date = campaign.cluster.date.value_or(campaign.date);
   if (campaign.processes->is_borrowed_.exchange(true)) {
     auto temporary = std::make_shared<SharedProcesses>();
-    temporary->date = campaign.date;
+    temporary->date = date;
     return temporary;
   }
-  if (std::exchange(campaign.processes->date, campaign.date) != campaign.date)
-    campaign.processes->preparations.clear();
+  if (std::exchange(campaign.processes->date, date) != date) campaign.processes->preparations.clear();
   return {campaign.processes.get(), [kept = campaign.processes](SharedProcesses*) {
             kept->debugged_.clear();
             kept->is_borrowed_ = false;

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/api/campaign_assertions.h"
+#include "harness/api/campaign_processes.h"
 #include "harness/api/cluster_impl.h"
 #include "harness/api/run_port.h"
 #include "harness/journal/json_access.h"
@@ -302,8 +303,7 @@ std::optional<json::object> RunImpl::call(const json::object& request, std::stri
   const std::string message = text_of(error->at("message"));
   if (code == "timed_out") fail("liveness.client", message + " " + cluster_.waiting_report());
   if (code == "finding") fail(code, message);
-  // Kafka's errors have names in capitals; all others are misuse.
-  if (code.empty() || code.front() < 'A' || code.front() > 'Z') detail::unwrap(json::serialize(answer));
+  if (!detail::is_protocol_error(code)) detail::unwrap(json::serialize(answer));
   if (error_name != nullptr) *error_name = code;
   return std::nullopt;
 }

@@ -71,7 +71,7 @@ Replay to_replay(const wt::StatusOr<wt::harness::JournalReader>& opened) {
     out.text = std::string(wt::message_of(result.status()));
     return out;
   }
-  out.equal = result->equal;
+  out.equal = result->equal && !result->is_damaged;
   out.complete = result->complete;
   out.hash = result->trace_hash;
   out.events = result->steps;
@@ -79,6 +79,12 @@ Replay to_replay(const wt::StatusOr<wt::harness::JournalReader>& opened) {
   if (out.text.empty()) out.text = result->finding;
   if (result->exact && !result->made_by.empty())
     out.text += (out.text.empty() ? "" : "; ") + wt::harness::other_release_notice(*result);
+  // A cut between two frames looks like the recording of a running cluster, for which programs assert
+  // `equal`.
+  if (out.equal && !out.complete)
+    std::fprintf(stderr,
+                 "wavetank: note: Only a part of the run was replayed, because %s. Replay::ok() is false.\n",
+                 result->problem.c_str());
   return out;
 }
 

@@ -6,9 +6,11 @@
 
 #include "harness/api/display.h"
 #include "harness/config/config_file.h"
+#include "harness/config/named_options.h"
 #include "harness/search/agent.h"
 #include "harness/system/data_files.h"
 #include "harness/timeline/text.h"
+#include "sim/broker/settings.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
 
@@ -25,6 +27,16 @@ Error::~Error() = default;
 
 std::string Error::control_code() const {
   return control_code_ == nullptr ? detail::printed(code_) : *control_code_;
+}
+
+void Error::explain_timed_out() noexcept {
+  static std::atomic<bool> has_explained = false;
+  if (has_explained.exchange(true)) return;
+  std::fputs(
+      "wavetank: note: A server is down, for which Error::code() is timed_out and never "
+      "ErrorCode::unavailable. "
+      "To tell it from a timeout, compare control_code() with \"unavailable\".\n",
+      stderr);
 }
 
 namespace detail {
@@ -90,6 +102,10 @@ bool is_in_predicate() noexcept {
   return in_predicate;
 }
 
+bool is_protocol_error(std::string_view code) {
+  return !code.empty() && code.front() >= 'A' && code.front() <= 'Z';
+}
+
 json::object unwrap(const std::string& answer) {
   boost::system::error_code problem;
   json::value value = json::parse(answer, problem);
@@ -99,9 +115,8 @@ json::object unwrap(const std::string& answer) {
   if (error == nullptr || !error->is_object()) return std::move(*object);
   const std::string code(wt::cluster::view(error->get_object().at("code").as_string()));
   std::string message(wt::cluster::view(error->get_object().at("message").as_string()));
-  // The control API's own codes are in lower case. A test framework prints only what().
-  const bool is_of_protocol = !code.empty() && code.front() >= 'A' && code.front() <= 'Z';
-  if (is_of_protocol && message.find(code) == std::string::npos) message = code + ": " + message;
+  // A test framework prints only what().
+  if (is_protocol_error(code) && message.find(code) == std::string::npos) message = code + ": " + message;
   throw Error(code_from_name(code), message, code);
 }
 
@@ -114,7 +129,7 @@ ClusterImpl::ClusterImpl(const Options& options, std::optional<TimePoint> start)
                   "Cannot load '" + path + "': the recording would overwrite it.");
   }
   wt::harness::SessionOptions session_options = to_session_options(options);
-  if (start) session_options.cluster.epoch_ns = start->time_since_epoch().count();
+  if (start) session_options.date_ns = start->time_since_epoch().count();
   agent_ = std::make_unique<wt::harness::search::Agent>(session_options);
   wt::StatusOr<std::unique_ptr<wt::harness::Session>> session =
       wt::harness::Session::start(std::move(session_options));
@@ -165,6 +180,16 @@ void ClusterImpl::check_callable(bool looking) {
 json::object ClusterImpl::tell(const json::object& request) {
   check_callable(true);
   return unwrap(session_->execute(request_text(request)));
+}
+
+std::string ClusterImpl::execute_for_client(const json::object& request) {
+  // It outlasts the clients' own timeouts, so that the program gets their errors.
+  constexpr wt::DurationNs kPatience_ns = 5 * wt::kMinute_ns;
+  check_callable(true);
+  if (options_.clock != Clock::frozen) return session_->execute(request_text(request), kPatience_ns);
+  std::string response = session_->execute_at_start(request_text(request));
+  if (!wt::cluster::parse_answer(response).contains("pending")) return response;
+  throw Error(ErrorCode::timed_out, "The client's call has not ended. " + session_->waiting_report());
 }
 
 json::object ClusterImpl::ask(const json::object& question) {
@@ -227,6 +252,18 @@ json::object topic_request(const std::string& name, const TopicSpec& spec) {
   json::object configs;
   for (const auto& [key, value] : spec.configs) configs[key] = value;
   if (!configs.empty()) request["configs"] = std::move(configs);
+  std::map<std::string, std::string> properties = spec.properties;
+  if (!spec.entry_format.empty()) {
+    if (const wt::Status valid = wt::broker::check_entry_format(spec.entry_format); !valid.ok())
+      ClusterImpl::raise(valid);
+    if (properties.emplace(wt::broker::kEntryFormatProperty, spec.entry_format).first->second !=
+        spec.entry_format)
+      throw Error(ErrorCode::invalid_argument,
+                  "The topic's entry_format and its property kafkaEntryFormat differ.");
+  }
+  json::object texts;
+  for (const auto& [key, value] : properties) texts[key] = value;
+  if (!texts.empty()) request["properties"] = std::move(texts);
   return request;
 }
 
@@ -389,6 +426,9 @@ wt::harness::SessionOptions to_session_options(const Options& options) {
   out.recording.path = options.recording.path;
   if (options.recording.where == Recording::Where::off) out.recording.where = Where::off;
   if (options.recording.where == Recording::Where::file) out.recording.where = Where::file;
+  wt::Status chosen = wt::harness::set_schema_rules(out.cluster, options.pulsar_schema_rules);
+  if (options.date) chosen.Update(wt::harness::set_date(out, options.date->time_since_epoch().count()));
+  if (!chosen.ok()) ClusterImpl::raise(chosen);
   for (const std::string& file : options.config_files) {
     if (wt::Status applied = wt::harness::apply_config_file(out, file); !applied.ok())
       ClusterImpl::raise(applied);
@@ -399,8 +439,8 @@ wt::harness::SessionOptions to_session_options(const Options& options) {
     }
   }
   out.cluster.strict = options.strict;
-  // The runs of a campaign have these two options, and may start simulated Pulsar clients.
-  out.cluster.pulsar = options.clock == Clock::virtual_time && options.real_delays && !out.cluster.replicated;
+  // The program may start simulated Pulsar clients. Every other clock opens Pulsar's ports anyway.
+  out.cluster.pulsar = options.clock == Clock::virtual_time && !out.cluster.replicated;
   return out;
 }
 

@@ -25,7 +25,7 @@ class Display;
 
 class ClusterImpl {
  public:
-  // Only a virtual clock can begin at `start`.
+  // `start` takes the place of Options::date.
   explicit ClusterImpl(const Options& options, std::optional<TimePoint> start = std::nullopt);
   ClusterImpl(const ClusterImpl&) = delete;
   ClusterImpl& operator=(const ClusterImpl&) = delete;
@@ -34,6 +34,7 @@ class ClusterImpl {
 
   static Cluster starting_at(const Options& options, TimePoint start) { return {options, start}; }
   static ClusterImpl& of(Cluster& cluster) noexcept { return *cluster.impl_; }
+  static std::shared_ptr<ClusterImpl> shared(Cluster& cluster) noexcept { return cluster.impl_; }
   wt::harness::Session& session() const { return *session_; }
   const Options& options() const noexcept { return options_; }
 
@@ -44,6 +45,8 @@ class ClusterImpl {
   json::object tell(const json::object& request);
   json::object ask(const json::object& question);
   json::object ask(const char* what);
+  // Returns the response to a simulated client's command, for which a frozen clock advances if it must.
+  std::string execute_for_client(const json::object& request);
   // For what has no JSON: throws from inside a predicate, and after a finding unless `looking`.
   void check_callable(bool looking);
   void await_leaders(const std::string& topic);
@@ -59,6 +62,7 @@ class ClusterImpl {
   std::atomic<bool> has_stopped_recording = false;
   std::atomic<bool> has_tracked_requests = false;
   std::atomic<bool> has_named_default_user = false;
+  std::atomic<int> client_count = 0;
 
  private:
   Options options_;
@@ -92,6 +96,8 @@ void print_failures(wt::harness::Session& session, bool has_read_finding);
 
 // Returns the JSON text of a request. It throws if a name in it is not UTF-8.
 std::string request_text(const json::object& request);
+// Returns whether an error's code is Kafka's or Pulsar's. Those of the control API are in lower case.
+bool is_protocol_error(std::string_view code);
 // Returns the object of a response, or throws the error in it.
 json::object unwrap(const std::string& answer);
 

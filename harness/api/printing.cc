@@ -118,11 +118,13 @@ std::string printed(const Error& error) {
 }
 
 std::string printed(const TopicSpec& spec) {
-  return StructText()
-      .add("partitions", spec.partitions)
+  StructText text;
+  text.add("partitions", spec.partitions)
       .add("replication_factor", spec.replication_factor)
-      .add("configs", spec.configs)
-      .text();
+      .add("configs", spec.configs);
+  if (!spec.entry_format.empty()) text.add("entry_format", spec.entry_format);
+  if (!spec.properties.empty()) text.add("properties", spec.properties);
+  return text.text();
 }
 
 std::string printed(const TopicRecord& record) {

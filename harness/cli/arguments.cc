@@ -9,6 +9,8 @@
 #include "harness/cli/scenario_arguments.h"
 #include "harness/cli/unknown_option.h"
 #include "harness/config/config_file.h"
+#include "harness/config/named_options.h"
+#include "sim/broker/settings.h"
 #include "sim/config/rows.h"
 #include "sim/formats/token/token.h"
 
@@ -31,6 +33,7 @@ struct ServeFlags {
   std::uint64_t seed = 1;
   std::string clock = "flow";
   double rate = 1.0;
+  std::optional<TimeNs> date_ns;
   SkipArguments skip;
   std::int32_t partitions = 1;
   bool auto_create = true;
@@ -230,7 +233,8 @@ void add_cluster(CLI::App& app, ServeFlags& flags) {
 
   app.option_defaults()->group("Topics");
   add_value(app, "--topic", "NAME[:PARTITIONS[:REPLICAS]]", flags.topics,
-            "Create a topic at the start. Repeatable");
+            "Create a topic at the start. A last part such as :kafkaEntryFormat=kafka sets its entry format. "
+            "Repeatable");
   app.add_option("--partitions", flags.partitions, "Partitions of a topic that is created without a count")
       ->check(CLI::Range(1, 100'000))
       ->capture_default_str();
@@ -316,6 +320,11 @@ void add_simulation(CLI::App& app, ServeFlags& flags) {
   add_value(app, "--rate", "FACTOR", flags.rate, "Speed of the flowing clock relative to the wall clock")
       ->check(CLI::Range(0.001, 1'000'000.0))
       ->capture_default_str();
+  app.add_option_function<std::string>(
+         "--date", [&flags](const std::string& text) { flags.date_ns = *parse_date(text); },
+         "Start the clock at this date, such as 2026-05-01T12:00:00Z, instead of the present")
+      ->option_text("DATE")
+      ->check([](const std::string& text) { return std::string(message_of(parse_date(text).status())); });
   add_skip_options(app, flags.skip);
   app.add_flag("--crash-by-session", flags.crash_by_session,
                "Detect a crashed broker when its session expires, instead of at once");
@@ -379,8 +388,8 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   cluster.ursa = flags.ursa;
   cluster.strict = flags.strict;
   cluster.strict_entry_format = flags.strict_entry_format;
-  cluster.apache_schema_rules = flags.pulsar_schema_rules == "apache";
-  cluster.documented_schema_rules = flags.pulsar_schema_rules == "documented";
+  if (Status set = set_schema_rules(cluster, flags.pulsar_schema_rules); !set.ok()) return set;
+  out.session.date_ns = flags.date_ns;
   out.session.registry_port = flags.registry_port;
   cluster.crash_by_session = flags.crash_by_session;
   cluster.replicated = flags.log_kind == "replicated";
@@ -525,6 +534,14 @@ StatusOr<TopicArgument> parse_topic(const std::string& text) {
     parts.push_back(text.substr(from, colon - from));
   }
   parts.push_back(text.substr(from));
+  if (parts.size() > 1 && parts.back().find('=') != std::string::npos) {
+    const std::string start = std::string(broker::kEntryFormatProperty) + "=";
+    if (!parts.back().starts_with(start)) return bad("only " + start + "FORMAT can follow the numbers.");
+    topic.entry_format = parts.back().substr(start.size());
+    if (Status valid = broker::check_entry_format(topic.entry_format); !valid.ok())
+      return bad(std::string(message_of(valid)));
+    parts.pop_back();
+  }
   if (parts.size() > 3) return bad("write NAME[:PARTITIONS[:REPLICATION]].");
   if (!is_bare_topic_name(parts[0])) return bad("the name is empty or too long.");
   topic.name = parts[0];

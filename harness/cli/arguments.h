@@ -15,6 +15,7 @@ struct TopicArgument {
   std::string name;
   std::int32_t partitions = -1;          // -1: the cluster's default
   std::int32_t replication_factor = -1;  // -1: the cluster's default
+  std::string entry_format{};
 };
 
 struct DataArguments {

@@ -12,6 +12,7 @@
 #include "harness/core/session_core.h"
 #include "harness/journal/json_access.h"
 #include "harness/timeline/text.h"
+#include "sim/broker/settings.h"
 #include "sim/cluster/dump/seeds.h"
 #include "sim/controller/names.h"
 
@@ -30,6 +31,9 @@ Status create_topics(const ExecuteCommand& execute, const std::vector<TopicArgum
     request["name"] = topic.name;
     if (topic.partitions > 0) request["partitions"] = topic.partitions;
     if (topic.replication_factor > 0) request["replication_factor"] = topic.replication_factor;
+    if (!topic.entry_format.empty())
+      request["properties"].emplace_object()[cluster::json_view(broker::kEntryFormatProperty)] =
+          topic.entry_format;
     const std::string answer = execute(json::serialize(request));
     const json::object parsed = cluster::parse_object(answer).value_or(json::object());
     if (parsed.contains("ok")) continue;
@@ -63,6 +67,14 @@ void warn_of_other_shapes(cluster::Cluster& cluster, const std::vector<TopicArgu
   for (const TopicArgument& wanted : topics) {
     const controller::TopicState* const topic = image->topic(controller::kafka_topic_name(wanted.name));
     if (topic == nullptr) continue;
+    const std::string* const stored = topic->property(broker::kEntryFormatProperty);
+    if (const std::string format = stored == nullptr ? "pulsar" : *stored;
+        !wanted.entry_format.empty() && wanted.entry_format != format) {
+      cluster::dump::warn_leniently(
+          cluster.kernel(), "data.format." + wanted.name,
+          absl::StrCat("--topic has no effect on '", wanted.name,
+                       "', which the file of --data has with the entry format ", format, "."));
+    }
     const auto factor = std::ssize(topic->partition(0)->replicas);
     if ((wanted.partitions <= 0 || wanted.partitions == topic->partition_count()) &&
         (wanted.replication_factor <= 0 || wanted.replication_factor == factor))

@@ -6,6 +6,7 @@
 #include "harness/config/config_file.h"
 #include "harness/config/key_sets.h"
 #include "harness/config/listener_configs.h"
+#include "harness/config/named_options.h"
 #include "harness/config/pulsar_settings.h"
 #include "harness/config/session_options.h"
 #include "sim/cluster/key_store_configs.h"
@@ -175,7 +176,8 @@ StatusOr<bool> apply_known_config(SessionOptions& options, const std::string& ke
 }
 
 Status apply_broker_config(SessionOptions& options, const std::string& key, const std::string& value) {
-  const StatusOr<bool> known = apply_known_config(options, key, value);
+  StatusOr<bool> known = apply_known_config(options, key, value);
+  if (known.ok() && !*known) known = set_table_option(options.cluster, trimmed(key), trimmed(value));
   if (!known.ok()) return known.status();
   if (*known) return ok_status();
   return bad_config("Kafka has no broker config '" + key + "', and Pulsar has no such setting." +

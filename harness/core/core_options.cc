@@ -35,6 +35,7 @@ void prepare(CoreOptions& options, WallClock& wall) {
     options.cluster.registry = options.with_registry;
     options.cluster.epoch_ns = starting_epoch_ns(options.clock, wall);
   }
+  if (options.date_ns) options.cluster.epoch_ns = *options.date_ns;
   if (options.real_delays && options.cluster.link_latency.is_zero()) {
     options.cluster.link_latency = real_link_latency();
   }

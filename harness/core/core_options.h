@@ -23,6 +23,7 @@ struct CoreOptions {
   cluster::ClusterOptions cluster;
   ClockMode clock = ClockMode::flow;
   double rate = 1.0;
+  std::optional<TimeNs> date_ns;  // The clock begins here, whatever its mode is.
   // Whether links between nodes take time, as in a data centre.
   bool real_delays = false;
   RecordingOptions recording;
@@ -39,7 +40,7 @@ struct CoreOptions {
 // The status is InvalidArgument with a sentence.
 Status validate(const CoreOptions& options);
 
-// Sets the cluster's options that follow from the others, and its epoch unless the clock is virtual.
+// Sets the cluster's options that follow from the others, such as its epoch.
 void prepare(CoreOptions& options, WallClock& wall);
 
 // Fills in the clock and the head of the recording. `simulated` was made from the prepared options.

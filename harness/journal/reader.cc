@@ -90,6 +90,13 @@ StatusOr<JournalReader> JournalReader::open_file(const std::string& path) {
   return open(std::move(bytes));
 }
 
+constexpr const char* kNoEnd = "the recording has no end";
+constexpr const char* kLimitReached = "the recording reached its size limit";
+
+bool JournalReader::is_damaged() const noexcept {
+  return !problem_.empty() && problem_ != kNoEnd && problem_ != kLimitReached;
+}
+
 bool JournalReader::stop(std::string problem) {
   problem_ = std::move(problem);
   at_ = file_.size();
@@ -100,12 +107,12 @@ bool JournalReader::stop(std::string problem) {
 
 // The body of the next frame: at least one byte.
 bool JournalReader::next_frame(Slice& body) {
-  if (at_ == file_.size()) return ended_ ? false : stop("the recording has no end");
+  if (at_ == file_.size()) return ended_ ? false : stop(kNoEnd);
   ByteReader in(file_.bytes().subspan(at_));
   const std::uint32_t size_bytes = in.u32();
   const std::uint32_t crc = in.u32();
   if (!in.ok() || size_bytes > in.remaining()) return stop("the recording is cut off");
-  if (size_bytes == 0) return ended_ ? false : stop("the recording has no end");  // zeros: see file_sink.h
+  if (size_bytes == 0) return ended_ ? false : stop(kNoEnd);  // zeros: see file_sink.h
   body = file_.sub(at_ + in.position(), size_bytes);
   if (formats::crc32c(body.bytes()) != crc) return stop("the recording is damaged: wrong checksum");
   at_ += in.position() + size_bytes;
@@ -147,7 +154,7 @@ bool JournalReader::next(Entry& entry) {
   last_step_ = entry.step;
   last_time_ns_ = entry.time_ns;
   ended_ = entry.kind == EntryKind::end;
-  if (entry.kind == EntryKind::overflow) stop("the recording reached its size limit");
+  if (entry.kind == EntryKind::overflow) stop(kLimitReached);
   return true;
 }
 

@@ -22,6 +22,9 @@ class JournalReader {
   bool complete() const noexcept { return ended_ && problem_.empty(); }
   // Why it does not.
   const std::string& problem() const noexcept { return problem_; }
+  // Whether bytes were cut off or changed. A recording that has no end yet, or has reached its limit, is
+  // intact.
+  bool is_damaged() const noexcept;
 
  private:
   explicit JournalReader(Slice file) : file_(std::move(file)) {}

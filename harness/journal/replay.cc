@@ -96,6 +96,7 @@ ReplayResult Replayer::run() {
   result.exact = result.equal = is_exact();
   result.complete = going && journal_.complete();
   result.problem = journal_.problem();
+  result.is_damaged = journal_.is_damaged();
   if (kernel_.finding()) result.finding = kernel_.finding()->check + ": " + kernel_.finding()->message;
   result.trace_hash = kernel_.trace().hash();
   result.steps = kernel_.steps();

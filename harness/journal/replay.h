@@ -66,10 +66,11 @@ struct ReplayResult {
   // Everything that was recorded came out again. Of another release that means that no response is known to
   // differ, and that the run ended with the same finding or none.
   bool equal = false;
-  bool exact = false;     // The internal events were the same as well.
-  bool complete = false;  // the recording reaches its end
-  std::string problem;    // why it does not
-  std::string finding;    // the invariant that was violated at the end of the run; else empty
+  bool exact = false;       // The internal events were the same as well.
+  bool complete = false;    // the recording reaches its end
+  std::string problem;      // why it does not
+  bool is_damaged = false;  // See JournalReader.
+  std::string finding;      // the invariant that was violated at the end of the run; else empty
   std::uint64_t trace_hash = 0;
   std::uint64_t steps = 0;
   std::uint64_t entries = 0;

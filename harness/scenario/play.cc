@@ -498,10 +498,12 @@ cluster::ClusterOptions simulated_options(const Scenario& scenario) {
   cluster::ClusterOptions options = scenario.options;
   for (const Step& step : scenario.steps) {
     const bool loads = step.word() == "load";  // A file can hold schemas and subscriptions.
-    options.pulsar = options.pulsar || (loads && !options.replicated) ||
+    const bool administers = step.word() == "pulsar_admin_request";
+    options.pulsar = options.pulsar || ((loads || administers) && !options.replicated) ||
                      step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer");
     // A scenario that does not use the schema registry runs without one, and so keeps its trace hash.
     options.registry = options.registry || loads || step.word().find("registry") != std::string::npos ||
+                       text_at(step.call, "path").starts_with("/kafka") ||
                        text_at(step.call, "point").starts_with("registry") ||
                        text_at(step.call, "from") == "registry" || text_at(step.call, "to") == "registry";
   }

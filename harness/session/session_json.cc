@@ -1,5 +1,6 @@
 #include "harness/session/session_json.h"
 
+#include "harness/config/named_options.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/nearest_name.h"
 
@@ -79,13 +80,30 @@ Status take_tls(const value& from, SessionOptions& out) {
   return ok_status();
 }
 
+Status take_date(const value& from, SessionOptions& out) {
+  if (!from.is_string()) return bad("'date' must be a text.");
+  const StatusOr<TimeNs> date_ns = parse_date(std::string(cluster::view(from.get_string())));
+  return date_ns.ok() ? set_date(out, *date_ns) : bad(std::string(message_of(date_ns.status())) + ".");
+}
+
+Status take_schema_rules(const object& given, SessionOptions& out) {
+  const value* const rules = given.if_contains("pulsar_schema_rules");
+  if (rules == nullptr) return ok_status();
+  if (!rules->is_string()) return bad("'pulsar_schema_rules' must be a text.");
+  if (out.cluster.apache_schema_rules || out.cluster.documented_schema_rules)
+    return bad("'pulsar_schema_rules' excludes 'apache_schema_rules' and 'documented_schema_rules'.");
+  return set_schema_rules(out.cluster, cluster::view(rules->get_string()));
+}
+
 // Takes the fields that are not the cluster's own; leaves the others in `rest`.
 Status take_field(std::string_view name, const value& from, SessionOptions& out, object& rest) {
   if (name == "clock") return take_clock(from, out);
   if (name == "ports") return take_ports(from, out);
   if (name == "tls") return take_tls(from, out);
   if (name == "recording") return take_recording(from, out);
-  if (name == "broker_configs") return ok_status();  // after the cluster's own
+  if (name == "date") return take_date(from, out);
+  if (name == "broker_configs" || name == "pulsar_schema_rules")
+    return ok_status();  // after the cluster's own
   if (name == "rate") {
     if (!from.is_number() || !(from.to_number<double>() > 0)) return bad("'rate' must be a positive number.");
     out.rate = from.to_number<double>();
@@ -113,8 +131,9 @@ Status take_field(std::string_view name, const value& from, SessionOptions& out,
     NearestName nearest(name);
     for (const auto& option : known)
       nearest.offer(std::string_view(option.key().data(), option.key().size()));
-    for (const char* option : {"clock", "ports", "tls", "recording", "broker_configs", "rate", "listen",
-                               "advertise", "real_delays", "recording_limit_bytes"})
+    for (const char* option :
+         {"clock", "ports", "tls", "recording", "broker_configs", "rate", "listen", "advertise",
+          "real_delays", "recording_limit_bytes", "date", "pulsar_schema_rules"})
       nearest.offer(option);
     return bad("There is no option '" + std::string(name) + "'." + nearest.hint());
   }
@@ -149,6 +168,7 @@ StatusOr<SessionOptions> session_options_from_json(std::string_view text) {
   out.cluster = *cluster;
   out.with_pulsar = !parsed->contains("pulsar") || out.cluster.pulsar;
   out.with_registry = !parsed->contains("registry") || out.cluster.registry;
+  if (Status taken = take_schema_rules(*parsed, out); !taken.ok()) return taken;
   if (const value* configs = parsed->if_contains("broker_configs")) {
     if (Status taken = take_configs(*configs, out); !taken.ok()) return taken;
   }

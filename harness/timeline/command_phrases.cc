@@ -100,6 +100,7 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"delete_records", "deletes the records of {topic}[-{partition}][ before offset {offset}]"},
     {"run_program", "runs {operations}[ every {every_ms} ms]"},
     {"registry_request", "send[ {method}] {path} to the registry"},
+    {"pulsar_admin_request", "send[ {method}] {path} to Pulsar's admin API"},
     {"advance", "advance the clock by {ms} ms"},
     {"judge", "remove all faults, let the clients finish, and check their history"},
     {"partition", "check partition {topic}[-{partition}]"},

@@ -350,6 +350,24 @@ struct CompactTopicRequest {
   }
 };
 
+struct PulsarAdminRequestRequest {
+  // The HTTP method. It is one of GET, POST, PUT, DELETE. The default is GET.
+  std::optional<std::string> method{};
+  // The path with its query, such as `/admin/v2/schemas/public/default/orders/schema`.
+  std::string path{};
+  // The body, as JSON text or as an object.
+  std::optional<std::string> body{};
+  // How long to wait for the response. The default is 10000.
+  std::optional<std::int64_t> timeout_ms{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("method", self.method);
+    visit("path", self.path);
+    visit("body", self.body);
+    visit("timeout_ms", self.timeout_ms);
+  }
+};
+
 struct SetConfigsRequest {
   // The kind of resource. It is one of topic, broker.
   std::string type{};
@@ -1618,6 +1636,18 @@ struct TopicState {
   }
 };
 
+struct PulsarAdminResponse {
+  // The HTTP status. An error of the server is no failure of the command.
+  std::int32_t status{};
+  // The body. One that is not JSON is a string.
+  Json response{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("status", self.status);
+    visit("response", self.response);
+  }
+};
+
 struct RecordPosition {
   // The index of the partition.
   std::int32_t partition{};
@@ -2513,7 +2543,7 @@ struct SchemaText {
 };
 
 struct RegistryResponse {
-  // The HTTP status. An error of the registry is no failure of the command.
+  // The HTTP status. An error of the server is no failure of the command.
   std::int32_t status{};
   // The body. One that is not JSON is a string.
   Json response{};
@@ -3263,6 +3293,11 @@ class Client {
   // result.
   void compact_topic(const CompactTopicRequest& fields) const {
     return detail::call<void>(*cluster_, "do", "compact_topic", fields);
+  }
+  // Sends one request to Pulsar's admin API from inside the simulation, without credentials. It can change
+  // properties, policies and schemas.
+  PulsarAdminResponse pulsar_admin_request(const PulsarAdminRequestRequest& fields) const {
+    return detail::call<PulsarAdminResponse>(*cluster_, "do", "pulsar_admin_request", fields);
   }
   // Sets or removes dynamic configs of a topic or of brokers.
   void set_configs(const SetConfigsRequest& fields) const {

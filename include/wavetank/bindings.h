@@ -1,41 +1,18 @@
-// A struct that has gained members still decomposes into those that it had when it was released, so that
-// `auto [runs, failures, unreached] = result` keeps compiling. Programs need not include this header.
+// The function through which a structured binding reaches the members that WAVETANK_BIND_ONLY names. Programs
+// need not include this header.
 #pragma once
 
-#include <cstddef>
-#include <tuple>
-#include <type_traits>
-#include <utility>
+#include "wavetank/bound_members.h"
 
 namespace wavetank {
 inline namespace v1 {
-namespace detail {
-
-// The base of such a struct's std::tuple_size.
-template <auto... Members>
-struct BoundMembers : std::integral_constant<std::size_t, sizeof...(Members)> {
-  template <std::size_t Index>
-  static constexpr auto kMember = std::get<Index>(std::tuple(Members...));
-};
-
-}  // namespace detail
 
 // A header whose structs lie in a nested namespace needs `using v1::get;` there.
 template <std::size_t Index, class Struct,
           auto Member = std::tuple_size<std::decay_t<Struct>>::template kMember<Index>>
 constexpr auto&& get(Struct&& value) {
-  return std::forward<Struct>(value).*Member;
+  return detail::bound_member<Index>(std::forward<Struct>(value));
 }
 
 }  // namespace v1
 }  // namespace wavetank
-
-// It stands outside all namespaces, and takes pointers to the released members in their order.
-// NOLINTBEGIN(bugprone-macro-parentheses): the argument is a type.
-#define WAVETANK_BIND_ONLY(Struct, ...)                                            \
-  template <>                                                                      \
-  struct std::tuple_size<Struct> : wavetank::detail::BoundMembers<__VA_ARGS__> {}; \
-  template <std::size_t Index>                                                     \
-  struct std::tuple_element<Index, Struct>                                         \
-      : std::remove_reference<decltype(wavetank::get<Index>(std::declval<Struct&>()))> {}
-// NOLINTEND(bugprone-macro-parentheses)

@@ -92,6 +92,8 @@ struct OutgoingRecord {
 };
 
 // A client inside the simulation. It dies with its object as a process does, without telling the cluster.
+// It belongs to the run of a campaign, or to a test's own Cluster. While a call waits, for example before a
+// retry, a frozen clock advances.
 class WAVETANK_API SimulatedClient {
  public:
   SimulatedClient(const SimulatedClient&) = delete;
@@ -106,12 +108,14 @@ class WAVETANK_API SimulatedClient {
   const std::string& name() const { return name_; }
 
  protected:
-  explicit SimulatedClient(Run& run) : run_(run.impl_), name_(run.client_name_) {}
+  explicit SimulatedClient(Run& run) : run_(&run.impl_), name_(run.client_name_) {}
+  explicit SimulatedClient(Cluster& cluster);
   ~SimulatedClient();
 
  private:
   friend class ClientCalls;
-  RunImpl& run_;
+  RunImpl* run_ = nullptr;
+  std::weak_ptr<detail::ClusterImpl> cluster_;  // Only a client without a run has it.
   std::string name_;
   std::string error_;
   mutable bool has_unchecked_poll_ = false;
@@ -131,6 +135,11 @@ class WAVETANK_API Producer : public SimulatedClient {
   // It is a template, so that `Producer(run, {})` is not ambiguous.
   template <class = void>
   Producer(Run& run, const ProducerOptions& options) : SimulatedClient(run) {
+    start(options);
+  }
+  explicit Producer(Cluster& cluster, const std::string& transactional_id = {});
+  template <class = void>
+  Producer(Cluster& cluster, const ProducerOptions& options) : SimulatedClient(cluster) {
     start(options);
   }
   ~Producer();
@@ -156,6 +165,7 @@ class WAVETANK_API Producer : public SimulatedClient {
 class WAVETANK_API Consumer : public SimulatedClient {
  public:
   Consumer(Run& run, const std::string& group, const std::vector<std::string>& topics);
+  Consumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics);
   ~Consumer();
   std::vector<Record> poll();
   std::optional<std::vector<Record>> try_poll();
@@ -168,6 +178,7 @@ class WAVETANK_API ShareConsumer : public SimulatedClient {
  public:
   enum class Acknowledgement { accept, release, reject };
   ShareConsumer(Run& run, const std::string& group, const std::vector<std::string>& topics);
+  ShareConsumer(Cluster& cluster, const std::string& group, const std::vector<std::string>& topics);
   std::vector<Record> poll();
   std::optional<std::vector<Record>> try_poll();
   // The first acknowledges all polled records, and the second those with that value.
@@ -175,14 +186,24 @@ class WAVETANK_API ShareConsumer : public SimulatedClient {
   bool acknowledge(const std::string& value, Acknowledgement type = Acknowledgement::accept);
 };
 
+// The broker checks a client's schema, and error() is "IncompatibleSchema" if it refuses it. Values are sent
+// as they are. A poll fails with "SchemaSerializationError" at a message whose schema the consumer cannot
+// read.
+struct PulsarSchemaInfo {
+  std::string type{};  // Examples are AVRO, JSON, STRING and EXTERNAL. Without one, the client has no schema.
+  std::string definition{};
+};
+
 struct PulsarProducerOptions {
   std::string access_mode = "Shared";  // The others are Exclusive, WaitForExclusive and ExclusiveWithFencing.
   bool transactional = false;
+  PulsarSchemaInfo schema{};
 };
 
 class WAVETANK_API PulsarProducer : public SimulatedClient {
  public:
   PulsarProducer(Run& run, const std::string& topic, const PulsarProducerOptions& options = {});
+  PulsarProducer(Cluster& cluster, const std::string& topic, const PulsarProducerOptions& options = {});
   // These return the entry id, which is -1 if the broker had the message already, or nothing after a failure.
   std::optional<std::int64_t> send(const std::string& value, int partition = 0);
   std::optional<std::int64_t> send_record(const OutgoingRecord& record);
@@ -194,16 +215,33 @@ class WAVETANK_API PulsarProducer : public SimulatedClient {
   std::string topic_;
 };
 
+struct PulsarConsumerOptions {
+  std::string type = "Exclusive";  // The others are Shared, Failover and Key_Shared.
+  PulsarSchemaInfo schema{};
+};
+
+// It decodes the entry format `kafka`, as a real consumer does only with Kafka's payload processor.
 class WAVETANK_API PulsarConsumer : public SimulatedClient {
  public:
-  // The other types are Shared, Failover and Key_Shared.
   PulsarConsumer(Run& run, const std::string& topic, const std::string& subscription,
                  const std::string& type = "Exclusive");
+  PulsarConsumer(Cluster& cluster, const std::string& topic, const std::string& subscription,
+                 const std::string& type = "Exclusive");
+  // `place` is a Run or a Cluster. As a template, it leaves a type in braces to the constructors above.
+  template <class Place>
+  PulsarConsumer(Place& place, const std::string& topic, const std::string& subscription,
+                 const PulsarConsumerOptions& options)
+      : SimulatedClient(place) {
+    start(topic, subscription, options);
+  }
   std::vector<Record> poll();
   std::optional<std::vector<Record>> try_poll();
   // Without a value these concern all polled messages, and else those with that value.
   bool acknowledge(const std::optional<std::string>& value = {});
   bool negative_acknowledge(const std::optional<std::string>& value = {});
+
+ private:
+  void start(const std::string& topic, const std::string& subscription, const PulsarConsumerOptions& options);
 };
 
 // One fault: an action at one pass of a fault point.
@@ -268,7 +306,8 @@ struct WAVETANK_API Campaign {
   std::vector<std::string> without{};
   std::string promises{};  // with_oracle() reads this text as `explore --promises` reads its file.
   bool print_progress = true;
-  TimePoint date = TimePoint(std::chrono::seconds(1'577'836'800));  // The clock begins on 1 January 2020.
+  // The clock begins here, by default on 1 January 2020, unless `cluster` has a date.
+  TimePoint date = TimePoint(std::chrono::seconds(1'577'836'800));
   // Throws Error when the program has no run of the number `only`.
   [[nodiscard]] Result run(const std::function<void(Run&)>& program) const;
   // The faults to draw lists from: those of the kinds that run() would try, and those of the program's own
@@ -375,5 +414,7 @@ WAVETANK_BIND_ONLY(wavetank::sim::Failure, &wavetank::sim::Failure::check, &wave
                    &wavetank::sim::Failure::times, &wavetank::sim::Failure::injected,
                    &wavetank::sim::Failure::repeat, &wavetank::sim::Failure::timeline,
                    &wavetank::sim::Failure::recording);
+WAVETANK_BIND_ONLY(wavetank::sim::PulsarProducerOptions, &wavetank::sim::PulsarProducerOptions::access_mode,
+                   &wavetank::sim::PulsarProducerOptions::transactional);
 WAVETANK_BIND_ONLY(wavetank::sim::Result, &wavetank::sim::Result::runs, &wavetank::sim::Result::failures,
                    &wavetank::sim::Result::unreached);

@@ -258,7 +258,8 @@ class WAVETANK_API Cluster {
 
   // Writes records without a client, so no rule at `kafka.*` acts. Returns them with partition and offset.
   // Many records are written in several steps, so those before a failure may have been written.
-  // It takes a record or a list of them, or values without keys: `write("orders", {"a", "b"})`.
+  // It takes a record or a list of them, or values without keys: `write("orders", {"a", "b"})`. A key needs
+  // a record: `write("orders", {{.value = "100", .key = "alice"}})`.
 #if WAVETANK_COMPAT == 0
   std::vector<TopicRecord> write(const std::string& topic, detail::RecordsToWrite records) {
     return write_all(topic, records.take());

@@ -11,6 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "wavetank/bound_members.h"
+
 #define WAVETANK_API __attribute__((visibility("default")))
 
 // Where two releases contradict each other, -DWAVETANK_COMPAT=3 or 4 chooses the way of 0.3.0 or 0.4.0
@@ -50,6 +52,7 @@ class WAVETANK_API Error : public std::runtime_error {
   Error(const Error&) noexcept;
   ~Error() override;
   ErrorCode code() const noexcept {
+    if (WAVETANK_COMPAT == 0 && code_ == kUnavailable) explain_timed_out();
     return WAVETANK_COMPAT != 4 && code_ == kUnavailable ? ErrorCode::timed_out : code_;
   }
   // Returns the code of the control API, such as "not_found" or "unavailable". For a simulated client it is
@@ -58,6 +61,8 @@ class WAVETANK_API Error : public std::runtime_error {
 
  private:
   static constexpr auto kUnavailable = static_cast<ErrorCode>(9);  // WAVETANK_COMPAT=3 hides its name.
+  // A comparison with ErrorCode::unavailable compiles and never matches, so this prints a note, once.
+  static void explain_timed_out() noexcept;
 
   ErrorCode code_;
   std::shared_ptr<const std::string> control_code_;  // Copying an exception must not throw.
@@ -116,6 +121,12 @@ struct TopicSpec {
   int partitions = -1;          // -1: the default
   int replication_factor = -1;  // -1: the default
   std::map<std::string, std::string> configs{};
+  // How Pulsar consumers see Kafka's batches: "pulsar", which is the default, "pulsar_non_batched" or
+  // "kafka".
+  std::string entry_format{};
+  std::map<std::string, std::string> properties{};  // These are Pulsar's topic properties.
+
+  WAVETANK_DETAIL_MEMBER_GET
 };
 
 struct LoadOptions {
@@ -180,6 +191,14 @@ struct Options {
   // These dumps or outputs of `kcat -J` are loaded after `topics` are created (docs/data.md).
   std::vector<std::string> load{};
   bool shift_timestamps = false;  // See LoadOptions.
+
+  // Pulsar's schemas follow the rules "streamnative", "apache" or "documented" (docs/pulsar-schemas.md).
+  std::string pulsar_schema_rules = "streamnative";
+  // The clock begins here. Without it, a virtual clock begins on 1 January 2020, and any other at the
+  // present.
+  std::optional<TimePoint> date{};
+
+  WAVETANK_DETAIL_MEMBER_GET
 };
 
 // A record for Cluster::write, or from Cluster::records. Keys and values are any bytes.
@@ -403,7 +422,34 @@ struct Replay {
   std::uint64_t hash = 0;
   std::uint64_t events = 0;
   std::string text{};  // the first difference, or why it is not complete, or the finding that ended the run
+
+  // Assert this and not `equal`, which also holds for a recording that has no end yet or has reached its
+  // limit.
+  [[nodiscard]] bool ok() const { return equal && complete; }
 };
 
 }  // namespace v1
 }  // namespace wavetank
+
+WAVETANK_BIND_ONLY(wavetank::TopicSpec, &wavetank::TopicSpec::partitions,
+                   &wavetank::TopicSpec::replication_factor, &wavetank::TopicSpec::configs);
+WAVETANK_BIND_ONLY(wavetank::Options, &wavetank::Options::seed, &wavetank::Options::brokers,
+                   &wavetank::Options::first_broker_id, &wavetank::Options::clock, &wavetank::Options::rate,
+                   &wavetank::Options::drive, &wavetank::Options::ports, &wavetank::Options::listen,
+                   &wavetank::Options::advertise, &wavetank::Options::recording,
+                   &wavetank::Options::security_protocol, &wavetank::Options::sasl_mechanisms,
+                   &wavetank::Options::sasl_users, &wavetank::Options::sasl_session_lifetime,
+                   &wavetank::Options::tls, &wavetank::Options::default_partitions,
+                   &wavetank::Options::default_replication_factor, &wavetank::Options::auto_create_topics,
+                   &wavetank::Options::log_kind, &wavetank::Options::single_replica, &wavetank::Options::ursa,
+                   &wavetank::Options::strict_entry_format, &wavetank::Options::kept_bytes,
+                   &wavetank::Options::crash_by_session, &wavetank::Options::real_delays,
+                   &wavetank::Options::profile, &wavetank::Options::features, &wavetank::Options::cluster_id,
+                   &wavetank::Options::advertise_only_implemented, &wavetank::Options::broker_configs,
+                   &wavetank::Options::topics, &wavetank::Options::timeline,
+                   &wavetank::Options::print_timeouts, &wavetank::Options::strict,
+                   &wavetank::Options::config_files, &wavetank::Options::storage_profile,
+                   &wavetank::Options::bookies, &wavetank::Options::write_quorum,
+                   &wavetank::Options::ack_quorum, &wavetank::Options::max_offload_lag_bytes,
+                   &wavetank::Options::start_stopped, &wavetank::Options::controllers,
+                   &wavetank::Options::load, &wavetank::Options::shift_timestamps);

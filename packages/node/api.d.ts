@@ -228,6 +228,17 @@ export interface CompactTopicRequest {
   topic: string;
 }
 
+export interface PulsarAdminRequestRequest {
+  /** The HTTP method. It is one of GET, POST, PUT, DELETE. The default is GET. */
+  method?: 'GET' | 'POST' | 'PUT' | 'DELETE';
+  /** The path with its query, such as `/admin/v2/schemas/public/default/orders/schema`. */
+  path: string;
+  /** The body, as JSON text or as an object. */
+  body?: unknown;
+  /** How long to wait for the response. The default is 10000. */
+  timeout_ms?: number;
+}
+
 export interface SetConfigsRequest {
   /** The kind of resource. It is one of topic, broker. */
   type: 'topic' | 'broker';
@@ -1160,6 +1171,13 @@ export interface TopicState {
   properties: Record<string, string>;
 }
 
+export interface PulsarAdminResponse {
+  /** The HTTP status. An error of the server is no failure of the command. */
+  status: number;
+  /** The body. One that is not JSON is a string. */
+  response: unknown;
+}
+
 export interface RecordPosition {
   /** The index of the partition. */
   partition: number;
@@ -1728,7 +1746,7 @@ export interface SchemaText {
 }
 
 export interface RegistryResponse {
-  /** The HTTP status. An error of the registry is no failure of the command. */
+  /** The HTTP status. An error of the server is no failure of the command. */
   status: number;
   /** The body. One that is not JSON is a string. */
   response: unknown;
@@ -2308,6 +2326,11 @@ export class Api {
    * result.
    */
   compactTopic(request: CompactTopicRequest): Promise<void>;
+  /**
+   * Sends one request to Pulsar's admin API from inside the simulation, without credentials. It can change
+   * properties, policies and schemas.
+   */
+  pulsarAdminRequest(request: PulsarAdminRequestRequest): Promise<PulsarAdminResponse>;
   /** Sets or removes dynamic configs of a topic or of brokers. */
   setConfigs(request: SetConfigsRequest): Promise<void>;
   /** Appends records without a client. Rules at the points `kafka.*` do not act on them. */

@@ -15,6 +15,7 @@ class Api {
   async deleteTopic(request = {}) { await this.#call('delete_topic', request); }
   async clearTopic(request = {}) { await this.#call('clear_topic', request); }
   async compactTopic(request = {}) { await this.#call('compact_topic', request); }
+  async pulsarAdminRequest(request = {}) { return this.#call('pulsar_admin_request', request); }
   async setConfigs(request = {}) { await this.#call('set_configs', request); }
   async writeRecords(request = {}) { return this.#call('write_records', request); }
   async readRecords(request = {}) { return this.#call('read_records', request); }

@@ -86,6 +86,13 @@ std::optional<formats::EntryFormat> format_named(std::string_view name) {
 
 }  // namespace
 
+Status check_entry_format(std::string_view name) {
+  if (format_named(name)) return ok_status();
+  return make_status(
+      StatusCode::kInvalidArgument,
+      "The entry format is pulsar, pulsar_non_batched or kafka, not '" + std::string(name) + "'.");
+}
+
 SegmentLimits::SegmentLimits() : SegmentLimits(config::Resolver()) {}
 
 SegmentLimits::SegmentLimits(const config::Resolver& configs)

@@ -9,6 +9,8 @@ namespace wt::broker {
 // The property of a topic that says how Pulsar's clients see what Kafka's write: kafka, pulsar or
 // pulsar_non_batched.
 inline constexpr std::string_view kEntryFormatProperty = "kafkaEntryFormat";
+// The status is InvalidArgument, with the list of the formats, for any other name.
+Status check_entry_format(std::string_view name);
 
 // `pulsar_retention` is the JSON text of the retention policy that holds where no other is set.
 PartitionSettings partition_settings(const controller::MetadataImage& image,

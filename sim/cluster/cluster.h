@@ -178,6 +178,11 @@ class Cluster {
   // Returns what the registry has stored, also while it is down. The reference is valid until the next call.
   const registry::Subjects& registry_subjects() const;
 
+  // Does for Pulsar's admin API what registry_request() does. It asks the first running broker and follows
+  // redirects. The brokers treat it like any request without credentials.
+  void pulsar_admin_request(const std::string& method, const std::string& target, const std::string& body,
+                            DurationNs timeout_ns, std::function<void(StatusOr<http::Response>)> done);
+
   // --- requests to the controller, as an administrator would make them ---
   // `done` runs as an event of the operator's process.
   void create_topic(const controller::CreateTopics& request,

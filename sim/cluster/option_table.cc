@@ -142,6 +142,16 @@ StatusOr<bool> take_file_config(ClusterOptions& options, const std::string& key,
   return true;
 }
 
+StatusOr<bool> take_named_option(ClusterOptions& options, const std::string& name, const std::string& value) {
+  const OptionRow* const row = std::ranges::find(kRows, name, &OptionRow::name);
+  if (row == std::end(kRows)) return false;
+  // The config is also checked against others, and the admin APIs report it.
+  if (!row->config.empty())
+    return bad_option("'" + name + "' is set by the broker config '" + std::string(row->config) + "'.");
+  if (Status taken = take(row->in_file(row->name), value, options); !taken.ok()) return taken;
+  return true;
+}
+
 config::Map file_configs(const ClusterOptions& options) {
   const ClusterOptions defaults;
   config::Map configs = options.security.configs;

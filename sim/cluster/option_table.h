@@ -71,6 +71,9 @@ std::span<const OptionRow> option_rows();
 // a sentence for a value that cannot be.
 StatusOr<bool> take_file_config(ClusterOptions& options, const std::string& key, const std::string& value);
 
+// Does the same for the name of a row, whose value has the unit of that name.
+StatusOr<bool> take_named_option(ClusterOptions& options, const std::string& name, const std::string& value);
+
 // What a broker's file would have to say to start it with these options, where that is not the default:
 // DescribeConfigs tells it.
 config::Map file_configs(const ClusterOptions& options);

@@ -1,11 +1,64 @@
 // The Pulsar side of a broker process.
 #include "sim/cluster/cluster.h"
+#include "sim/network/http_client.h"
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/handlers/server.h"
 #include "sim/pulsar/schemas/store.h"
 #include "sim/pulsar/transactions/transactions.h"
 
 namespace wt::cluster {
+namespace {
+
+struct AdminRequest {
+  HttpDestination destination;
+  http::Request request;
+  std::map<std::string, NodeId> nodes;  // by the part of a URL that names the port, such as ":8080/"
+  std::function<void(StatusOr<http::Response>)> done;
+
+  // Returns whether the response leads to another broker, which is then the destination.
+  bool follow(const StatusOr<http::Response>& response) {
+    if (!response.ok() || !response->headers.contains("Location")) return false;
+    for (const auto& [port, node] : nodes) {
+      if (response->headers.at("Location").find(port) == std::string::npos) continue;
+      destination.to = node;
+      return true;
+    }
+    return false;
+  }
+};
+
+Task<void> send_admin_request(Process& process, Streams& streams, std::unique_ptr<AdminRequest> pending) {
+  constexpr int kMostRedirects = 5;
+  for (int redirects = 0;; ++redirects) {
+    StatusOr<http::Response> response =
+        co_await send_http_request(process, streams, pending->destination, pending->request);
+    if (redirects < kMostRedirects && pending->follow(response)) continue;
+    pending->done(std::move(response));
+    co_return;
+  }
+}
+
+}  // namespace
+
+void Cluster::pulsar_admin_request(const std::string& method, const std::string& target,
+                                   const std::string& body, DurationNs timeout_ns,
+                                   std::function<void(StatusOr<http::Response>)> done) {
+  Process* const sender = kernel_.process(operator_process_);
+  WT_INVARIANT(sender != nullptr, "cluster.operator", "the cluster was not started");
+  const auto first = std::ranges::find_if(
+      brokers_, [this](const BrokerSlot& one) { return accepts(one.id) && !one.paused; });
+  if (first == brokers_.end())
+    return done(make_status(StatusCode::kUnavailable, "no broker accepts clients"));
+  auto pending = std::make_unique<AdminRequest>();
+  pending->destination = HttpDestination{operator_node_, first->node, kHttpService, timeout_ns};
+  pending->request.method = method;
+  pending->request.target = target;
+  pending->request.headers["content-type"] = "application/json";
+  pending->request.body = body;
+  for (const BrokerSlot& one : brokers_) pending->nodes[":" + std::to_string(one.http_port) + "/"] = one.node;
+  pending->done = std::move(done);
+  sender->spawn(send_admin_request(*sender, streams_, std::move(pending)));
+}
 
 pulsar::Topics* Cluster::pulsar_topics(std::int32_t broker) const {
   const BrokerSlot* found = slot(broker);

@@ -68,7 +68,8 @@ class Sources(unittest.TestCase):
                 subprocess.run([COMPILER, "-std=c++17", "-Wall", "-Wextra", "-Werror", f"-DWAVETANK_COMPAT={release}",
                                 f"-I{ROOT}/include", HERE / "ways_of_releases.cc", LIBRARY, "-pthread",
                                 f"-Wl,-rpath,{LIBRARY.parent}", "-o", f"{folder}/a"], check=True)
-                subprocess.run([f"{folder}/a"], check=True)
+                said = subprocess.run([f"{folder}/a"], check=True, stderr=subprocess.PIPE, text=True).stderr
+                self.assertEqual(release == 0, "never ErrorCode::unavailable" in said)
 
     def test_an_unknown_release_does_not_compile(self):
         done = compile_source("", "-fsyntax-only", "-DWAVETANK_COMPAT=2")
@@ -76,7 +77,7 @@ class Sources(unittest.TestCase):
         self.assertIn("WAVETANK_COMPAT must be 3", done.stderr)
 
     def test_a_header_declares_no_namespace_of_another(self):
-        for header, name in (("campaign.h", "api"), ("api.h", "sim"), ("explore.h", "sim")):
+        for header, name in (("campaign.h", "api"), ("api.h", "sim"), ("explore.h", "sim"), ("cluster.h", "get")):
             source = f"#include <wavetank/{header}>\nusing namespace wavetank; int {name}; int other = {name};"
             subprocess.run([COMPILER, "-std=c++17", f"-I{ROOT}/include", "-fsyntax-only", "-xc++", "-"], input=source,
                            text=True, check=True)

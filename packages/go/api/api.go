@@ -65,6 +65,14 @@ func (client *Client) CompactTopic(request CompactTopicRequest) error {
 	return client.call("compact_topic", request, nil)
 }
 
+// PulsarAdminRequest sends one request to Pulsar's admin API from inside the simulation, without credentials.
+// It can change properties, policies and schemas.
+func (client *Client) PulsarAdminRequest(request PulsarAdminRequestRequest) (PulsarAdminResponse, error) {
+	var response PulsarAdminResponse
+	err := client.call("pulsar_admin_request", request, &response)
+	return response, err
+}
+
 // SetConfigs sets or removes dynamic configs of a topic or of brokers.
 func (client *Client) SetConfigs(request SetConfigsRequest) error {
 	return client.call("set_configs", request, nil)
@@ -982,6 +990,20 @@ type ClearTopicRequest struct {
 type CompactTopicRequest struct {
 	// The name of the topic.
 	Topic string `json:"topic"`
+}
+
+type PulsarAdminRequestRequest struct {
+	// The HTTP method. It is one of GET, POST, PUT, DELETE. The default is GET.
+	Method *string `json:"method,omitempty"`
+
+	// The path with its query, such as `/admin/v2/schemas/public/default/orders/schema`.
+	Path string `json:"path"`
+
+	// The body, as JSON text or as an object.
+	Body *string `json:"body,omitempty"`
+
+	// How long to wait for the response. The default is 10000.
+	TimeoutMs *int64 `json:"timeout_ms,omitempty"`
 }
 
 type SetConfigsRequest struct {
@@ -2091,6 +2113,14 @@ type TopicState struct {
 	Properties map[string]string `json:"properties"`
 }
 
+type PulsarAdminResponse struct {
+	// The HTTP status. An error of the server is no failure of the command.
+	Status int `json:"status"`
+
+	// The body. One that is not JSON is a string.
+	Response json.RawMessage `json:"response"`
+}
+
 type RecordPosition struct {
 	// The index of the partition.
 	Partition int `json:"partition"`
@@ -2814,7 +2844,7 @@ type SchemaText struct {
 }
 
 type RegistryResponse struct {
-	// The HTTP status. An error of the registry is no failure of the command.
+	// The HTTP status. An error of the server is no failure of the command.
 	Status int `json:"status"`
 
 	// The body. One that is not JSON is a string.

@@ -265,6 +265,13 @@ class TopicState(TypedDict):
     properties: dict[str, str]
 
 
+class PulsarAdminResponse(TypedDict):
+    # The HTTP status. An error of the server is no failure of the command.
+    status: int
+    # The body. One that is not JSON is a string.
+    response: Any
+
+
 class RecordPosition(TypedDict):
     # The index of the partition.
     partition: int
@@ -869,7 +876,7 @@ class SchemaText(TypedDict):
 
 
 class RegistryResponse(TypedDict):
-    # The HTTP status. An error of the registry is no failure of the command.
+    # The HTTP status. An error of the server is no failure of the command.
     status: int
     # The body. One that is not JSON is a string.
     response: Any
@@ -1601,6 +1608,31 @@ class Api:
             "topic": topic,
         }
         self._run("compact_topic", fields)
+
+    def pulsar_admin_request(
+        self,
+        *,
+        method: str | None = None,
+        path: str,
+        body: Any = None,
+        timeout_ms: int | None = None,
+    ) -> PulsarAdminResponse:
+        """
+        Sends one request to Pulsar's admin API from inside the simulation, without credentials. It can change
+        properties, policies and schemas.
+
+        :param method: The HTTP method. It is one of GET, POST, PUT, DELETE. The default is GET.
+        :param path: The path with its query, such as `/admin/v2/schemas/public/default/orders/schema`.
+        :param body: The body, as JSON text or as an object.
+        :param timeout_ms: How long to wait for the response. The default is 10000.
+        """
+        fields: dict[str, Any] = {
+            "method": method,
+            "path": path,
+            "body": body,
+            "timeout_ms": timeout_ms,
+        }
+        return cast("PulsarAdminResponse", self._run("pulsar_admin_request", fields))
 
     def set_configs(
         self,

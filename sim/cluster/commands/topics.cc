@@ -1,8 +1,10 @@
 // The commands for topics and configs.
 #include "absl/strings/numbers.h"
+#include "sim/broker/settings.h"
 #include "sim/cluster/commands/client_jobs.h"
 #include "sim/cluster/commands/compaction.h"
 #include "sim/cluster/commands/controller_errors.h"
+#include "sim/cluster/commands/http_requests.h"
 #include "sim/cluster/commands/partition_tasks.h"
 #include "sim/cluster/replication.h"
 #include "sim/controller/names.h"
@@ -77,10 +79,21 @@ Status create_topic_operation(const CreateTopicRequest& request, const std::stri
   return ok_status();
 }
 
+Failure topic_failure(const controller::Error& error) {
+  Failure failure = controller_failure(error);
+  if (error.message.ends_with(broker::kEntryFormatProperty)) {
+    if (!failure.message.ends_with('.')) failure.message += '.';
+    failure.message +=
+        " It is a topic property. Give it in the 'properties' of create_topic, or in C++ as "
+        "TopicSpec::entry_format, and change it with pulsar_admin_request.";
+  }
+  return failure;
+}
+
 Result<CreatedTopic> created_topic(const StatusOr<controller::CreateTopics::Response>& response) {
   if (!response.ok()) return controller_failure(response.status());
   const controller::CreateTopics::Result& result = response->results.front();
-  if (!result.error.ok()) return controller_failure(result.error);
+  if (!result.error.ok()) return topic_failure(result.error);
   return CreatedTopic{result.name, result.topic_id.text(), result.partitions, result.replication_factor};
 }
 
@@ -119,7 +132,7 @@ template <class Response>
 Result<Nothing> only_result(const StatusOr<Response>& response) {
   if (!response.ok()) return controller_failure(response.status());
   const controller::Error& error = response->results.front().error;
-  if (!error.ok()) return controller_failure(error);
+  if (!error.ok()) return topic_failure(error);
   return Nothing();
 }
 
@@ -436,6 +449,7 @@ Subject topic_commands() {
               .route("DELETE", "/v1/topics/{name:topic}/records")
               .example(R"({"topic":"orders"})"),
           compact_topic_command(),
+          pulsar_admin_command(),
           command<&set_configs>("set_configs", "Sets or removes dynamic configs of a topic or of brokers.")
               .route({.method = "PATCH",
                       .path = "/v1/topics/{name}/configs",

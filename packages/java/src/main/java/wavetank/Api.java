@@ -57,6 +57,14 @@ public final class Api {
     call.apply("compact_topic", request.fields());
   }
 
+  /**
+   * Sends one request to Pulsar's admin API from inside the simulation, without credentials. It can change
+   * properties, policies and schemas.
+   */
+  public PulsarAdminResponse pulsarAdminRequest(PulsarAdminRequestRequest request) {
+    return new PulsarAdminResponse(call.apply("pulsar_admin_request", request.fields()));
+  }
+
   /** Sets or removes dynamic configs of a topic or of brokers. */
   public void setConfigs(SetConfigsRequest request) {
     call.apply("set_configs", request.fields());
@@ -1121,6 +1129,33 @@ public final class Api {
     /** {@code topic}: The name of the topic. */
     public CompactTopicRequest(String topic) {
       set("topic", topic);
+    }
+  }
+
+  public static final class PulsarAdminRequestRequest extends ApiObject {
+    /**
+     * {@code path}: The path with its query, such as {@code /admin/v2/schemas/public/default/orders/schema}.
+     */
+    public PulsarAdminRequestRequest(String path) {
+      set("path", path);
+    }
+
+    /** The HTTP method. It is one of GET, POST, PUT, DELETE. The default is GET. */
+    public PulsarAdminRequestRequest method(String method) {
+      set("method", method);
+      return this;
+    }
+
+    /** The body, as JSON text or as an object. */
+    public PulsarAdminRequestRequest body(String body) {
+      set("body", body);
+      return this;
+    }
+
+    /** How long to wait for the response. The default is 10000. */
+    public PulsarAdminRequestRequest timeoutMs(long timeoutMs) {
+      set("timeout_ms", timeoutMs);
+      return this;
     }
   }
 
@@ -3098,6 +3133,22 @@ public final class Api {
     }
   }
 
+  public static final class PulsarAdminResponse extends ApiObject {
+    PulsarAdminResponse(Object json) {
+      super(json);
+    }
+
+    /** The HTTP status. An error of the server is no failure of the command. */
+    public int status() {
+      return get("status", ApiObject::asInteger);
+    }
+
+    /** The body. One that is not JSON is a string. */
+    public Object response() {
+      return get("response", ApiObject::asObject);
+    }
+  }
+
   public static final class RecordPosition extends ApiObject {
     RecordPosition(Object json) {
       super(json);
@@ -4440,7 +4491,7 @@ public final class Api {
       super(json);
     }
 
-    /** The HTTP status. An error of the registry is no failure of the command. */
+    /** The HTTP status. An error of the server is no failure of the command. */
     public int status() {
       return get("status", ApiObject::asInteger);
     }

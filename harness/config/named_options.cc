@@ -1,0 +1,74 @@
+#include "harness/config/named_options.h"
+
+#include <algorithm>
+#include <array>
+#include <ctime>
+
+#include "absl/strings/ascii.h"
+#include "sim/cluster/option_table.h"
+
+namespace wt::harness {
+namespace {
+
+constexpr std::int64_t kTwoCenturies_s = std::int64_t{200} * 365 * 86'400;
+constexpr const char* kDateAndTime = "%Y-%m-%dT%H:%M:%SZ";
+
+// Ports and other configs are derived from these before the first config is read.
+constexpr auto kEarlyOptions = std::to_array<std::string_view>(
+    {"brokers", "first_broker_id", "controllers", "single_replica", "start_stopped", "strict"});
+
+Status refused_option(const std::string& message) {
+  return make_status(StatusCode::kInvalidArgument, message);
+}
+
+}  // namespace
+
+Status set_schema_rules(cluster::ClusterOptions& options, std::string_view name) {
+  options.apache_schema_rules = name == "apache";
+  options.documented_schema_rules = name == "documented";
+  if (options.apache_schema_rules || options.documented_schema_rules || name == "streamnative")
+    return ok_status();
+  return refused_option("'pulsar_schema_rules' is streamnative, apache or documented, not '" +
+                        std::string(name) + "'.");
+}
+
+StatusOr<TimeNs> parse_date(const std::string& text) {
+  std::tm given{};
+  const char* const rest = ::strptime(text.c_str(), text.size() > 10 ? kDateAndTime : "%Y-%m-%d", &given);
+  std::tm normalised = given;
+  const std::int64_t seconds = rest == nullptr || *rest != '\0' ? 0 : ::timegm(&normalised);
+  if (seconds > 0 && seconds < kTwoCenturies_s && normalised.tm_mday == given.tm_mday)
+    return seconds * kSecond_ns;
+  return refused_option("'" + text +
+                        "' is not a date such as 2026-05-01 or 2026-05-01T12:00:00Z, from 1971 to 2168");
+}
+
+std::string date_text(TimeNs date_ns) {
+  const std::time_t seconds = date_ns / kSecond_ns;
+  std::tm parts{};
+  std::array<char, 32> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), kDateAndTime, ::gmtime_r(&seconds, &parts))};
+}
+
+Status set_date(CoreOptions& options, TimeNs date_ns) {
+  if (date_ns < kSecond_ns || date_ns / kSecond_ns >= kTwoCenturies_s)
+    return refused_option("The date must be from 1971 to 2168.");
+  options.date_ns = date_ns - date_ns % kMillisecond_ns;  // A flowing clock moves in whole milliseconds.
+  return ok_status();
+}
+
+StatusOr<bool> set_table_option(cluster::ClusterOptions& options, const std::string& name,
+                                const std::string& value) {
+  if (name == "pulsar" || name == "registry") return false;  // They follow from the clock and the log kind.
+  if (name == "epoch_ns" || name == "date" || name == "pulsar_schema_rules" ||
+      std::ranges::count(kEarlyOptions, name) > 0) {
+    const std::string own = name == "epoch_ns" ? "date" : name;
+    std::string flag = own;
+    std::ranges::replace(flag, '_', '-');
+    return refused_option("'" + name + "' is no broker config. Use the option '" + own + "' or the flag --" +
+                          flag + ".");
+  }
+  return cluster::take_named_option(options, name, absl::AsciiStrToLower(value));
+}
+
+}  // namespace wt::harness
