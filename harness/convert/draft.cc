@@ -9,6 +9,7 @@
 #include "sim/cluster/commands/rule_names.h"
 #include "sim/controller/names.h"
 #include "sim/faults/points.h"
+#include "sim/pulsar/topics/topic_properties.h"
 
 namespace wt::harness::convert {
 namespace {
@@ -68,9 +69,11 @@ bool Draft::is_real(ConnectionId connection) {
   return known->second;
 }
 
-void Draft::see_http_client() {
-  has_http_clients_ = true;
-  note("HTTP requests to the schema registry and to Pulsar's admin API are left out.");
+void Draft::see_consumer_schema() {
+  if (transcript_.consumer_schemas) return;
+  transcript_.consumer_schemas = transcript_.details.size();
+  transcript_.details.emplace_back(
+      "Pulsar consumers have no schemas, because a simulated one stops at a message that it cannot read.");
 }
 
 std::size_t Draft::add_client(Client client) {
@@ -124,8 +127,11 @@ void Draft::add_topics() {
   const controller::ImagePtr image = cluster().image();
   if (image == nullptr || image == image_) return;
   image_ = image;
-  const bool is_unasked =
-      !executing_ && pending_.empty() && (transcript_.has_real_clients || has_http_clients_);
+  const bool is_administered = std::ranges::any_of(requests_, [this](const auto& one) {
+    return is_open(one.first) && text_at(one.second->call, "do") == "pulsar_admin_request";
+  });
+  const bool is_unasked = !executing_ && !is_administered && pending_.empty() &&
+                          (transcript_.has_real_clients || has_http_clients_);
   std::set<std::string> before = std::exchange(topics_, {});
   image->for_each_topic([&](const controller::TopicState& topic) {
     if (controller::is_internal_topic(topic.name)) return;
@@ -136,6 +142,10 @@ void Draft::add_topics() {
     json::object& configs = call["configs"].emplace_object();
     for (const auto& [key, value] : image->configs(controller::ConfigResourceType::topic, topic.name))
       configs[key] = value;
+    json::object& properties = call["properties"].emplace_object();
+    for (const auto& [key, value] : topic.properties) {
+      if (!pulsar::is_internal_property(key) && key != "kafkaTopicUUID") properties[key] = value;
+    }
     append({.call = std::move(call)});
   });
   if (!is_unasked) return;
@@ -191,6 +201,19 @@ void Draft::add_refused(Action action, const std::string& error) {
   refuse(add(std::move(action)), error);
 }
 
+void Draft::begin_request(json::object call, ConnectionId connection) {
+  const auto request = add({.call = std::move(call)});
+  requests_[connection] = request;
+}
+
+std::optional<ActionRef> Draft::end_request(ConnectionId connection) {
+  if (!requests_.contains(connection)) return std::nullopt;
+  add_topics();
+  const ActionRef request = requests_.extract(connection).mapped();
+  request->end_ns = simulated_.kernel().now();
+  return request;
+}
+
 // The rule stays as it is, so that the commands that release it have the same effect.
 void Draft::keep_hold(RuleId rule, const std::string& point) {
   const auto added = rules_.find(rule);
@@ -227,6 +250,8 @@ void Draft::on_hit(RuleId rule, std::uint64_t point_hash, FaultAction action) {
                            .needs = detail});
   std::optional<ActionRef> struck = executing_;
   if (!struck && !pending_.empty()) struck = pending_.rbegin()->second;
+  std::erase_if(requests_, [this](const auto& one) { return !is_open(one.first); });
+  if (!struck && !requests_.empty()) struck = requests_.rbegin()->second;
   if (point_hash == "kafka.request.answered"_point.hash && last_closed_ &&
       (*last_closed_)->end_ns == hit->end_ns) {
     struck = last_closed_;
@@ -301,6 +326,7 @@ void Draft::take_response(ActionRef command, const json::object& response) {
     return;
   }
   command->error = error;
+  if (is_rest_request(word)) command->http_status = number_at<int>(response, "status");
   if (word == "poll") command->records = records_in(response, "");
   if (word != "add_rule" || !error.empty()) return;
   command->has_effect = false;  // Its first hit changes that.

@@ -23,7 +23,8 @@ class Draft {
   // Simulated clients are known by their commands, so their requests are ignored.
   bool is_real(ConnectionId connection);
   void note(const std::string& sentence) { transcript_.notes.insert(sentence); }
-  void see_http_client();
+  void see_http_client() { has_http_clients_ = true; }
+  void see_consumer_schema();
 
   std::size_t add_client(Client client);
   Client& client(std::size_t index) { return transcript_.clients[index]; }
@@ -43,6 +44,11 @@ class Draft {
 
   // Adds an operation that the client has given up, because the broker has refused its preparation.
   void add_refused(Action action, const std::string& error);
+
+  // A real client's REST request becomes this command. Topics that appear before its end are its work.
+  void begin_request(json::object call, ConnectionId connection);
+  // Returns nothing if the connection has no such request.
+  std::optional<ActionRef> end_request(ConnectionId connection);
 
   void on_call(std::string_view request);
   void on_response(std::string_view response);
@@ -76,6 +82,7 @@ class Draft {
   std::optional<ActionRef> last_closed_;
   std::optional<ActionRef> executing_;
   std::map<std::uint64_t, ActionRef> pending_;  // By operation.
+  std::map<ConnectionId, ActionRef> requests_;
   std::map<RuleId, ActionRef> rules_;
   std::optional<Detail> crash_;     // The latest hit of a rule that kills a process.
   std::map<RuleId, Detail> holds_;  // The rules that have held a step of the cluster.

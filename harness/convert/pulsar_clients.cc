@@ -5,14 +5,17 @@
 #include <array>
 
 #include "harness/convert/draft.h"
-#include "sim/formats/records/pulsar_entry.h"
+#include "sim/clients/pulsar_messages.h"
 #include "sim/formats/schema/protobuf.h"
+#include "sim/formats/text/utf8.h"
 #include "sim/pulsar/handlers/command_fields.h"
 #include "sim/pulsar/handlers/outcomes.h"
 #include "sim/pulsar/handlers/response_faults.h"
+#include "sim/pulsar/schemas/types.h"
 #include "sim/pulsar/wire/commands_connect.h"
 #include "sim/pulsar/wire/commands_consume.h"
 #include "sim/pulsar/wire/commands_publish.h"
+#include "sim/pulsar/wire/commands_schema.h"
 #include "sim/pulsar/wire/commands_transaction.h"
 
 namespace wt::harness::convert {
@@ -28,15 +31,21 @@ std::optional<Command> command_in(const pulsar::Frame& frame) {
   return command.ok() ? std::optional(*std::move(command)) : std::nullopt;
 }
 
-template <class Metadata>
-Record record_of_message(const Metadata& metadata, const Slice& payload, const Place& place) {
-  Record record{.place = place, .key = metadata.partition_key};
-  if (record.key && metadata.partition_key_b64_encoded)
-    absl::Base64Unescape(*metadata.partition_key, &*record.key);
-  if (!metadata.null_value) record.value = std::string(payload.text());
-  for (const formats::PulsarProperty& property : metadata.properties)
-    record.headers.emplace_back(property.key, property.value);
+Record record_of_message(const clients::Received& message, const Place& place) {
+  Record record{.place = place, .key = message.key, .value = message.value, .headers = message.headers};
+  if (message.key && record.key && message.key_is_base64) absl::Base64Unescape(*message.key, &*record.key);
   return record;
+}
+
+// A simulated client gives up at these, whereas it retries the other errors.
+bool ends_start(pulsar::ServerError error) {
+  using pulsar::ServerError;
+  constexpr std::array kErrors = {
+      ServerError::producer_fenced, ServerError::producer_busy,
+      ServerError::consumer_busy,   ServerError::incompatible_schema,
+      ServerError::not_allowed,     ServerError::topic_terminated,
+      ServerError::topic_not_found, ServerError::producer_blocked_quota_exception};
+  return std::ranges::count(kErrors, error) > 0;
 }
 
 // An `ack_set` has a bit for each message of a batch that is not acknowledged.
@@ -57,6 +66,8 @@ class PulsarClients final : public pulsar::CommandWatcher {
       ask_to_produce(subject, *producer);
     } else if (const auto subscribe = command_in<pulsar::CommandSubscribe>(frame)) {
       ask_to_consume(subject, *subscribe);
+    } else if (const auto schema = command_in<pulsar::CommandGetOrCreateSchema>(frame)) {
+      ask_for_schema(subject, *schema);
     } else if (const auto send = command_in<pulsar::CommandSend>(frame)) {
       begin_send(connection, *send, frame);
     } else if (const auto ack = command_in<pulsar::CommandAck>(frame)) {
@@ -85,6 +96,8 @@ class PulsarClients final : public pulsar::CommandWatcher {
     } else if (const auto error = command_in<pulsar::CommandError>(*frame)) {
       if (const auto asked = openings_.extract({connection, error->request_id}))
         refuse_start(asked.mapped(), error->error);
+    } else if (const auto schema = command_in<pulsar::CommandGetOrCreateSchemaResponse>(*frame)) {
+      add_schema(connection, *schema);
     } else if (const auto receipt = command_in<pulsar::CommandSendReceipt>(*frame)) {
       const auto send = sends_.extract({{connection, receipt->producer_id}, receipt->sequence_id});
       const bool is_duplicate = receipt->message_id && receipt->message_id->entry_id == UINT64_MAX;
@@ -118,7 +131,8 @@ class PulsarClients final : public pulsar::CommandWatcher {
     bool returns = false;  // It is an exclusive producer that has been attached before.
   };
 
-  Records messages_in(const pulsar::Frame& frame, const Place& place) {
+  // Returns them by their index in the batch.
+  std::map<std::size_t, Record> messages_in(const pulsar::Frame& frame, const Place& place) {
     const auto message = pulsar::parse_message(frame.message);
     if (!message.ok()) return {};
     const auto entry = formats::read_pulsar_payload(message->entry);
@@ -129,21 +143,45 @@ class PulsarClients final : public pulsar::CommandWatcher {
       draft_.note("Chunked and encrypted Pulsar messages are left out.");
       return {};
     }
-    const auto content =
-        formats::decompress_pulsar(metadata.compression, entry->payload, metadata.uncompressed_size);
-    if (!content.ok()) return {};
-    if (!metadata.is_batch()) return {record_of_message(metadata, *content, place)};
-    const auto batch = formats::split_pulsar_batch(*content, metadata.message_count());
-    Records records;
-    if (!batch.ok()) return records;
-    for (const formats::BatchedMessage& one : *batch)
-      records.push_back(record_of_message(one.metadata, one.payload, place));
+    std::map<std::size_t, Record> records;
+    for (const clients::Received& one : clients::unpack_messages(*entry))
+      records[static_cast<std::size_t>(std::max(one.batch_index, 0))] = record_of_message(one, place);
     return records;
+  }
+
+  void take_schema(const pulsar::Schema& schema, Client& client) {
+    if (schema.type == pulsar::SchemaType::none) return;
+    const std::string_view type = pulsar::schema_type_name(schema.type);
+    const std::string_view definition = schema.schema_data.text();
+    if (type.empty() || schema.type == pulsar::SchemaType::key_value || !is_utf8(definition))
+      return draft_.note(
+          "A Pulsar client whose schema is KEY_VALUE or not text sends and receives the same bytes without "
+          "it.");
+    json::object& fields = client.options["schema"].emplace_object();
+    fields["type"] = cluster::json_view(type);
+    if (!definition.empty()) fields["definition"] = cluster::json_view(definition);
+    if (client.kind == "pulsar_consumer") draft_.see_consumer_schema();
+  }
+  // A simulated producer has one schema, so the schema of a single message is registered by one of its own.
+  void ask_for_schema(const CommandSubject& subject, const pulsar::CommandGetOrCreateSchema& command) {
+    Client client{"schema", "pulsar_producer", {{"topic", subject.topic}}};
+    take_schema(command.schema, client);
+    if (client.options.contains("schema"))
+      openings_[{subject.connection, command.request_id}] = {std::move(client), {subject.topic, 0}};
+  }
+  void add_schema(ConnectionId connection, const pulsar::CommandGetOrCreateSchemaResponse& response) {
+    const auto asked = openings_.extract({connection, response.request_id});
+    if (!asked) return;
+    if (response.error) return refuse_start(asked.mapped(), *response.error);
+    draft_.note("Each Pulsar message is sent with the schema of its producer.");
+    const std::size_t client = draft_.add_client(asked.mapped().client);
+    draft_.add({.kind = Action::Kind::start, .client = client});
+    draft_.add({.kind = Action::Kind::leave, .client = client});
   }
 
   template <class Command>
   void ask(const CommandSubject& subject, const Command& command, std::uint64_t id, Client client) {
-    if (command.schema) draft_.note("Pulsar clients send and receive the same bytes without their schemas.");
+    if (command.schema) take_schema(*command.schema, client);
     client.options["topic"] = subject.topic;
     openings_[{subject.connection, command.request_id}] = {
         std::move(client), {subject.topic, std::max(subject.partition, 0)}, id};
@@ -188,18 +226,19 @@ class PulsarClients final : public pulsar::CommandWatcher {
     };
     if (latest.second || !draft_.is_connected(client) || std::ranges::any_of(links, is_same)) {
       client = draft_.add_client(opening.client);
-      if (&links == &consumers_ || opening.client.options.contains("access_mode"))
+      if (&links == &consumers_ || opening.client.options.contains("access_mode") ||
+          opening.client.options.contains("schema"))
         draft_.add({.kind = Action::Kind::start, .client = client});
     }
+    // After a change of policy, the same client may be refused anew.
+    refused_.erase(latest.first->first + pulsar::server_error_name(pulsar::ServerError::incompatible_schema));
     draft_.see(client, connection);
     links[{connection, opening.id}] = {client, opening.place};
   }
   void refuse_start(const Opening& opening, pulsar::ServerError error) {
-    using pulsar::ServerError;
     const std::string name = pulsar::server_error_name(error);
     const std::string identity = json::serialize(opening.client.options) + opening.client.name;
-    if (error != ServerError::producer_fenced && error != ServerError::producer_busy &&
-        error != ServerError::consumer_busy)
+    if (!ends_start(error))
       return draft_.note("The error " + name + " at the start of " + opening.client.name + " is left out.");
     // Clients ask again and again, and for each partition.
     if (!refused_.insert(identity + name).second) return;
@@ -252,9 +291,9 @@ class PulsarClients final : public pulsar::CommandWatcher {
     if (link == producers_.end()) return;
     Action send{.kind = Action::Kind::send,
                 .client = link->second.client,
-                .records = messages_in(frame, link->second.place),
                 .place = link->second.place,
                 .transaction = join_transaction(command, link->second.client)};
+    for (auto& [index, record] : messages_in(frame, send.place)) send.records.push_back(std::move(record));
     if (!send.records.empty())
       sends_[{link->first, command.sequence_id}] = draft_.begin(std::move(send), connection);
   }
@@ -262,10 +301,9 @@ class PulsarClients final : public pulsar::CommandWatcher {
     const auto link = consumers_.find({connection, command.consumer_id});
     if (link == consumers_.end()) return;
     Action poll{.kind = Action::Kind::poll, .client = link->second.client, .place = link->second.place};
-    const Records records = messages_in(frame, poll.place);
-    for (std::size_t i = 0; i < records.size(); ++i) {
+    for (const auto& [i, record] : messages_in(frame, poll.place)) {
       if (command.ack_set.empty() || has_bit(command.ack_set, i))
-        poll.records.push_back(link->second.unacknowledged[command.message_id.entry_id][i] = records[i]);
+        poll.records.push_back(link->second.unacknowledged[command.message_id.entry_id][i] = record);
     }
     if (!poll.records.empty()) draft_.add(std::move(poll));
   }

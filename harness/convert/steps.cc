@@ -73,6 +73,7 @@ class StepWriter {
       if (action.kind == Action::Kind::poll || action.kind == Action::Kind::commit)
         places_[*action.client].insert(action.place);
       if (text_at(action.call, "do") == "add_client") names_.insert(text_at(action.call, "name"));
+      if (text_at(action.call, "do") == "pulsar_admin_request") is_administered_ = true;
       if (action.kind == Action::Kind::send && action.records.size() > 1) batched_.insert(action.place.first);
     }
     std::map<std::size_t, bool> sends_later;
@@ -191,6 +192,9 @@ class StepWriter {
       for (const char* option : {"topics", "protocol", "instance_id", "session_timeout_ms"}) {
         if (is_assigned(action)) client.options.erase(option);
       }
+      if (client.kind == "pulsar_consumer" && action.error.empty() && transcript_.consumer_schemas &&
+          !has(*transcript_.consumer_schemas))
+        client.options.erase("schema");
       actor.name = new_name(client);
       add({{"do", "add_client"}, {"name", actor.name}, {client.kind, client.options}});
     }
@@ -283,27 +287,50 @@ class StepWriter {
     Step& step = add(std::move(call), action.error);
     if (word == "add_rule") step.name = rule;
     if (word == "poll" && action.error.empty()) step.expect = expected_values(action.records);
+    if (action.http_status != 0) step.expect = json::object{{"status", action.http_status}};
+    if (is_rest_request(word) && !step.expect) step.may_fail = true;
     if (step.call.contains("client") || word == "add_client" || step.expect) relax(step);
-    is_cluster_busy_ = word != "create_topic" && word != "write_records";
+    is_cluster_busy_ = word != "create_topic" && word != "write_records" && !is_rest_request(word);
     if (action.is_background) run_in_background(step);
+  }
+
+  // Key_Shared may route a batch by its first key, so the parts of a split one would reach other consumers.
+  bool must_stay_whole(const Action& send) const {
+    const auto has_other_key = [&send](const Record& one) { return one.key != send.records.front().key; };
+    const auto shares_keys = [&send](const Client& one) {
+      return text_at(one.options, "type") == "Key_Shared" &&
+             text_at(one.options, "topic") == send.place.first;
+    };
+    return client_of(send).kind == "kafka_producer" && send.error.empty() && send.transaction.empty() &&
+           std::ranges::any_of(send.records, has_other_key) &&
+           std::ranges::any_of(transcript_.clients, shares_keys);
+  }
+  void write_without_client(const Place& place, const Records& records) {
+    json::array list;
+    for (const Record& record : records) {
+      json::object& fields = list.emplace_back(json::object{{"partition", place.second}}).as_object();
+      put_bytes(fields, "key", record.key);
+      put_bytes(fields, "value", record.value);
+      put_headers(fields, record);
+    }
+    add({{"do", "write_records"}, {"topic", place.first}, {"records", std::move(list)}});
   }
 
   // The records of one step share their key and their headers.
   void write_sends(const Action& action) {
+    if (must_stay_whole(action)) return write_without_client(action.place, action.records);
     for (auto first = action.records.begin(); first != action.records.end();) {
-      json::object call;
-      put_headers(call, *first);
       if (!first->value) {
         out_.notes.insert("Tombstones are written by `write_records`, outside any transaction.");
-        put_bytes(call, "key", first++->key);
-        call["partition"] = action.place.second;
-        if (action.error.empty())
-          add({{"do", "write_records"}, {"topic", action.place.first}, {"records", json::array(1, call)}});
+        if (action.error.empty()) write_without_client(action.place, {*first});
+        ++first;
         continue;
       }
       const auto end = std::find_if(first, action.records.end(), [&first](const Record& record) {
         return !record.value || record.key != first->key || record.headers != first->headers;
       });
+      json::object call;
+      put_headers(call, *first);
       put_place(call, action.place);
       put_values(call, Records(first, end), first->key);
       tell(actor_for(action), "send", std::move(call), action.error);
@@ -375,9 +402,11 @@ class StepWriter {
       if (word == "commit_transaction") committed_[key] = offset;
     }
   }
-  bool has_exclusive_producer() const {
-    return std::ranges::any_of(transcript_.clients,
-                               [](const Client& one) { return one.options.contains("access_mode"); });
+  // Exclusive producers, the check of a schema and the admin API all notice a producer that has stayed.
+  bool are_producers_noticed() const {
+    return is_administered_ || std::ranges::any_of(transcript_.clients, [](const Client& one) {
+             return one.options.contains("access_mode") || one.options.contains("schema");
+           });
   }
   void write_departure(const Action& action) {
     const Client& client = client_of(action);
@@ -396,7 +425,7 @@ class StepWriter {
       }
       // Nobody else notices the end of a client that holds nothing.
       const bool holds = !group.empty() || !actor.transaction.empty() || client.kind == "pulsar_consumer" ||
-                         (client.kind == "pulsar_producer" && has_exclusive_producer());
+                         (client.kind == "pulsar_producer" && are_producers_noticed());
       if (action.kind == Action::Kind::leave) {
         if (holds && !is_assigned(action) && !actor.is_paused) tell(actor, "leave");
       } else if (holds) {
@@ -454,6 +483,7 @@ class StepWriter {
   TimeNs now_ns_ = 0;
   std::optional<TimeNs> written_ns_;  // The steps so far reach this time of the recording.
   bool is_cluster_busy_ = false;
+  bool is_administered_ = false;
   std::map<ActorId, Actor> actors_;
   std::map<std::size_t, std::set<Place>> places_;  // What each consumer ever reads or commits.
   std::map<std::pair<std::string, Place>, std::int64_t> committed_;

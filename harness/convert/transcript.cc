@@ -4,32 +4,34 @@
 
 #include <algorithm>
 
+#include "harness/config/named_options.h"
 #include "harness/convert/draft.h"
+#include "harness/convert/http_clients.h"
 #include "harness/convert/run_troubles.h"
-#include "harness/journal/payloads.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/schema.h"
 #include "harness/simulation/replay_session.h"
 #include "sim/cluster/option_table.h"
 #include "sim/cluster/subscriptions.h"
 #include "sim/controller/names.h"
-#include "sim/network/http_server.h"
 
 namespace wt::harness::convert {
 namespace {
 
-class HitObserver final : public TraceObserver {
+class DraftObserver final : public TraceObserver {
  public:
-  explicit HitObserver(Draft& draft) : draft_(draft) {}
+  DraftObserver(Draft& draft, HttpClients& http_clients) : draft_(draft), http_clients_(http_clients) {}
   void on_record(const TraceRecord& record) override {
     draft_.collect_responses(last_ns_);
     last_ns_ = record.time_ns;
+    http_clients_.on_record(record);
     if (record.label->name == std::string_view("fault.hit"))
       draft_.on_hit(static_cast<RuleId>(record.a), record.b, static_cast<FaultAction>(record.c));
   }
 
  private:
   Draft& draft_;
+  HttpClients& http_clients_;
   TimeNs last_ns_ = 0;
 };
 
@@ -37,6 +39,10 @@ class HitObserver final : public TraceObserver {
 void describe_cluster(const cluster::ClusterOptions& options, Transcript& out) {
   if (!options.link_latency.is_zero()) out.cluster["real_delays"] = true;
   const json::object usual = cluster::parse_answer(cluster::to_json(*scenario::options_of(out.cluster)));
+  // Timestamps in commands and requests, and so retention, count from the date.
+  if (const std::string date = date_text(options.epoch_ns);
+      options.epoch_ns != kDefaultEpoch_ns && parse_date(date).ok())
+    out.cluster["date"] = date;
   const std::set<std::string> implied = {"epoch_ns",   "pulsar",   "registry",
                                          "cluster_id", "warnings", "static_configs"};
   const json::object recorded = cluster::parse_answer(cluster::to_json(options));
@@ -48,14 +54,16 @@ void describe_cluster(const cluster::ClusterOptions& options, Transcript& out) {
     const auto row = std::ranges::find(cluster::option_rows(), name, &cluster::OptionRow::name);
     if (name == "seed") {
       out.cluster[name] = options.seed;
+    } else if (name == "schema_compatibility_strategy") {
+      configs["schemaCompatibilityStrategy"] = option.value();
     } else if (name == "group_configs") {
       for (const auto& [key, value] : options.group_configs) {
         if (member(usual.at(name), key) != value) configs[key] = std::to_string(value);
       }
     } else if (scenario::message_type("Cluster")->FindFieldByName(name) != nullptr) {
       out.cluster[name] = option.value();
-    } else if (row != cluster::option_rows().end() && !row->config.empty()) {
-      configs[cluster::json_view(row->config)] =
+    } else if (row != cluster::option_rows().end()) {
+      configs[cluster::json_view(row->config.empty() ? row->name : row->config)] =
           row->is_truth ? json::serialize(option.value()) : std::to_string(row->get(options) / row->unit);
     } else {
       missing.push_back(name);
@@ -151,20 +159,17 @@ void note_silent_consumers(Transcript& out) {
 ReplayResult replay_into(Draft& draft, SimulatedCluster& simulated, const JournalReader& journal) {
   const auto kafka_watcher = watch_kafka_clients(draft);
   const auto pulsar_watcher = watch_pulsar_clients(draft);
-  HitObserver observer(draft);
+  HttpClients http_clients(draft, simulated);
+  DraftObserver observer(draft, http_clients);
   simulated.cluster().controls().watcher = kafka_watcher.get();
   simulated.cluster().pulsar_watcher() = pulsar_watcher.get();
   simulated.on_execute([&draft](std::string_view request) { draft.on_call(request); });
   simulated.on_executed([&draft](std::string_view response) { draft.on_response(response); });
-  const std::vector<ListenerSpec> listeners = simulated.listeners();
   ReplayOptions watching;
   watching.trace = &observer;
   watching.on_input = [&](const Entry& input) {
     draft.catch_up();
-    AcceptPayload accepted;
-    if (input.kind == EntryKind::accept && decode(input.payload.bytes(), accepted) &&
-        accepted.listener < listeners.size() && listeners[accepted.listener].service == kHttpService)
-      draft.see_http_client();
+    http_clients.on_input(input);
   };
   ReplayResult result = replay_on(simulated, journal, watching);
   draft.catch_up();

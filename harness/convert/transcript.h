@@ -80,6 +80,7 @@ struct Action {
   std::string transaction{};  // It is empty outside a transaction.
   bool has_effect = true;
   std::string error{};
+  int http_status = 0;              // Of a REST request that has got its response.
   bool is_background = false;       // The next action began before this command had its response.
   std::optional<Detail> held_by{};  // With that detail, a rule holds this action while others go on.
   bool adds_hold = false;           // It adds a rule that holds a step of the cluster.
@@ -89,12 +90,17 @@ struct Action {
   TimeNs end_ns = 0;
 };
 
+inline bool is_rest_request(std::string_view command) {
+  return command == "registry_request" || command == "pulsar_admin_request";
+}
+
 struct Transcript {
   json::object cluster;
   std::vector<Client> clients;
   std::list<Action> actions;
   std::vector<std::string> details;  // Each sentence says what a scenario without that detail lacks.
   std::set<std::string> notes;       // Each sentence names something that no scenario can express.
+  std::optional<Detail> consumer_schemas;
   bool has_real_clients = false;
   std::string problem;  // It says why the recording is partial.
 

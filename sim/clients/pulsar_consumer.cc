@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
-#include "sim/formats/records/record_batch.h"
+#include "sim/clients/pulsar_messages.h"
 #include "sim/pulsar/cursors/ack_state.h"
 #include "sim/pulsar/schemas/parsed.h"
 #include "sim/pulsar/schemas/types.h"
@@ -19,7 +19,6 @@ namespace {
 constexpr DurationNs kPause_ns = 50 * kMillisecond_ns;
 // Of a partition. Older ones stay unacknowledged, as those of an application that forgets them.
 constexpr std::size_t kMostHeld = 100'000;
-constexpr std::size_t kMostUnpacked_bytes = std::size_t{1} << 26;
 
 // A set of the messages of a batch has a bit for each, in words of 64.
 std::size_t word_of(std::int32_t index) {
@@ -27,57 +26,6 @@ std::size_t word_of(std::int32_t index) {
 }
 std::int64_t bit_of(std::int32_t index) {
   return static_cast<std::int64_t>(std::uint64_t{1} << (std::max(index, 0) % 64));
-}
-
-template <class Metadata>
-Received message_from(const Metadata& metadata, const Slice& payload, std::int32_t index) {
-  Received message;
-  message.batch_index = index;
-  message.key = metadata.partition_key;
-  message.key_is_base64 = metadata.partition_key_b64_encoded;
-  if (!metadata.null_value) message.value = std::string(payload.text());
-  for (const formats::PulsarProperty& property : metadata.properties)
-    message.headers.emplace_back(property.key, property.value);
-  return message;
-}
-
-// What Kafka's payload processor does for real clients.
-void unpack_kafka(const Slice& batch, std::vector<Received>& out) {
-  const auto header = formats::parse_batch_header(batch.bytes());
-  if (!header.ok()) return;
-  const auto content = formats::BatchRecords::open(batch, *header, kMostUnpacked_bytes);
-  if (!content.ok()) return;
-  formats::RecordReader reader(*header, content->bytes());
-  for (formats::RecordView record; reader.next(record);) {
-    Received& message = out.emplace_back();
-    message.batch_index = std::clamp(record.offset_delta, 0, std::max(header->last_offset_delta, 0));
-    if (record.key) message.key.emplace(record.key->begin(), record.key->end());
-    if (record.value) message.value.emplace(record.value->begin(), record.value->end());
-    message.headers = copy_headers(record);
-  }
-}
-
-// None of an entry that cannot be read.
-std::vector<Received> unpack(const formats::PulsarPayload& entry) {
-  const formats::MessageMetadata& metadata = entry.metadata;
-  std::vector<Received> out;
-  StatusOr<Slice> content = entry.payload;
-  if (metadata.compression != formats::PulsarCodec::none)
-    content = formats::decompress_pulsar(metadata.compression, entry.payload, metadata.uncompressed_size);
-  if (!content.ok()) return out;
-  const auto says_kafka = [](const auto& one) { return one.key == "entry.format" && one.value == "kafka"; };
-  if (!metadata.is_batch()) {
-    out.push_back(message_from(metadata, *content, -1));
-  } else if (std::any_of(metadata.properties.begin(), metadata.properties.end(), says_kafka)) {
-    unpack_kafka(*content, out);
-  } else if (const auto batch = formats::split_pulsar_batch(*content, metadata.message_count()); batch.ok()) {
-    std::int32_t index = 0;
-    for (const formats::BatchedMessage& one : *batch) {
-      if (!one.metadata.compacted_out) out.push_back(message_from(one.metadata, one.payload, index));
-      ++index;
-    }
-  }
-  return out;
 }
 
 // `received` has the messages that the consumer has taken from a batch, and `sent` those that the broker has
@@ -146,7 +94,7 @@ void PulsarConsumer::receive(Link& link, const pulsar::CommandMessage& command, 
   std::int32_t permits = left.empty() ? metadata.message_count() : 0;  // that it has cost
   for (const std::int64_t word : left) permits += std::popcount(static_cast<std::uint64_t>(word));
   std::vector<Received> records;
-  if (command.consumer_epoch.value_or(part.epoch) >= part.epoch) records = unpack(*stored);
+  if (command.consumer_epoch.value_or(part.epoch) >= part.epoch) records = unpack_messages(*stored);
   for (Received& record : records) {
     const std::size_t word = word_of(record.batch_index);
     if (!left.empty() && (word >= left.size() || (left[word] & bit_of(record.batch_index)) == 0)) continue;
