@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sim/cluster/member_connections.h"
 #include "sim/cluster/transactions.h"
 #include "sim/kafka/groups/classic/classic_group.h"
 #include "sim/kafka/groups/consumer/consumer_group.h"
@@ -12,15 +13,8 @@ namespace {
 using Kind = TimelineEvent::Kind;
 
 const kafka::Group* find_group(const cluster::Cluster& cluster, const std::string& id) {
-  for (const std::int32_t broker : cluster.broker_ids()) {
-    const kafka::GroupCoordinator* const groups = cluster.group_coordinator(broker);
-    kafka::ErrorCode code = kafka::ErrorCode::kNone;
-    const auto shard = groups == nullptr ? nullptr : groups->shard_of(id, code);
-    const bool ready = shard != nullptr && shard->state() == kafka::GroupShard::State::ready;
-    const kafka::Group* const group = ready ? shard->find(id) : nullptr;
-    if (group != nullptr) return group;
-  }
-  return nullptr;
+  const auto shard = cluster::shard_with_group(cluster, id);
+  return shard == nullptr ? nullptr : shard->find(id);
 }
 
 // A member id that a coordinator made begins with the client id or the instance id. Searching all members

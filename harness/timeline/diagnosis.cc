@@ -8,10 +8,12 @@
 #include "absl/strings/str_cat.h"
 #include "harness/timeline/cluster_events.h"
 #include "harness/timeline/log_facts.h"
+#include "harness/timeline/membership.h"
 #include "harness/timeline/request_phrases.h"
 #include "harness/timeline/text.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/transactions.h"
+#include "sim/kafka/groups/classic/classic_group.h"
 #include "sim/kafka/server/outcomes.h"
 #include "sim/kafka/transactions/coordinator.h"
 #include "sim/pulsar/topics/topics.h"
@@ -257,11 +259,24 @@ class Examination {
     }
   }
 
+  // A classic member first asks for its id, and most clients send the next request only inside a poll.
+  void examine_first_join(const kafka::Group& group) {
+    const auto* const classic = dynamic_cast<const kafka::ClassicGroup*>(&group);
+    if (classic == nullptr || classic->pending_members().empty() ||
+        remembered(history_.groups, group.id()).left_ns != 0)
+      return;
+    if (now_ns_ - unchanged_since("join " + group.id(), 0, now_ns_) < patience_.held_ns) return;
+    found_.add(
+        {Trouble::Kind::silent, absl::StrCat("A consumer has begun to join the group ", group.id(),
+                                             " and has not gone on, so the application must keep polling.")});
+  }
+
   void examine_group(const kafka::Group& group, const kafka::OffsetStore::Topics* commits) {
     TroubleHistory::Group& past = remembered(history_.groups, group.id());
     const std::string state(group.state_name());
     const bool is_empty = state == "Empty" || state == "Dead";
     const bool is_awaited = history_.awaited_groups.contains(group.id());
+    if (is_empty) examine_first_join(group);
     if (past.departures_ns.size() == TroubleHistory::Group::kDepartures &&
         now_ns_ - past.departures_ns.front() <= TroubleHistory::Group::kWindow_ns) {
       found_.add({Trouble::Kind::group,
@@ -276,10 +291,14 @@ class Examination {
       // Without a barrier, a partition changes hands with two heartbeats, which are 5 s apart.
       const DurationNs usual_ns = group.kind() == kafka::GroupKind::classic ? 0 : 11 * kSecond_ns;
       if (now_ns_ - past.rebalance_ns < std::max(patience_.rebalance_ns, usual_ns)) return;
-      found_.add({Trouble::Kind::group,
-                  absl::StrCat("The group ", group.id(), " has not settled", lasting(past.rebalance_ns),
-                               ": it is in the state ", state, " with ",
-                               counted(std::ssize(group.member_views()), "member"), ".")});
+      const std::optional<Membership> membership = Membership::of(cluster_, group.id());
+      const Membership::Member* const awaited = membership ? membership->awaited() : nullptr;
+      found_.add(
+          {Trouble::Kind::group,
+           absl::StrCat("The group ", group.id(), " has not settled", lasting(past.rebalance_ns),
+                        ": it is in the state ", state, " with ",
+                        counted(std::ssize(group.member_views()), "member"),
+                        awaited == nullptr ? "" : ", and waits for " + awaited_member_text(*awaited), ".")});
     } else if (is_awaited || now_ns_ - past.assigned_ns >= patience_.progress_ns) {
       // A group whose members have left in order has finished its work.
       if (is_empty && !is_awaited && past.timed_out_ns == 0 &&
@@ -369,8 +388,16 @@ class Examination {
           has_left && !is_awaited
               ? ". Its last member left at " + moment_text(past.left_ns, cluster_.kernel().epoch()) +
                     " but is still connected, so it has either unsubscribed or exceeded max.poll.interval.ms."
-              : ".");
+              : "." + gone_holder_text(group.group, log));
     });
+  }
+
+  std::string gone_holder_text(const std::string& group, const broker::Partition& log) const {
+    const std::optional<Membership> membership = Membership::of(cluster_, group);
+    const Membership::Member* const holder =
+        membership ? membership->holder_of({log.identity().topic, log.identity().index}) : nullptr;
+    if (holder == nullptr || holder->is_connected) return "";
+    return " The partition stays with " + awaited_member_text(*holder) + ".";
   }
 
   // --- subscriptions ---

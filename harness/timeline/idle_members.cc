@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "harness/timeline/text.h"
 
 namespace wt::harness {
 
@@ -33,7 +32,7 @@ bool IdleMembers::on_record(const TraceRecord& record, const TracedTexts& texts)
 }
 
 void IdleMembers::assign(const Key& key, const std::string& client, std::uint64_t connection,
-                         std::uint64_t partitions) {
+                         std::uint64_t partitions, const std::optional<Membership>& membership) {
   constexpr std::size_t kMostIdle = 16;
   const TimeNs now_ns = cluster_.kernel().now();
   Group& group = remembered(groups_, key.first);
@@ -55,55 +54,56 @@ void IdleMembers::assign(const Key& key, const std::string& client, std::uint64_
   } else if (group.idle.size() < kMostIdle) {
     group.idle.try_emplace(connection, Idle{client, now_ns}).first->second.left_ns = kNever_ns;
   }
-  if (!group.idle.empty()) describe_holders(key.first, group);
+  if (membership) find_holders(key.first, *membership, group);
 }
 
-void IdleMembers::describe_holders(const std::string& id, Group& group) {
-  // Thousands of members would each make a list of all the others.
-  constexpr std::ptrdiff_t kMostMembers = 200;
-  std::ptrdiff_t known = 0;
-  for (auto at = members_.lower_bound({id, 0}); at != members_.end() && at->first.first == id; ++at) {
-    if (++known > kMostMembers) return;
+void IdleMembers::find_holders(const std::string& id, const Membership& membership, Group& group) {
+  if (group.idle.empty()) return;
+  for (const Membership::Member& member : membership.members) {
+    const auto connection = members_.find({id, member.id_hash});
+    const auto idle = connection == members_.end() ? group.idle.end() : group.idle.find(connection->second);
+    if (idle == group.idle.end()) continue;
+    idle->second.topics = member.topics;
+    // In the consumer protocol, a new member waits until others have given partitions up.
+    if (!member.is_settled || !member.partitions.empty()) continue;
+    for (const Membership::Member& other : membership.members) {
+      const auto held = std::ranges::find_if(
+          other.partitions, [&member](const auto& one) { return member.topics.contains(one.first); });
+      if (held == other.partitions.end()) continue;
+      idle->second.held = absl::StrCat(held->first, "-", held->second);
+      idle->second.holder = other.client;
+      break;
+    }
   }
-  const auto view = cluster_.group(id);
-  if (!view) return;
-  std::int64_t partitions = 0;
-  const kafka::MemberView* holder = nullptr;
-  for (const kafka::MemberView& member : view->members) {
-    partitions += std::ssize(member.partitions);
-    if (holder == nullptr && !member.partitions.empty()) holder = &member;
-  }
-  const bool has_idle =
-      std::ranges::any_of(view->members, [](const auto& one) { return one.partitions.empty(); });
-  // In the consumer protocol, a new member waits until others have given partitions up.
-  if (holder == nullptr || !has_idle || (view->kind != "classic" && partitions >= std::ssize(view->members)))
-    return;
-  group.held = absl::StrCat(holder->partitions.front().topic, "-", holder->partitions.front().partition);
-  group.holders = absl::StrCat("the group has ", counted(std::ssize(view->members), "member"), " for ",
-                               counted(partitions, "partition"), ", and another member (", holder->client_id,
-                               ") holds ", group.held);
+}
+
+// WaitingMembers explains the partitions that nobody holds.
+std::string IdleMembers::cause_of(const Group& group, const Idle& idle) const {
+  if (!idle.held.empty())
+    return group.has_received ? absl::StrCat("a partition has one reader in a group, and another member (",
+                                             idle.holder, ") holds ", idle.held)
+                              : "";
+  const controller::ImagePtr image = cluster_.image();
+  const auto exists = [&image](const std::string& topic) { return image->topic(topic) != nullptr; };
+  if (group.has_partitions || std::ranges::any_of(idle.topics, exists)) return "";
+  return "no member has one, as when the subscription matches no topic";
 }
 
 void IdleMembers::examine(const Patience& patience, Findings& found) const {
-  for (const auto& entry : groups_) {
-    const Group& group = entry.second;
-    if (group.has_partitions && (!group.has_received || group.holders.empty())) continue;
-    const auto idle = std::ranges::find_if(group.idle, [&](const auto& one) {
-      return std::min(one.second.left_ns, cluster_.kernel().now()) - one.second.since_ns >=
-             std::max(patience.held_ns, kSecond_ns);
-    });
-    if (idle == group.idle.end()) continue;
-    Trouble trouble{
-        Trouble::Kind::silent,
-        absl::StrCat(client_text(idle->second.client), " of the group ", entry.first,
-                     " has received nothing, because it has no partition: ",
-                     group.has_partitions ? group.holders
-                                          : "no member has one, as when the subscription matches no topic",
-                     "."),
-        {},
-        idle->second.since_ns};
-    if (group.has_partitions) trouble.partitions.push_back(group.held);
-    found.add(std::move(trouble));
+  for (const auto& [id, group] : groups_) {
+    for (const auto& [connection, idle] : group.idle) {
+      const DurationNs idle_ns = std::min(idle.left_ns, cluster_.kernel().now()) - idle.since_ns;
+      const std::string cause = idle_ns < std::max(patience.held_ns, kSecond_ns) ? "" : cause_of(group, idle);
+      if (cause.empty()) continue;
+      Trouble trouble{Trouble::Kind::silent,
+                      absl::StrCat(client_text(idle.client), " of the group ", id,
+                                   " has received nothing, because it has no partition: ", cause, "."),
+                      {},
+                      idle.since_ns};
+      if (!idle.held.empty()) trouble.partitions.push_back(idle.held);
+      found.add(std::move(trouble));
+      break;
+    }
   }
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/timeline/membership.h"
 #include "harness/timeline/traced_texts.h"
 #include "harness/timeline/trouble_history.h"
 #include "sim/cluster/cluster.h"
@@ -20,7 +21,8 @@ class IdleMembers {
 
   bool on_record(const TraceRecord& record, const TracedTexts& texts);
   // A member has been told how many partitions it has.
-  void assign(const Key& key, const std::string& client, std::uint64_t connection, std::uint64_t partitions);
+  void assign(const Key& key, const std::string& client, std::uint64_t connection, std::uint64_t partitions,
+              const std::optional<Membership>& membership);
   void note_received(const std::string& group) { remembered(groups_, group).has_received = true; }
   void examine(const Patience& patience, Findings& found) const;
   void forget() { groups_.clear(); }
@@ -31,13 +33,14 @@ class IdleMembers {
     std::string client;
     TimeNs since_ns = 0;
     TimeNs left_ns = kNever_ns;
+    std::set<std::string> topics{};
+    std::string held{};  // A partition of those topics that another member has.
+    std::string holder{};
   };
   struct Group {
     std::map<std::uint64_t, Idle> idle;  // by connection, because a member's id changes when it rejoins
     bool has_received = false;
     bool has_partitions = false;
-    std::string holders;  // Who has the partitions. It is empty while they are being handed over.
-    std::string held;     // one of them
   };
   struct Connection {
     bool has_left = false;
@@ -45,7 +48,8 @@ class IdleMembers {
     bool was_served = false;  // It has had a partition since its group first received records.
   };
 
-  void describe_holders(const std::string& id, Group& group);
+  void find_holders(const std::string& id, const Membership& membership, Group& group);
+  std::string cause_of(const Group& group, const Idle& idle) const;
 
   cluster::Cluster& cluster_;
   TroubleHistory& history_;

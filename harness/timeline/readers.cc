@@ -24,7 +24,7 @@ bool Readers::on_record(const TraceRecord& record, const TracedTexts& texts) {
       caller_ = {texts.behind(record.a), texts.behind(record.b), record.c};
       return true;
     case ("kafka.assigned"_label).hash():
-      members_.assign({caller_.group, record.a}, caller_.client, caller_.connection, record.b);
+      add_assignment(record);
       return true;
     case ("kafka.committed"_label).hash():
       add_lookup(record);
@@ -42,9 +42,29 @@ bool Readers::on_record(const TraceRecord& record, const TracedTexts& texts) {
     case ("partition.retention"_label).hash():
       remembered(history_.expired_before, record.c + record.a) = static_cast<std::int64_t>(record.b);
       return true;
-    default:
-      return members_.on_record(record, texts);
+    default: {
+      const bool is_known = waiting_.on_record(record, texts);
+      return members_.on_record(record, texts) || is_known;
+    }
   }
+}
+
+void Readers::add_assignment(const TraceRecord& record) {
+  const std::optional<Membership> membership = Membership::of(cluster_, caller_.group);
+  members_.assign({caller_.group, record.a}, caller_.client, caller_.connection, record.b, membership);
+  if (membership) waiting_.assign(caller_.group, *membership, record.a);
+}
+
+// A reader whose group is unknown may be one of this group.
+std::int64_t Readers::fetched_offset(const std::string& group, const broker::Partition& log) const {
+  const std::uint64_t partition = subject_key(log.identity().topic, log.identity().index);
+  std::int64_t offset = -1;
+  for (auto at = readers_.lower_bound({partition, 0}); at != readers_.end() && at->first.first == partition;
+       ++at) {
+    const Reader& reader = at->second;
+    if (reader.name.group == group || reader.name.group.empty()) offset = std::max(offset, reader.next);
+  }
+  return offset;
 }
 
 void Readers::add_lookup(const TraceRecord& record) {
@@ -171,6 +191,10 @@ void Readers::add_read(const TraceRecord& record, const std::string& topic) {
   const auto expired = history_.expired_before.find(partition);
   start.follows_expiry = is_at_end && expired != history_.expired_before.end() && expired->second == offset &&
                          start.commit != offset;
+  // What a reset has deleted belonged to an earlier test.
+  const auto at_reset = ends_at_reset_.find(partition);
+  start.follows_deletion = is_at_end && offset == start.log_start && start.commit.value_or(-1) == -1 &&
+                           offset > (at_reset == ends_at_reset_.end() ? 0 : at_reset->second);
 }
 
 void Readers::add_outside(const TraceRecord& record, const std::string& topic) {
@@ -246,6 +270,9 @@ std::string Readers::cause_of_silence(const Consumer& consumer, const broker::Pa
   if (start.follows_expiry)
     return absl::StrCat("the records of ", name, " before offset ", start.offset,
                         " had expired by retention when it began");
+  if (start.follows_deletion)
+    return absl::StrCat("the records of ", name, " before offset ", start.offset,
+                        " had been deleted when it began");
   if (!start.skips_records) return "";
   const std::string skipped = offsets_text(start.log_start, start.offset - start.log_start);
   if (start.commit == start.offset) {
@@ -264,6 +291,7 @@ std::string Readers::cause_of_silence(const Consumer& consumer, const broker::Pa
 void Readers::examine(const Patience& patience, Findings& found) {
   members_.examine(patience, found);
   if (has_lost_track_) return;
+  waiting_.examine(patience, found);
   for (const auto& entry : consumers_) {
     const Name& name = entry.first;
     const Consumer& consumer = entry.second;
@@ -291,6 +319,7 @@ void Readers::forget() {
   lookups_.clear();
   consumers_.clear();
   members_.forget();
+  waiting_.forget();
   has_lost_track_ = false;
   ends_at_reset_.clear();
   const controller::ImagePtr image = cluster_.image();

@@ -16,13 +16,19 @@
 #include "harness/timeline/log_facts.h"
 #include "harness/timeline/traced_texts.h"
 #include "harness/timeline/trouble_history.h"
+#include "harness/timeline/waiting_members.h"
 
 namespace wt::harness {
 
 class Readers {
  public:
   Readers(cluster::Cluster& cluster, TroubleHistory& history)
-      : cluster_(cluster), history_(history), members_(cluster, history) {}
+      : cluster_(cluster),
+        history_(history),
+        members_(cluster, history),
+        waiting_(cluster, std::bind_front(&Readers::fetched_offset, this)) {}
+  Readers(const Readers&) = delete;
+  Readers& operator=(const Readers&) = delete;
 
   bool on_record(const TraceRecord& record, const TracedTexts& texts);
   void examine(const Patience& patience, Findings& found);
@@ -47,6 +53,7 @@ class Readers {
     std::optional<std::int64_t> commit;  // It is -1 if the group had none, and absent if nobody asked.
     bool skips_records = false;
     bool follows_expiry = false;
+    bool follows_deletion = false;
   };
   // All consumers of one name, since the last time that none was connected.
   struct Consumer {
@@ -78,6 +85,8 @@ class Readers {
     Isolation isolation = Isolation::read_uncommitted;
   };
 
+  std::int64_t fetched_offset(const std::string& group, const broker::Partition& log) const;
+  void add_assignment(const TraceRecord& record);
   void add_lookup(const TraceRecord& record);
   std::optional<Lookup> take_lookup(std::uint64_t partition, std::int64_t offset);
   // Returns null if there are too many. `commit` is set if the reader has just asked for its offset.
@@ -92,6 +101,7 @@ class Readers {
   cluster::Cluster& cluster_;
   TroubleHistory& history_;
   IdleMembers members_;
+  WaitingMembers waiting_;
   Caller caller_;
   std::map<std::pair<std::uint64_t, std::string>, std::vector<Lookup>>
       lookups_;                                                        // by subject_key() and client

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "harness/timeline/delivery_facts.h"
 #include "harness/timeline/log_facts.h"
 #include "harness/timeline/text.h"
 #include "sim/controller/names.h"
@@ -34,7 +35,8 @@ std::string blocked_keys(const pulsar::Subscription& subscription, const pulsar:
 }
 
 // Says which other consumer gets the messages.
-std::string rival_of(const pulsar::Subscription& subscription, const pulsar::Consumer& consumer) {
+std::string rival_of(const broker::Partition& log, const pulsar::Subscription& subscription,
+                     const pulsar::Consumer& consumer) {
   using pulsar::SubscriptionType;
   for (const auto& other : subscription.consumers()) {
     if (other.get() == &consumer) continue;
@@ -45,7 +47,7 @@ std::string rival_of(const pulsar::Subscription& subscription, const pulsar::Con
                           name.empty() ? "unnamed" : name);
     if (subscription.type() == SubscriptionType::key_shared && other->last.sent_ns >= consumer.since_ns)
       return absl::StrCat("the subscription is Key_Shared, and all keys so far belong to other consumers",
-                          name.empty() ? "" : ", such as ", name);
+                          name.empty() ? "" : ", such as ", name, whole_batches(log, *other));
     if (other->held_messages > 0)
       return absl::StrCat("the ", subscriber_text(name), " holds ",
                           counted(other->held_messages, "unacknowledged message"));
@@ -200,6 +202,14 @@ void Subscribers::observe(const broker::Partition& log, const pulsar::Subscripti
   Consumer& known = past.consumers[consumer.candidate.name];
   known.has_received = known.has_received || consumer.received.messages > 0;
   // What happened before a reset belongs to an earlier test.
+  if (consumer.last.sent_ns > history_.reset_ns) {
+    const std::int32_t number = log.identity().index;
+    if (std::string wrong = wrong_delivery(log, subscription, consumer); !wrong.empty())
+      known.wrong_deliveries.try_emplace(number, Note{std::move(wrong), true, consumer.last.sent_ns});
+    Note& again = known.redeliveries.try_emplace(number, Note{"", true, consumer.last.sent_ns}).first->second;
+    again.cause = uncounted_redelivery(log, subscription, consumer);
+    if (again.cause.empty()) known.redeliveries.erase(number);
+  }
   const bool has_waited = now_ns - std::max(consumer.since_ns, history_.reset_ns) >= kSecond_ns;
   Note note{"", true, consumer.since_ns};
   if (subscription.last().expired_ns > history_.reset_ns) {
@@ -213,7 +223,7 @@ void Subscribers::observe(const broker::Partition& log, const pulsar::Subscripti
     note.stands_alone = false;
     note.cause = cause_in_log(log, subscription, past);
     if (note.cause.empty() && has_waited && subscription.last().sent_ns > history_.reset_ns)
-      note.cause = rival_of(subscription, consumer);
+      note.cause = rival_of(log, subscription, consumer);
     // The rival may have left first.
     const auto earlier = known.notes.find(log.identity().index);
     if (note.cause.empty() && earlier != known.notes.end() && !earlier->second.stands_alone &&
@@ -271,9 +281,26 @@ void Subscribers::examine_drops(const Patience& patience, Findings& found) const
   }
 }
 
+void Subscribers::examine_deliveries(const Patience& patience, Findings& found) const {
+  for (const auto& [key, past] : subscriptions_) {
+    for (const auto& [name, consumer] : past.consumers) {
+      const bool is_wrong = !consumer.wrong_deliveries.empty();
+      for (const auto& [number, note] : is_wrong ? consumer.wrong_deliveries : consumer.redeliveries) {
+        if (!is_wrong && cluster_.kernel().now() - note.since_ns < patience.held_ns) continue;
+        const std::string text = absl::StrCat("The ", subscriber_text(name), " of the subscription ",
+                                              key.second, " ", note.cause, ".");
+        found.affect(
+            Trouble::Kind::subscription, absl::StrCat(key.first, "\n", key.second, "\n", name),
+            absl::StrCat(key.first, "-", number), [&text] { return std::string(text); }, note.since_ns);
+      }
+    }
+  }
+}
+
 void Subscribers::examine(const Patience& patience, Findings& found) const {
   examine_listings(patience, found);
   examine_drops(patience, found);
+  examine_deliveries(patience, found);
   for (const auto& subscription : subscriptions_) {
     const std::string& topic = subscription.first.first;
     const std::string& name = subscription.first.second;

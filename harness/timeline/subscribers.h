@@ -43,6 +43,9 @@ class Subscribers {
   struct Consumer {
     bool has_received = false;
     std::map<std::int32_t, Note> notes;
+    // These two come from delivery_facts.h. The first stays, and the second ends with an acknowledgement.
+    std::map<std::int32_t, Note> wrong_deliveries;
+    std::map<std::int32_t, Note> redeliveries;
   };
   struct Start {
     std::int64_t ordinal = 0;
@@ -78,6 +81,7 @@ class Subscribers {
 
   void examine_listings(const Patience& patience, Findings& found) const;
   void examine_drops(const Patience& patience, Findings& found) const;
+  void examine_deliveries(const Patience& patience, Findings& found) const;
   void add_start(const TraceRecord& record);
   void add_eviction(const TraceRecord& record);
   void add_departure(std::uint64_t key);

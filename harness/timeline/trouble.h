@@ -54,12 +54,13 @@ struct Patience {
   DurationNs held_ns = 0;       // an open transaction, a log that is being opened, a blocked subscription
   DurationNs rebalance_ns = 0;  // one rebalance
   DurationNs progress_ns = 0;   // a record that is neither committed nor acknowledged
+  DurationNs start_ns = 0;      // a new member that has yet to join or to fetch
 };
 // Kafka Streams commits every 30 s, and a new group waits 3 s for further members.
-inline constexpr Patience kWhileRunning{5 * kSecond_ns, 10 * kSecond_ns, 35 * kSecond_ns};
+inline constexpr Patience kWhileRunning{5 * kSecond_ns, 10 * kSecond_ns, 35 * kSecond_ns, 35 * kSecond_ns};
 // Whatever is unfinished may explain a failure, except that consumers commit only every 5 s, and hear
 // of a rebalance with their next heartbeat.
-inline constexpr Patience kAtTheEnd{0, 4 * kSecond_ns, 6 * kSecond_ns};
+inline constexpr Patience kAtTheEnd{0, 4 * kSecond_ns, 6 * kSecond_ns, 0};
 
 // "12.4 s", "70 s", "15 min"
 std::string rough_duration(DurationNs duration_ns);

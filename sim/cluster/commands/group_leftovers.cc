@@ -5,18 +5,13 @@
 #include <utility>
 
 #include "sim/cluster/commands/open_transactions.h"
+#include "sim/cluster/member_connections.h"
 #include "sim/kafka/groups/classic/classic_group.h"
 #include "sim/kafka/groups/offset_records.h"
 #include "sim/kafka/wire/messages/offsets.h"
 
 namespace wt::cluster::commands {
 namespace {
-
-std::shared_ptr<kafka::GroupShard> shard_with_group(const Cluster& cluster, const std::string& id) {
-  const std::optional<GroupView> view = cluster.group(id);
-  kafka::ErrorCode unused = kafka::ErrorCode::kNone;
-  return view ? cluster.group_coordinator(view->coordinator)->shard_of(id, unused) : nullptr;
-}
 
 std::vector<std::string> disconnected_members(Cluster& cluster, const kafka::GroupShard& shard,
                                               const std::string& group) {
@@ -25,17 +20,7 @@ std::vector<std::string> disconnected_members(Cluster& cluster, const kafka::Gro
   // A rebalance also waits for the ids that were handed out and never used.
   if (classic != nullptr) ids.assign(classic->pending_members().begin(), classic->pending_members().end());
   for (const kafka::MemberView& member : shard.find(group)->member_views()) ids.push_back(member.member_id);
-  const auto& speakers = cluster.controls().speakers.members;
-  std::erase_if(ids, [&](const std::string& id) {
-    // A member counts as a speaker only once its request has a response.
-    const kafka::ClassicMember* const member = classic == nullptr ? nullptr : classic->members().find(id);
-    if (member != nullptr && (member->awaiting_join || member->awaiting_sync)) {
-      const kafka::Ticket ticket = member->awaiting_join ? *member->awaiting_join : *member->awaiting_sync;
-      return cluster.has_kafka_client(shard.connection_of(ticket));
-    }
-    const auto speaker = speakers.find({group, id});
-    return speaker != speakers.end() && cluster.has_kafka_client(speaker->second);
-  });
+  std::erase_if(ids, [&](const std::string& id) { return is_member_connected(cluster, shard, group, id); });
   return ids;
 }
 

@@ -61,6 +61,13 @@ struct Consumer {
   std::int64_t acks = 0;
   std::int64_t redelivered = 0;
   LastTimes last;
+
+  // For the diagnosis.
+  std::string client_version;      // It is set with the first delivery, and outlasts the link.
+  std::int64_t last_ordinal = -1;  // of the latest delivery
+  std::int64_t discarded = 0;      // acknowledgements of what the client could not decode
+  std::int64_t rewinds = 0;  // requests for redelivery that no count has shown, since the mark has been at:
+  std::int64_t rewound_to = -1;
 };
 
 }  // namespace wt::pulsar

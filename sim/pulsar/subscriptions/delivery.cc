@@ -179,7 +179,8 @@ void Subscription::send(Consumer& consumer, const Delivery& delivery) {
   const std::int32_t messages = command.ack_set.empty() ? view.message_count : count_unacked(command.ack_set);
   consumer.permits -= messages;
   throttle_.sent(messages, static_cast<std::int64_t>(view.payload.size()));
-  ++consumer.entries;
+  if (++consumer.entries == 1 && link != nullptr) consumer.client_version = link->client_version();
+  consumer.last_ordinal = view.ordinal;
   if (view.is_chunk) ++consumer.chunks;
   // A real broker counts the acknowledged messages of a batch too.
   consumer.received.count(view.message_count, view.payload.size());

@@ -274,6 +274,7 @@ void Subscription::ack_up_to(const MessageId& id) {
 
 void Subscription::ack(Consumer& consumer, const CommandAck& command) {
   consumer.last.acked_ns = last_.acked_ns = process_.now();
+  if (command.validation_error) ++consumer.discarded;
   consumer.acks += static_cast<std::int64_t>(command.message_id.size());
   const std::int64_t end = partition_->ordinals().end;
   for (const MessageId& id : command.message_id) {
@@ -343,7 +344,10 @@ void Subscription::redeliver(Consumer& consumer, const CommandRedeliverUnacknowl
   if (command.consumer_epoch) consumer.epoch = command.consumer_epoch;
   if (!holds()) {
     if (active() != consumer.candidate.key) return;
-    rewind(cursor_->acks().mark());
+    const std::int64_t mark = cursor_->acks().mark();
+    if (std::exchange(consumer.rewound_to, mark) != mark) consumer.rewinds = 0;
+    if (consumer.last_ordinal >= mark) ++consumer.rewinds;
+    rewind(mark);
   } else if (command.message_ids.empty()) {
     while (!consumer.held.empty()) take_back(consumer, consumer.held.begin()->first, 1);
   } else {

@@ -268,8 +268,8 @@ TEST_CASE("a member without a partition is told who holds it") {
   rig.pass(10);
   for (const std::string name : {"d", "c"}) rig.run("leave", R"("client":")" + name + "\"");
   CHECK_THAT(rig.at_the_end(),
-             Contains("The client d of the group g has received nothing, because it has no partition: the "
-                      "group has 2 members for 1 partition, and another member (c) holds orders-0."));
+             Contains("The client d of the group g has received nothing, because it has no partition: a "
+                      "partition has one reader in a group, and another member (c) holds orders-0."));
 }
 
 TEST_CASE("aborted records and markers are named only to who waits for them") {
