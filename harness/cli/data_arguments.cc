@@ -101,7 +101,8 @@ void add_data_options(CLI::App& serve, DataArguments& data, ResumeArguments& res
       serve
           .add_option("--load", data.load_files,
                       "Load a dump, a seed file, the output of kcat, rpk or kaf, or a registry's schemas at "
-                      "the start. With TOPIC=, the file has bare values. Repeatable")
+                      "the start. With TOPIC=, the file has bare values, or is a JSON export of Redpanda "
+                      "Console or Kafka UI. Repeatable")
           ->option_text("[TOPIC=]FILE");
   serve
       .add_flag("--shift-timestamps", data.shift_timestamps,

@@ -9,6 +9,7 @@
 #include <array>
 #include <fstream>
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "harness/core/session_core.h"
 #include "harness/journal/json_access.h"
 #include "harness/timeline/text.h"
@@ -134,15 +135,18 @@ Status ServedData::restart(const ExecuteCommand& execute) const {
                  "wavetank: note: %s was not saved at exit, so it lacks any change after its last save.\n",
                  printable(file_->name()).c_str());
   }
-  Status whole = load_into(execute, arguments_.file, {.restart = "whole"});
-  std::string_view reason = message_of(whole);
-  constexpr std::string_view kHarmless = " Nothing was loaded.";
-  if (!reason.ends_with(kHarmless) || reason.find("it was interrupted") != std::string_view::npos)
-    return whole;
+  const json::object whole =
+      load_file(arguments_.file, {.restart = "whole"}, execute, progress_of("loading " + arguments_.file));
+  if (!whole.contains("error")) return ok_status();
+  const std::string message = error_message_in(whole);
+  // Only a refusal of the file leaves the cluster as it was.
+  const std::string code = json_access::text_at(whole.at("error"), "code");
+  if (code != "invalid_argument" && code != "already_exists")
+    return make_status(StatusCode::kDataLoss, message);
   Status loaded = load_into(execute, arguments_.file, {.restart = "data"});
   if (!loaded.ok()) return loaded;
-  reason.remove_suffix(kHarmless.size());
-  reason.remove_prefix(reason.find("': ") + 3);
+  const std::string reason(absl::StripSuffix(
+      absl::StripPrefix(message, "Cannot load '" + arguments_.file + "': "), " Nothing was loaded."));
   std::fprintf(stderr,
                "wavetank: warning: %s was edited or does not fit this cluster, so it was loaded without its "
                "ids, group "

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "harness/journal/json_access.h"
 #include "harness/journal/text_file.h"
+#include "harness/system/bare_load_note.h"
 #include "sim/formats/text/utf8.h"
 
 namespace wt::harness {
@@ -82,6 +83,7 @@ json::object load_file(const std::string& argument, const LoadFileOptions& optio
     return file_error(opened.code() == StatusCode::kNotFound ? "not_found" : "invalid_argument",
                       context + std::string(message_of(opened)) + ".");
   }
+  BareLoadNote note(path, topic);
   std::string part;
   // The first part says what the file is, and the others name its transfer.
   std::string transfer = options.restart.empty() ? "" : R"(,"restart":")" + options.restart + "\"";
@@ -97,7 +99,11 @@ json::object load_file(const std::string& argument, const LoadFileOptions& optio
         options.replace ? R"(,"replace":true)" : "", R"(,"data_base64":")", absl::Base64Escape(part),
         "\"}")));
     if (response.contains("error")) return with_context(context, response);
-    if (file.eof()) return response;
+    note.take(part, file.eof());
+    if (file.eof()) {
+      note.print(json_access::number_at(response, "records"));
+      return response;
+    }
     transfer = absl::StrCat(R"(,"transfer":)", json_access::number_at(response, "transfer"));
     total_bytes += part.size();
     if (progress != nullptr && !progress(total_bytes))

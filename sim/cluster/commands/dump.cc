@@ -19,6 +19,7 @@ Failure transfer_failure(const Status& status) {
   if (status.code() == StatusCode::kAlreadyExists) code = "already_exists";
   if (status.code() == StatusCode::kUnavailable) code = "unavailable";
   if (status.code() == StatusCode::kDeadlineExceeded) code = "timed_out";
+  if (status.code() == StatusCode::kAborted) code = "interrupted";
   return {code, as_utf8(std::string(message_of(status)))};
 }
 

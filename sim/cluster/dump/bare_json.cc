@@ -4,6 +4,7 @@
 #include <initializer_list>
 #include <string_view>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "sim/cluster/dump/bare_lines.h"
 #include "sim/cluster/dump/lines.h"
@@ -32,6 +33,18 @@ std::string json_shape(const json::value& value) {
 
 }  // namespace
 
+bool looks_like_record(const json::object& fields) {
+  const auto has_any = [&fields](std::initializer_list<const char*> names) {
+    return std::ranges::any_of(fields, [names](const json::key_value_pair& field) {
+      const absl::string_view given(field.key().data(), field.key().size());
+      return std::ranges::any_of(names,
+                                 [given](const char* name) { return absl::EqualsIgnoreCase(given, name); });
+    });
+  };
+  return has_any({"offset"}) && has_any({"key", "partition", "partitionId", "partition_id"}) &&
+         has_any({"value", "payload", "content", "message"});
+}
+
 Status BareJson::check(const json::value& value, std::int64_t line, bool is_item, std::int64_t arrays) {
   if (is_item) has_only_pairs_ = false;
   if (has_only_pairs_) count_in_line(value, line);
@@ -48,6 +61,8 @@ Status BareJson::check(const json::value& value, std::int64_t line, bool is_item
     if (may_be_record && doubt_.empty())
       doubt_ = absl::StrCat("line ", line, " looks like a whole record. ", kRecordAdvice);
   }
+  if (fields != nullptr && doubt_.empty() && looks_like_record(*fields))
+    doubt_ = absl::StrCat("line ", line, " looks like a whole record.", kRecordForm);
   if (fields != nullptr && has_type_field(*fields, HeaderLine::kType))
     return make_status(StatusCode::kInvalidArgument, absl::StrCat("The file is a dump. ", kRecordAdvice));
   if (arrays > 1 && doubt_.empty()) {

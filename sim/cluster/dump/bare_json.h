@@ -9,6 +9,10 @@
 
 namespace wt::cluster::dump {
 
+// Whether an object has a position and a value under the names that exporters use. A dead letter or an outbox
+// row can have them too.
+bool looks_like_record(const json::object& fields);
+
 class BareJson {
  public:
   // Refuses a value that is certainly a whole record. `arrays` counts the outermost arrays that have begun.

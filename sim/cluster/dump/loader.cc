@@ -91,7 +91,8 @@ class Loader : public std::enable_shared_from_this<Loader> {
       const char* const effect =
           self->has_begun_ ? " A part of the data may have been loaded." : " Nothing was loaded.";
       const std::string_view message = message_of(status);
-      done(make_status(status.code(), std::string(message) + (message.ends_with('.') ? "" : ".") + effect));
+      const StatusCode code = self->has_begun_ && self->restarts() ? StatusCode::kAborted : status.code();
+      done(make_status(code, std::string(message) + (message.ends_with('.') ? "" : ".") + effect));
     });
   }
 

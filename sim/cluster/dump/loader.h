@@ -25,6 +25,7 @@ struct LoadCounts {
 };
 
 // Calls `done` at once, or later if the cluster needs time. An error says whether something was loaded.
+// That of a restart is then Aborted, because no other way to start may follow it.
 void load(Cluster& cluster, Contents contents, const LoadOptions& options,
           std::function<void(const StatusOr<LoadCounts>&)> done);
 

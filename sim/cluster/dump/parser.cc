@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "absl/strings/str_cat.h"
+#include "sim/cluster/dump/console_exports.h"
 #include "sim/controller/names.h"
 #include "sim/formats/text/utf8.h"
 
@@ -45,15 +46,20 @@ bool has_position_of_go_tool(const json::object& fields) {
   return fields.contains("partition") && fields.contains("offset") && fields.contains("timestamp");
 }
 
-// rpk and kaf print bytes as Go's strings, which cannot be null and get U+FFFD for what is not UTF-8.
-void interpret_go_strings(const json::object& fields, RecordLine& line, Contents& contents) {
-  formats::NewRecord& record = line.record;
+void note_replaced_bytes(const RecordLine& line, Contents& contents) {
+  const formats::NewRecord& record = line.record;
   const auto is_replaced = [](const std::optional<std::string_view>& bytes) {
     return bytes && bytes->find("\xEF\xBF\xBD") != std::string_view::npos;
   };
   if (is_replaced(record.key) || is_replaced(record.value) ||
       std::ranges::any_of(record.headers, is_replaced, [](const auto& header) { return header.second; }))
     contents.with_replaced_bytes.emplace(line.topic);
+}
+
+// rpk and kaf print bytes as Go's strings, which cannot be null and get U+FFFD for what is not UTF-8.
+void interpret_go_strings(const json::object& fields, RecordLine& line, Contents& contents) {
+  formats::NewRecord& record = line.record;
+  note_replaced_bytes(line, contents);
   // Where kaf prints an empty string, rpk leaves the field out.
   if (!fields.contains("payload") || !fields.at("timestamp").is_string()) return;
   if (record.key && record.key->empty()) record.key.reset();
@@ -116,7 +122,9 @@ Status Parser::take_line(std::string_view line) {
   if (line.starts_with(kUtf8Mark)) line.remove_prefix(kUtf8Mark.size());
   const std::size_t first = line.find_first_not_of(" \t");
   if (first == std::string_view::npos) return ok_status();
-  if (!is_json_) is_json_ = line[first] == '{' || line[first] == '[';
+  if (!is_json_) is_json_ = line[first] == '{' || (line[first] == '[' && !begins_with_tag(line));
+  if (Status checked = *is_json_ ? ok_status() : check_pulsar_client_line(line, lines_); !checked.ok())
+    return checked;
   if (!*is_json_ && !topic_) {
     return refuse_line(lines_, looks_like_comment(line)
                                    ? "The file begins with a comment, and JSON has no comments. Remove it."
@@ -138,6 +146,8 @@ Status Parser::take_line(std::string_view line) {
 Status Parser::take_value(const json::value& value, std::string_view text) {
   if (topic_) {
     if (!is_valid_text(text)) return bad_line("The line is not valid UTF-8; save the file as UTF-8.");
+    if (!is_export_) is_export_ = !exporter_of(value).empty();
+    if (*is_export_) return take_exported(value, text);
     if (Status checked = bare_json_.check(value, line_number_, values_.is_in_array(), values_.arrays());
         !checked.ok())
       return checked;
@@ -145,6 +155,10 @@ Status Parser::take_value(const json::value& value, std::string_view text) {
     return value.is_string() ? take_bare(view(value.get_string())) : take_bare(without_spaces(text));
   }
   if (!value.is_object()) return bad_line(absl::StrCat("Each item must be one JSON object.", kBareAdvice));
+  if (const std::string exporter(value.get_object().contains("topic") ? "" : exporter_of(value));
+      !exporter.empty())
+    return bad_line("An export of " + exporter +
+                    " has no topic. Name the topic of its records, as in --load TOPIC=FILE.");
   is_verified_ = false;
   Status taken = take_object(text, value.get_object());
   if (restores()) checksum_ = extend_checksum(extend_checksum(checksum_, text), "\n");
@@ -155,6 +169,19 @@ Status Parser::take_bare(const std::optional<std::string_view>& value) {
   record_.clear();
   record_.topic = *topic_;
   record_.record.value = value;
+  return take_record(false);
+}
+
+Status Parser::take_exported(const json::value& value, std::string_view text) {
+  if (exporter_of(value).empty())
+    return bad_line("The file begins with an exported record, and this value is none.");
+  StatusOr<json::object> fields = exported_record(value.get_object(), text);
+  if (!fields.ok()) return fields.status();
+  (*fields)["topic"] = *topic_;
+  const std::string own_text = json::serialize(*fields);
+  if (Status read = read_record_line(*fields, own_text, record_); !read.ok()) return read;
+  for (const std::string_view name : record_.ignored_fields) ignore_field(name);
+  note_replaced_bytes(record_, contents_);
   return take_record(false);
 }
 
@@ -188,8 +215,11 @@ Status Parser::take_foreign(std::string_view text, const json::object& fields) {
   const bool is_of_go_tool = has_position_of_go_tool(fields);
   if (is_of_go_tool && fields.contains("payload") && !fields.contains("topic")) {
     return bad_line(absl::StrCat(
-        "The record has no field 'topic'. kaf prints that with --output json-each-row.", kBareAdvice));
+        "The record has no field 'topic'. kaf prints that with --output json-each-row.", kRecordForm));
   }
+  if (!fields.contains("topic") &&
+      (looks_like_record(fields) || (fields.contains("key") && fields.contains("value"))))
+    return bad_line(absl::StrCat("The object looks like a record, but has no field 'topic'.", kRecordForm));
   const auto is_of_record = [](const json::key_value_pair& field) {
     const std::string_view name = key_of(field);
     return name == "payload" || name == "offset" || name.starts_with("key") || name.starts_with("value");
@@ -306,7 +336,7 @@ Status Parser::take_record(bool is_of_version_1) {
   // Even a waiting record makes its topic and its partition known.
   const StatusOr<StagedLog*> log = log_of(record_.topic, record_.partition.value_or(0));
   if (!log.ok()) return log.status();
-  const bool must_wait = !record_.partition || record_.key_schema || record_.value_schema;
+  const bool must_wait = !record_.partition || record_.key_schema || record_.value_schema || is_export();
   if (must_wait || !contents_.waiting.empty()) {
     const std::string topic = controller::kafka_topic_name(record_.topic);
     if (must_wait || contents_.waiting.contains(topic)) {
@@ -335,6 +365,10 @@ Status Parser::finish() {
   if (Status finished = values_.finish(lines_); !finished.ok()) return finished;
   if (Status finished = bare_json_.finish(); !finished.ok()) return finished;
   if (!bare_json_.doubt().empty()) contents_.doubted_json.try_emplace(*topic_, bare_json_.doubt());
+  // A console saves the records as it shows them, which is often with the newest first.
+  if (is_export())
+    std::ranges::stable_sort(contents_.waiting.begin()->second, {},
+                             [](const auto& one) { return one.line.offset; });
   // An export that has failed leaves such a file. Even the dump of an empty cluster has two lines.
   if (descriptions_ == 0) return bad_line("it is empty.");
   if (open_header_) {

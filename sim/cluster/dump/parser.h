@@ -41,7 +41,8 @@ enum class Restart : std::uint8_t {
 
 struct ParserOptions {
   Restart restart = Restart::none;
-  std::optional<std::string> topic;  // With it, the file has bare values for this topic.
+  std::optional<std::string>
+      topic;  // With it, the file has bare values or a console's export for this topic.
 };
 
 using PartitionName = std::pair<std::string, std::int32_t>;
@@ -70,7 +71,7 @@ struct Contents {
   std::set<std::string> ignored_fields;
   std::map<std::string, std::string> doubted_lines;  // By topic, why its lines of text may not be values.
   std::map<std::string, std::string> doubted_json;   // The same for its JSON values.
-  // These topics have records that rpk or kaf could not print exactly.
+  // These topics have records that their exporter could not print exactly.
   std::set<std::string> with_replaced_bytes;
   std::set<std::string> with_assumed_tombstones;
 
@@ -96,12 +97,15 @@ class Parser {
   // call may follow an error or the last piece.
   Status take(std::string_view bytes, bool is_last);
   Contents& contents() noexcept { return contents_; }
+  // With a topic, the first value decides this. Until then it is false.
+  bool is_export() const noexcept { return is_export_.value_or(false); }
 
  private:
   Status take_text(std::string_view text);
   Status take_line(std::string_view line);
   Status take_value(const json::value& value, std::string_view text);
   Status take_bare(const std::optional<std::string_view>& value);
+  Status take_exported(const json::value& value, std::string_view text);
   Status take_object(std::string_view text, const json::object& fields);
   Status take_foreign(std::string_view text, const json::object& fields);
   Status take_listed_schema(const json::object& fields);
@@ -152,6 +156,7 @@ class Parser {
   std::optional<std::string> topic_;
   std::optional<bool>
       is_json_;  // The first of the bare values decides whether they are JSON or lines of text.
+  std::optional<bool> is_export_;
   std::uint32_t checksum_ = 0;
   bool is_verified_ = false;  // The latest value was an end with the right checksum.
   std::optional<SavedLog> saved_log_;

@@ -67,10 +67,11 @@ Status warn_of_contents(Cluster& cluster, const controller::MetadataImage& image
             R"({"type":"end"}.)");
   }
   for (const std::string& topic : contents.with_replaced_bytes) {
-    warn_leniently(kernel, "load.bytes." + topic,
-                   "Loaded records of the topic '" + topic +
-                       "' seem damaged: they contain U+FFFD, which rpk and kaf print for bytes that are not "
-                       "UTF-8. Export binary data with kcat -J.");
+    warn_leniently(
+        kernel, "load.bytes." + topic,
+        "Loaded records of the topic '" + topic +
+            "' seem damaged: they contain U+FFFD, which most exporters print for bytes that are not "
+            "UTF-8. Export binary data with kcat -J.");
   }
   for (const std::string& topic : contents.with_assumed_tombstones) {
     warn_leniently(
