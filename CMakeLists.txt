@@ -2,8 +2,12 @@ cmake_minimum_required(VERSION 3.25)
 project(wavetank VERSION 0.6.0 LANGUAGES C CXX
         DESCRIPTION "A deterministic Kafka and Pulsar cluster in one process")
 
-# As a part of another project, through FetchContent or add_subdirectory, Wavetank builds only its library, and installs nothing.
-option(WT_PROGRAM "Build the wavetank program" ${PROJECT_IS_TOP_LEVEL})
+# As a part of another project, through FetchContent or add_subdirectory, Wavetank builds its libraries, and the program
+# only for a target that depends on wavetank::program.
+if(NOT PROJECT_IS_TOP_LEVEL AND NOT DEFINED WT_INSTALL)
+  message(STATUS "Wavetank's libraries are installed with your project. Set WT_INSTALL to OFF to prevent that.")
+endif()
+option(WT_PROGRAM "Build and install the wavetank program by default" ${PROJECT_IS_TOP_LEVEL})
 option(WT_INSTALL "Add the rules that install Wavetank" ON)
 option(WT_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(WT_ALL_TESTS "Add the tests that need further clients, a browser or other tools" OFF)

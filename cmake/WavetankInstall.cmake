@@ -120,7 +120,7 @@ function(wt_install_public target component)
   wt_install_pkg_config(wavetank "${PROJECT_DESCRIPTION}" ${component} ${ARGN})
   install(EXPORT ${component}Targets NAMESPACE wavetank:: DESTINATION ${WT_PACKAGE_DIR} ${part})
   configure_package_config_file(${wavetank_SOURCE_DIR}/cmake/wavetankConfig.cmake.in ${config}.cmake
-    INSTALL_DESTINATION ${WT_PACKAGE_DIR})
+    INSTALL_DESTINATION ${WT_PACKAGE_DIR} PATH_VARS CMAKE_INSTALL_BINDIR)
   # Source code that was written against one release compiles against every later one.
   write_basic_package_version_file(${config}Version.cmake VERSION ${PROJECT_VERSION} COMPATIBILITY AnyNewerVersion)
   install(FILES ${config}.cmake ${config}Version.cmake DESTINATION ${WT_PACKAGE_DIR} ${part})

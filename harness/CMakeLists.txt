@@ -16,7 +16,8 @@ if(EMSCRIPTEN)
 endif()
 
 # Beast and Protobuf's reflection would take a batch over its share of memory.
-set_source_files_properties(http/http_server.cc scenario/schema.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(http/http_server.cc process/http_reader.cc scenario/schema.cc
+                            PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 wt_library(process FOLDERS faults process DEPS session_core cluster)
 include(process/shim.cmake)
@@ -32,7 +33,12 @@ target_link_libraries(wavetank_shared PRIVATE wt_embed)
 wt_install_public(wavetank_shared wavetank)
 add_library(wavetank::wavetank ALIAS wavetank_shared)
 add_library(wavetank::c ALIAS wavetank_shared_c)
-if(NOT WT_PROGRAM)
+if(wt_program_lacks)
+  list(JOIN wt_program_lacks " " packages)
+  file(CONFIGURE OUTPUT no_program.c CONTENT
+       "#error wavetank::program needs these packages of Debian, or their equivalents: ${packages}\n")
+  add_executable(wavetank_program EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/no_program.c)
+  add_executable(wavetank::program ALIAS wavetank_program)
   wt_add_rdkafka()
   return()
 endif()
@@ -46,9 +52,26 @@ include(skip/preload.cmake)
 add_library(wt_small_objects OBJECT cli/program/small_objects.cc)
 target_compile_options(wt_small_objects PRIVATE -O2)
 
-add_executable(wavetank cli/program/main.cc)
-wt_precompile(wavetank)
-target_link_libraries(wavetank PRIVATE wt_tools wt_small_objects)
+set(program wavetank)
+if(NOT WT_PROGRAM)  # The including project may have a target of that name.
+  set(program wavetank_program)
+endif()
+add_executable(${program} cli/program/main.cc)
+add_executable(wavetank::program ALIAS ${program})
+set_target_properties(${program} PROPERTIES OUTPUT_NAME wavetank)
+wt_precompile(${program})
+target_link_libraries(${program} PRIVATE wt_tools wt_small_objects)
+# The library finds the program by this link, wherever the including project collects its libraries.
+if(NOT PROJECT_IS_TOP_LEVEL)
+  add_dependencies(${program} wavetank_shared)
+  add_custom_command(TARGET ${program} POST_BUILD VERBATIM COMMAND ${CMAKE_COMMAND} -E create_symlink
+                     $<TARGET_FILE:${program}> $<TARGET_FILE_DIR:wavetank_shared>/wavetank-program)
+endif()
+if(NOT WT_PROGRAM)
+  set_target_properties(${program} wt_tools wt_small_objects wt_preload wt_preload_image PROPERTIES EXCLUDE_FROM_ALL ON)
+  wt_add_rdkafka()
+  return()
+endif()
 wt_install_program(wavetank)
 
 # The same program and library for other machines (packages/making/link_portable.py). `./dev package` asks for them.

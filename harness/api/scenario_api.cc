@@ -32,9 +32,13 @@ std::string scenario_program() {
     return named;
   Dl_info library{};
   if (::dladdr(reinterpret_cast<void*>(&scenario_program), &library) == 0) return "wavetank";
-  const std::filesystem::path beside =
-      std::filesystem::path(library.dli_fname).parent_path() / "../bin/wavetank";
-  return ::access(beside.c_str(), X_OK) == 0 ? beside.string() : "wavetank";
+  // These are its places in a project's build folder, beside lib/, and beside a folder such as
+  // lib/x86_64-linux-gnu/.
+  for (const char* const place : {"wavetank-program", "../bin/wavetank", "../../bin/wavetank"}) {
+    const std::filesystem::path program = std::filesystem::path(library.dli_fname).parent_path() / place;
+    if (::access(program.c_str(), X_OK) == 0) return program.string();
+  }
+  return "wavetank";
 }
 
 // Returns all that `wavetank run` prints.
@@ -62,7 +66,8 @@ std::string output_of_run(std::vector<std::string> words) {
     throw Error(ErrorCode::not_found,
                 absl::StrCat("Scenarios need the program '", words[0],
                              "', which cannot start: ", std::generic_category().message(error),
-                             ". Install it on PATH, or name it in WAVETANK_PROGRAM."));
+                             ". Install it on PATH, or name it in WAVETANK_PROGRAM. In CMake, "
+                             "add_dependencies(YOUR_TESTS wavetank::program) builds it."));
   }
   std::string output;
   for (std::array<char, 4096> part{};;) {

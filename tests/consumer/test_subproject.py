@@ -56,6 +56,20 @@ class Subproject(unittest.TestCase):
         self.assertRegex((self.build / "wavetank/harness/cmake_install.cmake").read_text(),
                          r'PREFIX}/lib" TYPE SHARED_LIBRARY')
 
+    def test_the_program_is_built_only_for_a_target_that_depends_on_it(self):
+        for dependency in ("", "add_dependencies(tests wavetank::program)"):
+            self.configure(f"add_library(wavetank INTERFACE)\nadd_custom_target(tests)\n{dependency}")
+            rules = (self.build / "CMakeFiles/Makefile2").read_text()
+            self.assertNotRegex(rules, r"harness/all: .*(wt_tools|wavetank_program)")
+            self.assertEqual(bool(dependency), "tests.dir/all: wavetank/harness/CMakeFiles/wavetank_program.dir" in rules)
+            self.assertIn("bin/wavetank ", self.link_command("wavetank_program"))
+
+    def test_only_the_program_needs_protobuf(self):
+        self.configure("", "-DCMAKE_DISABLE_FIND_PACKAGE_Protobuf=ON")
+        done = subprocess.run([CMAKE, "--build", self.build, "--target", "wavetank_program"], capture_output=True,
+                              text=True, check=False)
+        self.assertRegex(done.stderr, "wavetank::program needs .*libprotobuf-dev")
+
     def test_the_projects_own_re2_is_used(self):
         warnings = self.configure("""add_library(own_re2 STATIC own.cc)
                                      add_library(re2::re2 ALIAS own_re2)""")
