@@ -20,7 +20,9 @@
 #include "harness/system/file_sink.h"
 #include "harness/timeline/text.h"
 #include "harness/timeline/timeline.h"
+#include "sim/cluster/recovery.h"
 #include "sim/cluster/replication.h"
+#include "sim/cluster/transactions.h"
 #include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/transactions/settings.h"
 
@@ -430,13 +432,16 @@ class Player {
     const controller::ImagePtr image = cluster_.image();
     if (step.word() != "reset" || step.expect || cluster_.replication() == nullptr || !image) return false;
     const controller::TopicState* const log = image->topic(kafka::kTransactionsTopic);
-    const std::string message = text_at(answer.at("error").as_object(), "message");
-    absl::string_view id = message;
-    if (log == nullptr || !absl::ConsumePrefix(&id, "The transaction '")) return false;
-    const std::int32_t partition =
-        kafka::group_partition(std::string(id.substr(0, id.rfind('\''))), log->partition_count());
-    return std::ranges::any_of(cluster_.replication()->oracle().losses(), [partition](const auto& loss) {
-      return loss.topic == kafka::kTransactionsTopic && loss.partition == partition && loss.acknowledged > 0;
+    if (log == nullptr || error_code_of(answer) != "timed_out" || !cluster::has_recovered(cluster_))
+      return false;
+    return std::ranges::any_of(cluster::transactional_ids(cluster_), [&](const std::string& id) {
+      const auto view = cluster::find_transaction(cluster_, id);
+      if (!view || (view->state != "PrepareAbort" && view->state != "PrepareCommit")) return false;
+      const std::int32_t partition = kafka::group_partition(id, log->partition_count());
+      return std::ranges::any_of(cluster_.replication()->oracle().losses(), [partition](const auto& loss) {
+        return loss.topic == kafka::kTransactionsTopic && loss.partition == partition &&
+               loss.acknowledged > 0;
+      });
     });
   }
 

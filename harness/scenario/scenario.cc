@@ -1,7 +1,7 @@
 #include "harness/scenario/scenario.h"
 
-#include "harness/control/counterparts.h"
 #include "harness/scenario/schema.h"
+#include "harness/scenario/syntax_errors.h"
 #include "harness/session/session_json.h"
 #include "harness/simulation/rule_request.h"
 #include "sim/clients/actor.h"
@@ -102,7 +102,7 @@ StatusOr<Scenario> parse_scenario(std::string_view text) {
   const StatusOr<ParsedFile> file = parse_file(text);
   if (!file.ok()) {
     const std::string complaint(message_of(file.status()));
-    return make_status(file.status().code(), complaint + scenario_counterpart(complaint));
+    return make_status(file.status().code(), explain_syntax_error(text, complaint));
   }
   const google::protobuf::Message& message = *file->scenario;
   const google::protobuf::Reflection& read = *message.GetReflection();
@@ -112,7 +112,8 @@ StatusOr<Scenario> parse_scenario(std::string_view text) {
   out.about = read.GetString(message, type.FindFieldByName("about"));
   out.cluster = to_json(read.GetMessage(message, type.FindFieldByName("cluster")));
   const StatusOr<cluster::ClusterOptions> options = options_of(out.cluster);
-  if (!options.ok()) return at_line(1, "cluster: " + std::string(message_of(options.status())));
+  if (!options.ok())
+    return at_line(file->cluster_line, "cluster: " + std::string(message_of(options.status())));
   out.options = *options;
   const std::vector<std::vector<std::string>> empty_lists = expected_empty_lists(text);
   for (std::size_t i = 0; i < file->lines.size(); ++i) {

@@ -197,6 +197,7 @@ StatusOr<ParsedFile> parse_file(std::string_view text) {
   const pb::FieldDescriptor* const steps = type->FindFieldByName("step");
   const int count = out.scenario->GetReflection()->FieldSize(*out.scenario, steps);
   for (int i = 0; i < count; ++i) out.lines.push_back(line_of(places, steps, i));
+  out.cluster_line = std::max(1, line_of(places, type->FindFieldByName("cluster"), -1));
   return out;
 }
 

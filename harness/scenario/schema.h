@@ -23,6 +23,7 @@ const google::protobuf::Descriptor* message_type(const std::string& name);
 struct ParsedFile {
   std::unique_ptr<google::protobuf::Message> scenario;
   std::vector<int> lines;  // of each step, from 1
+  int cluster_line = 1;
 };
 
 // InvalidArgument: "12:3: what is wrong there".
