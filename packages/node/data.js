@@ -115,7 +115,54 @@ function stringifyExactly(value) {
  * @returns {boolean}
  */
 function hasBigInt(value) {
-  return typeof value === 'bigint' || (typeof value === 'object' && value !== null && Object.values(value).some(hasBigInt));
+  return bigIntsIn(value).length > 0;
 }
 
-module.exports = {dumpToFile, hasBigInt, loadFile, parseExactly, stringifyExactly};
+/**
+ * @param {unknown} value
+ * @returns {bigint[]}
+ */
+function bigIntsIn(value) {
+  if (typeof value === 'bigint') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(bigIntsIn) : [];
+}
+
+/**
+ * Tells a test that it has got rounded integers without having asked for them. It prints, because many programs turn
+ * process.emitWarning() into an error. Only different integers that have become equal are among the cluster's warnings.
+ */
+class Rounding {
+  /** @type {Set<string>} */
+  #toldTopics = new Set();
+  /** @type {Map<string, string>} */
+  #collisions = new Map();
+
+  /**
+   * Returns a function like JSON.parse for the records of one call.
+   * @param {string} topic
+   * @returns {(json: string) => unknown}
+   */
+  parserFor(topic) {
+    const advice = 'Pass {bigints: true} for exact values, or {bigints: false} to accept the rounding.';
+    /** @type {Map<number, bigint>} */
+    const seen = new Map();
+    return json => {
+      for (const exact of /\d{16}/.test(json) ? bigIntsIn(parseExactly(json)) : []) {
+        const rounded = Number(exact);
+        const earlier = seen.get(rounded) ?? exact;
+        seen.set(rounded, exact);
+        if (earlier !== exact) this.#collisions.set(topic, `records('${topic}') has rounded both ${earlier} and ${exact} to ${rounded}. ${advice}`);
+        if (String(rounded) === String(exact) || this.#toldTopics.has(topic)) continue;
+        this.#toldTopics.add(topic);
+        process.stderr.write(`wavetank: note: records('${topic}') has rounded ${exact} to ${rounded}. ${advice}\n`);
+      }
+      return JSON.parse(json);
+    };
+  }
+
+  warnings() {
+    return [...this.#collisions.values()];
+  }
+}
+
+module.exports = {Rounding, dumpToFile, hasBigInt, loadFile, parseExactly, stringifyExactly};

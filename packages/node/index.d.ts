@@ -273,7 +273,7 @@ export class Wavetank {
   records(topic: string, options?: {
     partition?: number;
     from?: number;
-    /** Decodes integers beyond 2^53 as BigInts. It is the default once `write` has been given one. */
+    /** Decodes integers beyond 2^53 as BigInts. It is the default once `write` has been given one. With `false`, they are rounded without a note. */
     bigints?: boolean;
   }): Promise<Read[]>;
 

@@ -8,7 +8,7 @@ const https = require('node:https');
 // A test's fake timers replace the global ones.
 const {clearTimeout, setTimeout} = require('node:timers');
 const {Api} = require('./api.js');
-const {dumpToFile, hasBigInt, loadFile, parseExactly, stringifyExactly} = require('./data.js');
+const {Rounding, dumpToFile, hasBigInt, loadFile, parseExactly, stringifyExactly} = require('./data.js');
 const {explored, runnerTimeout, withRunnerTimeout} = require('./explore.js');
 const {ATTACH_INSTEAD, WASM_MAIN, checkModule, nativeProgram} = require('./program.js');
 
@@ -177,6 +177,7 @@ function securitySettings(addresses, {arguments: more = [], settings = {}}) {
 
 class Wavetank {
   #hasWrittenBigInt = false;
+  #rounding = new Rounding();
   #options = {};
   #process;
   #worker;
@@ -314,8 +315,10 @@ class Wavetank {
     const records = [values].flat().map(value => ({...common, ...content('value', value, subject)}));
     return (await this.call('POST', `/v1/topics/${quoted(topic)}/records`, {records})).records;
   }
-  async records(topic, {partition, from = 0, bigints = this.#hasWrittenBigInt || process.env.WAVETANK_COMPAT === '4'} = {}) {
-    const parse = bigints ? parseExactly : JSON.parse;
+  async records(topic, {partition, from = 0, bigints} = {}) {
+    const isExact = bigints === undefined ? this.#hasWrittenBigInt || process.env.WAVETANK_COMPAT === '4' : bigints;
+    const round = bigints === undefined ? this.#rounding.parserFor(topic) : JSON.parse;
+    const parse = isExact ? parseExactly : round;
     const pages = [];
     const unread = [{partition, offset: from}];
     while (unread.length > 0) {
@@ -368,7 +371,10 @@ class Wavetank {
     return waitFor(this, '/v1/wait', wanted, timeoutMs, 'reached', `waited in vain for ${JSON.stringify(wanted)}`);
   }
 
-  async warnings() { return (await this.call('GET', '/v1/warnings')).warnings.map(warning => warning.message); }
+  async warnings() {
+    const {warnings} = await this.call('GET', '/v1/warnings');
+    return [...warnings.map(warning => warning.message), ...this.#rounding.warnings()];
+  }
   async checkWarnings() {
     // A cluster that has ended has already failed every call of the test.
     const found = await this.call('GET', '/v1/warnings').catch(() => ({failures: 0}));
