@@ -19,7 +19,7 @@ import guides  # noqa: E402
 from making.place import CannotBeHad, CheckFailed, Place  # noqa: E402
 from shown import not_printed  # noqa: E402
 
-QUICK = ("tutorial", "tutorial-python", "cpp-catch2", "cpp-gtest", "python", "guides")
+QUICK = ("tutorial", "tutorial-python", "cpp-catch2", "cpp-gtest", "cpp-simulator", "python", "guides")
 ALL = (*QUICK, "java-spring", "node", "go")
 PRELUDES = {"python": "python3 -m venv .venv; . .venv/bin/activate\n"}
 FEW_FAULTS = {
