@@ -8,7 +8,7 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 import pulsar  # noqa: E402
-from double import patient, recorded  # noqa: E402
+from double import patient, recorded, wait_for  # noqa: E402
 from pulsar_stories import rows, trouble  # noqa: E402
 
 ANSWER_MS = int(patient(20) * 1000)
@@ -125,7 +125,10 @@ def survive(client, double):
             for message in receive(consumer, 10):
                 consumer.acknowledge(message)
         consumers[types.Shared].negative_acknowledge(receive(consumers[types.Shared], 1)[0])
-        time.sleep(0.5)  # the client gathers acknowledgements for a tenth of a second
+        # The client gathers acknowledgements for a while, and then the broker has to store them.
+        wait_for(lambda: [one["backlog"] for one in double.call("GET", f"/v1/topics/{wish}/subscriptions")["subscriptions"]]
+                 == [10] * len(consumers))
+        double.advance(500)
         trouble(double, wish, wish)
         for number in range(20, 40):
             producer.send(str(number).encode(), partition_key=f"k{number % 3}")

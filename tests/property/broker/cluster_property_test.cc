@@ -254,7 +254,8 @@ class Chaos {
 
 }  // namespace
 
-TEST_CASE("acknowledged records survive whatever happens, in order, and once where that was promised") {
+TEST_CASE("acknowledged records survive whatever happens, in order, and once where that was promised",
+          "[merge]") {
   const bool ok = rc::check("survive", [] {
     const auto runs = *rc::gen::container<std::vector<Run>>(3, arbitrary_run());
     for (const Run& run : runs) {

@@ -72,7 +72,7 @@ DerivedState fresh() {
 
 }  // namespace
 
-TEST_CASE("at every offset a state from any checkpoint equals that of a full replay") {
+TEST_CASE("at every offset a state from any checkpoint equals that of a full replay", "[merge]") {
   const bool ok = rc::check("checkpoints", [] {
     const auto steps = *rc::gen::resize(25, rc::gen::container<std::vector<Step>>(arbitrary_step()));
     Log log;

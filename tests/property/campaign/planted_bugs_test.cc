@@ -117,7 +117,7 @@ class Property {
 
 }  // namespace
 
-TEST_CASE("A planted bug is found with 19 of 20 seeds, and shrinks to the faults that it needs") {
+TEST_CASE("A planted bug is found with 19 of 20 seeds, and shrinks to the faults that it needs", "[long]") {
   const auto [bug, needed] =
       GENERATE(std::pair(Bug::commits_first, 1U), std::pair(Bug::ignores_failed_send, 1U),
                std::pair(Bug::commits_before_resending, 2U));

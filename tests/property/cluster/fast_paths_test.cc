@@ -136,7 +136,7 @@ class Story {
   std::uint64_t answers_ = 0;
 };
 
-TEST_CASE("random stories end the same with fast paths and without") {
+TEST_CASE("random stories end the same with fast paths and without", "[merge]") {
   std::uint64_t fast_appends = 0;
   std::uint64_t fast_requests = 0;
   for (const std::uint64_t seed : wt::test::drawn_seeds(kStories)) {

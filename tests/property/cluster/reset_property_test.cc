@@ -336,7 +336,7 @@ const Lines kResponses = {
 const Lines kPartitionsAfterwards = {"records 1, unstable 0, in sync 3", "records 3, unstable 0, in sync 3",
                                      "records 1, unstable 0, in sync 3"};
 
-TEST_CASE("after random faults and a reset, a cluster responds like one that has had none") {
+TEST_CASE("after random faults and a reset, a cluster responds like one that has had none", "[merge]") {
   for (const std::uint64_t seed : test::drawn_seeds(300)) {
     SharedCluster sim(drawn_options(seed));
     // Every tenth cluster has no fault.

@@ -313,7 +313,7 @@ constexpr std::uint64_t kSeeds = 300;
 }  // namespace
 
 // WT_SEEDS and WT_FIRST_SEED make others: a failure names its seed.
-TEST_CASE("transactions are whole, whatever happens") {
+TEST_CASE("transactions are whole, whatever happens", "[merge]") {
   const std::uint64_t first = number_from("WT_FIRST_SEED", 1);
   const std::uint64_t count = number_from("WT_SEEDS", kSeeds);
   for (std::uint64_t seed = first; seed < first + count; ++seed) {

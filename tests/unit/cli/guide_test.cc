@@ -18,7 +18,7 @@ Report search(int jobs, Guide& guide, const Trials& trials) {
 
 }  // namespace
 
-TEST_CASE("a guided search does not depend on how many processes play it") {
+TEST_CASE("a guided search does not depend on how many processes play it", "[long]") {
   Report reports[2];
   for (int jobs : {1, 2}) {
     Guide guide(1);

@@ -27,7 +27,7 @@ TEST_CASE("a search reports the probes that none of its runs has reached") {
   CHECK(report.unreached_probes.contains("election.unclean"));
 }
 
-TEST_CASE("every probe is reached by a scenario file or a generated scenario") {
+TEST_CASE("every probe is reached by a scenario file or a generated scenario", "[long]") {
   ProbeWatch watch;
   for (const auto& file : std::filesystem::directory_iterator(WT_SOURCE_DIR "/scenarios")) {
     if (file.path().extension() == ".textproto")

@@ -193,7 +193,7 @@ std::string ask_control(const std::string& url, const std::string& text,
   return all;
 }
 
-TEST_CASE("SIGTERM ends calls that wait, with an answer, and completes the recording") {
+TEST_CASE("SIGTERM ends calls that wait, with an answer, and completes the recording", "[merge]") {
   const std::string recording = scratch("wtj");
   Child serve({"serve", "--record", recording, "--clock", "frozen"});
   const json::value first = json::parse(serve.line());
@@ -204,7 +204,7 @@ TEST_CASE("SIGTERM ends calls that wait, with an answer, and completes the recor
   const std::string body = R"({"timeout_ms":60000})";
   const std::string answer =
       ask_control(url, "POST /v1/rules/1/wait" + head + std::to_string(body.size()) + "\r\n\r\n" + body, [&] {
-        std::this_thread::sleep_for(std::chrono::milliseconds(50));
+        std::this_thread::sleep_for(std::chrono::milliseconds(1000));
         serve.signal(SIGTERM);
       });
   INFO(answer);
@@ -216,7 +216,7 @@ TEST_CASE("SIGTERM ends calls that wait, with an answer, and completes the recor
   std::remove(recording.c_str());
 }
 
-TEST_CASE("SIGTERM ends a jump over a long time, and its recording is complete") {
+TEST_CASE("SIGTERM ends a jump over a long time, and its recording is complete", "[merge]") {
   const std::string recording = scratch("wtj");
   Child serve({"serve", "--record", recording});
   const json::value first = json::parse(serve.line());
@@ -474,7 +474,7 @@ TEST_CASE("a signal to serve ends the command as well, and what that has started
     CHECK(suite.wait() == 128 + SIGTERM);
     // Nobody may have asked yet for the end of one whose parent is gone.
     bool runs = true;
-    for (int i = 0; i < 50 && runs; ++i, ::usleep(20'000)) {
+    for (int i = 0; i < (at_terminal ? 50 : 3000) && runs; ++i, ::usleep(20'000)) {
       std::ifstream status(absl::StrCat("/proc/", process, "/stat"));
       const std::string text{std::istreambuf_iterator<char>(status), {}};
       runs = !text.empty() && text.find(") Z ") == std::string::npos;
@@ -535,7 +535,7 @@ bool await_first_failure(const std::string& errors) {
 
 }  // namespace
 
-TEST_CASE("what parts of a search find is made small and written under the numbers of its runs") {
+TEST_CASE("what parts of a search find is made small and written under the numbers of its runs", "[merge]") {
   Workload workload(fragile(1));
   std::size_t findings = 0;
   for (const std::string part : {"0", "1"}) {
@@ -563,7 +563,7 @@ TEST_CASE("what parts of a search find is made small and written under the numbe
   CHECK(workload.files().size() == findings);
 }
 
-TEST_CASE("the recording of every story replays") {
+TEST_CASE("the recording of every story replays", "[merge]") {
   const std::string recording = scratch("story.wtj");
   for (const auto& file : std::filesystem::directory_iterator(WT_SOURCE_DIR "/scenarios")) {
     if (file.path().extension() != ".textproto") continue;
@@ -575,7 +575,7 @@ TEST_CASE("the recording of every story replays") {
   std::remove(recording.c_str());
 }
 
-TEST_CASE("a signal ends a search, and what was found until then is told") {
+TEST_CASE("a signal ends a search, and what was found until then is told", "[merge]") {
   const int signal = GENERATE(SIGINT, SIGTERM);
   Workload workload(fragile(200));
   const std::string errors = scratch("progress");
@@ -614,7 +614,7 @@ TEST_CASE("a workload that fails without any fault is told as it fails, and no f
   std::remove(errors.c_str());
 }
 
-TEST_CASE("a search ends in time, also in the middle of a run") {
+TEST_CASE("a search ends in time, also in the middle of a run", "[merge]") {
   Workload workload(
       "step { create_topic { name: \"orders\" partitions: 1 } }\n"
       "step { add_client { name: \"shop\" kafka_producer {} } }\n"

@@ -5,7 +5,7 @@
 
 namespace wt::harness::fuzzer {
 
-TEST_CASE("what a failure does not need is left out") {
+TEST_CASE("what a failure does not need is left out", "[merge]") {
   // The transaction is never ended, and keeps its time for longer than anybody waits.
   const StatusOr<scenario::Scenario> story = scenario::parse_scenario(R"(
     cluster { seed: 5 brokers: 3 real_delays: true }

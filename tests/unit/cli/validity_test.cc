@@ -130,7 +130,7 @@ TEST_CASE("a step of another scenario is fitted to the topics of this one") {
         R"(step { send { client: "c" topic: "t" partition: 1 key: "apple" value: "a" } })");
 }
 
-TEST_CASE("generated scenarios and their mutations have no flaw and can be read again") {
+TEST_CASE("generated scenarios and their mutations have no flaw and can be read again", "[merge]") {
   for (const Guide::Generator generate : {&random_trial, &replicated_trial}) {
     for (std::uint64_t seed = 1; seed <= 60; ++seed) {
       scenario::Scenario scenario = with_quorum(generate(seed), seed).scenario;
@@ -156,7 +156,8 @@ TEST_CASE("shrinking does not turn a failure into that of a missing partition") 
   CHECK(scenario::play(parsed(to_text(shrunk.scenario))).check == "liveness.step");
 }
 
-TEST_CASE("a sweep over a correct workload finds nothing, and counts the runs that its fault has disrupted") {
+TEST_CASE("a sweep over a correct workload finds nothing, and counts the runs that its fault has disrupted",
+          "[long]") {
   const scenario::Scenario workload = parsed(R"(
     cluster {
       group_configs { key: "offsets.topic.num.partitions" value: 1 }

@@ -100,7 +100,8 @@ TEST_CASE("A link that carries nothing in one direction takes nothing away that 
   }
 }
 
-TEST_CASE("A cluster serves for a day without its controller, and takes up its work when it is back") {
+TEST_CASE("A cluster serves for a day without its controller, and takes up its work when it is back",
+          "[long]") {
   Troubled sim;
   sim.write("shop", 24 * 60, kMinute_ns);
   sim.ask(R"({"do":"add_client","name":"one","kafka_consumer":{"group":"g","topics":["t"]}})");
@@ -120,7 +121,8 @@ TEST_CASE("A cluster serves for a day without its controller, and takes up its w
   CHECK(sim.ask(R"({"do":"commit","client":"one"})") == R"({"ok":true})");
 }
 
-TEST_CASE("Members of a group that come and go for a day leave it able to work, and as small as before") {
+TEST_CASE("Members of a group that come and go for a day leave it able to work, and as small as before",
+          "[long]") {
   const std::string protocol = GENERATE("classic", "consumer");
   INFO(protocol);
   Troubled sim;

@@ -1,6 +1,9 @@
 #include "harness/http/workers.h"
 
+#include <unistd.h>
+
 #include <atomic>
+#include <fstream>
 #include <set>
 
 #include "tests/catch.h"
@@ -31,16 +34,21 @@ TEST_CASE("work is done by as many threads as it takes at once, and no more than
   CHECK(busy == 10);
   CHECK(seen.size() == 3);
 
+  const auto is_asleep = [](pid_t thread) {
+    std::string status;
+    std::getline(std::ifstream("/proc/self/task/" + std::to_string(thread) + "/stat"), status);
+    return status.find(") S ") != std::string::npos;
+  };
   // One after the other needs one thread, also after an end.
   seen.clear();
   for (int i = 0; i < 5; ++i) {
-    std::atomic<bool> done = false;
+    std::atomic<pid_t> worker = 0;
     workers.post([&] {
       hold();
-      done = true;
+      worker = ::gettid();
     });
-    while (!done) std::this_thread::yield();
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    while (worker == 0) std::this_thread::yield();
+    while (!is_asleep(worker)) std::this_thread::yield();
   }
   workers.join();
   CHECK(seen.size() == 1);

@@ -49,6 +49,10 @@ class SlowBackend final : public ControlBackend {
     const std::lock_guard lock(mutex);
     return waits.size();
   }
+  std::ptrdiff_t gone_clients() {
+    const std::lock_guard lock(mutex);
+    return std::count_if(waits.begin(), waits.end(), [](const auto& wait) { return wait.first->load(); });
+  }
   // Ends all waits; says how many clients had gone before.
   std::size_t end_waits() {
     const std::lock_guard lock(mutex);
@@ -268,7 +272,7 @@ TEST_CASE("whoever waits for a rule holds up nobody, and is missed when it goes"
   while (rig.backend.waiting() < 8) ::usleep(1000);
   CHECK(rig.answers());
   waiting.resize(5);
-  ::usleep(100'000);
+  for (int i = 0; i < 60'000 && rig.backend.gone_clients() < 3; ++i) ::usleep(1000);
   CHECK(rig.backend.end_waits() == 3);
   for (const auto& client : waiting) CHECK(client->read_until("hit").find("HTTP/1.1 200") == 0);
 }

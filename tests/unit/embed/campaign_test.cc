@@ -37,7 +37,7 @@ TEST_CASE("What a program throws is a failure") {
   CHECK(only_failure([](sim::Run&) { throw 42; }).check == "exception");
 }
 
-TEST_CASE("A program that never gives up ends all the same") {
+TEST_CASE("A program that never gives up ends all the same", "[merge]") {
   const sim::Failure failure = only_failure([](sim::Run& run) {
     run.cluster().create_topic("orders");
     sim::Producer shop(run, "shop");
@@ -112,7 +112,7 @@ TEST_CASE("Healing restarts bookies and frees full disks") {
   CHECK(result.ok());
 }
 
-TEST_CASE("Each single fault has a run, and one can be looked at alone") {
+TEST_CASE("Each single fault has a run, and one can be looked at alone", "[merge]") {
   sim::Campaign campaign;
   campaign.passes = 1;
   campaign.explain = false;

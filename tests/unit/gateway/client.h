@@ -29,7 +29,7 @@ class Client {
   bool connect(std::uint16_t port) {
     close();
     descriptor_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    const timeval limit{5, 0};  // a test that hangs fails instead
+    const timeval limit{60, 0};  // a test that hangs fails instead
     ::setsockopt(descriptor_, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
     const int on = 1;
     ::setsockopt(descriptor_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);

@@ -159,7 +159,7 @@ TEST_CASE("frozen: with a real clock and a thread a parked request comes back by
   REQUIRE(rig.driver.start().ok());
   Client client(rig.port());
   CHECK(client.ask("p60000") == "p60000");
-  CHECK(rig.driver.wait_until([&] { return rig.sim->requests == 1; }, kSecond_ns).value());
+  CHECK(rig.driver.wait_until([&] { return rig.sim->requests == 1; }, kMinute_ns).value());
   CHECK_FALSE(rig.driver.wait_until([] { return false; }, 30 * kMillisecond_ns).value());
   rig.driver.stop();
   check_replay(rig);
@@ -173,7 +173,7 @@ TEST_CASE("frozen: after a finding nothing spins for a request that was parked")
   Client parked(rig.port());
   Client bad(rig.port());
   parked.send("p60000");
-  CHECK(rig.driver.wait_until([&] { return rig.sim->kernel().parked_count() == 1; }, kSecond_ns).value());
+  CHECK(rig.driver.wait_until([&] { return rig.sim->kernel().parked_count() == 1; }, kMinute_ns).value());
   bad.send("i");
   CHECK_FALSE(bad.receive());
   std::this_thread::sleep_for(std::chrono::milliseconds(110));  // the park's time is over

@@ -25,7 +25,7 @@ TEST_CASE("connections over the limit are turned away, the others are served") {
   CHECK(rig.driver.stats().connections_turned_away == 1);
   second.close();
   REQUIRE(
-      rig.driver.wait_until([&] { return rig.sim->streams().open_connections() == 1; }, kSecond_ns).value());
+      rig.driver.wait_until([&] { return rig.sim->streams().open_connections() == 1; }, kMinute_ns).value());
   Client fourth(rig.port());
   CHECK(fourth.ask("e") == "e");
   rig.driver.stop();

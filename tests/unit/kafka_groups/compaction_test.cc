@@ -6,7 +6,8 @@
 namespace wt {
 namespace {
 
-TEST_CASE("commits of one group take the memory of the last one, and the next coordinator reads no more") {
+TEST_CASE("commits of one group take the memory of the last one, and the next coordinator reads no more",
+          "[merge]") {
   test::GroupSim sim(test::group_cluster(3, 1));
   constexpr std::int64_t kCommits = 30'000;
   const TimeNs began_ns = sim.cluster.kernel().now();

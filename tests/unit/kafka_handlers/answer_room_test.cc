@@ -69,7 +69,7 @@ TEST_CASE("a resource whose configs are asked for again and again does not make 
   }
 }
 
-TEST_CASE("more groups than there can be do not hold up the cluster") {
+TEST_CASE("more groups than there can be do not hold up the cluster", "[merge]") {
   GroupSim sim(test::group_cluster(1));
   DeleteGroupsRequest gone;
   for (int i = 0; i < 300'000; ++i) gone.groups_names.push_back(std::to_string(i));

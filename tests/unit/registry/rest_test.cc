@@ -332,7 +332,7 @@ TEST_CASE("the cache of parsed schemas has a limit, and an evicted schema is par
   CHECK(rest.send("GET /schemas/ids/2?format=resolved").body() == resolved);
 }
 
-TEST_CASE("the referenced schemas of one schema, and a list of schemas, have limits") {
+TEST_CASE("the referenced schemas of one schema, and a list of schemas, have limits", "[merge]") {
   RestDriver rest;
   const std::string large = R"({"title":")" + std::string(1'000'000, 'x');
   std::string references;

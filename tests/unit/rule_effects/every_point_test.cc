@@ -268,7 +268,7 @@ bool needs_request(const Site& site, std::string_view action) {
          (has_ended || filter.ends_with(R"("SEND")") || filter.ends_with(R"("ACK")"));
 }
 
-TEST_CASE("every action at every fault point has an effect, or is refused or warned about") {
+TEST_CASE("every action at every fault point has an effect, or is refused or warned about", "[merge]") {
   const bool replicated = GENERATE(false, true);
   const std::vector<Site> sites = all_sites();
   const std::vector<const Workload*> chosen = find_workloads(sites, replicated);

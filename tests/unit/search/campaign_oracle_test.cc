@@ -67,7 +67,8 @@ std::string without_times(const std::string& text) {
   return std::regex_replace(text, std::regex(R"(\.[0-9]{3,}|[-0-9a-f]{36})"), "");
 }
 
-TEST_CASE("The command and a campaign try the same faults on a service, and report the same finding") {
+TEST_CASE("The command and a campaign try the same faults on a service, and report the same finding",
+          "[long]") {
   Greeting greeting;
   greeting.campaign.without = {"cluster:"};
   const sim::Result result = greeting.campaign.run(greeting.judged("greeter.py"));
@@ -92,7 +93,7 @@ TEST_CASE("The command and a campaign try the same faults on a service, and repo
   CHECK(again.failures.at(0).what == failure.what);
 }
 
-TEST_CASE("A campaign's oracle judges the calls of a test by their responses") {
+TEST_CASE("A campaign's oracle judges the calls of a test by their responses", "[long]") {
   const auto verdict_on = [](const std::string& habit) {
     sim::Campaign campaign;
     campaign.explain = campaign.print_progress = false;
@@ -113,7 +114,7 @@ TEST_CASE("A campaign's oracle judges the calls of a test by their responses") {
   CHECK(verdict_on("eager") == "lost");
 }
 
-TEST_CASE("A campaign knows the defects of clients beside the function's own assertions") {
+TEST_CASE("A campaign knows the defects of clients beside the function's own assertions", "[long]") {
   const Greeting greeting;
   const sim::Fault stall =
       GENERATE(sim::Fault{"kafka.request.received", "answer", 1, "OffsetFetch", "NOT_COORDINATOR", 200},
@@ -123,7 +124,7 @@ TEST_CASE("A campaign knows the defects of clients beside the function's own ass
   CHECK(result.unreached.empty());
 }
 
-TEST_CASE("A campaign's jobs find the same, and its time and exclusions hold") {
+TEST_CASE("A campaign's jobs find the same, and its time and exclusions hold", "[long]") {
   Greeting greeting;
   greeting.campaign.without = {"cluster:", "greeter", "retriable", "lose response",
                                "* at",     "late",    "time out"};
@@ -141,7 +142,7 @@ TEST_CASE("A campaign's jobs find the same, and its time and exclusions hold") {
                     Contains("no fault begins with 'zombi'"));
 }
 
-TEST_CASE("A campaign's oracle finds a loss, takes promises, and knows the defects of clients") {
+TEST_CASE("A campaign's oracle finds a loss, takes promises, and knows the defects of clients", "[long]") {
   Greeting greeting;
   const sim::Campaign& campaign = greeting.campaign;
   const auto program = greeting.judged("greeter");

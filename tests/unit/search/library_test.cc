@@ -44,7 +44,7 @@ bool relay_events(wavetank::Cluster& tank, bool careless, bool acks_all = true,
   return true;
 }
 
-TEST_CASE("A C++ test finds the producer that ignores its delivery reports") {
+TEST_CASE("A C++ test finds the producer that ignores its delivery reports", "[merge]") {
   const Scratch out;
   wavetank::ExploreOptions options;
   options.only = {"refuse Produce events by rdkafka #2"};
@@ -60,7 +60,7 @@ TEST_CASE("A C++ test finds the producer that ignores its delivery reports") {
   CHECK_THAT(result.report, Catch::Contains(R"(cluster.on("kafka.request.received").api("Produce"))"));
 }
 
-TEST_CASE("A careful producer survives a refusal and the crash of the only broker") {
+TEST_CASE("A careful producer survives a refusal and the crash of the only broker", "[long]") {
   wavetank::ExploreOptions options;
   options.cluster.brokers = 1;
   options.only = {"refuse Produce events by rdkafka #2", "crash broker at Produce events by rdkafka #2"};
@@ -70,7 +70,7 @@ TEST_CASE("A careful producer survives a refusal and the crash of the only broke
   CHECK_THAT(result.report, Catch::Contains("2 faults: 2 passed"));
 }
 
-TEST_CASE("A finding can be allowed only for a topic that the service uses") {
+TEST_CASE("A finding can be allowed only for a topic that the service uses", "[long]") {
   const auto careless = [](wavetank::Cluster& tank) { return relay_events(tank, true); };
   wavetank::ExploreOptions options;
   options.only = {"refuse Produce events by rdkafka #2"};
@@ -106,7 +106,8 @@ std::string replication_report(const std::string& fault, bool acks_all,
   return wavetank::explore(test, options).report;
 }
 
-TEST_CASE("Lagging followers cost a producer with acks=1 its records, and one with acks=all nothing") {
+TEST_CASE("Lagging followers cost a producer with acks=1 its records, and one with acks=all nothing",
+          "[long]") {
   const std::string report = replication_report("lagging followers", false);
   CHECK_THAT(report,
              Catch::Contains("LOST      events lacks 'b'") && Catch::Contains("acks=all prevents this"));
@@ -115,7 +116,7 @@ TEST_CASE("Lagging followers cost a producer with acks=1 its records, and one wi
   CHECK_THAT(replication_report("lagging followers", true), Catch::Contains("1 fault: 1 passed"));
 }
 
-TEST_CASE("An unclean election and a power failure cost records even with acks=all") {
+TEST_CASE("An unclean election and a power failure cost records even with acks=all", "[long]") {
   CHECK_THAT(
       replication_report("unclean election", true, {1, 3, {{"unclean.leader.election.enable", "true"}}}),
       Catch::Contains("LOST      events lacks 'b'") && Catch::Contains("made a stale replica the leader"));
@@ -123,7 +124,7 @@ TEST_CASE("An unclean election and a power failure cost records even with acks=a
              Catch::Contains("LOST      events lacks 'a'") && Catch::Contains("more replicas prevent this"));
 }
 
-TEST_CASE("A write with acks=0 that a fault has refused is lost") {
+TEST_CASE("A write with acks=0 that a fault has refused is lost", "[long]") {
   const Scratch out;
   wavetank::ExploreOptions options;
   options.only = {"refuse Produce events by rdkafka #1"};
@@ -153,7 +154,7 @@ TEST_CASE("A write with acks=0 that a fault has refused is lost") {
   CHECK_THAT(wavetank::explore(test, options).report, Catch::Contains("LOST      events lacks 'a'"));
 }
 
-TEST_CASE("A C++ check is compared with that of the runs without faults") {
+TEST_CASE("A C++ check is compared with that of the runs without faults", "[long]") {
   const Scratch out;
   wavetank::ExploreOptions options;
   options.only = {"refuse Produce events by rdkafka #2"};
@@ -170,7 +171,8 @@ TEST_CASE("A C++ check is compared with that of the runs without faults") {
              Catch::Contains("CHECK-DIFFERS") && Catch::Contains("    - events 3\n    + events 2\n"));
 }
 
-TEST_CASE("A C++ exploration starts and kills a declared service, whose folder the check can read") {
+TEST_CASE("A C++ exploration starts and kills a declared service, whose folder the check can read",
+          "[long]") {
   const Scratch out;
   wavetank::ExploreOptions options;
   options.only = {"kill before OffsetCommit input by rdkafka #1"};
@@ -188,7 +190,7 @@ TEST_CASE("A C++ exploration starts and kills a declared service, whose folder t
   CHECK(wavetank::explore_run_dir().empty());
 }
 
-TEST_CASE("A C++ exploration whose only fault never strikes is not ok") {
+TEST_CASE("A C++ exploration whose only fault never strikes is not ok", "[long]") {
   wavetank::ExploreOptions options;
   options.only = {"refuse Produce events by rdkafka #99"};
   const wavetank::ExploreResult result =
@@ -197,7 +199,7 @@ TEST_CASE("A C++ exploration whose only fault never strikes is not ok") {
   CHECK_FALSE(result.ok());
 }
 
-TEST_CASE("A C++ test that cannot be explored is told why") {
+TEST_CASE("A C++ test that cannot be explored is told why", "[long]") {
   const auto passes = [](wavetank::Cluster&) { return true; };
   CHECK_THROWS_WITH(wavetank::explore(passes), Catch::Contains("no client connected"));
   CHECK_THROWS_WITH(

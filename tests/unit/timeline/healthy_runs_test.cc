@@ -39,7 +39,7 @@ scenario::Scenario without_faults(scenario::Scenario plan) {
 
 }  // namespace
 
-TEST_CASE("no plan of the fuzzer gets a sentence once its faults are left out") {
+TEST_CASE("no plan of the fuzzer gets a sentence once its faults are left out", "[long]") {
   const std::uint64_t seed = GENERATE(range(1, 61));
   const fuzzer::Trial trial = seed % 4 == 0 ? fuzzer::replicated_trial(seed) : fuzzer::random_trial(seed);
   const StatusOr<scenario::Scenario> plan = scenario::parse_scenario(absl::StrReplaceAll(
