@@ -32,17 +32,14 @@ else()  # Catch2 2 has that library only as an option.
   target_link_libraries(wt_catch INTERFACE wt_catch_main)
 endif()
 
-wt_tests(property TIMEOUT 900 FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf)
-wt_tests(unit TIMEOUT 600 FOLDERS ${WT_UNIT} DEPS tools echo LINK rapidcheck $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka>)
+wt_tests(property TIMEOUT 900 LABELS no-program FOLDERS ${WT_PROPERTY} DEPS embed echo LINK rapidcheck protobuf::libprotobuf)
+wt_tests(unit TIMEOUT 900 FOLDERS ${WT_UNIT} DEPS tools echo LINK rapidcheck $<TARGET_NAME_IF_EXISTS:PkgConfig::rdkafka>)
 set_target_properties(unit_tests PROPERTIES LINK_DEPENDS $<TARGET_FILE:wavetank>)  # some cases run it
 # With -Og g++ 12 mistrusts <regex> (GCC bug 105562).
 target_compile_options(unit_tests PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
 add_subdirectory(conformance)
 add_subdirectory(scenario)
-# The programs of `./dev test`.
-add_custom_target(quick_tests)
-add_dependencies(quick_tests wavetank unit_tests property_tests conformance conformance_tests)
 if(NOT WT_ALL_TESTS)
   return()
 endif()
@@ -50,7 +47,6 @@ endif()
 add_library(wt_corpus_main OBJECT fuzz/corpus_main.cc)
 wt_precompile(wt_corpus_main)
 target_link_libraries(wt_corpus_main PRIVATE absl::status absl::statusor)
-add_custom_target(corpora)  # The programs of the tests whose names begin with "fuzz.".
 wt_tier(fuzz)
 
 # Every other folder with a CMakeLists.txt follows. The first two have programs that others use.

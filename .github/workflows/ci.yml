@@ -11,10 +11,24 @@ permissions:
   contents: read
 
 jobs:
+  tasks:
+    runs-on: ubuntu-24.04
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v7
+      - id: list
+        shell: bash
+        run: |
+          names=$(.ci/run --list | jq -c 'if env.GITHUB_REF_TYPE == "tag" then . + ["assets"] else . end')
+          echo "names=$names" >>"$GITHUB_OUTPUT"
+
   build:
+    needs: tasks
     strategy:
+      fail-fast: false
       matrix:
-        task: ${{ github.ref_type == 'tag' && fromJSON('["checks", "release"]') || fromJSON('["checks"]') }}
+        task: ${{ fromJSON(needs.tasks.outputs.names) }}
     runs-on: ubuntu-24.04
     container:
       image: debian:12
@@ -22,26 +36,26 @@ jobs:
       options: --privileged --init
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git bzip2
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
           go-version: stable
           cache: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - if: matrix.task == 'checks'
-        run: .ci/run
-      - if: matrix.task == 'release'
+      - if: matrix.task != 'assets'
+        run: .ci/run ${{ matrix.task }}
+      - if: matrix.task == 'assets'
         run: ./dev release --assets "$GITHUB_REF_NAME"
-      - if: matrix.task == 'release'
-        uses: actions/upload-artifact@v4
+      - if: matrix.task == 'assets'
+        uses: actions/upload-artifact@v7
         with:
           name: assets
           path: dist/assets
@@ -59,11 +73,11 @@ jobs:
         shell: bash
     steps:
       - run: git config --global core.autocrlf false
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: assets
           path: assets
@@ -78,7 +92,7 @@ jobs:
       GH_TOKEN: ${{ github.token }}
       GH_REPO: ${{ github.repository }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: assets
           path: assets

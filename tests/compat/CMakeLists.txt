@@ -3,7 +3,7 @@ find_package(Python3 COMPONENTS Interpreter REQUIRED)
 
 function(add_compat name)
   add_test(NAME compat.${name} COMMAND ${Python3_EXECUTABLE} -B ${ARGN})
-  set_tests_properties(compat.${name} PROPERTIES LABELS compat TIMEOUT 300 SKIP_RETURN_CODE 77
+  set_tests_properties(compat.${name} PROPERTIES LABELS "compat;merge" TIMEOUT 300 SKIP_RETURN_CODE 77
                        ENVIRONMENT "WT_BUILD_DIR=${CMAKE_BINARY_DIR}")
 endfunction()
 
@@ -25,6 +25,8 @@ target_compile_options(public_types PRIVATE -g2 -gdwarf-4 -gno-split-dwarf -fno-
 set(library_and_types $<TARGET_FILE:wavetank_shared> $<TARGET_OBJECTS:public_types>)
 add_compat(library ${CMAKE_CURRENT_SOURCE_DIR}/test_library.py ${library_and_types})
 add_compat(linked ${CMAKE_CURRENT_SOURCE_DIR}/test_linked.py ${CMAKE_COMMAND} ${CMAKE_C_COMPILER} ${CMAKE_CXX_COMPILER})
+wt_label(needs:wavetank_libraries compat.sources compat.library compat.linked)
+wt_label(needs:public_types compat.library)
 add_custom_target(record_layout VERBATIM
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/layout.py
           $<TARGET_SONAME_FILE_NAME:wavetank_shared> $<TARGET_OBJECTS:public_types>)

@@ -1,6 +1,6 @@
 """Runs the package tests, samples, examples and scenarios of every release, unchanged, on the packages in dist/.
 
-  released_programs.py [--release VERSION]... [--quick] [PART...]
+  released_programs.py [--release VERSION]... [--quick] [--except PART] [PART...]
 
 They come from git, so the checkout needs its history. Warnings are errors. Make the packages first, for example with
 `./dev package --quick`.
@@ -240,6 +240,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--release", action="append", choices=releases(), help="only this one")
     parser.add_argument("--quick", action="store_true", help="leave out the explorations")
+    parser.add_argument("--except", dest="left_out", choices=PARTS, help="leave out this part")
     parser.add_argument("parts", nargs="*", metavar="PART", help=f"only these of {', '.join(PARTS)}")
     arguments = parser.parse_args()
     if unknown := set(arguments.parts) - set(PARTS):
@@ -252,7 +253,7 @@ def main() -> int:
             release = Release(version, place.empty(f"tree-{version}"), place, arguments.quick)
             check_out(releases()[version], release.tree)
             parts = [part for part in arguments.parts or PARTS if part != "examples" or (release.tree / part).exists()]
-            outcomes += [passes(part, release) for part in parts]
+            outcomes += [passes(part, release) for part in parts if part != arguments.left_out]
     print(f"{outcomes.count(True)} passed, {outcomes.count(False)} failed")
     return int(not all(outcomes))
 

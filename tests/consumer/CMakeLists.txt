@@ -9,7 +9,8 @@ add_test(NAME consumer.find_package COMMAND ${CMAKE_COMMAND}
   -DSCRATCH=${CMAKE_BINARY_DIR}/consumer -DVERSION=${PROJECT_VERSION} -DNM=${CMAKE_NM}
   -DC_COMPILER=${CMAKE_C_COMPILER} -DCXX_COMPILER=${CMAKE_CXX_COMPILER}
   -P ${CMAKE_CURRENT_SOURCE_DIR}/run.cmake)
-set_tests_properties(consumer.find_package PROPERTIES LABELS consumer TIMEOUT 900 FIXTURES_SETUP installed)
+set_tests_properties(consumer.find_package PROPERTIES LABELS "consumer;packages;needs:wavetank_libraries"
+                     TIMEOUT 900 FIXTURES_SETUP installed)
 
 function(add_own_libraries name)
   add_test(NAME ${name} COMMAND ${CMAKE_CTEST_COMMAND}
@@ -18,19 +19,21 @@ function(add_own_libraries name)
     --build-options -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} ${ARGN} --test-command own_libraries)
 endfunction()
 add_own_libraries(consumer.own_libraries -DCMAKE_PREFIX_PATH=${CMAKE_BINARY_DIR}/consumer/prefix)
-set_tests_properties(consumer.own_libraries PROPERTIES LABELS consumer TIMEOUT 900 FIXTURES_REQUIRED installed)
-# It compiles the library once more, so it runs with the slow clients. The build type None does not optimise.
+set_tests_properties(consumer.own_libraries PROPERTIES LABELS "consumer;packages;needs:wavetank_libraries"
+                     TIMEOUT 900 FIXTURES_REQUIRED installed)
+# It compiles the library once more. The build type None does not optimise.
 add_own_libraries(interop.fetch_content -DWAVETANK_SOURCE=${wavetank_SOURCE_DIR} -DCMAKE_C_COMPILER=${CMAKE_C_COMPILER}
                   -DCMAKE_BUILD_TYPE=None)
-set_tests_properties(interop.fetch_content PROPERTIES LABELS "consumer;registry;extended" TIMEOUT 3600 RUN_SERIAL ON)
+set_tests_properties(interop.fetch_content PROPERTIES LABELS "consumer;registry;packages;no-program" TIMEOUT 3600 RUN_SERIAL ON)
 
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 add_test(NAME consumer.warnings COMMAND_EXPAND_LISTS COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_warnings.py
          "$<TARGET_PROPERTY:Catch2::Catch2,INTERFACE_INCLUDE_DIRECTORIES>")
-set_tests_properties(consumer.warnings PROPERTIES LABELS consumer TIMEOUT 900 SKIP_RETURN_CODE 77)
+set_tests_properties(consumer.warnings PROPERTIES LABELS "consumer;packages;needs:wavetank_libraries" TIMEOUT 900 SKIP_RETURN_CODE 77)
 
 add_test(NAME consumer.subproject COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_subproject.py)
-set_tests_properties(consumer.subproject PROPERTIES LABELS consumer TIMEOUT 600 ENVIRONMENT CMAKE=${CMAKE_COMMAND})
+set_tests_properties(consumer.subproject PROPERTIES LABELS "consumer;packages;needs:wavetank_libraries"
+                     TIMEOUT 600 ENVIRONMENT CMAKE=${CMAKE_COMMAND})
 
 find_package(GTest)
 if(GTest_FOUND)
@@ -40,5 +43,6 @@ if(GTest_FOUND)
   target_link_libraries(with_catch2 PRIVATE wavetank::wavetank wt_catch)
   add_test(NAME consumer.frameworks COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/frameworks/test_frameworks.py
            $<TARGET_FILE:wavetank> $<TARGET_FILE:with_gtest> $<TARGET_FILE:with_catch2>)
-  set_tests_properties(consumer.frameworks PROPERTIES LABELS consumer TIMEOUT 300)
+  set_tests_properties(consumer.frameworks PROPERTIES LABELS "consumer;packages;needs:wavetank_libraries" TIMEOUT 300)
+  wt_label("needs:with_gtest;needs:with_catch2" consumer.frameworks)
 endif()

@@ -2,4 +2,4 @@
 # sources that they change.
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 add_test(NAME defects.patches COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/bank.py --check)
-set_tests_properties(defects.patches PROPERTIES LABELS source TIMEOUT 60)
+set_tests_properties(defects.patches PROPERTIES LABELS "source;merge;no-program" TIMEOUT 60)

@@ -1,4 +1,4 @@
-"""`fault_table.py CLIENT` fires each kind of fault at a correct relay, where it must have its effect."""
+"""`fault_table.py CLIENT [FAULT...]` fires each kind of fault at a correct relay, where it must have its effect."""
 import json
 import shlex
 import subprocess
@@ -14,7 +14,7 @@ from runtimes import RUNTIMES, clients  # noqa: E402 (It needs the path above.)
 RELAYS = clients.Python(str(HERE / "relays"), "aiokafka==0.15.0", "pulsar-client==3.13.0")
 CLIENTS = {"librdkafka": ("native", "relay"), "java": ("java", "relay"), "kafkajs": ("node", "relay"),
            "franz-go": ("go", "pool"), "aiokafka": ("relays", "aiokafka"), "pulsar-cpp": ("relays", "pulsar"),
-           "pulsar-java": ("java", "pulsar")}
+           "pulsar-java": ("java", "pulsar"), "confluent-kafka": ("python", "pool")}
 SURVIVED = {"passed", "redelivered"}
 # A duplicate shows that the work was done again.
 REPEATED = {"redelivered"}
@@ -33,7 +33,7 @@ def table_of(client):
             for fault, verdicts in {**COMMON, **own}.items()}
 
 
-def main(client, folder):
+def main(client, folder, only):
     runtime, design = CLIENTS[client]
     try:
         command = (RUNTIMES[runtime][0] if runtime in RUNTIMES else RELAYS).prepare("process_" + runtime)
@@ -50,7 +50,7 @@ def main(client, folder):
 
     listed = [line.split(None, 1)[1] for line in explore("--list").splitlines() if line.startswith("fault ")]
     expected = {next(name for name in listed if name.split(": ")[-1].startswith(fault)): verdicts
-                for fault, verdicts in table_of(client).items()}
+                for fault, verdicts in table_of(client).items() if not only or fault in only}
     runs = json.loads(explore("--json", *(f"--only={name}" for name in expected)))["runs"]
     wrong = [run for run in runs if run["verdict"] not in expected[run["fault"]]]
     for run in wrong:
@@ -60,4 +60,4 @@ def main(client, folder):
 
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as scratch:
-        sys.exit(main(sys.argv[1], scratch))
+        sys.exit(main(sys.argv[1], scratch, sys.argv[2:]))

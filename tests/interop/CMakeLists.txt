@@ -58,19 +58,33 @@ if(Python3_FOUND AND TARGET wavetank)
                 ${CMAKE_CURRENT_SOURCE_DIR}/record_decoding/test_record_decoding.py ${language})
   endforeach()
   add_interop(restarts "interop;registry" ${CMAKE_CURRENT_SOURCE_DIR}/restarts/test_restarts.py 3)
-  add_interop(restarts_50 "interop;registry;extended" ${CMAKE_CURRENT_SOURCE_DIR}/restarts/test_restarts.py 50 java)
-  add_interop(real_bugs "interop;registry;extended" ${PROJECT_SOURCE_DIR}/examples/real-bugs/run.py
+  add_interop(restarts_50 "interop;registry" ${CMAKE_CURRENT_SOURCE_DIR}/restarts/test_restarts.py 50 java)
+  add_interop(real_bugs "interop;registry" ${PROJECT_SOURCE_DIR}/examples/real-bugs/run.py
               --build ${PROJECT_BINARY_DIR})
-  add_interop(found_bugs "interop;registry;extended" ${PROJECT_SOURCE_DIR}/tests/docs/found_bugs.py
+  add_interop(found_bugs "interop;registry" ${PROJECT_SOURCE_DIR}/tests/docs/found_bugs.py
               --build ${PROJECT_BINARY_DIR})
   add_interop(real_bugs_runner interop ${CMAKE_CURRENT_SOURCE_DIR}/test_real_bugs_runner.py)
+
+  function(label_interop labels)
+    list(TRANSFORM ARGN PREPEND interop.)
+    wt_label("${labels}" ${ARGN})
+  endfunction()
   # `./dev test` has one real client of each protocol.
-  set_tests_properties(interop.kcat interop.pulsar_python PROPERTIES LABELS "interop;smoke")
-  # Only `.ci/run --full` has time for these: docs/checks.md.
-  foreach(test rust_rdkafka pulsar_rust confluent_kafka_go java_2_1_1 java_3_4_1 pulsar_java_2_8 pulsar_java_3_0
-               platformatic_kafka kafka_go pulsar_schemas_go pulsar_schemas_java pulsar_transactions_go kafka_tools
-               kafka_group_tools kafka_transaction_tools pulsar_tools kafka_streams four_clients interoperability
-               record_decoding_java)
-    set_property(TEST interop.${test} APPEND PROPERTY LABELS extended)
-  endforeach()
+  set_tests_properties(interop.kcat interop.pulsar_python PROPERTIES LABELS "interop;quick" COST 100)
+  label_interop(merge librdkafka librdkafka_transactions librdkafka_groups sasl_tls pulsar_admin franz_go two_protocols
+                real_bugs_runner)
+  set_tests_properties(interop.franz_go interop.two_protocols PROPERTIES COST 100)
+  label_interop(clients librdkafka_codes confluent_kafka kafka_python aiokafka java_4_4_0 kafkajs sarama truncation
+                pulsar_go pulsar_java pulsar_flex pulsar_schemas_python pulsar_schemas_go pulsar_schemas_java
+                pulsar_transactions_java pulsar_transactions_go schema_registry record_decoding_python
+                record_decoding_java restarts four_clients interoperability)
+  label_interop(more-clients rust_rdkafka pulsar_rust confluent_kafka_go java_2_1_1 java_3_4_1 pulsar_java_2_8
+                pulsar_java_3_0 platformatic_kafka kafka_go kafka_tools kafka_group_tools kafka_transaction_tools
+                pulsar_tools kafka_streams restarts_50)
+  label_interop(real-bugs real_bugs found_bugs)
+  if(rdkafka_FOUND)
+    label_interop(needs:rdk_client librdkafka librdkafka_codes)
+    label_interop(needs:rdk_group_client librdkafka_groups librdkafka_codes)
+    label_interop(needs:txn_client librdkafka_transactions)
+  endif()
 endif()

@@ -15,6 +15,8 @@ import time
 from double import BUILD, patient
 
 HERE = os.path.dirname(os.path.abspath(__file__))
+sys.path.append(os.path.join(HERE, "..", "..", "tools", "ci"))
+from downloads import with_second_attempt  # noqa: E402
 
 
 class CannotBeHad(Exception):
@@ -32,6 +34,10 @@ def is_unreachable():
 
 def run(words, folder, seconds, what, fetch, env=None):
     """Runs one step of an installation. A step that fetches may fail for want of a network."""
+    with_second_attempt(what, lambda: run_once(words, folder, seconds, what, fetch, env), CannotBeHad)
+
+
+def run_once(words, folder, seconds, what, fetch, env):
     if fetch and is_unreachable():
         raise CannotBeHad(f"{what}: a fetch had no end a short time ago; remove {NO_ANSWER} to try again")
     seconds = patient(seconds)

@@ -83,14 +83,9 @@ def replay(recording, program=PROGRAM):
 
 
 def other_builds():
-    """Programs of other builds beside this one, such as the sanitizers'."""
+    """The programs of the presets that WT_REPLAY_WITH names, such as "gcc asan"."""
     parent = os.path.dirname(os.path.abspath(BUILD))
-    found = []
-    for name in sorted(os.listdir(parent)):
-        program = os.path.join(parent, name, "bin", "wavetank")
-        if os.path.abspath(program) != os.path.abspath(PROGRAM) and os.access(program, os.X_OK):
-            found.append(program)
-    return found
+    return [os.path.join(parent, name, "bin", "wavetank") for name in os.environ.get("WT_REPLAY_WITH", "").split()]
 
 
 def check_replays(recording):

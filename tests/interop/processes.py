@@ -9,6 +9,10 @@ import time
 from double import patient
 
 
+class Stalled(AssertionError):
+    """A client has not made the expected progress in time."""
+
+
 class Watch:
     """All lines of all programs of one scenario, in the order in which they arrived."""
 
@@ -29,7 +33,7 @@ class Watch:
                     return
             waited = time.monotonic() - begin
             if waited > patient(seconds):
-                raise AssertionError(f"no {what} after {waited:.0f} s")
+                raise Stalled(f"no {what} after {waited:.0f} s")
             time.sleep(0.02)
 
 
@@ -93,7 +97,7 @@ class Program:
             code = self.process.wait(timeout=seconds)
         except subprocess.TimeoutExpired as error:
             self.kill()
-            raise AssertionError(f"{self.name} did not end in {seconds:.0f} s; {self.tail()}") from error
+            raise Stalled(f"{self.name} did not end in {seconds:.0f} s; {self.tail()}") from error
         self.reader.join(timeout=10)
         if code != 0:
             raise AssertionError(f"{self.name} ended with {code}; {self.tail()}")

@@ -17,7 +17,7 @@ from checks import acked_of, check_deliveries, check_log
 from clients import CLIENTS, CannotBeHad
 from double import skip
 from exactly_once import exactly_once
-from processes import Program, Watch, about
+from processes import Program, Stalled, Watch, about
 
 # Where the leader dies while a client produces: before the record is safe, after, and when only the answer is left.
 POINTS = ["append.wal.durable", "append.head.committed", "kafka.produce.appended"]
@@ -199,6 +199,9 @@ def coordinator_crash(run, protocol):
     print(f"  {again} of {len(log)} delivered again", flush=True)
 
 
+# docs/client-defects.md describes how these stall after a crash. The first four are librdkafka.
+CAN_STALL = {"librdkafka", "confluent_kafka", "confluent_kafka_go", "rust_rdkafka", "kafka_python", "aiokafka", "kafkajs",
+             "platformatic_kafka"}
 STEPS = [codecs, group_of_two, killed_member, leader_crash, coordinator_crash, exactly_once]
 
 
@@ -231,25 +234,36 @@ def main():
         words = CLIENTS[flags.client].prepare(flags.client)
     except CannotBeHad as reason:
         skip(f"{flags.client} cannot be had: {reason}")
+    if stall := attempt(flags, words, may_stall=flags.client in CAN_STALL):
+        print(f"retried: a stall of {flags.client}: {stall}", flush=True)
+        attempt(flags, words, may_stall=False)
+
+
+def attempt(flags, words, may_stall):
+    """Returns the stall that ended the run, if one may. A finding or a replay that differs fails that run too."""
     folder = tempfile.mkdtemp(prefix=f"wavetank-interop-{flags.client}-")
     seed = zlib.crc32(flags.client.encode()) % 100000
     backend = (Wavetank if flags.against == "wavetank" else RealKafka)(folder, seed)
-    run = None
+    run = stall = None
     try:
         run = Run(flags.client, backend, words, folder, flags.every_crash)
         print(f"{run.about['client']} {run.about['version']}", flush=True)
         run.protocols = [p for p in run.protocols if not flags.protocol or p in flags.protocol]
         play(run, flags.only)
-    except BaseException:
+    except BaseException as failure:
         print(f"the logs are in {folder}", file=sys.stderr)
-        raise
+        if not (may_stall and isinstance(failure, Stalled)):
+            raise
+        backend.check()
+        stall = failure
     finally:
         if run:
             run.end()
         backend.stop()
     backend.check_recording()
-    if not flags.keep:
+    if not flags.keep and not stall:
         shutil.rmtree(folder)
+    return stall
 
 
 if __name__ == "__main__":

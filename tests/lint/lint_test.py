@@ -79,8 +79,8 @@ TYPE_ERRORS = {
 }
 
 
-def lint(planted, *paths):
-    """Runs the driver on a tree of the old, the clean and the planted files."""
+def lint(planted, *paths, changes=None):
+    """Runs the driver on a tree of the old, the clean and the planted files, or on later changes to it."""
     with tempfile.TemporaryDirectory() as folder:
         root = Path(folder).resolve()
         files = {**SUPPORT, **OLD, **CLEAN, **{name: text for name, (text, _) in planted.items()},
@@ -92,6 +92,11 @@ def lint(planted, *paths):
             shutil.copy(ROOT / config, root / config)
         command = [sys.executable, "-B", ROOT / "tools/lint/main.py", "--root", root, "--build", root / "build",
                    "--tools", ROOT / "build/lint-tools", *DRIVER_ARGUMENTS, *(root / path for path in paths)]
+        if changes:
+            subprocess.run("git init -q && git add .", shell=True, cwd=root, check=True)
+            command += ["--since", subprocess.check_output(["git", "write-tree"], cwd=root, text=True).strip()]
+            for name, text in changes.items():
+                (root / name).write_text(text)
         done = subprocess.run(command, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     return done.returncode, done.stdout
 
@@ -124,6 +129,15 @@ class LintTest(unittest.TestCase):
 
     def test_type_errors_fail(self):
         self.assert_reported(TYPE_ERRORS, {"clang-tidy", "mypy", "go vet", "javac", "tsc"})
+
+    def test_only_changed_new_files_are_checked(self):
+        _, output = lint(LINT_ERRORS, changes=dict.fromkeys(("tools/clean.sh", "tools/added.sh", "dev"), "echo $2\n"))
+        self.assertIn("shellcheck: FAILED (2 files", output)
+        self.assertIn("1 checks ran", output)
+
+    def test_a_changed_module_is_checked_with_its_users(self):
+        _, output = lint({}, changes={"packages/python/wavetank/rules.py": ""})
+        self.assertRegex(output, r"clean\.py:1: .*attr-defined")
 
     def test_only_named_files_are_checked(self):
         code, output = lint(LINT_ERRORS, "tools/clean.sh", "dev")

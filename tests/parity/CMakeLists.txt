@@ -20,4 +20,5 @@ target_link_libraries(parity_simulated PRIVATE parity_programs wavetank::rdkafka
 
 add_test(NAME interop.rdkafka_parity
          COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/compare.py $<TARGET_FILE_DIR:parity_real>)
-set_tests_properties(interop.rdkafka_parity PROPERTIES LABELS interop TIMEOUT 1200 SKIP_RETURN_CODE 77)
+set_tests_properties(interop.rdkafka_parity PROPERTIES TIMEOUT 1200 SKIP_RETURN_CODE 77
+                     LABELS "interop;clients;needs:parity_real;needs:parity_simulated")

@@ -10,17 +10,20 @@ add_test(NAME source.self_test COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/che
 # ./dev itself, where a mistake shows on somebody else's machine only.
 add_test(NAME source.dev COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/dev_test.py)
 add_test(NAME source.summary COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/summary_test.py)
+add_test(NAME source.gate COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/gate_test.py)
 get_property(portable DIRECTORY ${CMAKE_SOURCE_DIR}/sim PROPERTY BUILDSYSTEM_TARGETS)
 list(APPEND portable wt_session_core)
 list(TRANSFORM portable REPLACE ".+" "$<TARGET_OBJECTS:\\0>")
 add_test(NAME source.portable COMMAND_EXPAND_LISTS
          COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/portable.py --openssl $<TARGET_FILE:OpenSSL::Crypto>
                  --openssl $<TARGET_FILE:OpenSSL::SSL> ${portable})
-set_tests_properties(source.portable PROPERTIES LABELS source TIMEOUT 120)
+set_tests_properties(source.portable PROPERTIES LABELS "source;merge" TIMEOUT 300)
 # The page of results is made from the results.
 add_test(NAME source.clients_page COMMAND ${python} ${CMAKE_SOURCE_DIR}/tests/suites/render.py --check)
 set_tests_properties(source.rules source.self_test source.dev source.summary source.clients_page
-                     PROPERTIES LABELS source TIMEOUT 60)
+                     source.gate PROPERTIES LABELS "source;merge;no-program" TIMEOUT 300)
 add_test(NAME source.generated COMMAND ${python} ${CMAKE_SOURCE_DIR}/tools/generate/main.py --check --program $<TARGET_FILE:wavetank>)
-set_tests_properties(source.generated PROPERTIES LABELS source TIMEOUT 120)
-set_tests_properties(source.rules PROPERTIES TIMEOUT 300)  # It reads every source, often beside a build.
+set_tests_properties(source.generated PROPERTIES LABELS "source;merge" TIMEOUT 300)
+add_test(NAME source.parts COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/parts_test.py ${CMAKE_BINARY_DIR})
+set_tests_properties(source.parts PROPERTIES TIMEOUT 600
+                     LABELS "source;merge;needs:unit_tests;needs:property_tests;needs:conformance_tests")

@@ -38,7 +38,8 @@ def setup(update, install):
         for name, said in (("update", update), ("install", install)):
             with open(os.path.join(play, name), "w", encoding="utf-8") as file:
                 file.write(said)
-        environment = {**os.environ, "PATH": play + ":" + os.environ["PATH"], "PLAY": play, "WT_SKIP_SETUP": ""}
+        environment = {**os.environ, "PATH": play + ":" + os.environ["PATH"], "PLAY": play, "WT_SKIP_SETUP": "",
+                       "WT_BUILD_ROOT": play}
         done = subprocess.run([os.path.join(ROOT, "dev"), "setup", "build"], env=environment, text=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         calls = os.path.join(play, "install.calls")

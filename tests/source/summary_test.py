@@ -18,10 +18,10 @@ def summarise(tests, ci):
         Path(folder, "CTestTestfile.cmake").write_text("".join(
             f"add_test({name} sh -c [[{script}]])\nset_tests_properties({name} PROPERTIES SKIP_RETURN_CODE 77)\n"
             for name, script in tests.items()))
-        report, log = f"{folder}/report.xml", f"{folder}/output.log"
-        subprocess.run(["ctest", "--test-dir", folder, "--repeat", "until-pass:2", "-j2", "--output-junit", report,
-                        "--output-log", log], capture_output=True, check=False)
-        done = subprocess.run([sys.executable, "-B", ROOT / "tools/ci/summary.py", report, log], text=True,
+        report = f"{folder}/report.xml"
+        subprocess.run(["ctest", "--test-dir", folder, "-j2", "--output-junit", report], capture_output=True,
+                       check=False)
+        done = subprocess.run([sys.executable, "-B", ROOT / "tools/ci/summary.py", report], text=True,
                               env={**os.environ, "CI": ci}, stdout=subprocess.PIPE, check=False)
     return done.returncode, done.stdout.splitlines()
 
@@ -42,10 +42,10 @@ class SummaryTest(unittest.TestCase):
         self.assertIn("npm install: timeout", lines[0])
 
     def test_retries_are_listed(self):
-        tests = {"good": "true", "flaky": "test -e tried || { touch tried; false; }", "bad": "false"}
+        tests = {"good": "true", "flaky": "echo 'retried: a download'", "bad": "false"}
         code, lines = summarise(tests, ci="true")
         self.assertEqual((code, lines[-1]), (1, "2 passed, 1 failed"))
-        self.assertCountEqual(lines[:-1], ["retried: flaky (2 attempts, passed)", "retried: bad (2 attempts, failed)"])
+        self.assertCountEqual(lines[:-1], ["retried: flaky: a download"])
 
     def test_a_run_without_tests_fails(self):
         self.assertEqual(summarise({}, ci="")[0], 1)

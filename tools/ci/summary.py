@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Summarises a ctest run: summary.py JUNIT_REPORT OUTPUT_LOG.
+"""Summarises a ctest run: summary.py JUNIT_REPORT.
 
-It prints a line for each retried test and each skipped test, then the counts. The exit code is 1 if a test failed
-or none ran.
+It prints a line for each second attempt that a test reports and for each skipped test, then the counts.
+The exit code is 1 if a test failed or none ran.
 """
 from __future__ import annotations
 
@@ -26,13 +26,12 @@ def outcome(case: ElementTree.Element) -> str:
     return "failed"
 
 
-def main(report: Path, log: Path) -> int:
-    outcomes = {case.get("name", ""): outcome(case) for case in ElementTree.parse(report).iter("testcase")}
-    # The report keeps only a test's last attempt, so attempts are counted in the log.
-    attempts = Counter(re.findall(r"(?m)^ +Start +\d+: (\S+)$", log.read_text(encoding="utf-8", errors="replace")))
+def main(report: Path) -> int:
+    cases = {case.get("name", ""): case for case in ElementTree.parse(report).iter("testcase")}
+    outcomes = {name: outcome(case) for name, case in cases.items()}
     for name, result in outcomes.items():
-        if attempts[name] > 1:
-            print(f"retried: {name} ({attempts[name]} attempts, {result})")
+        for what in re.findall(r"(?m)^retried: (.*)", cases[name].findtext("system-out", "")):
+            print(f"retried: {name}: {what}")
         if result == "skipped":
             print(f"skipped: {name}")
     if not outcomes:
@@ -44,4 +43,4 @@ def main(report: Path, log: Path) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(Path(sys.argv[1]), Path(sys.argv[2])))
+    sys.exit(main(Path(sys.argv[1])))

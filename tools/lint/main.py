@@ -24,6 +24,11 @@ _EXAMPLES = """examples:
   main.py --build build/lint              every new file
   main.py tools/generate packages/go      the new files in these folders
 """
+_CONFIGURATIONS = {
+    "cpp": {".clang-tidy", "tests/.clang-tidy"},
+    "python": {"tools/lint/ruff.toml", "tools/lint/requirements.txt"},
+    "javascript": {"tools/lint/eslint.config.mjs", "tools/lint/package.json"},
+}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -35,6 +40,14 @@ class Check:
 
     def applies_to(self, name: str) -> bool:
         return not self.is_type_check or not (source_tree.is_test(name) or name.endswith(".config.mjs"))
+
+    def affected(self, root: Path, names: list[str], changed: set[str]) -> list[str]:
+        """A changed configuration affects all files, and so does a changed module, whose types they may use."""
+        has_new_types = self.is_type_check and any(
+            self.applies_to(name) and source_tree.language_of(root / name) == self.language for name in changed)
+        if has_new_types or changed & _CONFIGURATIONS.get(self.language, set()):
+            return names
+        return [name for name in names if name in changed]
 
 
 def _shellcheck(workspace: Workspace, names: list[str]) -> list[str]:
@@ -67,13 +80,15 @@ def run_check(check: Check, workspace: Workspace, names: list[str]) -> bool:
     return not findings
 
 
-def run_checks(workspace: Workspace, paths: list[Path]) -> bool:
+def run_checks(workspace: Workspace, paths: list[Path], changed: set[str] | None) -> bool:
     root, legacy = workspace.root, source_tree.legacy_files()
     chosen = [name for name in source_tree.all_files(root) if any((root / name).is_relative_to(path) for path in paths)]
     languages = {name: source_tree.language_of(root / name) for name in chosen if name not in legacy}
     results = []
     for check in CHECKS:
         names = [name for name, language in languages.items() if language == check.language and check.applies_to(name)]
+        if changed is not None:
+            names = check.affected(root, names, changed)
         if names and check.language == "cpp" and workspace.build is None:
             print(f"{check.name}: NOT RUN on {len(names)} files, because it needs a build folder")
         elif names:
@@ -89,6 +104,7 @@ def main() -> int:
     parser.add_argument("--root", type=Path, default=source_tree.HERE.parent.parent, help="the source tree")
     parser.add_argument("--build", type=Path, help="a configured build folder; without it C and C++ are left out")
     parser.add_argument("--tools", type=Path, help="where the tools are installed (default: ROOT/build/lint-tools)")
+    parser.add_argument("--since", metavar="COMMIT", help="check only what the changes since this commit affect")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1, help="parallel clang-tidy processes")
     parser.add_argument("--install", action="store_true", help="only install the tools from PyPI and npm")
     arguments = parser.parse_args()
@@ -101,7 +117,8 @@ def main() -> int:
         workspace = Workspace(root=root, tools=(arguments.tools or root / "build/lint-tools").resolve(),
                               scratch=Path(scratch), build=arguments.build, jobs=arguments.jobs)
         if not arguments.install:
-            return 0 if run_checks(workspace, paths) else 1
+            changed = source_tree.changed_files(root, arguments.since) if arguments.since else None
+            return 0 if run_checks(workspace, paths, changed) else 1
         try:
             workspace.python_tools()
             workspace.node_tools()

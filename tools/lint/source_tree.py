@@ -42,9 +42,16 @@ def all_files(root: Path) -> list[str]:
     return sorted(names)
 
 
+def changed_files(root: Path, commit: str) -> set[str]:
+    """Returns the files that differ from a commit, whether they are committed, untracked or deleted."""
+    commands = (["diff", "-z", "--name-only", "--no-renames", commit], ["ls-files", "-z", "-o", "--exclude-standard"])
+    return {name for words in commands
+            for name in subprocess.check_output(["git", *words], cwd=root, text=True).split("\0") if name}
+
+
 def language_of(path: Path) -> str | None:
     """Returns the language of a file by its suffix or, for a script without one, by its first line."""
-    if path.suffix:
+    if path.suffix or not path.is_file():
         return _LANGUAGES.get(path.suffix)
     with path.open("rb") as file:
         shebang = _SHEBANG.match(file.readline(200))

@@ -8,7 +8,8 @@ function(expect_report report)
   foreach(error ${ARGN})
     # ctest fails a program that aborts, whatever it has printed, so a shell stands between them.
     add_test(NAME sanitizers.${error} COMMAND sh -c "\"$0\" ${error}; true" $<TARGET_FILE:planted_errors>)
-    set_tests_properties(sanitizers.${error} PROPERTIES LABELS sanitizers TIMEOUT 60 PASS_REGULAR_EXPRESSION "${report}")
+    set_tests_properties(sanitizers.${error} PROPERTIES LABELS "sanitizers;no-program;needs:planted_errors" TIMEOUT 60
+                         PASS_REGULAR_EXPRESSION "${report}")
   endforeach()
 endfunction()
 expect_report(heap-use-after-free member map set vector deque optional string function)
