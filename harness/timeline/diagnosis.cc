@@ -11,8 +11,10 @@
 #include "harness/timeline/membership.h"
 #include "harness/timeline/request_phrases.h"
 #include "harness/timeline/text.h"
+#include "sim/cluster/member_connections.h"
 #include "sim/cluster/replication.h"
 #include "sim/cluster/transactions.h"
+#include "sim/controller/names.h"
 #include "sim/kafka/groups/classic/classic_group.h"
 #include "sim/kafka/server/outcomes.h"
 #include "sim/kafka/transactions/coordinator.h"
@@ -42,6 +44,7 @@ class Examination {
     examine_leaders(served);
     examine_transactions();
     examine_groups();
+    examine_newcomers();
     clients_.examine(patience_, found_);
     return found_.take();
   }
@@ -102,6 +105,8 @@ class Examination {
       }
       ++served;
       if (log.log_end_offset() == 0) continue;
+      has_records_ = has_records_ || (log.log_start_offset() < log.log_end_offset() &&
+                                      !controller::is_internal_topic(log.identity().topic));
       if (log.last_stable_offset() < log.high_watermark()) held_.push_back(&log);
       if (log.high_watermark() < log.log_end_offset()) examine_replicas(log);
       const pulsar::TopicPtr topic = topics == nullptr ? nullptr : topics->loaded(key.first, key.second);
@@ -256,6 +261,21 @@ class Examination {
         if (state == nullptr || state->leader != id) continue;
         for (const auto& [name, group] : shard->groups()) examine_group(*group, shard->offsets().find(name));
       }
+    }
+  }
+
+  void examine_newcomers() {
+    for (const auto& [group, newcomer] : history_.newcomers) {
+      if (!has_records_ || now_ns_ - newcomer.since_ns < patience_.start_ns ||
+          history_.groups.contains(group) || cluster::shard_with_group(cluster_, group) != nullptr)
+        continue;
+      found_.add(
+          {Trouble::Kind::silent,
+           absl::StrCat(client_text(newcomer.client), " has looked for the coordinator of the group ", group,
+                        " but has not joined it, as when the application stops polling too early or "
+                        "subscribes to no existing topic."),
+           {},
+           newcomer.since_ns});
     }
   }
 
@@ -446,6 +466,7 @@ class Examination {
   TimeNs now_ns_;
   std::map<std::string, TroubleHistory::Standstill> earlier_;
   std::vector<const broker::Partition*> held_;  // Their LSO is behind their high watermark.
+  bool has_records_ = false;
   Findings found_;
 };
 

@@ -1,7 +1,9 @@
 #include "harness/timeline/request_events.h"
 
 #include "harness/timeline/text.h"
+#include "sim/kafka/wire/messages/coordinator.h"
 #include "sim/kafka/wire/messages/fetch.h"
+#include "sim/kafka/wire/messages/list_offsets.h"
 #include "sim/kafka/wire/trace_text.h"
 
 namespace wt::harness {
@@ -19,7 +21,25 @@ const controller::MetadataImage* RequestEvents::image_of(std::int32_t broker) co
   return server == nullptr ? nullptr : &server->image();
 }
 
+void RequestEvents::follow_newcomers(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+  constexpr std::size_t kMostNewcomers = 100;
+  auto& newcomers = history_.newcomers;
+  if (const auto* const search = body.get<kafka::FindCoordinatorRequest>()) {
+    // Only an admin client looks for several groups at once.
+    if (search->key_type != 0 || search->coordinator_keys.size() > 1 || newcomers.size() == kMostNewcomers)
+      return;
+    const std::string& group =
+        search->coordinator_keys.empty() ? search->key : search->coordinator_keys.front();
+    newcomers.try_emplace(group, TroubleHistory::Newcomer{seen.client_id, seen.time_ns});
+  } else if (body.get<kafka::FetchRequest>() != nullptr || body.get<kafka::ListOffsetsRequest>() != nullptr) {
+    std::erase_if(newcomers, [&seen](const auto& one) { return one.second.client == seen.client_id; });
+  } else {
+    newcomers.erase(seen.group);
+  }
+}
+
 void RequestEvents::on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) {
+  follow_newcomers(seen, body);
   Waiting waiting;
   waiting.request = describe_request(seen, body, image_of(seen.broker));
   if (body.get<kafka::FetchRequest>() != nullptr) update_fetch_offsets(body, fetch_offsets_[seen.connection]);

@@ -8,6 +8,7 @@
 #include "harness/timeline/event.h"
 #include "harness/timeline/instances.h"
 #include "harness/timeline/request_phrases.h"
+#include "harness/timeline/trouble_history.h"
 #include "sim/cluster/cluster.h"
 
 namespace wt::harness {
@@ -15,8 +16,8 @@ namespace wt::harness {
 class RequestEvents final : public kafka::RequestWatcher {
  public:
   // For `in_full` see TimelineOptions.
-  RequestEvents(cluster::Cluster& cluster, EventList& events, bool in_full)
-      : cluster_(cluster), events_(events), in_full_(in_full) {}
+  RequestEvents(cluster::Cluster& cluster, EventList& events, TroubleHistory& history, bool in_full)
+      : cluster_(cluster), events_(events), history_(history), in_full_(in_full) {}
 
   void on_request(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
   void on_answer(const kafka::SeenRequest& seen, const schema::AnyMessage& body) override;
@@ -31,11 +32,13 @@ class RequestEvents final : public kafka::RequestWatcher {
   using RequestId = std::pair<std::uint64_t, std::int32_t>;  // connection and correlation id
 
   const controller::MetadataImage* image_of(std::int32_t broker) const;
+  void follow_newcomers(const kafka::SeenRequest& seen, const schema::AnyMessage& body);
   void complete(TimelineEvent event);
   void count_routine(TimelineEvent event);
 
   cluster::Cluster& cluster_;
   EventList& events_;
+  TroubleHistory& history_;
   bool in_full_;
   std::map<RequestId, Waiting> waiting_;
   std::map<std::uint64_t, FetchOffsets> fetch_offsets_;  // by connection

@@ -25,7 +25,7 @@ class Timeline::Observer final : public TraceObserver {
  public:
   Observer(cluster::Cluster& cluster, EventList& events, const TimelineOptions& options)
       : servers(cluster, events, history, options.faults_only),
-        requests(cluster, events, options.in_full),
+        requests(cluster, events, history, options.in_full),
         pulsar(cluster, events, options.in_full),
         incidents(cluster.kernel(), events, history),
         clients(cluster, events, history),

@@ -59,6 +59,13 @@ struct TroubleHistory {
     TimeNs time_ns = 0;
   };
 
+  // A client that has looked for a group's coordinator, and has neither turned to it nor read anything since.
+  struct Newcomer {
+    std::string client;
+    TimeNs since_ns = 0;
+  };
+
+  std::map<std::string, Newcomer> newcomers;  // by group
   std::map<std::string, Deletion> deletions;  // by the topic's id, and by its name until that is used again
   std::map<std::string, Incident> incidents;  // the latest of each subject
   std::map<std::string, Group> groups;

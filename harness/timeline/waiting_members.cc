@@ -101,6 +101,16 @@ std::map<std::int32_t, TimeNs> WaitingMembers::unread_in(const std::string& id,
   return unread;
 }
 
+bool WaitingMembers::has_fetched(const std::string& id, const Membership::Member& member) const {
+  // The question comes for each partition, so a member of very many is assumed to have fetched.
+  constexpr int kMostAsked = 64;
+  int asked = 0;
+  return std::ranges::any_of(member.partitions, [&](const Membership::Partition& one) {
+    const broker::Partition* const log = leader_log(cluster_, one.first, one.second);
+    return ++asked > kMostAsked || (log != nullptr && fetched_(id, *log) >= 0);
+  });
+}
+
 // The cause is empty if the group is not to blame.
 WaitingMembers::Wait WaitingMembers::wait_for(const std::string& id, const Membership& membership,
                                               const Past& past,
@@ -117,11 +127,10 @@ WaitingMembers::Wait WaitingMembers::wait_for(const std::string& id, const Membe
   } else if (!past.was_assigned && (membership.is_classic || !member.is_settled)) {
     wait.cause = joining_cause(membership, member);
     wait.is_passing = true;
-  } else if (holder == &member &&
-             fetched_(id, *leader_log(cluster_, partition.first, partition.second)) < 0) {
+  } else if (holder == &member && !has_fetched(id, member)) {
     wait.cause =
-        "it has joined but has not fetched them, as when the application stops polling or has paused the "
-        "partition";
+        "it has joined but has not fetched them, as when the application stops polling or pauses its "
+        "consumer";
     wait.is_passing = true;
   } else if (holder == nullptr && std::ranges::all_of(membership.members, &Membership::Member::is_settled)) {
     const auto count = past.partition_counts.find(partition.first);
@@ -156,7 +165,7 @@ void WaitingMembers::add_waits(const std::string& id, const Membership& membersh
         wait.since_ns = std::max(wait.since_ns, std::min(unread_ns, cluster_.kernel().now()));
         if (wait.cause.empty() || (!wait.is_passing && cluster_.kernel().now() - wait.since_ns < kSecond_ns))
           continue;
-        waits[{topic, number}] = std::move(wait);
+        waits.try_emplace({topic, number}, std::move(wait));
         break;
       }
     }

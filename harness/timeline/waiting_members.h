@@ -54,6 +54,7 @@ class WaitingMembers {
   void depart(const std::string& id, std::uint64_t member);
   // Returns since when each partition of the topic has had records that the group has not read.
   std::map<std::int32_t, TimeNs> unread_in(const std::string& id, const std::string& topic) const;
+  bool has_fetched(const std::string& id, const Membership::Member& member) const;
   Wait wait_for(const std::string& id, const Membership& membership, const Past& past,
                 const Membership::Partition& partition) const;
   void add_waits(const std::string& id, const Membership& membership, const std::vector<const Past*>& members,

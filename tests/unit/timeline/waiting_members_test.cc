@@ -37,8 +37,9 @@ TEST_CASE("a successor is told that a member without a connection holds its part
   rig.run("remove_client", R"("client":"dead")");
   rig.write();
   rig.join("c", protocol);
-  const bool has_ended = GENERATE(false, true);
-  if (has_ended) rig.run("remove_client", R"("client":"c")");
+  const std::string ending = GENERATE("", "remove_client", "leave");
+  const bool has_ended = !ending.empty();
+  if (has_ended) rig.run(ending, R"("client":"c")");
   CHECK_THAT(
       rig.at_the_end(),
       Contains("The client c of the group g has not got the unread records of orders-0: the partition stays "
@@ -72,6 +73,16 @@ TEST_CASE("a consumer that stops polling before its first fetch is named below a
   Rig rig;
   rig.write();
   std::string cause;
+  SECTION("it has only looked for its coordinator") {
+    rig.timeline.follow_requests();
+    rig.run("add_client", R"("name":"lazy","kafka_admin":{})");
+    rig.run(
+        "request",
+        R"("client":"lazy","group":"other","api":"DescribeGroups","version":1,"body":{"groups":["other"]})");
+    CHECK(rig.at_the_end() == "");
+    rig.run("request", R"("client":"lazy","api":"FindCoordinator","version":1,"body":{"key":"g"})");
+    cause = "The client lazy has looked for the coordinator of the group g but has not joined it";
+  }
   SECTION("it has only got its id") {
     join_by_hand(rig, "orders", 4);
     cause = "has begun to join the group g";
