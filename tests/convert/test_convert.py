@@ -52,12 +52,11 @@ class Recordings(Conversions):
             "share_group": ["kafka_share_consumer", 'type: "release"'],
             "replicated_unclean_quorum": ['log_kind: "replicated"', 'api: "ElectLeaders"'],
             "acls_sasl": ["cannot set these options", "CreateAcls requests are left out", "TOPIC_AUTHORIZATION_FAILED"],
-            "pulsar_schema_compaction": ["read_compacted: true", "IncompatibleSchema"],
-            "registry": ["crash_registry", "HTTP requests"],
+            "pulsar_schema_compaction": ["schema {", 'error: "IncompatibleSchema"', "read_compacted: true"],
+            "registry": ["registry_request", "crash_registry"],
         }
-        # No scenario has logins or schemas, so it lacks the refusals for which these were recorded.
-        in_part = {"acls_sasl": "SASL_AUTHENTICATION_FAILED", "pulsar_schema_compaction": "IncompatibleSchema",
-                   "registry": "error 40901"}
+        # No scenario has logins, so it lacks the refusals for which this was recorded.
+        in_part = {"acls_sasl": "SASL_AUTHENTICATION_FAILED"}
         recordings = sorted(STORED.glob("*/recordings/*.wtj"))
         self.assertLessEqual(set(expected), {recording.stem for recording in recordings})
         for recording in recordings:
@@ -197,16 +196,20 @@ class Recordings(Conversions):
             self.assertIn("send {", done.stdout)
 
     def test_says_that_a_scenario_does_not_reproduce_its_recording(self):
-        # The record needs a schema, whose registration over HTTP no scenario repeats.
-        script = """if True:
-            import json, os, urllib.request as web
-            def post(url, body):
-                web.urlopen(web.Request(url, json.dumps(body).encode(), {"Content-Type": "application/json"}))
-            post(os.environ["SCHEMA_REGISTRY_URL"] + "/subjects/ages-value/versions", {"schema": '"int"'})
-            post(os.environ["WAVETANK_CONTROL"] + "/v1/topics/ages/records", {"records": [{"value_json": "4"}]})"""
+        # The record needs a schema, whose registration no scenario repeats, because its address is not UTF-8.
+        script = r"""if True:
+            import json, os, socket, urllib.parse
+            def post(variable, path, body):
+                url, text = urllib.parse.urlsplit(os.environ[variable]), json.dumps(body)
+                with socket.create_connection((url.hostname, url.port)) as server:
+                    server.sendall(f"POST {path} HTTP/1.1\r\nHost: {url.netloc}\r\nContent-Length: {len(text)}\r\n"
+                                   f"Content-Type: application/json\r\n\r\n{text}".encode("latin-1"))
+                    assert server.recv(100).startswith(b"HTTP/1.1 2")
+            post("SCHEMA_REGISTRY_URL", "/subjects/ages-value/versions?by=Ren\xe9", {"schema": '"int"'})
+            post("WAVETANK_CONTROL", "/v1/topics/ages/records", {"records": [{"value_json": "4"}]})"""
         self.wavetank("serve", "--topic", "ages", "--record", "run.wtj", "--", sys.executable, "-c", script)
         done = self.wavetank("convert", "run.wtj", "--shrink", "lost", code=3)
-        self.assert_in_order(done.stderr, "note: HTTP requests", "not shrunk",
+        self.assert_in_order(done.stderr, "note: An HTTP request", "not shrunk",
                              "does not reproduce the recording. At the step")
         self.assertIn("# This scenario does not reproduce its recording.", done.stdout)
 
