@@ -49,8 +49,8 @@ class ProgramTest(unittest.TestCase):
         few = ["--set", "offsets.topic.num.partitions=1", "--set", "transaction.state.log.num.partitions=1"]
         with open(self.folder / "log", "wb") as log:
             self.server = subprocess.Popen(
-                [PROGRAM, "serve", "--exit-with-parent", "--record", "run.wtj", "--brokers", str(brokers), *few, *flags],
-                cwd=self.folder, stdout=subprocess.PIPE, stderr=log)
+                [PROGRAM, "serve", "--exit-with-parent", "--record", "run.wtj", "--brokers", str(brokers), *few,
+                 *flags], cwd=self.folder, stdout=subprocess.PIPE, stderr=log)
         self.ready = json.loads(self.server.stdout.readline() or self.fail(self.log()))
 
     def stop(self):

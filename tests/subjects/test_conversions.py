@@ -63,4 +63,5 @@ class Conversions(ClientTest):
         for url, fields in ((proxied, [REQUIRED]), (own, [])):
             http("POST", url + "/subjects/t-value/versions", {"schema": json.dumps(definition(*fields))})
         self.command("write_records", topic="t", records=[{"value_json": '{"price":7}'}])
-        self.assert_scenario_has("FULL", 'path: "/subjects/t-value/versions"', "status: 200", "status: 409", "value_json")
+        self.assert_scenario_has("FULL", 'path: "/subjects/t-value/versions"', "status: 200", "status: 409",
+                                 "value_json")

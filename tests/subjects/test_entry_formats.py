@@ -88,8 +88,10 @@ class Records(ClientTest):
         self.send_batch("t", [{"value": "v", **one} for one in sent])
         first, second, third = self.receive("t", 3)
         self.assertEqual("ann", first.ordering_key())
-        self.assertEqual([b"ann", b"\xff\0", b""], [base64.b64decode(one.partition_key()) for one in (first, second, third)])
-        self.assertLessEqual({"twice": "two!", "null": "", "bytes": "/g==", "text": "é"}.items(), first.properties().items())
+        self.assertEqual([b"ann", b"\xff\0", b""],
+                         [base64.b64decode(one.partition_key()) for one in (first, second, third)])
+        self.assertLessEqual({"twice": "two!", "null": "", "bytes": "/g==", "text": "é"}.items(),
+                             first.properties().items())
         self.assertEqual({"plain": "no!"}, second.properties())
         self.assertEqual({"ambiguous", "__ksn_internal_header_format"}, set(third.properties()))
         self.assertEqual(sent, [{"key": one.key(), "headers": one.headers()} for one in self.fetch("t")])
@@ -126,7 +128,8 @@ class Records(ClientTest):
         self.assertEqual([b"paid", b"plain"], self.values("t"))
 
     def test_one_token_serves_both_protocols_and_the_user_name_is_the_namespace(self):
-        self.serve("--security-protocol", "SASL_PLAINTEXT", "--sasl-user", "root:example", "--token-key", "example-" * 5)
+        self.serve("--security-protocol", "SASL_PLAINTEXT", "--sasl-user", "root:example",
+                   "--token-key", "example-" * 5)
         token = self.ready["token"]
         self.assertEqual(401, self.command("pulsar_admin_request", path="/admin/v2/tenants")["status"])
         for path in ("namespaces/public/shop", "persistent/public/shop/t"):

@@ -13,7 +13,9 @@ CLEAN = [{"partition": 1, "offset": 7, "key": "ann", "value": '{"id":15418156036
 def payload(text):
     if text is None:
         return {"payload": "", "encoding": "null", "isPayloadNull": True}
-    return {"payload": json.loads(text), "encoding": "json"} if text[0] == "{" else {"payload": text, "encoding": "text"}
+    if text[0] == "{":
+        return {"payload": json.loads(text), "encoding": "json"}
+    return {"payload": text, "encoding": "text"}
 
 
 def redpanda(record, quote=json.dumps):

@@ -43,7 +43,8 @@ class Options(ProgramTest):
         self.wavetank("replay", "run.wtj")
 
     def test_wrong_flags_are_refused(self):
-        for flag, value, said in (("--date", "2026-02-30", "not a date"), ("--topic", "t:a=b", "only kafkaEntryFormat="),
+        for flag, value, said in (("--date", "2026-02-30", "not a date"),
+                                  ("--topic", "t:a=b", "only kafkaEntryFormat="),
                                   ("--topic", "t:kafkaEntryFormat=avro", "pulsar_non_batched")):
             self.assertIn(said, self.wavetank("serve", flag, value, "--", "true", code=2))
 

@@ -112,4 +112,5 @@ class Schemas(ClientTest):
         self.assertEqual([("EXTERNAL", "")], [(one["type"], one["data"]) for one in self.stored("t")])
         for strategy in reversed(REFUSED):
             self.admin("PUT", NAMESPACE + "schemaCompatibilityStrategy", strategy)
-            self.assertEqual([strategy == "ALWAYS_COMPATIBLE"] * 2, [self.may_read("t", order()), self.may_write("t", order())])
+            self.assertEqual([strategy == "ALWAYS_COMPATIBLE"] * 2,
+                             [self.may_read("t", order()), self.may_write("t", order())])
