@@ -79,7 +79,7 @@ TEST_CASE("Any transactions stay atomic across a failover", "[campaign]") {
   const sim::Campaign campaign = small_campaign();
   const auto faults = sim::fault_lists(campaign.faults(transfers({true, false}, 1)));
   CHECK(rc::check([&] {
-    const auto commits = *few(rc::gen::arbitrary<bool>());
+    const auto commits = *few(rc::gen::arbitrary<bool>(), 3);
     const unsigned crash_at = *rc::gen::element(1U, 2U, 3U, 4U);
     const sim::Result result = campaign.run_with(transfers(commits, crash_at), *faults);
     if (!result.ok()) RC_FAIL(result.report());

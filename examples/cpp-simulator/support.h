@@ -22,9 +22,9 @@ inline sim::Campaign small_campaign() {
   return campaign;
 }
 
-// Generates lists of up to five items. A longer one takes more time and finds little more.
+// Generates short lists. A longer one takes more time and finds little more.
 template <class Item>
-rc::Gen<std::vector<Item>> few(const rc::Gen<Item>& item) {
+rc::Gen<std::vector<Item>> few(const rc::Gen<Item>& item, int most = 5) {
   return rc::gen::resize(
-      5, rc::gen::container<std::vector<Item>>(rc::gen::resize(rc::kNominalSize, item)));
+      most, rc::gen::container<std::vector<Item>>(rc::gen::resize(rc::kNominalSize, item)));
 }
