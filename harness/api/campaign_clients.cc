@@ -97,8 +97,10 @@ json::object consumer_options(const std::string& group, const std::vector<std::s
 }
 
 json::object with_schema(json::object options, const PulsarSchemaInfo& schema) {
-  if (!schema.type.empty() || !schema.definition.empty())
-    options["schema"] = json::object{{"type", schema.type}, {"definition", schema.definition}};
+  if (schema.type.empty() && schema.definition.empty()) return options;
+  json::object& fields = options["schema"].emplace_object();
+  fields["type"] = schema.type;
+  if (!schema.definition.empty()) fields["definition"] = schema.definition;
   return options;
 }
 
@@ -107,6 +109,12 @@ json::object pulsar_producer_options(const std::string& topic, const PulsarProdu
       {"topic", topic}, {"access_mode", options.access_mode}, {"send_timeout_ms", kDeliveryTimeout_ms}};
   if (options.transactional) fields["transaction_timeout_ms"] = kTransactionTimeout_ms;
   return with_schema(std::move(fields), options.schema);
+}
+
+json::object pulsar_consumer_options(const std::string& topic, const std::string& subscription,
+                                     const PulsarConsumerOptions& options) {
+  return with_schema({{"topic", topic}, {"subscription", subscription}, {"type", options.type}},
+                     options.schema);
 }
 
 std::string quoted_bytes(const std::string& bytes) {
@@ -381,20 +389,14 @@ bool PulsarProducer::abort() {
 }
 
 PulsarConsumer::PulsarConsumer(Run& run, const std::string& topic, const std::string& subscription,
-                               const std::string& type)
+                               const PulsarConsumerOptions& options)
     : SimulatedClient(run) {
-  start(topic, subscription, {.type = type});
+  ClientCalls(*this).start("pulsar_consumer", pulsar_consumer_options(topic, subscription, options));
 }
 PulsarConsumer::PulsarConsumer(Cluster& cluster, const std::string& topic, const std::string& subscription,
-                               const std::string& type)
+                               const PulsarConsumerOptions& options)
     : SimulatedClient(cluster) {
-  start(topic, subscription, {.type = type});
-}
-
-void PulsarConsumer::start(const std::string& topic, const std::string& subscription,
-                           const PulsarConsumerOptions& options) {
-  const json::object fields{{"topic", topic}, {"subscription", subscription}, {"type", options.type}};
-  ClientCalls(*this).start("pulsar_consumer", with_schema(fields, options.schema));
+  ClientCalls(*this).start("pulsar_consumer", pulsar_consumer_options(topic, subscription, options));
 }
 
 std::vector<Record> PulsarConsumer::poll() {

@@ -224,24 +224,27 @@ struct PulsarConsumerOptions {
 class WAVETANK_API PulsarConsumer : public SimulatedClient {
  public:
   PulsarConsumer(Run& run, const std::string& topic, const std::string& subscription,
-                 const std::string& type = "Exclusive");
+                 const PulsarConsumerOptions& options);
   PulsarConsumer(Cluster& cluster, const std::string& topic, const std::string& subscription,
-                 const std::string& type = "Exclusive");
-  // `place` is a Run or a Cluster. As a template, it leaves a type in braces to the constructors above.
-  template <class Place>
-  PulsarConsumer(Place& place, const std::string& topic, const std::string& subscription,
-                 const PulsarConsumerOptions& options)
-      : SimulatedClient(place) {
-    start(topic, subscription, options);
-  }
+                 const PulsarConsumerOptions& options);
+  // As templates, these leave braces to those above. g++ 12 would make a string of `{.schema = {"STRING"}}`.
+  template <class = void>
+  PulsarConsumer(Run& run, const std::string& topic, const std::string& subscription,
+                 const std::string& type = "Exclusive")
+      : PulsarConsumer(run, topic, subscription, PulsarConsumerOptions{type}) {}
+  template <class = void>
+  PulsarConsumer(Cluster& cluster, const std::string& topic, const std::string& subscription,
+                 const std::string& type = "Exclusive")
+      : PulsarConsumer(cluster, topic, subscription, PulsarConsumerOptions{type}) {}
+#ifdef WAVETANK_DETAIL_FORMER_SYMBOLS
+  PulsarConsumer(Run& run, const std::string& topic, const std::string& subscription,
+                 const std::string& type);
+#endif
   std::vector<Record> poll();
   std::optional<std::vector<Record>> try_poll();
   // Without a value these concern all polled messages, and else those with that value.
   bool acknowledge(const std::optional<std::string>& value = {});
   bool negative_acknowledge(const std::optional<std::string>& value = {});
-
- private:
-  void start(const std::string& topic, const std::string& subscription, const PulsarConsumerOptions& options);
 };
 
 // One fault: an action at one pass of a fault point.
