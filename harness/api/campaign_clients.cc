@@ -10,6 +10,7 @@
 #include "harness/api/campaign_run.h"
 #include "harness/api/cluster_impl.h"
 #include "harness/journal/json_access.h"
+#include "harness/simulation/campaign_notes.h"
 #include "harness/timeline/text.h"
 #include "sim/formats/murmur2.h"
 #include "sim/formats/text/utf8.h"
@@ -153,6 +154,7 @@ class ClientCalls {
     try {
       if (is_unchecked)
         cluster()->warn("poll.unchecked", sentence + " The error was " + client_.error_ + ".");
+      call_cluster(wt::cluster::parse_answer(wt::harness::kClientLeavesNote));
       call("remove_client");
     } catch (const Error&) {  // The cluster has ended before its client.
     }

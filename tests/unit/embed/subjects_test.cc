@@ -93,6 +93,7 @@ TEST_CASE("simulated clients work in a cluster with any clock, and their run rep
   CHECK(ws::Consumer(*tank, "g", {"t"}).poll() == wanted);
   CHECK(ws::PulsarConsumer(*tank, "t", "s").poll() == wanted);
   CHECK(ws::ShareConsumer(*tank, "q", {"t"}).poll() == wanted);
+  CHECK_THAT(tank->timeline(), Contains("consumer 3") && !Contains("consumer 3 crashes"));
   tank->stop_recording();
   CHECK(wavetank::replay_bytes(tank->recording()).ok());
   tank.reset();
