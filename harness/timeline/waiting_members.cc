@@ -81,9 +81,9 @@ void WaitingMembers::depart(const std::string& id, std::uint64_t member) {
   add_waits(id, *membership, affected, group->second.of_departed);
 }
 
-std::map<std::int32_t, TimeNs> WaitingMembers::unread_in(const std::string& id,
-                                                         const std::string& topic) const {
-  std::map<std::int32_t, TimeNs> unread;
+std::map<std::int32_t, WaitingMembers::Unread> WaitingMembers::unread_in(const std::string& id,
+                                                                         const std::string& topic) const {
+  std::map<std::int32_t, Unread> unread;
   const controller::ImagePtr image = cluster_.image();
   const controller::TopicState* const state = image == nullptr ? nullptr : image->topic(topic);
   const auto shard = cluster::shard_with_group(cluster_, id);
@@ -96,7 +96,8 @@ std::map<std::int32_t, TimeNs> WaitingMembers::unread_in(const std::string& id,
         commits != nullptr && commits->contains(topic) && commits->at(topic).contains(number);
     const std::int64_t from = std::max(
         {log->log_start_offset(), has_commit ? commits->at(topic).at(number).offset : 0, fetched_(id, *log)});
-    if (const std::optional<TimeNs> since_ns = unread_since(*log, from, false)) unread[number] = *since_ns;
+    if (const std::optional<TimeNs> since_ns = unread_since(*log, from, false))
+      unread[number] = {from, *since_ns};
   }
   return unread;
 }
@@ -159,10 +160,11 @@ void WaitingMembers::add_waits(const std::string& id, const Membership& membersh
   for (auto& [topic, pasts] : subscribers) {
     // The newest member is the likeliest to be the one that a test waits for.
     std::ranges::stable_sort(pasts, std::greater<>(), &Past::since_ns);
-    for (const auto& [number, unread_ns] : unread_in(id, topic)) {
+    for (const auto& [number, unread] : unread_in(id, topic)) {
       for (const Past* const past : pasts) {
         Wait wait = wait_for(id, membership, *past, {topic, number});
-        wait.since_ns = std::max(wait.since_ns, std::min(unread_ns, cluster_.kernel().now()));
+        wait.offset = unread.offset;
+        wait.since_ns = std::max(wait.since_ns, std::min(unread.since_ns, cluster_.kernel().now()));
         if (wait.cause.empty() || (!wait.is_passing && cluster_.kernel().now() - wait.since_ns < kSecond_ns))
           continue;
         waits.try_emplace({topic, number}, std::move(wait));
@@ -177,10 +179,12 @@ void WaitingMembers::examine(const Patience& patience, Findings& found) const {
     const std::string& id = entry.first;
     const Group& group = entry.second;
     Waits waits;
-    std::map<std::string, std::map<std::int32_t, TimeNs>> unread;
+    std::map<std::string, std::map<std::int32_t, Unread>> unread;
     for (const auto& [partition, wait] : group.of_departed) {
       if (!unread.contains(partition.first)) unread[partition.first] = unread_in(id, partition.first);
-      if (unread[partition.first].contains(partition.second)) waits[partition] = wait;
+      // A member that has left explains nothing once the group has moved on.
+      const auto now = unread[partition.first].find(partition.second);
+      if (now != unread[partition.first].end() && now->second.offset == wait.offset) waits[partition] = wait;
     }
     std::vector<const Past*> members;
     members.reserve(group.members.size());

@@ -43,6 +43,11 @@ class WaitingMembers {
     std::string cause;
     TimeNs since_ns = 0;
     bool is_passing = false;  // Every healthy consumer begins in this state.
+    std::int64_t offset = 0;  // where the unread records begin
+  };
+  struct Unread {
+    std::int64_t offset = 0;
+    TimeNs since_ns = 0;
   };
   using Waits = std::map<Membership::Partition, Wait>;
   struct Group {
@@ -52,8 +57,8 @@ class WaitingMembers {
 
   Past* remember(const std::string& id, const Membership& membership, std::uint64_t member);
   void depart(const std::string& id, std::uint64_t member);
-  // Returns since when each partition of the topic has had records that the group has not read.
-  std::map<std::int32_t, TimeNs> unread_in(const std::string& id, const std::string& topic) const;
+  // Returns the partitions of the topic with records that the group has not read.
+  std::map<std::int32_t, Unread> unread_in(const std::string& id, const std::string& topic) const;
   bool has_fetched(const std::string& id, const Membership::Member& member) const;
   Wait wait_for(const std::string& id, const Membership& membership, const Past& past,
                 const Membership::Partition& partition) const;

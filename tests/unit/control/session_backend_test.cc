@@ -258,7 +258,8 @@ TEST_CASE("a group has no lag while a member reads a partition where nothing is 
   const json::object early = rig.call(200, "GET", "/v1/wait?group=totals&lag=0&timeout_ms=50");
   CHECK_FALSE(early.at("reached").as_bool());
   CHECK_THAT(std::string(early.at("report").as_string().c_str()),
-             Catch::StartsWith("diagnosis:\n  The group totals has made no progress in orders-1") &&
+             Catch::StartsWith("diagnosis:\n  The client reader of the group totals has not got") &&
+                 Catch::Contains("\n  The group totals has made no progress in orders-1") &&
                  Catch::Contains(
                      "\ngroup totals: Stable, 1 member, orders-0 read to 0, orders-1 without a commit\n"));
   rig.call(200, "POST", "/v1/clients/reader/poll");
