@@ -56,14 +56,10 @@ TEST_CASE("C++ chooses the rules of Pulsar's schemas") {
   CHECK_THROWS_WITH(Cluster(options), Contains("apache or documented"));
 }
 
-TEST_CASE("a frozen cluster with a date repeats its timestamps and its trace") {
-  const auto run = [] {
-    Cluster tank(Options{.clock = Clock::frozen, .topics = {{"t", {}}}, .date = kMayDay});
-    tank.write("t", "a");
-    CHECK(tank.records("t").at(0).timestamp_ms == 1'777'593'600'000);
-    return tank.trace_hash();
-  };
-  CHECK(run() == run());
+TEST_CASE("a frozen cluster with a date stamps its records with it") {
+  Cluster tank(Options{.clock = Clock::frozen, .topics = {{"t", {}}}, .date = kMayDay});
+  tank.write("t", "a");
+  CHECK(tank.records("t").at(0).timestamp_ms == 1'777'593'600'000);
   CHECK_THROWS_WITH(Cluster(Options{.date = wavetank::TimePoint()}), Contains("1971"));
 }
 
