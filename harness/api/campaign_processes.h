@@ -49,7 +49,8 @@ class SharedProcesses {
   bool has_processes = false;                         // Any failure of such a program needs its recording.
   std::map<std::string, faults::Fault> named_faults;  // The faults at the requests of processes, by name.
   TimePoint date;                                     // That of the campaign.
-  std::string working_folder;                         // See RunSettings.
+  wt::harness::process::Sandbox sandbox;
+  wt::harness::process::ChosenPorts ports;
   std::map<std::string, std::shared_ptr<Preparation>> preparations;  // By all on which they depend.
 
  private:

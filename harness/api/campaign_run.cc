@@ -94,7 +94,7 @@ wt::harness::process::RunSettings RunImpl::settings() const {
           script_.world * kStartDelay_ns,
           script_.real_time,
           settings_.front_end == search::FrontEnd::command ? FrontEnd::command_line : FrontEnd::library,
-          shared_.working_folder,
+          shared_.sandbox,
           std::move(fault_times_ns)};
 }
 

@@ -73,7 +73,7 @@ void PeerGroup::begin() {
   if (run_.port().processes() != nullptr)
     throw Error(ErrorCode::invalid_argument, "A run has one Peers, which must precede every Process.");
   run_.arm();
-  guard("A peer", [this] { run_.port().begin_processes(); });
+  guard("The simulation", [this] { run_.port().begin_processes(); });
   if (!options_.postgres) return;
   process::Variables variables = options_.process.environment;
   variables.merge(process::inherited_variables());
@@ -105,7 +105,7 @@ void PeerGroup::start_servers() {
 }
 
 void PeerGroup::start_server(const Peer& peer, bool is_durable) {
-  // PostgreSQL listens a moment before it accepts logins.
+  // A server that goes into the background ends just after it listens.
   constexpr std::chrono::milliseconds kAfterListening(100);
   process::ServiceSpec spec = spec_of_process(peer.name, peer.command, options_.process);
   spec.role = process::Role::peer;
@@ -127,7 +127,21 @@ void PeerGroup::start_server(const Peer& peer, bool is_durable) {
   }
   if (!listens)
     run_.fail("process.start", "The peer " + peer.name + " listens on no port a minute after its start.");
+  if (is_durable) await_postgres();
   server.spec.restarts = true;
+}
+
+void PeerGroup::await_postgres() {
+  const Service& server = *servers_.front();
+  const auto is_ready = [this] { return process::Postgres::is_ready(supervisor().folder()); };
+  await([&] { return is_ready() || supervisor().has_ended(server); }, kLongestPeerStart);
+  if (!is_ready())
+    run_.fail("process.start", "PostgreSQL has not become ready for logins." + server.last_words);
+}
+
+void PeerGroup::stop_server(Service& server) {
+  supervisor().terminate(server);
+  await([&] { return supervisor().has_ended(server); }, options_.process.grace_period + kLongestPeerStart);
 }
 
 // --- commands ---
@@ -203,12 +217,24 @@ void PeerGroup::prepare(Preparation& result) {
   const wt::TimeNs began_ns = run_.port().now_ns();
   begin();
   std::filesystem::create_directories(supervisor().folder() + "/" + common_folder_);
-  if (postgres_) prepare_with("initdb", postgres_->initialisation());
+  const std::string& folder = supervisor().folder();
+  if (postgres_) {
+    prepare_with("initdb", postgres_->initialisation());
+    guard("PostgreSQL", [&] { process::Postgres::write_settings(folder); });
+  }
   const Command creation = postgres_ ? postgres_->creation() : Command();
   if (!creation.empty() || !options_.prepare.empty()) start_servers();
   if (!creation.empty()) prepare_with("createdb", creation);
   const std::vector<std::string> topics = run_.cluster().topics();
+  std::string settings = process::Postgres::altered_settings(folder);
   for (const Command& command : options_.prepare) {
+    // Settings such as wal_level need a restart, and the next command may rely on them.
+    if (const std::string altered = process::Postgres::altered_settings(folder);
+        postgres_ && std::exchange(settings, altered) != altered) {
+      stop_server(*servers_.front());
+      supervisor().start(*servers_.front());
+      await_postgres();
+    }
     // psql goes on after an error, and exits with 0. The service would then be blamed for the schema.
     const std::string error = search::first_sql_error(prepare_with("the preparation", command));
     if (!error.empty()) result.warnings.insert("The preparation has gone on after an error: " + error);
@@ -218,12 +244,9 @@ void PeerGroup::prepare(Preparation& result) {
       result.warnings.insert("The preparation creates the topic '" + topic +
                              "', but a run gets only its files.");
   }
-  for (auto server = servers_.rbegin(); server != servers_.rend(); ++server) {
-    supervisor().terminate(**server);
-    await([&] { return supervisor().has_ended(**server); },
-          options_.process.grace_period + kLongestPeerStart);
-  }
+  for (auto server = servers_.rbegin(); server != servers_.rend(); ++server) stop_server(**server);
   guard("The preparation", [&] {
+    if (postgres_) process::Postgres::allow_wanted_log(folder);
     result.files = process::FolderImage::capture(run_.shared().snapshots().workspace(), supervisor().folder(),
                                                  began_ns, run_.port().now_ns() + wt::kSecond_ns);
   });

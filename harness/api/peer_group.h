@@ -35,6 +35,8 @@ class PeerGroup {
   void begin();
   void start_servers();
   void start_server(const Peer& peer, bool is_durable);
+  void await_postgres();
+  void stop_server(Service& server);
   Service& start_tool(const std::string& name, const Command& command,
                       const wt::harness::process::Variables& variables = {});
   bool await(const std::function<bool()>& condition, Duration timeout);

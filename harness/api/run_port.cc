@@ -52,8 +52,9 @@ void RunPort::begin_processes() {
   namespace process = wt::harness::process;
   if (processes_ != nullptr) return;
   process::Surroundings& surroundings = *this;
-  processes_ = std::make_shared<process::Supervisor>(
-      surroundings, run_.shared().snapshots(), process::addresses_of(simulated_), seed(), run_.settings());
+  processes_ = std::make_shared<process::Supervisor>(surroundings, run_.shared().snapshots(),
+                                                     process::addresses_of(simulated_, run_.shared().ports),
+                                                     seed(), run_.settings());
   if (run_.pace()) processes_->set_pace(*run_.pace());
   become_guest();
 }

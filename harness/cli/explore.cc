@@ -16,6 +16,7 @@
 #include "harness/cli/explore_arguments.h"
 #include "harness/journal/text_file.h"
 #include "harness/launch/command_host.h"
+#include "harness/launch/command_name.h"
 #include "harness/launch/service_player.h"
 #include "harness/report/run_report.h"
 #include "harness/search/console.h"
@@ -65,10 +66,17 @@ int exit_code_for(const Summary& summary) {
   return kinds.contains(VerdictKind::stuck) ? kExitStuck : kExitMissed;
 }
 
+// A report is published, and the text of a service may hold a secret.
+std::string junit_of(const ExploreArguments& arguments, Summary summary) {
+  if (summary.virtual_time && summary.command != absl::StrJoin(arguments.command, " "))
+    summary.command = launch::name_of_command(summary.command);
+  return search::junit_text(summary);
+}
+
 int print_results(const ExploreArguments& arguments, const Summary& summary) {
   print_text(arguments, search::results_text(summary));
   if (arguments.json) std::printf("%s\n", cluster::json::serialize(search::summary_to_json(summary)).c_str());
-  if (!arguments.junit.empty() && !search::write_file(arguments.junit, search::junit_text(summary)))
+  if (!arguments.junit.empty() && !search::write_file(arguments.junit, junit_of(arguments, summary)))
     return stop_exploring(kExitUsage, "Cannot write '" + arguments.junit + "'.");
   return exit_code_for(summary);
 }
@@ -140,9 +148,20 @@ void keep_input(const search::Settings& settings, const std::string& input, Summ
   for (search::Finding& finding : summary.findings) finding.example.input = path;
 }
 
+// Returns the lines of those that the summary lacked.
+std::string add_warnings(launch::ServicePlayer* player, Summary& summary) {
+  Summary news;
+  for (const std::string& warning : player == nullptr ? std::vector<std::string>() : player->new_warnings()) {
+    if (std::ranges::count(summary.warnings, warning) == 0)
+      news.warnings.push_back(summary.warnings.emplace_back(warning));
+  }
+  return search::introduction_text(news);
+}
+
 // `input` is the file with what the test has written, if the runs have loaded that.
 int search_and_report(const ExploreArguments& arguments, search::Runner& runner, search::Survey& survey,
-                      std::vector<std::vector<std::string>> command_lines, const std::string& input = "") {
+                      std::vector<std::vector<std::string>> command_lines, const std::string& input = "",
+                      launch::ServicePlayer* player = nullptr) {
   const search::Settings& settings = arguments.settings;
   Summary& summary = survey.summary;
   summary.command = absl::StrJoin(
@@ -152,6 +171,7 @@ int search_and_report(const ExploreArguments& arguments, search::Runner& runner,
   summary.shard = settings.shard;
   summary.shards = settings.shards;
   std::ranges::copy(arguments.warnings, back_inserter(summary.warnings));
+  add_warnings(player, summary);
   print_text(arguments, search::introduction_text(summary, settings.lists_only));
   const StatusOr<search::Plan> plan = search::Plan::make(survey.catalogue, settings);
   if (!plan.ok()) return stop_exploring(kExitUsage, message_of(plan.status()));
@@ -162,6 +182,7 @@ int search_and_report(const ExploreArguments& arguments, search::Runner& runner,
     return 0;
   }
   const bool finished = search::run_search(*plan, runner, settings, survey);
+  print_text(arguments, add_warnings(player, summary));
   make_pages(summary);
   keep_input(settings, input, summary);
   const int exit_code = print_results(arguments, summary);
@@ -199,11 +220,13 @@ launch::ServiceSetup services_of(const ExploreArguments& arguments) {
   cluster.brokers = serve.session.cluster.brokers;
   if (serve.session.cluster.replicated) cluster.log_kind = wavetank::LogKind::replicated;
   for (const TopicArgument& topic : serve.topics)
-    cluster.topics[topic.name] = {topic.partitions, topic.replication_factor};
+    cluster.topics[topic.name] = {topic.partitions, topic.replication_factor, {}, topic.entry_format};
   if (arguments.date_ns) setup.campaign.date = wavetank::TimePoint(wavetank::Duration(*arguments.date_ns));
   setup.postgres = arguments.postgres;
   setup.peers = arguments.peers;
   setup.preparations = arguments.preparations;
+  setup.outside_paths = arguments.outside_paths;
+  setup.ports = arguments.ports;
   setup.options.outside_ports = arguments.outside_ports;
   if (arguments.spin_limit_s > 0) setup.options.spin_limit = std::chrono::seconds(arguments.spin_limit_s);
   if (arguments.memory_limit_mib > 0) setup.options.memory_limit_bytes = arguments.memory_limit_mib << 20;
@@ -213,9 +236,34 @@ launch::ServiceSetup services_of(const ExploreArguments& arguments) {
 }
 
 ExploreArguments with_test_inside(ExploreArguments arguments) {
+  std::string text;
   for (const std::string& word : std::exchange(arguments.command, {}))
-    arguments.test += (arguments.test.empty() ? "" : " ") + shell_quoted(word);
+    text += (text.empty() ? "" : " ") + shell_quoted(word);
+  if (arguments.settings.has_late_input || arguments.settings.has_input_faults)
+    arguments.warnings.emplace_back(
+        "--late-input and --input-faults do not reach what a command writes inside the simulation. Give "
+        "those records with --load.");
+  arguments.test = arguments.test.empty() ? text : text + " || exit; " + arguments.test;
   return arguments;
+}
+
+std::optional<SearchError> record_input(const ExploreArguments& arguments, const search::Scratch& scratch,
+                                        search::TestInput& input) {
+  input.path = scratch.path() + "/input.jsonl";
+  launch::CommandHost host(commands_of(arguments, scratch), arguments.settings);
+  std::fputs("Running the command once in real time.\n", stderr);
+  search::RealTimeRunner alone(host, arguments.settings, {});
+  if (std::optional<SearchError> error = alone.record_input_alone()) return error;
+  if (!alone.clusters().empty()) return search::take_test_input(alone, input);
+  std::fputs(
+      "The command needs the services, so it runs again beside them in real time. That run is not isolated: "
+      "it changes real files and reaches real servers. With --test, the command runs inside the "
+      "simulation.\n",
+      stderr);
+  input.had_services = true;
+  search::RealTimeRunner together(host, arguments.settings, arguments.services);
+  if (std::optional<SearchError> error = together.record_input()) return error;
+  return search::take_test_input(together, input);
 }
 
 // `is_second_try`: the command has given the services no work when it ran in real time.
@@ -225,11 +273,16 @@ int explore_in_virtual_time(const ExploreArguments& arguments, const search::Scr
   launch::ServiceSetup setup = services_of(arguments);
   search::TestInput input;
   if (arguments.load.empty() && !arguments.command.empty()) {
-    std::fputs("Running the command once in real time.\n", stderr);
-    launch::CommandHost host(commands_of(arguments, scratch), settings);
-    search::RealTimeRunner real(host, settings, arguments.services);
-    input.path = scratch.path() + "/input.jsonl";
-    if (const std::optional<SearchError> error = search::record_test_input(real, input))
+    // Outside, the ports of the peers and the chosen ones are those of the user's own servers.
+    const process::ChosenPorts& ports = arguments.ports;
+    if (arguments.postgres || !arguments.peers.empty() || !ports.kafka.empty() || !ports.pulsar.empty() ||
+        !ports.registry.empty()) {
+      std::fputs(
+          "The command runs as with --test, because the peers and ports exist only inside the simulation.\n",
+          stderr);
+      return explore_in_virtual_time(with_test_inside(arguments), scratch);
+    }
+    if (const std::optional<SearchError> error = record_input(arguments, scratch, input))
       return stop_exploring(*error);
     setup.input = {input.path};
   }
@@ -239,6 +292,7 @@ int explore_in_virtual_time(const ExploreArguments& arguments, const search::Scr
   launch::ServicePlayer player(std::move(setup), scratch.path(), settings);
   auto measured = search::measure_reference(player, settings);
   if (const auto* const error = std::get_if<SearchError>(&measured)) {
+    for (const std::string& warning : player.new_warnings()) stop_exploring(0, "warning: " + warning);
     if (is_second_try && error->reason != SearchError::Reason::interrupted)
       return stop_exploring(kExitNoService, error->message);
     if (error->reason != SearchError::Reason::no_service || input.path.empty() || input.has_own_cluster ||
@@ -258,7 +312,8 @@ int explore_in_virtual_time(const ExploreArguments& arguments, const search::Scr
   for (const std::string& service : arguments.services)
     command_lines.push_back(absl::StrSplit(service, ' ', absl::SkipEmpty()));
   search::VirtualRunner runner(player, settings, reference);
-  return search_and_report(arguments, runner, reference->survey, std::move(command_lines), input.path);
+  return search_and_report(arguments, runner, reference->survey, std::move(command_lines), input.path,
+                           &player);
 }
 
 int explore_in_real_time(const ExploreArguments& arguments, const search::Scratch& scratch) {
@@ -288,8 +343,11 @@ int explore(ExploreArguments& arguments) {
   arguments.settings.is_interrupted = [&signals] { return signals.is_interrupted(); };
   arguments.settings.tell = search::Console(true);
   try {
-    return arguments.virtual_time ? explore_in_virtual_time(arguments, scratch)
-                                  : explore_in_real_time(arguments, scratch);
+    if (!arguments.virtual_time) return explore_in_real_time(arguments, scratch);
+    const process::Janitor janitor{scratch.path()};
+    return explore_in_virtual_time(arguments, scratch);
+  } catch (const process::Problem& problem) {
+    return stop_exploring(kExitDied, "The search " + problem.what);
   } catch (const wavetank::Error& error) {
     return stop_exploring(kExitUsage, error.what());
   }

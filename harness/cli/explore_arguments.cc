@@ -5,13 +5,14 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <ctime>
+#include <filesystem>
 #include <memory>
 #include <utility>
 
 #include "harness/cli/arguments.h"
 #include "harness/cli/help_formatter.h"
 #include "harness/cli/unknown_option.h"
+#include "harness/config/named_options.h"
 #include "harness/journal/text_file.h"
 
 namespace wt::harness::cli {
@@ -147,17 +148,9 @@ Status take_promises(const PromiseWords& words, oracle::Promises& promises) {
 }
 
 void take_date(const std::string& text, ExploreArguments& out) {
-  constexpr std::time_t kTwoCenturies_s = std::time_t{200} * 365 * 86'400;
-  std::tm given{};
-  const char* const rest =
-      ::strptime(text.c_str(), text.size() > 10 ? "%Y-%m-%dT%H:%M:%SZ" : "%Y-%m-%d", &given);
-  std::tm normalised = given;
-  const std::time_t seconds = rest == nullptr || *rest != '\0' ? 0 : ::timegm(&normalised);
-  if (seconds <= 0 || seconds >= kTwoCenturies_s || normalised.tm_mday != given.tm_mday)
-    throw CLI::ValidationError(
-        "--date",
-        "'" + text + "' is not a date such as 2026-05-01 or 2026-05-01T12:00:00Z, from 1971 to 2168");
-  out.date_ns = seconds * kSecond_ns;
+  const StatusOr<TimeNs> date_ns = parse_date(text);
+  if (!date_ns.ok()) throw CLI::ValidationError("--date", std::string(message_of(date_ns.status())));
+  out.date_ns = *date_ns;
 }
 
 void add_verdict_options(CLI::App& app, ExploreArguments& out, PromiseWords& promises) {
@@ -235,6 +228,37 @@ void add_run_options(CLI::App& app, ExploreArguments& out) {
       ->excludes(merge);
 }
 
+std::string canonical_outside_path(const std::string& text) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  fs::path path = fs::weakly_canonical(fs::absolute(text, error), error);
+  if (!path.has_filename()) path = path.parent_path();
+  if (error || !fs::is_directory(path.parent_path(), error))
+    throw CLI::ValidationError("the folder above '" + text + "' does not exist");
+  return path;
+}
+
+void add_machine_options(CLI::App& app, ExploreArguments& out, CLI::Option* virtual_time) {
+  add_repeatable(app, "--outside-path", out.outside_paths, "PATH",
+                 "Let the processes really change this file or folder, as for coverage data. Changes to all "
+                 "others are private to their run.")
+      ->transform(canonical_outside_path)
+      ->needs(virtual_time);
+  const auto add_port = [&](const char* name, std::vector<std::uint16_t>& ports, const std::string& help) {
+    app.add_option(name, ports, help + " It can be repeated.")
+        ->allow_extra_args(false)
+        ->option_text("PORT")
+        ->check(CLI::Range(1, 65535))
+        ->needs(virtual_time);
+  };
+  add_port(
+      "--port", out.ports.kafka,
+      "A Kafka port of the first broker besides 9092, such as 29092. The other brokers take the next ports.");
+  add_port("--pulsar-port", out.ports.pulsar, "A Pulsar port of the first broker besides 6650.");
+  add_port("--registry-port", out.ports.registry,
+           "A port of the schema registry besides 18081, such as 8081.");
+}
+
 void add_virtual_time_options(CLI::App& app, ExploreArguments& out) {
   app.option_defaults()->group("Virtual time");
   auto* flag =
@@ -287,6 +311,7 @@ void add_virtual_time_options(CLI::App& app, ExploreArguments& out) {
       ->option_text("PORT")
       ->check(CLI::Range(1, 65535))
       ->needs(flag);
+  add_machine_options(app, out, flag);
   app.add_option_function<std::string>(
          "--date", [&out](const std::string& text) { take_date(text, out); },
          "Start the clock at this date instead of 2020-01-01, for example so that a certificate is valid")

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/cli/clock_command.h"
+#include "harness/process/run_settings.h"
 #include "harness/search/settings.h"
 
 namespace wt::harness::cli {
@@ -25,6 +26,8 @@ struct ExploreArguments {
   std::vector<std::string> peers;  // These and the preparations are shell commands.
   std::vector<std::string> preparations;
   std::vector<std::uint16_t> outside_ports;
+  std::vector<std::string> outside_paths;  // They are canonical.
+  process::ChosenPorts ports;
   std::optional<TimeNs> date_ns;
   std::int64_t spin_limit_s = 0;  // For these three, 0 stands for the default.
   std::uint64_t memory_limit_mib = 0;

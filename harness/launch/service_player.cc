@@ -1,6 +1,6 @@
 #include "harness/launch/service_player.h"
 
-#include <absl/strings/match.h>
+#include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
 #include <unistd.h>
 
@@ -8,8 +8,9 @@
 
 #include "harness/api/cluster_impl.h"
 #include "harness/api/run_port.h"
+#include "harness/launch/command_name.h"
 #include "harness/launch/command_run.h"
-#include "harness/process/working_folder.h"
+#include "harness/process/shared_lines.h"
 #include "harness/search/virtual_runner.h"
 #include "harness/timeline/text.h"
 
@@ -18,52 +19,8 @@ namespace {
 
 namespace ws = wavetank::sim;
 
-struct ServiceScript {
-  std::string name;
-  std::string text;
-};
-
-bool is_shell_word(const std::string& word) {
-  constexpr std::string_view kWords =
-      " ! { } . : case cd done esac eval exec exit fi for if read set shift source trap until wait while ";
-  return kWords.find(" " + word + " ") != std::string_view::npos || word.starts_with("#");
-}
-
-// The last command gives the service its name. If it is a simple one, it replaces the shell, which would not
-// pass SIGTERM on.
-ServiceScript script_of_service(std::string command) {
-  command.erase(command.find_last_not_of("; \t\n") + 1);
-  std::size_t last = 0;
-  char quote = 0;
-  bool is_simple = true;
-  for (std::size_t i = 0; i < command.size(); ++i) {
-    const char c = command[i];
-    if (c == '\\' && quote != '\'') {
-      ++i;
-    } else if (quote != 0) {
-      if (c == quote) quote = 0;
-    } else if (c == '\'' || c == '"' || c == '(') {
-      quote = c == '(' ? ')' : c;
-    } else if (c == ';' || c == '\n' || (c == '&' && i > 0 && command[i - 1] == '&')) {
-      last = i + 1;
-      is_simple = true;
-    } else if (c == '|') {
-      is_simple = false;
-    }
-  }
-  std::vector<std::string> words =
-      absl::StrSplit(command.substr(last), absl::ByAnyChar(" \t'\""), absl::SkipEmpty());
-  const bool has_here_document = absl::StrContains(command, "<<") && absl::StrContains(command, "\n");
-  if (!words.empty() && is_simple && !has_here_document && !is_shell_word(words[0]) && words[0][0] != '(')
-    command.insert(last, absl::StrContains(words[0], "=") ? " exec env " : " exec ");
-  std::erase_if(words, [](const std::string& word) {
-    return word == "exec" || word == "env" || absl::StrContains(word, "=");
-  });
-  std::string name = oracle::process_name(words);
-  if (name.empty() || name == "test" || name == "ready" || is_shell_word(name) || name[0] == '.' ||
-      absl::StrContains(name, "#"))
-    name = "service";
-  return {name, command};
+bool reports_error(const search::CheckOutput& output) {
+  return output.exit_code != 0 || !output.errors.empty();
 }
 
 ws::RunImpl& current_run() {
@@ -74,7 +31,10 @@ ws::RunImpl& current_run() {
 
 // As in real time, a service gets explore's environment, except for what the simulation or a shell sets.
 ServicePlayer::ServicePlayer(ServiceSetup setup, std::string folder, const search::Settings& settings)
-    : setup_(std::move(setup)), folder_(std::move(folder)), settings_(settings) {
+    : setup_(std::move(setup)),
+      folder_(std::move(folder)),
+      settings_(settings),
+      sandbox_{folder_, std::filesystem::current_path(), setup_.outside_paths} {
   for (char** variable = environ; *variable != nullptr; ++variable) {
     const std::pair<std::string, std::string> entry = absl::StrSplit(*variable, absl::MaxSplits('=', 1));
     setup_.options.environment.insert(entry);
@@ -94,14 +54,11 @@ ServicePlayer::ServicePlayer(ServiceSetup setup, std::string folder, const searc
       name += "-" + std::to_string(names_.size() + 1);
     return names_.emplace_back(std::move(name));
   };
-  for (const std::string& command : setup_.services) add_name(script_of_service(command).name);
+  for (const std::string& command : setup_.services) add_name(name_of_command(command));
   peers_ = {.postgres = setup_.postgres, .process = setup_.options};
-  for (const std::string& command : setup_.peers) {
-    const ServiceScript script = script_of_service(command);
-    peers_.servers.push_back({add_name(script.name), shell_command(script.text)});
-  }
+  for (const std::string& command : setup_.peers)
+    peers_.servers.push_back({add_name(name_of_command(command)), shell_command(command)});
   for (const std::string& command : setup_.preparations) peers_.prepare.push_back(shell_command(command));
-  checks_inside_ = setup_.postgres || !setup_.peers.empty() || !setup_.test.empty();
 }
 
 // All processes share the first service's folder as WAVETANK_RUN_DIR.
@@ -120,16 +77,93 @@ search::Played ServicePlayer::play(const search::Script& script) {
   if (!player_) {
     shared_ = ws::SharedProcesses::borrow(setup_.campaign);
     shared_->has_oracle = true;
-    // The root folder holds the whole machine, so a change below it only gets its warning.
-    if (const auto folder = std::filesystem::current_path(); folder != "/") shared_->working_folder = folder;
+    shared_->sandbox = sandbox_;
+    shared_->ports = setup_.ports;
     player_.emplace(
         setup_.campaign, [this](ws::Run& run) { serve(run); }, *shared_, settings_);
   }
+  // The first run is played again if its input must come later, because the services have then done no work.
+  const bool is_first = ++plays_ == 1 || (plays_ == 2 && !script.late_topics.empty());
+  const bool may_check_outside =
+      !setup_.check.empty() && !setup_.postgres && setup_.peers.empty() && setup_.test.empty();
+  search::Played played =
+      is_first && may_check_outside ? play_and_place_check(script) : player_->play(script);
+  if (played.remarks.has_missed_checkpoint && played.remarks.cut == process::Cut::none) {
+    search::Script whole = script;
+    whole.fault_times_ns.clear();
+    played = player_->play(whole);
+  }
+  for (const std::string& warning : played.remarks.warnings)
+    process::SharedLines(sandbox_.warnings()).add(warning);
+  return played;
+}
+
+// Only inside is the check isolated, and sees the run's files. One that needs the machine stays outside.
+search::Played ServicePlayer::play_and_place_check(search::Script script) {
+  check_place_ = CheckPlace::open;
+  reason_for_outside_.clear();
   search::Played played = player_->play(script);
-  if (!played.remarks.has_missed_checkpoint || played.remarks.cut != process::Cut::none) return played;
-  search::Script whole = script;
-  whole.fault_times_ns.clear();
-  return player_->play(whole);
+  if (check_place_ == CheckPlace::outside) return played;
+  if (played.remarks.cut != process::Cut::none) reason_for_outside_.clear();
+  check_place_ = reason_for_outside_.empty() ? CheckPlace::inside : CheckPlace::outside;
+  if (check_place_ == CheckPlace::inside) return played;
+  script.run = 0;  // An outside server has state under the first number by now.
+  search::Played outside = player_->play(script);
+  // An error in both places is no reason to give up the view of the run's files.
+  if (!has_private_files_ || !played.check || !outside.check || !reports_error(*outside.check) ||
+      (played.check->exit_code != 0 && outside.check->exit_code == 0))
+    return outside;
+  check_place_ = CheckPlace::inside;
+  return played;
+}
+
+void ServicePlayer::try_check_inside(ws::RunImpl& run, ws::PeerGroup& peers, std::size_t number) {
+  process::Supervisor& supervisor = *run.port().processes();
+  has_private_files_ = supervisor.has_private_files();
+  // Outside, a check that uses the run's files in the working folder would get the user's own.
+  const bool has_working_files = supervisor.has_private_files(sandbox_.working_folder);
+  if (!setup_.options.outside_ports.empty() && !has_private_files_) {
+    check_place_ = CheckPlace::outside;
+    reason_for_outside_ = "the services use --outside-port";
+    return;
+  }
+  const std::size_t refusals = supervisor.network().unknown_ports().size();
+  if (!has_working_files) reason_for_outside_ = "the simulation cannot run it";  // That throws.
+  const search::CheckOutput output = check_inside(run, peers, number);
+  const bool complains = reports_error(output);
+  reason_for_outside_ = complains && !has_working_files ? "it reports an error inside" : "";
+  if (supervisor.network().unknown_ports().size() > refusals &&
+      (complains || output.text.empty() || !has_private_files_))
+    reason_for_outside_ = "it calls a server that the simulation lacks";
+  run.set_check(output);
+}
+
+std::vector<std::string> ServicePlayer::new_warnings() {
+  constexpr std::size_t kMostNamed = 8;
+  const auto news_of = [this](const std::set<std::string>& lines) {
+    std::vector<std::string> news;
+    std::ranges::copy_if(lines, back_inserter(news),
+                         [this](const std::string& line) { return told_.insert(line).second; });
+    return news;
+  };
+  std::set<std::string> all = process::SharedLines(sandbox_.warnings()).all();
+  if (check_place_ == CheckPlace::outside)
+    all.insert("The check runs outside the simulation, because " + reason_for_outside_ +
+               ". It is not isolated there, and of a run's files it sees only those in WAVETANK_RUN_DIR.");
+  std::vector<std::string> warnings = news_of(all);
+  std::vector<std::string> paths = news_of(process::SharedLines(sandbox_.dropped_paths()).all());
+  if (paths.empty()) return warnings;
+  const bool has_more = paths.size() > kMostNamed;
+  // Many files of one folder must not crowd out the other places.
+  const auto are_siblings = [](const std::filesystem::path& one, const std::filesystem::path& other) {
+    return one.parent_path() == other.parent_path();
+  };
+  if (has_more) paths.erase(std::unique(paths.begin(), paths.end(), are_siblings), paths.end());
+  paths.resize(std::min(paths.size(), kMostNamed));
+  warnings.push_back("The changes to '" + printable(absl::StrJoin(paths, "', '")) +
+                     (has_more ? "' and further paths" : "'") +
+                     " were private to their runs, and are dropped. --outside-path lets a path through.");
+  return warnings;
 }
 
 std::string ServicePlayer::own_folder() const {
@@ -162,8 +196,7 @@ std::list<ws::Process> ServicePlayer::start_services(ws::Run& run, std::size_t n
   options.environment["WAVETANK_RUN"] = std::to_string(number);
   std::list<ws::Process> processes;
   for (std::size_t i = 0; i < setup_.services.size(); ++i)
-    processes.emplace_back(run, names_[i], shell_command(script_of_service(setup_.services[i]).text),
-                           options);
+    processes.emplace_back(run, names_[i], shell_command(setup_.services[i]), options);
   return processes;
 }
 
@@ -205,8 +238,7 @@ void ServicePlayer::feed(ws::Run& run, const std::vector<std::string>& stages, s
         run, [] { return false; }, start + pause);
     load_stage(run, stages[stage]);
   }
-  if (!setup_.test.empty())
-    ws::Process::run_test(run, shell_command(script_of_service(setup_.test).text), options);
+  if (!setup_.test.empty()) ws::Process::run_test(run, shell_command(setup_.test), options);
 }
 
 void ServicePlayer::add_partitions(ws::Run& run, const std::string& stage) const {
@@ -251,10 +283,12 @@ void ServicePlayer::serve(ws::Run& run) {
   } catch (...) {
     ending = std::current_exception();  // The run is judged as far as it got.
   }
-  checks_inside_ = checks_inside_ || process::has_working_claims(impl.port().processes()->folder());
   if (!setup_.check.empty() && !settings_.is_interrupted()) {
-    if (!checks_inside_) impl.set_check(check(impl.cluster(), number, processes.front().folder()));
-    if (checks_inside_ && !impl.failed()) impl.set_check(check_inside(impl, peers, number));
+    if (check_place_ == CheckPlace::open && !impl.failed()) try_check_inside(impl, peers, number);
+    if (check_place_ == CheckPlace::outside)
+      impl.set_check(check(impl.cluster(), number, processes.front().folder()));
+    if (check_place_ == CheckPlace::inside && !impl.failed())
+      impl.set_check(check_inside(impl, peers, number));
   }
   if (ending) std::rethrow_exception(ending);
 }
@@ -291,15 +325,15 @@ search::CheckOutput ServicePlayer::check(wavetank::Cluster& cluster, std::size_t
 
 std::optional<search::CheckOutput> ServicePlayer::check_without_work(std::size_t run) {
   const search::Script script{{.seed = settings_.seed}};
-  if (checks_inside_ || !peers_.prepare.empty()) {
+  if (check_place_ == CheckPlace::inside || !peers_.prepare.empty()) {
     const auto check_alone = [&](ws::Run& alone) {
       ws::RunImpl& impl = current_run();
       load_input(alone.cluster());
       ws::PeerGroup peers(impl, peers_, names_.front());
       peers.start();
       const std::string run_dir = impl.port().processes()->folder() + "/" + names_.front();
-      impl.set_check(checks_inside_ ? check_inside(impl, peers, number_of(run))
-                                    : check(impl.cluster(), number_of(run), run_dir));
+      impl.set_check(check_place_ == CheckPlace::inside ? check_inside(impl, peers, number_of(run))
+                                                        : check(impl.cluster(), number_of(run), run_dir));
     };
     return ws::FunctionPlayer(setup_.campaign, check_alone, *shared_, settings_)
         .play_once(search::script_of(script.trial, settings_), false)

@@ -23,6 +23,8 @@ struct ServiceSetup {
   bool postgres = false;
   std::vector<std::string> peers{};  // These two are shell commands as well.
   std::vector<std::string> preparations{};
+  std::vector<std::string> outside_paths{};
+  process::ChosenPorts ports{};
 };
 
 class ServicePlayer final : public search::Player {
@@ -34,8 +36,14 @@ class ServicePlayer final : public search::Player {
   bool has_input_file() const override { return !setup_.input.empty(); }
   std::optional<search::CheckOutput> check_without_work(std::size_t run) override;
   void release() override { player_->release(); }
+  // Returns what the runs of all jobs have warned of since the last call, and the changes that were dropped.
+  std::vector<std::string> new_warnings();
 
  private:
+  enum class CheckPlace : std::uint8_t { open, inside, outside };
+
+  search::Played play_and_place_check(search::Script script);
+  void try_check_inside(wavetank::sim::RunImpl& run, wavetank::sim::PeerGroup& peers, std::size_t number);
   void serve(wavetank::sim::Run& run);
   StagedInput stages_of(const search::Script& script, const std::vector<search::InputChange>& changes,
                         wavetank::TimePoint date) const;
@@ -58,8 +66,12 @@ class ServicePlayer final : public search::Player {
   const search::Settings& settings_;
   std::vector<std::string> names_;  // Those of the services, and then those of the peers.
   wavetank::sim::PeerOptions peers_;
-  // Only inside can the check reach the peers and the services, or see the run's working folder.
-  bool checks_inside_ = false;
+  const process::Sandbox sandbox_;
+  std::set<std::string> told_;  // new_warnings() has returned these warnings and paths.
+  std::size_t plays_ = 0;
+  CheckPlace check_place_ = CheckPlace::inside;
+  std::string reason_for_outside_;
+  bool has_private_files_ = false;  // This concerns the run that places the check.
   std::shared_ptr<wavetank::sim::SharedProcesses> shared_;
   std::optional<wavetank::sim::FunctionPlayer> player_;
 };

@@ -5,7 +5,7 @@
 
 namespace wt::harness::process {
 
-Addresses addresses_of(SimulatedCluster& simulated) {
+Addresses addresses_of(SimulatedCluster& simulated, const ChosenPorts& chosen) {
   // A cluster without sockets advertises the first three, each for its first broker.
   constexpr int kKafkaPort = 9092;
   constexpr int kPulsarPort = 6650;
@@ -32,6 +32,24 @@ Addresses addresses_of(SimulatedCluster& simulated) {
   add(kPulsarPort, options.pulsar ? options.brokers : 0, Wire::pulsar);
   add(kAdminPort, options.pulsar ? options.brokers : 0, Wire::http);
   add(kRegistryPort, options.registry ? 1 : 0, Wire::http);
+  // The brokers go on advertising their usual ports, which therefore keep their meaning.
+  const auto add_chosen = [&](const std::vector<std::uint16_t>& first_ports, int usual_port, int count) {
+    for (const int first_port : first_ports) {
+      for (int i = 0; i < count && first_port + i <= UINT16_MAX; ++i) {
+        const ClusterPort target = out.ports.at(usual_port + i);
+        ClusterPort& port = out.ports.try_emplace(first_port + i, target).first->second;
+        if (port.is_alias) port = target;
+        if (port.wire != target.wire || (port.wire == Wire::http && port.listener != target.listener))
+          throw Problem{"process.start",
+                        "cannot have two protocols at port " + std::to_string(first_port + i) + "."};
+        if (first_port == first_ports.front())
+          listeners[target.listener].port = static_cast<std::uint16_t>(first_port + i);
+      }
+    }
+  };
+  add_chosen(chosen.kafka, kKafkaPort, options.brokers);
+  add_chosen(chosen.pulsar, kPulsarPort, options.pulsar ? options.brokers : 0);
+  add_chosen(chosen.registry, kRegistryPort, options.registry ? 1 : 0);
   const ClientAddresses addresses = client_addresses(simulated, options, listeners);
   out.variables = {{"KAFKA_BOOTSTRAP_SERVERS", addresses.bootstrap},
                    {"SPRING_KAFKA_BOOTSTRAP_SERVERS", addresses.bootstrap},

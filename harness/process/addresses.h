@@ -20,6 +20,6 @@ struct Addresses {
   Variables variables;
 };
 
-Addresses addresses_of(SimulatedCluster& simulated);
+Addresses addresses_of(SimulatedCluster& simulated, const ChosenPorts& chosen);
 
 }  // namespace wt::harness::process

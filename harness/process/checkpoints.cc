@@ -85,7 +85,7 @@ bool Supervisor::is_checkpoint_due() const {
   const auto next_fault = std::ranges::upper_bound(times_ns, last_turn_ns_);
   if (replayed_ != nullptr || next_fault == times_ns.end() || *next_fault > now() + kLinkLatency_ns)
     return false;
-  if (has_end_since_turn_ || !remarks_.lasting_state.empty() ||
+  if (has_end_since_turn_ || has_changed_real_file_ || !remarks_.lasting_state.empty() ||
       snapshots_.checkpoints().size() >= kMostCheckpoints)
     return false;
   const auto is_unknown = [](const Instance& one) {

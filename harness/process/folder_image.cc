@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <vector>
 
+#include "harness/process/overlay.h"
 #include "harness/process/problem.h"
 
 namespace wt::harness::process {
@@ -109,7 +110,7 @@ void FolderImage::restore(Node& node, const std::string& from, const std::string
   } else if (has_changed) {
     if (exists) fs::remove_all(to);
     if (is_folder) fs::create_directory(to);
-    if (!is_folder) target.empty() ? fs::copy(from, to) : fs::create_symlink(target, to);
+    if (!is_folder) target.empty() ? copy_content(from, to) : fs::create_symlink(target, to);
   }
   for (auto& [name, child] : node.children) restore(child, from + "/" + name, to + "/" + name, run_folder);
   if (is_folder && !has_changed && ::lstat(to.c_str(), &status) == 0)
@@ -128,7 +129,7 @@ void FolderImage::distrust_recent(Node& node, const timespec& now) {
   for (auto& entry : node.children) distrust_recent(entry.second, now);
 }
 
-void FolderImage::lend(const std::string& folder) {
+void FolderImage::lend(const std::string& folder) try {
   for (auto& [name, node] : root_.children) {
     const std::string path = folder + "/" + name;
     (void)std::rename((copy_.path() + "/" + name).c_str(), path.c_str());  // restore() makes what is missing.
@@ -137,6 +138,8 @@ void FolderImage::lend(const std::string& folder) {
   timespec now{};
   ::clock_gettime(CLOCK_REALTIME_COARSE, &now);
   distrust_recent(root_, now);
+} catch (const std::system_error& error) {
+  throw_system_problem("copying the prepared files", error.code().value());
 }
 
 void FolderImage::take_back(const std::string& folder) noexcept {

@@ -84,6 +84,11 @@ Endpoint* Network::server_of(std::int64_t port) const {
   return server == bindings_.rend() ? nullptr : server->owner;
 }
 
+std::string Network::holder_of(std::int64_t port) const {
+  const auto binding = std::ranges::find(bindings_, port, &Binding::port);
+  return binding == bindings_.end() ? "the cluster" : binding->owner->service_name;
+}
+
 std::size_t Network::listeners_of(const Endpoint& owner) const {
   return static_cast<std::size_t>(std::ranges::count_if(
       bindings_, [&owner](const Binding& binding) { return binding.owner == &owner && binding.listens; }));

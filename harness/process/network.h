@@ -67,6 +67,8 @@ class Network {
 
   // Returns who would get a connection to the port, or null.
   Endpoint* server_of(std::int64_t port) const;
+  // Returns the name of whoever has bound the port.
+  std::string holder_of(std::int64_t port) const;
   bool was_bound(std::int64_t port) const { return known_ports_.contains(port); }
   std::size_t listeners_of(const Endpoint& owner) const;
   bool awaits_cluster(const Endpoint& owner) const;

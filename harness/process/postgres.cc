@@ -1,13 +1,17 @@
 #include "harness/process/postgres.h"
 
 #include <absl/strings/ascii.h>
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <functional>
+#include <iterator>
 #include <map>
 
 #include "harness/process/problem.h"
@@ -56,6 +60,16 @@ std::string escaped_for_url(const std::string& text) {
   return out;
 }
 
+std::string read_data_file(const std::string& run_folder, const char* name) {
+  std::ifstream file(run_folder + "/postgres/data/" + name, std::ios::binary);
+  return {std::istreambuf_iterator<char>(file), {}};
+}
+
+void append_settings(const std::string& run_folder, const char* lines) {
+  if (!(std::ofstream(run_folder + "/postgres/data/postgresql.conf", std::ios::app) << lines << std::flush))
+    throw_system_problem("writing postgresql.conf", errno);
+}
+
 }  // namespace
 
 Postgres::Postgres(const Variables& variables, const std::string& root)
@@ -75,16 +89,45 @@ Postgres::Command Postgres::creation() const {
   return {programs_ + "/createdb", "--maintenance-db=postgres", "--", database_};
 }
 
-// These settings make the start and the idle time cheap. A crash of processes loses no write without fsync.
+// ALTER SYSTEM cannot override these, on which the clients' variables rely.
 Postgres::Command Postgres::server() const {
-  Command command = {programs_ + "/postgres", "-D", kPostgresData};
-  for (const char* setting :
-       {"port=5432", "listen_addresses=127.0.0.1", "unix_socket_directories=", "shared_buffers=8MB",
-        "max_connections=60", "max_files_per_process=100", "fsync=off", "full_page_writes=off", "jit=off",
-        "autovacuum=off", "max_logical_replication_workers=0", "checkpoint_timeout=1d", "bgwriter_delay=10s",
-        "log_min_messages=fatal", "log_line_prefix=postgres: "})
-    command.insert(command.end(), {"-c", setting});
-  return command;
+  return {programs_ + "/postgres",     "-D", kPostgresData, "-c", "port=5432", "-c",
+          "listen_addresses=127.0.0.1"};
+}
+
+// These settings make the start and the idle time cheap. A crash of processes loses no write without fsync.
+void Postgres::write_settings(const std::string& run_folder) {
+  append_settings(run_folder, R"(
+unix_socket_directories = ''
+shared_buffers = 8MB
+max_connections = 60
+max_files_per_process = 100
+fsync = off
+full_page_writes = off
+jit = off
+autovacuum = off
+max_logical_replication_workers = 0
+checkpoint_timeout = 1d
+bgwriter_delay = 10s
+log_min_messages = fatal
+log_line_prefix = 'postgres: '
+)");
+}
+
+// The level `fatal` would hide what log_statement and its like ask for. The second file is the catalogue
+// pg_db_role_setting, to which ALTER DATABASE and ALTER ROLE write.
+void Postgres::allow_wanted_log(const std::string& run_folder) {
+  if (absl::StrContains(altered_settings(run_folder) + read_data_file(run_folder, "global/2964"), "log_"))
+    append_settings(run_folder, "log_min_messages = warning\n");
+}
+
+std::string Postgres::altered_settings(const std::string& run_folder) {
+  return read_data_file(run_folder, "postgresql.auto.conf");
+}
+
+// pg_ctl waits for the same line.
+bool Postgres::is_ready(const std::string& run_folder) {
+  return absl::StrContains(read_data_file(run_folder, "postmaster.pid"), "\nready");
 }
 
 Variables Postgres::client_variables() const {

@@ -24,6 +24,13 @@ class Postgres {
   Command server() const;
   Variables client_variables() const;
 
+  // These take the real folder of a run. The first two follow the initialisation and the preparation.
+  static void write_settings(const std::string& run_folder);
+  static void allow_wanted_log(const std::string& run_folder);
+  // Returns what ALTER SYSTEM has written.
+  static std::string altered_settings(const std::string& run_folder);
+  static bool is_ready(const std::string& run_folder);
+
  private:
   std::string programs_;
   std::string user_;

@@ -11,6 +11,9 @@ extern "C" const char* wavetank_system_call_name(long number);
 
 namespace wt::harness::process {
 
+constexpr const char* kFullDisk =
+    " the disk of the temporary folder is full. Free some space, or set TMPDIR.";
+
 const char* advice_for(Remedy remedy, FrontEnd front_end) {
   const bool is_library = front_end == FrontEnd::library;
   switch (remedy) {
@@ -23,8 +26,8 @@ const char* advice_for(Remedy remedy, FrontEnd front_end) {
     case Remedy::spin_limit:
       return is_library ? " If it only needs longer, raise spin_limit."
                         : " If it only needs longer, raise --spin-limit.";
-    case Remedy::own_folder:
-      return is_library ? " Use a relative path." : " Keep it in the folder that WAVETANK_RUN_DIR names.";
+    case Remedy::outside_path:
+      return " If the real one may be changed, name it with --outside-path.";
     case Remedy::memory_limit:
       return is_library ? " Look for a leak, or raise memory_limit_bytes."
                         : " Look for a leak, or raise --memory-limit.";
@@ -64,7 +67,10 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
                      undeclared),
               Remedy::peer};
     case problem_host_name:
-      return {"process.address", StrCat("looks up the host '", text, "'", undeclared), Remedy::peer};
+      return {"process.address",
+              StrCat("looks up the host '", text,
+                     "', but only names without a dot resolve in the simulation, to 127.0.0.1."),
+              Remedy::peer};
     case problem_named_pipe:
       return {"process.system_call", StrCat("opens the named pipe '", text, "'", uncontrolled),
               Remedy::real_time};
@@ -77,8 +83,24 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
       return {"process.limit",
               StrCat("needs more than ", number, " ", text, ". Look for a leak, or make the test smaller.")};
     case problem_outside_file:
-      return {"", StrCat("changes '", text, "', which is outside its folder, so later runs see the change."),
-              Remedy::own_folder};
+      return {"",
+              StrCat("changes '", text,
+                     "', which is outside its folder, so later runs see the change. Use a relative path.")};
+    case problem_device:
+      return {"process.system_call",
+              StrCat("would change the device '", text, "', which cannot be private to a run."),
+              Remedy::outside_path};
+    case problem_full_disk:
+      return {"process.start", StrCat("cannot write, because", kFullDisk)};
+    case problem_patch:
+      return {"", StrCat("cannot be patched on this machine (",
+                         std::generic_category().message(static_cast<int>(number)), "), so ", text, ".")};
+    case problem_no_locks:
+      return {
+          "",
+          StrCat(
+              "has a version of ", text,
+              " in which no lock was found, so its threads do not switch there, and races can stay hidden.")};
     case problem_datagram:
       return {"", StrCat("sends datagrams to port ", number,
                          ", which are dropped, because the simulation has no UDP.")};
@@ -94,6 +116,8 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
 }
 
 void throw_system_problem(const std::string& action, int error) {
+  if (error == ENOSPC || error == EDQUOT)
+    throw Problem{"process.start", absl::StrCat("cannot run, because", kFullDisk)};
   throw Problem{"process.start", absl::StrCat("cannot run, because ", action,
                                               " fails: ", std::generic_category().message(error), ".")};
 }

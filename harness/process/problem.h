@@ -15,7 +15,7 @@ enum class Remedy : std::uint8_t {
   real_time,
   peer,
   spin_limit,
-  own_folder,
+  outside_path,
   memory_limit,
   file_limit,
   real_time_limit

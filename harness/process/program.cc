@@ -17,6 +17,7 @@
 #include <fstream>
 
 #include "harness/process/problem.h"
+#include "harness/process/spawn.h"
 
 namespace wt::harness::process {
 namespace {
@@ -54,6 +55,16 @@ class ProgramFile {
                 .exec_error = exec_error};
 }
 
+// Inside the simulation, only this file gives users their names.
+bool is_named_ordinary_user() {
+  std::ifstream users("/etc/passwd");
+  for (std::string line; std::getline(users, line);) {
+    const std::vector<std::string> fields = absl::StrSplit(line, ':');
+    if (fields.size() > 2 && fields[2] == std::to_string(::geteuid())) return ::geteuid() != 0;
+  }
+  return false;
+}
+
 ShimTraits traits_by_name(const std::string& path) {
   constexpr auto kShells = std::to_array<std::string_view>({"sh", "bash", "dash", "zsh", "env"});
   constexpr auto kOfPostgres = std::to_array<std::string_view>(
@@ -65,7 +76,9 @@ ShimTraits traits_by_name(const std::string& path) {
   if (name == "python" || name.starts_with("python3")) traits.runtime = runtime_python;
   if (name == "java") traits.runtime = runtime_java;
   if (name == "node" || name == "nodejs") traits.runtime = runtime_node;
-  traits.hides_root = std::ranges::find(kOfPostgres, name) != kOfPostgres.end();
+  if (name == "dotnet" || ::access((path + ".runtimeconfig.json").c_str(), F_OK) == 0)
+    traits.runtime = runtime_dotnet;
+  traits.hides_user = std::ranges::find(kOfPostgres, name) != kOfPostgres.end() && !is_named_ordinary_user();
   return traits;
 }
 
@@ -170,8 +183,14 @@ void add_runtime_settings(Program& program, Variables& variables) {
         " ");
   // RocksDB, which Kafka Streams uses, would start a shell to find that out.
   if (program.traits.runtime == runtime_java) set("ROCKSDB_MUSL_LIBC", "false");
-  if (program.traits.hides_root && ::geteuid() == 0)
-    program.settings = "the user nobody, because PostgreSQL refuses root";
+  // Diagnostics need named pipes, and code that is mapped twice cannot be forked.
+  if (program.traits.runtime == runtime_dotnet) {
+    set("DOTNET_EnableDiagnostics", "0");
+    set("DOTNET_EnableWriteXorExecute", "0");
+  }
+  if (program.traits.hides_user)
+    program.settings = absl::StrCat("the user nobody, because PostgreSQL refuses ",
+                                    ::geteuid() == 0 ? "root" : "a user without a name");
   if (variables.contains("GODEBUG") && absl::StrContains(variables["GODEBUG"], "fips140=o"))
     program.traits.checks_code = true;
   if (!program.traits.is_sanitized) return;
@@ -190,6 +209,9 @@ void complete_program(Program& program, Variables variables) {
   prepend_entry(variables["LD_PRELOAD"], "/proc/self/fd/" + std::to_string(kShimLibrary), ":");
   // Through rseq, the kernel would tell glibc the real processor.
   prepend_entry(variables["GLIBC_TUNABLES"], "glibc.pthread.rseq=0", ":");
+  // A sanitizer expects the kernel's own layout.
+  if (!can_fix_addresses() && can_reload_programs() && variables[WT_RELOAD_VARIABLE] != "0")
+    variables[WT_RELOAD_VARIABLE] = program.traits.is_sanitized ? "" : "1";
   for (const auto& [name, value] : variables) program.environment.push_back(name + "=" + value);
 }
 

@@ -8,9 +8,12 @@
 #define WT_RUN_FOLDER "/wavetank"
 #define WT_SCRATCH_FOLDER ".tmp"
 #define WT_SHARED_MEMORY_FOLDER ".shm"
-#define WT_WORKING_COPIES ".working/copies"
-#define WT_WORKING_CLAIMS ".working/claims"
-#define WT_WORKING_ORIGINALS ".working/originals"  // It has links to copies, named after their originals.
+// overlay.h describes these.
+#define WT_OVERLAY_COPIES ".overlay/copies"
+#define WT_OVERLAY_CLAIMS ".overlay/claims"
+#define WT_OVERLAY_INODES ".overlay/inodes"  // It has links to copies, named after their originals.
+// With the value 1, shim/loading.c loads the program again at fixed addresses. The value 0 forbids that.
+#define WT_RELOAD_VARIABLE "WAVETANK_RELOAD"
 // The memory that the processes of an instance share. The sanitizers leave this address to the program.
 #define WT_TREE_ADDRESS 0x7e9000000000
 #define WT_KERNEL_RELEASE "6.1.0"
@@ -30,13 +33,21 @@ enum {
   kShimSanitizerExitCode = 86,
 };
 
-enum ShimRuntime { runtime_shell, runtime_native, runtime_go, runtime_python, runtime_java, runtime_node };
+enum ShimRuntime {
+  runtime_shell,
+  runtime_native,
+  runtime_go,
+  runtime_python,
+  runtime_dotnet,
+  runtime_java,
+  runtime_node
+};
 
 // What the shim must know about a program.
 struct ShimTraits {
   enum ShimRuntime runtime;
   uint8_t is_sanitized;
-  uint8_t hides_root;   // The program refuses to run as root.
+  uint8_t hides_user;   // The program refuses the real user, who is root or has no name.
   uint8_t checks_code;  // The shim must not change its instructions.
   uint8_t unused;
 };
@@ -115,12 +126,23 @@ struct ShimGrown {
   int64_t file_bytes;  // The size of the file in question.
 };
 
-// The payload has a path below the working folder, which the thread is about to change.
+// How much of a folder a claim takes: its attributes, also its place unless the user has entries in it, or
+// all.
+enum ShimDepth { depth_alone, depth_if_empty, depth_whole };
+
+// The payload has an absolute path without links, which the thread is about to change. The root is empty.
 struct ShimClaim {
-  int32_t unused;
+  enum ShimDepth depth;
+  int32_t is_claimed;  // Only the log is new.
+  uint64_t log;        // Unless it is 0, the file is a log, and this is its key.
 };
 
 // --- notices: the shim sends one and goes on ---
+
+// The payload has what was appended to the run's copy of a log.
+struct ShimAppend {
+  uint64_t log;
+};
 
 struct ShimListen {
   int64_t port;
@@ -146,12 +168,16 @@ enum ShimProblemKind {
   problem_address,
   problem_host_name,
   problem_named_pipe,
+  problem_device,
+  problem_full_disk,
   problem_spin,
   problem_limit,
   problem_machine,
   // The process goes on after these.
   problem_outside_file,
   problem_datagram,
+  problem_patch,
+  problem_no_locks,
   problem_absent_call,
   problem_ignored_argument,
 };
@@ -241,7 +267,10 @@ struct ShimSetup {
 struct ShimPaths {
   char folder[kShimPath_bytes];   // The real path of WT_RUN_FOLDER.
   char machine[kShimPath_bytes];  // The folder that stands for the root of /proc, /sys and some of /etc.
-  char working[kShimPath_bytes];  // The folder that is copied on write, if any.
+  // These three are those of the Sandbox, or empty. Each outside path ends with a NUL.
+  char working[kShimPath_bytes];
+  char logs[kShimPath_bytes];
+  char outside[4 * kShimPath_bytes];
   char static_program[kShimPath_bytes];  // The shim loads it in place of the program that was started.
 };
 
@@ -289,12 +318,15 @@ struct ShimIncoming {
   int64_t port;
 };
 
+// The first process is a shell that explore has put around the user's commands, and passes the signal on.
+enum { kShimCommands = -1 };
+
 struct ShimSignal {
   int32_t number;
-  int32_t pid;  // 0 stands for the instance's first process.
+  int32_t pid;  // 0 stands for the instance's first process. See also kShimCommands.
 };
 
-// The run has copied a file of the working folder that a process has open.
+// The run has copied a file of the user's that a process has open.
 struct ShimCopied {
   int32_t unused;
 };
@@ -324,7 +356,7 @@ struct ShimReap {
 #define WT_SHIM_MESSAGES(X) \
   X(ShimHello) X(ShimExec) X(ShimIdle) X(ShimConnect) X(ShimBind) X(ShimSend) X(ShimChange) X(ShimChanged) \
   X(ShimWork) X(ShimListen) X(ShimUnbind) X(ShimOutput) X(ShimAhead) X(ShimProblem) X(ShimBusy) \
-  X(ShimGrown) X(ShimClaim) X(ShimEnded) X(ShimSnapshot) X(ShimTooLate) X(ShimFrozen) X(ShimResult) \
+  X(ShimGrown) X(ShimClaim) X(ShimAppend) X(ShimEnded) X(ShimSnapshot) X(ShimTooLate) X(ShimFrozen) X(ShimResult) \
   X(ShimShutdown) X(ShimClose) X(ShimConsumed) X(ShimSetup) X(ShimProgram) X(ShimConnected) X(ShimBound) \
   X(ShimRetry) X(ShimResume) X(ShimHorizon) X(ShimData) X(ShimIncoming) X(ShimSignal) \
   X(ShimCopied) X(ShimFreeze) X(ShimMove) X(ShimFork) X(ShimReap)

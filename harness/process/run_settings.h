@@ -23,6 +23,26 @@ struct RealTimeLimit {
   std::function<bool()> is_interrupted{};
 };
 
+// How explore keeps the machine's files from its processes. A campaign has none, because its function may
+// read what they write. All paths are canonical.
+struct Sandbox {
+  std::string search_folder{};  // All runs and jobs of the search share it.
+  std::string working_folder{};
+  std::vector<std::string> outside_paths{};  // These are really changed.
+  bool operator==(const Sandbox&) const = default;
+
+  std::string logs() const { return search_folder.empty() ? "" : search_folder + "/logs"; }
+  // These two are files of SharedLines.
+  std::string dropped_paths() const { return search_folder + "/dropped"; }
+  std::string warnings() const { return search_folder + "/warnings"; }
+};
+
+// The cluster has these ports besides its usual ones. Each is that of the first broker, and the others
+// follow.
+struct ChosenPorts {
+  std::vector<std::uint16_t> kafka{}, pulsar{}, registry{};
+};
+
 struct RunSettings {
   // With false every instance starts anew, whatever its service's options say.
   bool uses_snapshots = true;
@@ -32,8 +52,7 @@ struct RunSettings {
   DurationNs start_delay_ns = 0;
   RealTimeLimit real_time{};
   FrontEnd front_end = FrontEnd::library;
-  // The processes change only the run's own copy of this folder's files. It is a canonical path, or empty.
-  std::string working_folder{};
+  Sandbox sandbox{};
   // The search's faults first strike at these times, of which the last is that of this run. Until then the
   // run must be like all others with such times, so that they can share checkpoints.
   std::vector<TimeNs> fault_times_ns{};

@@ -90,7 +90,8 @@ std::unique_ptr<const SavedFiles> SavedFiles::save(Workspace& workspace, const s
     const HeldFiles::Inode inode(file.status.st_dev, file.status.st_ino);
     if (!seen.insert(inode).second || has_user_attributes(path)) return nullptr;
     size_bytes += kEntry_bytes + file.status.st_size;
-    if (size_bytes > kMostSaved_bytes || (S_ISDIR(mode) ? (mode & S_IRWXU) != S_IRWXU : !S_ISREG(mode)))
+    if (size_bytes > kMostSaved_bytes ||
+        (S_ISDIR(mode) ? (mode & S_IRWXU) != S_IRWXU && ::geteuid() != 0 : !S_ISREG(mode)))
       return nullptr;
     if (S_ISDIR(mode)) continue;
     std::optional<std::string> content = content_of_file(path);

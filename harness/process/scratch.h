@@ -10,10 +10,11 @@ namespace wt::harness::process {
 
 class Scratch {
  public:
-  explicit Scratch(const std::string& purpose = "explore") {
+  // By default it lies in TMPDIR.
+  explicit Scratch(const std::string& purpose = "explore", const std::filesystem::path& place = {}) {
     std::error_code error;
-    const std::filesystem::path parent =
-        std::filesystem::canonical(std::filesystem::temp_directory_path(error), error);
+    const std::filesystem::path parent = std::filesystem::canonical(
+        place.empty() ? std::filesystem::temp_directory_path(error) : place, error);
     path_ = parent / ("wavetank-" + purpose + "-XXXXXX");
     if (error || ::mkdtemp(path_.data()) == nullptr) path_.clear();
   }

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <span>
 
 #include "harness/process/problem.h"
 #include "harness/process/spawn.h"
@@ -19,9 +20,9 @@ constexpr DurationNs kWarmUp_ns = kSecond_ns;
 constexpr std::size_t kMaxSnapshots = 24;
 constexpr std::size_t kMaxEarlyOutput_bytes = 1 << 16;
 
-void copy_path(const std::string& path, char* out) {
-  if (path.size() >= kShimPath_bytes) throw_system_problem("using '" + path + "'", ENAMETOOLONG);
-  path.copy(out, path.size());
+void copy_path(const std::string& path, std::span<char> out) {
+  if (path.size() >= out.size()) throw_system_problem("using '" + path + "'", ENAMETOOLONG);
+  path.copy(out.data(), path.size());
 }
 
 }  // namespace
@@ -126,7 +127,11 @@ void Snapshot::send_setup(Channel& channel, ShimSetup setup, const std::string& 
   ShimPaths paths{};
   copy_path(folder, paths.folder);
   copy_path(workspace_.machine_folder(), paths.machine);
-  copy_path(launch_.working_folder, paths.working);
+  copy_path(launch_.sandbox.working_folder, paths.working);
+  copy_path(launch_.sandbox.logs(), paths.logs);
+  std::string outside_paths;
+  for (const std::string& path : launch_.sandbox.outside_paths) outside_paths += path + '\0';
+  copy_path(outside_paths, paths.outside);
   copy_path(program_.static_program, paths.static_program);
   channel.queue({setup, std::string(reinterpret_cast<const char*>(&paths), sizeof paths)});
   channel.send({ShimResume{}});

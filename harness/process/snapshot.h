@@ -9,6 +9,7 @@
 #include "harness/process/folder_image.h"
 #include "harness/process/frozen_tree.h"
 #include "harness/process/program.h"
+#include "harness/process/run_settings.h"
 #include "harness/process/workspace.h"
 
 namespace wt::harness::process {
@@ -20,7 +21,7 @@ struct Launch {
   Variables variables;
   std::map<std::string, std::string> files;
   DurationNs spin_limit_ns = 0;
-  std::string working_folder{};  // See RunSettings.
+  Sandbox sandbox{};
   bool operator==(const Launch&) const = default;
 
   // Creates the service's own folder, with its files.

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <spawn.h>
 #include <sys/personality.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -87,6 +88,11 @@ void OneProcessor::bring(pid_t process, int& where) {
 
 bool can_fix_addresses() {
   return FixedAddresses().holds();
+}
+
+bool can_reload_programs() {
+  rlimit limit{};
+  return ::getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur == RLIM_INFINITY;
 }
 
 pid_t spawn_child(const Spawn& spawn) {

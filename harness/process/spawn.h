@@ -24,6 +24,8 @@ struct Spawn {
 // The child has fixed addresses if can_fix_addresses().
 pid_t spawn_child(const Spawn& spawn);
 bool can_fix_addresses();
+// Whether shim/loading.c can fix them instead, for which it reserves terabytes of addresses.
+bool can_reload_programs();
 // Returns the wait status.
 int await_child(pid_t child);
 

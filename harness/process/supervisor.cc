@@ -11,7 +11,6 @@
 
 #include "harness/process/problem.h"
 #include "harness/process/spawn.h"
-#include "harness/process/working_folder.h"
 #include "sim/kernel/hash.h"
 
 namespace wt::harness::process {
@@ -47,12 +46,11 @@ Supervisor::Supervisor(Surroundings& surroundings, Snapshots& snapshots, Address
       network_(surroundings, std::move(addresses.ports), mix64(seed)),
       boot_ns_(now() - now() % (60 * kMinute_ns) - kLeastUptime_ns) {
   choose_checkpoint();
-  if (can_fix_addresses()) return;
-  remarks_.may_differ = true;
-  remarks_.warnings.insert(
-      "Address randomisation cannot be turned off here, so a service that hashes, sorts or prints addresses "
-      "will not repeat from a new snapshot. Python and Node do that. In Docker, use a seccomp profile that "
-      "allows personality(ADDR_NO_RANDOMIZE).");
+  remarks_.may_differ = !can_fix_addresses();
+  if (!snapshots.workspace().can_execute())
+    remarks_.notes.insert(
+        "Every temporary folder is mounted with noexec, so no process can run a program that it has written "
+        "or changed. Set TMPDIR to another one.");
 }
 
 Supervisor::~Supervisor() {
@@ -97,6 +95,14 @@ void Supervisor::watch(const Service& service, const std::vector<pid_t>& process
 Remarks Supervisor::remarks() const {
   Remarks all = remarks_;
   all.has_missed_checkpoint = replayed_ != nullptr;
+  for (const Instance& instance : instances_) {
+    if (!all.may_differ || can_fix_addresses() || (can_reload_programs() && !instance.has_sanitizer))
+      continue;
+    all.warnings.insert(instance.service_name + " has random addresses here, because of " +
+                        (instance.has_sanitizer ? "its sanitizer" : "ulimit -v") +
+                        ", so its findings may not repeat. In Docker, use a seccomp profile that allows "
+                        "personality(ADDR_NO_RANDOMIZE).");
+  }
   for (const auto& [port, caller] : network_.unknown_ports()) {
     all.notes.insert(
         absl::StrCat(caller, " connects to ", network_.name_of(port),
@@ -144,7 +150,8 @@ Service& Supervisor::add(ServiceSpec spec) {
   }
   launch.variables.insert(address_variables_.begin(), address_variables_.end());
   launch.variables.merge(inherited_variables());
-  launch.working_folder = settings_.working_folder;
+  launch.sandbox = settings_.sandbox;
+  if (spec.debugged_instance != 0 && !can_fix_addresses()) launch.variables[WT_RELOAD_VARIABLE] = "0";
   launch.command.front() = find_program(launch.command.front(), fs::current_path(), launch.variables);
   Service service;
   service.folder = folder_.path() + "/" + launch.name;
@@ -172,7 +179,7 @@ std::shared_ptr<Snapshot> Supervisor::snapshot_for(const Instance& instance) {
                     now() - now() % kBirthInterval_ns, boot_ns_};
   const Snapshot::Watch watch_start = [this, &service](pid_t pid) { watch(service, real_processes(pid)); };
   // A snapshot may have read the user's version of a file that this run has changed.
-  if (service.spec.uses_snapshot && !has_working_claims(folder_.path()))
+  if (service.spec.uses_snapshot && !has_private_files())
     return snapshots_.of(service.spec.launch, birth, instance.number <= kMostKeptInstances, watch_start);
   return std::make_shared<Snapshot>(snapshots_.workspace(), service.spec.launch, birth,
                                     Snapshot::Plan{.is_immediate = true}, watch_start);
@@ -242,7 +249,8 @@ void Supervisor::terminate(Service& service) {
 void Supervisor::send_sigterm(Instance& instance, bool restarts) {
   instance.restarts = restarts;
   if (instance.kill_at_ns != kNever_ns) return;
-  instance.arrivals.push_front({now(), {ShimSignal{SIGTERM, 0}}});
+  instance.arrivals.push_front(
+      {now(), {ShimSignal{SIGTERM, settings_.front_end == FrontEnd::command_line ? kShimCommands : 0}}});
   instance.kill_at_ns = now() + instance.service->spec.grace_ns;
   instance.kill_reason = "SIGKILL after the grace period";
   note_event(instance, "gets SIGTERM");

@@ -9,6 +9,7 @@
 #include "harness/process/exchanges.h"
 #include "harness/process/folder_image.h"
 #include "harness/process/network.h"
+#include "harness/process/overlay.h"
 #include "harness/process/problem.h"
 #include "harness/process/snapshot.h"
 #include "harness/process/succession.h"
@@ -111,6 +112,7 @@ class Supervisor {
   // Every later process gets these variables, unless its options have others.
   void export_variables(Variables variables) { address_variables_.merge(variables); }
   const std::string& folder() const { return folder_.path(); }
+  bool has_private_files(const std::string& folder = "") const { return overlay_.has_claims(folder); }
   Service& add(ServiceSpec spec);
   void remove(Service& service);
   void start(Service& service);
@@ -194,7 +196,8 @@ class Supervisor {
   void greet(Instance& instance);
   void note_settings(const Instance& instance, const std::string& settings);
   void on_exec(Instance& instance, const Message& request);
-  void on_claim(Instance& instance, const std::string& path);
+  void on_bind(Instance& instance, std::int64_t port, bool reuses_port);
+  void on_claim(Instance& instance, const ShimClaim& claim, const std::string& path);
   void on_busy(Instance& instance, const ShimBusy& busy);
   void on_problem(Instance& instance, const ShimProblem& problem, const std::string& text);
   void print(Instance& instance, const std::string& text);
@@ -238,6 +241,8 @@ class Supervisor {
   const std::uint64_t seed_;
   const RunSettings settings_;
   const RunFolder folder_;
+  Overlay overlay_{settings_.sandbox, folder_.path()};
+  bool has_changed_real_file_ = false;
   std::shared_ptr<FolderImage> image_;
   Network network_;
   Exchanges exchanges_;

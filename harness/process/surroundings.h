@@ -22,7 +22,7 @@ enum class Wire : std::uint8_t { kafka, pulsar, http };
 struct Remarks {
   std::set<std::string> notes;
   std::set<std::string> warnings;
-  std::set<std::string> lasting_state;  // The places outside the run in which its processes can leave state.
+  std::set<std::string> lasting_state;  // The servers outside the run in which its processes can leave state.
   Cut cut = Cut::none;                  // The run then has a failure that says nothing about the services.
   bool may_differ = false;              // One of them says why the run need not repeat.
   bool has_used_checkpoint = false;

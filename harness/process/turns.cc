@@ -9,7 +9,6 @@
 #include "harness/process/problem.h"
 #include "harness/process/spawn.h"
 #include "harness/process/supervisor.h"
-#include "harness/process/working_folder.h"
 #include "harness/timeline/text.h"
 #include "sim/kernel/hash.h"
 
@@ -63,7 +62,9 @@ void Supervisor::take_turn(Instance& instance) {
   while (instance.pid != 0 && !instance.is_stalled) {
     const std::optional<Message> message = instance.channel.receive();
     if (!message) return end(instance, "");
-    if (message->as<ShimExec>() == nullptr) {  // That one has real paths.
+    // These depend on real paths.
+    if (message->as<ShimExec>() == nullptr && message->as<ShimClaim>() == nullptr &&
+        message->as<ShimAppend>() == nullptr) {
       remarks_.trace =
           fold64(fold64(remarks_.trace, hash_text(message->body_bytes())), hash_text(message->payload));
     }
@@ -120,8 +121,8 @@ void Supervisor::handle(Instance& instance, const Message& message) {
                  on_connect(instance, payload.empty() ? connect.port : network_.port_of(payload));
                },
                [&](const ShimBind& bind) {
-                 const std::int64_t port = payload.empty() ? bind.port : network_.port_of(payload);
-                 respond(instance, ShimBound{network_.bind(instance, port, bind.reuses_port != 0)});
+                 on_bind(instance, payload.empty() ? bind.port : network_.port_of(payload),
+                         bind.reuses_port != 0);
                },
                [&](const ShimListen& listen) { network_.listen(instance, listen.port); },
                [&](const ShimUnbind& unbind) { network_.unbind(instance, unbind.port); },
@@ -134,7 +135,8 @@ void Supervisor::handle(Instance& instance, const Message& message) {
                                                             static_cast<std::uint64_t>(grown.file_bytes));
                  respond(instance);
                },
-               [&](const ShimClaim&) { on_claim(instance, payload); },
+               [&](const ShimClaim& claim) { on_claim(instance, claim, payload); },
+               [&](const ShimAppend& append) { overlay_.append(append.log, payload); },
                [&](const ShimEnded& ended) {
                  if (ended.is_first_process == 0) return note_own_end(instance, ended, printable(payload));
                  instance.own_end = ended;
@@ -185,7 +187,20 @@ void Supervisor::on_exec(Instance& instance, const Message& request) {
   if (request.as<ShimExec>()->is_first_process != 0) instance.program = *program;
 }
 
-void Supervisor::on_claim(Instance& instance, const std::string& path) {
+void Supervisor::on_bind(Instance& instance, std::int64_t port, bool reuses_port) {
+  const std::int64_t bound = network_.bind(instance, port, reuses_port);
+  if (const std::string holder = bound == 0 ? network_.holder_of(port) : instance.service_name;
+      holder != instance.service_name)
+    warn(instance, absl::StrCat("cannot listen on ", network_.name_of(port), ", because ", holder,
+                                " has it. All share one address, so each needs ports of its own."));
+  respond(instance, ShimBound{bound});
+}
+
+void Supervisor::on_claim(Instance& instance, const ShimClaim& claim, const std::string& path) {
+  if (claim.log != 0)
+    warn(instance, "appends to '" + printable(path) +
+                       "', which is outside its folder. A variable names it, so the real file gets the lines "
+                       "of every run, and no run sees those of another.");
   const auto held_files = [this] {
     HeldFiles held;
     for (const Instance& one : instances_) {
@@ -193,7 +208,7 @@ void Supervisor::on_claim(Instance& instance, const std::string& path) {
     }
     return held;
   };
-  if (claim_working_path(settings_.working_folder, folder_.path(), path, held_files)) {
+  if (overlay_.claim(claim, path, instance.service->spec.budgets.file_bytes, held_files)) {
     for (Instance& other : instances_) {
       if (other.pid != 0 && &other != &instance) other.arrivals.push_front({now(), {ShimCopied{}}});
     }
@@ -221,8 +236,10 @@ void Supervisor::on_busy(Instance& instance, const ShimBusy& busy) {
 void Supervisor::on_problem(Instance& instance, const ShimProblem& problem, const std::string& text) {
   if (problem.kind < problem_outside_file) throw describe_problem(problem, text);
   const std::string what = describe_problem(problem, text).text(settings_.front_end);
-  if (problem.kind == problem_outside_file && remarks_.lasting_state.size() < kMaxNotes)
-    remarks_.lasting_state.insert("the file '" + printable(text) + "'");
+  has_changed_real_file_ = has_changed_real_file_ || problem.kind == problem_outside_file;
+  if (problem.kind == problem_outside_file && !settings_.sandbox.search_folder.empty())
+    return warn(instance,
+                "really changes files of --outside-path. Later runs see them, so they must hold no state.");
   if (problem.kind < problem_absent_call) return warn(instance, what);
   if (remarks_.notes.size() < kMaxNotes) remarks_.notes.insert(instance.service_name + " " + what);
 }

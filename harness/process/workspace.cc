@@ -1,7 +1,9 @@
 #include "harness/process/workspace.h"
 
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/statvfs.h>
 
 #include <cerrno>
 #include <csignal>
@@ -24,7 +26,54 @@ while read -r line; do groups=$line; done
 for group in $groups; do kill -s KILL -- "-$group"; done
 rm -rf -- "$1" || { sleep 1; chmod -R u+rwx -- "$1"; rm -rf -- "$1"; })";
 
+bool forbids_programs(const char* folder) {
+  struct statvfs status {};
+  return ::statvfs(folder, &status) == 0 && (status.f_flag & ST_NOEXEC) != 0;
+}
+
+// A run may unpack a library, or get a private copy of a program.
+std::string place_for_runs() {
+  std::error_code ignored;
+  if (!forbids_programs(std::filesystem::temp_directory_path(ignored).c_str())) return "";
+  for (const char* folder : std::initializer_list<const char*>{
+           "/tmp", "/var/tmp", "/dev/shm", std::getenv("XDG_RUNTIME_DIR"), std::getenv("HOME")}) {
+    if (folder != nullptr && ::access(folder, W_OK) == 0 && !forbids_programs(folder)) return folder;
+  }
+  return "";
+}
+
+// The shim's own descriptors lie above those of a service.
+void raise_descriptor_limit() {
+  constexpr rlim_t kNeeded = 1024;
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= kNeeded) return;
+  limit.rlim_cur = kNeeded;
+  if (::setrlimit(RLIMIT_NOFILE, &limit) != 0)
+    throw Problem{"process.start", "needs 1,024 open files, but their hard limit is " +
+                                       std::to_string(limit.rlim_max) + ". Raise it with ulimit -Hn."};
+}
+
 }  // namespace
+
+Janitor::Janitor(const std::string& folder) {
+  const Descriptor input = open_socket_pair(input_);
+  pid_ = spawn_child({"/bin/sh",
+                      {"sh", "-c", kJanitorScript, "wavetank-janitor", folder},
+                      {"PATH=/usr/bin:/bin"},
+                      {{0, input.get()}}});
+}
+
+Janitor::~Janitor() {
+  ::shutdown(input_.get(), SHUT_WR);
+  await_child(pid_);
+}
+
+void Janitor::set_groups(const std::set<pid_t>& leaders) {
+  std::string line;
+  for (const pid_t leader : leaders) line += std::to_string(leader) + " ";
+  line += "\n";
+  ::send(input_.get(), line.data(), line.size(), MSG_NOSIGNAL);
+}
 
 RunFolder::RunFolder(std::string path) : path_(std::move(path)) {
   std::filesystem::create_directories(path_ + "/" WT_SCRATCH_FOLDER);
@@ -36,7 +85,8 @@ RunFolder::~RunFolder() {
   std::filesystem::remove_all(path_, ignored);
 }
 
-Workspace::Workspace() : library_(::memfd_create("wavetank-shim", MFD_CLOEXEC)) {
+Workspace::Workspace()
+    : scratch_("processes", place_for_runs()), library_(::memfd_create("wavetank-shim", MFD_CLOEXEC)) {
   if (wavetank_shim_bytes == 0) {
     throw Problem{"process.start",
                   "cannot run, because the simulation of system calls exists only for Linux on x86-64. Use "
@@ -45,18 +95,14 @@ Workspace::Workspace() : library_(::memfd_create("wavetank-shim", MFD_CLOEXEC)) 
   if (::write(library_.get(), wavetank_shim, wavetank_shim_bytes) !=
       static_cast<ssize_t>(wavetank_shim_bytes))
     throw_system_problem("writing to a memfd", errno);
-  const Descriptor input = open_socket_pair(janitor_input_);
+  raise_descriptor_limit();
   if (!scratch_.exists()) throw_system_problem("creating a temporary folder", errno);
   write_machine_files(machine_folder());
-  janitor_ = spawn_child({"/bin/sh",
-                          {"sh", "-c", kJanitorScript, "wavetank-janitor", scratch_.path()},
-                          {"PATH=/usr/bin:/bin"},
-                          {{0, input.get()}}});
+  janitor_.emplace(scratch_.path());
 }
 
-Workspace::~Workspace() {
-  ::shutdown(janitor_input_.get(), SHUT_WR);
-  await_child(janitor_);
+bool Workspace::can_execute() const {
+  return !forbids_programs(scratch_.path().c_str());
 }
 
 std::string Workspace::next_folder() {
@@ -65,22 +111,15 @@ std::string Workspace::next_folder() {
 
 void Workspace::add_group(pid_t leader) {
   groups_.insert(leader);
-  tell_janitor();
+  janitor_->set_groups(groups_);
 }
 
 // The janitor forgets the group before its number can be used again.
 int Workspace::end_group(pid_t leader) {
   if (groups_.erase(leader) == 0) return 0;
   ::kill(-leader, SIGKILL);
-  tell_janitor();
+  janitor_->set_groups(groups_);
   return await_child(leader);
-}
-
-void Workspace::tell_janitor() {
-  std::string line;
-  for (const pid_t group : groups_) line += std::to_string(group) + " ";
-  line += "\n";
-  ::send(janitor_input_.get(), line.data(), line.size(), MSG_NOSIGNAL);
 }
 
 }  // namespace wt::harness::process

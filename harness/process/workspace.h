@@ -2,6 +2,7 @@
 // destroyed or its process dies.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 
@@ -23,29 +24,41 @@ class RunFolder {
   std::string path_;
 };
 
+// A process that kills some process groups and removes a folder, when its owner is destroyed or dies.
+class Janitor {
+ public:
+  explicit Janitor(const std::string& folder);
+  Janitor(const Janitor&) = delete;
+  Janitor& operator=(const Janitor&) = delete;
+  ~Janitor();
+  void set_groups(const std::set<pid_t>& leaders);
+
+ private:
+  Descriptor input_;
+  pid_t pid_ = 0;
+};
+
 class Workspace {
  public:
   Workspace();
   Workspace(const Workspace&) = delete;
   Workspace& operator=(const Workspace&) = delete;
-  ~Workspace();
 
   // All of these paths have the same length.
   std::string next_folder();
   // Returns the descriptor of the shim's library.
   int library() const { return library_.get(); }
   std::string machine_folder() const { return scratch_.path() + "/machine"; }
+  // Whether the programs in its folders can run.
+  bool can_execute() const;
   void add_group(pid_t leader);
   // Kills the group, and returns the wait status of its leader.
   int end_group(pid_t leader);
 
  private:
-  void tell_janitor();
-
-  Scratch scratch_{"processes"};
+  Scratch scratch_;
   Descriptor library_;
-  Descriptor janitor_input_;
-  pid_t janitor_ = 0;
+  std::optional<Janitor> janitor_;
   std::set<pid_t> groups_;
   std::uint64_t folders_ = 1'000'000'000;
 };

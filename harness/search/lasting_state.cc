@@ -28,9 +28,8 @@ LastingState::LastingState(const Played& first, const Settings& settings)
   advice_ +=
       settings.front_end == FrontEnd::command
           ? "Run a server inside with --peer or --postgres, or reset it at the start of each run, as by "
-            "naming its tables after WAVETANK_RUN. Keep files in the working folder or in WAVETANK_RUN_DIR."
-          : "Run a server inside with sim::Peers, or reset it at the start of each run. Keep files in the "
-            "folder of their process.";
+            "naming its tables after WAVETANK_RUN."
+          : "Run a server inside with sim::Peers, or reset it at the start of each run.";
 }
 
 std::optional<SearchError> LastingState::object_to(const Played& later) const {

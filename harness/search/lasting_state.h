@@ -1,4 +1,4 @@
-// Names the state that survives a run as the cause, when a later run without faults differs from the first.
+// Names the state of an outside server as the cause, when a later run without faults differs from the first.
 #pragma once
 
 #include <optional>
@@ -21,7 +21,7 @@ class LastingState {
 
  private:
   std::set<std::string> written_topics_;
-  std::string advice_;  // It is empty if the processes have left nothing outside the run.
+  std::string advice_;  // It is empty if the processes reach no such server.
 };
 
 }  // namespace wt::harness::search

@@ -55,6 +55,8 @@ class RealTimeRunner final : public Runner {
   std::optional<SearchError> survey(Survey& survey);
   // Makes only one, and has its last cluster write dump.jsonl.
   std::optional<SearchError> record_input();
+  // The same for a runner without services. It leaves clusters() empty if the test needs them.
+  std::optional<SearchError> record_input_alone();
 
   std::string first_folder() const { return scratch_.folder_of(1); }
   DurationNs usual_duration_ns() const noexcept { return whole_run_ns_; }

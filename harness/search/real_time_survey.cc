@@ -305,6 +305,38 @@ std::optional<SearchError> RealTimeRunner::record_input() {
   return measure_worlds(1, true);
 }
 
+// A test that reads a topic, fails, or goes on for long without writing is waiting for a service.
+std::optional<SearchError> RealTimeRunner::record_input_alone() {
+  constexpr DurationNs kLongestPause_ns = 15 * kSecond_ns;
+  RealRun run = calm_run();
+  std::size_t writes = 0;
+  DurationNs written_ns = settings_.elapsed_ns();
+  const auto reads = [&] {
+    std::size_t count = 0;
+    for (std::size_t number = 0; file_exists(cluster_folder(run.folder, number)); ++number) {
+      const StatusOr<History> history = history_of_cluster(run.folder, number);
+      if (!history.ok() || history->requests.empty()) continue;
+      clusters_ = {number};
+      for (const ClientRequest& request : history->requests) {
+        if (request.reads() || request.api == "JoinGroup" || request.api == "OffsetFetch") return true;
+        count += request.writes() ? 1 : 0;
+      }
+    }
+    if (std::exchange(writes, count) != count) written_ns = settings_.elapsed_ns();
+    return false;
+  };
+  run.is_decided = [&] { return reads() || settings_.elapsed_ns() - written_ns > kLongestPause_ns; };
+  run.conclude = [&run](std::size_t cluster, const EndingHooks& hooks) {
+    if (hooks.limit_ns > 0) dump_cluster(run.folder, cluster);
+  };
+  std::vector<RunEnd> ends;
+  if (std::optional<SearchError> error = perform_all({run}, false, ends)) return error;
+  if (ends[0].how == RunEnd::How::no_command) return host_.object_to(run, ends[0]);
+  clusters_ = {file_exists(cluster_folder(run.folder, 1)) ? 1U : 0U};
+  if (ends[0].how != RunEnd::How::exited || ends[0].exit_code != 0 || reads()) clusters_.clear();
+  return std::nullopt;
+}
+
 std::optional<SearchError> RealTimeRunner::survey(Survey& survey) {
   if (std::optional<SearchError> error = measure_worlds(kRealWorlds, false)) return error;
   if (std::optional<SearchError> error = introduce(baselines_, settings_, survey.summary)) return error;

@@ -59,14 +59,13 @@ StatusOr<std::string> input_of_test(const std::string& dump, const History& hist
 
 }  // namespace
 
-std::optional<SearchError> record_test_input(RealTimeRunner& runner, TestInput& input) {
-  if (std::optional<SearchError> error = runner.record_input()) return error;
+std::optional<SearchError> take_test_input(const RealTimeRunner& runner, TestInput& input) {
   const std::string folder = cluster_folder(runner.first_folder(), runner.clusters().back());
   const StatusOr<History> history = history_of_cluster(runner.first_folder(), runner.clusters().back());
   if (!history.ok() || !file_exists(folder + "/dump.jsonl"))
     return SearchError{SearchError::Reason::internal,
                        "The test's cluster could not be dumped. " + read_file(folder + "/dumped")};
-  const oracle::Roles roles = oracle::infer_roles(*history);
+  const oracle::Roles roles = input.had_services ? oracle::infer_roles(*history) : oracle::Roles();
   const StatusOr<std::string> text = input_of_test(read_file(folder + "/dump.jsonl"), *history, roles);
   if (!text.ok()) return SearchError{SearchError::Reason::usage, std::string(message_of(text.status()))};
   write_file(input.path, *text);

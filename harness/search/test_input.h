@@ -12,10 +12,12 @@ struct TestInput {
   std::string path;                           // It is empty if there was no test.
   std::map<std::string, std::size_t> counts;  // The service's records in the test's run, by topic.
   bool has_own_cluster = false;
+  bool had_services = false;
 };
 
-// Runs the test once, and writes the data of its last cluster without the service's work to the input's path.
-std::optional<SearchError> record_test_input(RealTimeRunner& runner, TestInput& input);
+// Writes the data of the last cluster that the runner has recorded to the input's path, without the service's
+// work.
+std::optional<SearchError> take_test_input(const RealTimeRunner& runner, TestInput& input);
 
 // Says how the runs in virtual time differ from that of the test.
 void describe_test_input(const TestInput& input, const Baseline& baseline, Summary& summary);

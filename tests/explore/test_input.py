@@ -68,7 +68,7 @@ class Shortcuts(Doubler):
 
         before = cpu_seconds()
         runs = self.runs(service, self.FAULTS, "--check", SUM + "; grep doubled doubler.log | sort -u", "--jobs", "1",
-                         "--repeats", "0", code=5)
+                         "--repeats", "0", "--outside-path", str(self.folder / "starts"), code=5)
         return cpu_seconds() - before, runs
 
     def test_snapshots_and_checkpoints_change_no_verdict(self):

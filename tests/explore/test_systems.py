@@ -90,10 +90,10 @@ find . -printf '%p %y %m\\n' | sort; grep -r . . | sort"""
         look = 'test "$(date -r "$WAVETANK_RUN_DIR/link" +%F)" = 2001-02-03 && getent hosts localhost || exit; '
         self.explore("--prepare", prepare, "--service", look + python("-m", "systems.diary", "diary"), "--list", code=0)
 
-    def test_state_that_survives_is_named_as_the_cause(self):
-        report = self.explore("--service", python("-m", "systems.diary", "../diary"), code=4)
-        self.assertIn("has written to 'output', and a later one with the same input has not. State survives a run in "
-                      "the file '../diary'", report)
+    def test_no_state_survives_beside_the_working_folder(self):
+        report = self.explore("--service", python("-m", "systems.diary", "../diary"), "--list", code=0)
+        self.assertIn("diary' were private to their runs", report)
+        self.assertFalse((self.outside / "diary").exists())
 
 
 class Http(System):

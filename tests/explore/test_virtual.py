@@ -140,13 +140,14 @@ class Virtual(unittest.TestCase):
     def test_an_interrupt_ends_the_runs_without_faults(self):
         scratch = self.folder / "scratch"
         scratch.mkdir()
-        # A run's changes to its working folder are not visible from here.
         work = self.folder / "work"
         work.mkdir()
         # The service spins, because a sleep in virtual time can be over before the signal comes.
-        for words in (["touch ../begun; while :; do :; done"], ["true", "--check", "touch ../begun; sleep 50"]):
+        for words in (["touch ../begun; while :; do :; done"],
+                      ["true", "--check", "touch ../begun; while :; do :; done"]):
             with self.subTest(words), subprocess.Popen(
-                    [PROGRAM, "explore", "--virtual-time", "--load", "input=../values", "--service", *words],
+                    [PROGRAM, "explore", "--virtual-time", "--load", "input=../values", "--outside-path", "../begun",
+                     "--service", *words],
                     cwd=work, env={**os.environ, "TMPDIR": str(scratch)}, stderr=subprocess.DEVNULL) as search:
                 while search.poll() is None and not (self.folder / "begun").exists():
                     time.sleep(0.01)

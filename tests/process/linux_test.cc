@@ -70,8 +70,7 @@ TEST_CASE("a folder is listed in alphabetical order") {
 }
 
 TEST_CASE("a call that Linux may lack is named in a note") {
-  CHECK_THAT(Once({kProbe, "inotify"}).result.report(),
-             Contains("inotify_init1, which the simulation lacks"));
+  CHECK_THAT(Once({kProbe, "io_setup"}).result.report(), Contains("io_setup, which the simulation lacks"));
 }
 
 // --- the date ---

@@ -313,7 +313,7 @@ TEST_CASE("a service that never starts well is reported with its last output") {
   check_failure(small_campaign().run_with(program, {}), "liveness.service", "cat: nothing");
 }
 
-TEST_CASE("a warning says when addresses cannot be fixed") {
+TEST_CASE("addresses repeat where the kernel's randomisation cannot be turned off") {
   // Like Docker's, this filter refuses the call. It ends with its thread.
   const auto without_personality = [] {
     sock_filter rules[] = {
@@ -326,7 +326,7 @@ TEST_CASE("a warning says when addresses cannot be fixed") {
   };
   const sim::Result result = std::async(std::launch::async, without_personality).get();
   require_ok(result);
-  CHECK_THAT(result.report(), Contains("Address randomisation") && Contains("went another way"));
+  CHECK_THAT(result.report(), !Contains("random addresses") && !Contains("went another way"));
 }
 
 TEST_CASE("invalid options are refused") {

@@ -58,6 +58,27 @@ static void report_end(const Process* process, int status, enum ShimCause cause)
     post_text(kShimEnded, &(struct ShimEnded){process == first_process, status, cause}, process->name);
 }
 
+static bool has_living_child(const Process* process) {
+  FOR_PROCESSES(child) {
+    if (child->parent == process && !child->is_zombie) return true;
+  }
+  return false;
+}
+
+// A shell without a trap would die at once, and take the instance along before its commands could shut down.
+void signal_commands(Process* process, int signal) {
+  if (process->has_own_program || process->actions[signal].handler != (uintptr_t)SIG_DFL ||
+      !has_living_child(process)) {
+    raise_signal(process, NULL, signal, (Origin){.code = SI_USER});
+    return;
+  }
+  process->signal_after_children = signal;
+  process->is_stopped = true;  // It must start no further command.
+  FOR_PROCESSES(child) {
+    if (child->parent == process) signal_commands(child, signal);
+  }
+}
+
 static void bury(Process* process, int status) {
   trace(process->pid + status);
   process->is_zombie = true;
@@ -70,6 +91,9 @@ static void bury(Process* process, int status) {
   detach_segments(process);
   release_vfork_caller(process);
   leave_orphans(process);
+  Process* parent = process->parent;
+  if (parent != NULL && parent->signal_after_children != 0 && !has_living_child(parent))
+    parent->fatal_signal = parent->signal_after_children;
   notify_parent(process);
 }
 
@@ -82,6 +106,7 @@ void give_baton(Process* taker, Thread* next) {
 
 void end_process(int status, enum ShimCause cause) {
   if (me == first_process) become_instance();
+  for (int descriptor = 0; descriptor < kShimChannel; ++descriptor) report_close(descriptor);
   report_end(me, status, cause);
   if (me == first_process) {
     flush_channel();

@@ -3,6 +3,7 @@
 
 #include <linux/close_range.h>
 #include <sys/eventfd.h>
+#include <sys/inotify.h>
 #include <sys/ioctl.h>
 
 enum { kPipe_bytes = 1 << 16, kLargestPipe_bytes = 1 << 20 };
@@ -47,6 +48,7 @@ void release_object(Object* object) {
   while (object->parcels != NULL) open_parcel(object, NULL, 0);
   forget_watches(object);
   free_buffer(&object->input);
+  free_buffer(&object->watched);
   object->kind = kind_free;
 }
 
@@ -91,8 +93,15 @@ int open_object(Object* object, int flags) {
   return (int)attach_object(REAL(open, "/dev/null", O_RDWR | (flags & O_CLOEXEC)), object);
 }
 
+void report_close(int descriptor) {
+  const Object* file = object_of(descriptor);
+  if (file != NULL && file->is_written && file->references == 1)
+    report_file_event(descriptor, "", IN_CLOSE_WRITE);
+}
+
 static long close_descriptor(int descriptor) {
   if (object_of(descriptor) == NULL) return -EBADF;
+  report_close(descriptor);
   set_descriptor(me, descriptor, NULL);
   return REAL(close, descriptor);
 }
@@ -119,6 +128,7 @@ long on_dup(Call* call) {
   const bool has_target = call->number == SYS_dup2 || call->number == SYS_dup3;
   if (object == NULL || (has_target && (rlim_t)call->a[1].i >= me->descriptor_limit.rlim_cur)) return -EBADF;
   if (has_target && call->a[1].i >= kShimChannel) give_up(problem_limit, kShimChannel, "descriptors");
+  if (has_target && call->a[1].i != call->a[0].i) report_close(call->a[1].i);
   return attach_object(pass(call), object);
 }
 
@@ -181,6 +191,10 @@ long on_ioctl(Call* call) {
   const int request = call->a[1].i;
   int* value = call->a[2].p;
   if (object == NULL) return -EBADF;
+  // Such a request can change a user's file through a descriptor that is only open for reading.
+  if (object->kind == kind_file && object->place == place_outside && !object->is_written && has_overlay() &&
+      (_IOC_DIR((unsigned)request) & _IOC_WRITE) != 0)
+    return -ENOTTY;
   if (object->kind == kind_file || request == FIOCLEX || request == FIONCLEX) return pass(call);
   if (request == FIONBIO || request == FIOASYNC) {
     const int flag = request == FIONBIO ? O_NONBLOCK : O_ASYNC;

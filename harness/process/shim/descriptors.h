@@ -25,6 +25,8 @@ long attach_object(long descriptor, Object* object);
 int open_object(Object* object, int flags);
 // Keeps the object, if any, open until the call ends, even if another thread closes its descriptor.
 Object* hold(Object* object);
+// Tells the watchers of a file whose descriptor is about to be closed.
+void report_close(int descriptor);
 void release_held(Thread* thread);
 void join_objects(Object* one, Object* other);
 static inline long unread(const Object* object) {
@@ -77,8 +79,12 @@ void store_address(const Object* socket, bool is_of_peer, void* out, socklen_t* 
 void on_link_message(const Message* message);
 Object* next_incoming(const Object* listener);
 void close_socket(Object* socket);
-long drop_datagram(const Object* socket, const Transfer* transfer);
+long send_datagram(Object* socket, const Transfer* transfer);
 Handler on_socket, on_connect, on_bind, on_listen, on_accept, on_shutdown, on_socket_name;
+
+// --- names.c ---
+
+long answer_name_query(Object* socket, const Transfer* query);
 
 // --- socket_options.c ---
 
@@ -110,28 +116,44 @@ bool can_keep_files(const Process* process);
 // The frozen process calls the first, and each of its forks the second.
 void release_files(void);
 void reopen_files(void);
-// Moves the process's descriptors from files of the working folder to the run's copies.
+// Moves the process's descriptors and its current folder from the user's files to the run's copies.
 void follow_copies(void);
 
 // --- paths.c ---
 
 // Where a path of the program really is.
 typedef struct {
-  const char* path;  // Two of these are valid at a time, until another thread runs.
+  const char* path;  // Two results of visit() are valid at a time, until another thread runs.
   enum Place place;
   int descriptor;     // The path names this descriptor of the process, unless it is -1.
   Process* subject;   // The path lies in its folder in /proc,
   const char* entry;  // at this path.
+  bool is_settled;    // The call must not be made, and has this result.
+  long result;
+  uint64_t log;  // See ShimClaim.
 } Location;
 
 // What a call does with a path. It neither changes the file nor stops at a link unless it says so.
-enum { use_change = 1, use_link_itself = 2, use_new_entry = 4 };
+enum {
+  use_change = 1 << 0,
+  use_link_itself = 1 << 1,
+  use_creation = 1 << 2,    // The file need not exist.
+  use_new_entry = 1 << 3,   // The file must not exist.
+  use_entry = 1 << 4,       // The call removes or replaces the name.
+  use_move = 1 << 5,        // The file gets another name, with all below it.
+  use_attributes = 1 << 6,  // The call concerns no content.
+  use_descriptor = 1 << 7,  // An empty path stands for the folder's descriptor.
+  use_log = 1 << 8,
+};
 
 // Returns what follows the folder, which is empty or begins with a slash, or null.
 const char* below(const char* path, const char* folder);
 char* next_buffer(void);
+Location settled(long result);
+// Takes what follows the run's folder.
+enum Place place_in_run(const char* rest);
 Location locate(int folder, const char* path);
-// Also finds the copies from the working folder, and takes the snapshot if an earlier instance may have
+// Also finds the run's copies, and takes the snapshot if an earlier instance may have
 // changed the file, or if this one does.
 Location visit(int folder, const char* path, int use);
 // Returns the path under which the program knows a real one.
@@ -145,14 +167,27 @@ Handler on_readlink, on_getcwd, on_chdir;
 
 bool is_value_of_variable(const char* text);
 
-// --- working_folder.c ---
+// --- watchers.c ---
 
+bool is_anything_watched(void);
+// Takes a real path and a mask of inotify. With an empty path, `folder` is the file's own descriptor.
+void report_file_event(int folder, const char* path, uint32_t mask);
+void collect_file_events(Object* watcher);
+long read_file_events(Object* watcher, const Transfer* transfer);
+Handler on_inotify_init, on_inotify_add_watch, on_inotify_rm_watch;
+
+// --- overlay.c ---
+
+bool has_overlay(void);
 // Leads to the run's copy if there is one, or if the use needs one.
 Location overlay(Location location, int folder, int use);
-// Returns the path in the working folder for which a real path stands, or else its argument.
+// Returns the user's path for which a real path stands, or else its argument.
 const char* original_path(const char* path);
-// A folder of the user's gets the time at which the run has last changed its entries.
-void take_time_of_claimed_entries(int folder, const char* path, struct stat* status);
+// These return the run's copy of a user's file, or of the folder behind a link in /proc, or null.
+const char* copy_of_inode(const struct stat* status);
+const char* copy_of_folder(const char* link);
+// A folder of the user's gets the attributes that the run has given it. The path comes from overlay().
+void take_status_of_merged_folder(int folder, const char* path, struct stat* status);
 // Takes the entries of a real folder.
 void merge_claimed_entries(Buffer* entries, int descriptor);
 
@@ -168,7 +203,7 @@ enum { kNoChange = -1, kChangeOfAttributes = -2, kChangeOfEntries = -3 };
 
 void adopt_inherited_files(void);
 long call_with_paths(Call* call, const Paths* paths, Handler* handler);
-Handler on_open, on_file_write, on_seek, on_sync, on_lock, on_memfd, on_symlink;
+Handler on_open, on_file_write, on_file_attributes, on_seek, on_sync, on_lock, on_memfd, on_symlink;
 
 // --- file_status.c ---
 

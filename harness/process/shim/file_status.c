@@ -1,5 +1,6 @@
 // The times, owners and sizes of files. The files of a run really carry their virtual times.
 #include <linux/limits.h>
+#include <sys/inotify.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
 #include <sys/sysmacros.h>
@@ -58,9 +59,13 @@ long on_set_times(Call* call) {
   const char* path = call->a[is_at].p;
   const void* given = call->a[is_at + 1].p;
   const bool follows = call->number != SYS_utimensat || (call->a[3].i & AT_SYMLINK_NOFOLLOW) == 0;
-  const Location location =
-      visit(folder, path == NULL ? "" : path, use_change | (follows ? 0 : use_link_itself));
-  if (location.place == place_machine) return -EROFS;
+  const bool may_be_empty =
+      path == NULL || (call->number == SYS_utimensat && (call->a[3].i & AT_EMPTY_PATH) != 0);
+  if (path == NULL && folder == AT_FDCWD) return -EFAULT;
+  const Location location = visit(
+      folder, path == NULL ? "" : path,
+      use_change | use_attributes | (follows ? 0 : use_link_itself) | (may_be_empty ? use_descriptor : 0));
+  if (location.is_settled) return location.result;
   struct timespec times[2] = {{0, UTIME_NOW}, {0, UTIME_NOW}};
   for (int i = 0; i < COUNT_OF(times); ++i) {
     if (given != NULL && call->number == SYS_utime) {
@@ -71,8 +76,9 @@ long on_set_times(Call* call) {
     }
     if (times[i].tv_nsec == UTIME_NOW && location.place != place_outside) times[i] = wall_time();
   }
-  const long result = REAL(utimensat, folder, path == NULL ? NULL : location.path, times,
-                           call->number == SYS_utimensat ? call->a[3].i : 0);
+  const long result = REAL(utimensat, folder, path == NULL && location.path[0] == 0 ? NULL : location.path,
+                           times, call->number == SYS_utimensat ? call->a[3].i : 0);
+  if (result == 0) report_file_event(folder, location.path, IN_ATTRIB);
   if (result == 0 && path != NULL && location.place == place_outside) warn(problem_outside_file, 0, path);
   return result;
 }
@@ -94,8 +100,11 @@ static long status_of(int folder, const char* path, int flags, struct stat* stat
   const bool follows = (flags & AT_SYMLINK_NOFOLLOW) == 0;
   const Location location = visit(folder, path, follows ? 0 : use_link_itself);
   const Object* object = object_of(path[0] == 0 ? folder : (follows ? location.descriptor : -1));
-  const long result = REAL(newfstatat, folder, location.path, status, flags);
+  const long result =
+      location.is_settled ? location.result : REAL(newfstatat, folder, location.path, status, flags);
   if (result != 0) return result;
+  if (location.place == place_outside && S_ISDIR(status->st_mode))
+    take_status_of_merged_folder(folder, location.path, status);
   // Libraries choose the sizes of their buffers by these, which differ between file systems.
   status->st_blksize = kPage_bytes;
   if (S_ISDIR(status->st_mode)) status->st_size = kPage_bytes;
@@ -105,8 +114,6 @@ static long status_of(int folder, const char* path, int flags, struct stat* stat
     describe_object(object, status);
   } else if (location.place >= place_scratch) {
     give_virtual_times(status, folder, location.path, flags);
-  } else if (location.place == place_outside && S_ISDIR(status->st_mode) && tree->is_instance) {
-    take_time_of_claimed_entries(folder, location.path, status);
   } else if (location.place == place_machine &&
              (location.subject == NULL || !is_same_text(location.entry, "/exe"))) {
     status->st_atim = status->st_ctim = status->st_mtim = to_timespec(tree->setup.boot_ns);

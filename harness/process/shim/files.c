@@ -1,6 +1,8 @@
 // Files are real. Each change in a service's folder is an effect.
+#include <linux/fs.h>
 #include <linux/limits.h>
 #include <sys/file.h>
+#include <sys/inotify.h>
 #include <sys/stat.h>
 
 #include "descriptors.h"
@@ -25,55 +27,133 @@ static void stamp_after(int change, int folder, const Location* location) {
   if (change != change_write) stamp_parent(folder, location->path);
 }
 
+static int use_of_flags(int flags) {
+  return ((flags & AT_SYMLINK_NOFOLLOW) != 0 ? use_link_itself : 0) |
+         ((flags & AT_EMPTY_PATH) != 0 ? use_descriptor : 0);
+}
+
+static int use_of_name(const Call* call, const Paths* paths, bool is_source) {
+  const int flags = call->number == SYS_linkat || call->number == SYS_renameat2 ? call->a[4].i : 0;
+  if (paths->change == change_removal || call->number == SYS_rmdir) return use_entry;
+  if (paths->change == change_rename)
+    return use_entry | (is_source || (flags & RENAME_EXCHANGE) != 0 ? use_move : use_creation);
+  if (!is_source) return use_new_entry;
+  return use_attributes | use_of_flags(flags) | ((flags & AT_SYMLINK_FOLLOW) != 0 ? 0 : use_link_itself);
+}
+
 static int use_of(const Call* call, const Paths* paths, bool is_source) {
-  const int change = paths->change == kNoChange ? 0 : use_change;
+  if (paths->change == change_write) return use_change;
+  if (paths->change > change_write || paths->change == kChangeOfEntries)
+    return use_change | use_of_name(call, paths, is_source);
+  const int use = use_attributes | (paths->change == kNoChange ? 0 : use_change);
   switch (call->number) {
-    case SYS_mkdir:
-    case SYS_mkdirat:
-    case SYS_mknod:
-    case SYS_mknodat:
-      return change | use_link_itself | use_new_entry;
-    case SYS_linkat:
-      return change | (is_source && (call->a[4].i & AT_SYMLINK_FOLLOW) != 0 ? 0 : use_link_itself);
+    case SYS_chdir:
+    case SYS_statfs:
+      return 0;
     case SYS_fchownat:
-      return change | ((call->a[4].i & AT_SYMLINK_NOFOLLOW) != 0 ? use_link_itself : 0);
+      return use | use_of_flags(call->a[4].i);
     case SYS_faccessat2:
     case SYS_fchmodat2:
-      return change | ((call->a[3].i & AT_SYMLINK_NOFOLLOW) != 0 ? use_link_itself : 0);
-    case SYS_rmdir:
+      return use | use_of_flags(call->a[3].i);
     case SYS_lchown:
     case SYS_lgetxattr:
     case SYS_llistxattr:
     case SYS_lsetxattr:
     case SYS_lremovexattr:
-      return change | use_link_itself;
+      return use | use_link_itself;
     default:
-      return change | (paths->change > change_write ? use_link_itself : 0);
+      return use;
   }
+}
+
+// Start scripts make sure of modes, which mostly are right. A copy of a program would not find its libraries.
+static bool is_vain_chmod(const Call* call, int folder, const Argument* path) {
+  struct stat status;
+  if (!has_overlay() || (call->number != SYS_chmod && call->number != SYS_fchmodat)) return false;
+  const Location location = visit(folder, path->p, use_attributes);
+  return location.place == place_outside && REAL(newfstatat, folder, location.path, &status) == 0 &&
+         (status.st_mode & ALLPERMS) == (path[1].i & ALLPERMS);
+}
+
+// A file that left an outside path for the run's folder would be deleted with that.
+static bool leaves_outside_path(const Call* call, const Location* source, const Location* target) {
+  const bool exchanges = call->number == SYS_renameat2 && (call->a[4].i & RENAME_EXCHANGE) != 0;
+  return has_overlay() && (source->place == place_outside ? target->place != place_outside
+                                                          : exchanges && target->place == place_outside);
+}
+
+static uint32_t event_of(const Call* call, const Paths* paths, int folder, const char* path) {
+  struct stat status;
+  const int use = use_of(call, paths, false);
+  if (call->number == SYS_rmdir || (call->number == SYS_unlinkat && call->a[2].i != 0))
+    return IN_DELETE | IN_ISDIR;
+  if (paths->change == change_removal) return IN_DELETE;
+  const uint32_t kind =
+      REAL(newfstatat, folder, path, &status, AT_SYMLINK_NOFOLLOW) == 0 && S_ISDIR(status.st_mode) ? IN_ISDIR
+                                                                                                   : 0;
+  if (paths->change == change_rename) return kind | IN_MOVED_TO;
+  return kind |
+         ((use & use_new_entry) != 0 ? IN_CREATE : ((use & use_attributes) != 0 ? IN_ATTRIB : IN_MODIFY));
+}
+
+// A service must not be blamed for what it does on a disk that only this machine has filled.
+static long require_space(long result, enum Place place) {
+  if ((result == -ENOSPC || result == -EDQUOT) && place >= place_scratch) give_up(problem_full_disk, 0, "");
+  return result;
 }
 
 long call_with_paths(Call* call, const Paths* paths, Handler* handler) {
   Argument* first = &call->a[paths->first - 1];
   Argument* last = paths->second == 0 ? first : &call->a[paths->second - 1];
-  if (first->p == NULL || last->p == NULL) return pass(call);
+  if (first->p == NULL || last->p == NULL) return -EFAULT;
   const int first_folder = paths->is_at ? first[-1].i : AT_FDCWD,
             last_folder = paths->is_at ? last[-1].i : AT_FDCWD;
-  const char* path = last->p;
-  const bool changes = paths->change != kNoChange;
+  if (is_vain_chmod(call, first_folder, first)) return 0;
+  const char *first_path = first->p, *path = last->p;
   const int use = use_of(call, paths, false);
-  const enum Place place = visit(last_folder, path, use).place;
-  if (changes && place == place_machine) return -EROFS;
-  const bool is_effect = place == place_folder && paths->change >= 0;
+  const bool is_effect = paths->change >= 0 && visit(last_folder, path, use).place == place_folder;
   if (is_effect) announce_change(paths->change, base_name(path));
-  const Location source = visit(first_folder, first->p, last == first ? use : use_of(call, paths, true));
+  const Location source = visit(first_folder, first_path, last == first ? use : use_of(call, paths, true));
   const Location target = last == first ? source : visit(last_folder, path, use);
   first->p = (void*)source.path;
   last->p = (void*)target.path;
-  const long result = handler(call);
-  if (result == 0) stamp_after(paths->change, last_folder, &target);
-  if (result == 0 && paths->change == change_rename) stamp_after(paths->change, first_folder, &source);
+  long result = source.result != 0 ? source.result : target.result;
+  if (result == 0 && leaves_outside_path(call, &source, &target)) result = -EXDEV;
+  if (result == 0 && !target.is_settled) result = handler(call);
+  if (paths->change != kChangeOfAttributes) require_space(result, target.place);
+  if (result == 0 && !target.is_settled && paths->change != kNoChange) {
+    const uint32_t event = is_anything_watched() ? event_of(call, paths, last_folder, target.path) : 0;
+    stamp_after(paths->change, last_folder, &target);
+    if (paths->change == change_rename) stamp_after(paths->change, first_folder, &source);
+    if ((event & IN_MOVED_TO) != 0) report_file_event(first_folder, source.path, event ^ IN_MOVE);
+    if (event != 0) report_file_event(last_folder, target.path, event);
+    if (target.place == place_outside) warn(problem_outside_file, 0, path);
+    if (paths->change == change_rename && source.place == place_outside)
+      warn(problem_outside_file, 0, first_path);
+  }
   if (is_effect) conclude_change();
-  if (result == 0 && place == place_outside && changes) warn(problem_outside_file, 0, path);
+  return result;
+}
+
+// A descriptor that is only open for reading can change attributes, and may still be that of the user's file.
+// All but files are really /dev/null.
+long on_file_attributes(Call* call) {
+  static const long kByPath[][2] = {{SYS_fchmod, SYS_chmod},
+                                    {SYS_fchown, SYS_chown},
+                                    {SYS_fsetxattr, SYS_setxattr},
+                                    {SYS_fremovexattr, SYS_removexattr}};
+  const int descriptor = call->a[0].i;
+  const Object* file = object_of(descriptor);
+  if (file == NULL || file->kind != kind_file) return file == NULL ? -EBADF : 0;
+  const Location location = visit(descriptor, "", use_change | use_attributes | use_descriptor);
+  if (location.is_settled) return location.result;
+  Call real = *call;
+  for (int i = 0; i < COUNT_OF(kByPath) && location.path[0] != 0; ++i) {
+    if (kByPath[i][0] == call->number) real.number = kByPath[i][1];
+    real.a[0].p = (void*)location.path;
+  }
+  const long result = call->number == SYS_fchown ? on_chown(&real) : pass(&real);
+  if (result == 0) report_file_event(descriptor, location.path, IN_ATTRIB);
   return result;
 }
 
@@ -132,6 +212,27 @@ static const char* name_of_file(const Location* location, const char* path) {
   return format_text(name, sizeof name, "/proc/%d%s", (long)location->subject->pid, location->entry);
 }
 
+// The appends to a log that the user has named in a variable also reach the real file.
+static int use_of_opening(const char* path, int flags) {
+  const int use = (flags & O_NOFOLLOW) != 0 ? use_link_itself : 0;
+  if ((flags & (O_ACCMODE | O_CREAT | O_TRUNC)) == O_RDONLY || (flags & O_PATH) != 0 ||
+      is_same_text(path, "/dev/null"))
+    return use;
+  const bool is_log = (flags & (O_ACCMODE | O_APPEND | O_TRUNC)) == (O_WRONLY | O_APPEND) && path[0] == '/' &&
+                      is_value_of_variable(path);
+  return use | use_change | (is_log ? use_log : 0) | ((flags & O_CREAT) != 0 ? use_creation : 0) |
+         ((flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL) ? use_new_entry : 0);
+}
+
+// Such a file leaves its folder as it is, but may later get a name among the run's files.
+static Location locate_nameless_file(int folder, const char* path) {
+  struct stat status;
+  const Location location = visit(folder, path, 0);
+  const bool is_users = has_overlay() && location.place < place_scratch &&
+                        REAL(newfstatat, folder, location.path, &status) == 0 && S_ISDIR(status.st_mode);
+  return is_users ? locate(AT_FDCWD, WT_RUN_FOLDER "/" WT_SCRATCH_FOLDER) : location;
+}
+
 long on_open(Call* call) {
   const bool is_at = call->number == SYS_openat;
   const int folder = is_at ? call->a[0].i : AT_FDCWD;
@@ -142,24 +243,24 @@ long on_open(Call* call) {
   Location location = locate(folder, path);
   const long special = open_special(&location, flags);
   if (special != -ENODEV) return special;
-  const bool writes =
-      (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != O_RDONLY && !is_same_text(path, "/dev/null");
+  const int use = use_of_opening(path, flags);
+  const bool writes = (use & use_change) != 0;
   if (writes || location.place >= place_scratch) become_instance();
-  // O_TMPFILE includes O_DIRECTORY, and leaves the folder as it is.
-  // Appending damages nothing, so a log that the user has named in a variable is really written.
-  const bool is_named_log = (flags & (O_ACCMODE | O_APPEND | O_TRUNC)) == (O_WRONLY | O_APPEND) &&
-                            path[0] == '/' && is_value_of_variable(path);
-  const bool changes = writes && (flags & O_DIRECTORY) == 0 && !is_named_log;
-  const bool is_exclusive = (flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL);
-  const int use = (changes ? use_change : 0) | (is_exclusive ? use_link_itself | use_new_entry : 0) |
-                  ((flags & O_NOFOLLOW) != 0 ? use_link_itself : 0);
-  location = overlay(locate(folder, path), folder, use);
+  location = (flags & O_TMPFILE) == O_TMPFILE ? locate_nameless_file(folder, path)
+                                              : overlay(locate(folder, path), folder, use);
+  if (location.is_settled) return location.result;
   struct stat status;
   const bool exists = REAL(newfstatat, folder, location.path, &status) == 0;
   if (exists && S_ISFIFO(status.st_mode) && (flags & O_PATH) == 0) give_up(problem_named_pipe, 0, path);
   a[0].p = (void*)location.path;
-  const long descriptor = adopt_file(pass(call), location.place, name_of_file(&location, path));
+  const long descriptor =
+      adopt_file(require_space(pass(call), location.place), location.place, name_of_file(&location, path));
   if (descriptor < 0 || !writes) return descriptor;
+  object_of((int)descriptor)->is_written = true;
+  object_of((int)descriptor)->value = location.log;
+  if (location.log != 0 && !exists) POST(ShimAppend, location.log);
+  if (!exists || (flags & O_TRUNC) != 0)
+    report_file_event((int)descriptor, "", exists ? IN_MODIFY : IN_CREATE);
   if (location.place == place_outside && (!exists || !S_ISCHR(status.st_mode)))
     warn(problem_outside_file, 0, path);
   if (location.place < place_scratch) return descriptor;
@@ -184,6 +285,21 @@ static void note_growth(int descriptor, long bytes, long reserved_bytes) {
   ASK(ShimGrown, larger(status.st_blocks * 512, reserved_bytes));
 }
 
+static void forward_to_log(const Call* call, uint64_t log, long size) {
+  const bool is_plain = call->number == SYS_write || call->number == SYS_pwrite64;
+  // A pointer and a size in a row have the layout of an iovec.
+  for (const struct iovec* part = is_plain ? (const void*)&call->a[1] : call->a[1].p; size > 0; ++part) {
+    for (long done = 0; done < (long)part->iov_len && size > 0;) {
+      const long piece = smaller(smaller((long)part->iov_len - done, size), kShimMaxPayload_bytes);
+      post_parts(kShimAppend, &(struct ShimAppend){log}, &(struct iovec){(char*)part->iov_base + done, piece},
+                 1);
+      done += piece;
+      size -= piece;
+    }
+  }
+  flush_channel();
+}
+
 long on_file_write(Call* call) {
   const int descriptor = call->a[0].i;
   const Object* file = object_of(descriptor);
@@ -194,7 +310,9 @@ long on_file_write(Call* call) {
   if (place == place_folder) announce_change(change_write, join_text(name, sizeof name, file->name, ""));
   if (call->number == SYS_fallocate && call->a[1].i == 0 && tree->is_instance)
     note_growth(descriptor, 0, larger(0, call->a[3].n));
-  const long result = pass(call);
+  const long result = require_space(pass(call), place);
+  if (result > 0 && place == place_scratch && file->value != 0) forward_to_log(call, file->value, result);
+  if (result >= 0 && file->is_written) report_file_event(descriptor, "", IN_MODIFY);
   if (result >= 0 && place >= place_scratch) stamp_file(descriptor, NULL, false);
   if (tree->is_instance && !is_same_text(file->name, "null")) note_growth(descriptor, result, 0);
   if (place != place_folder) return result;

@@ -58,8 +58,8 @@ long on_setsid(Call* call) {
 
 // --- users ---
 
-void hide_root(void) {
-  if (me->effective_user == 0)
+void hide_user(void) {
+  if (me->effective_user == tree->real_user)
     me->user = me->effective_user = me->user_group = me->effective_user_group = kNobody;
 }
 

@@ -84,6 +84,7 @@ unsigned draw_from_device(void) {
   if (self == NULL) {
     REAL(getrandom, &value, sizeof value);
   } else {
+    if (me->traits.runtime == runtime_native) become_instance();
     fill_random(&value, sizeof value);
   }
   return value;

@@ -1,5 +1,7 @@
 // The locks of java.util.concurrent begin with Unsafe.compareAndSetInt or compareAndSetLong. Without their
 // intrinsics, compiled code calls these native methods too. lock_sites.c has `synchronized`.
+#include <sys/mman.h>
+
 #include "shim.h"
 
 typedef unsigned char Exchange(void* thread, void* unsafe, void* object, long offset, long expected,
@@ -38,14 +40,22 @@ static void wrap_if_exchange(const Image* image, void* row) {
   Exchange** original = is_int ? &exchange_int : &exchange_long;
   if ((!is_int && !is_long) || *original != NULL || method->function == NULL) return;
   *original = method->function;
-  overwrite_code(&method->function, &(Exchange*){is_int ? wrap_int : wrap_long}, sizeof(Exchange*));
+  const unsigned char* place = (const unsigned char*)&method->function;
+  const long error = patch_code((Patch){.places = &place,
+                                        1,
+                                        &(Exchange*){is_int ? wrap_int : wrap_long},
+                                        sizeof(Exchange*),
+                                        PROT_READ | PROT_WRITE});
+  if (error != 0)
+    warn(problem_patch, -error, "its threads do not switch at locks, and races can stay hidden");
 }
 
 // The launcher has loaded HotSpot when it starts the thread that registers the methods.
 void wrap_java_locks(void) {
   static bool has_searched;
   Image image;
-  if (has_searched || !find_image(&image, "gHotSpotVMStructs")) return;
+  if (has_searched) return;
   has_searched = true;
-  visit_rows(&image, wrap_if_exchange);
+  if (find_image(&image, "gHotSpotVMStructs")) visit_rows(&image, wrap_if_exchange);
+  if (exchange_int == NULL || exchange_long == NULL) warn(problem_no_locks, 0, "java.util.concurrent");
 }

@@ -1,5 +1,5 @@
 // Open files that must be opened again, with their positions and locks: those that a fork shares with a
-// frozen process, and those of the working folder that the run has copied.
+// frozen process, and those of the user that the run has copied.
 #include <sys/file.h>
 #include <sys/stat.h>
 
@@ -150,20 +150,19 @@ void reopen_files(void) {
   if (error != 0) give_up(problem_operation, -error, "a lock whose renewal fails with the error");
 }
 
-// --- the working folder ---
+// --- the user's files ---
 
 // Returns the path at which the run keeps its copy of that file, if it has one.
 static const char* copy_of_open_file(int descriptor) {
-  static char path[kShimPath_bytes + kKeptName_bytes];
   struct stat status;
   if (!is_file(descriptor) || REAL(fstat, descriptor, &status) != 0) return NULL;
-  format_text(path, sizeof path, "%s/" WT_WORKING_ORIGINALS "/%d-%d", tree->paths.folder, (long)status.st_dev,
-              (long)status.st_ino);
-  return REAL(access, path, F_OK) == 0 ? path : NULL;
+  return S_ISDIR(status.st_mode) ? copy_of_folder(link_of(descriptor)) : copy_of_inode(&status);
 }
 
 // Of the processes that have shared an exclusive lock, the first keeps it.
 void follow_copies(void) {
+  const char* folder = copy_of_folder("/proc/self/cwd");
+  if (folder != NULL) REAL(chdir, folder);
   lock_count = 0;
   for (int descriptor = 0; descriptor < kShimChannel; ++descriptor) {
     if (copy_of_open_file(descriptor) != NULL) note_locks(descriptor);

@@ -3,7 +3,7 @@
 // faults, at which the thread may be switched, and the rest runs unchanged.
 #include <dlfcn.h>
 #include <emmintrin.h>
-#include <fcntl.h>
+#include <sys/mman.h>
 
 #include "shim.h"
 
@@ -80,12 +80,14 @@ static const JavaField* find_java_field(const char* type, const char* name) {
   return NULL;
 }
 
-// Returns false until the interpreter has been generated.
+// Returns false until the interpreter has been generated. That of an unknown runtime counts as empty.
 static bool find_java_interpreter(void) {
   const JavaField* queue = find_java_field("AbstractInterpreter", "_code");
   const JavaField* begin = find_java_field("StubQueue", "_stub_buffer");
   const JavaField* size = find_java_field("StubQueue", "_queue_end");
-  const char* stubs = queue == NULL || begin == NULL || size == NULL ? NULL : *(const char**)queue->address;
+  code_begin = code_end = NULL;
+  if (queue == NULL || begin == NULL || size == NULL) return true;
+  const char* stubs = *(const char**)queue->address;
   if (stubs == NULL || *(const int*)(stubs + size->offset) == 0) return false;
   code_begin = *(const unsigned char* const*)(stubs + begin->offset);
   code_end = code_begin + *(const int*)(stubs + size->offset);
@@ -107,15 +109,23 @@ void find_lock_sites(void) {
         sites[site_count++] = site;
     }
   }
+  // A program in C may well have no lock of its own.
+  if (site_count == 0 && runtime != runtime_native)
+    warn(problem_no_locks, 0, is_java ? "Java's interpreter" : "Go");
+}
+
+static void patch_sites(int first, int count, unsigned char prefix) {
+  const int protection = PROT_READ | PROT_EXEC | (me->traits.runtime == runtime_java ? PROT_WRITE : 0);
+  const long error = patch_code((Patch){.places = sites + first, count, &prefix, 1, protection});
+  if (error != 0)
+    warn(problem_patch, -error, "its threads do not switch at locks, and races can stay hidden");
 }
 
 void arm_lock_sites(void) {
   if (is_armed || site_count == 0) return;
   if (me->traits.runtime == runtime_java && !(tree->is_instance && tree->searches_locks)) return;
   is_armed = true;
-  const long memory = REAL(open, "/proc/self/mem", O_RDWR);
-  for (int i = 0; i < site_count; ++i) REAL(pwrite64, memory, &(unsigned char){kHalt}, 1, sites[i]);
-  REAL(close, memory);
+  patch_sites(0, site_count, kHalt);
 }
 
 // --- passing ---
@@ -142,7 +152,7 @@ bool pass_lock_site(ucontext_t* context) {
       runtime != runtime_go || (tree->searches_locks && go_preemptions < kMostGoPreemptions);
   ++context->uc_mcontext.gregs[REG_RIP];
   if (!is_wanted || ++passes[index] == (runtime == runtime_java ? kMostPassesInJava : kMostPasses))
-    overwrite_code(site, &(unsigned char){kLockPrefix}, 1);
+    patch_sites(index, 1, kLockPrefix);
   if (!is_wanted) return true;
   if (runtime == runtime_go) {
     await_go_preemption();

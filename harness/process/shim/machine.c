@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdarg.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 
 extern const char untrapped_begin[], untrapped_end[], signal_return[] __asm__("__restore_rt");
@@ -53,11 +54,23 @@ void set_real_handler(int signal, uintptr_t handler) {
   REAL(rt_sigaction, signal, action, NULL, sizeof(uint64_t));
 }
 
-bool overwrite_code(const void* code, const void* bytes, long size) {
+// A write through /proc/self/mem leaves the mappings as they are, and reaches sealed ones too. Since
+// Linux 7.1 the kernel forbids it by default.
+long patch_code(Patch patch) {
   const long memory = REAL(open, "/proc/self/mem", O_RDWR);
-  const long written = REAL(pwrite64, memory, bytes, size, code);
+  int done = 0;
+  while (done < patch.count &&
+         REAL(pwrite64, memory, patch.bytes, patch.size, patch.places[done]) == patch.size)
+    ++done;
   REAL(close, memory);
-  return written == size;
+  if (done == patch.count) return 0;
+  const long begin = (long)(patch.begin != NULL ? patch.begin : patch.places[done]) & -kPage_bytes;
+  const long end = (long)(patch.end != NULL ? patch.end : patch.places[patch.count - 1] + patch.size);
+  // The code stays executable, because a hardened kernel would not give that right back.
+  const long result = REAL(mprotect, begin, end - begin, patch.protection | PROT_WRITE);
+  if (result != 0) return result;
+  for (; done < patch.count; ++done) memcpy((void*)patch.places[done], patch.bytes, patch.size);
+  return REAL(mprotect, begin, end - begin, patch.protection);
 }
 
 void hold_watchdog(bool holds) {

@@ -41,7 +41,19 @@ Handler pass;
 bool trap_system_calls(void);
 // The handler may also be SIG_DFL.
 void set_real_handler(int signal, uintptr_t handler);
-bool overwrite_code(const void* code, const void* bytes, long size);
+
+// The same bytes for each of some places, which lie in one mapping and in ascending order.
+typedef struct {
+  const unsigned char* const* places;
+  int count;
+  const void* bytes;
+  long size;
+  int protection;           // That of the mapping.
+  const void *begin, *end;  // The whole mapping, if the kernel cannot split it.
+} Patch;
+// Returns 0, or an error.
+long patch_code(Patch patch);
+
 // Keeps the watchdog's real signal away, or admits it again.
 void hold_watchdog(bool holds);
 

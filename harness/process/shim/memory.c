@@ -17,7 +17,7 @@ static bool map_at_tree(int flags, int descriptor) {
 bool map_tree(void) {
   static const char kComplaint[] = "The simulation cannot reserve its memory. Lift the limit of ulimit -v.\n";
   const bool joins = REAL(fcntl, kTreeDescriptor, F_GETFD) >= 0;
-  if (map_at_tree(MAP_FIXED_NOREPLACE | (joins ? MAP_SHARED : MAP_PRIVATE | MAP_ANONYMOUS),
+  if (map_at_tree(placement_of_own_memory() | (joins ? MAP_SHARED : MAP_PRIVATE | MAP_ANONYMOUS),
                   joins ? kTreeDescriptor : -1))
     return joins;
   REAL(write, 2, kComplaint, sizeof kComplaint - 1);

@@ -13,9 +13,9 @@ const char* below(const char* path, const char* folder) {
 enum { kBuffer_bytes = 2 * PATH_MAX };
 
 char* next_buffer(void) {
-  static char buffers[2][kBuffer_bytes];
+  static char buffers[4][kBuffer_bytes];
   static int turn;
-  return buffers[turn ^= 1];
+  return buffers[turn = (turn + 1) % COUNT_OF(buffers)];
 }
 
 const char* link_of(long descriptor) {
@@ -58,12 +58,14 @@ static const char* below_process(const char* path, Process** process) {
 static Location locate_in_process(Process* process, const char* entry) {
   static const char* const kReal[] = {"/maps", "/exe",     "/fd",      "/fdinfo",
                                       "/cwd",  "/cmdline", "/environ", "/auxv"};
-  Location location = {NULL, place_machine, -1, process, entry};
+  Location location = {.place = place_machine, .descriptor = -1, .subject = process, .entry = entry};
   long descriptor = -1;
   const char* number = process == me ? after_prefix(entry, "/fd/") : NULL;
   if (number != NULL && (number = after_number(number, &descriptor)) != NULL && *number == 0)
     location.descriptor = (int)descriptor;
   if (object_of((int)descriptor) != NULL) location.place = object_of((int)descriptor)->place;
+  if (after_prefix(entry, "/cwd/") != NULL && process != &launcher && has_overlay())
+    location.place = place_outside;
   if (is_same_text(entry, "/exe") && process->static_program[0] != 0) location.path = process->static_program;
   for (int i = 0; i < COUNT_OF(kReal) && location.path == NULL && descriptor < kShimChannel; ++i) {
     if (below(entry, kReal[i]) != NULL && process != &launcher)
@@ -76,8 +78,12 @@ static Location locate_in_process(Process* process, const char* entry) {
 
 // --- all paths ---
 
+Location settled(long result) {
+  return (Location){.path = "/dev/null/nothing", .descriptor = -1, .is_settled = true, .result = result};
+}
+
 static Location in_folder(const char* folder, const char* rest, enum Place place) {
-  return (Location){format_text(next_buffer(), kBuffer_bytes, "%s%s", folder, rest), place, -1, NULL, NULL};
+  return (Location){.path = format_text(next_buffer(), kBuffer_bytes, "%s%s", folder, rest), place, -1};
 }
 
 static Location locate_device(const char* path, const char* device) {
@@ -87,11 +93,17 @@ static Location locate_device(const char* path, const char* device) {
   }
   if (below(device, "/fd") != NULL) return locate_in_process(me, device);
   const char* shared = below(device, "/shm");
-  if (shared == NULL) return (Location){path, place_outside, -1, NULL, NULL};
+  if (shared == NULL) return (Location){.path = path, place_outside, -1};
   tree->resists_freezing = true;
-  return (Location){format_text(next_buffer(), kBuffer_bytes, "%s/" WT_SHARED_MEMORY_FOLDER "%s",
-                                tree->paths.folder, shared),
-                    place_scratch, -1, NULL, NULL};
+  return (Location){.path = format_text(next_buffer(), kBuffer_bytes, "%s/" WT_SHARED_MEMORY_FOLDER "%s",
+                                        tree->paths.folder, shared),
+                    place_scratch,
+                    -1};
+}
+
+// No service's name begins with a dot.
+enum Place place_in_run(const char* rest) {
+  return after_prefix(rest, "/.") != NULL ? place_scratch : place_folder;
 }
 
 Location locate(int folder, const char* path) {
@@ -100,23 +112,19 @@ Location locate(int folder, const char* path) {
     const Object* base = object_of(folder);
     const enum Place place =
         folder == AT_FDCWD ? me->working_place : (base == NULL ? place_outside : base->place);
-    if (place != place_machine || base == NULL || path[0] == 0)
-      return (Location){path, place, -1, NULL, NULL};
+    if (place != place_machine || base == NULL || path[0] == 0) return (Location){.path = path, place, -1};
     path = format_text(joined, sizeof joined, "%s/%s", base->name, path);
   }
   const char* rest = below(path, WT_RUN_FOLDER);
   if (rest == NULL) rest = below(path, tree->paths.folder);
-  // No service's name begins with a dot.
-  if (rest != NULL)
-    return in_folder(tree->paths.folder, rest,
-                     after_prefix(rest, "/.") != NULL ? place_scratch : place_folder);
+  if (rest != NULL) return in_folder(tree->paths.folder, rest, place_in_run(rest));
   if ((rest = below(path, "/dev")) != NULL) return locate_device(path, rest);
   Process* process = NULL;
   const char* entry = (rest = below(path, "/proc")) != NULL ? below_process(rest, &process) : NULL;
   if (entry != NULL) return locate_in_process(process, entry);
   if (rest == NULL && below(path, "/sys") == NULL && !is_same_text(path, "/etc/hosts") &&
       !is_same_text(path, "/etc/resolv.conf") && !is_same_text(path, "/etc/nsswitch.conf"))
-    return (Location){path, place_outside, -1, NULL, NULL};
+    return (Location){.path = path, place_outside, -1};
   Location location = in_folder(tree->paths.machine, path, place_machine);
   location.entry = path;
   return location;
@@ -132,13 +140,12 @@ static bool is_harmless_look(const char* path) {
 
 // Launchers make sure of their folders, which mostly exist.
 static bool is_vain_creation(int folder, const char* path, int use) {
-  const Location location = locate(folder, path);
-  return (use & use_new_entry) != 0 && location.place == place_outside &&
-         REAL(faccessat, folder, location.path, F_OK) == 0;
+  if ((use & use_new_entry) == 0 || locate(folder, path).place != place_outside) return false;
+  return REAL(faccessat, folder, overlay(locate(folder, path), folder, 0).path, F_OK) == 0;
 }
 
 Location visit(int folder, const char* path, int use) {
-  if (!tree->is_instance && is_vain_creation(folder, path, use)) return locate(folder, path);
+  if (!tree->is_instance && is_vain_creation(folder, path, use)) return settled(-EEXIST);
   if (!tree->is_instance &&
       ((use & use_change) != 0 || (locate(folder, path).place >= place_scratch && !is_harmless_look(path))))
     become_instance();
@@ -170,6 +177,7 @@ long on_readlink(Call* call) {
   const Argument* a = call->a + is_at;
   if (a[0].p == NULL || a[2].i <= 0) return a[0].p == NULL ? -EFAULT : -EINVAL;
   const Location location = visit(folder, a[0].p, use_link_itself);
+  if (location.is_settled) return location.result;
   const bool is_folder =
       location.subject != NULL && location.entry[0] == 0 && !is_same_text(base_name(a[0].p), "self");
   const char* target = is_folder ? NULL : describe_link(&location);

@@ -44,7 +44,10 @@ uint32_t events_of(const Object* object) {
       return (pending_signals() & object->value) != 0 ? POLLIN : 0;
     case kind_epoll:
       return has_ready_watch(object) ? POLLIN : 0;
+    case kind_watcher:
+      return unread(object) > 0 ? POLLIN : 0;
     case kind_udp:
+      return POLLOUT | (unread(object) > 0 ? POLLIN : 0);
     case kind_output:
       return POLLOUT;
     default:

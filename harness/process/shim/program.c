@@ -1,23 +1,13 @@
 // How a program comes under control: at its start, after an exec, or loaded by the shim.
 #include <asm/hwcap2.h>
 #include <linux/limits.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "descriptors.h"
 
-enum { kMaxProgramHeaders = 32, kSeed_bytes = 16 };
-
-static Elf64_auxv_t* auxiliary_vector;
-
-// A missing entry has the value 0.
-static uint64_t* auxiliary(uint64_t type) {
-  Elf64_auxv_t* entry = auxiliary_vector;
-  while (entry->a_type != type && entry->a_type != AT_NULL) ++entry;
-  return &entry->a_un.a_val;
-}
+enum { kSeed_bytes = 16 };
 
 // --- exec ---
 
@@ -67,6 +57,7 @@ static _Noreturn void replace_program(const Message* response) {
     if (index == 2 + count) ++index;  // A null pointer ends the arguments.
     words[index++] = word;
   }
+  me->has_own_program = true;
   me->traits = response->ShimProgram.traits;
   join_text(me->static_program, sizeof me->static_program, words[0], "");
   prepare_exec();
@@ -74,10 +65,22 @@ static _Noreturn void replace_program(const Message* response) {
           "an exec that fails with the error");
 }
 
+// The name of a link tells the runtime, as `sh` does, so the path stays as it is if it leads to the same
+// file.
+static const char* path_for_exec(const char* given, const char* real_path) {
+  struct stat one, other;
+  const char* plain = locate(AT_FDCWD, given).path;
+  const bool is_same = REAL(stat, plain, &one) == 0 && REAL(stat, real_path, &other) == 0 &&
+                       one.st_dev == other.st_dev && one.st_ino == other.st_ino;
+  return is_same ? plain : real_path;
+}
+
 // The supervisor looks at the program, and adds to the environment what its runtime needs.
 long on_execve(Call* call) {
   if (call->a[0].p == NULL) return -EFAULT;
-  const char* program = visit(AT_FDCWD, call->a[0].p, 0).path;
+  const Location location = visit(AT_FDCWD, call->a[0].p, 0);
+  if (location.is_settled) return location.result;
+  const char* program = path_for_exec(call->a[0].p, location.path);
   struct stat status;
   const long result = REAL(stat, program, &status);
   if (result != 0) return result;
@@ -99,7 +102,7 @@ long on_execve(Call* call) {
   replace_program(&response);
 }
 
-// --- static programs ---
+// --- the start ---
 
 // With the base UINTPTR_MAX, the segments' own address tells it.
 static void note_segments(uintptr_t base, const Elf64_Phdr* segments, long count) {
@@ -112,54 +115,6 @@ static void note_segments(uintptr_t base, const Elf64_Phdr* segments, long count
       note_go_globals(begin + segment->p_filesz, begin + segment->p_memsz);
   }
 }
-
-static void check_loading(long result) {
-  if (result < 0) give_up(problem_operation, -result, "a static program whose loading fails with the error");
-}
-
-static void map_segment(long file, uintptr_t base, const Elf64_Phdr* segment) {
-  const uintptr_t begin = base + segment->p_vaddr;
-  const uintptr_t lead = begin % kPage_bytes;
-  const uintptr_t content_end = begin + segment->p_filesz;
-  const int access = PROT_READ | ((segment->p_flags & PF_W) != 0 ? PROT_WRITE : 0) |
-                     ((segment->p_flags & PF_X) != 0 ? PROT_EXEC : 0);
-  check_loading(REAL(mprotect, begin - lead, lead + segment->p_memsz, access));
-  if (segment->p_filesz == 0) return;
-  check_loading(REAL(mmap, begin - lead, lead + segment->p_filesz, access, MAP_PRIVATE | MAP_FIXED, file,
-                     segment->p_offset - lead));
-  if (segment->p_memsz > segment->p_filesz) memset((void*)content_end, 0, -content_end % kPage_bytes);
-}
-
-// Nothing can be preloaded into a static program, so another was started with its arguments.
-static void load_static_program(void) {
-  Elf64_Ehdr header;
-  Elf64_Phdr segments[kMaxProgramHeaders];
-  const long file = REAL(open, me->static_program, O_RDONLY);
-  check_loading(REAL(pread64, file, &header, sizeof header));
-  check_loading(header.e_phnum > kMaxProgramHeaders
-                    ? -ENOEXEC
-                    : REAL(pread64, file, segments, sizeof segments, header.e_phoff));
-  long lowest = INT64_MAX, end = 0;
-  for (int i = 0; i < header.e_phnum; ++i) {
-    if (segments[i].p_type != PT_LOAD) continue;
-    lowest = smaller(lowest, (long)(segments[i].p_vaddr - segments[i].p_vaddr % kPage_bytes));
-    end = (long)(segments[i].p_vaddr + segments[i].p_memsz);
-  }
-  const int placement = header.e_type == ET_EXEC ? MAP_FIXED_NOREPLACE : 0;
-  const long begin = REAL(mmap, lowest, end - lowest, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | placement, -1);
-  check_loading(begin);
-  for (int i = 0; i < header.e_phnum; ++i) {
-    if (segments[i].p_type == PT_LOAD) map_segment(file, begin - lowest, &segments[i]);
-  }
-  note_segments(begin - lowest, segments, header.e_phnum);
-  REAL(close, file);
-  *auxiliary(AT_PHDR) = begin + header.e_phoff;
-  *auxiliary(AT_PHNUM) = header.e_phnum;
-  *auxiliary(AT_ENTRY) = begin - lowest + header.e_entry;
-  *auxiliary(AT_BASE) = 0;
-}
-
-// --- the start ---
 
 static void plant_tree(const char* program) {
   me = first_process;
@@ -190,7 +145,7 @@ static void take_control(void) {
   self = tree->running;
   memcpy(self->name, me->name, sizeof self->name);
   adopt_main_thread();
-  if (me->traits.hides_root) hide_root();
+  if (me->traits.hides_user) hide_user();
   if (*auxiliary(AT_SYSINFO_EHDR) != 0) redirect_vdso((const Elf64_Ehdr*)*auxiliary(AT_SYSINFO_EHDR));
   start_signals();
   allow_shortcuts();
@@ -219,9 +174,8 @@ bool is_value_of_variable(const char* text) {
 __attribute__((constructor)) static void start_shim(int count, char** arguments, char** environment) {
   first_environment = environment;
   if (REAL(fcntl, kShimChannel, F_GETFD) < 0) return;
-  char** last = environment;
-  while (*last != NULL) ++last;
-  auxiliary_vector = (Elf64_auxv_t*)(last + 1);
+  find_auxiliary_vector(environment);
+  fix_addresses(arguments, environment);
   if (map_tree()) {
     me = tree->running->process;
     free_buffer(&tree->exec_text);
@@ -230,28 +184,21 @@ __attribute__((constructor)) static void start_shim(int count, char** arguments,
     plant_tree(count > 0 ? arguments[0] : "");
   }
   const bool is_static = me->static_program[0] != 0;
-  if (is_static) {
-    load_static_program();
-  } else {
-    note_segments(UINTPTR_MAX, (const Elf64_Phdr*)*auxiliary(AT_PHDR), (long)*auxiliary(AT_PHNUM));
-  }
+  const uintptr_t base = is_static ? load_static_program() : UINTPTR_MAX;
+  note_segments(base, (const Elf64_Phdr*)*auxiliary(AT_PHDR), (long)*auxiliary(AT_PHNUM));
   if (me->traits.runtime == runtime_python) give_python_a_heap(arguments, environment);
   if (me->traits.runtime == runtime_python && !me->traits.is_sanitized && !is_static) wrap_python_locks();
   if (me->traits.runtime == runtime_go) note_go_environment(environment);
   take_control();
   seed_guards();
   const bool is_compiled = me->traits.runtime == runtime_native || me->traits.runtime == runtime_go;
-  if (!tree->is_instance && me == first_process && is_compiled) {
+  // Most compiled programs below a launcher are its tools. Go seeds itself before any call that would tell.
+  const bool is_service = me == first_process || me->traits.runtime == runtime_go || me->traits.is_sanitized;
+  if (!tree->is_instance && is_service && is_compiled) {
     find_lock_sites();
     if (me->traits.runtime == runtime_go) arm_lock_sites();
   }
-  // Most compiled programs below a launcher are its tools. Go seeds itself before any call that would tell.
-  const bool is_service = me == first_process || me->traits.runtime == runtime_go || me->traits.is_sanitized;
   if (tree->setup.warm_up_ns == 0 || (is_service && is_compiled)) become_instance();
   fill_random((void*)*auxiliary(AT_RANDOM), kSeed_bytes);
-  if (is_static)
-    __asm__ volatile("mov %0, %%rsp; jmp *%1"
-                     :
-                     : "r"(arguments - 1), "r"(*auxiliary(AT_ENTRY)), "d"(0L)
-                     : "memory");
+  if (is_static) enter_program(arguments, *auxiliary(AT_ENTRY));
 }

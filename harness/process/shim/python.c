@@ -47,7 +47,7 @@ void reseed_python(void) {
 // libc's heap and mappings. A block's size is a power of two, whose exponent lies in its header.
 
 enum { kHeader_bytes = 16, kSmallestClass = 5, kReleasedClass = 18, kLargestClass = 26 };
-static char* const kHeap = (char*)0x7e8000000000;
+static char* const kHeap = (char*)kOwnMemory_begin;
 static const long kHeap_bytes = 60L << 30;
 
 static long heap_used_bytes;
@@ -123,7 +123,11 @@ static void return_arena(void* context, void* arena, size_t size) {
 // libc's.
 static bool debugs_memory(char* const* arguments, char* const* environment) {
   for (; *arguments != NULL; ++arguments) {
-    if (is_same_text(*arguments, "dev") || is_same_text(*arguments, "-Xdev")) return true;
+    const char* option = *arguments;
+    if (option[0] != '-' || option[1] == '-') continue;
+    while (*option != 0 && *option != 'X') ++option;
+    const char* value = *option == 0 ? NULL : (option[1] != 0 ? option + 1 : arguments[1]);
+    if (value != NULL && is_same_text(value, "dev")) return true;
   }
   for (; *environment != NULL; ++environment) {
     if (after_prefix(*environment, "PYTHONMALLOC=") != NULL ||
@@ -142,7 +146,7 @@ void give_python_a_heap(char* const* arguments, char* const* environment) {
   *(void**)&set_arena_allocator = dlsym(RTLD_DEFAULT, "PyObject_SetArenaAllocator");
   if (set_allocator == NULL || set_arena_allocator == NULL ||
       REAL(mmap, kHeap, kHeap_bytes, PROT_READ | PROT_WRITE,
-           MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE, -1) != (long)kHeap)
+           MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | placement_of_own_memory(), -1) != (long)kHeap)
     return;
   set_allocator(kRawDomain, (uintptr_t[]){0, (uintptr_t)take_block, (uintptr_t)take_cleared_block,
                                           (uintptr_t)resize_block, (uintptr_t)return_block});

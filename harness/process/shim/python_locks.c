@@ -96,6 +96,7 @@ void wrap_python_locks(void) {
   enum { kFirstVersion = 0x030d0100 };
   const unsigned long* version = dlsym(RTLD_DEFAULT, "Py_Version");
   Image image;
-  if (version != NULL && *version >= kFirstVersion && find_image(&image, "Py_AddPendingCall"))
-    visit_rows(&image, wrap_if_of_lock);
+  if (version == NULL || *version < kFirstVersion) return;
+  if (find_image(&image, "Py_AddPendingCall")) visit_rows(&image, wrap_if_of_lock);
+  if (wrapped_count == 0) warn(problem_no_locks, 0, "Python");
 }

@@ -10,6 +10,8 @@ enum {
   kWatchdogTicks = 4,
   kEffortPerPause = 16000,
   kClockRead_ns = 40,
+  // .NET doubles several loops until each takes over a microsecond, but computing takes no virtual time.
+  kDotnetClockRead_ns = 1100,
   kShortestPause_ns = 50 * kMicrosecond_ns,
   kLongestPause_ns = 50 * kMillisecond_ns,
 };
@@ -125,7 +127,7 @@ long wait_for(enum Wait wait, int64_t deadline_ns) {
     spend(effort_vain_call);
     return -ETIMEDOUT;
   }
-  self->effort = self->clock_effort = self->vain_effort = 0;
+  self->effort = self->clock_effort = self->lock_effort = self->vain_effort = 0;
   self->spun_ns = 0;
   return suspend(wait, deadline_ns);
 }
@@ -152,11 +154,12 @@ void charge(int64_t work_ns) {
 
 // Nothing tells long work from a loop that waits for the clock or for another thread. So a stretch without a
 // wait begins at about the speed of Linux, and then takes ever more virtual time, which bounds its real time.
-// That growth is fastest for calls that find nothing, and for mere readings of the clock it begins after a
-// second.
+// That growth is fastest for calls that find nothing and slowest for locks, and for mere readings of the
+// clock it begins after a second.
 static int64_t pause_after_effort(bool only_reads_clock) {
   const int64_t reads_ns = kEffortPerPause / 8 * kClockRead_ns;
   if (only_reads_clock) return larger(0, reads_ns * (self->spun_ns / kMillisecond_ns) / 1000 - reads_ns);
+  if (self->lock_effort > kEffortPerPause / 16 * 15) return kShortestPause_ns + self->spun_ns / 1024;
   return kShortestPause_ns + self->spun_ns / (self->vain_effort > kEffortPerPause / 2 ? 32 : 128);
 }
 
@@ -165,15 +168,16 @@ void spend(enum Effort effort) {
       [effort_lock] = 1, [effort_clock] = 8, [effort_call] = 8, [effort_vain_call] = 200};
   ticks_without_call = 0;
   if (effort == effort_clock) {
-    charge(kClockRead_ns);
+    charge(me->traits.runtime == runtime_dotnet ? kDotnetClockRead_ns : kClockRead_ns);
     self->clock_effort += kWeights[effort];
   }
+  if (effort == effort_lock) self->lock_effort += kWeights[effort];
   if (effort == effort_vain_call) self->vain_effort += kWeights[effort];
   self->effort += kWeights[effort];
   if (self->effort < kEffortPerPause) return;
   const bool only_reads_clock = self->clock_effort > kEffortPerPause / 16 * 15;
   const int64_t pause_ns = smaller(pause_after_effort(only_reads_clock), kLongestPause_ns);
-  self->effort = self->clock_effort = self->vain_effort = 0;
+  self->effort = self->clock_effort = self->lock_effort = self->vain_effort = 0;
   count_work(pause_ns);
   if (!only_reads_clock) tree->polled_ns += pause_ns;
   suspend(wait_pause, tree->now_ns + pause_ns);

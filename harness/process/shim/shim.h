@@ -120,6 +120,8 @@ _Noreturn void end_process(int status, enum ShimCause cause);
 enum { kContinued = 0xffff };  // This is a wait status.
 // Tells the parent about the process's new `status`.
 void notify_parent(Process* process);
+// Takes a process that may be the shell of kShimCommands.
+void signal_commands(Process* process, int signal);
 Handler on_exit_group, on_wait;
 
 // --- identity.c ---
@@ -128,7 +130,7 @@ Process* find_process(int pid);
 // Takes the argument of kill() or waitpid().
 bool is_selected(const Process* process, int selector);
 bool is_alone(void);
-void hide_root(void);
+void hide_user(void);
 Handler on_getpid, on_getppid, on_get_group, on_setpgid, on_setsid, on_get_user, on_set_user, on_getgroups;
 
 // --- time.c ---
@@ -258,6 +260,25 @@ long fill_random(void* bytes, long size);
 void fill_usage(struct rusage* usage, int64_t cpu_ns);
 Handler on_getrandom, on_uname, on_sysinfo, on_scheduling, on_priority, on_disk_priority, on_getrusage,
     on_times, on_rlimit, on_prctl, on_capget, on_membarrier;
+
+// --- loading.c ---
+
+// Python's heap and the tree lie in this range.
+#define kOwnMemory_begin 0x7e8000000000
+#define kOwnMemory_bytes (66L << 30)
+
+void find_auxiliary_vector(char** environment);
+// A missing entry has the value 0.
+uint64_t* auxiliary(uint64_t type);
+// Nothing can be preloaded into a static program, so another was started with its arguments. Returns its
+// base.
+uintptr_t load_static_program(void);
+_Noreturn void enter_program(char** arguments, uintptr_t entry);
+// Starts the program anew if WT_RELOAD_VARIABLE asks for that.
+void fix_addresses(char** arguments, char** environment);
+// Returns the flag with which mmap places memory in the range above.
+int placement_of_own_memory(void);
+Handler on_brk;
 
 // --- program.c and calls.c ---
 

@@ -1,6 +1,7 @@
 // A trap costs a signal, which is more than most calls themselves. So after a call of glibc has been trapped
 // once, the `mov $number, %eax` in front of it becomes a jump to the shim. The program behaves the same.
 #include <link.h>
+#include <sys/mman.h>
 
 #include "shim.h"
 
@@ -79,5 +80,8 @@ void add_shortcut(const Call* call) {
   traps[shortcut_count++] = (Continuation){call->number, site};
   unsigned char jump[kMove_bytes] = {kJump};
   memcpy(jump + 1, &distance, sizeof(int32_t));
-  overwrite_code(move, jump, sizeof jump);
+  const long error = patch_code((Patch){.places = &move, 1, jump, sizeof jump, PROT_READ | PROT_EXEC});
+  if (error == 0) return;
+  warn(problem_patch, -error, "its system calls are slower");
+  shortcut_count = kMaxShortcuts;
 }

@@ -27,7 +27,7 @@ void receive_setup(void) {
   tree->worked_ns = tree->polled_ns = 0;
   for (int i = 0; i < tree->thread_count; ++i) {
     Thread* thread = tree->threads[i];
-    thread->effort = thread->clock_effort = thread->vain_effort = 0;
+    thread->effort = thread->clock_effort = thread->lock_effort = thread->vain_effort = 0;
     thread->spun_ns = thread->cpu_ns = thread->ticked_ns = 0;
   }
   me->real_pid = (int)REAL(getpid, 0);

@@ -54,23 +54,18 @@ static void require_loopback(uint32_t address, int port) {
   if (!is_local(address)) give_up(problem_address, (long)address << 16 | port, "");
 }
 
-// The machine has no IPv6, so a resolver goes on to ask for that address of localhost.
-static long refuse_dns_query(const Transfer* query) {
-  enum { kName_offset = 13 };
-  char name[256] = {0};
-  gather(query, kName_offset, name, smaller(query->size - kName_offset, sizeof name - 1));
-  for (char* letter = name; *letter != 0; ++letter) {
-    if (*letter < '-') *letter = '.';  // This is the length of the next label.
-  }
-  if (is_same_text(name, "localhost")) return -ECONNREFUSED;
-  give_up(problem_host_name, 0, name);
-}
-
-long drop_datagram(const Object* socket, const Transfer* transfer) {
+long send_datagram(Object* socket, const Transfer* transfer) {
   const struct sockaddr_in* to = transfer->header->msg_name;
   const int port = to == NULL ? socket->peer_port : ntohs(to->sin_port);
-  if (port == kDnsPort) return refuse_dns_query(transfer);
-  require_loopback(to == NULL ? socket->peer_address : ntohl(to->sin_addr.s_addr), port);
+  const uint32_t address = to == NULL ? socket->peer_address : ntohl(to->sin_addr.s_addr);
+  if (port == kDnsPort) {
+    socket->peer_address = address;  // The response comes from there.
+    socket->peer_port = port;
+    return answer_name_query(socket, transfer);
+  }
+  require_loopback(address, port);
+  // Before version 15, PostgreSQL sends itself a datagram, and after an error does without its statistics.
+  if (port == socket->port && is_same_text(me->name, "postgres")) return -EPERM;
   warn(problem_datagram, port, "");
   return transfer->size;
 }

@@ -162,10 +162,10 @@ long on_clone(Call* call) {
   const Cloning cloning = cloning_of(call);
   if ((cloning.flags & CLONE_THREAD) == 0) return start_child(call, &cloning);
   reveal_go_environment();
+  find_lock_sites();
   // Java and Node start threads of their own long before the service does anything.
   if (me->traits.runtime < runtime_java) become_instance();
   if (me->traits.runtime == runtime_java) wrap_java_locks();
-  find_lock_sites();
   arm_lock_sites();
   Thread* thread = new_thread(me, next_id());
   memcpy(thread->first_registers, call->context->uc_mcontext.gregs, sizeof(gregset_t));

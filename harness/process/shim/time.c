@@ -1,4 +1,5 @@
 // Clocks and sleeps.
+#include <sys/mman.h>
 #include <sys/time.h>
 
 #include "shim.h"
@@ -132,8 +133,12 @@ void redirect_vdso(const Elf64_Ehdr* vdso) {
     if (target == 0) continue;
     unsigned char jump[] = {0x48, 0xb8, [10] = 0xff, 0xe0};  // movabs $target, %rax; jmp *%rax
     memcpy(jump + 2, &target, sizeof target);
-    if (!overwrite_code(base + symbols[i].st_value, jump, sizeof jump))
-      give_up(problem_machine, 0, "a process cannot replace its own clock through /proc/self/mem");
+    const unsigned char* entry = (const unsigned char*)base + symbols[i].st_value;
+    if (patch_code((Patch){&entry, 1, jump, sizeof jump, PROT_READ | PROT_EXEC, vdso,
+                           sections + vdso->e_shnum}) != 0)
+      give_up(problem_machine, 0,
+              "the kernel lets a process replace its own clock neither with mprotect nor through "
+              "/proc/self/mem, which the boot option proc_mem.force_override=always allows");
   }
 }
 

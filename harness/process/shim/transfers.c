@@ -98,6 +98,7 @@ static long read_record(Object* object, const Transfer* transfer) {
     const struct iovec piece = piece_at(transfer, 0, LONG_MAX);
     return fill_random(piece.iov_base, (long)piece.iov_len);
   }
+  if (object->kind == kind_watcher) return read_file_events(object, transfer);
   if (object->kind == kind_signals) {
     if (transfer->size < (long)sizeof(struct signalfd_siginfo)) return -EINVAL;
     const int signal = take_signal(object->value);
@@ -220,7 +221,7 @@ static long write_object(Object* object, const Transfer* transfer) {
   if ((transfer->flags & MSG_OOB) != 0) give_up(problem_operation, MSG_OOB, "urgent data, with the flag");
   if (object->is_listening || object->kind == kind_epoll) return object->is_listening ? -ENOTCONN : -EINVAL;
   if (object->kind == kind_netlink) return answer_netlink(object, transfer);
-  if (object->kind == kind_udp) return drop_datagram(object, transfer);
+  if (object->kind == kind_udp) return send_datagram(object, transfer);
   if (has_packets(object)) return send_packet(object, transfer);
   long done = 0;
   while (done < transfer->size) {

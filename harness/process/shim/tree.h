@@ -25,6 +25,7 @@ enum Kind {
   kind_counter,
   kind_timer,
   kind_signals,
+  kind_watcher,
   kind_epoll,
   // These are the sockets.
   kind_unix,
@@ -70,9 +71,12 @@ typedef struct Object {
   int references, watches;
   int flags;       // These are those of F_GETFL.
   uint64_t edges;  // It counts the changes, for EPOLLET.
-  uint64_t value;  // The count of an eventfd, the mask of a signalfd, or the hash of a Unix socket's name.
+  // The count of an eventfd, the mask of a signalfd, the hash of a Unix socket's name, a file's
+  // ShimClaim::log, or a watcher's position in the journal.
+  uint64_t value;
   Timer timer;
-  Buffer input;  // For a folder, it holds the sorted listing.
+  Buffer input;    // For a folder, it holds the sorted listing.
+  Buffer watched;  // The watches of an inotify descriptor.
   long consumed_bytes;
   long capacity_bytes;  // A writer waits once so much of its output is unread.
   long sent_bytes;      // What the other end of a link between instances has yet to read.
@@ -87,6 +91,7 @@ typedef struct Object {
   uint32_t address, peer_address;
   Options options;
   enum Place place;
+  bool is_written;                                 // The file is open for writing.
   char name[kName_bytes], peer_name[kName_bytes];  // An abstract socket's name begins with an @.
 } Object;
 
@@ -125,7 +130,9 @@ typedef struct Process {
   int baton;     // A real futex, which is 1 once the process may run.
   bool is_lost;  // The real process has ended without a word, with `status`.
   bool is_zombie, is_stopped, is_subreaper;
-  bool is_lent;  // Its kernel thread waits in a real vfork.
+  bool has_own_program;       // It or an ancestor has replaced the program of the first process.
+  int signal_after_children;  // A shell has passed this signal on, and gets it once its children have ended.
+  bool is_lent;               // Its kernel thread waits in a real vfork.
   struct Thread* vfork_caller;
   int status;  // What wait() has yet to report: the end, a stop or a continuation.
   int fatal_signal, parent_death_signal;
@@ -163,8 +170,8 @@ typedef struct Thread {
   int* clear_on_exit;
   void* robust_list;
   void* stack_pointer;
-  int effort, clock_effort, vain_effort;  // See spend().
-  int64_t spun_ns;                        // The time since the thread last waited or made progress.
+  int effort, clock_effort, lock_effort, vain_effort;  // See spend().
+  int64_t spun_ns;  // The time since the thread last waited or made progress.
   int64_t cpu_ns;
   int64_t ticked_ns;  // See slack_of_tick_ms().
   int held_locks;

@@ -37,7 +37,8 @@ void store_unix_address(const char* name, void* out, socklen_t* capacity) {
 static long resolve_name(const char* name, const char** full_name) {
   *full_name = name;
   if (name[0] == '@') return 0;
-  const long file = REAL(open, visit(AT_FDCWD, name, 0).path, O_PATH);
+  const Location location = visit(AT_FDCWD, name, 0);
+  const long file = location.is_settled ? location.result : REAL(open, location.path, O_PATH);
   if (file < 0) return file;
   *full_name = virtual_path(target_of(link_of(file)));
   REAL(close, file);
@@ -57,7 +58,7 @@ static Object* find_bound(const char* full_name) {
 
 static long create_socket_file(const char* name) {
   const Location location = visit(AT_FDCWD, name, use_change | use_link_itself | use_new_entry);
-  const long result = REAL(mknod, location.path, S_IFSOCK | 0777);
+  const long result = location.is_settled ? location.result : REAL(mknod, location.path, S_IFSOCK | 0777);
   if (result != 0) return result == -EEXIST ? -EADDRINUSE : result;
   if (location.place == place_outside) {
     warn(problem_outside_file, 0, name);
@@ -273,7 +274,7 @@ long receive_packet(Object* socket, const Transfer* transfer) {
   const long size = parcel->size, taken = smaller(size, transfer->size);
   scatter(transfer, 0, socket->input.bytes + socket->input.begin, taken);
   if (taken < size) header->msg_flags |= MSG_TRUNC;
-  if (socket->kind == kind_netlink) {
+  if (socket->kind != kind_unix) {
     store_address(socket, true, header->msg_name, &header->msg_namelen);
   } else if (header->msg_name != NULL && parcel->sender[0] != 0) {
     store_unix_address(parcel->sender, header->msg_name, &header->msg_namelen);

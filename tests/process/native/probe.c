@@ -11,7 +11,6 @@
 #include <sys/auxv.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
-#include <sys/inotify.h>
 #include <sys/random.h>
 #include <sys/signalfd.h>
 #include <sys/stat.h>
@@ -197,7 +196,7 @@ int main(int count, char** words) {
   if (IS("recursion")) return recurse("");
   if (IS("signal_stacks")) in_two_threads(yield_on_signal_stack);
   if (IS("computes")) compute();
-  if (IS("inotify")) inotify_init1(0);
+  if (IS("io_setup")) syscall(SYS_io_setup, 0, NULL);
   if (IS("segv")) *(volatile int*)(long)shared = 1;
   while (IS("spin") && !shared) {
   }

@@ -1,0 +1,180 @@
+// Loads programs as the kernel would: a static one, and any one again where the kernel's addresses are
+// random.
+//
+// Docker's default profile forbids turning that randomness off, and addresses reach hashes and OpenSSL's
+// random numbers. The kernel gives each mapping the highest free address. So all that is free above a fixed
+// ceiling is reserved, and the program starts anew below it, with its dynamic linker and a new stack.
+#include <sys/mman.h>
+
+#include "descriptors.h"
+
+enum { kMaxProgramHeaders = 32, kReservation = MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE };
+
+// The kernel's random mappings lie above the first ceiling, or above the second if the stack has no limit.
+static const long kCeiling = 0x6e0000000000, kLowCeiling = 0x040000000000, kFirstBreak = 0x020000000000;
+
+static Elf64_auxv_t* auxiliary_vector;
+static long program_break;  // It is 0 unless the program was loaded again.
+
+void find_auxiliary_vector(char** environment) {
+  while (*environment != NULL) ++environment;
+  auxiliary_vector = (Elf64_auxv_t*)(environment + 1);
+}
+
+uint64_t* auxiliary(uint64_t type) {
+  Elf64_auxv_t* entry = auxiliary_vector;
+  while (entry->a_type != type && entry->a_type != AT_NULL) ++entry;
+  return &entry->a_un.a_val;
+}
+
+// --- files ---
+
+typedef struct {
+  Elf64_Ehdr header;
+  Elf64_Phdr segments[kMaxProgramHeaders];
+  uintptr_t base, headers;
+  const char* interpreter;
+} Loaded;
+
+static long checked(long result) {
+  static const char kComplaint[] = "The simulation cannot load the program at fixed addresses.\n";
+  if (result >= 0) return result;
+  if (me != NULL) give_up(problem_operation, -result, "a static program whose loading fails with the error");
+  REAL(write, 2, kComplaint, sizeof kComplaint - 1);
+  for (;;) REAL(exit_group, 126);
+}
+
+static void map_segment(long file, uintptr_t base, const Elf64_Phdr* segment) {
+  const uintptr_t begin = base + segment->p_vaddr;
+  const uintptr_t lead = begin % kPage_bytes;
+  const uintptr_t content_end = begin + segment->p_filesz;
+  const int access = PROT_READ | ((segment->p_flags & PF_W) != 0 ? PROT_WRITE : 0) |
+                     ((segment->p_flags & PF_X) != 0 ? PROT_EXEC : 0);
+  checked(REAL(mprotect, begin - lead, lead + segment->p_memsz, access));
+  if (segment->p_filesz == 0) return;
+  checked(REAL(mmap, begin - lead, lead + segment->p_filesz, access, MAP_PRIVATE | MAP_FIXED, file,
+               segment->p_offset - lead));
+  if (segment->p_memsz > segment->p_filesz) memset((void*)content_end, 0, -content_end % kPage_bytes);
+}
+
+// `placement` is the flag of mmap for a file with fixed addresses.
+static void load_file(Loaded* loaded, const char* path, int placement) {
+  const Elf64_Ehdr* header = &loaded->header;
+  const long file = checked(REAL(open, path, O_RDONLY));
+  checked(REAL(pread64, file, header, sizeof *header));
+  checked(header->e_phnum > kMaxProgramHeaders
+              ? -ENOEXEC
+              : REAL(pread64, file, loaded->segments, sizeof loaded->segments, header->e_phoff));
+  const Elf64_Phdr* last = loaded->segments + header->e_phnum;
+  long lowest = INT64_MAX, end = 0;
+  for (const Elf64_Phdr* segment = loaded->segments; segment < last; ++segment) {
+    if (segment->p_type != PT_LOAD) continue;
+    lowest = smaller(lowest, (long)(segment->p_vaddr - segment->p_vaddr % kPage_bytes));
+    end = larger(end, (long)(segment->p_vaddr + segment->p_memsz));
+  }
+  const long begin =
+      checked(REAL(mmap, lowest, end - lowest, PROT_NONE,
+                   MAP_PRIVATE | MAP_ANONYMOUS | (header->e_type == ET_EXEC ? placement : 0), -1));
+  loaded->base = begin - lowest;
+  loaded->headers = begin + header->e_phoff;
+  for (const Elf64_Phdr* segment = loaded->segments; segment < last; ++segment) {
+    if (segment->p_type == PT_LOAD) map_segment(file, loaded->base, segment);
+    if (segment->p_type == PT_PHDR) loaded->headers = loaded->base + segment->p_vaddr;
+    if (segment->p_type == PT_INTERP) loaded->interpreter = (const char*)(loaded->base + segment->p_vaddr);
+  }
+  REAL(close, file);
+}
+
+static void describe_program(const Loaded* program, uintptr_t interpreter_base) {
+  *auxiliary(AT_PHDR) = program->headers;
+  *auxiliary(AT_PHNUM) = program->header.e_phnum;
+  *auxiliary(AT_ENTRY) = program->base + program->header.e_entry;
+  *auxiliary(AT_BASE) = interpreter_base;
+}
+
+uintptr_t load_static_program(void) {
+  Loaded program = {0};
+  load_file(&program, me->static_program, MAP_FIXED_NOREPLACE);
+  describe_program(&program, 0);
+  return program.base;
+}
+
+void enter_program(char** arguments, uintptr_t entry) {
+  __asm__ volatile("mov %0, %%rsp; jmp *%1" : : "r"(arguments - 1), "r"(entry), "d"(0L) : "memory");
+  __builtin_unreachable();
+}
+
+// --- fixed addresses ---
+
+static void reserve_above_ceiling(void) {
+  const long ceiling =
+      REAL(mmap, NULL, kPage_bytes, PROT_NONE, kReservation, -1) > kCeiling ? kCeiling : kLowCeiling;
+  for (long size = 1L << 44; size >= kPage_bytes;) {
+    const long address = REAL(mmap, NULL, size, PROT_NONE, kReservation, -1);
+    if (address >= ceiling) continue;
+    if (address > 0) REAL(munmap, address, size);
+    size /= 2;
+  }
+}
+
+// Returns the new arguments. The size of the environment moves no address on the stack.
+static char** copy_stack(char** arguments) {
+  enum { kLargestStack_bytes = 256 << 20, kTexts_bytes = 4 * kShimMaxPayload_bytes, kGuard_bytes = 2 << 20 };
+  struct rlimit limit;
+  REAL(getrlimit, RLIMIT_STACK, &limit);
+  const long size =
+      (limit.rlim_cur < kLargestStack_bytes ? (long)limit.rlim_cur & -kPage_bytes : kLargestStack_bytes);
+  char* bottom =
+      (char*)checked(REAL(mmap, NULL, kGuard_bytes + size + kTexts_bytes, PROT_NONE, kReservation, -1)) +
+      kGuard_bytes;
+  const long vectors_bytes = (char*)(auxiliary(AT_NULL) + 1) - (char*)(arguments - 1);
+  long used_bytes = vectors_bytes;
+  for (char** word = arguments; word < (char**)auxiliary_vector; ++word)
+    used_bytes += *word == NULL ? 0 : (long)strlen(*word) + 1;
+  checked(used_bytes > kTexts_bytes ? -E2BIG
+                                    : REAL(mmap, bottom, size + used_bytes, PROT_READ | PROT_WRITE,
+                                           kReservation | MAP_FIXED | MAP_GROWSDOWN, -1));
+  char** copy = (char**)memcpy(bottom + size, arguments - 1, vectors_bytes) + 1;
+  char* text = bottom + size + vectors_bytes;
+  for (long i = 0; arguments + i < (char**)auxiliary_vector; ++i) {
+    if (arguments[i] == NULL) continue;
+    copy[i] = memcpy(text, arguments[i], strlen(arguments[i]) + 1);
+    text += strlen(text) + 1;
+  }
+  return copy;
+}
+
+void fix_addresses(char** arguments, char** environment) {
+  char* stage = NULL;
+  for (char** variable = environment; *variable != NULL && stage == NULL; ++variable)
+    stage = (char*)after_prefix(*variable, WT_RELOAD_VARIABLE "=");
+  if (stage != NULL && *stage == '2') program_break = kFirstBreak;
+  if (stage == NULL || *stage != '1') return;
+  // If the kernel has put something at the shim's own addresses, it draws again.
+  if (REAL(mmap, kOwnMemory_begin, kOwnMemory_bytes, PROT_NONE, kReservation | MAP_FIXED_NOREPLACE, -1) ==
+      -EEXIST)
+    checked(REAL(execve, *auxiliary(AT_EXECFN), arguments, environment));
+  *stage = '2';
+  reserve_above_ceiling();
+  Loaded program = {0}, linker = {0};
+  load_file(&program, "/proc/self/exe", MAP_FIXED);
+  load_file(&linker, program.interpreter, MAP_FIXED_NOREPLACE);
+  describe_program(&program, linker.base);
+  enter_program(copy_stack(arguments), linker.base + linker.header.e_entry);
+}
+
+int placement_of_own_memory(void) {
+  return program_break != 0 ? MAP_FIXED : MAP_FIXED_NOREPLACE;
+}
+
+long on_brk(Call* call) {
+  if (program_break == 0) return pass(call);
+  if (call->a[0].n < kFirstBreak || call->a[0].n > kCeiling) return program_break;
+  const long end = (program_break + kPage_bytes - 1) & -kPage_bytes,
+             wanted = (call->a[0].n + kPage_bytes - 1) & -kPage_bytes;
+  if (wanted < end) REAL(munmap, wanted, end - wanted);
+  if (wanted <= end || REAL(mmap, end, wanted - end, PROT_READ | PROT_WRITE,
+                            MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, -1) == end)
+    program_break = call->a[0].n;
+  return program_break;
+}
