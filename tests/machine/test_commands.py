@@ -1,0 +1,99 @@
+"""The user's commands and settings mean inside what they mean outside, and stay inside."""
+import re
+import shlex
+import socket
+import subprocess
+
+from machine import HERE, KILL, PROGRAM, Machine, counter, main, python
+
+FEED = python(HERE.parent / "explore/effects/feed.py")
+
+
+def listener(port):
+    return python("-c", f"import socket, time; one = socket.create_server(('127.0.0.1', {port})); time.sleep(1e6)")
+
+
+def caller(port):
+    return python("-c", f"import socket; socket.create_connection(('127.0.0.1', {port}))")
+
+
+class Shell(Machine):
+    def test_assignments_and_exec_work_and_no_secret_reaches_junit(self):
+        junit = self.root / "junit.xml"
+        self.explore("--service", f"A='a b'; B=$A TOKEN=hush exec {counter('total')}", KILL, "--junit", junit, code=5)
+        self.assertIn('name="counter.py"', junit.read_text())
+        self.assertNotIn("hush", junit.read_text())
+
+    def test_sigterm_reaches_the_commands_and_ends_the_script(self):
+        (self.work / "peer.py").write_text("""import signal, socket, sys, time
+signal.signal(signal.SIGTERM, lambda *_: (time.sleep(2), open("saved", "a").write("once"), sys.exit()))
+one = socket.create_server(("127.0.0.1", 7000))
+time.sleep(1e6)""")
+        for form in "%s", "(%s; touch after); touch after", "while :; do %s; done", "%s & wait", "exec %s":
+            with self.subTest(form):
+                self.assertEqual(self.inside("ls; cat saved", "--prepare=true", "--peer", form % python("peer.py")),
+                                 "peer.py\nsaved\nonce")
+
+
+class Compose(Machine):
+    def test_names_and_chosen_ports_lead_to_the_cluster(self):
+        self.explore("--port=29092", "--service", "KAFKA_BOOTSTRAP_SERVERS=kafka_1:29092 " + counter("total"), KILL,
+                     code=5)
+        fetch = python("-c", "import http.client as h; c = h.HTTPConnection('schema-registry', 8081);"
+                       "c.request('GET', '/subjects'); print(c.getresponse().read())")
+        self.assertEqual(self.inside(f"echo $PULSAR_SERVICE_URL; {caller(7650)}; {fetch}", "--registry-port=8081",
+                                     "--pulsar-port=7650"), "pulsar://127.0.0.1:7650\nb'[]'\n")
+        self.assertIn("two protocols at port 9092", self.explore("--registry-port=9092", "--service=true", code=4))
+
+    def test_a_port_that_is_taken_names_both(self):
+        report = self.explore("--service", listener(9464) + "; first", "--service",
+                              f"sleep 1; {listener(9464)}; second", code=4)
+        self.assertIn("second cannot listen on port 9464, because first has it", report)
+
+    def test_inotify_reports_what_linux_reports(self):
+        (self.work / "old").write_text("mine")
+        script = "echo >> old; echo > new; chmod 600 new; mv new old; mkdir sub; rmdir sub; rm old; mkdir end"
+        own = self.inside(python(HERE / "watcher.py", script))
+        other = self.inside(python(HERE / "watcher.py", ""), "--service", "sleep 2; " + script)
+        real = subprocess.check_output(shlex.split(python(HERE / "watcher.py", script)), cwd=self.work, text=True)
+        self.assertEqual((own, other), (real, real))
+
+
+class Isolation(Machine):
+    def setUp(self):
+        super().setUp()
+        self.server = socket.create_server(("127.0.0.1", 0))
+        self.addCleanup(self.server.close)
+        self.server.setblocking(False)
+        self.port = self.server.getsockname()[1]
+
+    def test_with_a_peer_neither_the_service_nor_the_command_runs_outside(self):
+        self.input = []
+        self.explore("--peer", listener(self.port), "--service", f"{caller(self.port)} && {counter('total')}", KILL,
+                     "--", "sh", "-c", f"{caller(self.port)} && {FEED}", code=5)
+        self.assertRaises(BlockingIOError, self.server.accept)
+
+    def test_only_a_command_that_needs_the_service_lets_it_out(self):
+        self.input = []
+        reader = python("-c", "import os, rdkafka; rdkafka.Consumer('test', 'output').receive(); os._exit(0)")
+        for command, needs in (FEED, False), (f"{FEED}; {reader}", True):
+            report = self.explore("--service", counter("total"), KILL, "--", "sh", "-c", command, code=5)
+            self.assertEqual(("not isolated" in report, (self.work / "total").exists()), (needs, needs))
+
+    def test_only_a_check_that_needs_the_machine_runs_outside(self):
+        service = python(HERE / "counter.py") + ' "$WAVETANK_RUN_DIR/total"'
+        for first in "true", python("-c", "import os; os.openpty()"), caller(self.port):
+            report = self.explore("--service", service, KILL, "--check",
+                                  first + ' && touch checked && cat "$WAVETANK_RUN_DIR/total"', code=5)
+            self.assertEqual(bool(re.search("check runs outside.*not isolated", report)), first != "true")
+            self.assertEqual((self.work / "checked").exists(), first != "true")
+
+    def test_private_files_elsewhere_keep_only_a_check_inside_that_works_there(self):
+        total = self.root / "total"
+        for check, is_outside in (f"echo noise >&2; cat {total}", False), (f"{PROGRAM} dump | grep -c item", True):
+            report = self.explore("--service", counter(total), KILL, "--check", check, code=5)
+            self.assertEqual("check runs outside" in report, is_outside)
+
+
+if __name__ == "__main__":
+    main()
