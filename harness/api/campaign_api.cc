@@ -231,13 +231,23 @@ class CampaignCall {
     note("A run met a known defect: " + outcome.verdict.known_defect + ".");
   }
 
+  void fail_unless_passed(const search::Summary& summary) {
+    if (search::conclusion_of(summary) == search::Conclusion::passed) return;
+    const std::string what = summary.doubts.empty() ? search::last_line(summary) +
+                                                          search::remarks_text({.outcomes = summary.outcomes})
+                                                    : absl::StrJoin(summary.doubts, "\n  ");
+    result_.failures.push_back({.check = "inconclusive", .what = what});
+  }
+
   // This is for a run outside the search.
   void take_run(const search::Script& script, search::Played& played) {
-    search::Outcome outcome = runner_.judge(script, played);
+    search::Outcome outcome = runner_.assess(script, played);
     outcome.seed = script.trial.seed;
     ++result_.runs;
     const bool fails = wt::harness::oracle::is_failure(outcome.verdict.kind);
     if (fails) add_finding({.example = outcome, .confirmed = true, .trial = script.trial}, {}, 0);
+    outcome.fault = script.trial.name();
+    if (wt::harness::oracle::is_doubt(outcome.verdict.kind)) fail_unless_passed({.outcomes = {outcome}});
     take_details(outcome, 0);
     if (outcome.verdict.kind == search::VerdictKind::not_judged && outcome.verdict.known_defect.empty())
       note("A run was not judged. " + outcome.verdict.sentence);
@@ -251,15 +261,14 @@ class CampaignCall {
     result_.runs += summary.outcomes.size();
     for (const search::Finding& finding : summary.findings) add_finding(finding, summary, finding.number + 1);
     for (const search::Outcome& outcome : summary.outcomes) take_details(outcome, outcome.number + 1);
-    if (summary.findings.empty() && !summary.doubts.empty())
-      result_.failures.push_back({.check = "inconclusive", .what = absl::StrJoin(summary.doubts, "\n  ")});
+    if (summary.findings.empty()) fail_unless_passed(summary);
     const std::int64_t left = summary.planned - std::ssize(summary.outcomes);
     if (left > 0 && !summary.outcomes.empty() && summary.outcomes.back().ends_search)
       note(absl::StrCat("The campaign has left out ", left,
                         " of its runs, because Catch2 would print a failed assertion in each."));
     for (const std::string& limit : std::exchange(summary.limits, {})) note(limit);
     if (!has_processes || campaign_.only) return;
-    // A failed assertion fails its campaign even if it needs a snapshot.
+    // A failed assertion fails its campaign even if it does not recur.
     for (search::Finding& finding : summary.findings) finding.confirmed = true;
     result_.summary = search::introduction_text(summary) +
                       (summary.findings.empty() ? search::remarks_text(summary) : "") +
@@ -281,7 +290,7 @@ class CampaignCall {
     }
     if (!campaign_.explain) return;
     (void)player_.play_once(script, true, [&](RunImpl& run, search::Played& played) {
-      if (check_of(runner_.judge(script, played)) == failure.check)
+      if (check_of(runner_.assess(script, played)) == failure.check)
         return explain_run(run, campaign_.recording_folder, failure);
       failure.timeline =
           "There is no timeline, because the run did not fail in the same way when it was played again. The "

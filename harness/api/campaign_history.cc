@@ -22,6 +22,7 @@ int RunImpl::pid_of(const wt::harness::process::Instance& instance) const {
 void RunImpl::add_processes_to(search::History& history) {
   using Change = search::ProcessChange;
   history.work_end_ns = work_end_ns() - epoch_ns_;
+  history.is_restless = port_->processes()->length().is_restless();
   history.cluster_events.insert(history.cluster_events.begin(), fault_events_.begin(), fault_events_.end());
   std::map<const wt::harness::process::Endpoint*, int> pids;
   for (const auto& instance : port_->processes()->instances()) {
@@ -32,7 +33,12 @@ void RunImpl::add_processes_to(search::History& history) {
       continue;
     }
     history.processes[pid] = {
-        .arguments = {instance.service_name}, .declared_main = pid, .replacement = instance.number > 1};
+        .arguments = {instance.service_name},
+        .declared_main = pid,
+        .listens = port_->processes()->network().has_listener(instance.service_name),
+        .replacement = instance.number > 1,
+        .is_supervised = instance.service->spec.restarts && instance.restarts.value_or(true),
+        .may_keep_state = !instance.service->file_effects.empty() || !instance.peer_writes.empty()};
     ++history.service_starts;
     if (instance.number > 1)
       history.changes.push_back({instance.started_ns - epoch_ns_, Change::Kind::started, pid});

@@ -65,7 +65,7 @@ void RunImpl::note_foreign_exception() {
   if (!assertion_ && recognise != nullptr) {
     if (const std::optional<detail::Assertion> found = recognise(std::current_exception())) {
       // A Service has noted the same exception without knowing it.
-      if (check_ == "exception" && what_.ends_with("no std::exception.")) check_.clear();
+      if (failing_exception_ == std::current_exception()) check_.clear();
       note_assertion(*found);
     }
   }
@@ -117,12 +117,8 @@ wt::DurationNs RunImpl::elapsed_ns() const {
   return port_->now_ns() - epoch_ns_;
 }
 
-// The work of a restless service ends soon after its last input.
 wt::TimeNs RunImpl::work_end_ns() {
-  const auto& processes = *port_->processes();
-  if (!work_end_ns_)
-    work_end_ns_ = processes.is_restless() ? processes.last_input_ns() + 2 * wt::kSecond_ns
-                                           : processes.last_activity_ns();
+  if (!work_end_ns_) work_end_ns_ = port_->processes()->length().work_end_ns();
   return *work_end_ns_;
 }
 
@@ -136,8 +132,8 @@ void RunImpl::take_processes() {
         one.purpose = std::max(one.purpose, processes.exchanges().purpose_of(one.exchange));
     }
   }
-  played_.last_input_ns = processes.last_input_ns() - epoch_ns_;
-  played_.is_restless = processes.is_restless();
+  played_.last_input_ns = processes.length().last_input_ns() - epoch_ns_;
+  played_.is_restless = processes.length().is_restless();
   for (const auto& instance : processes.instances()) {
     if (instance.number == 1) played_.output += instance.service->output;
   }
@@ -179,6 +175,7 @@ void RunImpl::note_failure(const std::string& check, const std::string& what) {
   if (failed()) return;
   check_ = check;
   what_ = what;
+  if (check == "exception") failing_exception_ = std::current_exception();
 }
 
 void RunImpl::fail(const std::string& check, const std::string& what) {

@@ -77,6 +77,8 @@ class RunImpl {
   wt::harness::traffic::PulsarTap* tap() {
     return taps_ && !has_taken_processes_ ? &taps_->pulsar() : nullptr;
   }
+  // The run must be recorded.
+  const search::History& history_so_far() const { return taps_->so_far(); }
   // What the processes do from now on is no part of the run's history.
   void take_processes();
   const std::optional<wt::harness::process::Pace>& pace() const noexcept { return pace_; }
@@ -165,6 +167,7 @@ class RunImpl {
   std::optional<detail::Assertion> assertion_;
   std::string check_;
   std::string what_;
+  std::exception_ptr failing_exception_;
 };
 
 }  // namespace sim

@@ -138,7 +138,7 @@ void RunImpl::take_steps() {
 }
 
 void RunImpl::sleep_until(wt::TimeNs time_ns) {
-  const auto activity = [this] { return port_->processes()->last_activity_ns(); };
+  const auto activity = [this] { return port_->processes()->length().last_activity_ns(); };
   while (has_steps() && port_->now_ns() < time_ns && !port_->failed()) {
     port_->run_until([&activity, before = activity()] { return activity() != before; },
                      std::min(time_ns, port_->now_ns() + wt::harness::process::kConditionInterval_ns));

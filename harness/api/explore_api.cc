@@ -147,7 +147,7 @@ wavetank::ExploreResult explore_function(const Test& test, const wavetank::Explo
   wavetank::ExploreResult result;
   result.faults_planned = static_cast<std::size_t>(summary.planned);
   result.faults_tried = summary.outcomes.size();
-  result.conclusive = is_conclusive(summary) || std::ranges::any_of(summary.findings, counts);
+  result.conclusive = !is_open(conclusion_of(summary));
   result.report = printable_lines(introduction + results_text(summary));
   for (const Finding& finding : summary.findings) {
     if (!counts(finding)) continue;

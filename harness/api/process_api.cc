@@ -21,9 +21,6 @@ namespace {
 
 namespace process = wt::harness::process;
 
-// Clients give up a request, and end their longest backoff, after 60 s by default.
-constexpr wt::DurationNs kLongestClientPause_ns = 75 * wt::kSecond_ns;
-
 void require_of_process(bool holds, const std::string& message) {
   if (!holds) throw Error(ErrorCode::invalid_argument, message);
 }
@@ -95,11 +92,13 @@ class SettlingProcesses {
   wt::TimeNs now() const { return run_.port().now_ns(); }
   void sleep_until(wt::TimeNs time_ns) { run_.sleep_until(time_ns); }
   void raise_failure() { run_.port().raise_failure(); }
-  void note_activity() { supervisor_.restart_quiet(); }
-  wt::TimeNs last_activity_ns() const { return supervisor_.last_activity_ns(); }
+  void note_activity() { supervisor_.length().restart_quiet(now()); }
+  wt::TimeNs last_activity_ns() const { return supervisor_.length().last_activity_ns(); }
   bool has_stalled_instance() const { return supervisor_.has_stalled_instance() || awaits_work(); }
   // A service that crashes again and again lingers for ever.
-  bool awaits_work() const { return supervisor_.is_lingering() && now() - began_ns_ < 10 * wt::kMinute_ns; }
+  bool awaits_work() const {
+    return supervisor_.is_lingering() && now() - began_ns_ < process::RunLength::kLongestWait_ns;
+  }
 
   void heal() {
     has_waited_for_cluster_ = supervisor_.may_still_act();
@@ -135,7 +134,7 @@ class SettlingProcesses {
       if (group.lag() == 0) living.groups.erase(id);
     }
     may_act = may_act || !living.groups.empty() || has_backlog(living);
-    return may_act && now() - last_activity_ns() < kLongestClientPause_ns
+    return may_act && supervisor_.length().may_be_pausing(now())
                ? "A client has open requests or unread records."
                : "";
   }
@@ -211,7 +210,9 @@ bool Process::wait_until(Run& run, const std::function<bool()>& condition, Durat
   detail::RunPort& port = run.impl_.port();
   const wt::TimeNs deadline_ns =
       wt::saturating_add(port.now_ns(), std::max<wt::DurationNs>(0, timeout.count()));
-  const auto activity = [&port] { return port.processes() ? port.processes()->last_activity_ns() : 0; };
+  const auto activity = [&port] {
+    return port.processes() ? port.processes()->length().last_activity_ns() : 0;
+  };
   for (;;) {
     port.raise_failure();
     run.impl_.limit_calls();

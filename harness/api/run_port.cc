@@ -55,7 +55,7 @@ void RunPort::begin_processes() {
   processes_ = std::make_shared<process::Supervisor>(surroundings, run_.shared().snapshots(),
                                                      process::addresses_of(simulated_, run_.shared().ports),
                                                      seed(), run_.settings());
-  if (run_.pace()) processes_->set_pace(*run_.pace());
+  if (run_.pace()) processes_->length().set_pace(*run_.pace());
   become_guest();
 }
 

@@ -10,8 +10,8 @@ namespace sim {
 namespace {
 
 // A stall and the longest backoff of a client each fit into this.
-constexpr Duration kLongestFault = std::chrono::seconds(75);
-constexpr Duration kLongestCalmTest = std::chrono::minutes(10);
+constexpr Duration kLongestFault(wt::harness::process::RunLength::kLongestPause_ns);
+constexpr Duration kLongestCalmTest(wt::harness::process::RunLength::kLongestWait_ns);
 
 // What a fault has taken down may be what the processes wait for.
 bool wait_and_heal(Run& run, RunImpl& impl, const std::function<bool()>& condition, Duration patience) {

@@ -32,7 +32,6 @@ namespace {
 namespace fs = std::filesystem;
 using search::SearchError;
 using search::Summary;
-using search::VerdictKind;
 
 int stop_exploring(int exit_code, std::string_view message) {
   std::fflush(stdout);
@@ -55,15 +54,24 @@ void print_text(const ExploreArguments& arguments, const std::string& text) {
 }
 
 int exit_code_for(const Summary& summary) {
-  std::set<VerdictKind> kinds;
-  for (const search::Finding& finding : summary.findings) {
-    if (search::counts(finding)) kinds.insert(finding.example.verdict.kind);
+  using enum search::Conclusion;
+  switch (search::conclusion_of(summary)) {
+    case passed:
+      return 0;
+    case inconclusive:
+      return kExitInconclusive;
+    case out_of_time:
+      return kExitNeverEnds;
+    case unsafe:
+      return kExitUnsafe;
+    case stuck:
+      return kExitStuck;
+    case test_fails:
+      return kExitMissed;
+    case internal_error:
+      break;
   }
-  if (kinds.empty() && summary.planned > 0 && summary.outcomes.empty()) return kExitNeverEnds;
-  if (kinds.empty()) return search::is_conclusive(summary) ? 0 : kExitInconclusive;
-  if (kinds.contains(VerdictKind::internal_error)) return kExitDied;
-  if (*kinds.begin() < VerdictKind::stuck) return kExitUnsafe;
-  return kinds.contains(VerdictKind::stuck) ? kExitStuck : kExitMissed;
+  return kExitDied;
 }
 
 // A report is published, and the text of a service may hold a secret.

@@ -14,6 +14,7 @@
 #include "harness/cli/unknown_option.h"
 #include "harness/config/named_options.h"
 #include "harness/journal/text_file.h"
+#include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
 namespace {
@@ -124,11 +125,23 @@ void add_fault_options(CLI::App& app, ExploreArguments& out) {
                  "Assign matching clients to the service.");
 }
 
-struct PromiseWords {
-  std::vector<std::string> files, texts, allowed, exactly_once;
+struct VerdictWords {
+  std::vector<std::string> files, texts, allowed, exactly_once, checks;
 };
 
-Status take_promises(const PromiseWords& words, oracle::Promises& promises) {
+// The order of lines does not count, so each line names its check.
+std::string joined_checks(std::span<const std::string> checks) {
+  if (checks.size() < 2) return checks.empty() ? "" : checks.front();
+  std::string script = "status=0\n";
+  for (int number = 0; const std::string& check : checks) {
+    script += "lines=$(/bin/sh -c " + shell_quoted(check) + ") || status=$?\n" +
+              R"(printf '%s\n' "$lines" | sed '/[^[:space:]]/s/^/check )" + std::to_string(++number) +
+              ": /' || status=$?\n";
+  }
+  return script + "exit $status";
+}
+
+Status take_promises(const VerdictWords& words, oracle::Promises& promises) {
   for (const std::string& file : words.files) {
     const StatusOr<std::string> text = read_text_file(file);
     if (!text.ok())
@@ -153,12 +166,11 @@ void take_date(const std::string& text, ExploreArguments& out) {
   out.date_ns = *date_ns;
 }
 
-void add_verdict_options(CLI::App& app, ExploreArguments& out, PromiseWords& promises) {
+void add_verdict_options(CLI::App& app, ExploreArguments& out, VerdictWords& promises) {
   app.option_defaults()->group("Verdicts");
-  app.add_option("--check", out.check,
+  add_repeatable(app, "--check", promises.checks, "COMMAND",
                  "Shell command that prints the service's effects outside topics. It runs once the input is "
-                 "consumed, and must print the same lines as without faults")
-      ->option_text("COMMAND");
+                 "consumed, and must print the same lines as without faults.");
   add_repeatable(app, "--promises", promises.files, "FILE",
                  "Read from this file what may differ between runs, or must not.");
   add_repeatable(app, "--promise", promises.texts, "PROMISE",
@@ -350,15 +362,15 @@ void add_output_options(CLI::App& app, ExploreArguments& out) {
       ->excludes("--list", "--recording");
 }
 
-void add_options(CLI::App& app, ExploreArguments& out, PromiseWords& promises) {
+void add_options(CLI::App& app, ExploreArguments& out, VerdictWords& promises) {
   add_fault_options(app, out);
   add_verdict_options(app, out, promises);
   add_cluster_options(app, out);
   add_run_options(app, out);
   add_virtual_time_options(app, out);
   add_output_options(app, out);
-  for (const char* name : {"--jobs", "--seed", "--time", "--timeout", "--repeats", "--shard", "--out",
-                           "--language", "--junit", "--check"})
+  for (const char* name :
+       {"--jobs", "--seed", "--time", "--timeout", "--repeats", "--shard", "--out", "--language", "--junit"})
     app.get_option(name)->take_last();
 }
 
@@ -385,7 +397,7 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
   app.formatter(std::make_shared<HelpFormatter>());
   app.footer(kExploreExamples);
   out.settings.out = "found";
-  PromiseWords promises;
+  VerdictWords promises;
   add_options(app, out, promises);
   const auto dashes = std::find(arguments.begin(), arguments.end(), "--");
   if (dashes != arguments.end()) out.command.assign(dashes + 1, arguments.end());
@@ -416,8 +428,13 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
   if (std::ranges::any_of(services, is_blank)) return wrong_usage("--service needs a command.");
   if (std::ranges::any_of(out.peers, is_blank)) return wrong_usage("--peer needs a command.");
   if (std::ranges::any_of(out.preparations, is_blank)) return wrong_usage("--prepare needs a command.");
-  for (const auto& [name, command] :
-       {std::pair("--check", &out.check), std::pair("--test", &out.test), std::pair("--ready", &out.ready)}) {
+  if (std::ranges::any_of(promises.checks, is_blank)) return wrong_usage("--check needs a command.");
+  // The checks of the variable replace those of the command line.
+  const auto replacing = static_cast<std::size_t>(std::ranges::count_if(
+      *more, [](const std::string& word) { return word == "--check" || word.starts_with("--check="); }));
+  const std::span checks(promises.checks);
+  out.check = joined_checks(replacing > 0 && replacing < checks.size() ? checks.last(replacing) : checks);
+  for (const auto& [name, command] : {std::pair("--test", &out.test), std::pair("--ready", &out.ready)}) {
     if (app.count(name) > 0 && is_blank(*command))
       return wrong_usage(std::string(name) + " needs a command.");
   }

@@ -92,7 +92,7 @@ std::vector<Fault> request_faults(const Passes& passes, std::uint64_t count) {
       if (!can_strike(kind, request, passes)) continue;
       Fault fault = request_fault(kind, {std::string(request.name)});
       // A simulated client knows the fate of each send, so a failure after the write is the telling one.
-      if (request.is_pulsar && kAfterHandling.has(kind)) fault.point = "pulsar.command.answered";
+      if (request.is_pulsar && row_of(kind).has(after_handling)) fault.point = "pulsar.command.answered";
       for (const std::uint64_t nth : spread(passes_of(passes, request.name), count))
         faults.push_back(fault.at(nth));
     }

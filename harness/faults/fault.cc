@@ -23,7 +23,7 @@ bool is_of_pulsar(const Fault& fault) {
 const char* point_of(Kind kind, bool is_pulsar) {
   if (is_pulsar) return "pulsar.command.received";
   if (kAtDeliveries.has(kind)) return "kafka.fetch.read";
-  return kAfterHandling.has(kind) ? "kafka.request.answered" : "kafka.request.received";
+  return row_of(kind).has(after_handling) ? "kafka.request.answered" : "kafka.request.received";
 }
 
 // Every client takes this error for a passing one.

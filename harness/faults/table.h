@@ -1,6 +1,7 @@
 // The kinds of fault, with their names, actions and delays, and the requests at which each can strike.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <initializer_list>
@@ -55,65 +56,107 @@ enum class Subject : std::uint8_t { request, replicas, process, input, program, 
 // itself, and then only its earlier and concurrent requests matter. Nothing can overtake the last record.
 enum class Situations : std::uint8_t { first_and_middle, all };
 
+enum Trait : std::uint32_t {
+  kills = 1U << 0,
+  kills_later = 1U << 1,  // The kill does not come at once.
+  evicts = 1U << 2,       // The fault voids a commit or a transaction.
+  loses_response = 1U << 3,
+  delays_response = 1U << 4,
+  fails_broker = 1U << 5,
+  fails_peer = 1U << 6,
+  lasts = 1U << 7,    // More requests can fail than the one that is struck.
+  signals = 1U << 8,  // The rule signals the client's process, and has it started again.
+  at_delivery = 1U << 9,
+  after_handling = 1U << 10,  // A Kafka broker has handled the request by then.
+  rarely_finds = 1U << 11,    // Client libraries mostly recover by themselves, so these runs come late.
+  waits = 1U << 12,           // The fault needs a clock that runs.
+};
+
 struct KindRow {
+  Kind kind;
   std::string_view name;
   Subject subject;
   Situations situations;
+  std::uint32_t traits = 0;
   std::string_view action{};  // A fault that begins with "hold" takes further steps.
   std::int64_t delay_ms = 0;
+  std::string_view why_absent = "the service takes no such step";
+
+  constexpr bool has(Trait trait) const { return (traits & trait) != 0; }
 };
 
 // Clients commit automatically every 5 s by default.
 inline constexpr std::int64_t kPastAutomaticCommit_ms = 6'000;
 
-// The rows are in the order of Kind.
 inline constexpr auto kKinds = std::to_array<KindRow>({
-    {"kill before", Subject::request, Situations::all, "kill_client"},
-    {"kill after", Subject::request, Situations::all, "kill_client_after"},
-    {"kill while processing", Subject::request, Situations::all, "hold"},
-    {"stall and kill at", Subject::request, Situations::all, "kill_client", kPastAutomaticCommit_ms},
-    {"rebalance at", Subject::request, Situations::all, "hold"},
-    {"refuse", Subject::request, Situations::all, "answer"},
-    {"evict before", Subject::request, Situations::all, "expire_member"},
-    {"fence before", Subject::request, Situations::all, "abort_transaction"},
-    {"zombie at", Subject::request, Situations::all, "pause_client"},
-    {"slow", Subject::request, Situations::first_and_middle, "delay", 2'500},
-    {"late response to", Subject::request, Situations::first_and_middle, "delay", kPastAutomaticCommit_ms},
+    {Kind::kill_before, "kill before", Subject::request, Situations::all, kills | signals, "kill_client"},
+    {Kind::kill_after, "kill after", Subject::request, Situations::all, kills | signals, "kill_client_after"},
+    {Kind::kill_during, "kill while processing", Subject::request, Situations::all,
+     kills | kills_later | at_delivery, "hold"},
+    {Kind::stall_and_kill, "stall and kill at", Subject::request, Situations::all,
+     kills | kills_later | signals | waits, "kill_client", kPastAutomaticCommit_ms},
+    {Kind::rebalance, "rebalance at", Subject::request, Situations::all, at_delivery, "hold"},
+    {Kind::refused, "refuse", Subject::request, Situations::all, 0, "answer"},
+    {Kind::evict, "evict before", Subject::request, Situations::all, evicts, "expire_member"},
+    {Kind::fence, "fence before", Subject::request, Situations::all, evicts, "abort_transaction"},
+    {Kind::zombie, "zombie at", Subject::request, Situations::all, signals, "pause_client"},
+    {Kind::slow, "slow", Subject::request, Situations::first_and_middle,
+     delays_response | lasts | after_handling | rarely_finds | waits, "delay", 2'500},
+    {Kind::late, "late response to", Subject::request, Situations::first_and_middle,
+     delays_response | lasts | after_handling | rarely_finds | waits, "delay", kPastAutomaticCommit_ms},
     // Clients give up a request, and coordinators a transaction, after 60 s by default.
-    {"time out", Subject::request, Situations::first_and_middle, "delay", 70'000},
+    {Kind::timeout, "time out", Subject::request, Situations::first_and_middle,
+     loses_response | delays_response | lasts | after_handling | rarely_finds | waits, "delay", 70'000},
     // The delay lets other requests queue up behind the one that fails.
-    {"retriable error to", Subject::request, Situations::first_and_middle, "answer", 200},
-    {"lose response to", Subject::request, Situations::first_and_middle, "close_after"},
-    {"disconnect before", Subject::request, Situations::first_and_middle, "close"},
-    {"crash broker at", Subject::request, Situations::first_and_middle, "crash"},
-    {"lagging followers at", Subject::replicas, Situations::first_and_middle, "hold"},
-    {"power failure at", Subject::replicas, Situations::first_and_middle, "hold"},
-    {"unclean election at", Subject::replicas, Situations::first_and_middle, "hold"},
-    {"crash", Subject::process, Situations::all},
-    {"SIGTERM", Subject::process, Situations::all},
-    {"slow thread", Subject::process, Situations::first_and_middle},
-    {"stall", Subject::process, Situations::all},
-    {"second instance", Subject::process, Situations::all},
-    {"worker killed", Subject::process, Situations::all},
-    {"refused connection", Subject::process, Situations::first_and_middle},
-    {"lost connection", Subject::process, Situations::all},
-    {"peer crash", Subject::process, Situations::first_and_middle},
-    {"503 response", Subject::process, Situations::all},
+    {Kind::retriable, "retriable error to", Subject::request, Situations::first_and_middle, rarely_finds,
+     "answer", 200},
+    {Kind::lost_response, "lose response to", Subject::request, Situations::first_and_middle,
+     loses_response | rarely_finds, "close_after"},
+    {Kind::lost_request, "disconnect before", Subject::request, Situations::first_and_middle, rarely_finds,
+     "close"},
+    {Kind::crash_broker, "crash broker at", Subject::request, Situations::first_and_middle,
+     fails_broker | after_handling | rarely_finds, "crash"},
+    {Kind::lagging_followers, "lagging followers at", Subject::replicas, Situations::first_and_middle,
+     fails_broker | waits, "hold", 0, "the log is not replicated"},
+    {Kind::power_failure, "power failure at", Subject::replicas, Situations::first_and_middle,
+     fails_broker | waits, "hold", 0, "the log is not replicated"},
+    {Kind::unclean_election, "unclean election at", Subject::replicas, Situations::first_and_middle,
+     fails_broker | waits, "hold", 0, "the log is not replicated"},
+    {Kind::crash, "crash", Subject::process, Situations::all},
+    {Kind::sigterm, "SIGTERM", Subject::process, Situations::all},
+    {Kind::slow_thread, "slow thread", Subject::process, Situations::first_and_middle},
+    {Kind::stall, "stall", Subject::process, Situations::all, 0, "", 0,
+     "no other instance would get its work"},
+    {Kind::second_instance, "second instance", Subject::process, Situations::all, 0, "", 0,
+     "no other instance would get its work"},
+    {Kind::worker_killed, "worker killed", Subject::process, Situations::all, 0, "", 0,
+     "the service has no worker processes"},
+    {Kind::refused_connection, "refused connection", Subject::process, Situations::first_and_middle,
+     fails_peer, "", 0, "the service has no peer"},
+    {Kind::lost_connection, "lost connection", Subject::process, Situations::all, fails_peer, "", 0,
+     "the service has no peer"},
+    {Kind::peer_crash, "peer crash", Subject::process, Situations::first_and_middle, fails_peer | lasts, "",
+     0, "no peer that the service calls runs inside"},
+    {Kind::peer_unavailable, "503 response", Subject::process, Situations::all, fails_peer, "", 0,
+     "no HTTP peer that it calls runs inside"},
     // HTTP clients that have a timeout mostly wait for 60 s or less.
-    {"late response", Subject::process, Situations::first_and_middle, "", 70'000},
-    {"repeated record in", Subject::input, Situations::all},
-    {"unreadable record in", Subject::input, Situations::first_and_middle},
+    {Kind::peer_late, "late response", Subject::process, Situations::first_and_middle, fails_peer | lasts, "",
+     70'000, "no HTTP peer that it calls runs inside"},
+    {Kind::repeated_record, "repeated record in", Subject::input, Situations::all},
+    {Kind::unreadable_record, "unreadable record in", Subject::input, Situations::first_and_middle},
     // A consumer learns of a new partition within metadata.max.age.ms, which is five minutes by default.
-    {"added partition in", Subject::input, Situations::all, "", 330'000},
-    {"own fault", Subject::program, Situations::all},
+    {Kind::added_partition, "added partition in", Subject::input, Situations::all, 0, "", 330'000},
+    {Kind::own, "own fault", Subject::program, Situations::all},
     // A delay at an inner point is longer than the clients of a campaign wait for a response.
-    {"fault of the cluster", Subject::cluster, Situations::all, "", 3'000},
+    {Kind::point, "fault of the cluster", Subject::cluster, Situations::all, 0, "", 3'000},
 });
 inline constexpr std::string_view kFormerRebalanceName = "deliver twice at";
 
 constexpr const KindRow& row_of(Kind kind) {
   return kKinds.at(static_cast<std::size_t>(kind));
 }
+
+static_assert(std::ranges::all_of(kKinds, [](const KindRow& row) { return &row_of(row.kind) == &row; }));
 
 class KindSet {
  public:
@@ -129,15 +172,18 @@ class KindSet {
   std::uint64_t bits_ = 0;
 };
 
-inline constexpr KindSet kKills = {Kind::kill_before, Kind::kill_after, Kind::kill_during,
-                                   Kind::stall_and_kill};
-// Their rules signal the client's process, and have it started again.
-inline constexpr KindSet kSignals = {Kind::kill_before, Kind::kill_after, Kind::stall_and_kill, Kind::zombie};
-inline constexpr KindSet kAtDeliveries = {Kind::kill_during, Kind::rebalance};
-inline constexpr KindSet kBrokerFailures = {Kind::crash_broker, Kind::lagging_followers, Kind::power_failure,
-                                            Kind::unclean_election};
-// A Kafka broker has handled the request when one of these strikes.
-inline constexpr KindSet kAfterHandling = {Kind::slow, Kind::late, Kind::timeout, Kind::crash_broker};
+constexpr KindSet kinds_with(Trait trait) {
+  KindSet kinds;
+  for (const KindRow& row : kKinds) {
+    if (row.has(trait)) kinds.add(row.kind);
+  }
+  return kinds;
+}
+
+inline constexpr KindSet kKills = kinds_with(kills);
+inline constexpr KindSet kSignals = kinds_with(signals);
+inline constexpr KindSet kAtDeliveries = kinds_with(at_delivery);
+inline constexpr KindSet kBrokerFailures = kinds_with(fails_broker);
 
 // What a request means to a program.
 enum class Role : std::uint8_t { write, commit, transaction_end, heartbeat, other, lookup };

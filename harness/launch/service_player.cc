@@ -250,6 +250,16 @@ void ServicePlayer::add_partitions(ws::Run& run, const std::string& stage) const
   (void)ws::Process::wait_until(
       run, [] { return false; },
       std::chrono::milliseconds(faults::row_of(faults::Kind::added_partition).delay_ms));
+
+  const auto partitions_in = [](const search::History& history) {
+    std::set<std::pair<std::string, std::int32_t>> partitions;
+    for (const search::Delivery& one : history.deliveries) partitions.emplace(one.at.topic, one.at.partition);
+    return partitions;
+  };
+  const auto usual = partitions_in(current_run().script().baseline->first());
+  (void)ws::Process::wait_until(
+      run, [&] { return !std::ranges::includes(usual, partitions_in(current_run().history_so_far())); },
+      std::chrono::nanoseconds(process::RunLength::kSlowestRefresh_ns));
 }
 
 void ServicePlayer::serve(ws::Run& run) {

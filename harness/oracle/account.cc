@@ -6,6 +6,31 @@
 #include "harness/oracle/excuses.h"
 
 namespace wt::harness::oracle {
+namespace {
+
+Disturbance disturbance_of(const Account& account) {
+  TimeNs last_ns = account.strike.last_ns;
+  for (const ProcessChange& change : account.history.changes) last_ns = std::max(last_ns, change.time_ns);
+  const std::vector<Delivery>& deliveries = account.history.deliveries;
+  return {last_ns, std::max({last_ns, account.strike.last_ns + account.faults.longest_delay_ns,
+                             deliveries.empty() ? 0 : deliveries.back().time_ns})};
+}
+
+}  // namespace
+
+Strike::Strike(const History& history, const FaultFacts& faults) : last_ns(faults.struck_ns.value_or(0)) {
+  for (const ClientRequest& request : history.requests) {
+    if (!request.hit) continue;
+    if (hits++ == 0) first_hit = &request;
+    last_ns = std::max(last_ns, request.time_ns);
+  }
+  has_struck = faults.count == 0 || hits > 0 || faults.struck_ns;
+  first_ns =
+      first_hit == nullptr ? last_ns : std::min(first_hit->time_ns, faults.struck_ns.value_or(kNever_ns));
+  const auto next = std::ranges::find_if(
+      history.requests, [this](const ClientRequest& one) { return one.hit || one.time_ns > first_ns; });
+  later = std::span(next + (next != history.requests.end() && next->hit ? 1 : 0), history.requests.end());
+}
 
 Account::Account(const Baseline& usual, const History& run, const FaultFacts& facts, const CheckOutput* check,
                  const Observation* run_without_input, bool has_settled)
@@ -14,6 +39,7 @@ Account::Account(const Baseline& usual, const History& run, const FaultFacts& fa
       faults(facts),
       check_output(check),
       without_input(run_without_input),
+      strike(run, facts),
       writes(run, usual.roles),
       progress(progress_of_inputs(usual, writes, has_settled)) {
   writes.name(baseline.writes->drawn);
@@ -27,6 +53,8 @@ Account::Account(const Baseline& usual, const History& run, const FaultFacts& fa
     if (output.masks().promise().ignore || baseline.uncompared.contains(topic)) continue;
     rows = output.masks().rows(writes.of_service(topic), writes);
     output.compare(rows, differences);
+    if (has_settled && faults.count > 0)
+      output.compare_periodic(rows, history, disturbance_of(*this), differences);
     for (const Row& row : rows) {
       if (output.is_periodic(row)) continue;
       ++progress.events;
@@ -36,8 +64,12 @@ Account::Account(const Baseline& usual, const History& run, const FaultFacts& fa
     }
   }
   if (baseline.check && check != nullptr) check_difference = check_symptom(*baseline.check, *check);
-  for (const Excuse& excuse : kExcuses) excuse.apply(*this);
+  excuse_copies(*this);
+  excuse_retries(*this);
+  excuse_dead_letters(*this);
+  excuse_unreadable_input(*this);
   pair_changes();
+  pair_changed_copies();
   progress.output_is_missing = std::ranges::any_of(differences, [this](const Difference& one) {
     return one.kind == Difference::Kind::missing ||
            (one.kind == Difference::Kind::changed && !expected(one.topic).masks().promise().latest.empty());
@@ -57,6 +89,34 @@ void Account::note(Verdict verdict) {
     return one.kind == verdict.kind && one.topic == verdict.topic;
   };
   if (std::ranges::none_of(notes, is_alike)) notes.push_back(std::move(verdict));
+}
+
+void Account::leave_unexplained(const std::function<bool(const Difference&)>& is_chosen, bool with_check,
+                                const std::string& reason) {
+  std::erase_if(differences, [&](const Difference& one) {
+    if (!is_chosen(one) || baseline.promises.allows(verdict_kind_of(one), one.topic)) return false;
+    unexplained.push_back(describe(one));
+    note({VerdictKind::unexplained, one.topic, reason});
+    return true;
+  });
+  if (with_check && !baseline.promises.allows(VerdictKind::check_differs) &&
+      std::exchange(check_difference, Symptom::none) != Symptom::none)
+    note({VerdictKind::unexplained, "", reason});
+}
+
+// A new record with the key and value of an expected one would be quoted without what makes it new.
+void Account::pair_changed_copies() {
+  constexpr int kMostPaired = 50;
+  for (int count = 0; Difference & one : differences) {
+    if (one.kind != Difference::Kind::extra || ++count > kMostPaired) continue;
+    for (const Row* usual : expected(one.topic).examples(false)) {
+      const Difference change{Difference::Kind::changed, one.topic, one.row, usual};
+      if (usual->key == one.row->key && std::ranges::all_of(parts_at_issue(change), [](const auto& path) {
+            return is_below(path, "headers");
+          }))
+        one = change;
+    }
+  }
 }
 
 // A new record stands in for a missing one of its key. Of the next few, it is the one that differs least.

@@ -1,15 +1,30 @@
 // Compares all topics and the check of a run with the baseline, and takes off what an excuse covers.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "harness/oracle/excuses.h"
 #include "harness/oracle/expected_output.h"
 #include "harness/oracle/progress.h"
 
 namespace wt::harness::oracle {
+
+// When the faults of a run struck.
+struct Strike {
+  bool has_struck = false;  // This also holds for a run without faults.
+  std::size_t hits = 0;
+  const ClientRequest* first_hit = nullptr;
+  TimeNs first_ns = 0;
+  TimeNs last_ns = 0;
+  std::span<const ClientRequest> later;  // the requests after the first fault
+
+  Strike(const History& history, const FaultFacts& faults);
+};
 
 // It points into its arguments.
 struct Account {
@@ -24,22 +39,30 @@ struct Account {
   const FaultFacts& faults;
   const CheckOutput* const check_output;
   const Observation* const without_input;
+  const Strike strike;
   Writes writes;
   Progress progress;
 
   std::vector<Difference> differences;  // No excuse covers these.
   Symptom check_difference = Symptom::none;
   std::vector<Verdict> notes;
-  std::string known_defect;
-  std::vector<WrittenRecord> diverted_inputs;  // A run without these may explain a difference.
+  std::set<Excuse> excuses;          // Each of these has covered something.
+  std::vector<Verdict> unexplained;  // The differences that the evidence neither excuses nor proves.
+  std::vector<Replay> replays;
+  std::map<const Row*, std::size_t> endless_copies;  // Their number, by the original.
+  std::vector<WrittenRecord> diverted_inputs;        // A run without these may explain a difference.
 
   // A topic that the runs without faults did not write must stay empty.
   const ExpectedOutput& expected(const std::string& topic);
   // Keeps the first note of each kind and topic.
   void note(Verdict verdict);
+  // Moves the chosen differences to `unexplained`, with a note for each topic.
+  void leave_unexplained(const std::function<bool(const Difference&)>& is_chosen, bool with_check,
+                         const std::string& reason);
 
  private:
   void pair_changes();
+  void pair_changed_copies();
 
   std::map<std::string, ExpectedOutput> empty_outputs_;
   std::map<std::string, Rows> rows_;

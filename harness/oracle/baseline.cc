@@ -11,6 +11,7 @@
 #include "harness/oracle/habits.h"
 #include "harness/oracle/inputs.h"
 #include "harness/oracle/proposals.h"
+#include "harness/oracle/standing_harm.h"
 #include "harness/oracle/topic_names.h"
 #include "harness/timeline/text.h"
 
@@ -79,20 +80,18 @@ void learn_outputs(Baseline& baseline) {
       baseline.has_work = true;
     }
   }
-  const auto is_retry_topic = [&baseline](const std::string& topic) {
-    return baseline.inputs.contains(topic) && baseline.inputs.at(topic).is_retry_topic;
-  };
-  for (const std::string& topic : topics) {
-    if (!is_retry_topic(topic)) learn_output(topic, baseline);
-  }
+  for (const std::string& topic : topics) learn_output(topic, baseline);
   // A retry topic is the only evidence unless something else shows what became of its records.
-  const bool shows_effects = baseline.time == TimeKind::real || baseline.check || baseline.compares_records();
+  const bool shows_effects =
+      baseline.time == TimeKind::real || baseline.check ||
+      std::ranges::any_of(baseline.outputs, [&baseline](const auto& one) {
+        return one.second->has_counted_records() && !baseline.is_retry_topic(one.first);
+      });
   for (auto& [topic, input] : baseline.inputs) {
     input.is_retry_topic = input.is_retry_topic && shows_effects;
-    if (input.is_retry_topic)
-      baseline.uncompared_lines.push_back(topic + ": its own writer consumes and commits it");
-    if (!input.is_retry_topic && topics.contains(topic) && !baseline.outputs.contains(topic))
-      learn_output(topic, baseline);
+    if (input.is_retry_topic && !topics.contains(topic))
+      baseline.uncompared_lines.push_back(
+          topic + ": it is empty without faults, and the service consumes it, as with a retry topic");
   }
 }
 
@@ -150,16 +149,22 @@ bool is_blind(const ExpectedOutput& output) {
          std::ranges::none_of(rows, shows_value);
 }
 
+const char* words_for(const Mask& mask) {
+  if (mask.kind == Mask::Kind::clock) return " is a time";
+  if (mask.kind == Mask::Kind::free) return " is free";
+  if (mask.kind == Mask::Kind::trace) return " is trace context";
+  if (!mask.groups_of_form.empty()) return " is an id that records share";
+  return mask.pool.empty() ? " is an id" : " is an id from a fixed set";
+}
+
 void describe_output(const std::string& topic, const ExpectedOutput& output, Baseline& baseline) {
   std::vector<std::string> masks;
   std::vector<std::string> by_chance;
   for (const auto& [path, mask] : output.masks().all()) {
     if (mask.is_promised) continue;
-    const char* const id = mask.pool.empty() ? " is an id" : " is an id from a fixed set";
-    masks.push_back(printable(path) + (mask.kind == Mask::Kind::id      ? id
-                                       : mask.kind == Mask::Kind::clock ? " is a time"
-                                                                        : " is free"));
-    if (mask.kind != Mask::Kind::clock && mask.pool.empty()) by_chance.push_back(printable(path));
+    masks.push_back(printable(path) + words_for(mask));
+    if (mask.kind != Mask::Kind::clock && mask.kind != Mask::Kind::trace && mask.pool.empty())
+      by_chance.push_back(printable(path));
   }
   if (!masks.empty()) baseline.mask_lines.push_back(topic + ": " + absl::StrJoin(masks, ", "));
   if (!by_chance.empty() && (baseline.time == TimeKind::real || !baseline.writes->have_one_order))
@@ -235,7 +240,7 @@ void learn_pace(const History& history, Baseline& baseline) {
 void learn_limits(Baseline& baseline) {
   std::vector<std::string>& limits = baseline.limits;
   const bool is_unobserved = !baseline.compares_records() && !baseline.check && baseline.doubts.empty();
-  if (is_unobserved && baseline.time == TimeKind::simulated && !baseline.promises.allows_blind_check)
+  if (is_unobserved && baseline.compares_nothing())
     baseline.doubts.push_back(
         {Doubt::Kind::nothing_compared, "",
          "The service writes no topic that can be compared, and there is no check, so nothing "
@@ -255,6 +260,12 @@ void learn_limits(Baseline& baseline) {
   for (const auto& [topic, input] : baseline.inputs) {
     commits = commits || input.is_committed;
     if (!input.is_read_in_group || input.is_committed || input.received == 0) continue;
+    if (baseline.time == TimeKind::simulated) {
+      limits.push_back(
+          "The service never commits " + topic +
+          ", so each restart repeats or skips the whole topic, unless it keeps its own offsets.");
+      continue;
+    }
     limits.push_back("The service did not commit " + topic +
                      " before the test ended, so no fault is aimed at its commits. If it commits "
                      "automatically, lower auto.commit.interval.ms in the test.");
@@ -358,6 +369,7 @@ Baseline measure(CalmRuns runs, Promises promises, const RoleOverrides& override
   }
   baseline.warnings = find_warnings(baseline.first(), baseline.roles);
   learn_limits(baseline);
+  add_standing_harm(baseline);
   return baseline;
 }
 

@@ -43,6 +43,7 @@ struct Doubt {
     check_fails,       // in a world run
     check_varies,      // between the world runs
     check_unstable,    // It differs only in a schedule run, and is not compared.
+    harm,              // The brokers see it without faults. `allow: unexplained` removes it.
   };
   Kind kind = Kind::unstable;
   std::string topic;
@@ -60,7 +61,7 @@ struct Input {
   bool is_committed = false;  // The service commits or acknowledges it.
   bool is_read_in_group = false;
   bool is_drained = false;      // A group consumes and commits whatever the service writes there.
-  bool is_retry_topic = false;  // Its own writer consumes and commits all of it, so it is not compared.
+  bool is_retry_topic = false;  // Its own writer consumes and commits all of it.
   std::string group;            // It is empty unless it has one name in all runs.
 };
 
@@ -99,6 +100,13 @@ struct Baseline {
   const History& first() const { return runs->worlds.front().history; }
   // Whether a topic has records that are counted.
   bool compares_records() const;
+  bool is_retry_topic(const std::string& topic) const {
+    return inputs.contains(topic) && inputs.at(topic).is_retry_topic;
+  }
+  // Whether no fault could show a loss, because neither a topic, a check nor a test in real time judges.
+  bool compares_nothing() const {
+    return time == TimeKind::simulated && !compares_records() && !check && !promises.allows_blind_check;
+  }
   // Whether the service writes the topic, and none of its records is a sign of progress.
   bool is_written_idly(const std::string& topic) const;
 };

@@ -7,36 +7,10 @@
 
 #include <algorithm>
 
-#include "harness/oracle/known_defects.h"
+#include "harness/oracle/account.h"
 
 namespace wt::harness::oracle {
 namespace {
-
-// The topics in which Pulsar clients have sent a message again, with whether that was within one transaction.
-std::map<std::string, bool> pulsar_resends(const History& history) {
-  std::map<std::string, bool> topics;
-  std::set<std::tuple<int, std::string, std::uint64_t>> sent;
-  for (const ClientRequest& request : history.requests) {
-    if (request.api != "SEND" || request.topics.empty()) continue;
-    const bool is_new = request.fingerprint == 0 ||
-                        sent.emplace(request.pid, request.topics.front(), request.fingerprint).second;
-    if (!is_new || request.resent) topics[request.topics.front()] |= request.resent;
-  }
-  return topics;
-}
-
-// A client library keeps the timestamp when it retries. After a lost response, its caller may do the same.
-bool was_resent(const Account& account, const Difference& copy,
-                const std::map<std::string, bool>& in_pulsar) {
-  const WrittenRecord& record = *copy.row->record;
-  const WrittenRecord& original = *copy.other->record;
-  const bool is_unsure = account.faults.loses_response || account.faults.fails_broker;
-  if (const auto resend = in_pulsar.find(copy.topic); resend != in_pulsar.end())
-    return resend->second || !record.transactional;
-  const bool is_retry = record.request && record.request != original.request && record.timestamp_ms >= 0 &&
-                        record.timestamp_ms == original.timestamp_ms;
-  return !record.idempotent && !record.transactional && (is_retry || is_unsure);
-}
 
 bool names_dead_letters(const std::string& topic) {
   const std::set<std::string> words = absl::StrSplit(absl::AsciiStrToLower(topic), absl::ByAnyChar("._-"));
@@ -163,9 +137,68 @@ bool take_dead_letter(Account& account, const WrittenRecord& hit, const Rows& ro
     });
     if (missing != differences.end()) differences.erase(missing);
   }
+  account.excuses.insert(Excuse::dead_letter_of_write);
   account.note({VerdictKind::diverted, hit.at.topic,
                 quote(hit) + " of " + hit.at.topic + " went to " + dead.at.topic + "."});
   return true;
+}
+
+// Returns the input for which the record is a dead letter, or null. Under a promise, a letter need not carry
+// its input, and a wrong choice excuses nothing.
+const WrittenRecord* input_of_letter(Account& account, const WrittenRecord& letter) {
+  const std::string& topic = letter.at.topic;
+  const bool is_promised = account.expected(topic).masks().promise().dead_letters;
+  if (!letter.write() || account.history.time_of_write(letter) < account.strike.first_ns ||
+      (!is_promised && account.baseline.outputs.contains(topic) && !names_dead_letters(topic)))
+    return nullptr;
+  const Records inputs = inputs_in_flight(account, *letter.write());
+  const std::set<std::string> words = words_in_value(letter);
+  const auto best = std::ranges::max_element(inputs, {}, [&](const WrittenRecord* input) {
+    return std::tuple(
+        carries(letter, *input), letter.value == input->value, letter.key == input->key,
+        std::ranges::count_if(words_in_value(*input), [&](const auto& word) { return words.contains(word); }),
+        std::ranges::count(account.diverted_inputs, input->at, &WrittenRecord::at) == 0);
+  });
+  if (best == inputs.end() || (!is_promised && !carries(letter, **best))) return nullptr;
+  return first_input_of(account, **best);
+}
+
+bool has_output_after(const Account& account, TimeNs time_ns) {
+  return std::ranges::any_of(account.baseline.outputs, [&](const auto& output) {
+    return !account.baseline.is_written_idly(output.first) &&
+           std::ranges::any_of(account.writes.of_service(output.first), [&](const WrittenRecord* record) {
+             return account.history.time_of_write(*record) > time_ns;
+           });
+  });
+}
+
+// Takes the dead letters of inputs whose handling has failed elsewhere than at a write. Returns their number.
+std::size_t take_letters_of_inputs(Account& account) {
+  const FaultFacts& faults = account.faults;
+  if (!faults.fails_peer && !faults.delays_response && !faults.lasts) return 0;
+  std::vector<Difference> letters;
+  std::erase_if(account.differences, [&](const Difference& one) {
+    const WrittenRecord* const input =
+        one.kind == Difference::Kind::extra ? input_of_letter(account, *one.row->record) : nullptr;
+    if (input == nullptr) return false;
+    if (std::ranges::count(account.diverted_inputs, input->at, &WrittenRecord::at) > 0)
+      return account.progress.redeliveries.contains(input->at);
+    account.diverted_inputs.push_back(*input);
+    account.excuses.insert(Excuse::dead_letter_of_input);
+    account.note({VerdictKind::diverted, input->at.topic,
+                  quote(*input) + " of " + input->at.topic + " went to " + one.topic + "."});
+    letters.push_back(one);
+    return true;
+  });
+  // One request may have been for a batch, but a service that never reconnects leaves the same letters.
+  if (!faults.lasts && letters.size() > faults.count &&
+      !has_output_after(account, account.history.time_of_write(*letters.back().row->record))) {
+    std::ranges::transform(letters, back_inserter(account.unexplained), describe);
+    account.note({VerdictKind::unexplained, letters.back().topic,
+                  "More records went to dead letters than requests have failed, and no later output shows "
+                  "that the service has recovered."});
+  }
+  return letters.size();
 }
 
 std::int64_t records_of_missing_input(const Account& account, const Writes& without,
@@ -210,39 +243,41 @@ void accept_run_without_input(Account& account) {
     account.check_difference = Symptom::none;
 }
 
+// Whether the record has the key of a diverted input, which no other input has.
+bool has_key_of_diverted_input(const Account& account, const WrittenRecord& record) {
+  std::ptrdiff_t inputs = 0;
+  for (const auto& [topic, records] : account.writes.by_test)
+    inputs += std::ranges::count(records, record.key, &WrittenRecord::key);
+  return record.key && inputs > 0 &&
+         std::ranges::count(account.diverted_inputs, record.key, &WrittenRecord::key) == inputs;
+}
+
 // Without that run, one absent effect in each other place may or may not be that of a dead letter.
-void leave_effects_unjudged(Account& account, const std::set<std::string>& hit_topics, std::size_t letters) {
+void leave_effects_unexplained(Account& account, const std::set<std::string>& hit_topics,
+                               std::size_t letters) {
+  const auto may_be_own = [&hit_topics](const Difference& one) {
+    return one.kind == Difference::Kind::missing && !hit_topics.contains(one.topic);
+  };
   std::map<std::string, std::size_t> missing;
-  for (const Difference& one : account.differences)
-    missing[one.topic] += one.kind == Difference::Kind::missing ? 1 : 0;
-  const std::size_t unjudged = std::erase_if(account.differences, [&](const Difference& one) {
-    return one.kind == Difference::Kind::missing && !hit_topics.contains(one.topic) &&
-           missing[one.topic] <= letters;
+  for (const Difference& one : account.differences) missing[one.topic] += may_be_own(one) ? 1 : 0;
+  std::erase_if(account.differences, [&](const Difference& one) {
+    return may_be_own(one) && has_key_of_diverted_input(account, *one.row->record);
   });
-  if (unjudged == 0 && account.check_difference != Symptom::check_lacks_lines) return;
-  if (account.check_difference == Symptom::check_lacks_lines) account.check_difference = Symptom::none;
-  account.note(
-      {VerdictKind::not_judged, "",
-       "A record went to dead letters, and only a run without its input, as in virtual time, can show "
-       "whether the other effects that are missing were its own."});
-}
-
-TimeNs time_of_write(const Account& account, const WrittenRecord& record) {
-  return record.request ? account.history.requests[*record.request].time_ns : kNever_ns;
-}
-
-bool follows_redelivery(const Account& account, const WrittenRecord& record) {
-  const std::optional<TimeNs>& redelivery_ns = account.progress.redelivery_ns;
-  return redelivery_ns && *redelivery_ns <= time_of_write(account, record);
+  account.leave_unexplained(
+      [&](const Difference& one) { return may_be_own(one) && missing[one.topic] <= letters; },
+      account.check_difference == Symptom::check_lacks_lines,
+      "A record went to dead letters, and only a run without its input, as with --virtual-time and --load, "
+      "can show "
+      "whether the other effects that are missing were its own.");
 }
 
 // An unreadable record may have as many effects in a place as the readable one had, and at least one.
-void leave_surplus_unjudged(Account& account, const std::string& place, std::int64_t added,
-                            std::int64_t own) {
-  if (added <= std::max(own, std::ssize(account.faults.unreadable_inputs))) return;
-  account.note({VerdictKind::not_judged, "",
-                place + " has more that is new than the unreadable record can explain by itself."});
+bool is_surplus(const Account& account, std::int64_t added, std::int64_t own) {
+  return added > std::max(own, std::ssize(account.faults.unreadable_inputs));
 }
+
+constexpr const char* kSurplus =
+    "There is more that is new than the unreadable record can explain by itself.";
 
 // A line that the check has without that record, and has more often now, is the effect of another record.
 void excuse_lines_of_unreadable_input(Account& account) {
@@ -259,61 +294,24 @@ void excuse_lines_of_unreadable_input(Account& account) {
         return std::ranges::binary_search(all, line) && std::ranges::binary_search(added, line);
       });
   account.check_difference = has_copy ? Symptom::check_has_more_lines : Symptom::none;
-  leave_surplus_unjudged(account, "The output of the check", std::ssize(added), std::ssize(own));
+  if (is_surplus(account, std::ssize(added), std::ssize(own)))
+    account.note({VerdictKind::unexplained, "", kSurplus});
 }
 
 }  // namespace
 
-std::string second_handling(const Account& account, const WrittenRecord& record) {
-  const TimeNs written_ns = time_of_write(account, record);
-  if (follows_redelivery(account, record)) return "after its input was delivered again";
-  const auto is_restart = [written_ns](const ProcessChange& change) {
-    return change.kind == ProcessChange::Kind::started && change.time_ns <= written_ns;
-  };
-  if (std::ranges::any_of(account.history.changes, is_restart)) return "after the service was started again";
-  // A relay that cannot mark a row as sent must send it again.
-  const bool peer_has_failed =
-      account.faults.fails_peer && account.faults.struck_ns.value_or(kNever_ns) <= written_ns;
-  return peer_has_failed ? "after a request to a peer failed" : "";
-}
-
-void excuse_copies(Account& account) {
-  const std::map<std::string, bool> in_pulsar = pulsar_resends(account.history);
-  const auto evidence = [&](const Difference& copy) -> std::string {
-    const std::string again =
-        copy.row->record->transactional ? "" : second_handling(account, *copy.row->record);
-    return again.empty() && was_resent(account, copy, in_pulsar)
-               ? "because a producer without idempotence sent it again"
-               : again;
-  };
-  // The copy in one stage's output is a second input for the next stage, even for one with transactions.
-  std::set<std::string> doubled_inputs;
-  for (const Difference& one : account.differences) {
-    if (one.kind == Difference::Kind::copy && account.baseline.inputs.contains(one.topic) &&
-        !evidence(one).empty())
-      doubled_inputs.insert(one.topic);
-  }
-  std::erase_if(account.differences, [&](const Difference& one) {
-    if (one.kind != Difference::Kind::copy || account.expected(one.topic).masks().promise().exactly_once)
-      return false;
-    std::string why = evidence(one);
-    if (why.empty() && (account.progress.input_grew ||
-                        (account.faults.repeats_input && follows_redelivery(account, *one.row->record)) ||
-                        doubled_inputs.size() > doubled_inputs.count(one.topic)))
-      why = "because its input was written twice";
-    if (why.empty()) return false;
-    account.note(
-        {VerdictKind::redelivered, one.topic,
-         one.topic + " has " + quote(*one.row->record) + " more often than without faults, " + why + "."});
-    return true;
+// A retry topic that is not drained counts as unfinished input. One that has records without faults may as
+// well hold events, so only a further record with the whole value of an input is a retry there.
+void excuse_retries(Account& account) {
+  const std::size_t retries = std::erase_if(account.differences, [&](const Difference& one) {
+    if (!account.baseline.is_retry_topic(one.topic)) return false;
+    if (!account.baseline.outputs.contains(one.topic)) return true;
+    const WrittenRecord& record = *one.row->record;
+    return one.kind == Difference::Kind::extra && account.faults.count > 0 && record.write() &&
+           std::ranges::any_of(inputs_in_flight(account, *record.write()),
+                               [&record](const WrittenRecord* input) { return carries(record, *input); });
   });
-}
-
-// One that is not drained counts as unfinished input.
-void excuse_retry_topics(Account& account) {
-  std::erase_if(account.differences, [&inputs = account.baseline.inputs](const Difference& one) {
-    return inputs.contains(one.topic) && inputs.at(one.topic).is_retry_topic;
-  });
+  if (retries > 0) account.excuses.insert(Excuse::retry_topic);
 }
 
 void excuse_dead_letters(Account& account) {
@@ -335,17 +333,19 @@ void excuse_dead_letters(Account& account) {
     hit_topics.insert(hit.at.topic);
     ++letters;
   }
+  letters += take_letters_of_inputs(account);
   if (letters == 0) return;
   if (account.without_input != nullptr) accept_run_without_input(account);
   if (account.without_input != nullptr ||
       (account.differences.empty() && account.check_difference == Symptom::none))
     return account.diverted_inputs.clear();
-  leave_effects_unjudged(account, hit_topics, letters);
+  leave_effects_unexplained(account, hit_topics, letters);
 }
 
 // What a service makes of such a record is its own choice: a dead letter, an error event, or a copy.
 void excuse_unreadable_input(Account& account) {
   if (account.faults.unreadable_inputs.empty()) return;
+  account.excuses.insert(Excuse::unreadable_input);
   const auto is_new = [](const Difference& one) { return one.kind == Difference::Kind::extra; };
   std::erase_if(account.differences, [&](const Difference& one) {
     if (!is_new(one) || (account.baseline.outputs.contains(one.topic) && !names_dead_letters(one.topic)))
@@ -357,22 +357,21 @@ void excuse_unreadable_input(Account& account) {
   if (account.differences.empty() && account.check_difference == Symptom::none) return;
   if (account.without_input == nullptr) {
     account.diverted_inputs = account.faults.unreadable_inputs;
-    account.differences.clear();
-    account.check_difference = Symptom::none;
-    return account.note({VerdictKind::not_judged, "", "The run without the unreadable record has failed."});
+    return account.leave_unexplained([](const Difference&) { return true; }, true,
+                                     "The run without the unreadable record has failed.");
   }
   excuse_lines_of_unreadable_input(account);
   accept_run_without_input(account);
   const Writes other(account.without_input->history, account.baseline.roles);
   std::map<std::string, std::int64_t> added;
   for (const Difference& one : account.differences) added[one.topic] += is_new(one) ? 1 : 0;
-  for (const auto& [topic, count] : added)
-    leave_surplus_unjudged(account, topic, count, records_of_missing_input(account, other, topic));
+  account.leave_unexplained(
+      [&](const Difference& one) {
+        return is_new(one) &&
+               is_surplus(account, added[one.topic], records_of_missing_input(account, other, one.topic));
+      },
+      false, kSurplus);
   std::erase_if(account.differences, is_new);
-}
-
-void excuse_known_stall(Account& account) {
-  account.known_defect = known_defect(account.history, account.faults);
 }
 
 }  // namespace wt::harness::oracle

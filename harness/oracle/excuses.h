@@ -1,38 +1,41 @@
-// The five differences that need no promise. Each is excused only with its evidence from the run.
+// The differences that need no promise. Each excuse needs its evidence from the run, and covers only the
+// records which that evidence concerns.
 #pragma once
 
-#include <array>
-
-#include "harness/oracle/account.h"
+#include <cstdint>
 
 namespace wt::harness::oracle {
 
+// tests/unit/search/false_passes_test.cc demands a real run for each of these.
+enum class Excuse : std::uint8_t {
+  // An identical copy. The copies must end, and must not come from a replay of committed input.
+  redelivery,     // An input that had arrived before the original was delivered again.
+  restart,        // The writer, or a service that may feed it, was started again.
+  peer_failure,   // A relay that cannot mark a row as sent must send it again.
+  resend,         // A producer without idempotence could not know the fate of the original.
+  own_timeout,    // The response to the original was late.
+  doubled_input,  // The writer's input has a copy.
+
+  retry_topic,           // A further record in a topic that its own writer consumes and commits.
+  dead_letter_of_write,  // One for each record whose write has failed.
+  dead_letter_of_input,  // One for each input that was in flight when a peer failed or was late.
+  unreadable_input,      // The effects of that record alone.
+  known_stall,           // The work that one living process leaves undone.
+  foreign_commit,        // No record has suffered.
+  failed_call,           // All effects of a call of the test, or none.
+  end,
+};
+
+struct Account;
+struct Difference;
+struct Verdict;
+
+// These are in copies.cc. The second says why a copy has no excuse.
 void excuse_copies(Account& account);
+void explain_copy(const Account& account, const Difference& copy, Verdict& verdict);
+
+void excuse_retries(Account& account);
 void excuse_dead_letters(Account& account);
-void excuse_retry_topics(Account& account);
 void excuse_unreadable_input(Account& account);
-void excuse_known_stall(Account& account);
-
-struct Excuse {
-  void (*apply)(Account& account);
-};
-inline constexpr std::array kExcuses = {
-    // An identical copy. Before it, an input was delivered or written again, the service was restarted, a
-    // peer failed, or a producer without idempotence resent the record. It is not transactional.
-    Excuse{excuse_copies},
-    // Anything in a retry topic. Its own writer consumes and commits it, and something else is judged.
-    Excuse{excuse_retry_topics},
-    // One dead letter for each record that the fault hit. It carries that record or its input, and its topic
-    // is empty without faults or is named for dead letters.
-    Excuse{excuse_dead_letters},
-    // The absence of what a run without the unreadable input lacks too, as much that is new in its place, and
-    // anything in a topic for dead letters.
-    Excuse{excuse_unreadable_input},
-    // Work that is left undone. The requests of one client show a known stall of its library.
-    Excuse{excuse_known_stall},
-};
-
-// Returns what shows that the input of this record may have been handled twice, or an empty text.
-std::string second_handling(const Account& account, const WrittenRecord& record);
 
 }  // namespace wt::harness::oracle

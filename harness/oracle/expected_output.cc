@@ -21,6 +21,12 @@ void add_to_frontier(const Element& element, const Precedes& precedes, std::vect
   frontier.push_back(element);
 }
 
+std::map<std::string, const Row*> last_rows_by_key(const Rows& rows) {
+  std::map<std::string, const Row*> last;
+  for (const Row& row : rows) last[row.key] = &row;
+  return last;
+}
+
 // Finds the parts of `ones` that `others` lacks or has with another text.
 void add_unequal(const Parts& ones, const Parts& others, std::set<std::string>& paths) {
   std::map<std::pair<std::string_view, std::string_view>, const Part*> by_place;
@@ -39,7 +45,7 @@ std::vector<std::string> parts_at_issue(const Difference& difference) {
   if (difference.kind == Kind::changed) {
     add_unequal(difference.row->parts, difference.other->parts, paths);
     add_unequal(difference.other->parts, difference.row->parts, paths);
-  } else if (difference.kind == Kind::copy_with_new_id) {
+  } else if (difference.kind == Kind::copy_with_new_id || difference.kind == Kind::split_id) {
     add_unequal(difference.row->ids, difference.other->ids, paths);
   } else if (difference.kind == Kind::shared_id) {
     for (const Part& id : difference.row->ids) {
@@ -51,11 +57,10 @@ std::vector<std::string> parts_at_issue(const Difference& difference) {
 }
 
 VerdictKind verdict_kind_of(const Difference& difference) {
-  // They are in the order of Difference::Kind.
-  constexpr std::array kKinds = {VerdictKind::lost,      VerdictKind::wrong_value, VerdictKind::wrong_value,
-                                 VerdictKind::duplicate, VerdictKind::duplicate,   VerdictKind::wrong_value,
-                                 VerdictKind::reordered};
-  return kKinds.at(static_cast<std::size_t>(difference.kind));
+  using enum Difference::Kind;
+  if (difference.kind == missing) return VerdictKind::lost;
+  if (difference.kind == copy || difference.kind == copy_with_new_id) return VerdictKind::duplicate;
+  return difference.kind == early ? VerdictKind::reordered : VerdictKind::wrong_value;
 }
 
 Verdict describe(const Difference& difference) {
@@ -96,6 +101,12 @@ Verdict describe(const Difference& difference) {
     case Difference::Kind::shared_id:
       return made(Symptom::shared_id,
                   "has the same " + parts + " in " + shown(difference.other) + " and in " + record);
+    case Difference::Kind::split_id:
+      return made(Symptom::split_id, "has another " + parts + " in " + record + " than in " +
+                                         shown(difference.other) + ", which share it without faults");
+    case Difference::Kind::stale:
+      return made(Symptom::stale_value,
+                  "is compacted, and keeps " + record + " in place of " + shown(difference.other));
     case Difference::Kind::early:
       break;
   }
@@ -128,6 +139,91 @@ ExpectedOutput::ExpectedOutput(Promise promise, const CalmWrites& calm, bool has
     has_counted_records_ = has_counted_records_ || (form.count > 0 && !form.is_periodic);
   }
   if (has_order_ && !masks_.hides_key()) learn_sequences(runs);
+  if (has_periodic_records_) learn_periods(runs.back(), *calm.runs.back().history);
+  if (has_order_ && !masks_.hides_key() &&
+      calm.runs.front().history->compacted_topics.contains(masks_.promise().topic))
+    learn_last_values(runs);
+}
+
+void ExpectedOutput::learn_periods(const Rows& rows, const History& idle) {
+  std::map<std::size_t, std::set<TimeNs>> times;
+  for (const Row& row : rows) {
+    if (is_periodic(row) && row.record->write())
+      times[indexes_.at(row.form)].insert(idle.time_of_write(*row.record));
+  }
+  for (const auto& [index, all] : times) {
+    // A new instance may need as long for its first one as the first instance did.
+    DurationNs longest_ns = 0;
+    for (TimeNs last_ns = 0; const TimeNs time_ns : all)
+      longest_ns = std::max(longest_ns, time_ns - std::exchange(last_ns, time_ns));
+    if (idle.end_ns - *all.rbegin() <= longest_ns) forms_[index].period_ns = longest_ns;
+  }
+}
+
+void ExpectedOutput::compare_periodic(const Rows& rows, const History& run, const Disturbance& disturbance,
+                                      std::vector<Difference>& differences) const {
+  if (!has_periodic_records_) return;
+  std::set<std::string_view> later;
+  for (const Row& row : rows) {
+    if (run.time_of_write(*row.record) >= disturbance.last_ns) later.insert(row.form);
+  }
+  for (const Form& form : forms_) {
+    if (form.period_ns > 0 && form.is_in_all_runs && run.end_ns - disturbance.over_ns > form.period_ns &&
+        !later.contains(form.example.form))
+      differences.push_back({Difference::Kind::missing, masks_.promise().topic, &form.example});
+  }
+}
+
+void ExpectedOutput::learn_last_values(const std::vector<Rows>& runs) {
+  for (const Rows& rows : runs) {
+    for (const auto& [key, row] : last_rows_by_key(rows)) {
+      if (&rows == &runs.front()) last_forms_[key] = indexes_.at(row->form);
+      if (is_periodic(*row) || (last_forms_.contains(key) && last_forms_.at(key) != indexes_.at(row->form)))
+        last_forms_.erase(key);
+    }
+  }
+}
+
+// Compaction keeps only the last record of a key, so there even an identical copy does harm if it comes last.
+void ExpectedOutput::compare_last_values(const Rows& rows, std::vector<Difference>& differences) const {
+  if (last_forms_.empty()) return;
+  std::map<std::string_view, std::size_t> counts;
+  for (const Row& row : rows) ++counts[row.form];
+  for (const auto& [key, row] : last_rows_by_key(rows)) {
+    const Form* const form = counted_form(*row);
+    if (form == nullptr || !last_forms_.contains(key)) continue;
+    const Form& usual = forms_[last_forms_.at(key)];
+    if (form != &usual && counts[usual.example.form] >= usual.count && counts[row->form] > form->count)
+      differences.push_back({Difference::Kind::stale, masks_.promise().topic, row, &usual.example});
+  }
+}
+
+bool ExpectedOutput::may_share(const std::string& path, const Row& one, const Row& other) const {
+  const auto& groups = masks_.all().at(path).groups_of_form;
+  // A record that the runs without faults lack is a difference by itself.
+  if (!groups.contains(one.form) || !groups.contains(other.form)) return !groups.empty();
+  return std::ranges::any_of(groups.at(one.form),
+                             [&](std::size_t group) { return groups.at(other.form).contains(group); });
+}
+
+void ExpectedOutput::compare_shared_ids(const Rows& rows, std::vector<Difference>& differences) const {
+  for (const auto& [path, mask] : masks_.all()) {
+    if (mask.groups_of_form.empty()) continue;
+    // A copy with a new id is a difference by itself, so only the last row of each form counts.
+    std::set<std::string_view> seen;
+    std::map<std::size_t, std::pair<const Row*, std::string>> values;
+    for (auto row = rows.rbegin(); row != rows.rend(); ++row) {
+      const Form* const form = counted_form(*row);
+      const auto id = std::ranges::find(row->ids, path, &Part::path);
+      const auto groups = mask.groups_of_form.find(row->form);
+      if (form == nullptr || form->count > 1 || id == row->ids.end() || groups == mask.groups_of_form.end() ||
+          groups->second.size() > 1 || !seen.insert(row->form).second)
+        continue;
+      const auto& [other, value] = values.try_emplace(*groups->second.begin(), &*row, id->text).first->second;
+      if (value != id->text)
+        differences.push_back({Difference::Kind::split_id, masks_.promise().topic, other, &*row});
+    }
+  }
 }
 
 void ExpectedOutput::learn_sequences(const std::vector<Rows>& runs) {
@@ -183,7 +279,8 @@ void ExpectedOutput::compare(const Rows& rows, std::vector<Difference>& differen
     for (const Part& id : row.ids) {
       const std::string name = id.path + '\0' + id.text;
       const Row* const owner = owners.try_emplace(name, &row).first->second;
-      if (owner->form != row.form && owner->record != row.record) add(Kind::shared_id, row, owner);
+      if (owner->form != row.form && owner->record != row.record && !may_share(id.path, *owner, row))
+        add(Kind::shared_id, row, owner);
       identity += '\0' + name;
     }
     const Row* const first = first_of_form.try_emplace(row.form, &row).first->second;
@@ -203,6 +300,8 @@ void ExpectedOutput::compare(const Rows& rows, std::vector<Difference>& differen
   const std::size_t before = differences.size();
   add_missing(rows, matched, differences);
   if (has_order_) compare_order(rows, differences.size() == before, differences);
+  compare_last_values(rows, differences);
+  compare_shared_ids(rows, differences);
 }
 
 void ExpectedOutput::add_missing(const Rows& rows, const std::vector<std::size_t>& matched,

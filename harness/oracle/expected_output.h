@@ -19,6 +19,8 @@ struct Difference {
     copy,              // `other` is the first one.
     copy_with_new_id,  // the same
     shared_id,         // `other` is another record with that id.
+    split_id,          // `other` shares an id with it without faults.
+    stale,             // It is the last of its key in a compacted topic, in place of `other`.
     early,             // `other` precedes it without faults.
   };
   Kind kind = Kind::missing;
@@ -35,6 +37,11 @@ std::vector<std::string> parts_at_issue(const Difference& difference);
 Verdict describe(const Difference& difference);
 VerdictKind verdict_kind_of(const Difference& difference);
 
+struct Disturbance {
+  TimeNs last_ns = 0;  // The last fault, or the last start or end of an instance.
+  TimeNs over_ns = 0;  // By then every delay is over, and all input has been delivered.
+};
+
 class ExpectedOutput {
  public:
   // The topic must stay empty.
@@ -48,6 +55,9 @@ class ExpectedOutput {
   bool has_counted_records() const { return has_counted_records_; }
 
   void compare(const Rows& rows, std::vector<Difference>& differences) const;
+  // Each periodic record must come once more after the faults, if the run has lasted long enough for that.
+  void compare_periodic(const Rows& rows, const History& run, const Disturbance& disturbance,
+                        std::vector<Difference>& differences) const;
 
  private:
   // Where a form occurs in one run without faults.
@@ -63,11 +73,17 @@ class ExpectedOutput {
     std::size_t count = 0;  // It is 0 for a form that the first run lacks.
     bool is_periodic = false;
     bool is_in_all_runs = false;
+    DurationNs period_ns = 0;  // The longest wait for it. It is 0 unless it recurs until the idle run ends.
   };
   using Sequence = std::vector<const Form*>;
 
   const Form* counted_form(const Row& row) const;
   void learn_sequences(const std::vector<Rows>& runs);
+  void learn_periods(const Rows& rows, const History& idle);
+  void learn_last_values(const std::vector<Rows>& runs);
+  void compare_last_values(const Rows& rows, std::vector<Difference>& differences) const;
+  void compare_shared_ids(const Rows& rows, std::vector<Difference>& differences) const;
+  bool may_share(const std::string& path, const Row& one, const Row& other) const;
   void compare_order(const Rows& rows, bool is_complete, std::vector<Difference>& differences) const;
   void add_missing(const Rows& rows, const std::vector<std::size_t>& matched,
                    std::vector<Difference>& differences) const;
@@ -75,6 +91,7 @@ class ExpectedOutput {
   Masks masks_;
   std::vector<Form> forms_;
   std::unordered_map<std::string, std::size_t> indexes_;  // by Row::form
+  std::map<std::string, std::size_t> last_forms_;         // by Row::key, in a compacted topic
   bool has_order_ = false;
   bool has_counted_records_ = false;
   bool has_periodic_records_ = false;

@@ -17,6 +17,22 @@ struct Skip {
   bool has_unreceived = false;  // No earlier instance has received one of the records either.
 };
 
+// When a group has received a record first, and when again.
+struct Redelivery {
+  TimeNs first_ns = 0;
+  TimeNs again_ns = 0;
+};
+
+// A group member that has gone back to the start of a partition, although it could know of a commit.
+struct Replay {
+  traffic::RecordPosition committed;
+  TimeNs commit_ns = 0;
+  TimeNs delivery_ns = 0;
+};
+
+// `usual` is a run without faults. A service that may have restored its own checkpoint makes no replay.
+std::vector<Replay> find_replays(const History& history, const History& usual);
+
 // A record counts once for each group that has received it, and an aborted one not at all.
 struct InputProgress {
   std::size_t received = 0;
@@ -31,6 +47,7 @@ struct InputProgress {
   bool read_after_commit = false;       // A consumer group has received a record again since its last commit.
   TimeNs last_new_ns = 0;               // when it last received a record for the first time
   std::vector<Skip> skips;
+  std::map<traffic::RecordPosition, Redelivery> redeliveries;
 };
 // With `usual`, a run without faults, it looks for skips, and counts their records as received and committed.
 std::map<std::string, InputProgress> read_inputs(const History& history, const Roles& roles,

@@ -88,16 +88,18 @@ std::string defect_after(const ClientRequest& hit, const History& history, const
 
 }  // namespace
 
-std::string known_defect(const History& history, const FaultFacts& faults) {
+KnownStall known_stall(const History& history, const FaultFacts& faults) {
   for (const ClientRequest& request : history.requests) {
     // The client of a process that has ended cannot be what hangs.
-    const auto is_killed = [&request](const ProcessChange& change) {
-      return change.pid == request.pid && change.kind == ProcessChange::Kind::killed;
+    const auto has_ended = [&request](const ProcessChange& change) {
+      return change.pid == request.pid &&
+             (change.kind == ProcessChange::Kind::killed || change.kind == ProcessChange::Kind::exited);
     };
-    if (!request.hit || std::ranges::any_of(history.changes, is_killed)) continue;
-    if (std::string defect = defect_after(request, history, faults); !defect.empty()) return defect;
+    if (!request.hit || std::ranges::any_of(history.changes, has_ended)) continue;
+    if (std::string defect = defect_after(request, history, faults); !defect.empty())
+      return {std::move(defect), request.pid};
   }
-  return "";
+  return {};
 }
 
 }  // namespace wt::harness::oracle

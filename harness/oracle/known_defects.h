@@ -7,8 +7,13 @@
 
 namespace wt::harness::oracle {
 
-// Returns the defect whose traces the requests after a fault show, or an empty string. It explains only a run
-// in which work is left undone.
-std::string known_defect(const traffic::History& history, const FaultFacts& faults);
+struct KnownStall {
+  std::string defect{};  // Empty if there is none.
+  int pid = 0;
+};
+
+// Finds the traces of a defect in the requests of a process that is still alive. It explains only the work
+// which that process leaves undone.
+KnownStall known_stall(const traffic::History& history, const FaultFacts& faults);
 
 }  // namespace wt::harness::oracle

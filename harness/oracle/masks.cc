@@ -1,5 +1,6 @@
 #include "harness/oracle/masks.h"
 
+#include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
 #include <absl/strings/numbers.h>
 
@@ -160,6 +161,49 @@ bool is_identifier(const Samples& samples) {
          });
 }
 
+// Whether the values are ids, apart from their repetitions within a run. One value for a whole run names the
+// instance.
+bool is_shared_identifier(Samples samples) {
+  for (Sample& sample : samples) {
+    TextSet seen;
+    std::erase_if(sample.parts, [&seen](const Part* part) {
+      return part->type == Part::Type::nothing || !seen.insert(part->text).second;
+    });
+    if (sample.parts.size() < 2) return false;
+  }
+  return is_identifier(samples);
+}
+
+// The headers of W3C Trace Context, B3, Jaeger, OpenTracing, X-Ray, Google Cloud, Datadog, Elastic, Sentry,
+// New Relic and SkyWalking.
+bool is_trace_header(const std::string& path) {
+  constexpr std::array kNames = {"traceparent",
+                                 "tracestate",
+                                 "b3",
+                                 "x-b3-traceid",
+                                 "x-b3-spanid",
+                                 "x-b3-parentspanid",
+                                 "x-b3-sampled",
+                                 "uber-trace-id",
+                                 "ot-tracer-traceid",
+                                 "ot-tracer-spanid",
+                                 "x-amzn-trace-id",
+                                 "x-cloud-trace-context",
+                                 "x-datadog-trace-id",
+                                 "x-datadog-parent-id",
+                                 "x-datadog-tags",
+                                 "dd-pathway-ctx-base64",
+                                 "elasticapmtraceparent",
+                                 "elastic-apm-traceparent",
+                                 "sentry-trace",
+                                 "baggage",
+                                 "newrelic",
+                                 "sw8"};
+  const std::string lower = absl::AsciiStrToLower(path);
+  return std::ranges::any_of(
+      kNames, [&lower](const std::string& name) { return is_below(lower, "headers." + name); });
+}
+
 // Takes texts of one length. The range of a time includes its high bytes, which may not have varied yet.
 std::vector<ByteRange> varying_ranges(const Samples& samples, std::size_t length) {
   std::vector<ByteRange> ranges;
@@ -220,15 +264,48 @@ Masks::Masks(Promise promise, const CalmWrites& calm) : Masks(std::move(promise)
   for (Rows& rows : runs) {
     for (Row& row : rows) row.parts = cut_parts(std::move(row.parts), cuts_);
   }
+  std::vector<std::string> shared_ids;
   for (const auto& [path, samples] : samples_of(runs, calm, calm.teachers)) {
     if (is_below_any(path, promise_.ids)) {
       masks_[path] = {.kind = Mask::Kind::id, .is_promised = true};
+    } else if (is_trace_header(path) && differ(samples, texts_of)) {
+      masks_[path] = {Mask::Kind::trace};
     } else if (path != "partition" && differ(samples, texts_of)) {
       masks_[path] =
           clock_mask(samples).value_or(Mask{is_identifier(samples) ? Mask::Kind::id : Mask::Kind::free});
+      if (masks_[path].kind == Mask::Kind::free && is_shared_identifier(samples)) shared_ids.push_back(path);
     }
   }
   learn_pool(runs, calm);
+  for (const std::string& path : shared_ids) learn_groups(path, runs, calm);
+}
+
+// The part is an id if the same records share a value in every run. That of a batch depends on the schedule.
+void Masks::learn_groups(const std::string& path, const std::vector<Rows>& runs, const CalmWrites& calm) {
+  using Forms = std::set<std::string>;
+  Mask& mask = masks_.at(path);
+  mask.kind = Mask::Kind::id;
+  bool has_repetition = false;
+  std::set<std::set<Forms>> patterns;
+  for (std::size_t index = 0; index < runs.size(); ++index) {
+    std::map<std::string, Forms> by_value;
+    for (Row row : runs[index]) {
+      apply(row, *calm.runs[index].history);
+      for (const Part& id : row.ids)
+        has_repetition |= id.path == path && !by_value[id.text].insert(row.form).second;
+    }
+    std::set<Forms> pattern;
+    for (auto& [value, forms] : by_value) pattern.insert(std::move(forms));
+    patterns.insert(std::move(pattern));
+  }
+  if (has_repetition || patterns.size() > 1) {
+    mask.kind = Mask::Kind::free;
+    return;
+  }
+  for (std::size_t group = 0; const Forms& forms : *patterns.begin()) {
+    for (const std::string& form : forms) mask.groups_of_form[form].insert(group);
+    ++group;
+  }
 }
 
 // A text is cut only where its words or bytes have the same places in all world runs.
@@ -331,6 +408,10 @@ bool Masks::hides_key() const {
 }
 
 void Masks::apply(Row& row, const History& run) const {
+  std::erase_if(row.parts, [this](const Part& part) {
+    const auto mask = masks_.find(part.path);
+    return mask != masks_.end() && mask->second.kind == Mask::Kind::trace;
+  });
   if (hides_key()) std::erase_if(row.parts, [](const Part& part) { return part.path == "partition"; });
   for (Part& part : row.parts) {
     const auto found = part.type == Part::Type::nothing ? masks_.end() : masks_.find(part.path);

@@ -18,11 +18,14 @@ struct Mask {
     clock,  // The part must show a time of its run.
     id,     // It must be the same in copies, and differ between records.
     free,
+    trace,  // A standard header of tracing, which may also be absent.
   };
   Kind kind = Kind::free;
   double offset_s = 0;           // of a clock, as with a deadline or a time zone
   std::set<std::string> pool{};  // If it has any, an id is one of these.
   bool is_promised = false;
+  // For an id that several records share, such as that of a transfer: the forms that have one value together.
+  std::map<std::string, std::set<std::size_t>> groups_of_form{};
 };
 
 // A record, or one of its items.
@@ -52,6 +55,7 @@ class Masks {
  private:
   void learn_cuts(const std::vector<Rows>& runs, const CalmWrites& calm);
   void learn_pool(const std::vector<Rows>& runs, const CalmWrites& calm);
+  void learn_groups(const std::string& path, const std::vector<Rows>& runs, const CalmWrites& calm);
   void apply(Row& row, const History& run) const;
 
   Promise promise_;

@@ -41,11 +41,31 @@ enum class Ending : std::uint8_t {
   settled,    // The run has gone on in virtual time until nothing more could come.
 };
 
+// Why a run has ended before its time.
+struct Abort {
+  enum class Kind : std::uint8_t {
+    crash,       // A process has died of its own signal, or has passed a limit.
+    spin,        // A thread computes without end.
+    never_idle,  // The services keep working, restarting or waiting.
+    no_start,
+    assertion,   // of a campaign's function, or of Wavetank itself
+    time_limit,  // of the run, in real time
+    given_up,    // The time of a search in real time is over.
+    never_ran,
+  };
+  Kind kind = Kind::assertion;
+  std::string text{};
+  std::string check{};          // "process.crashed"
+  bool fails_campaign = false;  // A campaign reports every abort under the name of its check.
+};
+
 struct Observation {
   traffic::History history;
   TestResult test{};
   std::optional<CheckOutput> check{};
   Ending ending = Ending::with_test;
+  std::optional<Abort> abort{};
+  bool has_history = true;
 };
 
 // What the faults of a run do. A flag is set if it holds for any of them.
@@ -70,6 +90,10 @@ struct FaultFacts {
   bool fails_peer = false;                       // A peer, or the way to it, fails.
   bool crashes_peer = false;                     // The peer's other clients notice that too.
   DurationNs longest_delay_ns = 0;
+  bool delays_response = false;  // of a broker, so that a timeout of the service itself may expire
+  bool lasts = false;            // More requests fail than the one that it strikes.
+  bool has_unstruck = false;
+  std::string unobserved_target{};  // All are aimed at this service, whose effects nothing shows.
   bool repeats_input = false;
   bool adds_partition = false;
   std::vector<traffic::WrittenRecord> unreadable_inputs{};  // as they are without faults

@@ -10,6 +10,7 @@
 #include "harness/oracle/anomalies.h"
 #include "harness/oracle/excuses.h"
 #include "harness/oracle/inputs.h"
+#include "harness/oracle/known_defects.h"
 #include "harness/oracle/proposals.h"
 #include "harness/oracle/untested.h"
 
@@ -28,11 +29,6 @@ constexpr std::array kLossCauses = {
               "The leader had not flushed the record, and no other replica was in sync; more replicas "
               "prevent this.")};
 
-// Takes a sentence with its full stop.
-void extend(std::string& sentence, const std::string& clause) {
-  sentence.insert(sentence.size() - 1, ", " + clause);
-}
-
 class Judge {
   using Kind = VerdictKind;
 
@@ -47,7 +43,9 @@ class Judge {
         progress_(account_.progress),
         test_(run.test),
         ending_(run.ending),
-        strike_(run.history, faults) {
+        strike_(account_.strike),
+        was_aborted_(run.abort.has_value()),
+        known_defect_(defect_behind_undone_work()) {
     if (test_.fails_at_any_kill) test_ = {.fails_at_any_kill = true, .end_ns = 0};
     is_stalled_ = progress_.idle_ns >= stuck_after(baseline);
     was_left_to_finish_ = ending_ != Ending::with_test;
@@ -65,10 +63,18 @@ class Judge {
           "The test notices that its service was killed, also when the kill precedes all work. Only the "
           "topics and --check have judged this run."};
     result.wants_run_without = std::move(account_.diverted_inputs);
-    if (!is_failure(result.verdict.kind)) return result;
+    result.excuses = account_.excuses;
+    const bool is_unexplained = result.verdict.kind == Kind::unexplained;
+    if (!is_failure(result.verdict.kind) && !is_unexplained) return result;
     if (baseline_.check && account_.check_output != nullptr)
       result.check_lines = differing_lines(*baseline_.check, *account_.check_output);
-    if (result.verdict.kind <= Kind::duplicate) result.proposals = propose_for_fault(account_);
+    if (is_unexplained) {
+      result.differences = std::move(account_.unexplained);
+      result.more_differences = result.differences.size() - std::min(result.differences.size(), kMostAlike);
+      result.differences.resize(result.differences.size() - result.more_differences);
+      return result;
+    }
+    if (is_proved(result.verdict)) result.proposals = propose_for_fault(account_);
     result.differences = failures_.empty() ? std::vector{result.verdict} : std::move(failures_);
     result.more_differences = unlisted_;
     return result;
@@ -81,9 +87,9 @@ class Judge {
     if (is_failure(found.kind) || found.kind == Kind::allowed || !found.known_defect.empty()) return found;
     if (test_.stopped && found.kind != Kind::not_restarted)
       found = {Kind::timed_out, "", "The test did not end, and no topic shows why."};
-    if (!test_.failed || found.kind >= Kind::timed_out) {
+    if (!test_.failed || found.kind == Kind::timed_out || found.kind == Kind::not_restarted) {
       // Such a run has shown nothing even when the user accepts it.
-      if (found.kind >= Kind::timed_out && is_allowed(found.kind, "")) found.kind = Kind::not_judged;
+      if (is_doubt(found.kind) && is_allowed(found.kind, found.topic)) found.kind = Kind::not_judged;
       return found;
     }
     if (found.kind == Kind::passed)
@@ -91,6 +97,7 @@ class Judge {
     const bool is_accepted = is_allowed(Kind::test_fails, "") || is_allowed(found.kind, found.topic);
     // Accepting the failure does not turn a run that has shown nothing into one that the service has
     // survived.
+    if (found.kind == Kind::unexplained && is_allowed(found.kind, found.topic)) found.kind = Kind::not_judged;
     if (is_accepted && !is_survival(found.kind)) return found;
     return {is_accepted ? Kind::allowed : Kind::test_fails, found.topic, "The test fails. " + found.sentence,
             "", verdict_name(found.kind)};
@@ -117,16 +124,18 @@ class Judge {
     if (const auto read = find_aborted_read(history_, baseline_.roles, true);
         read && !baseline_.has_aborted_read)
       add({Kind::aborted_read, read->topic, read->sentence});
-    if (const auto commit = find_foreign_commit(history_, baseline_.roles);
-        commit && !baseline_.has_foreign_commit)
-      add({Kind::foreign_commit, commit->topic, commit->sentence});
+
     judge_check();
     judge_skip();
     const std::optional<Verdict> excused_stall = judge_stall();
+    judge_foreign_commit();
     std::ranges::stable_sort(failures_, {}, &Verdict::kind);
     if (!failures_.empty()) {
       if (!strike_.has_struck) failures_.front().sentence += " No fault had struck in this run.";
       return failures_.front();
+    }
+    for (const Verdict& note : account_.notes) {
+      if (note.kind == Kind::unexplained && !is_allowed(note.kind, note.topic)) return note;
     }
     if (!strike_.has_struck) return {Kind::missed, "", "The request that the fault was aimed at never came."};
     if (excused_stall) return *excused_stall;
@@ -163,24 +172,19 @@ class Judge {
 
   void judge_difference(const Difference& difference) {
     Verdict found = describe(difference);
-    const WrittenRecord& record = *difference.row->record;
+
     if (difference.kind == Difference::Kind::missing) return judge_missing(difference, std::move(found));
-    if (found.kind == Kind::wrong_value && progress_.input_grew)
+    if (found.kind == Kind::wrong_value && progress_.input_grew && !is_allowed(found.kind, found.topic)) {
+      account_.unexplained.push_back(found);
       return add(
-          {Kind::not_judged, found.topic,
+          {Kind::unexplained, found.topic,
            "The test wrote more input than without faults, so " + found.topic + " cannot be compared."});
-    // Until the work is done, the latest record is an intermediate one.
-    if (found.kind == Kind::wrong_value && !account_.expected(found.topic).masks().promise().latest.empty() &&
-        !is_work_over())
-      return expect(found.sentence);
-    if (difference.kind == Difference::Kind::copy) {
-      const std::string again = second_handling(account_, record);
-      if (record.transactional) found.symptom = Symptom::transactional_copy;
-      if (!record.transactional && !again.empty()) found.symptom = Symptom::redelivered_copy;
-      extend(found.sentence, record.transactional ? "although it is written in transactions"
-                             : again.empty()      ? "although no input was delivered again"
-                                                  : again);
     }
+    // Until the work is done, the latest record is an intermediate one.
+    const bool is_of_latest = difference.kind == Difference::Kind::stale ||
+                              !account_.expected(found.topic).masks().promise().latest.empty();
+    if (found.kind == Kind::wrong_value && is_of_latest && !is_work_over()) return expect(found.sentence);
+    if (difference.kind == Difference::Kind::copy) explain_copy(account_, difference, found);
     add(std::move(found));
   }
 
@@ -201,13 +205,13 @@ class Judge {
     // Input that the brokers have lost as well will not be delivered again.
     if (loss != nullptr && (is_work_over() || was_left_to_finish_ || !input_with_loss().empty())) {
       const auto& [cause, explanation] = kLossCauses.at(static_cast<std::size_t>(loss->cause));
-      extend(lost.sentence, "although a broker had acknowledged it");
+      lost.add_clause("although a broker had acknowledged it");
       return add(
           {Kind::lost, lost.topic, lost.sentence + " " + explanation, "", cause, Symptom::lost_by_broker});
     }
     if (was_told_to_test(missing.topic)) {
       expect(lost.sentence);
-      extend(lost.sentence, "and the test did not wait for it, as after an error");
+      lost.add_clause("and the test did not wait for it, as after an error");
       return add({Kind::surfaced, lost.topic, lost.sentence});
     }
     const bool commits = std::ranges::any_of(
@@ -216,23 +220,47 @@ class Judge {
       blame_skip(lost, "because");
     } else if (commits && is_work_over() && progress_.awaited != AwaitedEffect::takeover &&
                (was_left_to_finish_ || test_.failed || missing.is_overtaken)) {
-      extend(lost.sentence, "although the service has committed all its input");
+      lost.add_clause("although the service has committed all its input");
+    } else if (missing.is_overtaken && commits && !progress_.uncommitted.empty() &&
+               !has_committed_since_fault()) {
+      // A restart would bring the record. But a library that hangs does not skip one.
+      known_defect_.clear();
+      return expect(lost.sentence);
     } else if (missing.is_overtaken && (was_left_to_finish_ || is_work_over())) {
-      extend(lost.sentence, "and its producer went on without it");
+      lost.add_clause("and its producer went on without it");
     } else if (test_.has_known_calls && is_work_over()) {
-      extend(lost.sentence, "although the test's calls are over and the service is idle");
+      lost.add_clause("although the test's calls are over and the service is idle");
     } else {
       return expect(lost.sentence);
     }
     add(std::move(lost));
   }
 
+  bool has_committed_since_fault() const {
+    std::set<RecordPosition> known;
+    return std::ranges::any_of(history_.commits, [&](const OffsetCommit& commit) {
+      return commit.state == WriteState::committed && known.insert(commit.at).second &&
+             history_.requests[commit.request].time_ns > strike_.first_ns;
+    });
+  }
+
+  // Libraries such as kafka-go commit a revoked partition under their new generation.
+  void judge_foreign_commit() {
+    const std::optional<Anomaly> commit = find_foreign_commit(history_, baseline_.roles);
+    if (!commit || baseline_.has_foreign_commit) return;
+    const bool is_harmless =
+        failures_.empty() && !test_.failed && (baseline_.compares_records() || is_checked_);
+    if (is_harmless) account_.excuses.insert(Excuse::foreign_commit);
+    add({is_harmless ? Kind::harmless_commit : Kind::foreign_commit, commit->topic,
+         commit->sentence + (is_harmless ? " No record has suffered." : "")});
+  }
+
   void blame_skip(Verdict& verdict, const std::string& conjunction) {
     const auto& [first, last_offset, has_unreceived] = *progress_.skip;
-    extend(verdict.sentence, absl::StrCat(conjunction, " the service has ",
-                                          faults_.adds_partition ? "begun at the end of the new partition of "
-                                                                 : "resumed at the end of ",
-                                          first.topic));
+    verdict.add_clause(absl::StrCat(
+        conjunction, " the service has ",
+        faults_.adds_partition ? "begun at the end of the new partition of " : "resumed at the end of ",
+        first.topic));
     absl::StrAppend(&verdict.sentence, " It has skipped ",
                     first.offset == last_offset ? "offset " : absl::StrCat("offsets ", first.offset, " to "),
                     last_offset, " of partition ", first.partition, ", as auto.offset.reset=latest does.");
@@ -272,10 +300,14 @@ class Judge {
                               !progress_.commit_is_due);
     if (symptom == Symptom::none) return;
     // What is missing may still come, and a stalled service has left its totals incomplete.
-    const bool is_blocked = !account_.known_defect.empty() || !faults_.unreadable_inputs.empty();
+    const bool is_blocked = (!known_defect_.empty() && symptom != Symptom::check_has_more_lines) ||
+                            !faults_.unreadable_inputs.empty();
     if (!is_checked_ || (has_work_left_ && (symptom == Symptom::check_lacks_lines || is_blocked))) {
       is_checked_ = false;
       if (has_work_left_) expect("the output of the check is incomplete.");
+      if (!has_work_left_ && ending_ == Ending::settled)
+        add({Kind::unexplained, "",
+             "The output of the check differs, and the fault has not had its whole effect."});
       return;
     }
     Verdict differs{.kind = Kind::check_differs,
@@ -284,16 +316,46 @@ class Judge {
     if (progress_.skip && symptom != Symptom::check_has_more_lines && symptom != Symptom::check_fails) {
       blame_skip(differs, "after");
     } else if (progress_.redelivery_ns && symptom != Symptom::check_lacks_lines) {
-      extend(differs.sentence, "after input was delivered again");
+      differs.add_clause("after input was delivered again");
     }
     add(std::move(differs));
   }
 
   // --- work that is left ---
 
+  // A library's stall explains only the undone work of its own process.
+  std::string defect_behind_undone_work() const {
+    const KnownStall stall = known_stall(history_, faults_);
+    if (stall.defect.empty()) return "";
+    std::set<std::string> others = progress_.unread;
+    others.insert(progress_.uncommitted.begin(), progress_.uncommitted.end());
+    for (const Activity& reader : baseline_.roles.activities) {
+      if (!reader.writes && service_of(baseline_.first(), reader.pid) == service_of(history_, stall.pid))
+        others.erase(reader.topic);
+    }
+    return others.empty() ? stall.defect : "";
+  }
+
+  // Whether the service has received all of that input which the brokers still have.
+  bool has_received_rest_of(const std::string& input) const {
+    std::set<RecordPosition> delivered;
+    for (const Delivery& delivery : history_.deliveries) delivered.insert(delivery.at);
+    return std::ranges::all_of(history_.records, [&](const WrittenRecord& one) {
+      return one.at.topic != input || one.state != WriteState::committed || !one.request ||
+             delivered.contains(one.at);
+    });
+  }
+
   // Returns the verdict on a stall that is not the service's fault, and adds any other as a failure.
   std::optional<Verdict> judge_stall() {
     const std::string silent = silent_successor(baseline_, history_, ending_);
+    if (const std::string ended = was_aborted_ ? "" : ended_service(baseline_, history_); !ended.empty()) {
+      add({.kind = Kind::stuck,
+           .sentence = "The service makes no more progress: " + ended + " has exited for good" +
+                       (unfinished_output_.empty() ? "" : ", and " + unfinished_output_) + ".",
+           .symptom = Symptom::ended_for_good});
+      return std::nullopt;
+    }
     // A late automatic commit shows only if the runs without faults have waited for it as long as this one.
     const bool awaits_commit = ending_ == Ending::settled || baseline_.roles.is_declared ||
                                (test_.failed && baseline_.outputs.empty());
@@ -308,7 +370,8 @@ class Judge {
       return Verdict{Kind::surfaced, "",
                      "The service gave up at the injected error, and it cannot be started again here."};
     if (const std::string input = input_with_loss(); !input.empty() && (is_unfinished || test_.failed))
-      return Verdict{Kind::not_judged, "", "The fault has also cost records of the input " + input + "."};
+      return Verdict{has_received_rest_of(input) || !has_stopped ? Kind::not_judged : Kind::unexplained, "",
+                     "The fault has also cost records of the input " + input + "."};
     if (silent.empty() && !is_unfinished) return std::nullopt;
     if (silent.empty() && ending_ != Ending::settled && waited_for_rebalance(history_, strike_))
       return Verdict{Kind::not_judged, "", "The group was waiting for a former member's session to expire."};
@@ -321,8 +384,10 @@ class Judge {
     Verdict stuck{.kind = Kind::stuck,
                   .sentence = "The service makes no more progress: " + what + ".",
                   .symptom = silent.empty() ? Symptom::work_left : Symptom::silent_after_restart};
-    if (silent.empty() && !account_.known_defect.empty())
-      return Verdict{Kind::not_judged, "", stuck.sentence, account_.known_defect};
+    if (silent.empty() && !known_defect_.empty()) {
+      account_.excuses.insert(Excuse::known_stall);
+      return Verdict{Kind::not_judged, "", stuck.sentence, known_defect_};
+    }
     if (!silent.empty() && is_allowed(Kind::not_restarted, ""))
       return Verdict{Kind::not_judged, "", stuck.sentence};
     if (is_allowed(Kind::stuck, "")) return Verdict{Kind::allowed, "", stuck.sentence};
@@ -367,7 +432,7 @@ class Judge {
       return unjudged(
           "The test may have ended before the fault had its effect, and nothing else looks at it. See "
           "--check.");
-    for (const Kind kind : {Kind::allowed, Kind::not_judged}) {
+    for (const Kind kind : {Kind::allowed, Kind::unexplained}) {
       if (const Verdict* const note = note_of(kind)) return *note;
     }
     if (!unfinished_output_.empty())
@@ -407,7 +472,9 @@ class Judge {
   const Progress& progress_;
   TestResult test_;
   const Ending ending_;
-  const Strike strike_;
+  const Strike& strike_;
+  const bool was_aborted_;
+  std::string known_defect_;
   bool is_stalled_ = false;
   bool was_left_to_finish_ = false;
   bool has_work_left_ = false;

@@ -113,6 +113,7 @@ Progress progress_of_inputs(const Baseline& baseline, const Writes& writes, bool
     }
     progress.input_grew = progress.input_grew || given > usual.given;
     progress.has_begun = progress.has_begun || input.received > 0;
+    progress.redeliveries.insert(input.redeliveries.begin(), input.redeliveries.end());
     if (input.redelivery_ns)
       progress.redelivery_ns = std::min(*input.redelivery_ns, progress.redelivery_ns.value_or(kNever_ns));
   }

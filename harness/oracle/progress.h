@@ -24,6 +24,7 @@ struct Progress {
   bool output_is_missing = false;
   bool input_grew = false;  // A broker crash can make the test's own producer write its input twice.
   std::optional<TimeNs> redelivery_ns;  // when a record was first delivered again
+  std::map<RecordPosition, Redelivery> redeliveries;
   bool replacement_worked = false;
   bool is_connected = false;
   bool has_begun = false;  // The service has received a record, or has written one if it reads nothing.

@@ -37,9 +37,9 @@ StatusOr<VerdictKind> allowable_verdict(const std::string& name, bool has_topic)
         "'" + registry::proto::escape(name, registry::proto::NonAscii::keep_utf8) +
             "' is none of lost, wrong-value, duplicate, reordered, aborted-read, "
             "foreign-commit, check-differs, stuck, test-fails, redelivered, surfaced, diverted, "
-            "forced, not-judged, timed-out, not-restarted, untried and blind-check");
-  const bool takes_topic =
-      kind == Kind::redelivered || kind == Kind::diverted || (is_failure(kind) && kind < Kind::check_differs);
+            "forced, not-judged, unexplained, timed-out, not-restarted, untried and blind-check");
+  const bool takes_topic = kind == Kind::redelivered || kind == Kind::diverted || kind == Kind::unexplained ||
+                           (is_failure(kind) && kind < Kind::check_differs);
   if (has_topic && !takes_topic) return make_status(StatusCode::kInvalidArgument, name + " takes no topic");
   return kind;
 }
@@ -229,6 +229,8 @@ void Promises::add_exactly_once(const std::string& topic) {
 }
 
 bool Promises::allows(VerdictKind kind, const std::string& topic) const {
+  // Until 0.5.0, `not-judged` was the name of both.
+  if (kind == VerdictKind::unexplained && allows(VerdictKind::not_judged, topic)) return true;
   return std::ranges::any_of(all, [&](const Promise& promise) {
     return std::ranges::count(promise.allow, kind) > 0 && promise.covers(topic);
   });

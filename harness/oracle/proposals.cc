@@ -120,8 +120,11 @@ std::vector<std::string> counters_with_gaps(const Account& account, const std::s
   return paths;
 }
 
-std::vector<Proposal> candidates_after_fault(const Account& account, const std::string& topic,
-                                             bool has_loss) {
+// A candidate has one proposal for each part, so that a harmless part does not take a harmful one along.
+using Candidate = std::vector<Proposal>;
+
+std::vector<Candidate> candidates_after_fault(const Account& account, const std::string& topic,
+                                              bool has_loss) {
   const auto output = account.baseline.outputs.find(topic);
   const bool is_output = output != account.baseline.outputs.end();
   std::set<std::string> changed;
@@ -137,53 +140,56 @@ std::vector<Proposal> candidates_after_fault(const Account& account, const std::
     if (one.kind == Difference::Kind::copy_with_new_id)
       std::ranges::copy(parts_at_issue(one), std::inserter(new_ids, new_ids.end()));
     repeats_transaction |= one.kind == Difference::Kind::copy && one.row->record->transactional &&
-                           !second_handling(account, *one.row->record).empty();
+                           (account.progress.redelivery_ns || account.faults.fails_peer ||
+                            account.history.has_change(ProcessChange::Kind::started));
   }
-  std::vector<Proposal> candidates;
+  std::vector<Candidate> candidates;
+  const auto add = [&candidates](Proposal proposal) { candidates.push_back({std::move(proposal)}); };
   for (const auto& [path, mask] : is_output ? output->second->masks().all() : std::map<std::string, Mask>()) {
     if (mask.is_promised || !mask.pool.empty()) new_ids.erase(path);
     if (!mask.pool.empty())
-      candidates.push_back(
-          {"If " + printable(path) + " in " + topic + " may be any value that no other record has",
+      add({"If " + printable(path) + " in " + topic + " may be any value that no other record has",
            {.topic = topic, .ids = {path}}});
   }
   if (has_loss && kinds.contains(Difference::Kind::extra))
-    candidates.push_back({"If " + topic + " is where the service parks a record that it cannot write",
-                          {.topic = topic, .dead_letters = true}});
-  const auto named = [](const std::set<std::string>& paths) {
-    return printable(absl::StrJoin(paths, " or "));
-  };
-  if (!new_ids.empty())
-    candidates.push_back({"If no reader of " + topic + " uses " + named(new_ids) + " to recognise a copy",
-                          {.topic = topic, .varies = {new_ids.begin(), new_ids.end()}}});
-  if (!changed.empty() &&
-      std::ranges::all_of(changed, [&](const auto& path) { return is_constant(account, topic, path); })) {
-    changed.insert(new_ids.begin(), new_ids.end());
-    candidates.push_back({"If " + named(changed) + " in " + topic +
-                              " rightly changes after a fault, as a count of attempts does",
-                          {.topic = topic, .varies = {changed.begin(), changed.end()}}});
+    add({"If " + topic + " is where the service parks a record that it cannot handle",
+         {.topic = topic, .dead_letters = true}});
+  Candidate varying;
+  // If the check differs too, the new id has probably made a second row.
+  for (const std::string& path :
+       account.check_difference == Symptom::none ? new_ids : std::set<std::string>())
+    varying.push_back({"If no reader of " + topic + " uses " + printable(path) + " to recognise a copy",
+                       {.topic = topic, .varies = {path}}});
+  for (const std::string& path : changed) {
+    if (is_constant(account, topic, path))
+      varying.push_back({"If " + printable(path) + " in " + topic +
+                             " rightly changes after a fault, as a count of attempts does",
+                         {.topic = topic, .varies = {path}}});
   }
+  if (!varying.empty()) candidates.emplace_back(std::move(varying));
   // A database's sequence is not rolled back with the transaction that has drawn from it.
-  if (const auto serials =
-          account.history.has_peer ? counters_with_gaps(account, topic) : std::vector<std::string>();
-      !serials.empty())
-    candidates.push_back({"If " + printable(absl::StrJoin(serials, " and ")) + " in " + topic +
-                              (serials.size() == 1 ? " is" : " are") +
-                              " the database's serial number, which has a gap after a rollback",
-                          {.topic = topic, .ids = serials}});
+  Candidate serials;
+  for (const std::string& path :
+       account.history.has_peer ? counters_with_gaps(account, topic) : std::vector<std::string>())
+    serials.push_back({"If " + printable(path) + " in " + topic +
+                           " is the database's serial number, which has a gap after a rollback",
+                       {.topic = topic, .ids = {path}}});
+  if (!serials.empty()) candidates.emplace_back(std::move(serials));
+  if (account.baseline.is_retry_topic(topic))
+    add({"If " + topic + " only holds work that the service hands to itself, as a retry topic does",
+         {.topic = topic, .ignore = true}});
   if (!is_output)
-    candidates.push_back({"If " + topic + " only tells of incidents, and no record there stands for work",
-                          {.topic = topic, .ignore = true}});
+    add({"If " + topic + " only tells of incidents, and no record there stands for work",
+         {.topic = topic, .ignore = true}});
   // The runs without faults may all have been too short to show that a record recurs.
   if (is_output && kinds == std::set{Difference::Kind::copy} && account.baseline.outputs.size() > 1 &&
       output->second->examples(false).size() == 1)
-    candidates.push_back(ignoring_periodic(topic));
+    add(ignoring_periodic(topic));
   if (kinds.contains(Difference::Kind::early))
-    candidates.push_back({"If no reader of " + topic + " depends on the order of its records",
-                          {.topic = topic, .allow = {VerdictKind::reordered}}});
+    add({"If no reader of " + topic + " depends on the order of its records",
+         {.topic = topic, .allow = {VerdictKind::reordered}}});
   if (repeats_transaction)
-    candidates.push_back(
-        {"If the readers of " + topic + " expect copies although it is written in transactions",
+    add({"If the readers of " + topic + " expect copies although it is written in transactions",
          {.topic = topic, .allow = {VerdictKind::duplicate}}});
   return candidates;
 }
@@ -256,23 +262,26 @@ std::vector<Proposal> propose_for_fault(const Account& account) {
   bool has_loss = false;
   for (const Difference& one : account.differences) {
     if (!is_reported(account.baseline, one)) continue;
-    if (one.kind != Difference::Kind::missing) topics.insert(one.topic);
+    // A second attempt may succeed where the first one without faults needed a retry.
+    if (one.kind != Difference::Kind::missing || account.baseline.is_retry_topic(one.topic))
+      topics.insert(one.topic);
     has_loss = has_loss || one.kind == Difference::Kind::missing;
   }
   std::vector<Proposal> proposals;
   for (const std::string& topic : topics) {
-    for (Proposal& candidate : candidates_after_fault(account, topic, has_loss)) {
-      const Baseline promised = with_promise(account.baseline, candidate.promise);
+    for (Candidate& candidate : candidates_after_fault(account, topic, has_loss)) {
+      Baseline promised = account.baseline;
+      for (const Proposal& one : candidate) promised = with_promise(std::move(promised), one.promise);
       const Account after(promised, account.history, account.faults, account.check_output,
                           account.without_input);
       // Ignoring the place where records went must not make their loss look harmless.
-      const bool must_be_whole = candidate.promise.dead_letters || candidate.promise.ignore;
+      const bool must_be_whole = candidate.front().promise.dead_letters || candidate.front().promise.ignore;
       if (std::ranges::any_of(after.differences, [&](const Difference& one) {
             return is_reported(promised, one) &&
                    (one.topic == topic || (must_be_whole && one.kind == Difference::Kind::missing));
           }))
         continue;
-      proposals.push_back(std::move(candidate));
+      std::ranges::move(candidate, back_inserter(proposals));
       break;
     }
   }

@@ -87,6 +87,9 @@ class Sides {
       known_;
 };
 
+// Returns the name that all instances and workers of the process's service share.
+std::string service_of(const History& history, int pid);
+
 // Returns the client id, or "a client".
 std::string client_of(const ClientRequest& request);
 

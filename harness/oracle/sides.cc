@@ -81,6 +81,13 @@ Side Sides::of(const ClientRequest& request, const std::string& topic) {
   return found != known_.end() ? found->second : known_[client] = side_of(roles_, history_, request, topic);
 }
 
+std::string service_of(const History& history, int pid) {
+  const auto process = history.processes.find(pid);
+  if (process == history.processes.end()) return "";
+  const auto main = history.processes.find(process->second.declared_main);
+  return process_name((main == history.processes.end() ? process : main)->second.arguments);
+}
+
 std::string client_of(const ClientRequest& request) {
   return request.client_id.empty() ? "a client" : request.client_id;
 }

@@ -89,8 +89,9 @@ void generalize_topics(const Baseline& baseline, History& history) {
   for (OffsetCommit& commit : history.commits) generalize(commit.at.topic);
   for (traffic::FetchAtEnd& fetch : history.fetches_at_end) generalize(fetch.at.topic);
   for (traffic::LogLoss& loss : history.losses) generalize(loss.topic);
-  for (const std::string& topic : std::exchange(history.blocked_topics, {}))
-    history.blocked_topics.insert(general(topic));
+  for (auto* topics : {&history.blocked_topics, &history.compacted_topics}) {
+    for (const std::string& topic : std::exchange(*topics, {})) topics->insert(general(topic));
+  }
   for (const auto& [topic, replication] : std::exchange(history.replication, {}))
     history.replication[general(topic)] = replication;
   for (const auto& [subscription, backlog] : std::exchange(history.backlogs, {}))

@@ -61,20 +61,6 @@ std::optional<std::string> group_joined_anew(const History& history, const Strik
 
 }  // namespace
 
-Strike::Strike(const History& history, const FaultFacts& faults) : last_ns(faults.struck_ns.value_or(0)) {
-  for (const ClientRequest& request : history.requests) {
-    if (!request.hit) continue;
-    if (hits++ == 0) first_hit = &request;
-    last_ns = std::max(last_ns, request.time_ns);
-  }
-  has_struck = faults.count == 0 || hits > 0 || faults.struck_ns;
-  first_ns =
-      first_hit == nullptr ? last_ns : std::min(first_hit->time_ns, faults.struck_ns.value_or(kNever_ns));
-  const auto next = std::ranges::find_if(
-      history.requests, [this](const ClientRequest& one) { return one.hit || one.time_ns > first_ns; });
-  later = std::span(next + (next != history.requests.end() && next->hit ? 1 : 0), history.requests.end());
-}
-
 std::optional<Verdict> obstacle_to_verdict(const Account& account, const Strike& strike,
                                            const TestResult& test, Ending ending) {
   const History& history = account.history;
@@ -86,7 +72,7 @@ std::optional<Verdict> obstacle_to_verdict(const Account& account, const Strike&
     return verdict(VerdictKind::internal_error,
                    "Wavetank violated its own invariant " + history.violation + ".");
   if (!history.problem.empty())
-    return verdict(VerdictKind::not_judged, "The history is incomplete: " + history.problem + ".");
+    return verdict(VerdictKind::unexplained, "The history is incomplete: " + history.problem + ".");
   if (history.has_change(Change::spared))
     return verdict(VerdictKind::not_judged, "The client's process could not be signalled.");
   if (!strike.has_struck && ending == Ending::with_test)
@@ -143,6 +129,28 @@ std::string silent_successor(const Baseline& baseline, const History& history, E
       return name;
   }
   return "";
+}
+
+std::string ended_service(const Baseline& baseline, const History& history) {
+  const auto ended_in = [](const History& run) {
+    std::set<std::string> ended;
+    std::set<int> gone;
+    for (const ProcessChange& change : run.changes) {
+      if (change.kind == Change::exited || change.kind == Change::killed) gone.insert(change.pid);
+      const auto process = run.processes.find(change.pid);
+      if (change.kind == Change::exited && process != run.processes.end() && process->second.is_supervised)
+        ended.insert(service_of(run, change.pid));
+    }
+    for (const auto& [pid, process] : run.processes) {
+      if (!gone.contains(pid) || !process.is_supervised) ended.erase(service_of(run, pid));
+    }
+    return ended;
+  };
+  std::set<std::string> ended = ended_in(history);
+  for (const Observation* run : baseline.runs->all()) {
+    for (const std::string& job : ended_in(run->history)) ended.erase(job);
+  }
+  return ended.empty() ? "" : *ended.begin();
 }
 
 bool waited_for_rebalance(const History& history, const Strike& strike) {

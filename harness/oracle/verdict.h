@@ -7,18 +7,19 @@
 
 namespace wt::harness::oracle {
 
-// From `lost` on, the kinds are failures, the gravest first. Those from `redelivered` to `own_kill` are
-// notes, and those from `missed` to `not_restarted` say that the run has shown nothing.
+// Failures are sorted by their kind, so the gravest comes first.
 enum class VerdictKind : std::uint8_t {
   passed,
-  redelivered,  // duplicates that at-least-once delivery permits
-  surfaced,     // The service told its caller about the injected error.
-  diverted,     // The record itself went to a dead-letter topic.
-  allowed,      // by a promise
-  forced,       // It takes an unclean election, which the topic does not permit by itself.
-  own_kill,     // The test fails only because its handle of the service's process has seen the kill.
-  missed,       // The fault did not strike.
-  not_judged,
+  redelivered,      // duplicates that at-least-once delivery permits
+  surfaced,         // The service told its caller about the injected error.
+  diverted,         // The record itself went to a dead-letter topic.
+  harmless_commit,  // of a partition that was not assigned
+  allowed,          // by a promise
+  forced,           // It takes an unclean election, which the topic does not permit by itself.
+  own_kill,         // The test fails only because its handle of the service's process has seen the kill.
+  missed,           // The fault did not strike.
+  not_judged,       // The fault had nothing to strike, or nothing looks at its effect.
+  unexplained,      // The result differs, and the evidence neither accuses nor excuses the service.
   timed_out,
   not_restarted,
   lost,
@@ -34,11 +35,22 @@ enum class VerdictKind : std::uint8_t {
 };
 std::string verdict_name(VerdictKind kind);  // "aborted-read"
 std::optional<VerdictKind> verdict_from_name(const std::string& name);
+// What a verdict means for its search.
+enum class Weight : std::uint8_t {
+  survival,
+  neutral,  // The run has shown nothing, and hides nothing.
+  doubt,    // The run may hide harm.
+  failure,
+};
+Weight weight_of(VerdictKind kind);
 inline bool is_failure(VerdictKind kind) {
-  return kind >= VerdictKind::lost;
+  return weight_of(kind) == Weight::failure;
 }
 inline bool is_survival(VerdictKind kind) {
-  return kind < VerdictKind::missed;
+  return weight_of(kind) == Weight::survival;
+}
+inline bool is_doubt(VerdictKind kind) {
+  return weight_of(kind) == Weight::doubt;
 }
 
 // The way in which a run has earned its verdict. Failures with different symptoms are different findings.
@@ -60,6 +72,11 @@ enum class Symptom : std::uint8_t {
   silent_after_restart,
   work_left,
   skipped_input,
+  split_id,
+  stale_value,
+  endless_copies,
+  replayed_input,
+  ended_for_good,
 };
 std::string symptom_name(Symptom symptom);  // "changed-record"
 std::optional<Symptom> symptom_from_name(const std::string& name);
@@ -74,6 +91,9 @@ struct Verdict {
   std::string cause{};
   Symptom symptom = Symptom::none;
   std::string parts{};  // The parts of a record that differ: "headers.tenant, value.balance".
+
+  // The clause goes before the full stop.
+  void add_clause(const std::string& clause) { sentence.insert(sentence.size() - 1, ", " + clause); }
 };
 
 // Whether the traffic shows the failure, so that neither a busy machine nor the test can have feigned it.

@@ -20,7 +20,6 @@ using faults::Side;
 
 constexpr std::size_t kMaxFileEffects = 12;
 constexpr std::uint64_t kMaxSends = 200'000;
-constexpr DurationNs kLongestLocalWork_ns = 5 * kMinute_ns;
 
 // Files whose names differ only in numbers share their faults.
 std::string without_numbers(const std::string& name) {
@@ -113,19 +112,14 @@ void Supervisor::after_effect(Instance& instance, const Moment& moment, ShimActo
 // --- activity ---
 
 void Supervisor::note_effect(const Instance& instance, Effect effect) {
-  if (effect != Effect::file) last_work_ns_ = now();
-  if (!pace_ && effect == Effect::request) return note_activity();
+  if (effect != Effect::file) length_.note_work(now());
+  if (!length_.has_pace() && effect == Effect::request) return note_activity();
   prolong_run(instance);
 }
 
 // A health file or a ping must not keep the run from ending. With a pace, neither must a heartbeat record.
 void Supervisor::prolong_run(const Instance& instance) {
-  if (now() - last_input_ns_ < (pace_ ? pace_->horizon_ns : kLongestLocalWork_ns)) {
-    last_activity_ns_ = now();
-    return;
-  }
-  is_restless_ = true;
-  if (!pace_)
+  if (!length_.note_effect(now()) && !length_.has_pace())
     remarks_.notes.insert(
         instance.service_name +
         " still wrote to a file or a peer five minutes after the last record, which counted as idle.");
@@ -135,16 +129,6 @@ TimeNs Supervisor::note_repetition(Instance& instance, std::uint64_t hash) {
   constexpr std::size_t kMostRemembered = 1000;
   if (instance.peer_writes.size() == kMostRemembered) instance.peer_writes.clear();
   return std::exchange(instance.peer_writes[hash], now());
-}
-
-void Supervisor::restart_quiet() {
-  last_activity_ns_ = now();
-  if (!pace_) last_input_ns_ = now();
-}
-
-bool Supervisor::is_lingering() const {
-  return pace_ && (now() - last_input_ns_ < pace_->linger_ns ||
-                   (!instances_.empty() && now() - instances_.back().started_ns < pace_->start_ns));
 }
 
 // --- effects ---
@@ -183,7 +167,7 @@ void Supervisor::on_send(Instance& instance, const ShimSend& send, const std::st
       link->effect = link->tap ? link->tap->on_request(bytes, instance.facts)
                                : "response on " + network_.name_of(link->port);
   }
-  if (instance.facts.inquiries != inquiries) last_inquiry_ns_ = now();
+  if (instance.facts.inquiries != inquiries) length_.note_inquiry(now());
   if (link == nullptr || link->effect.empty()) {
     network_.send(instance, send.link, bytes);
     return respond(instance);
@@ -195,7 +179,8 @@ void Supervisor::on_send(Instance& instance, const ShimSend& send, const std::st
     note_effect(instance, effect);
   } else {
     // The response to a poll is repeated although the service has had no input since.
-    if (note_repetition(instance, hash_text(bytes)) <= last_input_ns_ || !pace_) prolong_run(instance);
+    if (note_repetition(instance, hash_text(bytes)) <= length_.last_input_ns() || !length_.has_pace())
+      prolong_run(instance);
     note_event(instance, what + ", " + counted(std::ssize(bytes), "byte"));
   }
   network_.send(instance, send.link, bytes);
@@ -229,7 +214,8 @@ void Supervisor::on_work(Instance& instance, const ShimWork& work) {
     offer_crash(instance, Moment::while_slow(instance.service_name));
   }
   // The threads of an idle service wake up too, and would crowd out the passes that matter.
-  const bool is_at_work = work.actor.attempt == attempt_first && now() - last_activity_ns_ < kSecond_ns;
+  const bool is_at_work =
+      work.actor.attempt == attempt_first && now() - length_.last_activity_ns() < kSecond_ns;
   if (!is_at_work ||
       !offer_slowness(instance, {instance.service_name, Side::during, Effect::job, "in a job"}))
     respond(instance);

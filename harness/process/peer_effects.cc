@@ -11,8 +11,6 @@ namespace {
 
 constexpr std::string_view kUnavailableResponse =
     "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
-// The repeated reads of one piece of work follow each other more closely.
-constexpr DurationNs kIdleBeforePoll_ns = 2 * kSecond_ns;
 
 }  // namespace
 
@@ -27,14 +25,12 @@ Instance* Supervisor::peer_behind(const Link& link) {
 void Supervisor::note_exchange(Instance& instance, const Link& link, bool has_ended) {
   const PeerTap& tap = *link.peer_tap;
   exchanges_.update(link.exchange, tap);
-  const bool knows_polls = pace_ || peer_behind(link) != nullptr;
+  const bool knows_polls = length_.has_pace() || peer_behind(link) != nullptr;
   if (tap.access() == PeerTap::Access::login && knows_polls) return;
   if (tap.access() == PeerTap::Access::write) return note_effect(instance, faults::Effect::peer);
   const TimeNs earlier_ns = note_repetition(instance, tap.shape());
-  if (earlier_ns <= last_input_ns_ || !knows_polls) return prolong_run(instance);
-  const TimeNs work_ns = std::max(last_input_ns_, last_work_ns_);
-  if (has_ended && earlier_ns > work_ns && now() - work_ns >= kIdleBeforePoll_ns)
-    exchanges_.note_poll(tap.shape());
+  if (earlier_ns <= length_.last_input_ns() || !knows_polls) return prolong_run(instance);
+  if (has_ended && length_.is_poll(now(), earlier_ns)) exchanges_.note_poll(tap.shape());
 }
 
 void Supervisor::on_peer_response(Instance& instance, std::int64_t id, const std::string& bytes) {

@@ -6,6 +6,7 @@
 #include <functional>
 #include <string>
 
+#include "harness/process/run_length.h"
 #include "sim/kernel/time.h"
 
 namespace wt::harness::process {
@@ -23,10 +24,11 @@ class Settling {
 
   // The faults last until the services are idle or stuck. Returns why they never become idle, or nothing.
   std::string settle(const std::function<void()>& heal) {
-    const bool was_idle = run_until_idle(kStuckAfter_ns);
+    const bool was_idle = run_until_idle(RunLength::kStuckAfter_ns);
     const TimeNs healed_from_ns = services_.now();
     heal();
-    if ((was_idle && services_.now() == healed_from_ns) || run_until_idle(kMaxSettling_ns)) return "";
+    if ((was_idle && services_.now() == healed_from_ns) || run_until_idle(RunLength::kLongestWait_ns))
+      return "";
     const std::string work = unfinished_work_();
     return "The services are still not idle ten minutes after the last fault. " +
            (work.empty() ? "They keep writing, reading or restarting." : work);
@@ -34,13 +36,10 @@ class Settling {
 
  private:
   static constexpr DurationNs kIdleCheckInterval_ns = kSecond_ns;
-  // It exceeds the default session.timeout.ms, for which a restarted group member may have to wait.
-  static constexpr DurationNs kStuckAfter_ns = 50 * kSecond_ns;
-  static constexpr DurationNs kMaxSettling_ns = 10 * kMinute_ns;
 
   // Returns false once the services have been busy without activity for `patience_ns`, or for too long.
   bool run_until_idle(DurationNs patience_ns) {
-    const TimeNs deadline_ns = saturating_add(services_.now() + kMaxSettling_ns, quiet_ns_);
+    const TimeNs deadline_ns = saturating_add(services_.now() + RunLength::kLongestWait_ns, quiet_ns_);
     services_.note_activity();
     for (;;) {
       const TimeNs quiet_at_ns = saturating_add(services_.last_activity_ns(), quiet_ns_);

@@ -407,10 +407,8 @@ bool Supervisor::has_stalled_instance() const {
   });
 }
 
-// A new member's inquiries end within a few seconds, after its first rebalance.
 bool Supervisor::may_still_act() const {
-  return network_.may_hold_back(last_activity_ns_ - kSecond_ns) ||
-         last_inquiry_ns_ > last_activity_ns_ + 5 * kSecond_ns;
+  return network_.may_hold_back(length_.last_activity_ns() - kSecond_ns) || length_.keeps_inquiring();
 }
 
 std::string Supervisor::unfinished_work() const {

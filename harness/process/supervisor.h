@@ -136,16 +136,12 @@ class Supervisor {
   void hold_client(std::uint64_t connection, bool restart);
   void release_client(std::uint64_t connection);
 
-  void note_activity() { last_activity_ns_ = last_input_ns_ = now(); }
-  // The quiet time begins anew. Without a pace, so does the time in which writes count as work.
-  void restart_quiet();
-  TimeNs last_activity_ns() const { return last_activity_ns_; }
-  TimeNs last_input_ns() const { return last_input_ns_; }
-  void set_pace(const Pace& pace) { pace_ = pace; }
-  // Whether the pace says that work may still come.
-  bool is_lingering() const;
-  // Whether an effect has counted as idle, because it came too long after the last input.
-  bool is_restless() const { return is_restless_; }
+  void note_activity() { length_.note_input(now()); }
+  RunLength& length() { return length_; }
+  const RunLength& length() const { return length_; }
+  bool is_lingering() const {
+    return !instances_.empty() && length_.is_lingering(now(), instances_.back().started_ns);
+  }
   const Exchanges& exchanges() const { return exchanges_; }
   bool has_stalled_instance() const;
   // Returns whether a client that has no effects may yet be retrying or waiting for a timeout.
@@ -249,12 +245,7 @@ class Supervisor {
   std::list<Service> services_;
   std::list<Instance> instances_;
   Remarks remarks_;
-  TimeNs last_activity_ns_ = 0;
-  TimeNs last_input_ns_ = 0;
-  TimeNs last_work_ns_ = 0;  // That of the last request that is known to change the cluster or a peer.
-  std::optional<Pace> pace_;
-  bool is_restless_ = false;
-  TimeNs last_inquiry_ns_ = 0;
+  RunLength length_;
   const TimeNs boot_ns_;
   // The real time of the processes' turns, without the current one.
   std::chrono::nanoseconds used_real_time_{0};

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/faults/fault.h"
+#include "harness/process/run_length.h"
 #include "harness/process/run_settings.h"
 #include "sim/kernel/time.h"
 
@@ -29,15 +30,6 @@ struct Remarks {
   bool has_missed_checkpoint = false;  // The run has left the course to its checkpoint, and shows nothing.
   std::uint64_t trace = 0;     // It covers the thread switches, and all that the processes have written.
   std::uint64_t commands = 0;  // This hash of the commands is 0 in a run without processes.
-};
-
-// How long the services need for their work, as a search has measured it. An input is a delivery, a fault, or
-// the start or end of an instance.
-struct Pace {
-  DurationNs quiet_ns = 0;    // A run lasts at least so long after the last effect,
-  DurationNs linger_ns = 0;   // so long after the last input,
-  DurationNs start_ns = 0;    // and so long after the start of an instance.
-  DurationNs horizon_ns = 0;  // An effect that comes later after an input is periodic, and counts as idle.
 };
 
 class Surroundings {

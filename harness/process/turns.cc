@@ -22,7 +22,6 @@ constexpr std::size_t kLastLines = 20;
 constexpr std::size_t kLastSanitizerLines = 150;
 constexpr std::size_t kMaxNotes = 40;
 constexpr int kIdlePollsOfPoller = 2;
-constexpr DurationNs kLongestComputation_ns = 2 * kMinute_ns;
 
 template <class... Functions>
 struct Handlers : Functions... {
@@ -224,9 +223,7 @@ void Supervisor::on_busy(Instance& instance, const ShimBusy& busy) {
   if (busy.may_be_polling != 0 && is_consumer && !instance.has_had_records) ++instance.idle_polls;
   if (busy.may_be_polling != 0 && instance.idle_polls >= kIdlePollsOfPoller) {
     remarks_.notes.insert(instance.service_name + " polls without waiting, so its computing counts as idle.");
-  } else if (now() - last_input_ns_ < kLongestComputation_ns) {
-    last_activity_ns_ = now();
-  } else {
+  } else if (!length_.note_computing(now())) {
     remarks_.notes.insert(
         instance.service_name +
         " still computed two minutes after its last record or request, which counted as idle.");

@@ -72,21 +72,23 @@ oracle::FaultFacts facts_of(const Trial& trial, std::optional<TimeNs> struck_ns)
     facts.longest_delay_ns =
         std::max(facts.longest_delay_ns, faults::row_of(fault.kind).delay_ms * kMillisecond_ns);
     if (fault.kind == unclean_election) facts.unclean_elections.push_back(fault.site.topic);
-    facts.is_restartable = fault.target.restartable || fault.subject() == faults::Subject::process;
+    facts.is_restartable |= fault.target.restartable || fault.subject() == faults::Subject::process;
   }
   facts.kills = trial.has(faults::kKills);
-  facts.kills_later = trial.has({kill_during, stall_and_kill});
+  const auto has = [&trial](faults::Trait trait) { return trial.has(faults::kinds_with(trait)); };
+  facts.kills_later = has(faults::kills_later);
   facts.makes_zombie = trial.has({zombie});
   facts.rebalances = trial.has({rebalance});
-  facts.evicts = trial.has({evict, fence});
+  facts.evicts = has(faults::evicts);
   facts.refuses = trial.has({refused});
   facts.gives_retriable_error = trial.has({retriable});
   facts.loses_request = trial.has({lost_request});
-  facts.loses_response = trial.has({lost_response, timeout});
+  facts.loses_response = has(faults::loses_response);
+  facts.delays_response = has(faults::delays_response);
+  facts.lasts = has(faults::lasts);
   // To a client, a fault inside the cluster looks like the failure of a broker.
   facts.fails_broker = trial.has(faults::kBrokerFailures) || trial.has({point});
-  facts.fails_peer =
-      trial.has({refused_connection, lost_connection, peer_crash, peer_unavailable, peer_late});
+  facts.fails_peer = has(faults::fails_peer);
   facts.crashes_peer = trial.has({peer_crash});
   facts.repeats_input = trial.has({repeated_record});
   facts.adds_partition = trial.has({added_partition});
@@ -97,13 +99,14 @@ oracle::FaultFacts facts_of(const Trial& trial, std::optional<TimeNs> struck_ns)
 Outcome outcome_of(const oracle::Judgement& judgement, const Baseline& baseline,
                    const oracle::Observation& run, const Trial& trial, const oracle::FaultFacts& facts,
                    const Settings& settings) {
-  Outcome outcome{.verdict = judgement.verdict};
+  Outcome outcome{.verdict = judgement.verdict, .excuses = judgement.excuses};
   for (const Fault& fault : trial.faults) {
     if (!std::ranges::all_of(trial.faults, &Fault::has_rule)) break;
     outcome.rules.emplace_back(faults::rule_of(fault));
     outcome.steps += faults::steps_after_rule(fault);
   }
-  if (!oracle::is_failure(outcome.verdict.kind)) return outcome;
+  if (!oracle::is_failure(outcome.verdict.kind) && outcome.verdict.kind != VerdictKind::unexplained)
+    return outcome;
   outcome.circumstance = circumstance_of(outcome.verdict, baseline, run.history, facts);
   add_evidence(judgement, baseline, run, facts.struck_ns, outcome);
   for (const oracle::Proposal& proposal : judgement.proposals)

@@ -169,7 +169,7 @@ std::vector<Trial> class_trials(const Catalogue& catalogue) {
   for (const Group& group : groups_of(catalogue)) {
     for (std::size_t situation = 0; const Member& member : representatives(group, catalogue)) {
       const Fault& fault = member.fault();
-      const bool rarely_finds = fault.kind > Kind::zombie && fault.subject() == Subject::request;
+      const bool rarely_finds = faults::row_of(fault.kind).has(faults::rarely_finds);
       const bool is_at_start = member.occurrence().time_ns < catalogue.work.at(member.step->cluster).begin_ns;
       std::vector<Trial> trials;
       add_trials(member, trials);

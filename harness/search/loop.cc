@@ -215,6 +215,10 @@ void keep_files(Summary& summary, const std::string& out) {
 }  // namespace
 
 bool run_search(const Plan& plan, Runner& runner, const Settings& settings, Survey& survey) {
+  if (survey.compares_nothing) {
+    survey.summary.doubts.emplace_back("Nothing is left to compare, so no fault was tried.");
+    return true;
+  }
   const bool is_finished = SearchLoop(plan, runner, settings, survey).run();
   if (!settings.out.empty()) keep_files(survey.summary, settings.out);
   return is_finished;

@@ -8,8 +8,9 @@ namespace wt::harness::search {
 // What the runs without faults have taught.
 struct Survey {
   Catalogue catalogue;
-  Summary summary;           // It has the lines of the introduction, and the doubts so far.
-  std::size_t last_run = 0;  // The numbers for WAVETANK_RUN go on from here.
+  Summary summary;                // It has the lines of the introduction, and the doubts so far.
+  std::size_t last_run = 0;       // The numbers for WAVETANK_RUN go on from here.
+  bool compares_nothing = false;  // The doubts say why.
 };
 
 // One way to perform runs.

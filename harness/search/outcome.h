@@ -1,9 +1,11 @@
 // What is kept of one run with faults.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
+#include "harness/oracle/excuses.h"
 #include "harness/search/names.h"
 
 namespace wt::harness::search {
@@ -37,6 +39,7 @@ struct Outcome {
   std::string input{};
   json::object details{};  // They are the front end's own, and no report has them.
   bool ends_search = false;
+  std::set<oracle::Excuse> excuses{};  // A stored result lacks them.
 };
 
 // Whether two failures are one finding.

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <filesystem>
 
+#include "harness/oracle/decision.h"
 #include "harness/oracle/progress.h"
 #include "harness/search/assessment.h"
 #include "harness/search/command_output.h"
@@ -90,7 +91,7 @@ RunEnd RealTimeRunner::run_trial(const Job& job) {
   return host_.perform(run);
 }
 
-Outcome RealTimeRunner::judge_run(const Job& job, const RunEnd& end, bool fails_at_any_kill) const {
+Outcome RealTimeRunner::assess(const Job& job, const RunEnd& end, bool fails_at_any_kill) const {
   constexpr std::size_t kLastWords = 3;
   const Baseline& baseline = baselines_[job.trial.cluster];
   const std::string folder = scratch_.folder_of(job.run);
@@ -107,16 +108,14 @@ Outcome RealTimeRunner::judge_run(const Job& job, const RunEnd& end, bool fails_
   if (!history.ok()) run.history.problem = "the run left no recording of the cluster";
   if (history.ok()) run.history = *std::move(history);
   const oracle::FaultFacts facts = facts_of(job.trial);
-  Outcome outcome =
-      outcome_of(oracle::judge(baseline, run, facts), baseline, run, job.trial, facts, settings_);
-  outcome.test = test_end_of(end);
-  VerdictKind& kind = outcome.verdict.kind;
+  if (end.is_given_up) run.abort = {.kind = oracle::Abort::Kind::given_up};
   if (end.how >= RunEnd::How::interrupted)
-    outcome.verdict = {VerdictKind::not_judged, "", "The run did not take place. " + end.message};
-  // What is missing may have been on its way, unless the service had stalled or the test had failed.
-  if (end.is_given_up && kind == VerdictKind::lost && !has_failed &&
-      oracle::progress_of(baseline, facts, run.history).idle_ns < oracle::stuck_after(baseline))
-    kind = VerdictKind::not_judged;
+    run.abort = {.kind = oracle::Abort::Kind::never_ran,
+                 .text = "The run did not take place. " + end.message};
+  Outcome outcome =
+      outcome_of(oracle::decide(&baseline, run, facts), baseline, run, job.trial, facts, settings_);
+  outcome.test = test_end_of(end);
+  const VerdictKind kind = outcome.verdict.kind;
   const std::string of_service = read_file(folder + "/service-output");
   if (kind == VerdictKind::not_restarted) {
     outcome.output = last_lines(of_service, kLastWords);
@@ -144,7 +143,7 @@ std::optional<Trial> RealTimeRunner::harmless_kill(const Trial& trial) const {
 Outcome RealTimeRunner::perform(const Job& job) {
   const std::string folder = scratch_.folder_of(job.run);
   const RunEnd end = run_trial(job);
-  Outcome outcome = judge_run(job, end, false);
+  Outcome outcome = assess(job, end, false);
   const std::string output = read_file(folder + "/output");
   const std::optional<Trial> control =
       job.trial.has(faults::kKills) ? harmless_kill(job.trial) : std::nullopt;
@@ -156,7 +155,7 @@ Outcome RealTimeRunner::perform(const Job& job) {
       const Job harmless{
           .trial = *control, .is_thorough = job.is_thorough, .patient = job.patient, .run = job.run + 1};
       const RunEnd other = run_trial(harmless);
-      const Verdict verdict = judge_run(harmless, other, false).verdict;
+      const Verdict verdict = assess(harmless, other, false).verdict;
       const bool fails = verdict.kind == VerdictKind::test_fails &&
                          verdict.cause != oracle::verdict_name(VerdictKind::missed);
       if (other.how >= RunEnd::How::interrupted || other.is_given_up) {
@@ -167,7 +166,7 @@ Outcome RealTimeRunner::perform(const Job& job) {
                                : "passes");
       }
     }
-    if (read_file(note) == "fails: " + failure_signature(output)) outcome = judge_run(job, end, true);
+    if (read_file(note) == "fails: " + failure_signature(output)) outcome = assess(job, end, true);
   }
   if (oracle::is_failure(outcome.verdict.kind)) {
     outcome.recording =

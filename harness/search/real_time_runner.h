@@ -87,7 +87,7 @@ class RealTimeRunner final : public Runner {
   StatusOr<History> history_of(const Trial& trial, const std::string& folder) const;
   bool is_decided(const Job& job, const std::string& folder) const;
   RunEnd run_trial(const Job& job);
-  Outcome judge_run(const Job& job, const RunEnd& end, bool fails_at_any_kill) const;
+  Outcome assess(const Job& job, const RunEnd& end, bool fails_at_any_kill) const;
   std::optional<Trial> harmless_kill(const Trial& trial) const;
 
   TestHost& host_;

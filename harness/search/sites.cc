@@ -143,8 +143,7 @@ std::string obstacle_to(Kind kind, const SiteUse& use, const Baseline& baseline)
   const bool has_members =
       std::ranges::any_of(baseline.inputs, [](const auto& input) { return input.second.is_read_in_group; });
   const bool writes = faults::find_request(use.site.api)->role == faults::Role::write;
-  const bool waits = faults::row_of(kind).action == "delay" || kind == Kind::stall_and_kill ||
-                     faults::row_of(kind).subject == Subject::replicas;
+
   if ((faults::kSignals.has(kind) || kind == Kind::kill_during) && !use.target.restartable)
     return "the service cannot be restarted";
   if (kind == Kind::stall_and_kill && !baseline.commits_late) return "the service does not commit late";
@@ -157,7 +156,7 @@ std::string obstacle_to(Kind kind, const SiteUse& use, const Baseline& baseline)
   const auto topic = history.replication.find(use.site.topic);
   if (faults::row_of(kind).subject == Subject::replicas && topic == history.replication.end())
     return "the log is not replicated";
-  if (waits && history.frozen_clock) return "the clock is frozen";
+  if (faults::row_of(kind).has(faults::waits) && history.frozen_clock) return "the clock is frozen";
   if ((kind == Kind::lagging_followers || kind == Kind::unclean_election) && topic->second.replicas == 1)
     return use.site.topic + " has only one replica";
   return "";
@@ -202,14 +201,7 @@ std::string default_obstacle(Kind kind, bool is_repeatable) {
   const Subject subject = faults::row_of(kind).subject;
   if (!is_repeatable && (subject == Subject::process || kind == Kind::late || kind == Kind::timeout))
     return "only virtual time has them";
-  if (subject == Subject::replicas) return "the log is not replicated";
-  if (kind == Kind::refused_connection || kind == Kind::lost_connection) return "the service has no peer";
-  if (kind == Kind::peer_crash) return "no peer that the service calls runs inside";
-  if (kind == Kind::peer_unavailable || kind == Kind::peer_late)
-    return "no HTTP peer that it calls runs inside";
-  if (kind == Kind::worker_killed) return "the service has no worker processes";
-  if (kind == Kind::stall || kind == Kind::second_instance) return "no other instance would get its work";
-  return "the service takes no such step";
+  return std::string(faults::row_of(kind).why_absent);
 }
 
 }  // namespace

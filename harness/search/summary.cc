@@ -9,8 +9,8 @@
 namespace wt::harness::search {
 namespace {
 
-// Versions 2 and 3 have added verdicts, which an earlier reader would take for internal errors.
-constexpr int kFormat = 3;
+// Versions 2 to 4 have added verdicts, which an earlier reader would take for internal errors.
+constexpr int kFormat = 4;
 
 Status invalid(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
@@ -52,18 +52,24 @@ bool counts(const Finding& finding) {
   return finding.confirmed && finding.example.verdict.known_defect.empty();
 }
 
-bool is_conclusive(const Summary& summary) {
-  const auto is_unexplained = [](const Finding& finding) {
-    return finding.example.verdict.known_defect.empty();
-  };
-  if (!summary.doubts.empty() || std::ranges::any_of(summary.findings, is_unexplained)) return false;
-  bool survived = summary.planned == 0;
-  for (const Outcome& outcome : summary.outcomes) {
-    const VerdictKind kind = outcome.verdict.kind;
-    if (kind == VerdictKind::timed_out || kind == VerdictKind::not_restarted) return false;
-    survived = survived || oracle::is_survival(kind);
+Conclusion conclusion_of(const Summary& summary) {
+  std::set<VerdictKind> found;
+  bool has_doubt = !summary.doubts.empty();
+  for (const Finding& finding : summary.findings) {
+    if (counts(finding)) found.insert(finding.example.verdict.kind);
+    has_doubt = has_doubt || finding.example.verdict.known_defect.empty();
   }
-  return survived;
+  if (found.contains(VerdictKind::internal_error)) return Conclusion::internal_error;
+  if (found.size() > found.count(VerdictKind::stuck) + found.count(VerdictKind::test_fails))
+    return Conclusion::unsafe;
+  if (!found.empty()) return found.contains(VerdictKind::stuck) ? Conclusion::stuck : Conclusion::test_fails;
+  if (summary.planned > 0 && summary.outcomes.empty()) return Conclusion::out_of_time;
+  bool has_survived = summary.planned == 0;
+  for (const Outcome& outcome : summary.outcomes) {
+    has_doubt = has_doubt || oracle::is_doubt(outcome.verdict.kind);
+    has_survived = has_survived || oracle::is_survival(outcome.verdict.kind);
+  }
+  return has_survived && !has_doubt ? Conclusion::passed : Conclusion::inconclusive;
 }
 
 json::object summary_to_json(const Summary& summary) {

@@ -34,9 +34,23 @@ struct Summary {
 // results of 0.4.0 and before list a known defect among their findings.
 bool counts(const Finding& finding);
 
-// Whether the absence of findings means something: the service has survived a fault, there is no doubt, and
-// no run has failed, timed out or been unable to restart it. A shard without faults is conclusive too.
-bool is_conclusive(const Summary& summary);
+enum class Conclusion : std::uint8_t {
+  // The service has survived a fault, and nothing may hide harm. A shard without faults passes too.
+  passed,
+  inconclusive,
+  out_of_time,  // before the first fault
+  // These name the gravest finding.
+  unsafe,
+  stuck,
+  test_fails,
+  internal_error,
+};
+
+// The one result of the command, of wavetank::explore and of a campaign.
+Conclusion conclusion_of(const Summary& summary);
+inline bool is_open(Conclusion conclusion) {
+  return conclusion == Conclusion::inconclusive || conclusion == Conclusion::out_of_time;
+}
 
 // A failure at its first sight. The first line begins with "seen", and the others are indented.
 std::string sighting_text(const Outcome& outcome, const Summary& summary);

@@ -78,6 +78,18 @@ std::string finding_text(const Finding& finding, const Summary& summary) {
   return text + indented("Resume:   " + resume_command(example.recording));
 }
 
+std::string acceptance_of(const Verdict& verdict, const Summary& summary) {
+  if (summary.command.empty())
+    return "add to Campaign::promises: " +
+           oracle::Promise{.topic = verdict.topic.empty() ? "*" : verdict.topic, .allow = {verdict.kind}}
+               .text();
+  const std::string entry =
+      oracle::verdict_name(verdict.kind) + (verdict.topic.empty() ? "" : ":" + verdict.topic);
+  return summary.language == "cpp" && !summary.virtual_time
+             ? "add " + string_literal(entry) + " to options.allow"
+             : "--allow " + entry;
+}
+
 // A further run that has shown nothing leaves no class untried, so only the last line counts it.
 std::string notes_text(const Summary& summary, bool of_survivals) {
   constexpr std::size_t kMostNotes = 8;
@@ -92,13 +104,16 @@ std::string notes_text(const Summary& summary, bool of_survivals) {
     const auto same = std::ranges::find_if(notes, [&](const auto& note) {
       const Verdict& other = note.first->verdict;
       return oracle::have_same_cause(other, verdict) && note.first->test == outcome.test &&
-             (verdict.kind != VerdictKind::not_judged || other.sentence == verdict.sentence);
+             ((verdict.kind != VerdictKind::not_judged && verdict.kind != VerdictKind::unexplained) ||
+              other.sentence == verdict.sentence);
     });
     if (same == notes.end())
       notes.emplace_back(&outcome, 1);
     else
       ++same->second;
   }
+  std::ranges::stable_partition(notes,
+                                [](const auto& note) { return oracle::is_doubt(note.first->verdict.kind); });
   std::string text;
   for (const auto& [first, count] : std::span(notes).first(std::min(notes.size(), kMostNotes))) {
     const Verdict& verdict = first->verdict;
@@ -111,7 +126,9 @@ std::string notes_text(const Summary& summary, bool of_survivals) {
         summary.command.empty() ? shell_quoted(first->fault) : only_option(*first, summary);
     text += indented(counted(count, "fault") + ", such as " + example +
                      (first->test == TestEnd::none ? "" : ". The test " + test_words(first->test)) + ".");
-    if (verdict.kind >= VerdictKind::timed_out) text += evidence_text(*first);
+    if (oracle::is_doubt(verdict.kind)) text += evidence_text(*first);
+    if (verdict.kind == VerdictKind::unexplained)
+      text += indented("Accept:   " + acceptance_of(verdict, summary) + ", if this result is right");
   }
   if (notes.size() > kMostNotes)
     text +=
@@ -139,6 +156,7 @@ std::string last_line(const Summary& summary) {
     failed,
     unconfirmed,
     defect,
+    unexplained,
     timed_out,
     not_restarted,
     unchecked
@@ -148,6 +166,7 @@ std::string last_line(const Summary& summary) {
                                  "failed",
                                  "failed without recurring",
                                  "met a known client defect",
+                                 "unexplained",
                                  "timed out",
                                  "could not restart the service",
                                  "checked nothing"};
@@ -155,6 +174,7 @@ std::string last_line(const Summary& summary) {
     const VerdictKind kind = outcome.verdict.kind;
     if (!outcome.verdict.known_defect.empty()) return defect;
     if (oracle::is_survival(kind)) return kind == VerdictKind::passed ? passed : noted;
+    if (kind == VerdictKind::unexplained) return unexplained;
     if (kind == VerdictKind::timed_out) return timed_out;
     if (kind == VerdictKind::not_restarted) return not_restarted;
     if (!oracle::is_failure(kind)) return unchecked;
@@ -170,7 +190,7 @@ std::string last_line(const Summary& summary) {
   }
   const std::int64_t found = std::count_if(summary.findings.begin(), summary.findings.end(), counts);
   line += std::to_string(untried) + " left untried. " + counted(found, "finding");
-  return line + (found > 0 || is_conclusive(summary) ? ".\n" : ", but the result is inconclusive.\n");
+  return line + (!is_open(conclusion_of(summary)) ? ".\n" : ", but the result is inconclusive.\n");
 }
 
 std::string sighting_text(const Outcome& outcome, const Summary& summary) {
@@ -204,8 +224,7 @@ std::string finding_evidence(const Finding& finding, const Summary& summary) {
   if (example.test != TestEnd::none) facts += " The test " + test_words(example.test) + ".";
   std::string text = finding.faults.empty() ? "" : indented(facts);
   if (!finding.confirmed && summary.virtual_time && finding.repeats > 0)
-    text +=
-        indented("It did not recur without a snapshot, so it is a rare race or an effect of the snapshot.");
+    text += indented("It did not recur from a new start, so it depends on something outside the simulation.");
   if (!finding.confirmed && summary.virtual_time && finding.repeats == 0)
     text += indented("The search ended before a run could confirm it. Let a search run to its end.");
   if (!finding.confirmed && !summary.command.empty())
@@ -266,7 +285,7 @@ std::string junit_text(const Summary& summary) {
       ++failures;
       cases += "<failure message=\"" + message + "\">" + xml_escaped(finding_text(*finding, summary)) +
                "</failure>";
-    } else if (verdict.kind == VerdictKind::timed_out || verdict.kind == VerdictKind::not_restarted ||
+    } else if (oracle::is_doubt(verdict.kind) ||
                (oracle::is_failure(verdict.kind) && verdict.known_defect.empty())) {
       ++errors;
       cases += "<error message=\"" + message + "\"/>";

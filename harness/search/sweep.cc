@@ -208,7 +208,8 @@ void Sweep::take_shrinking(const Job& job, Outcome& outcome) {
 void Sweep::take_repeat(const Job& job, Outcome& outcome) {
   Finding& finding = findings_[job.finding];
   if (confirmations_[job.finding].is_cut_short) return;
-  // Without a snapshot the threads take other turns, so the same bug may damage another record.
+  // Where addresses are random, new snapshots give the threads other turns, and the same bug may damage
+  // another record.
   const bool recurs = is_repeatable_ ? outcome.verdict.kind == finding.example.verdict.kind &&
                                            outcome.verdict.cause == finding.example.verdict.cause
                                      : have_same_cause(outcome, finding.example);
@@ -217,7 +218,7 @@ void Sweep::take_repeat(const Job& job, Outcome& outcome) {
   if (is_repeatable_) {
     finding.confirmed = finding.confirmed || (recurs && job.is_thorough);
     if (!recurs && job.is_thorough)
-      finding.example.differences.push_back("Without a snapshot, " +
+      finding.example.differences.push_back("From a new start, " +
                                             oracle::verdict_name(outcome.verdict.kind) + ": " +
                                             outcome.verdict.sentence);
   } else {

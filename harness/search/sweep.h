@@ -32,7 +32,8 @@ struct Job {
   std::size_t number = 0;  // in the plan
   Purpose purpose = Purpose::trial;
   std::size_t finding = 0;  // that it shrinks or repeats
-  // The first repeat of a finding takes no shortcut: it has no snapshot, and its test runs to the end.
+  // The first repeat of a finding takes no shortcut: it starts the services anew, and its test runs to the
+  // end.
   bool is_thorough = false;
   // The test gets time to reach a deadline of its own, even when the service is idle and has done all its
   // work.
@@ -42,7 +43,7 @@ struct Job {
 
 class Sweep {
  public:
-  // The failures of runs that repeat exactly are shrunk, and count only if they recur without a snapshot.
+  // The failures of runs that repeat exactly are shrunk, and count only if they recur from a new start.
   Sweep(const Plan& plan, std::int64_t repeats, bool is_repeatable);
 
   // The runs for a finding come first, so it is reported early. Returns nothing when no run can start now.

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
-#include "harness/oracle/known_defects.h"
+#include "harness/oracle/decision.h"
 #include "harness/search/assessment.h"
-#include "harness/search/call_verdict.h"
+#include "harness/search/call_facts.h"
 #include "harness/search/command_output.h"
 #include "harness/search/input_faults.h"
 #include "sim/kernel/hash.h"
@@ -16,11 +16,28 @@ namespace wt::harness::search {
 namespace {
 
 // The names of checks are identifiers, which docs/reference/processes.md lists.
-VerdictKind verdict_of_failure(const std::string& check) {
-  if (check == "process.crashed" || check == "process.sanitizer" || check == "process.limit")
-    return VerdictKind::test_fails;
-  if (check == "process.stuck" || check.starts_with("liveness.")) return VerdictKind::stuck;
-  return check.starts_with("process.") ? VerdictKind::not_restarted : VerdictKind::internal_error;
+oracle::Abort::Kind abort_kind_of(const std::string& check) {
+  using enum oracle::Abort::Kind;
+  if (check == "process.crashed" || check == "process.sanitizer" || check == "process.limit") return crash;
+  if (check == "process.stuck") return spin;
+  if (check.starts_with("liveness.")) return never_idle;
+  return check.starts_with("process.") ? no_start : assertion;
+}
+
+oracle::Observation observe(const Played& played, const Settings& settings) {
+  oracle::Observation run{.history = played.history.value_or(History()),
+                          .check = played.check,
+                          .ending = oracle::Ending::settled,
+                          .has_history = played.history.has_value()};
+  if (played.remarks.cut != process::Cut::none) {
+    run.abort = {.kind = oracle::Abort::Kind::time_limit, .text = played.failure_text};
+  } else if (!played.failure.empty()) {
+    run.abort = {.kind = abort_kind_of(played.failure),
+                 .text = played.failure_text,
+                 .check = played.failure,
+                 .fails_campaign = settings.front_end == FrontEnd::campaign};
+  }
+  return run;
 }
 
 bool aims_only_at(const Trial& trial, int pid, const std::string& name) {
@@ -37,9 +54,18 @@ std::optional<TimeNs> struck_time(const Trial& trial, const Played& played) {
   return has_inner ? std::optional<TimeNs>(0) : played.struck_ns;
 }
 
-// The oracle cannot tell that from any other stall.
-bool has_ended_for_good(const History& history) {
-  return !history.changes.empty() && history.changes.back().kind == ProcessChange::Kind::exited;
+oracle::FaultFacts fault_facts_of(const Reference* reference, const Trial& trial, const Played& played) {
+  oracle::FaultFacts facts = facts_of(trial, struck_time(trial, played));
+  facts.has_unstruck = played.struck.size() < trial.faults.size();
+  if (reference == nullptr || trial.faults.empty()) return facts;
+  for (InputChange& change : input_changes(reference->baseline, trial)) {
+    if (change.fault.kind == Kind::unreadable_record)
+      facts.unreadable_inputs.push_back(std::move(change.record));
+  }
+  for (const auto& [pid, name] : reference->unobserved) {
+    if (aims_only_at(trial, pid, name)) facts.unobserved_target = name;
+  }
+  return facts;
 }
 
 }  // namespace
@@ -85,7 +111,8 @@ Outcome VirtualRunner::perform(const Job& job) {
       script_of(job.trial, settings_, reference_ ? std::max<DurationNs>(1, reference_->real_ns) : 1);
   script.is_repeat = job.purpose != Job::Purpose::trial;
   if (script.is_repeat && settings_.time_ns > 0) script.real_time.deadline += kOvertime;
-  script.uses_snapshots = !job.is_thorough;
+  // A start without a snapshot would give the threads other turns, so the confirming run makes new snapshots.
+  if (job.is_thorough) player_.release();
   script.run = job.run;
   if (reference_) reference_->apply_to(script);
   if (!fault_times_ns_.empty() && !job.is_thorough && job.trial.seed == settings_.seed) {
@@ -94,7 +121,7 @@ Outcome VirtualRunner::perform(const Job& job) {
     script.fault_times_ns.push_back(first_ns);
   }
   Played played = player_.play(script);
-  Outcome outcome = judge(script, played);
+  Outcome outcome = assess(script, played);
   if (!oracle::is_failure(outcome.verdict.kind) || scratch_ == nullptr) return outcome;
   const std::string stem = scratch_->folder_of(job.run);
   if (!played.recording.empty() && write_file(stem + ".wtj", played.recording))
@@ -103,31 +130,41 @@ Outcome VirtualRunner::perform(const Job& job) {
   return outcome;
 }
 
-Outcome VirtualRunner::judge(const Script& script, Played& played) {
+Outcome VirtualRunner::assess(const Script& script, Played& played) {
   const Reference* const reference = played.reference ? played.reference.get() : reference_.get();
-  Outcome outcome;
-  if (played.remarks.cut != process::Cut::none) {
-    outcome.verdict = {VerdictKind::timed_out, "", played.failure_text};
-    if (played.remarks.cut == process::Cut::interruption || settings_.is_grace_over())
-      outcome.test = TestEnd::given_up;
-    return outcome;
+  const Baseline* const baseline = reference == nullptr ? nullptr : &reference->baseline;
+  const bool is_compared = baseline != nullptr && played.history;
+  const oracle::FaultFacts facts = fault_facts_of(reference, script.trial, played);
+  if (is_compared) oracle::generalize_topics(*baseline, *played.history);
+  oracle::Observation run = observe(played, settings_);
+  if (is_compared && facts.repeats_input) take_copies_for_redeliveries(*baseline, run.history);
+  oracle::Controls controls{
+      [&](const std::vector<WrittenRecord>& records) { return run_without(*reference, script, records); }};
+  if (is_compared && played.test && reference->test) {
+    const auto fail_calls = [&](const process::CallScript& calls, bool is_thorough) {
+      return with_failed_calls(*reference, calls, is_thorough);
+    };
+    observe_calls(*reference, played, facts, fail_calls, run.test, controls);
   }
-  if (reference != nullptr && played.history && !script.trial.faults.empty()) {
-    oracle::generalize_topics(reference->baseline, *played.history);
-    outcome = ask_oracle(*reference, script, played);
+  const oracle::Judgement judgement = oracle::decide(baseline, run, facts, controls);
+  const VerdictKind kind = judgement.verdict.kind;
+  Outcome outcome = is_compared ? outcome_of(judgement, *baseline, run, script.trial, facts, settings_)
+                                : Outcome{.verdict = judgement.verdict};
+  // The end of the search's time also cuts the runs that could have explained a difference.
+  if (played.remarks.cut != process::Cut::none || kind == VerdictKind::unexplained) {
+    if (settings_.is_interrupted() || settings_.is_grace_over()) outcome.test = TestEnd::given_up;
+    if (played.remarks.cut != process::Cut::none) return outcome;
   }
-  // Only a run that was stuck has had the time to show a loss.
-  const bool is_explained =
-      verdict_of_failure(played.failure) == VerdictKind::stuck &&
-      (oracle::is_failure(outcome.verdict.kind) || !outcome.verdict.known_defect.empty());
-  if (!played.failure.empty() && !is_explained) add_failure(script.trial, played, outcome);
-  const VerdictKind kind = outcome.verdict.kind;
-  if (played.struck.size() < script.trial.faults.size() && oracle::is_survival(kind))
-    outcome.verdict = {VerdictKind::missed, "", "Not all of the faults struck."};
+  // The failures of one check are one finding, whatever has led to them.
+  if (run.abort && judgement.verdict.cause == run.abort->check) {
+    outcome.circumstance = Circumstance::unknown;
+    if (played.history && played.has_processes())
+      outcome.timeline =
+          timeline_around_fault(oracle::infer_roles(*played.history), *played.history, facts.struck_ns);
+  }
   if (oracle::is_failure(kind) || kind == VerdictKind::not_restarted)
     outcome.output = unusual_lines(played.output, reference == nullptr ? "" : reference->usual_output);
-  if (kind == VerdictKind::stuck && played.failure.empty() && played.history &&
-      has_ended_for_good(*played.history))
+  if (judgement.verdict.symptom == oracle::Symptom::ended_for_good)
     outcome.differences.emplace_back(
         "An instance that exits with 0 is not started again. A pipeline has the exit code of its last "
         "command.");
@@ -137,45 +174,18 @@ Outcome VirtualRunner::judge(const Script& script, Played& played) {
   return outcome;
 }
 
-Outcome VirtualRunner::ask_oracle(const Reference& reference, const Script& script, Played& played) {
-  const Trial& trial = script.trial;
-  oracle::Observation run{*played.history, {}, played.check, oracle::Ending::settled};
-  oracle::FaultFacts facts = facts_of(trial, struck_time(trial, played));
-  if (facts.repeats_input) take_copies_for_redeliveries(reference.baseline, run.history);
-  for (InputChange& change : input_changes(reference.baseline, trial)) {
-    if (change.fault.kind == Kind::unreadable_record)
-      facts.unreadable_inputs.push_back(std::move(change.record));
-  }
-  const auto judge_by = [&](const Reference& one, const oracle::TestResult& test) {
-    run.test = test;
-    oracle::Judgement first = oracle::judge(one.baseline, run, facts);
-    const oracle::Observation* const other =
-        &one == &reference ? run_without(reference, script, first.wants_run_without) : nullptr;
-    return other == nullptr ? first : oracle::judge(one.baseline, run, facts, other);
-  };
-  const auto stage = [&](const process::CallScript& calls, bool is_thorough) {
-    return staged(reference, calls, is_thorough);
-  };
-  oracle::Judgement judgement = played.test && reference.test
-                                    ? judge_calls(reference, played, facts, {stage, judge_by})
-                                    : judge_by(reference, {});
-  for (const auto& [pid, name] : reference.unobserved) {
-    if (oracle::is_survival(judgement.verdict.kind) && aims_only_at(trial, pid, name))
-      judgement.verdict = {VerdictKind::not_judged, "", "Nothing shows the effects of " + name + "."};
-  }
-  return outcome_of(judgement, reference.baseline, run, trial, facts, settings_);
-}
-
-const Reference* VirtualRunner::staged(const Reference& whole, const process::CallScript& calls,
-                                       bool is_thorough) {
+const Reference* VirtualRunner::with_failed_calls(const Reference& whole, const process::CallScript& calls,
+                                                  bool is_thorough) {
   constexpr std::size_t kMostKept = 64;
   std::string key = absl::StrCat(calls.most_calls, is_thorough ? " thorough" : "");
   for (const auto& [call, arrives] : calls.failures)
     absl::StrAppend(&key, "\n", call.text(), " ", call.status, " ", static_cast<int>(call.end),
                     arrives ? "+" : "-");
-  if (const auto known = staged_.find(key); known != staged_.end()) return known->second.get();
-  if (staged_.size() == kMostKept) staged_.clear();
-  return (staged_[key] = stage_calls(player_, settings_, whole, calls, is_thorough)).get();
+  if (const auto known = with_failed_calls_.find(key); known != with_failed_calls_.end())
+    return known->second.get();
+  if (with_failed_calls_.size() == kMostKept) with_failed_calls_.clear();
+  return (with_failed_calls_[key] = measure_with_failed_calls(player_, settings_, whole, calls, is_thorough))
+      .get();
 }
 
 // Such a run shows what else changes when these records are unreadable or go to the dead letters.
@@ -196,21 +206,6 @@ const oracle::Observation* VirtualRunner::run_without(const Reference& reference
   if (runs_without_.size() == kMostKept) runs_without_.clear();
   return &(
       runs_without_[calm.without] = {*std::move(played.history), {}, played.check, oracle::Ending::settled});
-}
-
-// The failures of one check are one finding, whatever has led to them.
-void VirtualRunner::add_failure(const Trial& trial, const Played& played, Outcome& outcome) const {
-  VerdictKind kind = verdict_of_failure(played.failure);
-  if (settings_.promises.allows(kind) && kind != VerdictKind::internal_error) kind = VerdictKind::not_judged;
-  if (settings_.front_end == FrontEnd::campaign) kind = VerdictKind::test_fails;
-  outcome = {.verdict = {kind, "", played.failure_text, "", played.failure}, .rules = outcome.rules};
-  if (!played.history || !played.has_processes()) return;
-  const std::optional<TimeNs> struck_ns = struck_time(trial, played);
-  // A stall leaves work undone, which an assertion or the wait for quiet then notices.
-  if (!played.failure.starts_with("process.") && !trial.faults.empty() && played.history->violation.empty())
-    outcome.verdict.known_defect = oracle::known_defect(*played.history, facts_of(trial, struck_ns));
-  if (!outcome.verdict.known_defect.empty()) outcome.verdict.kind = VerdictKind::not_judged;
-  outcome.timeline = timeline_around_fault(oracle::infer_roles(*played.history), *played.history, struck_ns);
 }
 
 }  // namespace wt::harness::search

@@ -3,6 +3,7 @@
 
 #include <variant>
 
+#include "harness/oracle/decision.h"
 #include "harness/search/player.h"
 #include "harness/search/run_folder.h"
 
@@ -34,8 +35,10 @@ std::variant<std::shared_ptr<Reference>, SearchError> measure_reference(Player& 
 std::set<std::string> streamed_topics(const Baseline& baseline);
 
 // Makes the runs without faults again, with calls that fail. Returns null if such a run fails.
-std::shared_ptr<const Reference> stage_calls(Player& player, const Settings& settings, const Reference& whole,
-                                             const process::CallScript& calls, bool is_thorough);
+std::shared_ptr<const Reference> measure_with_failed_calls(Player& player, const Settings& settings,
+                                                           const Reference& whole,
+                                                           const process::CallScript& calls,
+                                                           bool is_thorough);
 
 // Lists the faults of a campaign's function from a run that has counted its passes. Each of the function's
 // own points and of the cluster's gets a fault at `passes` of them.
@@ -56,22 +59,21 @@ class VirtualRunner final : public Runner {
   Outcome perform(const Job& job) override;
   void release() override { player_.release(); }
 
-  // Judges a run that the caller has played.
-  Outcome judge(const Script& script, Played& played);
+  // Brings a run that the caller has played before the oracle.
+  Outcome assess(const Script& script, Played& played);
 
  private:
-  Outcome ask_oracle(const Reference& reference, const Script& script, Played& played);
-  const Reference* staged(const Reference& whole, const process::CallScript& calls, bool is_thorough);
+  const Reference* with_failed_calls(const Reference& whole, const process::CallScript& calls,
+                                     bool is_thorough);
   const oracle::Observation* run_without(const Reference& reference, const Script& script,
                                          const std::vector<WrittenRecord>& records);
-  void add_failure(const Trial& trial, const Played& played, Outcome& outcome) const;
 
   Player& player_;
   const Settings& settings_;
   const std::shared_ptr<const Reference> reference_;
   std::set<TimeNs>
       fault_times_ns_;  // These are the times of the classes, if their runs can share checkpoints.
-  std::map<std::string, std::shared_ptr<const Reference>> staged_;
+  std::map<std::string, std::shared_ptr<const Reference>> with_failed_calls_;
   // Only a search that keeps files needs it.
   const std::unique_ptr<const Scratch> scratch_ =
       settings_.out.empty() ? nullptr : std::make_unique<Scratch>();

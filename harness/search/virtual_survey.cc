@@ -17,12 +17,6 @@ namespace wt::harness::search {
 namespace {
 
 constexpr int kVirtualWorlds = 3;
-// The first run waits so long for late work. Checkpoints and flushes mostly come within a minute.
-constexpr DurationNs kLongestPeriod_ns = 75 * kSecond_ns;
-constexpr DurationNs kProbeHorizon_ns = 200 * kSecond_ns;
-// Shorter gaps, such as a group's first rebalance, lie well within the quiet time that ends every run.
-constexpr DurationNs kLongGap_ns = 4 * kSecond_ns;
-constexpr DurationNs kPaceMargin_ns = 2 * kSecond_ns;
 
 // The times of each effect: a request that changes state, for each topic, and a write to a file or a peer.
 std::vector<std::vector<TimeNs>> effect_times(const Played& probe) {
@@ -49,25 +43,11 @@ std::vector<std::vector<TimeNs>> effect_times(const Played& probe) {
 
 process::Pace measure_pace(const Played& probe) {
   const History& history = *probe.history;
-  std::set<TimeNs> needed;
-  for (std::vector<TimeNs>& times : effect_times(probe)) {
-    // One occurrence of a periodic effect stands for all that come after the work.
-    const bool is_periodic = probe.is_restless && !times.empty() &&
-                             times.back() > probe.last_input_ns + kProbeHorizon_ns - kLongestPeriod_ns;
-    const auto late = std::ranges::upper_bound(times, probe.last_input_ns + kSecond_ns);
-    needed.insert(times.begin(), is_periodic && late != times.end() ? late + 1 : times.end());
-  }
+
   const TimeNs started_ns = history.requests.empty() ? 0 : history.requests.front().time_ns;
   const TimeNs work_ns = history.deliveries.empty() ? started_ns : history.deliveries.front().time_ns;
-  needed.erase(needed.begin(), needed.lower_bound(work_ns));
-  needed.insert(work_ns);
-  const bool has_gap = std::ranges::adjacent_find(needed, [](TimeNs one, TimeNs next) {
-                         return next - one > kLongGap_ns;
-                       }) != needed.end();
-  // A period counts from the start of an instance, so after a restart all of it can follow the last input.
-  const DurationNs linger_ns =
-      has_gap || probe.is_restless ? std::min(*needed.rbegin() + kPaceMargin_ns, kProbeHorizon_ns) : 0;
-  return {0, linger_ns, work_ns + kPaceMargin_ns, probe.is_restless ? linger_ns : kProbeHorizon_ns};
+  return process::RunLength::measure_pace(
+      {effect_times(probe), work_ns, probe.last_input_ns, probe.is_restless});
 }
 
 SearchError failure_without_faults(SearchError::Reason reason, const std::string& sentence,
@@ -261,7 +241,7 @@ class ReferenceMaker {
   }
 
   // Its runs may do no work at all, and their test may fail.
-  bool stage(const Reference& whole, Reference& reference, bool is_thorough) {
+  bool measure_control(const Reference& whole, Reference& reference, bool is_thorough) {
     runs_ = whole.survey.last_run;
     if (!is_thorough && settings_.front_end == FrontEnd::command) shared_until_ns_ = {whole.test->began_ns};
     oracle::CalmRuns runs;
@@ -292,9 +272,7 @@ class ReferenceMaker {
   // These are the probe, the worlds and two schedules.
   static constexpr int kUsualRuns = kVirtualWorlds + 3;
 
-  process::Pace probe_pace() const {
-    return {kLongestPeriod_ns, 0, settings_.start_patience_ns(), kProbeHorizon_ns};
-  }
+  process::Pace probe_pace() const { return process::RunLength::idle_pace(settings_.start_patience_ns()); }
 
   // Replaces the probe if its input must come later.
   void delay_input(Reference& reference, Played& probe) {
@@ -381,8 +359,11 @@ class ReferenceMaker {
     if (!reference.late_topics.empty())
       summary.roles.push_back("input     The records of " + absl::StrJoin(reference.late_topics, ", ") +
                               " arrive in steps, once the services are ready.");
-    if (!summary.unseen.empty()) summary.unseen.back() += " No run waits for work that is over 75 s late.";
+    if (!summary.unseen.empty())
+      summary.unseen.back() += " No run waits for work that is over " +
+                               std::to_string(process::RunLength::kLongestPause_ns / kSecond_ns) + " s late.";
     reference.survey.last_run = runs_;
+    reference.survey.compares_nothing = baseline.compares_nothing();
     return std::nullopt;
   }
 
@@ -402,14 +383,17 @@ std::variant<std::shared_ptr<Reference>, SearchError> measure_reference(Player& 
   return reference;
 }
 
-std::shared_ptr<const Reference> stage_calls(Player& player, const Settings& settings, const Reference& whole,
-                                             const process::CallScript& calls, bool is_thorough) {
+std::shared_ptr<const Reference> measure_with_failed_calls(Player& player, const Settings& settings,
+                                                           const Reference& whole,
+                                                           const process::CallScript& calls,
+                                                           bool is_thorough) {
   auto reference = std::make_shared<Reference>();
   reference->pace = whole.pace;
   reference->late_topics = whole.late_topics;
   reference->test = whole.test;
   reference->calls = calls;
-  return ReferenceMaker(player, settings).stage(whole, *reference, is_thorough) ? reference : nullptr;
+  return ReferenceMaker(player, settings).measure_control(whole, *reference, is_thorough) ? reference
+                                                                                          : nullptr;
 }
 
 std::set<std::string> streamed_topics(const Baseline& baseline) {

@@ -37,6 +37,7 @@ struct ClientRequest {
   bool resent = false;           // The same message has been sent in the same Pulsar transaction before.
   bool wants_earliest = false;   // It is a ListOffsets for the start of a log.
   bool lacks_member_id = false;  // It is a JoinGroup that the broker took for a new member's.
+  bool is_reader = false;        // A SUBSCRIBE without a durable subscription.
   bool unordered = false;  // It reads through a Shared subscription or a share group, which keep no order.
   // A client library's own retry of a write has the same value here, and a new send of the application not.
   std::uint64_t fingerprint = 0;
@@ -82,6 +83,9 @@ struct WrittenRecord {
   std::optional<std::string> value_json;
   std::string value_error;  // It says why a value that should have a schema was not decoded.
 
+  std::optional<std::size_t> pulsar_send;  // The latest SEND that can have brought this message.
+
+  std::optional<std::size_t> write() const { return request ? request : pulsar_send; }
   // Comparisons and reports look into this text.
   std::string readable_value() const { return value_json ? *value_json : value.value_or(""); }
 };
@@ -114,11 +118,13 @@ struct FetchAtEnd {
 struct ClientProcess {
   std::vector<std::string> arguments;  // as it was started
   std::vector<int> ancestors;          // The parent comes first.
-  int origin = 0;            // It is a forked copy of this ancestor; 0: it has a command line of its own.
-  int declared_main = 0;     // It belongs to this process, which Wavetank started for --service.
-  bool listens = false;      // It has a listening TCP socket.
-  bool is_host = false;      // It is the user's command, or it started the cluster.
-  bool replacement = false;  // Wavetank started it in place of another process.
+  int origin = 0;              // It is a forked copy of this ancestor; 0: it has a command line of its own.
+  int declared_main = 0;       // It belongs to this process, which Wavetank started for --service.
+  bool listens = false;        // It has a listening TCP socket.
+  bool is_host = false;        // It is the user's command, or it started the cluster.
+  bool replacement = false;    // Wavetank started it in place of another process.
+  bool is_supervised = false;  // Its service is started again after a failure, in virtual time.
+  bool may_keep_state = true;  // False if its service has changed no file and called no peer.
 };
 
 struct ProcessChange {
@@ -165,7 +171,9 @@ struct History {
   std::map<std::pair<std::string, std::string>, std::int64_t> backlogs;
   std::set<std::string> blocked_topics;  // An open Pulsar transaction hides their later messages at the end.
   std::set<std::string> topics;          // those that exist at the end
-  std::map<std::uint64_t, std::string> software;  // the client library's name and version, by connection
+  std::set<std::string> compacted_topics;
+  std::map<std::string, int> unsupported_versions;  // by the API whose request a broker has refused for it
+  std::map<std::uint64_t, std::string> software;    // the client library's name and version, by connection
   std::map<int, ClientProcess> processes;
   std::vector<ProcessChange> changes;                   // from the first fault on
   std::set<std::uint64_t> open_connections;             // at the end
@@ -181,10 +189,15 @@ struct History {
   // cluster's, which a runner must replace if its clients have other clocks.
   TimeNs wall_start_ns = 0;
   TimeNs wall_end_ns = 0;
+  bool is_restless = false;  // The services had effects for as long as the run allowed.
   bool frozen_clock = false;
   std::string violation;  // an invariant of Wavetank itself that was violated
   std::string problem;    // why the history is incomplete; empty when it is complete
 
+  // Returns kNever_ns if the request is unknown.
+  TimeNs time_of_write(const WrittenRecord& record) const {
+    return record.write() ? requests[*record.write()].time_ns : kNever_ns;
+  }
   bool has_change(ProcessChange::Kind kind) const {
     return std::ranges::find(changes, kind, &ProcessChange::kind) != changes.end();
   }

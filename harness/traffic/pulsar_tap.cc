@@ -117,12 +117,14 @@ void PulsarTap::on_command(std::uint64_t connection) {
     const auto command = decoded<pulsar::CommandSubscribe>(*frame);
     request.client_id = command.consumer_name.value_or("");
     request.group = command.subscription;
+    request.is_reader = !command.durable;
     request.unordered = command.sub_type == pulsar::SubscriptionType::shared;
     link.consumers[command.consumer_id] = open(request, command.topic);
   } else if (type == CommandType::send) {
     const auto command = decoded<pulsar::CommandSend>(*frame);
     copy_names(link.producers, command.producer_id, request);
     last_message_ = frame->message;
+    sends_[history_.requests.size()] = frame->message;
     last_partition_ = request.topics.empty() ? 0 : link.producers.at(command.producer_id).partition;
     request.fingerprint = fingerprint_of_send(command);
     request.in_pulsar_transaction = command.txnid_most_bits.has_value() && !request.topics.empty();
@@ -187,6 +189,19 @@ void PulsarTap::add_messages(const std::string& topic) {
   if (!stored.complete)
     history_.problem = "the messages of the Pulsar topic " + topic + " could not all be read at the end";
   std::erase_if(history_.records, [&](const WrittenRecord& record) { return record.at.topic == topic; });
+  // A stored message does not name its SEND, so equal ones are matched from the end.
+  std::map<std::pair<std::optional<std::string>, std::optional<std::string>>, std::vector<std::size_t>> sends;
+  for (const auto& [index, bytes] : sends_) {
+    const ClientRequest& send = history_.requests[index];
+    if (!send.handled || !send.error.empty() || send.topics != std::vector{topic}) continue;
+    for (const WrittenRecord& sent : messages_of(bytes)) sends[{sent.key, sent.value}].push_back(index);
+  }
+  for (auto message = stored.records.rbegin(); message != stored.records.rend(); ++message) {
+    std::vector<std::size_t>& equal = sends[{message->key, message->value}];
+    if (equal.empty()) continue;
+    message->pulsar_send = equal.back();
+    equal.pop_back();
+  }
   for (WrittenRecord& message : stored.records) {
     message.transactional = transactional_topics_.contains(topic);
     history_.records.push_back(std::move(message));

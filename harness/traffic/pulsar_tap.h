@@ -56,6 +56,7 @@ class PulsarTap final : public OutputReceiver {
   // The transaction, topic, partition and sequence id of each transactional SEND.
   std::set<std::tuple<pulsar::TxnId, std::string, std::int32_t, std::uint64_t>> transactional_sends_;
   std::set<std::string> transactional_topics_;
+  std::map<std::size_t, Slice> sends_;  // by request
 };
 
 }  // namespace wt::harness::traffic

@@ -4,6 +4,9 @@
 #include <utility>
 
 #include "harness/traffic/stored_records.h"
+#include "sim/config/rows.h"
+#include "sim/config/values.h"
+#include "sim/controller/configs.h"
 #include "sim/faults/points.h"
 
 namespace wt::harness::traffic {
@@ -33,6 +36,11 @@ Taps::Taps(SimulatedCluster& simulated, std::size_t planned_rules)
 void Taps::on_record(const TraceRecord& record) {
   if (record.label->name == std::string_view("pulsar.command")) return pulsar_.on_command(record.a);
   if (record.label->name == std::string_view("replica.loss")) return kafka_.on_loss();
+  if (record.label->name == std::string_view("kafka.refused.version")) {
+    if (const kafka::ApiSpec* const api = kafka::find_api(static_cast<std::int16_t>(record.b >> 16)))
+      history_.unsupported_versions[std::string(api->name)] = static_cast<std::int16_t>(record.b);
+    return;
+  }
   if (record.label->name != std::string_view("fault.hit") || history_.requests.empty()) return;
   const auto action = static_cast<FaultAction>(record.c);
   if (action == FaultAction::observe) return;
@@ -76,8 +84,13 @@ History Taps::finish() {
   pulsar_.finish();
   add_loaded_records(simulated_, history_);
   if (const controller::ImagePtr image = simulated_.cluster().image())
-    image->for_each_topic(
-        [this](const controller::TopicState& topic) { history_.topics.insert(topic.name); });
+    image->for_each_topic([&](const controller::TopicState& topic) {
+      history_.topics.insert(topic.name);
+      const config::Resolver configs =
+          controller::topic_configs(*image, topic.name, simulated_.cluster().broker_ids().front());
+      if (config::list_contains(configs.text(config::topic::kCleanupPolicy), "compact"))
+        history_.compacted_topics.insert(topic.name);
+    });
   return std::move(history_);
 }
 

@@ -17,6 +17,7 @@ class Taps final : private TraceObserver {
 
   // It must be told the bytes of the outside connections.
   PulsarTap& pulsar() { return pulsar_; }
+  const History& so_far() const { return history_; }
   // What the clients do from now on is no part of the history.
   History& stop();
   // Adds what only the logs can tell. Reading them changes the course of the cluster.

@@ -184,6 +184,14 @@ int explore_design(const Design& design) {
             Pipeline(design, 0, false, *result.wants_run_without.front().value).observed();
         result = judge(baseline, run.observed(), faults, &without);
       }
+      // Only the user knows that a record in the service's own topic is a retry, which may be left out.
+      if (result.verdict.kind == VerdictKind::lost && result.verdict.topic == "again" &&
+          run.ends_like(calm)) {
+        REQUIRE(result.proposals.size() == 1);
+        Promises more = promises;
+        more.all.push_back(result.proposals.front().promise);
+        result = judge(measure(*baseline.runs, more, {}, TimeKind::simulated), run.observed(), faults);
+      }
       const Verdict& verdict = result.verdict;
       CAPTURE(refuses, step, name_of(verdict), verdict.sentence);
       REQUIRE((run.ends_like(calm) ? is_survival(verdict.kind) : is_failure(verdict.kind)));

@@ -214,7 +214,8 @@ TEST_CASE("an aborted read and a foreign commit count only against the service")
   run.read(kTest, "invoices", 3).read_uncommitted = true;
   CHECK(run.if_failing() == "test-fails, not-judged");
   run.commit(kService, "orders", 3).foreign = true;
-  CHECK(run.if_passing() == "foreign-commit");
+  CHECK(run.if_passing() == "harmless-commit");
+  CHECK(run.if_failing() == "foreign-commit");
   run.write(kTest, "orders", "k3", "order").state = WriteState::aborted;
   run.read(kService, "orders", 3).read_uncommitted = true;
   CHECK(run.if_passing() == "aborted-read");
@@ -231,7 +232,7 @@ TEST_CASE("a stall of librdkafka is recognised for each consumer, and only with 
     request.group = group;
     return request;
   };
-  const auto defect = [&run] { return known_defect(run.history, run.faults); };
+  const auto defect = [&run] { return known_stall(run.history, run.faults).defect; };
   SECTION("at its first OffsetFetch") {
     send(1, "OffsetFetch", "orders", "billing").hit = true;
     run.wait();
@@ -337,6 +338,10 @@ TEST_CASE("a service is not stuck when the brokers have lost its input") {
   run.wait();
   CHECK(run.if_failing() == "stuck");
   run.history.losses = {{"orders", traffic::LogLoss::Cause::not_flushed}};
+  CHECK(run.if_failing() == "test-fails, unexplained");
+  for (WrittenRecord& record : run.history.records) {
+    if (record.at.topic == "orders" && record.at.offset > 0) record.state = WriteState::lost;
+  }
   CHECK(run.if_failing() == "test-fails, not-judged");
   run.history.losses.push_back({"invoices", traffic::LogLoss::Cause::not_flushed});
   CHECK(run.result(true).cause == "replication.factor");

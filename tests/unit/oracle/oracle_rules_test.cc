@@ -300,7 +300,7 @@ TEST_CASE("an identical copy needs its evidence") {
       {atomic, atomic + " again *out/j/2", "duplicate", "", "allow: 'duplicate'"},
       {atomic, atomic + " *out/j/2", "duplicate"},
       {atomic, atomic + " twice *out/j/2", "redelivered"},
-      {kAll, kAll + " twice out/j/4", "not-judged"},
+      {kAll, kAll + " twice out/j/4", "unexplained"},
   });
 }
 
@@ -340,7 +340,8 @@ TEST_CASE("a run without the input of a dead letter shows what else may differ")
   CHECK(verdict("mail/j/sent", &without) == "lost");
   CHECK(verdict("sum/a/8", &without) == "wrong-value");
   CHECK(verdict("sum/a/4", nullptr) == "wrong-value");
-  CHECK(verdict("sum/a/6", nullptr) == "not-judged");
+  CHECK(verdict("sum/a/6", nullptr) == "diverted");
+  CHECK(verdict("", nullptr) == "unexplained");
 }
 
 TEST_CASE("an unreadable record excuses only as much as its own effects") {
@@ -358,8 +359,8 @@ TEST_CASE("an unreadable record excuses only as much as its own effects") {
   };
   CHECK(verdict(kNoJam + " out/j/?", "t ? o") == "passed");
   CHECK(verdict(kNoJam + " errors/j/1 errors/j/2", "t o") == "diverted");
-  CHECK(verdict(kNoJam + " out/j/? out/t/9", "t o") == "not-judged");
-  CHECK(verdict(kNoJam, "t ? ! o") == "not-judged");
+  CHECK(verdict(kNoJam + " out/j/? out/t/9", "t o") == "unexplained");
+  CHECK(verdict(kNoJam, "t ? ! o") == "unexplained");
   CHECK(verdict(kNoJam, "t t o") == "check-differs");
   CHECK(verdict("out/t/1", "t o") == "lost");
 }
@@ -395,12 +396,12 @@ TEST_CASE("a successor has skipped its input only if it reads from the end") {
 TEST_CASE("a retry topic is left out only where something else shows its effects") {
   const std::string ordered = "retry/j/jam out/a/tea out/a/oil out/a/jam";
   check_all({
-      {"retry/j/jam " + kAll, kAll, "passed"},
-      {"retry/j/jam " + kAll, "retry/t/tea retry/t/later " + kAll, "passed"},
+      {"retry/j/jam " + kAll, kAll, "lost", "", "ignore: true"},
+      {"retry/j/jam " + kAll, "retry/j/jam retry/t/later " + kAll, "wrong-value", "", "ignore: true"},
       {kAll, "retry/t/tea " + kAll, "passed"},
       {"retry/t/tea " + kAll, "retry/j/jam " + kNoJam, "lost"},
       {"retry/j/jam", "", "lost"},
-      {ordered, "out/a/tea out/a/jam out/a/oil", "reordered", "", "allow: 'reordered'"},
+      {ordered, "retry/j/jam out/a/tea out/a/jam out/a/oil", "reordered", "", "allow: 'reordered'"},
   });
 }
 
@@ -457,7 +458,7 @@ TEST_CASE("a report lists what is not compared, and prints records as they were 
         "out: headers.by is free, value.at is a time, value.id is an id");
   CHECK(absl::StrJoin(baseline.promise_lines, "\n") == R"(promise { topic: "log" ignore: true })");
   CHECK(absl::StrJoin(baseline.uncompared_lines, "\n") ==
-        "retry: its own writer consumes and commits it\nlog: a promise ignores it\n"
+        "log: a promise ignores it\n"
         "beat: the number of records like 'alive', which recur while the service is idle");
   const Judgement result =
       judged(measured({"out/t/{'n':1,'at':$ms}/a=b out/j/2"}), "out/t/{'n':7,'at':$ms} more//x");

@@ -12,7 +12,7 @@ using namespace oracle::test;
 TEST_CASE("A redelivery is a circumstance of a duplicate, and none of a foreign commit") {
   const Baseline baseline = baseline_of(billing());
   const auto circumstance = [&baseline](VerdictKind kind, bool is_redelivered) {
-    Script run;
+    oracle::test::Script run;
     run.feed();
     run.bill(0);
     run.fault();
@@ -25,25 +25,25 @@ TEST_CASE("A redelivery is a circumstance of a duplicate, and none of a foreign 
   CHECK(circumstance(VerdictKind::foreign_commit, true) == circumstance(VerdictKind::foreign_commit, false));
 }
 
-std::ptrdiff_t lines_ending_in(const Script& run, std::string_view end) {
+std::ptrdiff_t lines_ending_in(const oracle::test::Script& run, std::string_view end) {
   return std::ranges::count_if(timeline_around_fault(baseline_of(billing()).roles, run.history, std::nullopt),
                                [end](const std::string& line) { return line.ends_with(end); });
 }
 
 TEST_CASE("A timeline tells a restart from a second instance") {
-  Script restarted;
+  oracle::test::Script restarted;
   restarted.kill();
   CHECK(lines_ending_in(restarted, "is started again") == 1);
   CHECK(lines_ending_in(restarted, "gets a second instance") == 0);
 
-  Script doubled;
+  oracle::test::Script doubled;
   doubled.history.changes.push_back({0, ProcessChange::Kind::started, kService});
   CHECK(lines_ending_in(doubled, "is started again") == 0);
   CHECK(lines_ending_in(doubled, "gets a second instance") == 1);
 }
 
 TEST_CASE("A timeline shows a foreign commit that is far from the fault") {
-  Script run;
+  oracle::test::Script run;
   run.feed();
   run.fault();
   for (int order = 0; order < 3; ++order) run.bill(order);

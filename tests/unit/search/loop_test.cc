@@ -37,6 +37,10 @@ struct Stub : Runner {
   Texts played;
 };
 
+bool passes(const Summary& summary) {
+  return conclusion_of(summary) == Conclusion::passed;
+}
+
 TEST_CASE(
     "In real time a failure that does not recur is not confirmed, and the next with its cause is repeated") {
   Stub stub({"a", "b"}, false);
@@ -49,7 +53,7 @@ TEST_CASE(
   CHECK((summary.findings[0].confirmed && summary.findings[0].example.fault == "b #1"));
 }
 
-TEST_CASE("In virtual time a failure counts only if it recurs without a snapshot") {
+TEST_CASE("In virtual time a failure counts only if it recurs from a new start") {
   const bool needs_snapshot = GENERATE(false, true);
   Stub stub({"a", "b"}, true);
   stub.verdict = [&](const Job& job) {
@@ -58,8 +62,8 @@ TEST_CASE("In virtual time a failure counts only if it recurs without a snapshot
   };
   const Summary& summary = stub.search();
   CHECK(counts(summary.findings.at(0)) == !needs_snapshot);
-  CHECK_FALSE(is_conclusive(summary));
-  CHECK((results_text(summary).find("did not recur without a snapshot") != std::string::npos) ==
+  CHECK_FALSE(passes(summary));
+  CHECK((results_text(summary).find("did not recur from a new start") != std::string::npos) ==
         needs_snapshot);
 }
 
@@ -140,7 +144,7 @@ TEST_CASE("A search that leaves a class untried is inconclusive, and its advice 
     return Outcome();
   };
   const Summary& summary = stub.search();
-  CHECK(is_conclusive(summary) == stub.settings.promises.allows_untried);
+  CHECK(passes(summary) == stub.settings.promises.allows_untried);
   CHECK_THAT(results_text(summary), Catch::Contains("1 left untried"));
   if (stub.settings.promises.allows_untried) return;
   CHECK_THAT(summary.doubts.at(0),
@@ -172,7 +176,7 @@ TEST_CASE("A failure of a run that was given up never ends in a pass, and counts
   sweep.finish(sweep.next().value(), last);
   sweep.abandon();
   CHECK(counts(sweep.findings().at(0)) == (last.verdict.kind == VerdictKind::lost));
-  CHECK_FALSE(is_conclusive({.planned = 2, .outcomes = sweep.outcomes(), .findings = sweep.findings()}));
+  CHECK_FALSE(passes({.planned = 2, .outcomes = sweep.outcomes(), .findings = sweep.findings()}));
 }
 
 TEST_CASE("One patient run tells a test that hangs from one with a long deadline") {
@@ -202,7 +206,7 @@ TEST_CASE("A run that has shown nothing has its own count and is no pass") {
   const auto add = [&summary](VerdictKind kind) {
     summary.outcomes.push_back(outcome_of(oracle::verdict_name(kind), kind));
     summary.outcomes.back().test = TestEnd::passed;
-    return is_conclusive(summary);
+    return passes(summary);
   };
   CHECK_FALSE(add(VerdictKind::missed));
   CHECK_FALSE(add(VerdictKind::not_judged));

@@ -85,7 +85,7 @@ TEST_CASE("the faults of replication need a replicated log, and two of them need
 
 TEST_CASE("a kill at a worker's request strikes the main process of its service") {
   constexpr int kWorker = 22;
-  Script script;
+  oracle::test::Script script;
   script.history.processes[kService].ancestors = {kTest};
   script.history.processes[kWorker] = script.history.processes[kService];
   script.history.processes[kWorker].ancestors = {kService, kTest};
@@ -108,12 +108,12 @@ TEST_CASE("a rebalance needs a member of a group, and a stall with a kill one th
     return std::ranges::any_of(class_trials(survey_of(history, history).catalogue),
                                [kind](const Trial& trial) { return trial.has({kind}); });
   };
-  Script prompt;
+  oracle::test::Script prompt;
   prompt.history = billing();
   CHECK_FALSE(plans(prompt.history, Kind::rebalance));
   prompt.request(kService, "OffsetFetch", "orders").group = "billing";
   CHECK((plans(prompt.history, Kind::rebalance) && !plans(prompt.history, Kind::stall_and_kill)));
-  Script late;
+  oracle::test::Script late;
   late.feed();
   late.request(kService, "OffsetFetch", "orders").group = "billing";
   late.read(kService, "orders", 0);

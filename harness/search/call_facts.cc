@@ -1,4 +1,4 @@
-#include "harness/search/call_verdict.h"
+#include "harness/search/call_facts.h"
 
 #include <algorithm>
 #include <set>
@@ -15,8 +15,8 @@ using process::CallScript;
 constexpr int kSuccess = 200;
 constexpr int kFirstClientError = 400;
 constexpr int kFirstServerError = 500;
-// With more, only the cases in which all of them arrive or none does are tried.
-constexpr std::size_t kMostCombined = 2;
+// With more, only the cases are tried in which the first few calls arrive, or all do.
+constexpr std::size_t kMostCombined = 3;
 
 bool is_of_test(const History& history, const ClientRequest& request) {
   const auto process = history.processes.find(request.pid);
@@ -49,10 +49,10 @@ std::string outcome_of_call(const Call& call) {
          (call.status == 0 ? " got no response" : " got the status " + std::to_string(call.status));
 }
 
-class CallJudge {
+class CallObserver {
  public:
-  CallJudge(const Reference& reference, const Played& played, const CallQuestions& ask)
-      : reference_(reference), history_(*played.history), test_(*played.test), ask_(ask) {
+  CallObserver(const Reference& reference, const Played& played)
+      : reference_(reference), history_(*played.history), test_(*played.test) {
     const std::vector<Call>& calm = reference.test->calls;
     // A safe method is taken at its word, unless the test does nothing else.
     counts_safe_calls_ =
@@ -64,34 +64,30 @@ class CallJudge {
     }
   }
 
-  oracle::Judgement verdict(const oracle::FaultFacts& faults) const {
+  oracle::TestResult test_result(const oracle::FaultFacts& faults) const {
     oracle::TestResult test{.has_known_calls = !test_.calls.empty()};
     test.failed = test_.failed() && !is_reached_ && !test_.was_held && !faults.fails_broker &&
                   !faults.crashes_peer && has_seen_all() && !outlasts_test(faults);
-    oracle::Judgement whole = ask_.judge(reference_, test);
-    const VerdictKind kind = whole.verdict.kind;
-    const bool is_about_effects = kind >= VerdictKind::lost && kind <= VerdictKind::stuck &&
-                                  whole.verdict.symptom != oracle::Symptom::silent_after_restart;
-    if (!is_about_effects || (failed_.empty() && has_work_of(reference_))) return whole;
-    if (kind == VerdictKind::duplicate &&
-        reference_.baseline.promises.about(whole.verdict.topic).exactly_once)
-      return whole;
+    return test;
+  }
+
+  oracle::CallFacts facts() const {
+    using Calls = oracle::CallFacts::Kind;
+    if (failed_.empty() && has_work_of(reference_)) return {};
     if (std::ranges::any_of(test_.calls, [](const Call& call) { return call.name.empty(); }))
-      return unjudged(
-          "A fault has reached the test, whose calls are not HTTP/1, so their results are unknown.");
-    oracle::Judgement staged = judge_cases(false);
-    if (oracle::is_failure(staged.verdict.kind)) staged = judge_cases(true);
-    if (kind == VerdictKind::duplicate && staged.verdict.kind == VerdictKind::passed)
-      staged.verdict = {VerdictKind::redelivered, whole.verdict.topic,
-                        whole.verdict.topic + " has duplicates, because the test has repeated a call."};
-    return staged;
+      return {Calls::not_http};
+    oracle::CallFacts calls{
+        .kind = Calls::different, .cases = cases().size(), .has_all_cases = failed_.size() <= kMostCombined};
+    std::ranges::transform(failed_, back_inserter(calls.failures), outcome_of_call);
+    return calls;
+  }
+
+  const Baseline* control(const FailCalls& fail_calls, std::size_t index, bool is_thorough) const {
+    const Reference* const other = fail_calls(cases().at(index), is_thorough);
+    return other != nullptr && has_work_of(*other) ? &other->baseline : nullptr;
   }
 
  private:
-  static oracle::Judgement unjudged(const std::string& sentence) {
-    return {{VerdictKind::not_judged, "", sentence}};
-  }
-
   bool is_work(const Call& call) const { return !call.is_safe() || counts_safe_calls_; }
 
   std::multiset<std::pair<std::string, int>> work_of(const TestRun& test) const {
@@ -138,45 +134,17 @@ class CallJudge {
       }
     }
     for (CallScript::Failure& failure : script.failures) failure.arrives = false;
-    if (failed_.size() > kMostCombined) all.push_back(std::move(script));
+    for (std::size_t index = 0; index <= kMostCombined && failed_.size() > kMostCombined; ++index) {
+      all.push_back(script);
+      script.failures[index].arrives = true;
+    }
     return all;
-  }
-
-  oracle::Judgement judge_cases(bool is_thorough) const {
-    std::optional<oracle::Judgement> nearest;
-    const auto distance = [](const oracle::Judgement& one) {
-      return one.differences.size() + one.more_differences;
-    };
-    std::string doubt;
-    if (failed_.size() > kMostCombined)
-      doubt = counted(std::ssize(failed_), "call") + " failed, in too many ways.";
-    for (const CallScript& script : cases()) {
-      const Reference* const staged = ask_.stage(script, is_thorough);
-      if (staged == nullptr || !has_work_of(*staged)) {
-        doubt = "The test has given the services other input than in any run without faults.";
-        continue;
-      }
-      oracle::Judgement judgement = ask_.judge(*staged, {.has_known_calls = true});
-      if (oracle::is_survival(judgement.verdict.kind)) return judgement;
-      if (!oracle::is_failure(judgement.verdict.kind)) {
-        doubt = judgement.verdict.sentence;
-      } else if (!nearest || distance(judgement) < distance(*nearest)) {
-        nearest = std::move(judgement);
-      }
-    }
-    if (!doubt.empty() || !nearest) return unjudged(doubt);
-    for (const Call& call : failed_) {
-      nearest->verdict.sentence +=
-          " " + outcome_of_call(call) + ", and neither all of its effects nor none explain the result.";
-    }
-    nearest->differences.erase(nearest->differences.begin());  // That is the verdict itself.
-    return *std::move(nearest);
   }
 
   const Reference& reference_;
   const History& history_;
   const TestRun& test_;
-  const CallQuestions& ask_;
+
   bool counts_safe_calls_ = false;
   bool is_reached_ = false;
   std::vector<Call> failed_;
@@ -184,9 +152,14 @@ class CallJudge {
 
 }  // namespace
 
-oracle::Judgement judge_calls(const Reference& reference, const Played& played,
-                              const oracle::FaultFacts& faults, const CallQuestions& ask) {
-  return CallJudge(reference, played, ask).verdict(faults);
+void observe_calls(const Reference& reference, const Played& played, const oracle::FaultFacts& faults,
+                   const FailCalls& fail_calls, oracle::TestResult& test, oracle::Controls& controls) {
+  const CallObserver observer(reference, played);
+  test = observer.test_result(faults);
+  controls.calls = observer.facts();
+  controls.with_failed_calls = [observer, fail_calls](std::size_t index, bool is_thorough) {
+    return observer.control(fail_calls, index, is_thorough);
+  };
 }
 
 }  // namespace wt::harness::search
