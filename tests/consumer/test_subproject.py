@@ -61,7 +61,8 @@ class Subproject(unittest.TestCase):
             self.configure(f"add_library(wavetank INTERFACE)\nadd_custom_target(tests)\n{dependency}")
             rules = (self.build / "CMakeFiles/Makefile2").read_text()
             self.assertNotRegex(rules, r"harness/all: .*(wt_tools|wavetank_program)")
-            self.assertEqual(bool(dependency), "tests.dir/all: wavetank/harness/CMakeFiles/wavetank_program.dir" in rules)
+            self.assertEqual(bool(dependency),
+                             "tests.dir/all: wavetank/harness/CMakeFiles/wavetank_program.dir" in rules)
             self.assertIn("bin/wavetank ", self.link_command("wavetank_program"))
 
     def test_only_the_program_needs_protobuf(self):
