@@ -272,7 +272,7 @@ class CampaignCall {
     for (search::Finding& finding : summary.findings) finding.confirmed = true;
     result_.summary = search::introduction_text(summary) +
                       (summary.findings.empty() ? search::remarks_text(summary) : "") +
-                      search::last_line(summary);
+                      search::classes_text(summary) + search::last_line(summary);
   }
 
   // The run is played again for its recording, and in a job's copy of this process for its assertion too.

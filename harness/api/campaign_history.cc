@@ -10,13 +10,12 @@ inline namespace v1 {
 namespace sim {
 
 int RunImpl::pid_of(const wt::harness::process::Instance& instance) const {
-  constexpr int kPidsPerService = 1000;
   std::set<std::string> services;
   for (const auto& other : port_->processes()->instances()) {
     services.insert(other.service_name);
     if (other.service_name == instance.service_name) break;
   }
-  return static_cast<int>(services.size()) * kPidsPerService + instance.number;
+  return static_cast<int>(services.size()) * search::kPidsPerService + instance.number;
 }
 
 void RunImpl::add_processes_to(search::History& history) {
@@ -46,6 +45,8 @@ void RunImpl::add_processes_to(search::History& history) {
       history.changes.push_back({instance.ended_ns - epoch_ns_,
                                  instance.was_killed ? Change::Kind::killed : Change::Kind::exited, pid});
   }
+  history.events =
+      std::make_shared<std::vector<wt::harness::RunEvent>>(port_->processes()->events(epoch_ns_));
   std::ranges::stable_sort(history.changes, {}, &Change::time_ns);
   for (search::ClientRequest& request : history.requests) {
     const auto owner = port_->owners().find(request.connection);

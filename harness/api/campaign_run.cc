@@ -95,7 +95,8 @@ wt::harness::process::RunSettings RunImpl::settings() const {
           script_.real_time,
           settings_.front_end == search::FrontEnd::command ? FrontEnd::command_line : FrontEnd::library,
           shared_.sandbox,
-          std::move(fault_times_ns)};
+          std::move(fault_times_ns),
+          has_faults() ? settings_.debugger : ""};
 }
 
 void RunImpl::fail_with(const std::string& process, const wt::harness::process::Problem& problem) {
@@ -325,6 +326,7 @@ Run& Run::named(const std::string& client) {
   return run;
 }
 bool Run::fault(const std::string& name) {
+  impl_.note_user_point(name);
   return impl_.fault(name);
 }
 std::uint64_t Run::below(std::uint64_t bound) {

@@ -59,6 +59,7 @@ class RunImpl {
   // Adds the rules of the run's faults, unless an earlier client has caused that.
   void arm();
   bool fault(const std::string& name);
+  void note_user_point(const std::string& name) { played_.user_points.insert(name); }
   bool process_fault(faults::Kind kind, const faults::Moment& moment, faults::KindSet sequels);
   // Notes that one of the run's faults without a rule strikes now.
   void strike(const faults::Fault& fault);

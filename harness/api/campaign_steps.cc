@@ -104,23 +104,35 @@ bool RunImpl::fault(const std::string& name) {
 
 bool RunImpl::process_fault(faults::Kind kind, const faults::Moment& moment, faults::KindSet sequels) {
   if (healed_) return false;
-  if (kind == faults::Kind::crash)
-    played_.effects_hash = wt::fold64(played_.effects_hash, static_cast<std::uint64_t>(elapsed_ns()));
-  const faults::Fault fault = faults::process_fault(kind, moment);
-  const auto [entry, is_new] = process_passes_.try_emplace(fault.stem, played_.steps.size(), 0);
-  auto& [index, passes] = entry->second;
-  if (is_new) played_.steps.push_back({fault});
-  search::Step& step = played_.steps[index];
-  if (script_.lists_steps) {
-    step.occurrences.push_back({port_->now_ns() - epoch_ns_, ++process_order_, moment.exchange,
-                                moment.is_covered ? faults::Purpose::none : faults::Purpose::work});
+  const std::vector<faults::Fault> named = faults::process_faults(kind, moment);
+  bool has_struck = false;
+  ++process_order_;
+  for (const faults::Fault& fault : named) {
+    if (kind == faults::Kind::crash && fault.moment.steps.empty())
+      played_.effects_hash = wt::fold64(played_.effects_hash, static_cast<std::uint64_t>(elapsed_ns()));
+    const auto [entry, is_new] = process_passes_.try_emplace(fault.stem, played_.steps.size(), 0);
+    auto& [index, passes] = entry->second;
+    if (is_new) played_.steps.push_back({fault});
+    search::Step& step = played_.steps[index];
+    has_struck = strikes(fault, ++passes) || has_struck;
+    for (const faults::Kind sequel :
+         {faults::Kind::crash, faults::Kind::sigterm, faults::Kind::second_instance}) {
+      if (sequels.has(sequel) && std::ranges::count(step.sequels, sequel, &faults::Fault::kind) == 0)
+        step.sequels.push_back(faults::process_fault(sequel, faults::Moment::while_slow(moment.service)));
+    }
+    if (!script_.lists_steps) continue;
+    const bool is_alias = &fault != &named.front();
+    step.occurrences.push_back({.time_ns = elapsed_ns(),
+                                .order = process_order_,
+                                .exchange = moment.exchange,
+                                .purpose = moment.is_covered ? faults::Purpose::none : faults::Purpose::work,
+                                .send = moment.send,
+                                .is_alias = is_alias});
+    search::Occurrence& first =
+        played_.steps[process_passes_.at(named.front().stem).first].occurrences.back();
+    if (is_alias && fault.moment.steps.empty()) first.other_names.push_back(fault.at(passes).name());
   }
-  for (const faults::Kind sequel :
-       {faults::Kind::crash, faults::Kind::sigterm, faults::Kind::second_instance}) {
-    if (sequels.has(sequel) && std::ranges::count(step.sequels, sequel, &faults::Fault::kind) == 0)
-      step.sequels.push_back(faults::process_fault(sequel, faults::Moment::while_slow(moment.service)));
-  }
-  return strikes(fault, ++passes);
+  return has_struck;
 }
 
 bool RunImpl::has_steps() const {

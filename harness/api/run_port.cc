@@ -63,6 +63,7 @@ void RunPort::become_guest() {
   runner_.set_guest(this);
   simulated_.cluster().rules().set_listener([this](const wt::FaultNotice& notice) {
     using Kind = wt::FaultNotice::Kind;
+    if (notice.kind == Kind::hit && processes_ != nullptr) processes_->debug_client(notice.connection);
     if (notice.kind == Kind::hit) return;
     PortUser::Signal signal = PortUser::Signal::kill;
     if (notice.kind == Kind::pause) signal = PortUser::Signal::pause;

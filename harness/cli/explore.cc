@@ -18,8 +18,8 @@
 #include "harness/launch/command_host.h"
 #include "harness/launch/command_name.h"
 #include "harness/launch/service_player.h"
-#include "harness/report/run_report.h"
 #include "harness/search/console.h"
+#include "harness/search/known_findings.h"
 #include "harness/search/recording_checks.h"
 #include "harness/search/rule_text.h"
 #include "harness/search/test_input.h"
@@ -89,24 +89,30 @@ int print_results(const ExploreArguments& arguments, const Summary& summary) {
   return exit_code_for(summary);
 }
 
-// Creates the folder of a file, and tells whether the file can be written, without changing it.
+// Creates the folder of a file, and tells whether the file can be written. An earlier report would pass for
+// that of a search which has stopped with an error, so it goes.
 bool prepare_to_write(const fs::path& file) {
   std::error_code ignored;
   fs::create_directories(file.parent_path(), ignored);
-  if (fs::exists(file, ignored)) return !fs::is_directory(file, ignored) && ::access(file.c_str(), W_OK) == 0;
+  const bool is_stream = fs::is_symlink(file, ignored) &&
+                         (file.string().starts_with("/dev/") || file.string().starts_with("/proc/"));
+  if (fs::exists(file, ignored) && (!fs::is_regular_file(file, ignored) || is_stream))
+    return !fs::is_directory(file, ignored) && ::access(file.c_str(), W_OK) == 0;
   if (!search::write_file(file.string(), "")) return false;
   fs::remove(fs::canonical(file, ignored), ignored);  // A link to the file stays.
   return true;
 }
 
+StatusOr<Summary> read_summary(const std::string& file) {
+  if (!fs::exists(file)) return make_status(StatusCode::kNotFound, "there is no such file");
+  const StatusOr<std::string> text = read_text_file(file);
+  return text.ok() ? search::summary_from_json(search::parse_or_null(*text)) : text.status();
+}
+
 int merge_shards(const ExploreArguments& arguments) {
   std::vector<Summary> parts;
   for (const std::string& file : arguments.merged) {
-    if (!fs::exists(file))
-      return stop_exploring(kExitDamaged, "Cannot merge '" + file + "': there is no such file.");
-    const StatusOr<std::string> text = read_text_file(file);
-    StatusOr<Summary> part =
-        text.ok() ? search::summary_from_json(search::parse_or_null(*text)) : text.status();
+    StatusOr<Summary> part = read_summary(file);
     if (!part.ok())
       return stop_exploring(kExitDamaged,
                             "Cannot merge '" + file + "': " + std::string(message_of(part.status())) + ".");
@@ -114,6 +120,7 @@ int merge_shards(const ExploreArguments& arguments) {
   }
   StatusOr<Summary> all = search::merge_summaries(parts);
   if (!all.ok()) return stop_exploring(kExitDamaged, message_of(all.status()));
+  if (arguments.settings.known) arguments.settings.known->apply_to(*all, false);
   if (!arguments.language.empty()) all->language = arguments.language;
   print_text(arguments, search::introduction_text(*all));
   return print_results(arguments, *all);
@@ -130,19 +137,6 @@ int print_recording_check(const ExploreArguments& arguments) {
   if (!check->problem.empty())
     return stop_exploring(kExitDamaged, "Only a part was checked: " + check->problem + ".");
   return check->has_anomaly ? kExitUnsafe : 0;
-}
-
-void make_pages(Summary& summary) {
-  for (search::Finding& finding : summary.findings) {
-    if (finding.example.recording.empty()) continue;
-    const std::string path = fs::path(finding.example.recording).replace_extension(".html").string();
-    const StatusOr<RunReport> page = report_run(finding.example.recording);
-    if (page.ok() && search::write_file(path, page->text)) {
-      finding.page = path;
-    } else {
-      summary.unwritten.push_back(path);
-    }
-  }
 }
 
 // The next run of the test may write other ids and times, so a finding repeats from this input.
@@ -191,7 +185,6 @@ int search_and_report(const ExploreArguments& arguments, search::Runner& runner,
   }
   const bool finished = search::run_search(*plan, runner, settings, survey);
   print_text(arguments, add_warnings(player, summary));
-  make_pages(summary);
   keep_input(settings, input, summary);
   const int exit_code = print_results(arguments, summary);
   if (!finished) return stop_exploring(kExitInterrupted, "Interrupted.");
@@ -367,12 +360,19 @@ int run_explore(const std::vector<std::string>& command_line) {
   const char* const more_options = std::getenv(kExploreOptionsVariable);
   ExploreArguments arguments =
       parse_explore_arguments(command_line, more_options == nullptr ? "" : more_options);
+  const bool can_write = arguments.junit.empty() || prepare_to_write(arguments.junit);
   if (arguments.exit_code) {
     std::fputs(arguments.message.c_str(), *arguments.exit_code == 0 ? stdout : stderr);
     return *arguments.exit_code;
   }
-  if (!arguments.junit.empty() && !prepare_to_write(arguments.junit))
-    return stop_exploring(kExitUsage, "--junit: cannot write '" + arguments.junit + "'.");
+  if (!can_write) return stop_exploring(kExitUsage, "--junit: cannot write '" + arguments.junit + "'.");
+  if (!arguments.known.empty()) {
+    StatusOr<Summary> earlier = read_summary(arguments.known);
+    if (!earlier.ok())
+      return stop_exploring(kExitUsage, "--known: cannot read '" + arguments.known +
+                                            "': " + std::string(message_of(earlier.status())) + ".");
+    arguments.settings.known = std::make_shared<search::KnownFindings>(*std::move(earlier));
+  }
   if (!arguments.merged.empty()) return merge_shards(arguments);
   if (!arguments.recording.empty()) return print_recording_check(arguments);
   return explore(arguments);

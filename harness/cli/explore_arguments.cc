@@ -32,6 +32,7 @@ constexpr const char* kExploreExamples =
     "  wavetank explore --virtual-time --postgres --prepare 'psql -f schema.sql' --service 'npm start' \\\n"
     "      --load orders=orders.txt --check 'psql -Atc \"select item from orders\"'\n"
     "  wavetank explore --shard 0/2 --json -- npm test > 0.json\n"
+    "  wavetank explore --known accepted.json -- npm test\n"
     "  wavetank explore --merge 0.json 1.json\n"
     "  wavetank explore --recording run.wtj\n"
     "\n"
@@ -180,6 +181,9 @@ void add_verdict_options(CLI::App& app, ExploreArguments& out, VerdictWords& pro
       "Accept this verdict, also when the test fails, or one of the doubts untried and blind-check.");
   add_repeatable(app, "--exactly-once", promises.exactly_once, "TOPIC",
                  "Report duplicates in this topic as a finding even after a redelivery.");
+  app.add_option("--known", out.known,
+                 "Fail only on findings that this earlier --json result lacks, and name those that have gone")
+      ->option_text("FILE");
   app.add_option("--repeats", out.settings.repeats, "How often a fault is repeated to confirm a finding")
       ->check(CLI::Range(0, 1000))
       ->capture_default_str();
@@ -314,6 +318,11 @@ void add_virtual_time_options(CLI::App& app, ExploreArguments& out) {
                        : "'" + text + "' is not the hash of a Repeat line, which has six hexadecimal digits";
       })
       ->needs(flag, "--only");
+  app.add_option("--debugger", out.settings.debugger,
+                 "At the fault of --only, run this command with --pid and the service's process, such as gdb "
+                 "or 'py-spy dump'")
+      ->option_text("COMMAND")
+      ->needs(flag, "--only");
   app.add_flag("--input-faults", out.settings.has_input_faults,
                "Also repeat a record of the input, make one unreadable, and add a partition")
       ->needs(flag);
@@ -381,10 +390,6 @@ ExploreArguments exit_with(int code, std::string message) {
   return out;
 }
 
-ExploreArguments wrong_usage(const std::string& sentence) {
-  return exit_with(kExitUsage, "wavetank: " + sentence + "\nSee 'wavetank explore --help'.\n");
-}
-
 }  // namespace
 
 ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
@@ -399,6 +404,12 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
   out.settings.out = "found";
   VerdictWords promises;
   add_options(app, out, promises);
+  const auto wrong_usage = [&out](const std::string& sentence) {
+    ExploreArguments failed =
+        exit_with(kExitUsage, "wavetank: " + sentence + "\nSee 'wavetank explore --help'.\n");
+    failed.junit = out.junit;  // An earlier report must go.
+    return failed;
+  };
   const auto dashes = std::find(arguments.begin(), arguments.end(), "--");
   if (dashes != arguments.end()) out.command.assign(dashes + 1, arguments.end());
   arguments.erase(dashes, arguments.end());
@@ -420,6 +431,10 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
   }
   if (const Status valid = take_promises(promises, out.settings.promises); !valid.ok())
     return wrong_usage(std::string(message_of(valid)));
+  if (!out.settings.debugger.empty()) {
+    out.settings.jobs = 1;
+    out.settings.repeats = 0;
+  }
   if (out.settings.out.empty()) out.settings.out = ".";
   const auto is_blank = [](const std::string& command) {
     return absl::StripAsciiWhitespace(command).empty();

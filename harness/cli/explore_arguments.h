@@ -37,6 +37,7 @@ struct ExploreArguments {
   std::string language;   // empty: it follows from the command
   bool json = false;
   std::string junit;
+  std::string known;
   std::vector<std::string> merged;
   std::string recording;
 

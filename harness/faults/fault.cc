@@ -52,13 +52,21 @@ Kind kind_of_rule(const Fault& fault) {
 }  // namespace
 
 std::string Moment::text() const {
-  if (side == Side::during) return what;
-  return (side == Side::before ? "before " : "after ") + what;
+  const std::string& name = steps.empty() ? what : steps.front();
+  if (side == Side::during) return name;
+  return (side == Side::before ? "before " : "after ") + name;
+}
+
+std::string Fault::name() const {
+  if (!work_number.empty()) return stem + work_number;
+  return stem + std::string(moment.steps.empty() ? "" : kAtPass) + " #" + std::to_string(nth);
 }
 
 Fault Fault::at(std::uint64_t occurrence) const {
   Fault other = *this;
   other.nth = occurrence;
+  other.work_number.clear();
+  other.other_names.clear();
   return other;
 }
 
@@ -86,6 +94,22 @@ Fault request_fault(Kind kind, const Site& site) {
 Fault process_fault(Kind kind, Moment moment) {
   std::string stem = absl::StrCat(moment.service, ": ", kind_name(kind), " ", moment.text());
   return {.kind = kind, .stem = std::move(stem), .moment = std::move(moment)};
+}
+
+std::vector<Fault> process_faults(Kind kind, const Moment& moment) {
+  std::vector<Fault> all;
+  Moment named = moment;
+  for (const std::string& step : moment.steps) {
+    named.steps = {step};
+    all.push_back(process_fault(kind, named));
+  }
+  named.steps.clear();
+  all.push_back(process_fault(kind, named));
+  named.what = moment.synonym;
+  if (!named.what.empty() &&
+      (kind == Kind::lost_connection || (kind == Kind::crash && moment.side == Side::after)))
+    all.push_back(process_fault(kind, named));
+  return all;
 }
 
 Fault input_fault(Kind kind, const std::string& topic) {
@@ -185,6 +209,8 @@ json::array to_json(const std::vector<Fault>& faults) {
                                   {"service", fault.moment.service},
                                   {"side", static_cast<int>(fault.moment.side)},
                                   {"effect", static_cast<int>(fault.moment.effect)},
+                                  {"step", fault.moment.steps.empty() ? "" : fault.moment.steps[0]},
+                                  {"work_number", fault.work_number},
                                   {"what", fault.moment.what}});
   }
   return all;
@@ -209,6 +235,8 @@ std::vector<Fault> faults_from_json(const json::value& value) {
           number("wait_ns")},
          {text("service"), static_cast<Side>(number("side")), static_cast<Effect>(number("effect")),
           text("what")}});
+    if (!text("step").empty()) faults.back().moment.steps = {text("step")};
+    faults.back().work_number = text("work_number");
   }
   return faults;
 }

@@ -43,15 +43,22 @@ struct Moment {
   Side side = Side::during;
   Effect effect = Effect::request;
   std::string what{};  // "Produce", "write to ledger", "in a job"
-  // These two concern one pass of a write to a peer.
+  // The other members concern one pass of a write to a peer.
   std::size_t exchange = 0;  // See process::Exchanges.
   bool is_covered = false;   // The same fault at another moment has the same result.
+  // The names of the step by what it does, such as "INSERT orders". The first one replaces `what` in reports.
+  std::vector<std::string> steps{};
+  std::string synonym{};   // of `what`
+  std::uint64_t send = 0;  // See RunEvent.
 
   static Moment while_slow(const std::string& service) {
     return {service, Side::during, Effect::slowness, "while a thread is slow"};
   }
   std::string text() const;  // "before write to ledger"
 };
+
+// Before the number of a step, these words say that every pass counts.
+inline constexpr std::string_view kAtPass = " at pass";
 
 struct Fault {
   Kind kind = Kind::own;
@@ -65,11 +72,15 @@ struct Fault {
   Site site{};
   Target target{};
   Moment moment{};
+  // The number of a step among those of the work, as " #2". Unlike `nth`, it counts neither polls nor the
+  // start.
+  std::string work_number{};
+  std::vector<std::string> other_names{};  // of the same occurrence
 
   Subject subject() const { return row_of(kind).subject; }
   bool has_rule() const { return !action.empty(); }
   // "kill before Produce invoices by billing #1"
-  std::string name() const { return stem + " #" + std::to_string(nth); }
+  std::string name() const;
   Fault at(std::uint64_t occurrence) const;
 };
 
@@ -79,6 +90,8 @@ std::string site_name(const Site& site);
 // The site's request must have a row in the table.
 Fault request_fault(Kind kind, const Site& site);
 Fault process_fault(Kind kind, Moment moment);
+// Returns the fault under each name that the moment has, first under that for reports.
+std::vector<Fault> process_faults(Kind kind, const Moment& moment);
 Fault input_fault(Kind kind, const std::string& topic);
 Fault own_fault(std::string name);
 // The table's kind and name, if the arguments describe a fault at a request, and else one of the cluster.

@@ -193,7 +193,7 @@ std::size_t take_letters_of_inputs(Account& account) {
   // One request may have been for a batch, but a service that never reconnects leaves the same letters.
   if (!faults.lasts && letters.size() > faults.count &&
       !has_output_after(account, account.history.time_of_write(*letters.back().row->record))) {
-    std::ranges::transform(letters, back_inserter(account.unexplained), describe);
+    for (const Difference& letter : letters) account.unexplained.push_back(describe(letter));
     account.note({VerdictKind::unexplained, letters.back().topic,
                   "More records went to dead letters than requests have failed, and no later output shows "
                   "that the service has recovered."});

@@ -63,16 +63,15 @@ VerdictKind verdict_kind_of(const Difference& difference) {
   return difference.kind == early ? VerdictKind::reordered : VerdictKind::wrong_value;
 }
 
-Verdict describe(const Difference& difference) {
+Verdict describe(const Difference& difference, const RecordNames& names) {
+  constexpr std::size_t kLongestQuote_bytes = 90;
   constexpr std::size_t kMostNamed = 4;
   std::vector<std::string> paths = parts_at_issue(difference);
-  const bool with_headers =
-      std::ranges::any_of(paths, [](const auto& one) { return is_below(one, "headers"); });
   const bool with_partition = std::ranges::count(paths, "partition") > 0;
   paths.resize(std::min(paths.size(), kMostNamed));
   const std::string parts = printable(absl::StrJoin(paths, ", "));
   const auto shown = [&](const Row* row) {
-    return quote(*row->record, with_headers) +
+    return names.of(*row->record, kLongestQuote_bytes, paths) +
            (with_partition ? absl::StrCat(" in partition ", row->record->at.partition) : "");
   };
   const std::string record = shown(difference.row);
@@ -83,7 +82,8 @@ Verdict describe(const Difference& difference) {
                    "",
                    "",
                    symptom,
-                   parts};
+                   parts,
+                   difference.row->record->key.value_or("") + " " + difference.row->record->readable_value()};
   };
   switch (difference.kind) {
     case Difference::Kind::missing:
@@ -112,6 +112,13 @@ Verdict describe(const Difference& difference) {
   }
   return made(Symptom::none, "has " + record + " ahead of " + shown(difference.other) +
                                  ", which precedes it without faults");
+}
+
+RecordNames ExpectedOutput::names() const {
+  std::vector<Parts> parts;
+  for (std::size_t index = 0; index < std::min(forms_.size(), RecordNames::kMostExamples); ++index)
+    parts.push_back(forms_[index].example.parts);
+  return RecordNames(parts);
 }
 
 ExpectedOutput::ExpectedOutput(Promise promise, const CalmWrites& calm, bool has_order)

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/oracle/masks.h"
+#include "harness/oracle/record_names.h"
 
 namespace wt::harness::oracle {
 
@@ -34,7 +35,7 @@ struct Difference {
 // Returns the paths of the parts in which the two rows differ, or of the id that they share.
 std::vector<std::string> parts_at_issue(const Difference& difference);
 // Returns the failure that it is, unless the record may still come.
-Verdict describe(const Difference& difference);
+Verdict describe(const Difference& difference, const RecordNames& names = RecordNames({}));
 VerdictKind verdict_kind_of(const Difference& difference);
 
 struct Disturbance {
@@ -51,6 +52,7 @@ class ExpectedOutput {
   const Masks& masks() const { return masks_; }
   // The first rows of each form that is counted, and of each that recurs while the service is idle.
   std::vector<const Row*> examples(bool periodic) const;
+  RecordNames names() const;
   bool is_periodic(const Row& row) const;
   bool has_counted_records() const { return has_counted_records_; }
 

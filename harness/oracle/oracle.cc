@@ -12,6 +12,7 @@
 #include "harness/oracle/inputs.h"
 #include "harness/oracle/known_defects.h"
 #include "harness/oracle/proposals.h"
+#include "harness/oracle/stages.h"
 #include "harness/oracle/untested.h"
 
 namespace wt::harness::oracle {
@@ -129,7 +130,10 @@ class Judge {
     judge_skip();
     const std::optional<Verdict> excused_stall = judge_stall();
     judge_foreign_commit();
-    std::ranges::stable_sort(failures_, {}, &Verdict::kind);
+    const Stages stages(baseline_.first());
+    std::ranges::stable_sort(failures_, {}, [&stages](const Verdict& one) {
+      return std::pair(one.kind, stages.depth_of(one.topic));
+    });
     if (!failures_.empty()) {
       if (!strike_.has_struck) failures_.front().sentence += " No fault had struck in this run.";
       return failures_.front();
@@ -171,7 +175,7 @@ class Judge {
   // --- topics and the check ---
 
   void judge_difference(const Difference& difference) {
-    Verdict found = describe(difference);
+    Verdict found = describe(difference, account_.expected(difference.topic).names());
 
     if (difference.kind == Difference::Kind::missing) return judge_missing(difference, std::move(found));
     if (found.kind == Kind::wrong_value && progress_.input_grew && !is_allowed(found.kind, found.topic)) {

@@ -1,11 +1,7 @@
 #include "harness/process/calls.h"
 
-#include <absl/strings/ascii.h>
-#include <absl/strings/numbers.h>
-#include <absl/strings/str_join.h>
-#include <absl/strings/str_split.h>
-
 #include <algorithm>
+#include <utility>
 
 namespace wt::harness::process {
 namespace {
@@ -14,111 +10,129 @@ constexpr int kFirstError = 400;
 constexpr int kSwitchingProtocols = 101;
 constexpr std::size_t kMostResponse_bytes = 64 << 10;
 
-// Returns nothing unless the bytes begin with a request line.
-std::string name_of_call(std::string_view bytes) {
-  const std::vector<std::string> words =
-      absl::StrSplit(std::string(bytes.substr(0, bytes.find("\r\n"))), absl::MaxSplits(' ', 3));
-  if (words.size() != 3 || !words[2].starts_with("HTTP/1.") ||
-      !std::ranges::all_of(words[0], absl::ascii_isupper))
-    return "";
-  std::vector<std::string> segments = absl::StrSplit(words[1].substr(0, words[1].find('?')), '/');
-  for (std::string& segment : segments) {
-    const bool is_version = segment.size() == 2 && segment[0] == 'v';
-    if (!is_version && std::ranges::any_of(segment, absl::ascii_isdigit)) segment = "#";
-  }
-  return words[0] + " " + absl::StrJoin(segments, "/");
-}
-
-// Returns 0 while there are only interim responses.
-int status_of_response(std::string_view bytes) {
-  constexpr std::size_t kStatusAt = std::string_view("HTTP/1.1 ").size();
-  while (bytes.starts_with("HTTP/1.") && bytes.size() > kStatusAt) {
-    int status = 0;
-    if (!absl::SimpleAtoi(std::string(bytes.substr(kStatusAt, 3)), &status)) break;
-    if (status >= 200 || status == kSwitchingProtocols) return status;
-    const std::size_t end = bytes.find("\r\n\r\n");
-    bytes = end == std::string_view::npos ? "" : bytes.substr(end + 4);
-  }
-  return 0;
-}
-
 std::int64_t link_of(const Message& message) {
   if (const auto* const data = message.as<ShimData>()) return data->link;
   if (const auto* const shutdown = message.as<ShimShutdown>()) return shutdown->link;
   return message.as<ShimClose>() == nullptr ? 0 : message.as<ShimClose>()->link;
 }
 
-// A list in braces would copy the payload.
-std::vector<Message> only(Message message) {
-  std::vector<Message> all;
-  all.push_back(std::move(message));
-  return all;
+// The pieces of one message stay together.
+void pass_data(std::int64_t link, std::string_view bytes, std::vector<Message>& messages) {
+  if (bytes.empty()) return;
+  if (messages.empty() || messages.back().as<ShimData>() == nullptr) messages.push_back({ShimData{link}});
+  messages.back().payload += bytes;
 }
 
 }  // namespace
 
-bool Call::is_safe() const {
-  return name.starts_with("GET ") || name.starts_with("HEAD ") || name.starts_with("OPTIONS ");
+std::string CallTap::name_of_open_call(std::int64_t link) const {
+  const auto found = links_.find(link);
+  return found == links_.end() || found->second.open.empty() ? ""
+                                                             : calls_[found->second.open.front().call].name;
 }
 
-void CallTap::begin_call(Watched& watched, std::string name) {
-  Call call{.nth = ++counts_[name], .end = watched.end};
-  call.name = std::move(name);
+void CallTap::begin_call(Watched& watched, const std::string& name) {
+  const Call call{.name = name, .nth = ++counts_[name], .end = watched.end};
   const auto failure = std::ranges::find_if(script_.failures, [&call](const CallScript::Failure& one) {
     return one.call.name == call.name && one.call.nth == call.nth;
   });
-  watched = {calls_.size(), failure == script_.failures.end() ? nullptr : &*failure, false, watched.end};
-  calls_.push_back(std::move(call));
+  watched.latest = {calls_.size(), failure == script_.failures.end() ? nullptr : &*failure};
+  watched.open.push_back(*watched.latest);
+  watched.has_failed = false;
+  calls_.push_back(call);
 }
 
+// Another protocol has one entry for each time that the test writes after a response.
 CallTap::Passage CallTap::on_request(std::int64_t link, std::string_view bytes) {
   const auto found = links_.find(link);
-  if (found == links_.end()) return {};
-  if (has_passed_limit_) return {.arrives = false};
+  if (found == links_.end()) return {std::string(bytes)};
   Watched& watched = found->second;
-  std::string name = name_of_call(bytes);
-  const Call* const last = watched.call ? &calls_[*watched.call] : nullptr;
-  const bool is_http = last != nullptr && !last->name.empty() && last->status != kSwitchingProtocols;
-  // Another protocol has one entry for each time that the test writes after a response.
-  const bool begins = last == nullptr || (is_http ? !name.empty() : last->status != 0);
-  if (!begins) return {.arrives = watched.failure == nullptr || watched.failure->arrives};
-  const bool is_safe = Call{name}.is_safe();
-  if (!name.empty() && (!is_safe || script_.counts_safe_calls) && ++counted_ > script_.most_calls) {
-    has_passed_limit_ = true;
-    return {.arrives = false};
+  if (!watched.latest && !watched.is_http) watched.is_http = may_begin_request(bytes);
+  Passage passage;
+  while (!bytes.empty() && !has_passed_limit_) {
+    const HttpReader::Piece piece =
+        watched.is_http ? watched.requests.read(bytes) : HttpReader::Piece{std::exchange(bytes, "")};
+    watched.is_http = watched.is_http && !watched.requests.is_lost();
+    if (watched.is_http ? piece.ends_head : watched.open.empty()) {
+      const std::string name = watched.is_http ? watched.requests.message().name() : "";
+      const bool counts = !name.empty() && (!is_safe_method(name) || script_.counts_safe_calls);
+      has_passed_limit_ = counts && ++counted_ > script_.most_calls;
+      if (has_passed_limit_) break;
+      begin_call(watched, name);
+      watched.withholds_request = !watched.latest->arrives();
+      passage.is_input = passage.is_input || !is_safe_method(name);
+    }
+    if (!watched.withholds_request) passage.bytes += piece.bytes;
+    if (!piece.ends_message) continue;
+    watched.withholds_request = false;
+    calls_[watched.latest->call].data =
+        watched.requests.message().path() + " " + watched.requests.message().body;
   }
-  begin_call(watched, std::move(name));
-  if (watched.failure == nullptr || watched.failure->arrives) return {true, !is_safe};
-  return {false, !is_safe, fail(link, watched)};
+  fail_withheld(link, watched, passage.responses);
+  return passage;
 }
 
-std::vector<Message> CallTap::fail(std::int64_t link, Watched& watched) {
-  const Call& call = calls_[*watched.call] = watched.failure->call;
-  watched.has_failed = true;
-  std::vector<Message> messages;
-  if (!call.response.empty()) messages.push_back({ShimData{link}, call.response});
+void CallTap::finish_call(std::int64_t link, Watched& watched, std::vector<Message>& messages) {
+  const Open open = watched.open.front();
+  watched.open.pop_front();
+  watched.has_failed = open.failure != nullptr;
+  if (!watched.has_failed) return;
+  const Call& call = calls_[open.call] = open.failure->call;
+  pass_data(link, call.response, messages);
   if (call.end == Call::End::closed) messages.push_back({ShimShutdown{link}});
   if (call.end == Call::End::reset) messages.push_back({ShimClose{link, true}});
-  return messages;
+}
+
+// The failure of a call that does not arrive follows the responses to earlier calls.
+void CallTap::fail_withheld(std::int64_t link, Watched& watched, std::vector<Message>& messages) {
+  while (!watched.open.empty() && !watched.open.front().arrives()) finish_call(link, watched, messages);
+}
+
+// A success counts only once its response is complete (RFC 9112, section 8).
+void CallTap::take_response(std::int64_t link, Watched& watched, std::string_view& bytes,
+                            std::vector<Message>& messages) {
+  Call& call = calls_[watched.open.front().call];
+  const HttpReader::Piece piece = call.name.empty() ? HttpReader::Piece{std::exchange(bytes, "")}
+                                                    : watched.responses.read(bytes, call.name);
+  const HttpMessage& response = watched.responses.message();
+  if (watched.responses.is_lost()) call.name.clear();
+  const bool is_interim = piece.ends_message && response.is_interim();
+  const bool is_whole = call.name.empty() || (piece.ends_message && !is_interim);
+  if (watched.open.front().failure == nullptr || is_interim) pass_data(link, piece.bytes, messages);
+  if (call.response.size() < kMostResponse_bytes) call.response += piece.bytes;
+  if (is_whole || (piece.ends_head && (response.ends_with_connection || response.status >= kFirstError)))
+    call.status = call.name.empty() ? kSwitchingProtocols : response.status;
+  if (call.status != 0 && call.status < kFirstError) call.response.clear();
+  if (call.status == kSwitchingProtocols) watched.is_http = false;
+  if (is_whole) finish_call(link, watched, messages);
+  fail_withheld(link, watched, messages);
 }
 
 std::vector<Message> CallTap::on_arrival(Message message) {
-  const auto found = links_.find(link_of(message));
-  if (found == links_.end()) return only(std::move(message));
+  std::vector<Message> messages;
+  const std::int64_t link = link_of(message);
+  const auto found = links_.find(link);
+  if (found == links_.end()) {
+    messages.push_back(std::move(message));
+    return messages;
+  }
   Watched& watched = found->second;
-  const bool is_data = message.as<ShimData>() != nullptr;
-  const int status = is_data ? status_of_response(message.payload) : 0;
-  if (watched.has_failed) return {};
-  if (watched.failure != nullptr && (status != 0 || !is_data)) return fail(found->first, watched);
-  if (!is_data && watched.end == Call::End::none)
-    watched.end = message.as<ShimClose>() == nullptr ? Call::End::closed : Call::End::reset;
-  if (!watched.call) return only(std::move(message));
-  Call& call = calls_[*watched.call];
-  call.end = watched.end;
-  if (is_data && call.status == 0) call.status = call.name.empty() ? kSwitchingProtocols : status;
-  if (call.status >= kFirstError && call.response.size() < kMostResponse_bytes)
-    call.response += message.payload;
-  return only(std::move(message));
+  if (message.as<ShimData>() != nullptr) {
+    std::string_view bytes = message.payload;
+    while (!bytes.empty() && !watched.open.empty()) take_response(link, watched, bytes, messages);
+    if (!watched.has_failed) pass_data(link, bytes, messages);
+    return messages;
+  }
+  const Call::End end = message.as<ShimClose>() == nullptr ? Call::End::closed : Call::End::reset;
+  while (!watched.open.empty()) {
+    calls_[watched.open.front().call].end = end;
+    finish_call(link, watched, messages);
+  }
+  if (watched.has_failed) return messages;
+  if (watched.end == Call::End::none) watched.end = end;
+  if (watched.latest) calls_[watched.latest->call].end = watched.end;
+  messages.push_back(std::move(message));
+  return messages;
 }
 
 }  // namespace wt::harness::process

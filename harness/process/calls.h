@@ -1,12 +1,14 @@
 // The HTTP calls that a test makes to the services, read from its links.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/process/channel.h"
+#include "harness/process/http_reader.h"
 
 namespace wt::harness::process {
 
@@ -16,12 +18,12 @@ struct Call {
   // The method and the path, with '#' for each segment that has a digit. It is empty for another protocol.
   std::string name;
   std::size_t nth = 0;     // among the calls of this name
-  int status = 0;          // 0: there was no response
-  std::string response{};  // Only an error's is kept.
+  int status = 0;          // 0: there was no response, or one of success broke off
+  std::string response{};  // Only a failure's is kept.
   End end = End::none;     // The service's side has ended the link before the next call.
+  std::string data{};      // See RunEvent.
 
-  // HTTP promises that such a method has no effect.
-  bool is_safe() const;
+  bool is_safe() const { return is_safe_method(name); }
   std::string text() const { return name + " #" + std::to_string(nth); }
 };
 
@@ -39,7 +41,7 @@ struct CallScript {
 class CallTap {
  public:
   struct Passage {
-    bool arrives = true;
+    std::string bytes{};               // The service gets these.
     bool is_input = false;             // These bytes begin a call that may have effects.
     std::vector<Message> responses{};  // The test gets these at once.
   };
@@ -56,18 +58,33 @@ class CallTap {
   std::vector<Message> on_arrival(Message message);
 
   const std::vector<Call>& calls() const { return calls_; }
+  // Returns the name of the call whose response is due, or nothing.
+  std::string name_of_open_call(std::int64_t link) const;
   bool has_passed_limit() const { return has_passed_limit_; }
 
  private:
+  struct Open {
+    std::size_t call;
+    const CallScript::Failure* failure;
+
+    bool arrives() const { return failure == nullptr || failure->arrives; }
+  };
   struct Watched {
-    std::optional<std::size_t> call;
-    const CallScript::Failure* failure = nullptr;
-    bool has_failed = false;
+    HttpReader requests{HttpReader::Direction::requests};
+    HttpReader responses{HttpReader::Direction::responses};
+    std::deque<Open> open;  // the calls that await their response
+    std::optional<Open> latest;
+    bool is_http = false;
+    bool withholds_request = false;
+    bool has_failed = false;  // The test gets nothing more until its next call.
     Call::End end = Call::End::none;
   };
 
-  void begin_call(Watched& watched, std::string name);
-  std::vector<Message> fail(std::int64_t link, Watched& watched);
+  void begin_call(Watched& watched, const std::string& name);
+  void finish_call(std::int64_t link, Watched& watched, std::vector<Message>& messages);
+  void fail_withheld(std::int64_t link, Watched& watched, std::vector<Message>& messages);
+  void take_response(std::int64_t link, Watched& watched, std::string_view& bytes,
+                     std::vector<Message>& messages);
 
   CallScript script_;
   std::map<std::int64_t, Watched> links_;

@@ -1,10 +1,13 @@
 #include "harness/process/debugger.h"
 
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include <cstdio>
 #include <fstream>
 
 #include "harness/process/problem.h"
+#include "harness/process/scratch.h"
 #include "harness/process/spawn.h"
 
 namespace wt::harness::process {
@@ -18,20 +21,61 @@ bool is_being_traced(pid_t process) {
   return false;
 }
 
-}  // namespace
+// The kernel knows only the running thread. For each other one, this command loads the registers that
+// switch_stack has saved, and lets gdb unwind from there. shim/debugging.c defines the table.
+constexpr const char* kThreadsCommand = R"(
+define threads
+  set pagination off
+  set language c
+  select-frame 0
+  set $wt = (long*)&wavetank_threads
+  set $wt_pc = $rip, $wt_sp = $rsp, $wt_bp = $rbp, $wt_bx = $rbx, $wt_call = $orig_rax
+  set $wt_12 = $r12, $wt_13 = $r13, $wt_14 = $r14, $wt_15 = $r15, $wt_index = 0
+  while $wt_index < *(int*)$wt[0]
+    set $wt_thread = ((long*)$wt[1])[$wt_index++]
+    if *(long*)($wt_thread + $wt[4]) == *(long*)$wt[2]
+      printf "\nThread %d \"%s\":\n", *(int*)($wt_thread + $wt[5]), (char*)($wt_thread + $wt[6])
+      if $wt_thread != *(long*)$wt[3]
+        set $wt_at = *(long**)($wt_thread + $wt[7])
+        set $r15 = $wt_at[2], $r14 = $wt_at[3], $r13 = $wt_at[4], $r12 = $wt_at[5]
+        set $rbp = $wt_at[6], $rbx = $wt_at[7], $rip = $wt_at[8], $rsp = $wt_at + 9
+      end
+      set language auto
+      if $argc == 0
+        thread apply 1 -q -c backtrace
+      else
+        thread apply 1 -q -c backtrace $arg0
+      end
+      set language c
+      set $r12 = $wt_12, $r13 = $wt_13, $r14 = $wt_14, $r15 = $wt_15
+      set $rbp = $wt_bp, $rbx = $wt_bx, $rip = $wt_pc, $rsp = $wt_sp, $orig_rax = $wt_call
+    end
+  end
+  set language auto
+end
+document threads
+Print the stack of each thread of the service. "threads full" adds the variables.
+end
+)";
 
-pid_t attach_debugger(pid_t instance, const Program& program, int library) {
-  // gdb looks for the library under the same descriptor as the instance did.
-  Spawn gdb{
-      "/bin/sh",
-      {"sh", "-c", R"(eval "exec ${WAVETANK_GDB:-gdb} \"\$@\"")", "sh", "-q", "-p", std::to_string(instance)},
-      {},
-      {{0, 0}, {1, 1}, {2, 2}, {kShimLibrary, library}},
-      ".",
-      false};
+// A debugger looks for the shim's library under the same descriptor as the instance did.
+Spawn debugger_for(const std::string& command, pid_t process, int library) {
+  Spawn debugger{"/bin/sh", {"sh", "-c", command, "sh", "--pid", std::to_string(process)},
+                 {},        {{0, 0}, {1, 1}, {2, 2}, {kShimLibrary, library}},
+                 ".",       false};
+  for (char** variable = environ; *variable != nullptr; ++variable)
+    debugger.environment.emplace_back(*variable);
+  return debugger;
+}
+
+// gdb reads its commands from the folder before it attaches.
+void add_gdb_options(Spawn& gdb, const Program& program, const Scratch& folder) {
   const auto add = [&gdb](const char* option, const std::string& value) {
     gdb.arguments.insert(gdb.arguments.end(), {option, value});
   };
+  gdb.arguments.emplace_back("-q");
+  std::ofstream(folder.path() + "/threads.gdb") << kThreadsCommand;
+  add("-ix", folder.path() + "/threads.gdb");
   add("-iex", "handle SIGSYS nostop noprint pass");
   add("-iex", "set libthread-db-search-path /nonexistent");  // The kernel knows none of the threads.
   // The JVM raises SIGSEGV in normal work, and so do rdtsc and lock sites, with the code SI_KERNEL.
@@ -44,7 +88,42 @@ pid_t attach_debugger(pid_t instance, const Program& program, int library) {
     add("-iex", "set exec-file-mismatch off");
     add("-se", program.static_program);
   }
-  for (char** variable = environ; *variable != nullptr; ++variable) gdb.environment.emplace_back(*variable);
+}
+
+}  // namespace
+
+// The others wait on a futex for their turn.
+pid_t acting_process(const std::vector<pid_t>& processes) {
+  constexpr int kMostLooks = 100;
+  std::vector<pid_t> acting = processes;
+  for (int look = 0; look < kMostLooks && acting.size() > 1; ++look, ::usleep(10'000)) {
+    std::erase_if(acting, [](pid_t process) {
+      std::string call;
+      std::ifstream("/proc/" + std::to_string(process) + "/syscall") >> call;
+      return call == std::to_string(SYS_futex) || call == "-1";
+    });
+  }
+  return acting.empty() ? processes.back() : acting.back();
+}
+
+void run_debugger(const std::string& command, const std::string& instance, pid_t process,
+                  const Program& program, int library) {
+  const Scratch folder;
+  const bool is_gdb = command.substr(0, command.find(' ')).ends_with("gdb");
+  Spawn debugger = debugger_for(command + R"( "$@")", process, library);
+  debugger.descriptors[1] = 2;  // Standard output may be the search's JSON.
+  if (is_gdb) add_gdb_options(debugger, program, folder);
+  std::fprintf(stderr, "%s stands at the fault, as process %d. The run goes on when the debugger ends.%s\n",
+               instance.c_str(), process, is_gdb ? " Enter 'threads' for all stacks." : "");
+  if (const int status = await_child(spawn_child(debugger)); status != 0)
+    std::fprintf(stderr, "wavetank: warning: the debugger has ended with %s.\n",
+                 describe_status(status).c_str());
+}
+
+pid_t attach_debugger(pid_t instance, const Program& program, int library) {
+  const Scratch folder;
+  Spawn gdb = debugger_for(R"(eval "exec ${WAVETANK_GDB:-gdb} \"\$@\"")", instance, library);
+  add_gdb_options(gdb, program, folder);
   const pid_t debugger = spawn_child(gdb);
   for (int status = 0; !is_being_traced(instance); ::usleep(10'000)) {
     if (::waitpid(debugger, &status, WNOHANG) == 0) continue;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/process/debugger.h"
 #include "harness/process/problem.h"
 #include "harness/process/supervisor.h"
 #include "harness/timeline/text.h"
@@ -38,11 +39,40 @@ bool can_have_successor(const Instance& instance) {
 
 }  // namespace
 
+RunEvent Supervisor::event_of(const Instance& instance, RunEvent::Kind kind) const {
+  return {.kind = kind,
+          .time_ns = now(),
+          .service = instance.service_name,
+          .instance = instance.number,
+          .is_of_service = instance.service->spec.role == Role::service && !instance.service->is_test};
+}
+
 // --- faults ---
 
-bool Supervisor::offer(const Instance& instance, bool is_allowed, Kind kind, const Moment& moment) {
-  return is_allowed && instance.pid != 0 && instance.service->spec.role == Role::service &&
-         surroundings_.offer_fault(kind, moment, {});
+bool Supervisor::offer(const Instance& instance, bool is_allowed, Kind kind, const Moment& moment,
+                       faults::KindSet sequels) {
+  if (!is_allowed || instance.pid == 0 || instance.service->spec.role != Role::service ||
+      !surroundings_.offer_fault(kind, moment, sequels))
+    return false;
+  events_.add_fault(event_of(instance, RunEvent::Kind::fault), kind, moment);
+  debug(instance);
+  return true;
+}
+
+void Supervisor::debug(const Instance& instance) {
+  if (settings_.debugger.empty() || instance.parent == nullptr) return;
+  const pid_t process = acting_process(real_processes(instance.pid, instance.parent->processes()));
+  run_debugger(settings_.debugger, event_of(instance, RunEvent::Kind::fault).who(), process, instance.program,
+               snapshots_.workspace().library());
+}
+
+// A fault at a delivery knows no connection, so any service may be the one that it strikes.
+void Supervisor::debug_client(std::uint64_t connection) {
+  const Endpoint* const owner = network_.owner_of(connection);
+  for (const Instance& instance : instances_) {
+    if (owner == nullptr ? instance.facts.fetches && !instance.service->is_test : owner == &instance)
+      debug(instance);
+  }
 }
 
 void Supervisor::offer_crash(Instance& instance, const Moment& moment) {
@@ -74,7 +104,7 @@ bool Supervisor::offer_slowness(Instance& instance, const Moment& moment) {
   if (spec.crashes) sequels.add(Kind::crash);
   if (spec.terminates) sequels.add(Kind::sigterm);
   if (spec.joins && can_have_successor(instance)) sequels.add(Kind::second_instance);
-  if (!surroundings_.offer_fault(Kind::slow_thread, moment, sequels)) return false;
+  if (!offer(instance, true, Kind::slow_thread, moment, sequels)) return false;
   instance.slow_until_ns = now() + spec.slow_ns;
   offer_handover(instance, Moment::while_slow(instance.service_name));
   respond(instance, ShimRetry{attempt_after_slowness, 0, std::max<DurationNs>(1, spec.slow_ns)});
@@ -155,6 +185,8 @@ void Supervisor::on_send(Instance& instance, const ShimSend& send, const std::st
                   absl::StrCat("has sent the last of ", kMaxSends, " requests in one run.")};
   if (network_.calls().watches(send.link)) {
     if (network_.send_for_test(instance, send.link, bytes)) note_activity();
+    while (events_.calls() < network_.calls().calls().size())
+      events_.add_call(event_of(instance, RunEvent::Kind::call));
     return respond(instance);
   }
   Link* const link = network_.find(send.link);
@@ -162,10 +194,9 @@ void Supervisor::on_send(Instance& instance, const ShimSend& send, const std::st
   if (role == Role::peer) on_send_of_peer(instance, send);
   const std::uint64_t inquiries = instance.facts.inquiries;
   if (link != nullptr && role == Role::service) {
-    if (!link->tap && !link->is_accepted) return on_peer_request(instance, send, bytes);
-    if (send.actor.attempt == attempt_first)
-      link->effect = link->tap ? link->tap->on_request(bytes, instance.facts)
-                               : "response on " + network_.name_of(link->port);
+    if (link->is_accepted) return on_response(instance, send, bytes);
+    if (!link->tap) return on_peer_request(instance, send, bytes);
+    if (send.actor.attempt == attempt_first) link->effect = link->tap->on_request(bytes, instance.facts);
   }
   if (instance.facts.inquiries != inquiries) length_.note_inquiry(now());
   if (link == nullptr || link->effect.empty()) {
@@ -173,18 +204,40 @@ void Supervisor::on_send(Instance& instance, const ShimSend& send, const std::st
     return respond(instance);
   }
   const std::string what = link->effect;
-  const Effect effect = link->tap ? Effect::request : Effect::peer;
-  if (!before_effect(instance, send.actor, {instance.service_name, Side::before, effect, what})) return;
-  if (effect == Effect::request) {
-    note_effect(instance, effect);
-  } else {
-    // The response to a poll is repeated although the service has had no input since.
-    if (note_repetition(instance, hash_text(bytes)) <= length_.last_input_ns() || !length_.has_pace())
-      prolong_run(instance);
-    note_event(instance, what + ", " + counted(std::ssize(bytes), "byte"));
-  }
+  if (!before_effect(instance, send.actor, {instance.service_name, Side::before, Effect::request, what}))
+    return;
+  note_effect(instance, Effect::request);
   network_.send(instance, send.link, bytes);
-  after_effect(instance, effect, what, send.actor);
+  after_effect(instance, Effect::request, what, send.actor);
+  respond(instance);
+}
+
+// The service responds to the test or to another service.
+void Supervisor::on_response(Instance& instance, const ShimSend& send, const std::string& bytes) {
+  const Link& link = *network_.find(send.link);
+  const Link* const client = network_.find(link.other_end);
+  const std::string call = client != nullptr && client->peer_tap
+                               ? client->peer_tap->latest_name()
+                               : network_.calls().name_of_open_call(link.other_end);
+  Moment moment{instance.service_name, Side::before, Effect::peer,
+                "response on " + network_.name_of(link.port)};
+  RunEvent event = event_of(instance, RunEvent::Kind::response);
+  event.name = call.empty() ? moment.what : "response to " + printable(call);
+  event.text = event.name + ", " + counted(std::ssize(bytes), "byte");
+  event.writes = !is_safe_method(call);
+  if (!call.empty()) {
+    moment.steps = {event.name};
+    moment.send = event.send = sends_;
+  }
+  events_.focus({});
+  if (!before_effect(instance, send.actor, moment)) return;
+  // The response to a poll is repeated although the service has had no input since.
+  if (note_repetition(instance, hash_text(bytes)) <= length_.last_input_ns() || !length_.has_pace())
+    prolong_run(instance);
+  note_event(std::move(event));
+  network_.send(instance, send.link, bytes);
+  moment.side = Side::after;
+  after_effect(instance, moment, send.actor);
   respond(instance);
 }
 
@@ -203,7 +256,11 @@ void Supervisor::on_change(Instance& instance, const ShimChange& change, const s
                      {instance.service_name, Side::before, Effect::file, instance.file_effect}))
     return;
   note_effect(instance, Effect::file);
-  note_event(instance, printable(name));
+  RunEvent event = event_of(instance, RunEvent::Kind::file);
+  event.name = instance.file_effect;
+  event.text = printable(name);
+  event.writes = true;
+  note_event(std::move(event));
   respond(instance);
 }
 

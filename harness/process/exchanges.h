@@ -21,13 +21,14 @@ class Exchanges {
   void update(std::size_t exchange, const PeerTap& tap) {
     Exchange& one = all_.at(exchange - 1);
     one.shape = tap.shape();
-    one.is_login = tap.access() == PeerTap::Access::login;
-    if (tap.access() == PeerTap::Access::write) writing_transactions_.insert(one.transaction);
+    one.is_login = tap.access() == Access::login;
+    if (tap.access() == Access::write) writing_transactions_.insert(one.transaction);
   }
   // An idle service repeats exchanges of this shape.
   void note_poll(std::uint64_t shape) { poll_shapes_.insert(shape); }
   bool has_polls() const { return !poll_shapes_.empty(); }
 
+  std::size_t transaction_of(std::size_t exchange) const { return all_.at(exchange - 1).transaction; }
   faults::Purpose purpose_of(std::size_t exchange) const {
     const Exchange& one = all_.at(exchange - 1);
     if (one.is_login) return faults::Purpose::none;

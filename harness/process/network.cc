@@ -189,7 +189,7 @@ void Network::send(Endpoint& from, std::int64_t id, const std::string& bytes) {
 
 bool Network::send_for_test(Endpoint& test, std::int64_t id, const std::string& bytes) {
   CallTap::Passage passage = calls_.on_request(id, bytes);
-  if (passage.arrives) send(test, id, bytes);
+  if (!passage.bytes.empty()) send(test, id, passage.bytes);
   for (Message& response : passage.responses)
     test.arrivals.push_back({surroundings_.now_ns() + kLinkLatency_ns, std::move(response)});
   return passage.is_input;

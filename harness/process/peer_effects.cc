@@ -5,6 +5,7 @@
 
 #include "harness/process/supervisor.h"
 #include "harness/timeline/text.h"
+#include "sim/kernel/hash.h"
 
 namespace wt::harness::process {
 namespace {
@@ -26,8 +27,8 @@ void Supervisor::note_exchange(Instance& instance, const Link& link, bool has_en
   const PeerTap& tap = *link.peer_tap;
   exchanges_.update(link.exchange, tap);
   const bool knows_polls = length_.has_pace() || peer_behind(link) != nullptr;
-  if (tap.access() == PeerTap::Access::login && knows_polls) return;
-  if (tap.access() == PeerTap::Access::write) return note_effect(instance, faults::Effect::peer);
+  if (tap.access() == Access::login && knows_polls) return;
+  if (tap.access() == Access::write) return note_effect(instance, faults::Effect::peer);
   const TimeNs earlier_ns = note_repetition(instance, tap.shape());
   if (earlier_ns <= length_.last_input_ns() || !knows_polls) return prolong_run(instance);
   if (has_ended && length_.is_poll(now(), earlier_ns)) exchanges_.note_poll(tap.shape());
@@ -35,8 +36,12 @@ void Supervisor::note_exchange(Instance& instance, const Link& link, bool has_en
 
 void Supervisor::on_peer_response(Instance& instance, std::int64_t id, const std::string& bytes) {
   Link* const link = network_.find(id);
-  if (link != nullptr && link->peer_tap && link->peer_tap->on_response(bytes))
-    note_exchange(instance, *link, true);
+  if (link == nullptr || link->tap || link->is_accepted || instance.service->spec.role != Role::service ||
+      network_.calls().watches(id))
+    return;
+  // MySQL's server speaks first.
+  if (!link->peer_tap) link->peer_tap = std::make_unique<PeerTap>();
+  if (link->peer_tap->on_response(bytes)) note_exchange(instance, *link, true);
 }
 
 // A process that has changed a file since its last response has done so for this request.
@@ -67,10 +72,12 @@ void Supervisor::offer_peer_faults(Instance& instance, std::int64_t id, const fa
   if (peer == nullptr || !instance.service->spec.loses_links) return;
   const ServiceSpec& spec = peer->service->spec;
   if (offer(instance, spec.crashes, Kind::peer_crash, moment)) return crash_peer(*peer);
-  if (link.request.http_method.empty()) return;
+  if (link.peer_tap->protocol() != PeerTap::Protocol::http || moment.steps.empty()) return;
   faults::Moment call = moment;
   call.side = faults::Side::during;
-  call.what = absl::StrCat("to ", link.request.http_method, " at ", network_.name_of(link.port));
+  const std::string method = call.steps[0].substr(0, call.steps[0].find(' '));
+  call.what = absl::StrCat("to ", method, " at ", network_.name_of(link.port));
+  for (std::string& name : call.steps) name.insert(0, "to ");
   if (offer(instance, spec.is_unavailable_at_times, Kind::peer_unavailable, call))
     return network_.respond_instead(id, kUnavailableResponse);
   if (!offer(instance, spec.is_late_at_times, Kind::peer_late, call)) return;
@@ -78,41 +85,70 @@ void Supervisor::offer_peer_faults(Instance& instance, std::int64_t id, const fa
   network_.hold_responses(id, peer->slow_until_ns);
 }
 
-// The faults at a COMMIT have names of their own, so that they have classes of their own.
+void Supervisor::read_peer_request(const Instance& instance, std::int64_t id, const std::string& bytes) {
+  Link& link = *network_.find(id);
+  if (!link.peer_tap) link.peer_tap = std::make_unique<PeerTap>();
+  link.request = link.peer_tap->on_request(bytes);
+  if (link.request.begins_exchange)
+    link.exchange = exchanges_.begin(link.request.begins_transaction ? 0 : link.exchange);
+  const Link* const server = network_.find(link.other_end);
+  const PeerTap::Protocol protocol = link.peer_tap->protocol();
+  const Endpoint* const peer = server == nullptr ? network_.server_of(link.port) : server->owner;
+  for (const PeerStep& step : link.request.begun.steps) {
+    step->service = instance.service_name;
+    step->instance = instance.number;
+    step->is_of_service = !instance.service->is_test;
+    step->peer = peer == nullptr ? network_.name_of(link.port) : peer->service_name;
+    step->form = fold64(step->form, hash_text(step->peer));
+    step->send = sends_;
+    step->exchange = link.exchange;
+    if (protocol == PeerTap::Protocol::postgres || protocol == PeerTap::Protocol::mysql)
+      step->connection = events_.number_of_connection(step->who() + step->peer, id);
+  }
+}
+
 void Supervisor::on_peer_request(Instance& instance, const ShimSend& send, const std::string& bytes) {
   using faults::Side;
-  Link& link = *network_.find(send.link);
-  if (send.actor.attempt == attempt_first) {
-    if (!link.peer_tap) link.peer_tap = std::make_unique<PeerTap>();
-    link.request = link.peer_tap->on_request(bytes);
-    if (link.request.begins_exchange)
-      link.exchange = exchanges_.begin(link.request.begins_transaction ? 0 : link.exchange);
-  }
+  if (send.actor.attempt == attempt_first) read_peer_request(instance, send.link, bytes);
+  const Link& link = *network_.find(send.link);
   const PeerTap::Request request = link.request;
+  const bool is_readable = link.peer_tap->protocol() != PeerTap::Protocol::other;
   const std::string place = network_.name_of(link.port);
-  const auto at = [&instance, exchange = link.exchange](Side side, std::string what) {
-    return faults::Moment{instance.service_name, side, faults::Effect::peer, std::move(what), exchange};
+  const auto moment_of = [&](Side side, const PeerTap::Batch& batch) {
+    return faults::Moment{.service = instance.service_name,
+                          .side = side,
+                          .effect = faults::Effect::peer,
+                          .what = "write to " + place,
+                          .exchange = link.exchange,
+                          .is_covered = is_readable && batch.steps.empty(),
+                          .steps = batch.names,
+                          .synonym = request.is_called_commit ? "COMMIT to " + place : "",
+                          .send = batch.steps.empty() ? 0 : batch.steps.back()->send};
   };
-  const std::string write = "write to " + place;
-  const std::string commit = "COMMIT to " + place;
-  if (!before_effect(instance, send.actor, at(Side::before, write))) return;
-  note_exchange(instance, link, false);
-  note_event(instance, (request.commits ? commit : write) + ", " + counted(std::ssize(bytes), "byte"));
-  offer_peer_faults(instance, send.link, at(Side::before, write));
-  const auto offer_loss = [&](Side side) {
-    const bool can_fail = instance.service->spec.loses_links;
-    faults::Moment moment = at(side, write);
-    moment.is_covered = request.commits || (request.precedes_commit && side == Side::after);
-    const bool strikes = offer(instance, can_fail, faults::Kind::lost_connection, moment);
-    if (offer(instance, can_fail && request.commits, faults::Kind::lost_connection, at(side, commit)) ||
-        strikes)
+  const faults::Moment before = moment_of(Side::before, request.begun);
+  const faults::Moment after = moment_of(Side::after, request.completed);
+  const auto offer_loss = [&](const faults::Moment& moment) {
+    if (offer(instance, instance.service->spec.loses_links, faults::Kind::lost_connection, moment))
       network_.reset(send.link);
   };
-  offer_loss(Side::before);
+  events_.focus(request.begun.steps);
+  if (!before_effect(instance, send.actor, before)) return;
+  note_exchange(instance, link, false);
+  for (const PeerStep& step : request.begun.steps) note_event(*step);
+  if (!is_readable) {
+    RunEvent event = event_of(instance, RunEvent::Kind::step);
+    event.name = before.what;
+    event.text = before.what + ", " + counted(std::ssize(bytes), "byte");
+    event.exchange = before.exchange;
+    note_event(std::move(event));
+  }
+  offer_peer_faults(instance, send.link, before);
+  offer_loss(before);
+  events_.add_sent_steps(now());
   network_.send(instance, send.link, bytes);
-  offer_loss(Side::after);
-  after_effect(instance, at(Side::after, write), send.actor);
-  if (request.commits) offer_crash(instance, at(Side::after, commit));
+  events_.focus(request.completed.steps);
+  offer_loss(after);
+  after_effect(instance, after, send.actor);
   respond(instance);
 }
 

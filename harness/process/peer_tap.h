@@ -1,25 +1,26 @@
-// Reads along on a connection to a peer, to learn which requests only read and which one commits. It knows
-// PostgreSQL's protocol, HTTP/1 and MySQL's COMMIT.
+// Reads along on a connection to a peer, to learn the service's steps and what they have done. It knows the
+// protocols of PostgreSQL, MySQL and Redis, and HTTP/1.
 #pragma once
 
-#include <cstdint>
-#include <map>
-#include <string>
-#include <string_view>
+#include "harness/process/peer_reader.h"
 
 namespace wt::harness::process {
 
 // An exchange is a request with its response.
 class PeerTap {
  public:
-  // What an exchange does to the peer's data, as far as that is known yet.
-  enum class Access : std::uint8_t { login, read, unknown, write };
+  enum class Protocol : std::uint8_t { unseen, postgres, mysql, redis, http, other };
+  // The steps that a service sends together have one moment before them and one after them.
+  struct Batch {
+    std::vector<PeerStep> steps{};
+    std::vector<std::string> names{};  // Each names a fault at that moment, and a report uses the first.
+  };
   struct Request {
     bool begins_exchange = false;
     bool begins_transaction = false;  // Outside a transaction, each exchange is one.
-    bool commits = false;             // It is the COMMIT of a transaction that may have written.
-    bool precedes_commit = false;     // The loss of the connection would roll it back.
-    std::string http_method{};        // Only the first bytes of an HTTP request have one.
+    Batch begun{};
+    Batch completed{};
+    bool is_called_commit = false;  // Version 0.5.0 names it "COMMIT to port N".
   };
 
   Request on_request(std::string_view bytes);
@@ -28,34 +29,24 @@ class PeerTap {
   // The peer has changed a file before it responds.
   void note_file_change();
 
-  Access access() const { return access_; }
+  Protocol protocol() const { return protocol_; }
+  Access access() const { return talk_.access; }
   // The repetitions of a poll have the same hash. It covers as much of the exchange as has been seen.
-  std::uint64_t shape() const { return shape_; }
+  std::uint64_t shape() const { return talk_.shape; }
+  // The name of the latest step, or nothing for another protocol.
+  const std::string& latest_name() const { return latest_name_; }
 
  private:
-  enum class Protocol : std::uint8_t { unseen, postgres, http, other };
-  struct Statement {
-    std::uint64_t shape = 0;
-    bool commits = false;
-  };
-
-  void on_http_request(std::string_view bytes, Request& request);
-  void on_postgres_request(std::string_view bytes, Request& request);
-  bool on_postgres_response(std::string_view bytes);
-  void add_to_shape(std::string_view text);
+  void adopt(Protocol protocol, std::unique_ptr<PeerReader> reader);
+  void give_up_if_lost();
+  Batch batch_of(std::vector<PeerStep> steps) const;
 
   Protocol protocol_ = Protocol::unseen;
+  std::unique_ptr<PeerReader> reader_;
+  Conversation talk_;
+  std::vector<PeerStep> incomplete_;
+  std::string latest_name_;
   bool is_open_ = false;
-  Access access_ = Access::unknown;
-  std::uint64_t shape_ = 0;
-  // The other members are PostgreSQL's.
-  std::string requests_;
-  std::string responses_;
-  std::map<std::string, Statement> prepared_;  // By name.
-  bool has_started_ = false;                   // Messages have a type byte from then on.
-  int awaited_readies_ = 0;
-  bool is_in_transaction_ = false;
-  bool has_written_ = false;  // This concerns the open transaction.
 };
 
 }  // namespace wt::harness::process

@@ -56,6 +56,8 @@ struct RunSettings {
   // The search's faults first strike at these times, of which the last is that of this run. Until then the
   // run must be like all others with such times, so that they can share checkpoints.
   std::vector<TimeNs> fault_times_ns{};
+  // This command attaches to an instance whenever a fault strikes it.
+  std::string debugger{};
 };
 
 }  // namespace wt::harness::process

@@ -118,11 +118,20 @@ void Supervisor::for_instances(Service& service, const std::function<void(Instan
   }
 }
 
-void Supervisor::note_event(const Instance& instance, const std::string& what) {
-  if (++timeline_lines_ > kMaxTimeline_lines) return;
-  surroundings_.note_event(
-      absl::StrCat(instance.service_name, "#", instance.number),
-      timeline_lines_ < kMaxTimeline_lines ? what : "The timeline shows no more of the processes.");
+void Supervisor::note_event(const Instance& instance, const std::string& what, RunEvent::Kind kind) {
+  RunEvent event = event_of(instance, kind);
+  event.text = what;
+  note_event(std::move(event));
+}
+
+// The log already holds a step with a name, whose result is yet to come.
+void Supervisor::note_event(RunEvent event) {
+  const std::string line = (event.kind == RunEvent::Kind::output ? "| " : "") + event.text;
+  if (++timeline_lines_ <= kMaxTimeline_lines)
+    surroundings_.note_event(event.who(), timeline_lines_ < kMaxTimeline_lines
+                                              ? line
+                                              : "The timeline shows no more of the processes.");
+  if (event.kind != RunEvent::Kind::step || event.send == 0) events_.add(std::move(event));
 }
 
 void Supervisor::warn(const Instance& instance, const std::string& what) {
@@ -151,7 +160,8 @@ Service& Supervisor::add(ServiceSpec spec) {
   launch.variables.insert(address_variables_.begin(), address_variables_.end());
   launch.variables.merge(inherited_variables());
   launch.sandbox = settings_.sandbox;
-  if (spec.debugged_instance != 0 && !can_fix_addresses()) launch.variables[WT_RELOAD_VARIABLE] = "0";
+  if ((spec.debugged_instance != 0 || !settings_.debugger.empty()) && !can_fix_addresses())
+    launch.variables[WT_RELOAD_VARIABLE] = "0";
   launch.command.front() = find_program(launch.command.front(), fs::current_path(), launch.variables);
   Service service;
   service.folder = folder_.path() + "/" + launch.name;
@@ -197,8 +207,9 @@ void Supervisor::fork_instance(Instance& instance, std::shared_ptr<FrozenTree> t
   const auto watch_instance = [this, &instance] {
     watch(*instance.service, real_processes(instance.pid, instance.parent->processes()));
   };
-  instance.pid = tree->fork(
-      instance.channel.open(is_debugged ? 0 : spec.launch.patience_ns(), watch_instance), is_debugged);
+  instance.pid =
+      tree->fork(instance.channel.open(is_debugged ? 0 : spec.launch.patience_ns(), watch_instance),
+                 is_debugged || !settings_.debugger.empty());
   instance.parent = std::move(tree);
   instance.processor = -1;
 }
@@ -277,7 +288,10 @@ void Supervisor::end(Instance& instance, const std::string& reason) {
   const std::string cause = reason.empty() ? describe_status(status) : reason;
   instance.ended_ns = now();
   instance.was_killed = !reason.empty();
-  note_event(instance, "ends with " + cause);
+  RunEvent event = event_of(instance, RunEvent::Kind::end);
+  event.text = "ends with " + cause;
+  if (instance.was_killed) event.brief = "is killed";
+  note_event(std::move(event));
   note_activity();
   if (reason.empty()) note_own_end(instance, own_end, "");
   if (!service.succession.is_latest(instance.number)) return;

@@ -6,7 +6,7 @@
 #include <list>
 
 #include "harness/process/budgets.h"
-#include "harness/process/exchanges.h"
+#include "harness/process/event_log.h"
 #include "harness/process/folder_image.h"
 #include "harness/process/network.h"
 #include "harness/process/overlay.h"
@@ -135,6 +135,7 @@ class Supervisor {
   void kill_client(std::uint64_t connection, bool restart);
   void hold_client(std::uint64_t connection, bool restart);
   void release_client(std::uint64_t connection);
+  void debug_client(std::uint64_t connection);
 
   void note_activity() { length_.note_input(now()); }
   RunLength& length() { return length_; }
@@ -143,6 +144,9 @@ class Supervisor {
     return !instances_.empty() && length_.is_lingering(now(), instances_.back().started_ns);
   }
   const Exchanges& exchanges() const { return exchanges_; }
+  std::vector<RunEvent> events(TimeNs start_ns) {
+    return events_.events(exchanges_, network_.calls().calls(), start_ns);
+  }
   bool has_stalled_instance() const;
   // Returns whether a client that has no effects may yet be retrying or waiting for a timeout.
   bool may_still_act() const;
@@ -160,7 +164,9 @@ class Supervisor {
   TimeNs now() const { return surroundings_.now_ns(); }
   void guard(const Service& service, const std::function<void()>& action);
   void for_instances(Service& service, const std::function<void(Instance&)>& action);
-  void note_event(const Instance& instance, const std::string& what);
+  void note_event(const Instance& instance, const std::string& what,
+                  RunEvent::Kind kind = RunEvent::Kind::note);
+  void note_event(RunEvent event);
   void warn(const Instance& instance, const std::string& what);
   std::shared_ptr<Snapshot> snapshot_for(const Instance& instance);
   static TimeNs next_start_ns(const Service& service);
@@ -205,7 +211,10 @@ class Supervisor {
 
   // --- effects.cc ---
   std::int64_t open_link(Instance& instance, std::int64_t port);
-  bool offer(const Instance& instance, bool is_allowed, faults::Kind kind, const faults::Moment& moment);
+  RunEvent event_of(const Instance& instance, RunEvent::Kind kind) const;
+  bool offer(const Instance& instance, bool is_allowed, faults::Kind kind, const faults::Moment& moment,
+             faults::KindSet sequels = {});
+  void debug(const Instance& instance);
   void offer_crash(Instance& instance, const faults::Moment& moment);
   bool offer_worker_kill(Instance& instance, ShimActor actor, const faults::Moment& moment);
   void offer_handover(Instance& instance, const faults::Moment& moment);
@@ -219,12 +228,14 @@ class Supervisor {
   TimeNs note_repetition(Instance& instance, std::uint64_t hash);
   void on_connect(Instance& instance, std::int64_t port);
   void on_send(Instance& instance, const ShimSend& send, const std::string& bytes);
+  void on_response(Instance& instance, const ShimSend& send, const std::string& bytes);
   void on_change(Instance& instance, const ShimChange& change, const std::string& file);
   void on_work(Instance& instance, const ShimWork& work);
 
   // --- peer_effects.cc ---
   Instance* peer_behind(const Link& link);
   void note_exchange(Instance& instance, const Link& link, bool has_ended);
+  void read_peer_request(const Instance& instance, std::int64_t id, const std::string& bytes);
   void on_peer_request(Instance& instance, const ShimSend& send, const std::string& bytes);
   void on_peer_response(Instance& instance, std::int64_t id, const std::string& bytes);
   void on_send_of_peer(Instance& peer, const ShimSend& send);
@@ -242,6 +253,7 @@ class Supervisor {
   std::shared_ptr<FolderImage> image_;
   Network network_;
   Exchanges exchanges_;
+  EventLog events_;
   std::list<Service> services_;
   std::list<Instance> instances_;
   Remarks remarks_;

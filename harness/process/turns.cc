@@ -257,7 +257,7 @@ void Supervisor::show_line(Instance& instance) {
   if (instance.last_lines.size() >= (instance.has_sanitizer ? kLastSanitizerLines : kLastLines))
     instance.last_lines.pop_front();
   instance.last_lines.push_back(printable(std::exchange(instance.open_line, {})));
-  note_event(instance, "| " + instance.last_lines.back());
+  note_event(instance, instance.last_lines.back(), RunEvent::Kind::output);
 }
 
 }  // namespace wt::harness::process

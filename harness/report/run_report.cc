@@ -303,4 +303,9 @@ StatusOr<RunReport> report_run(const std::string& path, Form form) {
   return report_run(simulated, *journal, {.form = form, .name = path.substr(path.rfind('/') + 1)});
 }
 
+std::string with_finding(std::string page, const std::string& json) {
+  return page.insert(report_page_before().size(),
+                     R"(<script type="text/plain" id="finding-data">)" + packed(json) + "</script>\n");
+}
+
 }  // namespace wt::harness

@@ -32,5 +32,7 @@ struct RunReport {
 StatusOr<RunReport> report_run(const std::string& path, ReportOptions::Form form = ReportOptions::Form::page);
 // The same on a given cluster, which must be new and made from the recording's options.
 RunReport report_run(SimulatedCluster& simulated, const JournalReader& journal, const ReportOptions& options);
+// Makes a page open at the finding of a search, which pages/finding.js describes.
+std::string with_finding(std::string page, const std::string& json);
 
 }  // namespace wt::harness

@@ -108,7 +108,7 @@ Outcome outcome_of(const oracle::Judgement& judgement, const Baseline& baseline,
   if (!oracle::is_failure(outcome.verdict.kind) && outcome.verdict.kind != VerdictKind::unexplained)
     return outcome;
   outcome.circumstance = circumstance_of(outcome.verdict, baseline, run.history, facts);
-  add_evidence(judgement, baseline, run, facts.struck_ns, outcome);
+  add_evidence(judgement, baseline, run, outcome);
   for (const oracle::Proposal& proposal : judgement.proposals)
     outcome.proposals.push_back(proposal_text(proposal, settings));
   return outcome;

@@ -6,6 +6,10 @@
 
 #include <set>
 #include <tuple>
+#include <utility>
+
+#include "harness/faults/counted.h"
+#include "harness/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {
@@ -15,8 +19,11 @@ using faults::Purpose;
 using faults::Side;
 using faults::Subject;
 
-// The first few messages to a peer are different statements. Later ones in a row are more of the same.
+// In an unknown protocol, the first few messages to a peer count as different steps.
 constexpr int kMostPeerMessages = 4;
+// Threads that work side by side give nearly every record a path of its own.
+constexpr std::size_t kMostPaths = 12;
+constexpr std::size_t kFormTag_bytes = std::string_view(" [abcd]").size();
 
 struct Member {
   const Step* step;
@@ -44,9 +51,24 @@ struct Trail {
   std::optional<Member> last_crash;
 };
 
-// Returns what the occurrences of one step share, or nothing for an occurrence that repeats another.
-std::string step_key(const Fault& fault, const Trail& trail) {
+// A step that writes has all situations for the faults that cut it off. Otherwise a peer's steps share them.
+std::string named_step_key(const Fault& fault, const Occurrence& occurrence) {
   const faults::Moment& moment = fault.moment;
+  const bool cuts_off = fault.kind == Kind::crash || fault.kind == Kind::lost_connection ||
+                        fault.kind == Kind::peer_unavailable;
+  const std::string shared = absl::StrCat(moment.service, "\n", static_cast<int>(fault.kind), " ",
+                                          static_cast<int>(moment.side), moment.what);
+  if (!cuts_off || !occurrence.writes) return shared;
+  return occurrence.action == 0 ? fault.stem : absl::StrCat(shared, occurrence.action);
+}
+
+// Returns what the occurrences of one step share, or nothing for an occurrence that repeats another.
+std::string step_key(const Member& member, const Trail& trail) {
+  const Fault& fault = member.fault();
+  const faults::Moment& moment = fault.moment;
+  if (!moment.steps.empty() && fault.kind != Kind::second_instance &&
+      (fault.kind != Kind::crash || moment.side != Side::after))
+    return named_step_key(fault, member.occurrence());
   const int position = moment.effect == Effect::peer && trail.effect == moment.what
                            ? std::min(trail.count, kMostPeerMessages)
                            : 0;
@@ -85,8 +107,8 @@ std::vector<Group> groups_of(const Catalogue& catalogue) {
     const Fault& fault = member.fault();
     Trail& trail = trails[fault.moment.service];
     const Purpose purpose = member.occurrence().purpose;
-    if (purpose == Purpose::none) continue;
-    const std::string key = purpose == Purpose::poll ? poll_key(fault) : step_key(fault, trail);
+    if (purpose == Purpose::none || member.occurrence().is_alias) continue;
+    const std::string key = purpose == Purpose::poll ? poll_key(fault) : step_key(member, trail);
     if (!key.empty()) {
       const auto [entry, is_new] = indexes.try_emplace(key, groups.size());
       (is_new ? groups.emplace_back() : groups[entry->second]).push_back(member);
@@ -144,8 +166,60 @@ Group representatives(const Group& group, const Catalogue& catalogue) {
   return chosen;
 }
 
+// Returns the features that some member of a class must show. Each query has its own handling of errors, but
+// for the other faults it is enough to strike the writes.
+std::vector<std::uint64_t> features_of(const Member& member, bool with_paths) {
+  const Fault& fault = member.fault();
+  const Occurrence& one = member.occurrence();
+  const bool is_error = (fault.kind == Kind::lost_connection && fault.moment.side == Side::before) ||
+                        fault.kind == Kind::peer_unavailable || fault.kind == Kind::peer_late;
+  if (one.paths[0] == 0 || one.purpose != Purpose::work || fault.kind == Kind::second_instance ||
+      !(one.writes || is_error))
+    return {};
+  if (!with_paths) return {one.action};
+  if (faults::row_of(fault.kind).situations != faults::Situations::all) return {};
+  return {one.paths[0] + one.action, one.paths[1] + one.action};
+}
+
+// Adds a member for each action, and then for each path, that the situations have left out. The rarest paths
+// come first. `untried` counts those beyond the limit.
+Group classes_of(const Group& group, const Catalogue& catalogue, std::int64_t& untried) {
+  Group chosen = representatives(group, catalogue);
+  for (const bool with_paths : {false, true}) {
+    std::map<std::uint64_t, std::size_t> lacking;
+    for (const Member& member : group) {
+      for (const std::uint64_t feature : features_of(member, with_paths)) ++lacking[feature];
+    }
+    std::multimap<std::size_t, Member> by_frequency;
+    for (const Member& member : group) {
+      std::size_t frequency = 0;
+      for (const std::uint64_t feature : features_of(member, with_paths)) frequency += lacking[feature];
+      if (frequency > 0) by_frequency.emplace(frequency, member);
+    }
+    const auto cover = [&](const Member& member) {
+      return std::ranges::count_if(features_of(member, with_paths),
+                                   [&lacking](std::uint64_t one) { return lacking.erase(one) > 0; }) > 0;
+    };
+    for (const Member& member : chosen) cover(member);
+    std::map<std::uint64_t, std::size_t> added;
+    for (const auto& [frequency, member] : by_frequency) {
+      if (!cover(member)) continue;
+      if (++added[member.occurrence().action] <= kMostPaths) {
+        chosen.push_back(member);
+      } else {
+        ++untried;
+      }
+    }
+  }
+  return chosen;
+}
+
+std::string form_tag(std::uint64_t form) {
+  return absl::StrCat(" [", absl::Hex(form >> 48, absl::kZeroPad4), "]");
+}
+
 void add_trials(const Member& member, std::vector<Trial>& trials) {
-  const Fault fault = member.fault().at(member.nth);
+  const Fault fault = member.step->at(member.nth);
   trials.push_back({{fault}, member.step->cluster});
   for (const Fault& sequel : member.step->sequels) trials.push_back({{fault, sequel}, member.step->cluster});
 }
@@ -161,13 +235,68 @@ const Step* find_step(const Catalogue& catalogue, const std::string& stem, const
   return nullptr;
 }
 
+// A statement may have been rewritten or got a namesake since its name was printed. Any of them may then be
+// meant.
+std::vector<Fault> faults_at_work(const Step& step, std::uint64_t number, const std::string& tag) {
+  const auto has_tag = [&tag](const Occurrence& one) { return one.number != 0 && form_tag(one.form) == tag; };
+  const bool is_tag_known = std::ranges::any_of(step.occurrences, has_tag);
+  std::vector<Fault> found;
+  for (std::uint64_t nth = 1; nth <= step.occurrences.size(); ++nth) {
+    const Occurrence& one = step.occurrences[nth - 1];
+    if (one.number == number && (!is_tag_known || has_tag(one))) found.push_back(step.at(nth));
+  }
+  // If the tagged statement is gone and only its namesake is left, a pass would prove nothing.
+  return tag.empty() || is_tag_known || step.has_several_forms ? found : std::vector<Fault>();
+}
+
+// Returns the faults that one part of a trial's name may mean, and sets the trial's cluster.
+std::vector<Fault> faults_named(const Catalogue& catalogue, const std::string& name, Trial& trial) {
+  // The name of a file can end in " #" too, but no number follows there.
+  const std::size_t mark = name.rfind(" #");
+  std::uint64_t number = 1;
+  const bool has_number = mark != std::string::npos && absl::SimpleAtoi(name.substr(mark + 2), &number);
+  if (!has_number) number = 1;
+  std::string stem = has_number ? name.substr(0, mark) : name;
+  if (stem.starts_with(faults::kFormerRebalanceName))
+    stem.replace(0, faults::kFormerRebalanceName.size(), faults::row_of(Kind::rebalance).name);
+  Fault fault;
+  const Step* step = find_step(catalogue, stem, trial, fault);
+  const std::string bare = step == nullptr ? stem_of_name(stem) : stem;
+  if (step == nullptr) step = find_step(catalogue, bare, trial, fault);
+  if (step == nullptr || number == 0) return {};
+  trial.cluster = step->cluster;
+  const std::string suffix = stem.substr(bare.size());
+  return fault.moment.steps.empty() || suffix == faults::kAtPass ? std::vector{fault.at(number)}
+                                                                 : faults_at_work(*step, number, suffix);
+}
+
 }  // namespace
 
+Fault Step::at(std::uint64_t nth) const {
+  const Occurrence& one = occurrences.at(nth - 1);
+  Fault named = fault.at(nth);
+  named.other_names = one.other_names;
+  if (one.number != 0)
+    named.work_number = absl::StrCat(has_several_forms ? form_tag(one.form) : "", " #", one.number);
+  return named;
+}
+
+std::string stem_of_name(std::string name) {
+  const std::size_t mark = name.find_last_not_of("0123456789");
+  if (mark != std::string::npos && mark > 0 && mark + 1 < name.size() && name.substr(mark - 1, 2) == " #")
+    name.erase(mark - 1);
+  if (name.ends_with(faults::kAtPass)) name.erase(name.size() - faults::kAtPass.size());
+  if (name.size() > kFormTag_bytes && name.ends_with(']') && name.rfind(" [") == name.size() - kFormTag_bytes)
+    name.erase(name.size() - kFormTag_bytes);
+  return name;
+}
+
 std::vector<Trial> class_trials(const Catalogue& catalogue) {
+  std::int64_t untried = 0;
   using Rank = std::tuple<bool, bool, std::size_t, bool, Kind>;
   std::vector<std::pair<Rank, Trial>> ranked;
   for (const Group& group : groups_of(catalogue)) {
-    for (std::size_t situation = 0; const Member& member : representatives(group, catalogue)) {
+    for (std::size_t situation = 0; const Member& member : classes_of(group, catalogue, untried)) {
       const Fault& fault = member.fault();
       const bool rarely_finds = faults::row_of(fault.kind).has(faults::rarely_finds);
       const bool is_at_start = member.occurrence().time_ns < catalogue.work.at(member.step->cluster).begin_ns;
@@ -192,14 +321,37 @@ std::vector<Trial> class_trials(const Catalogue& catalogue) {
   return firsts;
 }
 
+std::string describe_untried_paths(const Catalogue& catalogue) {
+  std::int64_t untried = 0;
+  for (const Group& group : groups_of(catalogue)) classes_of(group, catalogue, untried);
+  if (untried == 0) return "";
+  return absl::StrCat("A step gets classes for at most ", kMostPaths, " further paths, which leaves out ",
+                      counted(untried, "fault"), ".");
+}
+
+std::string list_every_pass(const std::string& point, std::uint64_t count, Catalogue& catalogue) {
+  constexpr std::uint64_t kMostPasses = 100;
+  std::set<std::uint64_t> listed;
+  for (const Fault& fault : catalogue.listed) {
+    if (fault.stem == point) listed.insert(fault.nth);
+  }
+  for (const std::uint64_t nth : faults::spread(count, kMostPasses)) {
+    if (listed.insert(nth).second) catalogue.listed.push_back(faults::own_fault(point).at(nth));
+  }
+  if (listed.size() == count) return "";
+  return absl::StrCat("The point '", point, "' gets its fault at ", listed.size(), " of its ", count,
+                      " passes. Campaign::passes can raise that.");
+}
+
 std::vector<Trial> occurrence_trials(const Catalogue& catalogue) {
   std::vector<Trial> trials = class_trials(catalogue);
   std::set<std::string> names;
   for (const Trial& trial : trials) names.insert(trial.name());
   std::vector<Trial> others;
   for (const Step& step : catalogue.steps) {
-    for (std::uint64_t nth = 1; nth <= step.occurrences.size() && !repeats_a_kill(step.fault); ++nth)
-      add_trials({&step, nth}, others);
+    for (std::uint64_t nth = 1; nth <= step.occurrences.size() && !repeats_a_kill(step.fault); ++nth) {
+      if (!step.occurrences[nth - 1].is_alias) add_trials({&step, nth}, others);
+    }
   }
   std::ranges::stable_sort(others, {}, [](const Trial& trial) {
     return std::pair(is_poll(trial.faults.front()), trial.faults.front().nth);
@@ -239,23 +391,16 @@ TimeNs first_fault_time(const Catalogue& catalogue, const Trial& trial) {
   return first_ns == kNever_ns ? 0 : first_ns;
 }
 
-std::pair<Trial, std::string> find_trial(const Catalogue& catalogue, const std::string& name) {
-  Trial trial;
+std::pair<std::vector<Trial>, std::string> find_trials(const Catalogue& catalogue, const std::string& name) {
+  std::vector<Trial> trials(1);
   for (const std::string& part : std::vector<std::string>(absl::StrSplit(name, " + "))) {
-    // The name of a file can end in " #" too, but no number follows there.
-    const std::size_t mark = part.rfind(" #");
-    std::uint64_t nth = 1;
-    const bool has_number = mark != std::string::npos && absl::SimpleAtoi(part.substr(mark + 2), &nth);
-    std::string stem = has_number ? part.substr(0, mark) : part;
-    if (stem.starts_with(faults::kFormerRebalanceName))
-      stem.replace(0, faults::kFormerRebalanceName.size(), faults::row_of(Kind::rebalance).name);
-    Fault fault;
-    const Step* const step = find_step(catalogue, stem, trial, fault);
-    if (step == nullptr || (has_number && nth == 0)) return {{}, part};
-    trial.cluster = step->cluster;
-    trial.faults.push_back(fault.at(has_number ? nth : 1));
+    for (Trial& trial : std::exchange(trials, {})) {
+      for (const Fault& fault : faults_named(catalogue, part, trial))
+        trials.emplace_back(trial).faults.push_back(fault);
+    }
+    if (trials.empty()) return {{}, part};
   }
-  return {trial, ""};
+  return {trials, ""};
 }
 
 }  // namespace wt::harness::search

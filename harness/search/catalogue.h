@@ -1,6 +1,7 @@
 // The faults that a service can meet, as a run without faults has shown them, and their classes.
 #pragma once
 
+#include <array>
 #include <map>
 #include <string>
 #include <vector>
@@ -15,6 +16,15 @@ struct Occurrence {
   std::size_t exchange = 0;  // See faults::Moment.
   faults::Purpose purpose = faults::Purpose::work;
   bool locates_input = false;  // It asks where a partition that holds input begins or ends.
+  std::uint64_t send = 0;      // See RunEvent.
+  bool is_alias = false;       // Reports name this occurrence after another step.
+  std::vector<std::string> other_names{};
+  // follow_paths() fills in the rest.
+  bool writes = true;
+  std::uint64_t action = 0;  // a hash of what the step does, without its data
+  std::uint64_t form = 0;    // It tells the statements with one name apart.
+  std::uint64_t number = 0;  // among the occurrences of that form in the work; 0: a poll, or at the start
+  std::array<std::uint64_t, 2> paths{};  // hashes of the steps with which the service handles this record
 };
 
 // One fault with all its occurrences, of which the first has the number 1.
@@ -23,6 +33,10 @@ struct Step {
   std::vector<Occurrence> occurrences{};
   std::vector<Fault> sequels{};  // A run passes these only after the fault has struck.
   std::size_t cluster = 0;
+  bool has_several_forms = false;
+
+  // The fault at one of its occurrences, with the names that it has there.
+  Fault at(std::uint64_t nth) const;
 };
 
 // Before this span the service starts up, and after it the service idles.
@@ -43,6 +57,10 @@ struct Catalogue {
 // One trial for each class: the occurrences that strike the same step in the same situation. The trials begin
 // with one of every kind.
 std::vector<Trial> class_trials(const Catalogue& catalogue);
+// Says how many faults the limit on paths leaves without a class, or nothing.
+std::string describe_untried_paths(const Catalogue& catalogue);
+// Lists a point of the user's function at the passes that it still lacks. Returns a limit, or nothing.
+std::string list_every_pass(const std::string& point, std::uint64_t count, Catalogue& catalogue);
 // The classes first, and then all other occurrences.
 std::vector<Trial> occurrence_trials(const Catalogue& catalogue);
 // The second fault of each meets the recovery from the first.
@@ -51,8 +69,10 @@ std::vector<Trial> pair_trials(const Catalogue& catalogue);
 // Returns when the first of its faults strikes under the seed of the catalogue, or 0 if that is not known.
 TimeNs first_fault_time(const Catalogue& catalogue, const Trial& trial);
 
-// Returns the trial of that name, in which the numbers after '#' are free, or else no fault and the part of
-// the name that is unknown.
-std::pair<Trial, std::string> find_trial(const Catalogue& catalogue, const std::string& name);
+// Returns the name of one fault without its number.
+std::string stem_of_name(std::string name);
+// Returns the trials of that name, or else none and the part of the name that is unknown. There are several
+// if different statements share the name of a step. The numbers of passes are free.
+std::pair<std::vector<Trial>, std::string> find_trials(const Catalogue& catalogue, const std::string& name);
 
 }  // namespace wt::harness::search

@@ -4,11 +4,13 @@
 #include <absl/strings/match.h>
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <iterator>
 #include <set>
 #include <string_view>
+#include <utility>
 
 #include "harness/timeline/text.h"
 
@@ -117,6 +119,25 @@ std::string failure_text(const std::string& output) {
   return absl::StrJoin(excerpt.empty() ? last_lines(output, 1) : excerpt, " ");
 }
 
+enum class TraceLine : std::uint8_t { none, filler, own_frame, own_python_frame };
+
+// It knows the stack traces of Python, Go, Java and Node.
+TraceLine trace_line_of(const std::string& line, bool is_in_python_trace) {
+  static const RE2 kGoFrame(R"(\s+\S+\.(go|s):\d+( \+0x\w+)?)");
+  static const RE2 kFiller(
+      R"(Traceback \(most recent.*|During handling of .*|The above exception .*|goroutine \d+ .*|created by .*|\s*\.\.\. \d+ .*|)"
+      R"((\S+/|main\.|runtime\.)\S+(\(.*\))?)");
+  const bool is_python = absl::StartsWith(absl::StripLeadingAsciiWhitespace(line), "File \"");
+  const bool is_frame = is_python || absl::StartsWith(absl::StripLeadingAsciiWhitespace(line), "at ") ||
+                        RE2::FullMatch(line, kGoFrame);
+  if (is_frame && !has_any(line, {"/lib/", "-packages/", "<frozen", "node_modules", "node:", "/pkg/mod/",
+                                  "/go/src/", "at java", "at org."}))
+    return is_python ? TraceLine::own_python_frame : TraceLine::own_frame;
+  const bool is_filler = is_frame || is_stack_frame(line) ||
+                         (is_in_python_trace && line.starts_with("    ")) || RE2::FullMatch(line, kFiller);
+  return is_filler ? TraceLine::filler : TraceLine::none;
+}
+
 }  // namespace
 
 Lines last_lines(const std::string& text, std::size_t count) {
@@ -159,18 +180,55 @@ std::string first_sql_error(const std::string& output) {
   return "";
 }
 
-Lines unusual_lines(const std::string& output, const std::string& usual) {
+std::string plain_line(std::string line) {
+  static const RE2 kColour(R"(\\x1b\[[0-9;]*m)");
+  static const RE2 kTab(R"(\\t|\\r$)");
+  RE2::GlobalReplace(&line, kColour, "");
+  RE2::GlobalReplace(&line, kTab, " ");
+  return line;
+}
+
+std::string essence_of_line(const std::string& line) {
+  static const RE2 kDate(
+      R"re((^\[?|^time=|"@?t(ime|s|imestamp)": ?)"?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(Z| UTC|[-+][\d:]+)?(\]|",?)?)re");
+  static const RE2 kFolders(R"((^|[\s"(])/(?:[^\s/]+/){2,}([^\s/]+/[^\s/]+\.\w+(?:", line|:\d)))");
+  std::string essence = plain_line(line);
+  RE2::Replace(&essence, kDate, "");
+  RE2::Replace(&essence, kFolders, R"(\1…/\2)");
+  absl::RemoveExtraAsciiWhitespace(&essence);
+  return essence;
+}
+
+std::vector<std::size_t> first_unusual(const Lines& lines, const Lines& usual) {
   const auto pattern_of = [](std::string line) {
     std::erase_if(line, [](char c) { return absl::ascii_isxdigit(static_cast<unsigned char>(c)); });
     return line;
   };
   std::set<std::string> seen;
-  for (const std::string& line : lines_of(usual)) seen.insert(pattern_of(line));
-  Lines lines = lines_of(output);
-  std::erase_if(lines, [&](const std::string& line) {
-    return is_stack_frame(line) || !seen.insert(pattern_of(line)).second;
-  });
-  return last_lines(absl::StrJoin(lines, "\n"), kServiceLines);
+  for (const std::string& line : usual) seen.insert(pattern_of(line));
+  std::vector<std::size_t> found;
+  bool has_frame = false;
+  bool ends_with_frame = false;
+  bool is_in_python_trace = false;
+  for (std::size_t index = 0; index < lines.size() && found.size() < kServiceLines; ++index) {
+    is_in_python_trace =
+        lines[index].starts_with("  File \"") || (is_in_python_trace && lines[index].starts_with(' '));
+    if (!seen.insert(pattern_of(lines[index])).second) continue;
+    const TraceLine kind = trace_line_of(plain_line(lines[index]), is_in_python_trace);
+    // Python prints the innermost frame last.
+    if (kind == TraceLine::own_python_frame && ends_with_frame) found.back() = index;
+    if (kind == TraceLine::filler || (kind != TraceLine::none && std::exchange(has_frame, true))) continue;
+    found.push_back(index);
+    ends_with_frame = kind != TraceLine::none;
+  }
+  return found;
+}
+
+Lines unusual_lines(const std::string& output, const std::string& usual) {
+  const Lines lines = lines_of(output);
+  Lines unusual;
+  for (const std::size_t index : first_unusual(lines, lines_of(usual))) unusual.push_back(lines[index]);
+  return shortened_lines(std::move(unusual));
 }
 
 std::string quoted_lines(const std::string& heading, const std::string& output, std::size_t count) {

@@ -20,7 +20,14 @@ bool names_refusal(const std::string& output);
 // Returns the first line with an error of an SQL client, or nothing.
 std::string first_sql_error(const std::string& output);
 
-// Returns the last lines of `output` that `usual` lacks, whatever their numbers are.
+// Returns the indexes of the first few lines that `usual` lacks, whatever their numbers are. Of a stack
+// trace, only the innermost frame of the program's own code counts.
+std::vector<std::size_t> first_unusual(const std::vector<std::string>& lines,
+                                       const std::vector<std::string>& usual);
+// These take a printable line. The first removes its colours and tabs, and the second also its date.
+std::string plain_line(std::string line);
+std::string essence_of_line(const std::string& line);
+// Returns the first lines of `output` that `usual` lacks.
 std::vector<std::string> unusual_lines(const std::string& output, const std::string& usual);
 // Returns the heading and the last lines, each behind a bar, or nothing if there are none.
 std::string quoted_lines(const std::string& heading, const std::string& output, std::size_t count);

@@ -6,12 +6,11 @@
 
 namespace wt::harness::search {
 
-// The service's writes and commits around the first fault, and what happened to its processes.
-std::vector<std::string> timeline_around_fault(const oracle::Roles& roles, const History& history,
-                                               std::optional<TimeNs> struck_ns);
-
-// Fills in the timeline and the differences of an outcome that has its verdict.
+// Fills in the timeline, the output and the signature of an outcome that has its verdict. `baseline` may be
+// null.
+void add_timeline(const History& history, const Baseline* baseline, Outcome& outcome);
+// The same, with the further differences.
 void add_evidence(const oracle::Judgement& judgement, const Baseline& baseline,
-                  const oracle::Observation& run, std::optional<TimeNs> struck_ns, Outcome& outcome);
+                  const oracle::Observation& run, Outcome& outcome);
 
 }  // namespace wt::harness::search

@@ -3,10 +3,11 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <map>
 #include <utility>
 
+#include "harness/search/finding_files.h"
+#include "harness/search/known_findings.h"
 #include "harness/search/workers.h"
 #include "harness/timeline/text.h"
 
@@ -119,8 +120,9 @@ class SearchLoop {
       Outcome outcome = *std::move(entry->second.second);
       outcome.fault = job.trial.name();
       outcome.seed = job.trial.seed;
+      outcome.is_known = settings_.known && settings_.known->has(outcome);
       is_ended_ = is_ended_ || outcome.ends_search;
-      if (sweep_.finish(job, outcome) && !is_ended_)
+      if (sweep_.finish(job, outcome) && !is_ended_ && !outcome.is_known)
         settings_.tell(sighting_text(outcome, survey_.summary), false);
       ++finished_;
       entry = pending_.erase(entry);
@@ -148,6 +150,12 @@ class SearchLoop {
 
   void conclude() {
     Summary& summary = survey_.summary;
+    if (survey_.catalogue.is_repeatable && settings_.only.empty() && !settings_.every_occurrence) {
+      const bool can_ask = settings_.front_end == FrontEnd::command;
+      summary.classes = {plan_.describe_classes() + (can_ask ? " --every-occurrence tries them all." : ""),
+                         describe_untried_paths(survey_.catalogue)};
+      std::erase(summary.classes, "");
+    }
     summary.outcomes = sweep_.outcomes();
     summary.findings = sweep_.findings();
     summary.planned = std::ssize(summary.outcomes) + std::ssize(sweep_.untried());
@@ -191,27 +199,6 @@ class SearchLoop {
   bool is_ended_ = false;
 };
 
-// Moves the files of each finding out of the scratch folder.
-void keep_files(Summary& summary, const std::string& out) {
-  std::map<VerdictKind, int> numbers;
-  for (Finding& finding : summary.findings) {
-    Outcome& example = finding.example;
-    std::string stem = out + "/" + oracle::verdict_name(example.verdict.kind);
-    if (summary.shards > 1) absl::StrAppend(&stem, "-shard", summary.shard);
-    if (const int number = ++numbers[example.verdict.kind]; number > 1) absl::StrAppend(&stem, "-", number);
-    for (const auto& [path, suffix] :
-         {std::pair(&example.recording, ".wtj"), std::pair(&example.log, ".log")}) {
-      if (path->empty()) continue;
-      std::error_code error;
-      std::filesystem::create_directories(out, error);
-      const bool is_kept = std::filesystem::copy_file(
-          std::exchange(*path, ""), stem + suffix, std::filesystem::copy_options::overwrite_existing, error);
-      if (is_kept) *path = stem + suffix;
-      if (!is_kept) summary.unwritten.push_back(stem + suffix);
-    }
-  }
-}
-
 }  // namespace
 
 bool run_search(const Plan& plan, Runner& runner, const Settings& settings, Survey& survey) {
@@ -220,7 +207,10 @@ bool run_search(const Plan& plan, Runner& runner, const Settings& settings, Surv
     return true;
   }
   const bool is_finished = SearchLoop(plan, runner, settings, survey).run();
-  if (!settings.out.empty()) keep_files(survey.summary, settings.out);
+  if (settings.known)
+    settings.known->apply_to(survey.summary,
+                             settings.only.empty() && settings.without.empty() && settings.shards == 1);
+  if (!settings.out.empty()) keep_files(survey.summary, settings);
   return is_finished;
 }
 

@@ -26,7 +26,8 @@ std::string test_words(TestEnd end) {
 }
 
 bool have_same_cause(const Outcome& one, const Outcome& other) {
-  return oracle::have_same_cause(one.verdict, other.verdict) && one.circumstance == other.circumstance;
+  return oracle::have_same_cause(one.verdict, other.verdict) && one.circumstance == other.circumstance &&
+         one.is_known == other.is_known;
 }
 
 json::object outcome_to_json(const Outcome& outcome) {
@@ -52,11 +53,17 @@ json::object outcome_to_json(const Outcome& outcome) {
           {"steps", outcome.steps},
           {"recording", outcome.recording},
           {"log", outcome.log},
-          {"input", outcome.input}};
+          {"input", outcome.input},
+          {"lacking", to_array(outcome.signature.lacking)},
+          {"repeated", to_array(outcome.signature.repeated)},
+          {"with_other_result", to_array(outcome.signature.with_other_result)},
+          {"harms", to_array({outcome.signature.harms.begin(), outcome.signature.harms.end()})},
+          {"known", outcome.is_known}};
 }
 
 Outcome outcome_from_json(const json::value& value) {
   const json::value& seed = member(value, "seed");
+  const std::vector<std::string> harms = texts_at(value, "harms");
   return {
       .fault = text_at(value, "fault"),
       .seed = seed.is_uint64() ? seed.get_uint64() : static_cast<std::uint64_t>(number_at(value, "seed")),
@@ -77,7 +84,12 @@ Outcome outcome_from_json(const json::value& value) {
       .steps = text_at(value, "steps"),
       .recording = text_at(value, "recording"),
       .log = text_at(value, "log"),
-      .input = text_at(value, "input")};
+      .input = text_at(value, "input"),
+      .signature = {texts_at(value, "lacking"),
+                    texts_at(value, "repeated"),
+                    texts_at(value, "with_other_result"),
+                    {harms.begin(), harms.end()}},
+      .is_known = flag_at(value, "known")};
 }
 
 }  // namespace wt::harness::search

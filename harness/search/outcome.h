@@ -18,6 +18,14 @@ std::string test_words(TestEnd end);
 // What the faults have done to the service. One verdict in two of these points to two bugs.
 enum class Circumstance : std::uint8_t { unknown, at_start, redelivery, restart, undisturbed };
 
+// How the steps of a failure differ from those without faults. See Deviation.
+struct Signature {
+  std::vector<std::string> lacking{};
+  std::vector<std::string> repeated{};
+  std::vector<std::string> with_other_result{};
+  std::set<std::string> harms{};  // the verdict and the topic of each difference
+};
+
 struct Outcome {
   std::string fault{};  // the name of the trial
   std::uint64_t seed = 0;
@@ -33,10 +41,12 @@ struct Outcome {
   std::vector<std::string> proposals{};    // Each is a sentence that ends with a promise.
   json::array rules{};
   std::string steps{};  // what a test must do besides arming the rules
-  // These are the paths of the recording, of all that the service has printed, and of the test's records.
+  // These are the paths of the recording, of the whole timeline, and of the test's records.
   std::string recording{};
   std::string log{};
   std::string input{};
+  Signature signature{};
+  bool is_known = false;   // An earlier search has had this failure.
   json::object details{};  // They are the front end's own, and no report has them.
   bool ends_search = false;
   std::set<oracle::Excuse> excuses{};  // A stored result lacks them.

@@ -21,7 +21,13 @@ Status not_found(const std::string& sentence, const Settings& settings) {
 }
 
 bool begins_with_pattern(const Trial& trial, const std::string& pattern) {
-  return ::fnmatch(("*[+:] " + pattern + "[: ]*").c_str(), ("+ " + trial.name() + " ").c_str(), 0) == 0;
+  std::string names = trial.name();
+  for (const Fault& fault : trial.faults) {
+    for (const std::string& name : fault.other_names) names += " + " + name;
+  }
+  // The brackets of a statement's tag are no set of characters.
+  return (names + " ").starts_with(pattern + " ") ||
+         ::fnmatch(("*[+:] " + pattern + "[: ]*").c_str(), ("+ " + names + " ").c_str(), 0) == 0;
 }
 
 // Client ids may contain the host name, and in real time the number of a middle request may vary.
@@ -42,9 +48,9 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
   plan.only_number_ = settings.only_number;
   plan.is_repeatable_ = catalogue.is_repeatable;
   for (const std::string& name : settings.only) {
-    auto [trial, unknown] = find_trial(catalogue, name);
-    if (trial.faults.empty()) return not_found("This test has no fault '" + unknown + "'", settings);
-    plan.classes_.push_back(std::move(trial));
+    auto [trials, unknown] = find_trials(catalogue, name);
+    if (trials.empty()) return not_found("This test has no fault '" + unknown + "'", settings);
+    std::ranges::move(trials, back_inserter(plan.classes_));
   }
   std::vector<Trial> occurrences;
   std::vector<Trial> pairs;
@@ -112,6 +118,15 @@ std::vector<Trial> Plan::listed() const {
   return trials;
 }
 
+std::string Plan::describe_classes() const {
+  const auto is_single = [](const Trial& trial) {
+    return trial.faults.size() == 1 || !trial.faults[0].has_rule();
+  };
+  return absl::StrCat(classes_.size(), " classes stand for ",
+                      std::ssize(classes_) + std::ranges::count_if(others_, is_single),
+                      " occurrences of their faults.");
+}
+
 // The other occurrences and the pairs, the classes under other seeds, and random lists take turns.
 Trial Plan::further(std::size_t number) const {
   constexpr std::size_t kSources = 3;
@@ -152,7 +167,9 @@ std::vector<Trial> simpler_trials(const Trial& trial) {
     faults.erase(faults.begin() + index);
   }
   for (std::size_t index = 0; index < trial.faults.size(); ++index) {
-    if (trial.faults[index].nth > 1) simpler.emplace_back(trial).faults[index].nth = 1;
+    // The first pass of a step at work may be a poll.
+    if (trial.faults[index].nth > 1 && trial.faults[index].work_number.empty())
+      simpler.emplace_back(trial).faults[index].nth = 1;
   }
   return simpler;
 }

@@ -20,6 +20,8 @@ class Plan {
   Trial at(std::size_t number) const;
   // The required trials of this shard, without the random lists.
   std::vector<Trial> listed() const;
+  // Says how many occurrences the classes of all shards stand for.
+  std::string describe_classes() const;
 
  private:
   Trial further(std::size_t number) const;

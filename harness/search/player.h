@@ -61,6 +61,7 @@ struct Played {
   std::vector<Step> steps{};
   faults::Passes passes{};
   faults::Passes own_passes{};
+  std::set<std::string> user_points{};  // The other own points are those of wavetank::rdkafka.
   bool has_simulated_clients = false;
   std::uint64_t effects_hash = 0;  // It covers the times of the processes' effects.
   TimeNs last_input_ns = 0;

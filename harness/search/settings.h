@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,6 +13,8 @@
 #include "sim/kernel/time.h"
 
 namespace wt::harness::search {
+
+class KnownFindings;
 
 enum class FrontEnd : std::uint8_t { command, function, campaign };
 
@@ -30,13 +33,15 @@ struct Settings {
   bool has_input_faults = false;
   bool lists_only = false;  // No fault is tried.
   std::uint64_t seed = 1;
-  std::string course;  // A Repeat line has that of its run. See Outcome.
+  std::string course;  // A Repeat line of version 0.5.0 has that of its run. See Outcome.
   std::int64_t shard = 0;
   std::int64_t shards = 1;
 
   oracle::RoleOverrides overrides;
   oracle::Promises promises;
   std::int64_t repeats = 2;
+  std::shared_ptr<const KnownFindings> known;
+  std::string debugger;  // This command attaches to the service at each fault.
 
   std::size_t jobs = 1;
   DurationNs time_ns = 0;     // 0: no limit

@@ -32,6 +32,10 @@ constexpr auto kLineLists = std::to_array<std::pair<const char*, std::vector<std
     {"limits", &Summary::limits},
     {"absent", &Summary::absent},
     {"unseen", &Summary::unseen},
+    {"classes", &Summary::classes},
+    {"known", &Summary::known},
+    {"gone", &Summary::gone},
+    {"logs", &Summary::logs},
     {"doubts", &Summary::doubts},
 });
 
@@ -67,7 +71,7 @@ Conclusion conclusion_of(const Summary& summary) {
   bool has_survived = summary.planned == 0;
   for (const Outcome& outcome : summary.outcomes) {
     has_doubt = has_doubt || oracle::is_doubt(outcome.verdict.kind);
-    has_survived = has_survived || oracle::is_survival(outcome.verdict.kind);
+    has_survived = has_survived || oracle::is_survival(outcome.verdict.kind) || outcome.is_known;
   }
   return has_survived && !has_doubt ? Conclusion::passed : Conclusion::inconclusive;
 }

@@ -22,8 +22,12 @@ struct Summary {
   std::vector<std::string> uncompared;
   std::vector<std::string> warnings;
   std::vector<std::string> limits;
-  std::vector<std::string> absent;  // The kinds of fault that do not apply, each group with its reason.
-  std::vector<std::string> unseen;  // What no fault can show.
+  std::vector<std::string> absent;   // The kinds of fault that do not apply, each group with its reason.
+  std::vector<std::string> unseen;   // What no fault can show.
+  std::vector<std::string> classes;  // What they stand for.
+  std::vector<std::string> known;    // the findings that an earlier search has had too
+  std::vector<std::string> gone;     // and those that only it has had
+  std::vector<std::string> logs;     // the paths for the runs of --only that are no finding's example
   std::vector<Outcome> outcomes;
   std::vector<Finding> findings;
   std::vector<std::string> doubts;     // Each of these sentences makes the result inconclusive.
@@ -56,11 +60,14 @@ inline bool is_open(Conclusion conclusion) {
 std::string sighting_text(const Outcome& outcome, const Summary& summary);
 // What is known after the runs without faults. Of the limits it has the gravest, or all.
 std::string introduction_text(const Summary& summary, bool all_limits = false);
+// The lines that name the writes which took effect less often or more often than without faults.
+std::vector<std::string> changed_writes(const Outcome& outcome);
 // The indented lines between the sentence of a finding and those that say how to repeat it.
 std::string finding_evidence(const Finding& finding, const Summary& summary);
 // The notes, and what was not judged, does not apply or cannot be seen.
 std::string remarks_text(const Summary& summary);
 std::string doubts_text(const Summary& summary);
+std::string classes_text(const Summary& summary);
 // "44 faults: 40 passed, …"
 std::string last_line(const Summary& summary);
 std::string results_text(const Summary& summary);

@@ -1,6 +1,7 @@
 // The summary as text for people and as a JUnit report.
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
 
 #include <algorithm>
 #include <array>
@@ -9,12 +10,15 @@
 
 #include "harness/search/rule_text.h"
 #include "harness/search/summary.h"
+#include "harness/search/timeline_views.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::search {
 namespace {
 
 constexpr const char* kIndent = "    ";
+// This does not count the lines to copy.
+constexpr std::size_t kMostFindingLines = 25;
 
 std::string labelled(std::string label, const std::string& text) {
   label.resize(std::max<std::size_t>(label.size() + 2, 10), ' ');
@@ -31,14 +35,60 @@ std::string only_option(const Outcome& outcome, const Summary& summary) {
   if (summary.language == "cpp" && !summary.virtual_time)
     return "options.only = {" + string_literal(outcome.fault) + "}";
   const bool has_seed = summary.virtual_time && outcome.seed != 0;
-  const bool has_course = has_seed && !outcome.course.empty() && oracle::is_failure(outcome.verdict.kind);
   return "--only " + shell_quoted(outcome.fault) +
-         (has_seed ? " --seed " + std::to_string(outcome.seed) : "") +
-         (has_course ? " --course " + outcome.course : "");
+         (has_seed ? " --seed " + std::to_string(outcome.seed) : "");
 }
 
 std::string indented(const std::string& line) {
   return kIndent + printable(line) + "\n";
+}
+
+std::string wrapped_text(const std::string& line, std::size_t most_lines) {
+  return kIndent + absl::StrJoin(wrapped_lines(printable(line), kReportColumns - 6, most_lines), "\n      ") +
+         "\n";
+}
+
+// A process's failure may quote its last output, of which the timeline shows the part that matters.
+std::string headline(const std::string& label, const Verdict& verdict) {
+  const std::string line = labelled(label, verdict.sentence);
+  if (line.size() <= kReportColumns + 1) return line;
+  return absl::StrJoin(wrapped_lines(line.substr(0, line.size() - 1), kReportColumns - 4, 4), "\n    ") +
+         "\n";
+}
+
+std::size_t line_count(const std::string& text) {
+  return static_cast<std::size_t>(std::ranges::count(text, '\n'));
+}
+
+// Returns as much of the rest as fits into `room` lines.
+std::string further_evidence(const Finding& finding, std::size_t room) {
+  const Outcome& example = finding.example;
+  std::vector<std::string> lines = changed_writes(example);
+  std::ranges::copy(example.differences, back_inserter(lines));
+  // Only the timeline of a run in virtual time has the output.
+  for (const std::string& line :
+       example.course.empty() || example.timeline.empty() ? example.output : std::vector<std::string>())
+    lines.push_back("| " + line);
+  std::string text;
+  for (std::size_t index = 0; index < lines.size(); ++index) {
+    const std::size_t left = room - std::min(room, line_count(text));
+    const std::size_t rest = lines.size() - index;
+    if (left <= 1 && rest > left)
+      return text + indented("… and " + counted(static_cast<std::int64_t>(rest), "more line"));
+    text += wrapped_text(lines[index], left > rest ? 2 : 1);
+  }
+  std::vector<std::string> others = finding.others;
+  std::erase(others, example.fault);
+  const std::size_t shown =
+      std::min<std::size_t>({others.size(), 3, room - std::min(room, line_count(text))});
+  for (std::size_t index = 0; index < shown; ++index) {
+    const bool is_cut = index + 1 == shown && shown < others.size();
+    text += wrapped_text(
+        (index == 0 ? "Also:     " : "          ") + others[index] +
+            (is_cut ? ", and " + counted(static_cast<std::int64_t>(others.size() - shown), "more kind") : ""),
+        1);
+  }
+  return text;
 }
 
 std::string evidence_text(const Outcome& outcome) {
@@ -59,7 +109,7 @@ std::string finding_text(const Finding& finding, const Summary& summary) {
     return labelled("known", name + ": A defect of the client library is the cause. " + verdict.sentence) +
            indented("This is a known defect: " + verdict.known_defect + ".") + repeat;
   }
-  std::string text = labelled(counts(finding) ? absl::AsciiStrToUpper(name) : name, verdict.sentence) +
+  std::string text = headline(counts(finding) ? absl::AsciiStrToUpper(name) : name, verdict) +
                      finding_evidence(finding, summary);
   const std::optional<VerdictKind> note = oracle::verdict_from_name(verdict.cause);
   // A test that fails after a redelivery may have seen a double effect, which no topic shows.
@@ -74,7 +124,7 @@ std::string finding_text(const Finding& finding, const Summary& summary) {
   if (example.recording.empty()) return text;
   text += indented("Details:  " + (finding.page.empty() ? "wavetank report " : finding.page + ", ") +
                    example.recording);
-  if (!example.log.empty()) text += indented("Output:   " + example.log);
+  if (!example.log.empty()) text += indented("Log:      " + example.log);
   return text + indented("Resume:   " + resume_command(example.recording));
 }
 
@@ -149,12 +199,19 @@ std::int64_t untried_count(const Summary& summary) {
 
 }  // namespace
 
+std::string classes_text(const Summary& summary) {
+  std::string text;
+  for (const std::string& line : summary.classes) text += labelled("classes", line);
+  return text;
+}
+
 std::string last_line(const Summary& summary) {
   enum Column : std::uint8_t {
     passed,
     noted,
     failed,
     unconfirmed,
+    known,
     defect,
     unexplained,
     timed_out,
@@ -165,6 +222,7 @@ std::string last_line(const Summary& summary) {
                                  "with a note",
                                  "failed",
                                  "failed without recurring",
+                                 "failed as before",
                                  "met a known client defect",
                                  "unexplained",
                                  "timed out",
@@ -172,6 +230,7 @@ std::string last_line(const Summary& summary) {
                                  "checked nothing"};
   const auto column_of = [&summary](const Outcome& outcome) {
     const VerdictKind kind = outcome.verdict.kind;
+    if (outcome.is_known) return known;
     if (!outcome.verdict.known_defect.empty()) return defect;
     if (oracle::is_survival(kind)) return kind == VerdictKind::passed ? passed : noted;
     if (kind == VerdictKind::unexplained) return unexplained;
@@ -189,11 +248,24 @@ std::string last_line(const Summary& summary) {
       line += std::to_string(tally.at(column)) + " " + kWords.at(column) + ", ";
   }
   const std::int64_t found = std::count_if(summary.findings.begin(), summary.findings.end(), counts);
-  line += std::to_string(untried) + " left untried. " + counted(found, "finding");
+  line += std::to_string(untried) + " left untried. " +
+          counted(found, summary.known.empty() ? "finding" : "new finding");
   return line + (!is_open(conclusion_of(summary)) ? ".\n" : ", but the result is inconclusive.\n");
 }
 
+std::vector<std::string> changed_writes(const Outcome& outcome) {
+  const Signature& steps = outcome.signature;
+  std::vector<std::string> lines;
+  if (!steps.lacking.empty()) lines.push_back("Missing:  " + absl::StrJoin(steps.lacking, "; "));
+  if (!steps.repeated.empty()) lines.push_back("Extra:    " + absl::StrJoin(steps.repeated, "; "));
+  return lines;
+}
+
+// A test framework may end a search in real time before its report, so only there does a sighting say more.
 std::string sighting_text(const Outcome& outcome, const Summary& summary) {
+  if (summary.virtual_time && oracle::is_failure(outcome.verdict.kind))
+    return labelled("seen",
+                    oracle::verdict_name(outcome.verdict.kind) + ", by " + shell_quoted(outcome.fault));
   return labelled("seen", oracle::verdict_name(outcome.verdict.kind) + ": " + outcome.verdict.sentence) +
          evidence_text(outcome) +
          indented(summary.command.empty() ? "Fault:    " + outcome.fault
@@ -215,7 +287,6 @@ std::string introduction_text(const Summary& summary, bool all_limits) {
 }
 
 std::string finding_evidence(const Finding& finding, const Summary& summary) {
-  constexpr std::size_t kMostOthers = 4;
   const Outcome& example = finding.example;
   std::string facts = "Caused by " + counted(std::ssize(finding.faults), "fault") + ". ";
   facts += finding.repeats == 0 ? "It was not repeated."
@@ -230,14 +301,10 @@ std::string finding_evidence(const Finding& finding, const Summary& summary) {
   if (!finding.confirmed && !summary.command.empty())
     text += indented("It is not confirmed, so it is no finding, but neither has the service passed.");
   for (const std::string& line : example.timeline) text += indented(line);
-  text += evidence_text(example);
+  const std::size_t used =
+      line_count(headline(oracle::verdict_name(example.verdict.kind), example.verdict) + text);
+  text += further_evidence(finding, kMostFindingLines - std::min(used, kMostFindingLines));
   for (const std::string& proposal : example.proposals) text += indented(proposal);
-  std::vector<std::string> others = finding.others;
-  std::erase(others, example.fault);
-  for (std::size_t index = 0; index < std::min(others.size(), kMostOthers); ++index)
-    text += indented((index == 0 ? "Also:     " : "          ") + others[index]);
-  if (others.size() > kMostOthers)
-    text += indented("          and " + counted(std::ssize(others) - std::int64_t{kMostOthers}, "more kind"));
   return text;
 }
 
@@ -266,9 +333,13 @@ std::string results_text(const Summary& summary) {
   const std::string remarks =
       has_finding ? notes_text(summary, true) + notes_text(summary, false) : remarks_text(summary);
   text = has_finding ? remarks + text : text + (text.empty() ? "" : "\n") + remarks;
+  for (const auto& [label, lines] :
+       {std::pair("known", &summary.known), {"gone", &summary.gone}, {"log", &summary.logs}}) {
+    for (const std::string& line : *lines) text += labelled(label, line);
+  }
   text += doubts_text(summary);
   for (const std::string& path : summary.unwritten) text += "Cannot write '" + printable(path) + "'.\n";
-  return text + "\n" + last_line(summary);
+  return text + "\n" + classes_text(summary) + last_line(summary);
 }
 
 std::string junit_text(const Summary& summary) {
@@ -286,7 +357,7 @@ std::string junit_text(const Summary& summary) {
       cases += "<failure message=\"" + message + "\">" + xml_escaped(finding_text(*finding, summary)) +
                "</failure>";
     } else if (oracle::is_doubt(verdict.kind) ||
-               (oracle::is_failure(verdict.kind) && verdict.known_defect.empty())) {
+               (oracle::is_failure(verdict.kind) && verdict.known_defect.empty() && !outcome.is_known)) {
       ++errors;
       cases += "<error message=\"" + message + "\"/>";
     } else if (!oracle::is_survival(verdict.kind) ||

@@ -9,6 +9,7 @@
 #include "harness/search/assessment.h"
 #include "harness/search/call_facts.h"
 #include "harness/search/command_output.h"
+#include "harness/search/finding_files.h"
 #include "harness/search/input_faults.h"
 #include "sim/kernel/hash.h"
 
@@ -120,13 +121,14 @@ Outcome VirtualRunner::perform(const Job& job) {
     script.fault_times_ns.assign(fault_times_ns_.begin(), fault_times_ns_.lower_bound(first_ns));
     script.fault_times_ns.push_back(first_ns);
   }
+  if (!settings_.debugger.empty()) {
+    script.fault_times_ns.clear();
+    script.real_time = {};
+  }
   Played played = player_.play(script);
   Outcome outcome = assess(script, played);
-  if (!oracle::is_failure(outcome.verdict.kind) || scratch_ == nullptr) return outcome;
-  const std::string stem = scratch_->folder_of(job.run);
-  if (!played.recording.empty() && write_file(stem + ".wtj", played.recording))
-    outcome.recording = stem + ".wtj";
-  if (!played.output.empty() && write_file(stem + ".log", played.output)) outcome.log = stem + ".log";
+  if (scratch_ != nullptr)
+    write_run_files(job, played, script.baseline, settings_, scratch_->folder_of(job.run), outcome);
   return outcome;
 }
 
@@ -158,11 +160,9 @@ Outcome VirtualRunner::assess(const Script& script, Played& played) {
   // The failures of one check are one finding, whatever has led to them.
   if (run.abort && judgement.verdict.cause == run.abort->check) {
     outcome.circumstance = Circumstance::unknown;
-    if (played.history && played.has_processes())
-      outcome.timeline =
-          timeline_around_fault(oracle::infer_roles(*played.history), *played.history, facts.struck_ns);
+    if (played.history && played.has_processes()) add_timeline(*played.history, baseline, outcome);
   }
-  if (oracle::is_failure(kind) || kind == VerdictKind::not_restarted)
+  if ((oracle::is_failure(kind) || kind == VerdictKind::not_restarted) && outcome.timeline.empty())
     outcome.output = unusual_lines(played.output, reference == nullptr ? "" : reference->usual_output);
   if (judgement.verdict.symptom == oracle::Symptom::ended_for_good)
     outcome.differences.emplace_back(

@@ -54,7 +54,9 @@ class VirtualRunner final : public Runner {
   VirtualRunner(Player& player, const Settings& settings, std::shared_ptr<const Reference> reference);
 
   Isolation isolation() const override {
-    return settings_.front_end == FrontEnd::command ? Isolation::process_for_each_job : Isolation::none;
+    return settings_.front_end == FrontEnd::command && settings_.debugger.empty()
+               ? Isolation::process_for_each_job
+               : Isolation::none;
   }
   Outcome perform(const Job& job) override;
   void release() override { player_.release(); }

@@ -9,6 +9,7 @@
 #include "harness/search/command_output.h"
 #include "harness/search/input_faults.h"
 #include "harness/search/lasting_state.h"
+#include "harness/search/paths.h"
 #include "harness/search/sites.h"
 #include "harness/search/virtual_runner.h"
 #include "harness/timeline/text.h"
@@ -194,6 +195,7 @@ void add_steps(const Baseline& baseline, std::vector<Step> of_processes, const S
   survey.catalogue.is_repeatable = survey.summary.virtual_time = true;
   add_request_steps(baseline, settings, "", survey);
   std::ranges::move(of_processes, back_inserter(survey.catalogue.steps));
+  follow_paths(timeline_of_run(baseline.first(), baseline.roles), survey.catalogue);
   describe_gaps(settings, survey);
 }
 
@@ -426,8 +428,9 @@ Survey survey_function(Player& player, const Settings& settings, Played& calm, s
   Catalogue& catalogue = survey.catalogue;
   catalogue.is_repeatable = survey.summary.virtual_time = true;
   for (const Step& step : passes > 2 ? calm.steps : std::vector<Step>()) {
-    for (const std::uint64_t nth : faults::spread(step.occurrences.size(), passes * kProcessPassFactor))
-      catalogue.listed.push_back(step.fault.at(nth));
+    for (const std::uint64_t nth : faults::spread(step.occurrences.size(), passes * kProcessPassFactor)) {
+      if (!step.occurrences[nth - 1].is_alias) catalogue.listed.push_back(step.fault.at(nth));
+    }
   }
   for (const auto& [name, count] : calm.own_passes) {
     for (const std::uint64_t nth : faults::spread(count, passes))
@@ -438,6 +441,10 @@ Survey survey_function(Player& player, const Settings& settings, Played& calm, s
   for (Fault& fault : faults::point_faults(calm.passes, passes)) {
     // Nobody releases what is held, and the program may wait for it. A delay does the same for a while.
     if (fault.action != "hold") catalogue.listed.push_back(std::move(fault));
+  }
+  for (const std::string& point : calm.user_points) {
+    const std::string limit = list_every_pass(point, calm.own_passes.at(point), catalogue);
+    if (!limit.empty()) survey.summary.limits.push_back(limit);
   }
   return survey;
 }

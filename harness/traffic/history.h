@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "harness/simulation/run_event.h"
 #include "sim/kernel/time.h"
 
 namespace wt::harness::traffic {
@@ -156,6 +158,9 @@ struct ClusterEvent {
   std::string who = "cluster";
 };
 
+// In virtual time, the rest of a process id is the number of its instance.
+inline constexpr int kPidsPerService = 1000;
+
 struct History {
   std::vector<ClientRequest> requests;
   std::vector<WrittenRecord> records;  // The records of a partition are in the order of their offsets.
@@ -180,6 +185,7 @@ struct History {
   std::map<std::string, TopicReplication> replication;  // It has the written topics of a replicated log.
   std::vector<LogLoss> losses;                          // It has only those that took an acknowledged record.
   std::vector<ClusterEvent> cluster_events;
+  std::shared_ptr<const std::vector<RunEvent>> events;  // Only processes in virtual time have them.
   std::size_t service_starts = 0;   // of the command of --service, including those before the first fault
   bool service_has_failed = false;  // Its latest start has ended with an error, or without connecting.
   bool has_peer = false;            // A server such as a database has run inside the simulation.

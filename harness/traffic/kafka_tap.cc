@@ -141,6 +141,7 @@ void KafkaTap::take_produce(const kafka::ProduceRequest& produce, Pending& pendi
   request.handled = produce.acks == 0;
   const std::size_t count = pending.records.size();
   request.details = ", " + std::to_string(count) + (count == 1 ? " record" : " records");
+  if (produce.acks == 0) request.details += " with acks=0";
 }
 
 void KafkaTap::take_fetch(const kafka::FetchRequest& fetch, const Pending& pending) {

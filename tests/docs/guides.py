@@ -14,7 +14,7 @@ GUIDES = (
     ("explore.md", "A first search", "kill after OffsetCommit orders by billing #1"),
     ("ci.md", "", "kill after OffsetCommit orders by billing #1"),
     ("systems.md", "Add PostgreSQL", "kill before Produce placed by shop #1"),
-    ("systems.md", "Add an HTTP front", "front.py: crash before response on port 8000 #1"),
+    ("systems.md", "Add an HTTP front", "front.py: crash before response to POST /orders #1"),
     ("systems.md", "Add another peer", "kill before OffsetCommit orders by cashier #1"),
     ("systems.md", "C++", None),
     ("promises.md", "", "kill before OffsetCommit signups by greeter #1"),

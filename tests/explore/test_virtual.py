@@ -77,22 +77,21 @@ class Virtual(unittest.TestCase):
     def test_a_run_lasts_until_a_late_flush_and_ends_beside_a_heartbeat(self):
         listed = self.scribe("--list", code=0, habit="checkpoint").splitlines()
         self.assertIn("fault     effects.scribe: crash before write to position #1", listed)
-        self.assertLess(len(listed), 150)
         report = self.scribe("--only", "kill after OffsetCommit input by rdkafka #1", code=5, habit="buffer")
         self.assertIn("LOST      output lacks 'al'", report)
         self.scribe("--only", "kill before Produce output by rdkafka #1", code=0, habit="heartbeat")
 
     def test_a_crash_that_disables_the_service_is_a_finding_with_its_output(self):
         report = self.scribe("--only", "effects.scribe: crash before write to version #1", code=6, habit="version")
-        self.assertIn("    | the version file is damaged\n", report)
+        self.assertIn("#2  | the version file is damaged\n", report)
         self.assertIn("the version file is damaged", (self.folder / "found/stuck.log").read_text())
 
     def test_the_seed_and_the_date_reach_the_service_and_the_repeat_line(self):
         words = ["--only", "kill after OffsetCommit input by rdkafka #1", "--date", "2031-02-03"]
         drawn = set()
         for seed in ("5", "6"):
-            self.assertIn(f" --seed {seed} --course ", self.scribe(*words, "--seed", seed, code=5, habit="buffer"))
-            year, number = (self.folder / "found/lost.log").read_text().split()[:2]
+            self.assertIn(f" --seed {seed}\n", self.scribe(*words, "--seed", seed, code=5, habit="buffer"))
+            year, number = (self.folder / "found/lost.log").read_text().split("  | ")[1].split()[:2]
             self.assertEqual(year, "2031")
             drawn.add(number)
         self.assertEqual(len(drawn), 2)

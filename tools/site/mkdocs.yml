@@ -92,6 +92,7 @@ nav:
           - The oracle and promises: reference/oracle.md
           - Processes: reference/processes.md
           - Peers: reference/peers.md
+          - Steps and findings: reference/findings.md
           - The librdkafka model: rdkafka.md
           - Scenarios: scenarios.md
           - Fuzzing: fuzzing.md

@@ -204,6 +204,7 @@ static long real_parent;  // That of the child which is being made.
 static void enter_child(void) {
   REAL(prctl, PR_SET_PDEATHSIG, SIGKILL);
   if (REAL(getppid, 0) != real_parent) REAL(exit_group, 1);
+  admit_debugger();
   control_process();
 }
 

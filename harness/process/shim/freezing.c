@@ -106,6 +106,7 @@ static long fork_process(const Fittings* fittings, long leader) {
   close_fittings(fittings);
   me->real_pid = (int)REAL(getpid, 0);
   tree->is_frozen = false;
+  admit_debugger();
   return 0;
 }
 
@@ -172,10 +173,9 @@ static void serve_supervisor(void) {
     flush_channel();
     int channel = -1;
     if (pass_descriptors(kShimChannel, false, &command, size, &channel, 1) != size) REAL(exit_group, 0);
+    if (command.header.kind != kShimReap) tree->tracer = (int)command.ShimFork.tracer;
     result = command.header.kind == kShimReap ? reap_instance(command.ShimReap.real_pid) : fork_tree(channel);
-    if (command.header.kind == kShimReap || result != 0) continue;
-    if (command.ShimFork.tracer != 0) REAL(prctl, PR_SET_PTRACER, command.ShimFork.tracer);
-    return;
+    if (command.header.kind != kShimReap && result == 0) return;
   }
 }
 

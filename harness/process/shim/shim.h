@@ -193,6 +193,8 @@ bool pass_lock_site(ucontext_t* context);
 
 void receive_setup(void);
 void control_process(void);
+// A new real process does not inherit the permission that Yama demands.
+void admit_debugger(void);
 // Takes the snapshot, unless that has happened, and returns in each instance. It must precede all that can
 // differ between instances.
 void become_instance(void);

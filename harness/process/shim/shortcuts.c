@@ -21,7 +21,8 @@ static uintptr_t libc_begin, libc_end;
 extern const char shortcut_entries[];
 
 // Like a system call, it changes only rax, rcx and r11, and leaves the red zone alone. The mask of xsave
-// selects the registers up to AVX-512, which need 2,688 bytes.
+// selects the registers up to AVX-512, which need 2,688 bytes. The word below the arguments holds a return
+// address for debuggers.
 __asm__(
     ".pushsection .text\n"
     ".globl shortcut_entries; .hidden shortcut_entries\n"
@@ -31,19 +32,21 @@ __asm__(
     "  .rept 64\n mov $.Lindex, %ecx; jmp 1f; .balign 16\n .set .Lindex, .Lindex + 1\n .endr\n"
     "1: lea -128(%rsp), %rsp; pushf\n"
     "  .irp name, rbp, r9, r8, r10, rdx, rsi, rdi\n push %\\name\n .endr\n"
-    "  mov %rsp, %rbp; sub $2688, %rsp; and $-64, %rsp\n"
+    "  mov %rsp, %rbp; sub $2696, %rsp; and $-64, %rsp\n"
     "  .irp offset, 512, 520, 528, 536, 544, 552, 560, 568\n movq $0, \\offset(%rsp)\n .endr\n"
     "  mov $0xe7, %eax; xor %edx, %edx; xsave (%rsp)\n"
+    "  .cfi_startproc; .cfi_def_cfa %rbp, 192; .cfi_offset %rbp, -144; .cfi_offset %rip, -200\n"
     "  mov %ecx, %edi; mov %rbp, %rsi; call take_shortcut\n"
-    "  mov %rax, %r11; mov %rdx, %rcx\n"
+    "  mov %rax, %r11; mov %rdx, %rcx; .cfi_endproc\n"
     "  mov $0xe7, %eax; xor %edx, %edx; xrstor (%rsp)\n"
     "  mov %r11, %rax; mov %rbp, %rsp\n"
     "  .irp name, rdi, rsi, rdx, r10, r8, r9, rbp\n pop %\\name\n .endr\n"
     "  popf; lea 128(%rsp), %rsp; jmp *%rcx\n"
     ".popsection\n");
 
-__attribute__((used)) static Continuation take_shortcut(int index, const Argument* a) {
+__attribute__((used)) static Continuation take_shortcut(int index, Argument* a) {
   const Continuation trap = traps[index];
+  a[-1].n = (long)trap.next + kSystemCall_bytes;
   Call call = {.number = trap.value, .a = {a[0], a[1], a[2], a[3], a[4], a[5]}};
   const long result = perform_call(&call);
   if (result != -kRestartable && !has_due_signal())

@@ -215,6 +215,7 @@ typedef struct {
   Process* freezer;               // It had the baton when the tree was frozen.
   Process* visitor;               // It lends the baton to each other process, for follow_copies().
   int reaped_leader, fork_error;  // With these, the frozen processes talk to each other.
+  int tracer;                     // The descendants of this real process may attach a debugger.
   Thread* running;                // The baton's next holder runs it, or chooses a thread if it is null.
 
   int64_t horizon_ns;  // See ShimHorizon. Any message may have consequences, and so ends it.

@@ -162,6 +162,13 @@ $('lost').addEventListener('click', () => {
   if (losses.length) choose(losses.find(number => number > chosen) ?? losses[0], true);
 });
 
+// Without a time, the fault is the first action of a rule.
+function chooseFault(us) {
+  const isFault = event => us === undefined ? kindOf(event) === 'rule' : event[AT] >= us;
+  const number = listed.find(one => isFault(run.events[one]));
+  if (number !== undefined) choose(number, true);
+}
+
 addEventListener('DOMContentLoaded', async () => {
   run = await unpack($('run'));
   const {name, events, end_us: end, seed, version, problem, finding, notice} = run;
@@ -182,5 +189,6 @@ addEventListener('DOMContentLoaded', async () => {
   timeline.begin();
   showList();
   if (run.opens_at >= 0) choose(run.opens_at, true);
+  if ($('finding-data')) showFinding(await unpack($('finding-data')), chooseFault);
   document.body.dataset.ready = 'yes';
 });

@@ -1,1 +1,5 @@
 wt_fuzz(peer_taps peer_taps_fuzz.cc DEPS process)
+wt_fuzz(peer_postgres peer_postgres_fuzz.cc DEPS process)
+wt_fuzz(peer_mysql peer_mysql_fuzz.cc DEPS process)
+wt_fuzz(peer_redis peer_redis_fuzz.cc DEPS process)
+wt_fuzz(peer_http peer_http_fuzz.cc DEPS process)

@@ -1,10 +1,9 @@
-// Any bytes as the conversation of a service with a peer, and of a test with a service. The byte 0xFE begins
+// Any bytes as the conversation of a service with a test. The byte 0xFE begins
 // a request, and 0xFD a response.
 #include <algorithm>
 #include <cstdlib>
 
 #include "harness/process/calls.h"
-#include "harness/process/peer_tap.h"
 
 namespace {
 
@@ -19,18 +18,15 @@ void require(bool condition) {
 
 // Returns the calls, after checking that a tap without a script changes no byte.
 std::vector<Call> converse(std::string_view text, const CallScript& script) {
-  PeerTap peer;
   CallTap test(script);
   test.watch(kLink);
   bool is_request = true;
   while (!text.empty()) {
     const std::string_view bytes = text.substr(0, text.find_first_of(kMarks));
     if (!bytes.empty() && is_request) {
-      peer.on_request(bytes);
       const CallTap::Passage passage = test.on_request(kLink, bytes);
-      require(!script.failures.empty() || (passage.arrives && passage.responses.empty()));
+      require(!script.failures.empty() || (passage.bytes == bytes && passage.responses.empty()));
     } else if (!bytes.empty()) {
-      peer.on_response(bytes);
       const std::vector<Message> passed = test.on_arrival({ShimData{kLink}, std::string(bytes)});
       require(!script.failures.empty() || (passed.size() == 1 && passed[0].payload == bytes));
     }

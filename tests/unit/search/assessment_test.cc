@@ -26,7 +26,10 @@ TEST_CASE("A redelivery is a circumstance of a duplicate, and none of a foreign 
 }
 
 std::ptrdiff_t lines_ending_in(const oracle::test::Script& run, std::string_view end) {
-  return std::ranges::count_if(timeline_around_fault(baseline_of(billing()).roles, run.history, std::nullopt),
+  const Baseline baseline = baseline_of(billing());
+  Outcome outcome;
+  add_timeline(run.history, &baseline, outcome);
+  return std::ranges::count_if(outcome.timeline,
                                [end](const std::string& line) { return line.ends_with(end); });
 }
 

@@ -116,7 +116,7 @@ void try_case(const Case& one, Player& player, Settings settings, const Referenc
   const auto reference = std::make_shared<Reference>(measured);
   reference->baseline =
       oracle::measure(*measured.baseline.runs, settings.promises, {}, oracle::TimeKind::simulated);
-  Trial trial = find_trial(reference->survey.catalogue, one.fault).first;
+  Trial trial = find_trials(reference->survey.catalogue, one.fault).first.at(0);
   CHECK_FALSE(trial.faults.empty());
   trial.seed = settings.seed;
   Script script = script_of(trial, settings);

@@ -6,6 +6,7 @@
 #include "harness/process/postgres.h"
 #include "harness/process/problem.h"
 #include "harness/process/scratch.h"
+#include "harness/process/sql_text.h"
 #include "sim/kernel/random.h"
 #include "tests/catch.h"
 
@@ -13,7 +14,6 @@ namespace wt::harness::process::peer_traffic_test {
 namespace {
 
 using namespace std::string_literals;
-using Access = PeerTap::Access;
 
 std::string message(char type, const std::string& body) {
   return std::string{type, '\0', '\0', '\0', static_cast<char>(body.size() + 4)} + body;
@@ -64,27 +64,130 @@ TEST_CASE("A poll keeps its shape while it finds nothing") {
   CHECK(shape_of(database, query("SELECT due < 181"), done("SELECT 1")) != idle);
   PeerTap http;
   const std::string empty = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nDate: ";
-  const std::uint64_t nothing = shape_of(http, "GET /?t=1 HTTP/1.1\r\nId: a\r\n\r\n", empty + "Mon\r\n\r\n");
+  const std::uint64_t nothing =
+      shape_of(http, "GET /?t=1 HTTP/1.1\r\nId: a\r\n\r\n", empty + "Mon\r\n\r\n[]");
   CHECK(shape_of(http, "GET /?t=2 HTTP/1.1\r\nId: b\r\n\r\n", empty + "Tue\r\n\r\n") == nothing);
   PeerTap redis;
   const std::uint64_t first = shape_of(redis, "INCR n\r\n", ":1\r\n");
   CHECK(shape_of(redis, "INCR n\r\n", ":2\r\n") != first);
 }
 
-TEST_CASE("Only the COMMIT of a transaction that has written counts, also as a prepared statement") {
-  PeerTap tap = logged_in();
-  const std::string commit = message('B', "\0S_1\0"s) + message('E', "\0"s) + message('S', "");
-  shape_of(tap, message('P', "S_1\0commit;\0"s) + message('S', ""), message('Z', "I"));
-  for (const bool writes : {false, true, false}) {
-    CHECK(tap.on_request(query("BEGIN")).begins_transaction);
-    tap.on_response(done("BEGIN", "T"));
-    CHECK(tap.on_request(query("DELETE")).precedes_commit);
-    for (const char byte : done(writes ? "DELETE 1" : "DELETE 0", "T")) tap.on_response({&byte, 1});
-    const PeerTap::Request request = tap.on_request(commit);
-    CHECK((request.commits == writes && !request.begins_transaction && !request.precedes_commit));
-    CHECK(tap.on_response(done("COMMIT")));
+// The response comes byte by byte.
+PeerTap::Batch ask(PeerTap& tap, const std::string& request, const std::string& response) {
+  PeerTap::Batch batch = tap.on_request(request).completed;
+  int ends = 0;
+  for (const char byte : response) ends += tap.on_response({&byte, 1}) ? 1 : 0;
+  CHECK(ends == 1);
+  return batch;
+}
+
+TEST_CASE("A statement is named by its verb and its table") {
+  const auto [text, name] = GENERATE(table<std::string, std::string>(
+      {{"/* a=';' */ insert into shop.\"Orders\" (a) values ('it''s; over')", "INSERT Orders"},
+       {"-- note\nUPDATE ONLY Stock SET n = $x$;$x$", "UPDATE stock"},
+       {"DELETE FROM outbox WHERE id IN (SELECT id FROM done)", "DELETE outbox"},
+       {"SELECT extract(day FROM at) FROM orders FOR UPDATE", "SELECT orders"},
+       {"WITH due AS (SELECT 1 FROM a FOR UPDATE) UPDATE jobs SET n = 1", "UPDATE jobs"},
+       {"SELECT book(7)", "SELECT book()"},
+       {"CREATE TABLE IF NOT EXISTS seen (a int)", "CREATE seen"},
+       {"END TRANSACTION;", "COMMIT"}}));
+  const std::vector<RunEvent> statements = read_sql(text, SqlDialect::postgres);
+  REQUIRE(statements.size() == 1);
+  CHECK(statements[0].name == name);
+}
+
+TEST_CASE("Statements that differ only in their values have one form") {
+  const auto form = [](const char* text) { return read_sql(text, SqlDialect::mysql).at(0).form; };
+  CHECK(form("UPDATE a SET b = 'x\\'y' WHERE c IN (1, 2)") ==
+        form("update a set b = NULL where c in (?) /* id */"));
+  CHECK(form("UPDATE a SET b = 1") != form("UPDATE a SET c = 1"));
+}
+
+TEST_CASE("No step shows a login") {
+  PeerTap database = logged_in();
+  PeerTap redis;
+  PeerTap http;
+  const std::vector<std::pair<PeerTap*, std::string>> requests = {
+      {&database, query("ALTER ROLE shop PASSWORD 'hunter'")},
+      {&database, query("UPDATE users SET password = 'hunter'")},
+      {&database, query("SELECT dblink('postgres://shop:hunter@db')")},
+      {&redis, "*2\r\n$4\r\nauth\r\n$6\r\nhunter\r\n*2\r\n$3\r\nACL\r\n$6\r\nhunter\r\n"},
+      {&http,
+       "POST http://shop:hunter@bank/pay?key=hunter HTTP/1.1\r\nA: hunter\r\nContent-Length: "
+       "6\r\n\r\nhunter"}};
+  for (const auto& [tap, request] : requests) {
+    const std::vector<PeerStep> steps = tap->on_request(request).begun.steps;
+    REQUIRE(steps.size() == 1);
+    CHECK_THAT(steps[0]->name + steps[0]->text + steps[0]->brief, !Catch::Contains("hunter"));
   }
-  CHECK(PeerTap().on_request("\7\0\0\0\3COMMIT"s).commits);
+}
+
+TEST_CASE("PostgreSQL's response says whether a prepared statement has written or committed") {
+  PeerTap tap = logged_in();
+  const auto execution = [](const std::string& bind) {
+    return message('B', '\0' + bind) + message('E', "\0"s) + message('S', "");
+  };
+  const std::string preparations =
+      message('P', "c\0/* x */ commit;\0"s) + message('P', "d\0DELETE FROM a WHERE b = $1\0"s);
+  CHECK(ask(tap, preparations + message('S', ""), message('Z', "I")).steps.empty());
+  const bool writes = GENERATE(false, true);
+  const bool commits = GENERATE(false, true);
+  ask(tap, query("BEGIN"), done("BEGIN", "T"));
+  const PeerStep removal =
+      ask(tap, execution("d\0\0\0\0\1\0\0\0\3tea"s), done(writes ? "DELETE 1" : "DELETE 0", "T")).steps.at(0);
+  CHECK(removal->text == "DELETE FROM a WHERE b = 'tea'");
+  CHECK((removal->writes == writes && removal->is_in_transaction && !removal->commits));
+  const PeerTap::Request end = tap.on_request(execution("c\0"s));
+  CHECK((end.is_called_commit == writes && !end.begins_transaction));
+  CHECK(end.begun.names.at(0) == (writes ? "COMMIT of DELETE a" : "COMMIT"));
+  CHECK(tap.on_response(done(commits ? "COMMIT" : "ROLLBACK")));
+  CHECK(end.begun.steps.at(0)->commits == commits);
+  CHECK(removal->effects == (writes && commits ? 1 : 0));
+  CHECK(ask(tap, query("INSERT INTO a VALUES (1)"), done("INSERT 0 1")).steps.at(0)->commits);
+}
+
+TEST_CASE("MySQL's response says whether a prepared statement has written or committed") {
+  const auto packet = [](char sequence, const std::string& body) {
+    return std::string{static_cast<char>(body.size()), 0, 0, sequence} + body;
+  };
+  const auto ok = [&](char rows, char status) { return packet(1, {0, rows, 0, status, 0, 0, 0}); };
+  const bool has_eof = GENERATE(false, true);
+  const std::string eof = has_eof ? packet(3, "\xFE\0\0\1\0"s) : "";
+  PeerTap tap;
+  tap.on_response(packet(0, "\n8.4\0"s + std::string(13, 'x') + "\xFF\xFF---\xFF\xFF"));
+  CHECK(ask(tap, packet(1, has_eof ? "\0\2\0\0root"s : "\0\2\0\1root"s), ok(0, 2)).steps.empty());
+  CHECK(tap.access() == Access::login);
+  ask(tap, packet(0, "\x16INSERT INTO `a` VALUES (?)"),
+      packet(1, "\0\7\0\0\0\0\0\1\0"s) + packet(2, "\3def") + eof);
+  const PeerStep insert = ask(tap, packet(0, "\x17\7\0\0\0\0\1\0\0\0\0\1\1\0\xFE"s), ok(1, 1)).steps.at(0);
+  CHECK(insert->text == "INSERT INTO `a` VALUES (-2)");
+  CHECK((insert->writes && !insert->commits));
+  const std::string rows =
+      packet(1, "\1") + packet(2, "\3def") + eof + packet(4, "\0"s) + packet(5, "\xFE\0\0\1\0"s);
+  const PeerStep select = ask(tap, packet(0, "\3SELECT b FROM a"), rows).steps.at(0);
+  CHECK((select->result == "1 row" && !select->writes));
+  const PeerTap::Batch end = ask(tap, packet(0, "\3COMMIT;"), ok(0, 0));
+  CHECK(end.names.at(0) == "COMMIT of INSERT a");
+  CHECK((end.steps.at(0)->commits && insert->effects == 1));
+}
+
+TEST_CASE("A Redis command is named by its key without ids") {
+  PeerTap tap;
+  const std::string set = "*3\r\n$3\r\nset\r\n$7\r\nseen:17\r\n$2\r\n\r\n\r\n";
+  CHECK(!ask(tap, set, "$-1\r\n").steps.at(0)->writes);
+  const PeerTap::Batch batch =
+      ask(tap, "*1\r\n$5\r\nMULTI\r\n" + set + "*1\r\n$4\r\nEXEC\r\n", "+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n");
+  CHECK(batch.names.at(0) == "SET seen:#");
+  CHECK((batch.steps.at(1)->effects == 1 && batch.steps.at(2)->commits));
+}
+
+TEST_CASE("An HTTP request in several writes is one step") {
+  PeerTap tap;
+  const PeerTap::Request head = tap.on_request("POST /v2/charge/17 HTTP/1.1\r\nContent-Length: 16\r\n\r\n");
+  CHECK((head.begun.names.at(0) == "POST /v2/charge/#" && head.completed.steps.empty()));
+  CHECK(!tap.on_response("HTTP/1.1 100 Continue\r\n\r\n"));
+  CHECK(ask(tap, "GET / HTTP/1.1\r\n", "HTTP/1.1 204 Done\r\n\r\n").steps == head.begun.steps);
+  CHECK(head.begun.steps.at(0)->result == "204");
 }
 
 TEST_CASE("The statements of a poll are work in a transaction that writes") {

@@ -42,8 +42,8 @@ TEST_CASE("a service inside the test's process gets faults on its own topics onl
 TEST_CASE("Pulsar commands get Pulsar's errors, lost responses and a zombie") {
   History history = with_pulsar(billing());
   const auto rule_named = [&history](const std::string& name) {
-    const Trial trial = find_trial(survey_of(history, history).catalogue, name).first;
-    return trial.faults.empty() ? json::value() : json::value(rule_of(trial.faults[0]));
+    const std::vector<Trial> trials = find_trials(survey_of(history, history).catalogue, name).first;
+    return trials.empty() ? json::value() : json::value(rule_of(trials[0].faults[0]));
   };
   CHECK(text_at(rule_named("refuse SEND invoices by rdkafka"), "error") == "NotAllowedError");
   CHECK(text_at(rule_named("retriable error to SEND invoices by rdkafka"), "error") == "PersistenceError");
@@ -95,11 +95,13 @@ TEST_CASE("a kill at a worker's request strikes the main process of its service"
   script.invoice(0, kWorker);
   script.read(kTest, "invoices", 0);
   const Catalogue catalogue = survey_of(script.history, script.history).catalogue;
-  CHECK(find_trial(catalogue, "kill before Produce invoices by rdkafka")
-            .first.faults.at(0)
+  CHECK(find_trials(catalogue, "kill before Produce invoices by rdkafka")
+            .first.at(0)
+            .faults.at(0)
             .target.generations == 1);
-  CHECK(find_trial(catalogue, "kill after OffsetCommit orders by rdkafka")
-            .first.faults.at(0)
+  CHECK(find_trials(catalogue, "kill after OffsetCommit orders by rdkafka")
+            .first.at(0)
+            .faults.at(0)
             .target.generations == 0);
 }
 
@@ -152,14 +154,15 @@ TEST_CASE("every planned fault can be named, and kills come first") {
   CHECK(trials.front().name() == "kill before Produce invoices by rdkafka #1");
   CHECK(trials.back().faults.size() == 2);
   for (const Trial& trial : trials) {
-    const std::vector<Fault> found = find_trial(catalogue, trial.name()).first.faults;
+    const std::vector<Fault> found = find_trials(catalogue, trial.name()).first.at(0).faults;
     CHECK(faults::to_json(found) == faults::to_json(trial.faults));
     CHECK(faults::to_json(faults::faults_from_json(faults::to_json(found))) == faults::to_json(found));
   }
   for (const char* wrong :
        {"", "kill before Produce orders by rdkafka #1", "slow Produce invoices by rdkafka #0"})
-    CHECK(find_trial(catalogue, wrong).first.faults.empty());
-  CHECK(find_trial(catalogue, "deliver twice at Fetch orders by rdkafka").first.has({Kind::rebalance}));
+    CHECK(find_trials(catalogue, wrong).first.empty());
+  CHECK(
+      find_trials(catalogue, "deliver twice at Fetch orders by rdkafka").first.at(0).has({Kind::rebalance}));
   Texts shared;
   for (settings.shards = 3; settings.shard < settings.shards; ++settings.shard) {
     const Texts part = names_of(Plan::make(catalogue, settings)->listed());

@@ -1,0 +1,146 @@
+#include "harness/search/known_findings.h"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_split.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/timeline/text.h"
+
+namespace wt::harness::search {
+namespace {
+
+// A stored result has only the names of its faults. Each begins with its kind, or with a service and its
+// kind.
+Kind kind_in_name(const std::string& name) {
+  Kind found = Kind::own;
+  std::size_t longest = 0;
+  for (std::size_t index = 0; index < faults::kKinds.size(); ++index) {
+    const std::string words = std::string(faults::kKinds.at(index).name) + " ";
+    if (words.size() <= longest || (!name.starts_with(words) && name.find(": " + words) == std::string::npos))
+      continue;
+    longest = words.size();
+    found = static_cast<Kind>(index);
+  }
+  return found;
+}
+
+// Such a fault does its harm wherever the service happens to be a little later, which any edit can move.
+bool depends_on_timing(const std::string& name) {
+  constexpr faults::KindSet kLater = {Kind::kill_during, Kind::sigterm, Kind::second_instance,
+                                      Kind::slow_thread};
+  return kLater.has(kind_in_name(name)) || name.find(" + ") != std::string::npos;
+}
+
+// The results of 0.5.0 and before do not list the harms of a run.
+bool has_no_other_harm(const Outcome& failure, const Outcome& earlier) {
+  return oracle::have_same_cause(failure.verdict, earlier.verdict) &&
+         (earlier.signature.harms.empty() ||
+          std::ranges::includes(earlier.signature.harms, failure.signature.harms));
+}
+
+std::string brief_finding(const Finding& finding) {
+  const Verdict& verdict = finding.example.verdict;
+  return absl::StrCat(oracle::verdict_name(verdict.kind), verdict.topic.empty() ? "" : " in ", verdict.topic,
+                      ", by ", counted(std::ssize(finding.faults), "fault"), " such as ",
+                      shell_quoted(finding.example.fault), ".");
+}
+
+}  // namespace
+
+KnownFindings::KnownFindings(Summary earlier) : earlier_(std::move(earlier)) {
+  for (const Outcome& outcome : earlier_.outcomes) {
+    const VerdictKind kind = outcome.verdict.kind;
+    if (oracle::is_failure(kind) && kind != VerdictKind::internal_error) failures_.push_back(outcome);
+    if (!oracle::is_failure(kind)) survived_.insert({outcome.fault, stem_of_name(outcome.fault)});
+  }
+  // A shrunk example is no run of the plan.
+  for (const Finding& finding : earlier_.findings) {
+    if (finding.example.verdict.kind != VerdictKind::internal_error) failures_.push_back(finding.example);
+  }
+}
+
+bool KnownFindings::is_earlier_step(const std::string& name) const {
+  return std::ranges::any_of(earlier_.outcomes, [&name](const Outcome& one) {
+    const Signature& signature = one.signature;
+    return one.fault.find(" " + name + " ") != std::string::npos ||
+           std::ranges::count(signature.lacking, name) > 0 ||
+           std::ranges::count(signature.repeated, name) > 0 ||
+           std::ranges::count(signature.with_other_result, name) > 0;
+  });
+}
+
+// A step that is added beside a bug brings new faults, which change the old steps just as the old faults did.
+bool KnownFindings::fails_at_new_place_as(const Outcome& failure, const Outcome& earlier) const {
+  if (failure.circumstance != earlier.circumstance) return false;
+  const Signature& old = earlier.signature;
+  const auto agree = [this](std::vector<std::string> now, const std::vector<std::string>& then) {
+    std::erase_if(now, [this](const std::string& name) { return !is_earlier_step(name); });
+    return std::ranges::is_permutation(now, then);
+  };
+  if ((old.lacking.empty() && old.repeated.empty()) || !agree(failure.signature.lacking, old.lacking) ||
+      !agree(failure.signature.repeated, old.repeated) ||
+      !agree(failure.signature.with_other_result, old.with_other_result))
+    return false;
+  // The same step has misled the service.
+  if (!old.with_other_result.empty() || depends_on_timing(failure.fault)) return true;
+  if (survived_.contains(stem_of_name(failure.fault))) return false;
+  return failure.circumstance != Circumstance::undisturbed ||
+         kind_in_name(failure.fault) == kind_in_name(earlier.fault);
+}
+
+bool KnownFindings::has(const Outcome& failure) const {
+  std::vector<std::string> names = absl::StrSplit(failure.fault, " + ");
+  names.push_back(failure.fault);
+  return std::ranges::any_of(failures_, [&](const Outcome& earlier) {
+    const auto is_same_fault = [&](const std::string& name) {
+      const std::string stem = stem_of_name(name);
+      return name == earlier.fault || (stem == stem_of_name(earlier.fault) && !survived_.contains(stem));
+    };
+    return has_no_other_harm(failure, earlier) &&
+           (std::ranges::any_of(names, is_same_fault) || fails_at_new_place_as(failure, earlier));
+  });
+}
+
+void KnownFindings::apply_to(Summary& summary, bool is_whole) const {
+  std::set<std::string> unknown;
+  std::set<std::string> survived;
+  for (Outcome& outcome : summary.outcomes) {
+    outcome.is_known = outcome.is_known || has(outcome);
+    if (oracle::is_failure(outcome.verdict.kind) && !outcome.is_known) unknown.insert(outcome.fault);
+    if (oracle::is_survival(outcome.verdict.kind)) survived.insert(outcome.fault);
+  }
+  for (Finding& finding : std::exchange(summary.findings, {})) {
+    const bool is_known =
+        finding.example.is_known || std::ranges::none_of(finding.faults, [&unknown](const std::string& one) {
+          return unknown.contains(one);
+        });
+    if (is_known) summary.known.push_back(brief_finding(finding));
+    if (!is_known) summary.findings.push_back(std::move(finding));
+  }
+  // A result that had known findings itself has them only as runs.
+  std::vector<Finding> earlier;
+  for (Outcome failure : failures_) {
+    failure.is_known = true;
+    auto same = std::ranges::find_if(
+        earlier, [&failure](const Finding& one) { return have_same_cause(one.example, failure); });
+    if (same == earlier.end()) same = earlier.insert(same, {failure});
+    if (std::ranges::count(same->faults, failure.fault) == 0) same->faults.push_back(failure.fault);
+  }
+  summary.gone.clear();
+  for (const Finding& finding : earlier) {
+    const bool stays = std::ranges::any_of(summary.outcomes, [&](const Outcome& one) {
+      return have_same_cause(one, finding.example) ||
+             (std::ranges::count(finding.faults, one.fault) > 0 && !survived.contains(one.fault) &&
+              (one.is_known || !oracle::is_failure(one.verdict.kind)));
+    });
+    const bool was_tried =
+        (is_whole && summary.planned == std::ssize(summary.outcomes) && finding.example.is_required) ||
+        std::ranges::all_of(finding.faults,
+                            [&survived](const std::string& one) { return survived.contains(one); });
+    if (!stays && was_tried) summary.gone.push_back(brief_finding(finding));
+  }
+}
+
+}  // namespace wt::harness::search
