@@ -41,6 +41,7 @@ enum class Kind : std::uint8_t {
   peer_crash,
   peer_unavailable,
   peer_late,
+  peer_outage,
   repeated_record,
   unreadable_record,
   added_partition,
@@ -70,6 +71,7 @@ enum Trait : std::uint32_t {
   after_handling = 1U << 10,  // A Kafka broker has handled the request by then.
   rarely_finds = 1U << 11,    // Client libraries mostly recover by themselves, so these runs come late.
   waits = 1U << 12,           // The fault needs a clock that runs.
+  is_outage = 1U << 13,       // These runs come last, and a time limit may leave them out without a doubt.
 };
 
 struct KindRow {
@@ -142,6 +144,9 @@ inline constexpr auto kKinds = std::to_array<KindRow>({
     // HTTP clients that have a timeout mostly wait for 60 s or less.
     {Kind::peer_late, "late response", Subject::process, Situations::first_and_middle, fails_peer | lasts, "",
      70'000, "no HTTP peer that it calls runs inside"},
+    // Most retry loops give up within a minute.
+    {Kind::peer_outage, "outage", Subject::process, Situations::first_and_middle,
+     fails_peer | lasts | is_outage, "", 70'000, "no HTTP peer that it calls runs inside"},
     {Kind::repeated_record, "repeated record in", Subject::input, Situations::all},
     {Kind::unreadable_record, "unreadable record in", Subject::input, Situations::first_and_middle},
     // A consumer learns of a new partition within metadata.max.age.ms, which is five minutes by default.

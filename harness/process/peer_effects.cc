@@ -60,8 +60,12 @@ void Supervisor::crash_peer(Instance& peer) {
     peer.kill_reason = "a crash";
     return;
   }
-  peer.slow_until_ns = std::max(peer.slow_until_ns, now() + spec.restart_delay_ns);
-  network_.cut_off(peer, now() + spec.restart_delay_ns);
+  cut_off(peer, spec.restart_delay_ns);
+}
+
+void Supervisor::cut_off(Instance& peer, DurationNs duration_ns) {
+  peer.slow_until_ns = std::max(peer.slow_until_ns, now() + duration_ns);
+  network_.cut_off(peer, now() + duration_ns);
   note_event(peer, "drops its connections, and refuses new ones for a while");
 }
 
@@ -73,6 +77,12 @@ void Supervisor::offer_peer_faults(Instance& instance, std::int64_t id, const fa
   const ServiceSpec& spec = peer->service->spec;
   if (offer(instance, spec.crashes, Kind::peer_crash, moment)) return crash_peer(*peer);
   if (link.peer_tap->protocol() != PeerTap::Protocol::http || moment.steps.empty()) return;
+  // Without the oracle's pace, a campaign's own timeouts would have to allow for the outage.
+  if (offer(instance, spec.is_unavailable_at_times && length_.has_pace(), Kind::peer_outage, moment)) {
+    const DurationNs duration_ns = faults::row_of(Kind::peer_outage).delay_ms * kMillisecond_ns;
+    length_.note_outage(now(), duration_ns);
+    return cut_off(*peer, duration_ns);
+  }
   faults::Moment call = moment;
   call.side = faults::Side::during;
   const std::string method = call.steps[0].substr(0, call.steps[0].find(' '));

@@ -25,8 +25,18 @@ Pace RunLength::measure_pace(const IdleRun& idle) {
   return {0, linger_ns, idle.first_work_ns + kMargin_ns, idle.is_restless ? linger_ns : kHorizon_ns};
 }
 
+void RunLength::note_outage(TimeNs now_ns, DurationNs duration_ns) {
+  outage_begin_ns_ = now_ns;
+  outage_end_ns_ = now_ns + duration_ns;
+}
+
+DurationNs RunLength::restart_backoff_ns(TimeNs now_ns) const {
+  return now_ns < outage_end_ns_ ? std::min(now_ns - outage_begin_ns_, outage_end_ns_ - now_ns) : 0;
+}
+
 bool RunLength::note_effect(TimeNs now_ns) {
-  const bool is_work = now_ns - last_input_ns_ < (pace_ ? pace_->horizon_ns : kLongestLocalWork_ns);
+  const bool is_work =
+      now_ns - std::max(last_input_ns_, outage_end_ns_) < (pace_ ? pace_->horizon_ns : kLongestLocalWork_ns);
   if (is_work) last_activity_ns_ = now_ns;
   is_restless_ = is_restless_ || !is_work;
   return is_work;
@@ -49,6 +59,7 @@ bool RunLength::is_poll(TimeNs now_ns, TimeNs earlier_ns) const {
 }
 
 bool RunLength::is_lingering(TimeNs now_ns, TimeNs last_start_ns) const {
+  if (now_ns - outage_end_ns_ < outage_end_ns_ - outage_begin_ns_) return true;
   return pace_ && (now_ns - last_input_ns_ < pace_->linger_ns || now_ns - last_start_ns < pace_->start_ns);
 }
 

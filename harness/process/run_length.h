@@ -61,6 +61,10 @@ class RunLength {
   // A request that is known to change the cluster or a peer.
   void note_work(TimeNs now_ns) { last_work_ns_ = now_ns; }
   void note_inquiry(TimeNs now_ns) { last_inquiry_ns_ = now_ns; }
+  // A backoff may have grown as long as the outage, so the run lasts at least twice as long.
+  void note_outage(TimeNs now_ns, DurationNs duration_ns);
+  // A service may crash for as long as an outage lasts, and is restarted with a growing delay.
+  DurationNs restart_backoff_ns(TimeNs now_ns) const;
   // These two return whether the run is prolonged.
   bool note_effect(TimeNs now_ns);
   bool note_computing(TimeNs now_ns);
@@ -86,6 +90,8 @@ class RunLength {
   TimeNs last_input_ns_ = 0;
   TimeNs last_work_ns_ = 0;
   TimeNs last_inquiry_ns_ = 0;
+  TimeNs outage_begin_ns_ = 0;
+  TimeNs outage_end_ns_ = 0;
   bool is_restless_ = false;
 };
 

@@ -237,7 +237,8 @@ void Supervisor::start(Service& service) {
 
 // No fault rule brings back a service that the test has terminated.
 void Supervisor::plan_restart(const Instance& instance) {
-  if (instance.restarts.value_or(true)) instance.service->succession.plan_restart(instance.number, now());
+  if (instance.restarts.value_or(true))
+    instance.service->succession.plan_restart(instance.number, now() + length_.restart_backoff_ns(now()));
 }
 
 // --- ending ---

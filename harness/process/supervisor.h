@@ -241,6 +241,7 @@ class Supervisor {
   void on_send_of_peer(Instance& peer, const ShimSend& send);
   void offer_peer_faults(Instance& instance, std::int64_t id, const faults::Moment& moment);
   void crash_peer(Instance& peer);
+  void cut_off(Instance& peer, DurationNs duration_ns);
 
   Surroundings& surroundings_;
   Snapshots& snapshots_;

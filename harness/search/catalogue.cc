@@ -318,6 +318,8 @@ std::vector<Trial> class_trials(const Catalogue& catalogue) {
   }
   std::ranges::move(others, std::back_inserter(firsts));
   for (const Fault& fault : catalogue.listed) firsts.push_back({{fault}});
+  std::ranges::stable_partition(
+      firsts, [](const Trial& trial) { return !trial.has(faults::kinds_with(faults::is_outage)); });
   return firsts;
 }
 

@@ -175,6 +175,13 @@ class SearchLoop {
     const std::string advice =
         absl::StrCat(" Raise ", settings_.option("time"),
                      settings_.front_end == FrontEnd::function ? "" : " or " + settings_.option("jobs"));
+    const auto is_outage = [this](std::size_t number) {
+      return number >= plan_.required() - settings_.random_lists ||
+             plan_.at(number).has(faults::kinds_with(faults::is_outage));
+    };
+    if (settings_.only.empty() && first.has(faults::kinds_with(faults::is_outage)) &&
+        std::ranges::all_of(sweep_.untried(), is_outage))
+      return summary.unseen.push_back(sentence + advice + ".");
     // A campaign's last runs are for the cluster's own points and for random pairs.
     if (first.has(faults::Subject::cluster) ||
         *sweep_.untried().begin() >= plan_.required() - settings_.random_lists)
