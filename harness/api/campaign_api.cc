@@ -76,12 +76,12 @@ class CampaignCall {
   Result run() {
     require_of_campaign(campaign_.gdb.empty(),
                         "Campaign::gdb needs run_with(), as in the line that repeats a failure.");
-    search::Played calm = play_calm_run();
+    search::Played baseline_run = play_baseline_run();
     if (!result_.failures.empty()) return finish();
-    if (!campaign_.promises.empty() && calm.reference == nullptr)
+    if (!campaign_.promises.empty() && baseline_run.baseline == nullptr)
       warn("Campaign::promises has no effect, because the function does not come from with_oracle().");
-    const bool has_processes = calm.has_processes();
-    search::Survey survey = survey_of(calm);
+    const bool has_processes = baseline_run.has_processes();
+    search::SearchState state = list_faults(baseline_run);
     settings_.only_number = campaign_.only;
     settings_.without = campaign_.without;
     settings_.random_lists = campaign_.pairs;
@@ -94,23 +94,23 @@ class CampaignCall {
         if (is_progress || has_processes) console(text, is_progress);
       };
     }
-    const wt::StatusOr<search::Plan> plan = search::Plan::make(survey.catalogue, settings_);
+    const wt::StatusOr<search::Plan> plan = search::Plan::make(state.catalogue, settings_);
     if (!plan.ok()) throw Error(ErrorCode::not_found, std::string(wt::message_of(plan.status())));
     if (plan->required() == 0)
       warn("The campaign tries no fault, because its function uses no client and never calls run.fault().");
     require_of_campaign(campaign_.only.value_or(0) <= plan->required(),
                         absl::StrCat("There is no run ", campaign_.only.value_or(0),
                                      ": the last one of this program is ", plan->required(), "."));
-    search::run_search(*plan, runner_, settings_, survey);
-    take_summary(survey.summary, has_processes);
+    search::run_search(*plan, runner_, settings_, state);
+    take_summary(state.summary, has_processes);
     return finish();
   }
 
   std::vector<Fault> candidates() {
-    search::Played calm = play_calm_run();
+    search::Played baseline_run = play_baseline_run();
     if (!result_.failures.empty())
       throw Error(ErrorCode::invalid_argument, "The program fails without faults: " + finish().report());
-    const search::Survey survey = survey_of(calm);
+    const search::SearchState state = list_faults(baseline_run);
     const auto probe = [this](const Fault& fault) {
       search::Script script{{{typed(fault)}, 0, settings_.seed}};
       script.lists_steps = script.is_repeat = true;
@@ -118,7 +118,7 @@ class CampaignCall {
       if (played.ends_search) take_run(script, played);
       return played;
     };
-    std::vector<Fault> all = candidate_faults(calm, survey.catalogue, passes(), probe);
+    std::vector<Fault> all = candidate_faults(baseline_run, state.catalogue, passes(), probe);
     (void)finish();
     return all;
   }
@@ -129,9 +129,9 @@ class CampaignCall {
     if (std::ranges::any_of(chosen, [this](const Fault& fault) {
           return has_request_name(fault) && !shared_->named_faults.contains(fault.point);
         })) {
-      search::Played calm = play_calm_run();
+      search::Played baseline_run = play_baseline_run();
       if (!result_.failures.empty()) return finish();
-      (void)survey_of(calm);
+      (void)list_faults(baseline_run);
       result_ = {};
     }
     for (const Fault& fault : chosen) {
@@ -159,21 +159,21 @@ class CampaignCall {
  private:
   std::uint64_t passes() const { return static_cast<std::uint64_t>(std::max(1, campaign_.passes)); }
 
-  search::Played play_calm_run() {
+  search::Played play_baseline_run() {
     search::Script script{{{}, 0, settings_.seed}};
     script.counts_passes = script.lists_steps = script.wants_history = true;
-    search::Played calm = player_.play(script);
-    take_run(script, calm);
-    return calm;
+    search::Played baseline_run = player_.play(script);
+    take_run(script, baseline_run);
+    return baseline_run;
   }
 
-  search::Survey survey_of(search::Played& calm) {
-    search::Survey survey = search::survey_function(player_, settings_, calm, passes());
+  search::SearchState list_faults(search::Played& baseline_run) {
+    search::SearchState state = search::list_function_faults(player_, settings_, baseline_run, passes());
     if (shared_->named_faults.size() > 100 * kMostNotes) shared_->named_faults.clear();
-    for (const search::Step& step : survey.catalogue.steps) {
+    for (const search::Step& step : state.catalogue.steps) {
       if (step.fault.target.is_service) shared_->named_faults.insert_or_assign(step.fault.stem, step.fault);
     }
-    return survey;
+    return state;
   }
 
   // What the user does in gdb may change the run, so it is played only once.
@@ -251,8 +251,8 @@ class CampaignCall {
     take_details(outcome, 0);
     if (outcome.verdict.kind == search::VerdictKind::not_judged && outcome.verdict.known_defect.empty())
       note("A run was not judged. " + outcome.verdict.sentence);
-    if (played.reference == nullptr || script.counts_passes) return;
-    const search::Summary& summary = played.reference->survey.summary;
+    if (played.baseline == nullptr || script.counts_passes) return;
+    const search::Summary& summary = played.baseline->state.summary;
     for (const std::string& text : summary.limits) note(text);
     for (const std::string& text : summary.doubts) note(text);
   }
@@ -352,13 +352,13 @@ std::function<void(Run&)> with_oracle(const Campaign& campaign,
     set_effects(effects.empty() ? std::nullopt : std::optional(effects));
   };
   FunctionPlayer player(campaign, observed, *shared, settings);
-  auto measured = search::measure_reference(player, settings);
+  auto measured = search::measure_baseline(player, settings);
   if (const auto* const error = std::get_if<search::SearchError>(&measured))
     throw Error(ErrorCode::invalid_argument, error->message);
-  return [program, reference = std::get<0>(std::move(measured))](Run& run) {
-    static_cast<detail::RunPort*>(detail::current_port())->run_impl().use_reference(reference);
+  return [program, baseline = std::get<0>(std::move(measured))](Run& run) {
+    static_cast<detail::RunPort*>(detail::current_port())->run_impl().use_baseline(baseline);
     const std::string effects = program(run);
-    set_effects(reference->baseline.check ? std::optional(effects) : std::nullopt);
+    set_effects(baseline->check ? std::optional(effects) : std::nullopt);
   };
 }
 

@@ -68,17 +68,17 @@ bool is_listed(const Fault& fault) {
 
 }  // namespace
 
-std::vector<Fault> candidate_faults(const search::Played& calm, const search::Catalogue& catalogue,
+std::vector<Fault> candidate_faults(const search::Played& baseline_run, const search::Catalogue& catalogue,
                                     std::uint64_t passes,
                                     const std::function<search::Played(const Fault&)>& probe) {
   Candidates candidates(passes);
   for (const faults::Fault& fault : catalogue.listed) {
     if (fault.kind == faults::Kind::point) candidates.add({fault});
   }
-  candidates.add_passed(calm);
-  const std::vector<faults::Fault> of_requests = faults::request_faults(calm.passes, passes);
+  candidates.add_passed(baseline_run);
+  const std::vector<faults::Fault> of_requests = faults::request_faults(baseline_run.passes, passes);
   candidates.add(of_requests);
-  for (faults::Fault fault : calm.has_processes() ? of_requests : std::vector<faults::Fault>()) {
+  for (faults::Fault fault : baseline_run.has_processes() ? of_requests : std::vector<faults::Fault>()) {
     // A process may use Pulsar's C++ client, which needs a refusal of its own.
     if (std::exchange(fault.error, faults::kPulsarCppRefusal) == faults::kPulsarRefusal)
       candidates.add({fault});

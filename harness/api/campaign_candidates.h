@@ -9,7 +9,7 @@ inline namespace v1 {
 namespace sim {
 
 // `probe` plays a run with one fault, because a program passes some points only while it recovers.
-std::vector<Fault> candidate_faults(const search::Played& calm, const search::Catalogue& catalogue,
+std::vector<Fault> candidate_faults(const search::Played& baseline_run, const search::Catalogue& catalogue,
                                     std::uint64_t passes,
                                     const std::function<search::Played(const Fault&)>& probe);
 

@@ -49,15 +49,15 @@ Options FunctionPlayer::options_of(const search::Script& script, bool is_recorde
 
 search::Played FunctionPlayer::play_once(const search::Script& script, bool is_recorded,
                                          const std::function<void(RunImpl&, search::Played&)>& inspect) {
-  // The worlds differ in every field of a date, down to the millisecond. But a date that the user has chosen
-  // may be that of a certificate, which must not expire, so then they differ only in the time of day.
+  // The variants differ in every field of a date, down to the millisecond. But a date that the user has
+  // chosen may be that of a certificate, which must not expire, so then they differ only in the time of day.
   const TimePoint date = campaign_.cluster.date.value_or(campaign_.date);
-  const Duration between_worlds =
+  const Duration between_variants =
       std::chrono::hours(date == Campaign().date ? 24 * 412 + 7 : 1) + std::chrono::milliseconds(1'517'237);
   Options options = options_of(script, is_recorded);
   // The limit also bounds the replay from which a failure's timeline comes.
   if (is_recorded && !shared_.has_oracle) options.recording = run_recording();
-  RunImpl run(options, date + script.world * between_worlds, script, shared_, settings_);
+  RunImpl run(options, date + script.variant * between_variants, script, shared_, settings_);
   search::Played played = run.play(program_);
   if (!settings_.out.empty()) {
     wt::harness::Session& session = detail::ClusterImpl::of(run.cluster()).session();

@@ -90,8 +90,8 @@ wt::harness::process::RunSettings RunImpl::settings() const {
   std::vector<wt::TimeNs> fault_times_ns = script_.fault_times_ns;
   for (wt::TimeNs& time_ns : fault_times_ns) time_ns += epoch_ns_;
   return {script_.uses_snapshots,
-          script_.world,
-          script_.world * kStartDelay_ns,
+          script_.variant,
+          script_.variant * kStartDelay_ns,
           script_.real_time,
           settings_.front_end == search::FrontEnd::command ? FrontEnd::command_line : FrontEnd::library,
           shared_.sandbox,
@@ -105,13 +105,13 @@ void RunImpl::fail_with(const std::string& process, const wt::harness::process::
                                  : process + " " + problem.text(settings().front_end));
 }
 
-void RunImpl::use_reference(std::shared_ptr<const search::Reference> reference) {
-  pace_ = reference->pace;
-  played_.reference = std::move(reference);
+void RunImpl::use_baseline(std::shared_ptr<const search::VirtualBaseline> baseline) {
+  pace_ = baseline->pace;
+  played_.baseline = std::move(baseline);
 }
 
 wt::DurationNs RunImpl::usual_test_ns() const {
-  return played_.reference ? played_.reference->test_ns() : script_.test_ns;
+  return played_.baseline ? played_.baseline->test_ns() : script_.test_ns;
 }
 
 wt::DurationNs RunImpl::elapsed_ns() const {

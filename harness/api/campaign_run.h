@@ -83,8 +83,8 @@ class RunImpl {
   // What the processes do from now on is no part of the run's history.
   void take_processes();
   const std::optional<wt::harness::process::Pace>& pace() const noexcept { return pace_; }
-  // The oracle of this reference judges the run, which must not have started a process yet.
-  void use_reference(std::shared_ptr<const search::Reference> reference);
+  // The oracle of this baseline judges the run, which must not have started a process yet.
+  void use_baseline(std::shared_ptr<const search::VirtualBaseline> baseline);
   void set_check(std::optional<search::CheckOutput> check) { played_.check = std::move(check); }
   void set_test(search::TestRun test) { played_.test = std::move(test); }
   // Returns how long the test takes without faults, or 0.

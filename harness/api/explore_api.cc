@@ -133,17 +133,17 @@ wavetank::ExploreResult explore_function(const Test& test, const wavetank::Explo
   FunctionHost host(test, options);
   RealTimeRunner runner(host, settings,
                         options.service.empty() ? std::vector<std::string>() : std::vector{options.service});
-  Survey survey;
-  Summary& summary = survey.summary;
+  SearchState state;
+  Summary& summary = state.summary;
   summary.command = "wavetank::explore";
   summary.language = "cpp";
-  if (const std::optional<SearchError> error = runner.survey(survey)) throw_search_error(*error);
+  if (const std::optional<SearchError> error = runner.measure_baseline(state)) throw_search_error(*error);
   const std::string introduction = introduction_text(summary, true);
-  const StatusOr<Plan> plan = Plan::make(survey.catalogue, settings);
+  const StatusOr<Plan> plan = Plan::make(state.catalogue, settings);
   if (!plan.ok())
     throw wavetank::Error(wavetank::ErrorCode::not_found,
                           introduction + std::string(message_of(plan.status())));
-  run_search(*plan, runner, settings, survey);
+  run_search(*plan, runner, settings, state);
   wavetank::ExploreResult result;
   result.faults_planned = static_cast<std::size_t>(summary.planned);
   result.faults_tried = summary.outcomes.size();

@@ -11,7 +11,7 @@ namespace {
 
 // A stall and the longest backoff of a client each fit into this.
 constexpr Duration kLongestFault(wt::harness::process::RunLength::kLongestPause_ns);
-constexpr Duration kLongestCalmTest(wt::harness::process::RunLength::kLongestWait_ns);
+constexpr Duration kLongestBaselineTest(wt::harness::process::RunLength::kLongestWait_ns);
 
 // What a fault has taken down may be what the processes wait for.
 bool wait_and_heal(Run& run, RunImpl& impl, const std::function<bool()>& condition, Duration patience) {
@@ -53,7 +53,7 @@ std::optional<int> Process::run_test(Run& run, const std::vector<std::string>& c
   const auto has_ended = [&] { return tap.has_passed_limit() || supervisor.has_ended(service); };
   const Duration usual(impl.usual_test_ns());
   (void)wait_and_heal(run, impl, has_ended,
-                      usual == Duration::zero() ? kLongestCalmTest : usual + kLongestFault);
+                      usual == Duration::zero() ? kLongestBaselineTest : usual + kLongestFault);
   if (supervisor.has_ended(service)) result.exit_code = service.exit_code;
   result.end_ns = impl.elapsed_ns();
   result.was_held = supervisor.has_held_test();

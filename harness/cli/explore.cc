@@ -161,11 +161,11 @@ std::string add_warnings(launch::ServicePlayer* player, Summary& summary) {
 }
 
 // `input` is the file with what the test has written, if the runs have loaded that.
-int search_and_report(const ExploreArguments& arguments, search::Runner& runner, search::Survey& survey,
+int search_and_report(const ExploreArguments& arguments, search::Runner& runner, search::SearchState& state,
                       std::vector<std::vector<std::string>> command_lines, const std::string& input = "",
                       launch::ServicePlayer* player = nullptr) {
   const search::Settings& settings = arguments.settings;
-  Summary& summary = survey.summary;
+  Summary& summary = state.summary;
   summary.command = absl::StrJoin(
       arguments.command.empty() || !arguments.load.empty() ? arguments.services : arguments.command, " ");
   command_lines.insert(command_lines.begin(), arguments.command);
@@ -175,7 +175,7 @@ int search_and_report(const ExploreArguments& arguments, search::Runner& runner,
   std::ranges::copy(arguments.warnings, back_inserter(summary.warnings));
   add_warnings(player, summary);
   print_text(arguments, search::introduction_text(summary, settings.lists_only));
-  const StatusOr<search::Plan> plan = search::Plan::make(survey.catalogue, settings);
+  const StatusOr<search::Plan> plan = search::Plan::make(state.catalogue, settings);
   if (!plan.ok()) return stop_exploring(kExitUsage, message_of(plan.status()));
   if (settings.lists_only) {
     for (const search::Trial& trial : plan->listed())
@@ -183,7 +183,7 @@ int search_and_report(const ExploreArguments& arguments, search::Runner& runner,
     print_text(arguments, search::remarks_text(summary) + search::doubts_text(summary));
     return 0;
   }
-  const bool finished = search::run_search(*plan, runner, settings, survey);
+  const bool finished = search::run_search(*plan, runner, settings, state);
   print_text(arguments, add_warnings(player, summary));
   keep_input(settings, input, summary);
   const int exit_code = print_results(arguments, summary);
@@ -291,7 +291,7 @@ int explore_in_virtual_time(const ExploreArguments& arguments, const search::Scr
   ::setenv("TMPDIR", scratch.path().c_str(), 1);
   std::fputs("Running the services in virtual time, without faults.\n", stderr);
   launch::ServicePlayer player(std::move(setup), scratch.path(), settings);
-  auto measured = search::measure_reference(player, settings);
+  auto measured = search::measure_baseline(player, settings);
   if (const auto* const error = std::get_if<SearchError>(&measured)) {
     for (const std::string& warning : player.new_warnings()) stop_exploring(0, "warning: " + warning);
     if (is_second_try && error->reason != SearchError::Reason::interrupted)
@@ -303,38 +303,37 @@ int explore_in_virtual_time(const ExploreArguments& arguments, const search::Scr
     stop_exploring(0, error->message + "\nThe command therefore runs as with --test.");
     return explore_in_virtual_time(with_test_inside(arguments), scratch, true);
   }
-  const std::shared_ptr<search::Reference> reference = std::get<0>(std::move(measured));
-  search::describe_test_input(input, reference->baseline, reference->survey.summary);
-  if (!arguments.ready.empty() && !reference->test && reference->late_topics.empty())
-    reference->survey.summary.warnings.emplace_back("--ready has no effect without --test or --late-input.");
+  const std::shared_ptr<search::VirtualBaseline> baseline = std::get<0>(std::move(measured));
+  search::describe_test_input(input, *baseline, baseline->state.summary);
+  if (!arguments.ready.empty() && !baseline->test && baseline->late_topics.empty())
+    baseline->state.summary.warnings.emplace_back("--ready has no effect without --test or --late-input.");
   player.release();
   std::vector<std::vector<std::string>> command_lines;
   command_lines.reserve(arguments.services.size());
   for (const std::string& service : arguments.services)
     command_lines.push_back(absl::StrSplit(service, ' ', absl::SkipEmpty()));
-  search::VirtualRunner runner(player, settings, reference);
-  return search_and_report(arguments, runner, reference->survey, std::move(command_lines), input.path,
-                           &player);
+  search::VirtualRunner runner(player, settings, baseline);
+  return search_and_report(arguments, runner, baseline->state, std::move(command_lines), input.path, &player);
 }
 
 int explore_in_real_time(const ExploreArguments& arguments, const search::Scratch& scratch) {
   launch::CommandHost host(commands_of(arguments, scratch), arguments.settings);
   search::RealTimeRunner runner(host, arguments.settings, arguments.services);
-  search::Survey survey;
+  search::SearchState state;
   std::fputs("Running the command without faults.\n", stderr);
-  if (const std::optional<SearchError> error = runner.survey(survey)) {
+  if (const std::optional<SearchError> error = runner.measure_baseline(state)) {
     for (const std::string& warning : arguments.warnings) stop_exploring(0, "warning: " + warning);
     return stop_exploring(*error);
   }
   if (!arguments.serve_options.empty() && runner.clusters().front() != 0) {
-    survey.summary.warnings.push_back("'" + absl::StrJoin(arguments.serve_options, " ") +
-                                      "' has no effect, because the test starts its own cluster. Give these "
-                                      "options to its fixture.");
+    state.summary.warnings.push_back("'" + absl::StrJoin(arguments.serve_options, " ") +
+                                     "' has no effect, because the test starts its own cluster. Give these "
+                                     "options to its fixture.");
   }
   const DurationNs tenths = runner.usual_duration_ns() / (100 * kMillisecond_ns);
   print_text(arguments,
              "It passes in " + std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " s.\n");
-  return search_and_report(arguments, runner, survey, runner.command_lines());
+  return search_and_report(arguments, runner, state, runner.command_lines());
 }
 
 int explore(ExploreArguments& arguments) {

@@ -28,10 +28,10 @@ std::set<int> users_of(const Baseline& baseline, const std::string& topic, bool 
 }
 
 void learn_inputs(Baseline& baseline) {
-  const CalmWrites& calm = *baseline.writes;
+  const BaselineWrites& measured = *baseline.writes;
   std::vector<std::map<std::string, InputProgress>> runs;
-  runs.reserve(calm.runs.size());
-  for (const Writes& run : calm.runs) runs.push_back(read_inputs(*run.history, baseline.roles));
+  runs.reserve(measured.runs.size());
+  for (const Writes& run : measured.runs) runs.push_back(read_inputs(*run.history, baseline.roles));
   std::set<std::string> committing_groups;
   for (const auto& [topic, input] : runs.front()) {
     if (input.commits) committing_groups.insert(input.groups.begin(), input.groups.end());
@@ -40,7 +40,7 @@ void learn_inputs(Baseline& baseline) {
     if (!reader.service || reader.writes) continue;
     Input& input = baseline.inputs[reader.topic];
     const std::set<std::string>& later_groups =
-        runs[std::min<std::size_t>(1, calm.worlds - 1)][reader.topic].groups;
+        runs[std::min<std::size_t>(1, measured.variants - 1)][reader.topic].groups;
     if (input.group.empty() && later_groups.contains(reader.group)) input.group = reader.group;
     input.is_drained = input.is_drained || committing_groups.contains(reader.group);
     input.is_read_in_group |=
@@ -54,9 +54,9 @@ void learn_inputs(Baseline& baseline) {
     input.is_committed = true;
     for (std::size_t i = 0; i < runs.size(); ++i) {
       const InputProgress& run = runs[i][topic];
-      input.given = std::max(input.given, calm.runs[i].count_of_test(topic));
-      input.is_drained = input.is_drained && (run.is_drained || calm.runs[i].of_service(topic).empty());
-      if (i >= calm.worlds) continue;
+      input.given = std::max(input.given, measured.runs[i].count_of_test(topic));
+      input.is_drained = input.is_drained && (run.is_drained || measured.runs[i].of_service(topic).empty());
+      if (i >= measured.variants) continue;
       input.received = std::min(input.received, run.received);
       input.left_open = std::max(input.left_open, run.open);
       input.is_committed = input.is_committed && run.commits;
@@ -96,37 +96,37 @@ void learn_outputs(Baseline& baseline) {
 }
 
 void learn_check(Baseline& baseline) {
-  const std::optional<CheckOutput>& usual = baseline.runs->worlds.front().check;
+  const std::optional<CheckOutput>& usual = baseline.runs->variants.front().check;
   if (!usual) return;
   const std::vector<const Observation*> runs = baseline.runs->all();
   for (std::size_t i = 0; i < runs.size(); ++i) {
     const CheckOutput output = runs[i]->check.value_or(*usual);
-    const bool is_world = i < baseline.runs->worlds.size();
-    if (is_world && output.exit_code != 0)
+    const bool is_variant = i < baseline.runs->variants.size();
+    if (is_variant && output.exit_code != 0)
       return baseline.doubts.push_back(
           {Doubt::Kind::check_fails, "",
            absl::StrCat("The check fails without faults, with exit code ", output.exit_code, "."),
            absl::StrSplit(output.text + output.errors, '\n', absl::SkipWhitespace())});
     if (check_symptom(*usual, output) == Symptom::none) continue;
     return baseline.doubts.push_back(
-        {is_world ? Doubt::Kind::check_varies : Doubt::Kind::check_unstable, "",
-         is_world ? "The output of the check differs between the runs without faults. It must print only "
-                    "what is the "
-                    "same in every run, and each run must start from the same state."
-                  : "The output of the check depends on the order of partitions, the pace of the input or "
-                    "the length "
-                    "of the run, so it is not compared. It must print only what is the same in every run.",
+        {is_variant ? Doubt::Kind::check_varies : Doubt::Kind::check_unstable, "",
+         is_variant ? "The output of the check differs between the runs without faults. It must print only "
+                      "what is the "
+                      "same in every run, and each run must start from the same state."
+                    : "The output of the check depends on the order of partitions, the pace of the input or "
+                      "the length "
+                      "of the run, so it is not compared. It must print only what is the same in every run.",
          differing_lines(*usual, output)});
   }
   baseline.check = usual;
 }
 
 // The oracle judges the runs without faults too, and cannot use a topic in which they fail.
-void judge_calm_runs(Baseline& baseline) {
-  for (const auto& [topic, lines] : calm_differences(baseline)) {
+void judge_baseline_runs(Baseline& baseline) {
+  for (const auto& [topic, lines] : baseline_differences(baseline)) {
     baseline.doubts.push_back({Doubt::Kind::unstable, topic,
                                "The runs without faults disagree about " + topic + ", so it is not compared.",
-                               lines, propose_for_calm_runs(baseline, topic)});
+                               lines, propose_for_baseline(baseline, topic)});
   }
   for (const Doubt& doubt : baseline.doubts) {
     if (doubt.kind != Doubt::Kind::unstable) continue;
@@ -281,7 +281,7 @@ void learn_limits(Baseline& baseline) {
   if (!baseline.has_order)
     limits.emplace_back(
         "The order of records is not compared, because a Shared subscription or a share group keeps none.");
-  if (baseline.runs->worlds.size() < 2)
+  if (baseline.runs->variants.size() < 2)
     limits.emplace_back("One run without faults cannot show which parts of a record vary.");
   // Input has a pace, and with two partitions an order too.
   const std::size_t schedules =
@@ -295,9 +295,9 @@ void learn_limits(Baseline& baseline) {
 
 }  // namespace
 
-std::vector<const Observation*> CalmRuns::all() const {
+std::vector<const Observation*> BaselineRuns::all() const {
   std::vector<const Observation*> runs;
-  for (const auto* group : {&worlds, &schedules}) {
+  for (const auto* group : {&variants, &schedules}) {
     for (const Observation& run : *group) runs.push_back(&run);
   }
   if (idle) runs.push_back(&*idle);
@@ -323,23 +323,24 @@ void learn_output(const std::string& topic, Baseline& baseline) {
         std::make_shared<ExpectedOutput>(std::move(promise), *baseline.writes, baseline.has_order);
 }
 
-Baseline measure(CalmRuns runs, Promises promises, const RoleOverrides& overrides, TimeKind time) {
+Baseline measure(BaselineRuns runs, Promises promises, const RoleOverrides& overrides, TimeKind time) {
   Baseline baseline;
   baseline.promises = std::move(promises);
   baseline.time = time;
-  const auto calm = std::make_shared<CalmRuns>(std::move(runs));
-  baseline.runs = calm;
+  const auto measured = std::make_shared<BaselineRuns>(std::move(runs));
+  baseline.runs = measured;
   learn_topic_names(baseline.first(),
-                    calm->worlds.at(std::min<std::size_t>(1, calm->worlds.size() - 1)).history, baseline);
-  for (auto* group : {&calm->worlds, &calm->schedules}) {
+                    measured->variants.at(std::min<std::size_t>(1, measured->variants.size() - 1)).history,
+                    baseline);
+  for (auto* group : {&measured->variants, &measured->schedules}) {
     for (Observation& run : *group) generalize_topics(baseline, run.history);
   }
-  if (calm->idle) generalize_topics(baseline, calm->idle->history);
+  if (measured->idle) generalize_topics(baseline, measured->idle->history);
   baseline.roles = infer_roles(baseline.first(), overrides);
   std::vector<const History*> histories;
-  for (const Observation* run : calm->all()) histories.push_back(&run->history);
-  baseline.writes =
-      std::make_shared<CalmWrites>(histories, calm->worlds.size(), calm->idle.has_value(), baseline.roles);
+  for (const Observation* run : measured->all()) histories.push_back(&run->history);
+  baseline.writes = std::make_shared<BaselineWrites>(histories, measured->variants.size(),
+                                                     measured->idle.has_value(), baseline.roles);
   baseline.has_order =
       std::ranges::none_of(baseline.first().requests, [&baseline](const ClientRequest& request) {
         return request.unordered && baseline.roles.is_service(request);
@@ -351,7 +352,7 @@ Baseline measure(CalmRuns runs, Promises promises, const RoleOverrides& override
     if (baseline.promises.about(topic).ignore)
       baseline.uncompared_lines.push_back(topic + ": a promise ignores it");
   }
-  judge_calm_runs(baseline);
+  judge_baseline_runs(baseline);
   for (const auto& [topic, output] : baseline.outputs) describe_output(topic, *output, baseline);
   if (!baseline.writes->drawn.empty())
     baseline.mask_lines.push_back(
@@ -362,7 +363,7 @@ Baseline measure(CalmRuns runs, Promises promises, const RoleOverrides& override
   baseline.commits_late =
       std::ranges::any_of(baseline.inputs, [](const auto& one) { return one.second.is_read_in_group; }) &&
       !commits_while_working(baseline);
-  for (auto run = calm->worlds.rbegin(); run != calm->worlds.rend(); ++run) {
+  for (auto run = measured->variants.rbegin(); run != measured->variants.rend(); ++run) {
     learn_pace(run->history, baseline);
     baseline.has_aborted_read |= find_aborted_read(run->history, baseline.roles, true).has_value();
     baseline.has_foreign_commit |= find_foreign_commit(run->history, baseline.roles).has_value();

@@ -17,16 +17,16 @@
 namespace wt::harness::oracle {
 
 class ExpectedOutput;
-struct CalmWrites;
+struct BaselineWrites;
 
-// Only `worlds` needs an entry. Baseline::limits says what fewer than six runs cannot show. Leave out a
+// Only `variants` needs an entry. Baseline::limits says what fewer than six runs cannot show. Leave out a
 // schedule run that the test did not pass.
-struct CalmRuns {
+struct BaselineRuns {
   // They differ in seed, process id, start delay and date. The first one has those of the runs with faults.
-  std::vector<Observation> worlds;
-  // The first world with the partitions in reverse order, and with slowly delivered input.
+  std::vector<Observation> variants;
+  // The first variant with the partitions in reverse order, and with slowly delivered input.
   std::vector<Observation> schedules{};
-  std::optional<Observation> idle{};  // The first world, with a much longer time after its work.
+  std::optional<Observation> idle{};  // The first variant, with a much longer time after its work.
 
   std::vector<const Observation*> all() const;
 };
@@ -40,8 +40,8 @@ struct Doubt {
     unstable,          // The runs without faults disagree about a topic, so it is not compared.
     blind,             // Every part of a topic's values is masked.
     nothing_compared,  // There is no test, no check and no topic. `allow: blind-check` removes it.
-    check_fails,       // in a world run
-    check_varies,      // between the world runs
+    check_fails,       // in a variant
+    check_varies,      // between the variants
     check_unstable,    // It differs only in a schedule run, and is not compared.
     harm,              // The brokers see it without faults. `allow: unexplained` removes it.
   };
@@ -66,15 +66,15 @@ struct Input {
 };
 
 struct Baseline {
-  std::shared_ptr<const CalmRuns> runs;  // Their topics have been generalized.
+  std::shared_ptr<const BaselineRuns> runs;  // Their topics have been generalized.
   Promises promises;
   TimeKind time = TimeKind::real;
-  Roles roles;  // of the first world run
+  Roles roles;  // of the first variant
   std::map<std::string, Input> inputs;
   // The topics that the service writes and that are compared. A topic in neither of these must stay empty.
   std::map<std::string, std::shared_ptr<const ExpectedOutput>> outputs;
   std::set<std::string> uncompared;
-  std::shared_ptr<const CalmWrites> writes;  // It points into `runs`.
+  std::shared_ptr<const BaselineWrites> writes;  // It points into `runs`.
   std::optional<CheckOutput> check;
   std::vector<std::string> topic_patterns;  // for topics that have another name in each run: "orders-*"
   std::set<std::string> fixed_topics;
@@ -97,7 +97,7 @@ struct Baseline {
   std::vector<std::string> limits;            // what cannot be judged, as sentences, the gravest first
   std::vector<Doubt> doubts;
 
-  const History& first() const { return runs->worlds.front().history; }
+  const History& first() const { return runs->variants.front().history; }
   // Whether a topic has records that are counted.
   bool compares_records() const;
   bool is_retry_topic(const std::string& topic) const {
@@ -111,7 +111,7 @@ struct Baseline {
   bool is_written_idly(const std::string& topic) const;
 };
 
-Baseline measure(CalmRuns runs, Promises promises = {}, const RoleOverrides& overrides = {},
+Baseline measure(BaselineRuns runs, Promises promises = {}, const RoleOverrides& overrides = {},
                  TimeKind time = TimeKind::real);
 
 // Measures one topic again, after a promise has been added.

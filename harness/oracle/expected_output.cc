@@ -121,14 +121,14 @@ RecordNames ExpectedOutput::names() const {
   return RecordNames(parts);
 }
 
-ExpectedOutput::ExpectedOutput(Promise promise, const CalmWrites& calm, bool has_order)
-    : masks_(std::move(promise), calm), has_order_(has_order && masks_.promise().latest.empty()) {
+ExpectedOutput::ExpectedOutput(Promise promise, const BaselineWrites& baseline, bool has_order)
+    : masks_(std::move(promise), baseline), has_order_(has_order && masks_.promise().latest.empty()) {
   std::vector<Rows> runs;
-  for (const Writes& run : calm.runs) {
+  for (const Writes& run : baseline.runs) {
     const Rows& rows = runs.emplace_back(masks_.rows(run.of_service(masks_.promise().topic), run));
     for (std::size_t rank = 0; rank < rows.size(); ++rank) {
       const auto [index, is_new] = indexes_.try_emplace(rows[rank].form, forms_.size());
-      if (is_new) forms_.push_back({rows[rank], std::vector<Occurrence>(calm.runs.size())});
+      if (is_new) forms_.push_back({rows[rank], std::vector<Occurrence>(baseline.runs.size())});
       Occurrence& occurrence = forms_[index->second].runs[runs.size() - 1];
       if (occurrence.count++ == 0) occurrence = {1, rank, rank, rows[rank].record->at.partition};
       occurrence.last = rank;
@@ -137,18 +137,18 @@ ExpectedOutput::ExpectedOutput(Promise promise, const CalmWrites& calm, bool has
   for (Form& form : forms_) {
     // A rebalance in real time may have left a copy even in the first run.
     form.count = form.runs.front().count;
-    for (std::size_t world = 1; world < calm.worlds; ++world)
-      form.count = std::min(form.count, std::max<std::size_t>(1, form.runs[world].count));
+    for (std::size_t variant = 1; variant < baseline.variants; ++variant)
+      form.count = std::min(form.count, std::max<std::size_t>(1, form.runs[variant].count));
     form.is_periodic =
-        calm.ends_with_idle_run && form.runs.back().count > std::max<std::size_t>(1, form.count);
+        baseline.ends_with_idle_run && form.runs.back().count > std::max<std::size_t>(1, form.count);
     form.is_in_all_runs = std::ranges::all_of(form.runs, [](const Occurrence& one) { return one.count > 0; });
     has_periodic_records_ = has_periodic_records_ || form.is_periodic;
     has_counted_records_ = has_counted_records_ || (form.count > 0 && !form.is_periodic);
   }
   if (has_order_ && !masks_.hides_key()) learn_sequences(runs);
-  if (has_periodic_records_) learn_periods(runs.back(), *calm.runs.back().history);
+  if (has_periodic_records_) learn_periods(runs.back(), *baseline.runs.back().history);
   if (has_order_ && !masks_.hides_key() &&
-      calm.runs.front().history->compacted_topics.contains(masks_.promise().topic))
+      baseline.runs.front().history->compacted_topics.contains(masks_.promise().topic))
     learn_last_values(runs);
 }
 

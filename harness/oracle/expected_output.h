@@ -47,7 +47,7 @@ class ExpectedOutput {
  public:
   // The topic must stay empty.
   explicit ExpectedOutput(Promise promise) : masks_(std::move(promise)) {}
-  ExpectedOutput(Promise promise, const CalmWrites& calm, bool has_order);
+  ExpectedOutput(Promise promise, const BaselineWrites& baseline, bool has_order);
 
   const Masks& masks() const { return masks_; }
   // The first rows of each form that is counted, and of each that recurs while the service is idle.

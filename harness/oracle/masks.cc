@@ -79,7 +79,7 @@ void keep_latest(const std::vector<std::string>& grouping, Rows& rows) {
 }
 
 // Returns the samples of those runs for each path of the first of them.
-std::map<std::string, Samples> samples_of(const std::vector<Rows>& runs, const CalmWrites& calm,
+std::map<std::string, Samples> samples_of(const std::vector<Rows>& runs, const BaselineWrites& baseline,
                                           const std::vector<std::size_t>& chosen) {
   std::map<std::string, Samples> samples;
   for (const std::size_t index : chosen) {
@@ -87,7 +87,7 @@ std::map<std::string, Samples> samples_of(const std::vector<Rows>& runs, const C
     for (const auto& [path, parts] : columns) {
       if (index == chosen.front()) samples[path];
     }
-    for (auto& [path, all] : samples) all.push_back({calm.runs[index].history, std::move(columns[path])});
+    for (auto& [path, all] : samples) all.push_back({baseline.runs[index].history, std::move(columns[path])});
   }
   return samples;
 }
@@ -256,16 +256,16 @@ Masks::Masks(Promise promise) : promise_(std::move(promise)) {
   }
 }
 
-Masks::Masks(Promise promise, const CalmWrites& calm) : Masks(std::move(promise)) {
+Masks::Masks(Promise promise, const BaselineWrites& baseline) : Masks(std::move(promise)) {
   std::vector<Rows> runs;
-  runs.reserve(calm.runs.size());
-  for (const Writes& run : calm.runs) runs.push_back(unmasked_rows(run.of_service(promise_.topic), run));
-  learn_cuts(runs, calm);
+  runs.reserve(baseline.runs.size());
+  for (const Writes& run : baseline.runs) runs.push_back(unmasked_rows(run.of_service(promise_.topic), run));
+  learn_cuts(runs, baseline);
   for (Rows& rows : runs) {
     for (Row& row : rows) row.parts = cut_parts(std::move(row.parts), cuts_);
   }
   std::vector<std::string> shared_ids;
-  for (const auto& [path, samples] : samples_of(runs, calm, calm.teachers)) {
+  for (const auto& [path, samples] : samples_of(runs, baseline, baseline.comparable)) {
     if (is_below_any(path, promise_.ids)) {
       masks_[path] = {.kind = Mask::Kind::id, .is_promised = true};
     } else if (is_trace_header(path) && differ(samples, texts_of)) {
@@ -276,12 +276,13 @@ Masks::Masks(Promise promise, const CalmWrites& calm) : Masks(std::move(promise)
       if (masks_[path].kind == Mask::Kind::free && is_shared_identifier(samples)) shared_ids.push_back(path);
     }
   }
-  learn_pool(runs, calm);
-  for (const std::string& path : shared_ids) learn_groups(path, runs, calm);
+  learn_pool(runs, baseline);
+  for (const std::string& path : shared_ids) learn_groups(path, runs, baseline);
 }
 
 // The part is an id if the same records share a value in every run. That of a batch depends on the schedule.
-void Masks::learn_groups(const std::string& path, const std::vector<Rows>& runs, const CalmWrites& calm) {
+void Masks::learn_groups(const std::string& path, const std::vector<Rows>& runs,
+                         const BaselineWrites& baseline) {
   using Forms = std::set<std::string>;
   Mask& mask = masks_.at(path);
   mask.kind = Mask::Kind::id;
@@ -290,7 +291,7 @@ void Masks::learn_groups(const std::string& path, const std::vector<Rows>& runs,
   for (std::size_t index = 0; index < runs.size(); ++index) {
     std::map<std::string, Forms> by_value;
     for (Row row : runs[index]) {
-      apply(row, *calm.runs[index].history);
+      apply(row, *baseline.runs[index].history);
       for (const Part& id : row.ids)
         has_repetition |= id.path == path && !by_value[id.text].insert(row.form).second;
     }
@@ -308,12 +309,12 @@ void Masks::learn_groups(const std::string& path, const std::vector<Rows>& runs,
   }
 }
 
-// A text is cut only where its words or bytes have the same places in all world runs.
-void Masks::learn_cuts(const std::vector<Rows>& runs, const CalmWrites& calm) {
+// A text is cut only where its words or bytes have the same places in all variants.
+void Masks::learn_cuts(const std::vector<Rows>& runs, const BaselineWrites& baseline) {
   std::vector<std::size_t> every(runs.size());
   for (std::size_t i = 0; i < every.size(); ++i) every[i] = i;
-  const std::map<std::string, Samples> of_all = samples_of(runs, calm, every);
-  for (const auto& [path, samples] : samples_of(runs, calm, calm.teachers)) {
+  const std::map<std::string, Samples> of_all = samples_of(runs, baseline, every);
+  for (const auto& [path, samples] : samples_of(runs, baseline, baseline.comparable)) {
     const bool varies = differ(samples, texts_of);
     if (!varies && !(of_all.contains(path) && differ(of_all.at(path), texts_of))) continue;
     if (is_below_any(path, promise_.ids) || (varies && clock_mask(samples))) continue;
@@ -338,11 +339,11 @@ void Masks::learn_cuts(const std::vector<Rows>& runs, const CalmWrites& calm) {
 }
 
 // One part whose distinct values are the same in every run, but go to other records, is an id from that pool.
-void Masks::learn_pool(const std::vector<Rows>& runs, const CalmWrites& calm) {
+void Masks::learn_pool(const std::vector<Rows>& runs, const BaselineWrites& baseline) {
   const auto forms_of = [&](std::size_t index) {
     std::unordered_set<std::string> forms;
     for (Row row : runs[index]) {
-      apply(row, *calm.runs[index].history);
+      apply(row, *baseline.runs[index].history);
       forms.insert(std::move(row.form));
     }
     return forms;

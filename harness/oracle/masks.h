@@ -42,7 +42,7 @@ class Masks {
  public:
   // It has no measured masks.
   explicit Masks(Promise promise);
-  Masks(Promise promise, const CalmWrites& calm);
+  Masks(Promise promise, const BaselineWrites& baseline);
 
   // Applies only the promises, and names the words that the test has drawn.
   Rows unmasked_rows(const Records& records, const Writes& run) const;
@@ -53,9 +53,9 @@ class Masks {
   bool hides_key() const;
 
  private:
-  void learn_cuts(const std::vector<Rows>& runs, const CalmWrites& calm);
-  void learn_pool(const std::vector<Rows>& runs, const CalmWrites& calm);
-  void learn_groups(const std::string& path, const std::vector<Rows>& runs, const CalmWrites& calm);
+  void learn_cuts(const std::vector<Rows>& runs, const BaselineWrites& baseline);
+  void learn_pool(const std::vector<Rows>& runs, const BaselineWrites& baseline);
+  void learn_groups(const std::string& path, const std::vector<Rows>& runs, const BaselineWrites& baseline);
   void apply(Row& row, const History& run) const;
 
   Promise promise_;

@@ -101,8 +101,8 @@ std::set<std::int64_t> distinct_numbers(const std::vector<const Part*>& parts) {
 // Returns the parts that count the records without faults, and have skipped a number in this run.
 std::vector<std::string> counters_with_gaps(const Account& account, const std::string& topic) {
   const Masks masks(account.baseline.promises.about(topic));
-  const Writes& calm = account.baseline.writes->runs.front();
-  const Rows usual_rows = masks.unmasked_rows(calm.of_service(topic), calm);
+  const Writes& first_run = account.baseline.writes->runs.front();
+  const Rows usual_rows = masks.unmasked_rows(first_run.of_service(topic), first_run);
   const Rows rows = masks.unmasked_rows(account.writes.of_service(topic), account.writes);
   Columns columns = columns_of(rows);
   std::vector<std::string> paths;
@@ -196,7 +196,7 @@ std::vector<Candidate> candidates_after_fault(const Account& account, const std:
 
 }  // namespace
 
-std::map<std::string, std::vector<std::string>> calm_differences(const Baseline& baseline) {
+std::map<std::string, std::vector<std::string>> baseline_differences(const Baseline& baseline) {
   constexpr std::size_t kMostLines = 3;
   const FaultFacts none;
   std::map<std::string, std::vector<std::string>> lines;
@@ -211,7 +211,7 @@ std::map<std::string, std::vector<std::string>> calm_differences(const Baseline&
   return lines;
 }
 
-std::optional<Proposal> propose_for_calm_runs(const Baseline& baseline, const std::string& topic) {
+std::optional<Proposal> propose_for_baseline(const Baseline& baseline, const std::string& topic) {
   const Writes& first = baseline.writes->runs.front();
   const Rows rows = Masks(baseline.promises.about(topic)).unmasked_rows(first.of_service(topic), first);
   std::vector<Proposal> candidates;
@@ -248,7 +248,7 @@ std::optional<Proposal> propose_for_calm_runs(const Baseline& baseline, const st
                             {.topic = topic, .varies = headers, .latest = {"key"}}});
   }
   for (Proposal& candidate : candidates) {
-    if (!calm_differences(with_promise(baseline, candidate.promise)).contains(topic))
+    if (!baseline_differences(with_promise(baseline, candidate.promise)).contains(topic))
       return std::move(candidate);
   }
   // No proposal may leave the search with nothing to compare.

@@ -12,10 +12,10 @@
 namespace wt::harness::oracle {
 
 // Returns the first few differences of each topic in which the runs without faults fail their own judgement.
-std::map<std::string, std::vector<std::string>> calm_differences(const Baseline& baseline);
+std::map<std::string, std::vector<std::string>> baseline_differences(const Baseline& baseline);
 
 // Only runs without faults can suggest that the records have another shape.
-std::optional<Proposal> propose_for_calm_runs(const Baseline& baseline, const std::string& topic);
+std::optional<Proposal> propose_for_baseline(const Baseline& baseline, const std::string& topic);
 
 // It proposes nothing for a part that differs from record to record and is the same in every run, because
 // that is data.

@@ -84,14 +84,14 @@ void Writes::name(const DrawnWords& drawn) {
   }
 }
 
-CalmWrites::CalmWrites(const std::vector<const History*>& histories, std::size_t world_count,
-                       bool has_idle_run, const Roles& roles)
-    : worlds(world_count), ends_with_idle_run(has_idle_run) {
+BaselineWrites::BaselineWrites(const std::vector<const History*>& histories, std::size_t variant_count,
+                               bool has_idle_run, const Roles& roles)
+    : variants(variant_count), ends_with_idle_run(has_idle_run) {
   for (const History* history : histories) runs.emplace_back(*history, roles);
   const std::map<WordPlace, std::string> usual = distinctive_words(runs.front());
   std::map<std::vector<RecordPosition>, std::vector<std::size_t>> by_order;
-  for (std::size_t i = 0; i < worlds; ++i) {
-    teachers.push_back(i);
+  for (std::size_t i = 0; i < variants; ++i) {
+    comparable.push_back(i);
     by_order[order_of_input(*histories[i], roles)].push_back(i);
     if (i == 0) continue;
     for (const auto& [place, word] : distinctive_words(runs[i])) {
@@ -100,8 +100,8 @@ CalmWrites::CalmWrites(const std::vector<const History*>& histories, std::size_t
   }
   for (Writes& run : runs) run.name(drawn);
   for (const auto& [order, alike] : by_order) {
-    if (alike.size() < std::min<std::size_t>(2, worlds)) continue;
-    teachers = alike;
+    if (alike.size() < std::min<std::size_t>(2, variants)) continue;
+    comparable = alike;
     have_one_order = true;
   }
 }

@@ -34,18 +34,18 @@ struct Writes {
 // Returns the partitions from which the service has received records in turn, without offsets.
 std::vector<RecordPosition> order_of_input(const History& history, const Roles& roles);
 
-struct CalmWrites {
-  std::vector<Writes> runs;  // The world runs come first.
-  std::size_t worlds = 0;
+struct BaselineWrites {
+  std::vector<Writes> runs;  // The variants come first.
+  std::size_t variants = 0;
   bool ends_with_idle_run = false;
-  // The world runs that teach masks. Another order of input may change data, so they are those with one
+  // The variants that teach masks. Another order of input may change data, so they are those with one
   // order, if there are two.
-  std::vector<std::size_t> teachers;
+  std::vector<std::size_t> comparable;
   bool have_one_order = false;
   DrawnWords drawn;
 
-  CalmWrites(const std::vector<const History*>& histories, std::size_t world_count, bool has_idle_run,
-             const Roles& roles);
+  BaselineWrites(const std::vector<const History*>& histories, std::size_t variant_count, bool has_idle_run,
+                 const Roles& roles);
 };
 
 }  // namespace wt::harness::oracle

@@ -36,10 +36,10 @@ std::size_t records_of_test(const History& history) {
   }));
 }
 
-bool has_failed(const Call& call, const std::vector<Call>& calm) {
+bool has_failed(const Call& call, const std::vector<Call>& baseline_calls) {
   const auto usual = std::ranges::find_if(
-      calm, [&call](const Call& one) { return one.name == call.name && one.nth == call.nth; });
-  if (usual == calm.end()) return call.status == 0 || call.status >= kFirstServerError;
+      baseline_calls, [&call](const Call& one) { return one.name == call.name && one.nth == call.nth; });
+  if (usual == baseline_calls.end()) return call.status == 0 || call.status >= kFirstServerError;
   if (call.status == 0) return usual->status != 0 || usual->end != call.end;
   return call.status >= kFirstClientError && call.status != usual->status;
 }
@@ -51,14 +51,14 @@ std::string outcome_of_call(const Call& call) {
 
 class CallObserver {
  public:
-  CallObserver(const Reference& reference, const Played& played)
-      : reference_(reference), history_(*played.history), test_(*played.test) {
-    const std::vector<Call>& calm = reference.test->calls;
+  CallObserver(const VirtualBaseline& baseline, const Played& played)
+      : baseline_(baseline), history_(*played.history), test_(*played.test) {
+    const std::vector<Call>& baseline_calls = baseline.test->calls;
     // A safe method is taken at its word, unless the test does nothing else.
     counts_safe_calls_ =
-        std::ranges::all_of(calm, &Call::is_safe) && records_of_test(reference.baseline.first()) == 0;
+        std::ranges::all_of(baseline_calls, &Call::is_safe) && records_of_test(baseline.first()) == 0;
     for (const Call& call : test_.calls) {
-      if (!has_failed(call, calm)) continue;
+      if (!has_failed(call, baseline_calls)) continue;
       is_reached_ = true;
       if (is_work(call)) failed_.push_back(call);
     }
@@ -73,7 +73,7 @@ class CallObserver {
 
   oracle::CallFacts facts() const {
     using Calls = oracle::CallFacts::Kind;
-    if (failed_.empty() && has_work_of(reference_)) return {};
+    if (failed_.empty() && has_work_of(baseline_)) return {};
     if (std::ranges::any_of(test_.calls, [](const Call& call) { return call.name.empty(); }))
       return {Calls::not_http};
     oracle::CallFacts calls{
@@ -83,8 +83,8 @@ class CallObserver {
   }
 
   const Baseline* control(const FailCalls& fail_calls, std::size_t index, bool is_thorough) const {
-    const Reference* const other = fail_calls(cases().at(index), is_thorough);
-    return other != nullptr && has_work_of(*other) ? &other->baseline : nullptr;
+    const VirtualBaseline* const other = fail_calls(cases().at(index), is_thorough);
+    return other != nullptr && has_work_of(*other) ? other : nullptr;
   }
 
  private:
@@ -101,14 +101,14 @@ class CallObserver {
     return work;
   }
 
-  bool has_work_of(const Reference& other) const {
+  bool has_work_of(const VirtualBaseline& other) const {
     return work_of(test_) == work_of(*other.test) &&
-           (!test_.failed() || records_of_test(history_) >= records_of_test(other.baseline.first()));
+           (!test_.failed() || records_of_test(history_) >= records_of_test(other.first()));
   }
 
   // A test that has given up while the services were still at work says nothing about their result.
   bool has_seen_all() const {
-    const DurationNs usual_rest_ns = reference_.baseline.first().work_end_ns - reference_.test->end_ns;
+    const DurationNs usual_rest_ns = baseline_.first().work_end_ns - baseline_.test->end_ns;
     return history_.work_end_ns - test_.end_ns <= usual_rest_ns + kSecond_ns &&
            std::ranges::none_of(history_.requests, [this](const ClientRequest& request) {
              return request.writes() && request.time_ns > test_.end_ns &&
@@ -141,7 +141,7 @@ class CallObserver {
     return all;
   }
 
-  const Reference& reference_;
+  const VirtualBaseline& baseline_;
   const History& history_;
   const TestRun& test_;
 
@@ -152,9 +152,9 @@ class CallObserver {
 
 }  // namespace
 
-void observe_calls(const Reference& reference, const Played& played, const oracle::FaultFacts& faults,
+void observe_calls(const VirtualBaseline& baseline, const Played& played, const oracle::FaultFacts& faults,
                    const FailCalls& fail_calls, oracle::TestResult& test, oracle::Controls& controls) {
-  const CallObserver observer(reference, played);
+  const CallObserver observer(baseline, played);
   test = observer.test_result(faults);
   controls.calls = observer.facts();
   controls.with_failed_calls = [observer, fail_calls](std::size_t index, bool is_thorough) {

@@ -9,10 +9,10 @@
 namespace wt::harness::search {
 
 // Returns a baseline in which the calls fail as the script says, or null if its runs fail.
-using FailCalls = std::function<const Reference*(const process::CallScript&, bool is_thorough)>;
+using FailCalls = std::function<const VirtualBaseline*(const process::CallScript&, bool is_thorough)>;
 
-// Sets the test's result and the controls for its calls, which point into `reference` and `played`.
-void observe_calls(const Reference& reference, const Played& played, const oracle::FaultFacts& faults,
+// Sets the test's result and the controls for its calls, which point into `baseline` and `played`.
+void observe_calls(const VirtualBaseline& baseline, const Played& played, const oracle::FaultFacts& faults,
                    const FailCalls& fail_calls, oracle::TestResult& test, oracle::Controls& controls);
 
 }  // namespace wt::harness::search

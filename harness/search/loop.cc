@@ -56,12 +56,12 @@ Outcome outcome_of_result(const json::value& result) {
 
 class SearchLoop {
  public:
-  SearchLoop(const Plan& plan, Runner& runner, const Settings& settings, Survey& survey)
+  SearchLoop(const Plan& plan, Runner& runner, const Settings& settings, SearchState& state)
       : plan_(plan),
         runner_(runner),
         settings_(settings),
-        survey_(survey),
-        sweep_(plan, settings.repeats, survey.catalogue.is_repeatable) {
+        state_(state),
+        sweep_(plan, settings.repeats, state.catalogue.is_repeatable) {
     if (runner.isolation() == Runner::Isolation::none && settings.jobs == 1) return;
     workers_.emplace([&runner](const json::value& request) { return perform_request(runner, request); },
                      runner.isolation() == Runner::Isolation::process_for_each_run
@@ -80,7 +80,7 @@ class SearchLoop {
       } else if (const std::optional<Workers::Done> done = workers_->wait()) {
         pending_.at(done->id).second = outcome_of_result(done->result);
       }
-      take_outcomes(survey_.catalogue.is_repeatable);
+      take_outcomes(state_.catalogue.is_repeatable);
       runner_.poll();
       show_progress();
     }
@@ -94,12 +94,12 @@ class SearchLoop {
 
  private:
   // A simulated finding counts only once it is confirmed, and its few runs are short.
-  bool is_out_of_time() const { return settings_.is_grace_over() && !survey_.catalogue.is_repeatable; }
+  bool is_out_of_time() const { return settings_.is_grace_over() && !state_.catalogue.is_repeatable; }
 
   void start(Job job) {
-    job.run = survey_.last_run + 1;
+    job.run = state_.last_run + 1;
     // A harmless kill or a run without some input may have to follow.
-    survey_.last_run += job.trial.has(faults::kKills) || job.trial.has({Kind::refused}) ? 2U : 1U;
+    state_.last_run += job.trial.has(faults::kKills) || job.trial.has({Kind::refused}) ? 2U : 1U;
     auto& [kept, outcome] = pending_[job.run];
     kept = std::move(job);
     if (!workers_) {
@@ -123,7 +123,7 @@ class SearchLoop {
       outcome.is_known = settings_.known && settings_.known->has(outcome);
       is_ended_ = is_ended_ || outcome.ends_search;
       if (sweep_.finish(job, outcome) && !is_ended_ && !outcome.is_known)
-        settings_.tell(sighting_text(outcome, survey_.summary), false);
+        settings_.tell(sighting_text(outcome, state_.summary), false);
       ++finished_;
       entry = pending_.erase(entry);
     }
@@ -149,11 +149,11 @@ class SearchLoop {
   }
 
   void conclude() {
-    Summary& summary = survey_.summary;
-    if (survey_.catalogue.is_repeatable && settings_.only.empty() && !settings_.every_occurrence) {
+    Summary& summary = state_.summary;
+    if (state_.catalogue.is_repeatable && settings_.only.empty() && !settings_.every_occurrence) {
       const bool can_ask = settings_.front_end == FrontEnd::command;
       summary.classes = {plan_.describe_classes() + (can_ask ? " --every-occurrence tries them all." : ""),
-                         describe_untried_paths(survey_.catalogue)};
+                         describe_untried_paths(state_.catalogue)};
       std::erase(summary.classes, "");
     }
     summary.outcomes = sweep_.outcomes();
@@ -196,7 +196,7 @@ class SearchLoop {
   const Plan& plan_;
   Runner& runner_;
   const Settings& settings_;
-  Survey& survey_;
+  SearchState& state_;
   Sweep sweep_;
   std::optional<Workers> workers_;
   std::map<std::size_t, std::pair<Job, std::optional<Outcome>>> pending_;  // by run
@@ -208,16 +208,16 @@ class SearchLoop {
 
 }  // namespace
 
-bool run_search(const Plan& plan, Runner& runner, const Settings& settings, Survey& survey) {
-  if (survey.compares_nothing) {
-    survey.summary.doubts.emplace_back("Nothing is left to compare, so no fault was tried.");
+bool run_search(const Plan& plan, Runner& runner, const Settings& settings, SearchState& state) {
+  if (state.compares_nothing) {
+    state.summary.doubts.emplace_back("Nothing is left to compare, so no fault was tried.");
     return true;
   }
-  const bool is_finished = SearchLoop(plan, runner, settings, survey).run();
+  const bool is_finished = SearchLoop(plan, runner, settings, state).run();
   if (settings.known)
-    settings.known->apply_to(survey.summary,
+    settings.known->apply_to(state.summary,
                              settings.only.empty() && settings.without.empty() && settings.shards == 1);
-  if (!settings.out.empty()) keep_files(survey.summary, settings);
+  if (!settings.out.empty()) keep_files(state.summary, settings);
   return is_finished;
 }
 

@@ -5,8 +5,8 @@
 
 namespace wt::harness::search {
 
-// What the runs without faults have taught.
-struct Survey {
+// The faults that the baseline has shown, and the report so far.
+struct SearchState {
   Catalogue catalogue;
   Summary summary;                // It has the lines of the introduction, and the doubts so far.
   std::size_t last_run = 0;       // The numbers for WAVETANK_RUN go on from here.
@@ -28,8 +28,8 @@ class Runner {
   virtual void poll() {}
 };
 
-// Adds the outcomes, the findings and the doubts to the survey's summary. Returns false if it was
+// Adds the outcomes, the findings and the doubts to the state's summary. Returns false if it was
 // interrupted.
-bool run_search(const Plan& plan, Runner& runner, const Settings& settings, Survey& survey);
+bool run_search(const Plan& plan, Runner& runner, const Settings& settings, SearchState& state);
 
 }  // namespace wt::harness::search

@@ -11,14 +11,14 @@
 
 namespace wt::harness::search {
 
-struct Reference;
+struct VirtualBaseline;
 
 // All that decides the course of one run.
 struct Script {
   enum class Schedule : std::uint8_t { usual, reversed, paced };
 
   Trial trial{};
-  int world = 0;  // Each has a date, process ids and a start delay of its own.
+  int variant = 0;  // Each has a date, process ids and a start delay of its own.
   Schedule schedule = Schedule::usual;
   std::vector<RecordPosition> without{};  // The input lacks these records.
   const Baseline* baseline = nullptr;     // These two need it to know the input.
@@ -30,7 +30,7 @@ struct Script {
   std::vector<TimeNs> fault_times_ns{};  // See process::RunSettings. These count from the cluster's start.
   bool counts_passes = false;            // Rules count the passes of the cluster's points.
   bool lists_steps = false;              // The occurrences of the processes' faults are kept.
-  bool wants_history = false;            // Otherwise only a run with a reference or a failure has one.
+  bool wants_history = false;            // Otherwise only a run with a baseline or a failure has one.
   bool is_first = false;                 // The user hears at once of a service that fails in this run.
   bool is_repeat = false;                // The same trial has been played before.
   std::size_t run = 0;
@@ -52,7 +52,7 @@ struct Played {
   std::optional<TestRun> test{};
   std::optional<History> history{};
   std::optional<CheckOutput> check{};
-  std::shared_ptr<const Reference> reference{};  // The function has asked for this oracle.
+  std::shared_ptr<const VirtualBaseline> baseline{};  // The function has asked for this oracle.
   std::string failure{};  // The name of the check that has ended the run, such as "process.crashed".
   std::string failure_text{};
   std::string output{};  // What the services have printed.

@@ -52,7 +52,7 @@ class RealTimeRunner final : public Runner {
       : host_(host), settings_(settings), services_(std::move(services)) {}
 
   // Makes the runs without faults.
-  std::optional<SearchError> survey(Survey& survey);
+  std::optional<SearchError> measure_baseline(SearchState& state);
   // Makes only one, and has its last cluster write dump.jsonl.
   std::optional<SearchError> record_input();
   // The same for a runner without services. It leaves clusters() empty if the test needs them.
@@ -72,15 +72,15 @@ class RealTimeRunner final : public Runner {
   void poll() override { host_.poll(); }
 
  private:
-  // --- real_time_survey.cc ---
+  // --- real_time_baseline.cc ---
   RealRun new_run(std::size_t number) const;
-  RealRun calm_run(DurationNs idle_ns = 0);
+  RealRun baseline_run(DurationNs idle_ns = 0);
   // `ends` gets an entry for each run. With `must_pass`, the first failure ends all.
   std::optional<SearchError> perform_all(const std::vector<RealRun>& runs, bool must_pass,
                                          std::vector<RunEnd>& ends);
   void tell_of_failed_start(const RealRun& run);
-  std::optional<SearchError> measure_worlds(std::size_t count, bool dumps);
-  std::optional<SearchError> add_schedules(std::vector<oracle::CalmRuns>& all);
+  std::optional<SearchError> measure_variants(std::size_t count, bool dumps);
+  std::optional<SearchError> add_schedules(std::vector<oracle::BaselineRuns>& all);
   bool has_blind_check();
 
   // --- real_time_runner.cc ---

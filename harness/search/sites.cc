@@ -32,13 +32,13 @@ struct SiteUse {
   bool is_transactional = false;
 };
 
-struct World {
+struct Variant {
   const History& history;
   oracle::Roles roles;
   std::set<std::string> names;  // the client ids, groups, transactional ids and topics that occur
   std::set<std::pair<std::string, std::int32_t>> delivered;  // the partitions whose records were received
 
-  World(const History& run, const oracle::RoleOverrides& overrides)
+  Variant(const History& run, const oracle::RoleOverrides& overrides)
       : history(run), roles(oracle::infer_roles(run, overrides)) {
     for (const ClientRequest& request : history.requests) {
       names.insert({request.client_id, request.group, request.transactional_id});
@@ -101,15 +101,16 @@ struct World {
 };
 
 // A name that differs between the runs cannot be the filter of a rule.
-std::vector<Site> sites_of(const std::vector<World>& worlds) {
-  const auto stable = [&worlds](const std::string& name) {
-    return std::ranges::all_of(worlds, [&name](const World& world) { return world.names.contains(name); })
+std::vector<Site> sites_of(const std::vector<Variant>& variants) {
+  const auto stable = [&variants](const std::string& name) {
+    return std::ranges::all_of(variants,
+                               [&name](const Variant& variant) { return variant.names.contains(name); })
                ? name
                : "";
   };
   std::vector<Site> sites;
-  for (const ClientRequest& request : worlds.front().history.requests) {
-    if (faults::find_request(request.api) == nullptr || !worlds.front().roles.is_service(request)) continue;
+  for (const ClientRequest& request : variants.front().history.requests) {
+    if (faults::find_request(request.api) == nullptr || !variants.front().roles.is_service(request)) continue;
     // The requests of a share session name a topic only when they add it or acknowledge its records.
     const bool by_topic =
         (request.writes() || request.reads() || request.api == "ListOffsets") && !request.shares();
@@ -123,10 +124,11 @@ std::vector<Site> sites_of(const std::vector<World>& worlds) {
 }
 
 // In virtual time every run repeats the first one up to its fault. In real time it may resemble any.
-std::optional<SiteUse> common_use(const Site& site, const std::vector<World>& worlds, bool is_repeatable) {
-  std::optional<SiteUse> use = worlds.front().use_of(site);
-  for (const World& world : std::span(worlds).subspan(1)) {
-    const std::optional<SiteUse> other = world.use_of(site);
+std::optional<SiteUse> common_use(const Site& site, const std::vector<Variant>& variants,
+                                  bool is_repeatable) {
+  std::optional<SiteUse> use = variants.front().use_of(site);
+  for (const Variant& variant : std::span(variants).subspan(1)) {
+    const std::optional<SiteUse> other = variant.use_of(site);
     if (!use || !other) return std::nullopt;
     if (is_repeatable) continue;
     use->requests.resize(std::min(use->requests.size(), other->requests.size()));
@@ -207,17 +209,17 @@ std::string default_obstacle(Kind kind, bool is_repeatable) {
 }  // namespace
 
 void add_request_steps(const Baseline& baseline, const Settings& settings, const std::string& where,
-                       Survey& survey) {
+                       SearchState& state) {
   constexpr std::size_t kMaxCommand_bytes = 120;
-  std::vector<World> worlds;
-  for (const oracle::Observation& world : baseline.runs->worlds)
-    worlds.emplace_back(world.history, settings.overrides);
-  Catalogue& catalogue = survey.catalogue;
-  std::vector<std::string>& limits = survey.summary.limits;
-  catalogue.work.push_back(worlds.front().work());
+  std::vector<Variant> variants;
+  for (const oracle::Observation& variant : baseline.runs->variants)
+    variants.emplace_back(variant.history, settings.overrides);
+  Catalogue& catalogue = state.catalogue;
+  std::vector<std::string>& limits = state.summary.limits;
+  catalogue.work.push_back(variants.front().work());
   std::vector<SiteUse> uses;
-  for (const Site& site : sites_of(worlds)) {
-    std::optional<SiteUse> use = common_use(site, worlds, catalogue.is_repeatable);
+  for (const Site& site : sites_of(variants)) {
+    std::optional<SiteUse> use = common_use(site, variants, catalogue.is_repeatable);
     if (!use && faults::changes_state(site.api))
       limits.push_back("No fault is aimed at " + faults::site_name(site) + where +
                        ", because the test sends the same request. Give the test its own client id.");
@@ -237,9 +239,9 @@ void add_request_steps(const Baseline& baseline, const Settings& settings, const
                      shortened(command, kMaxCommand_bytes) + ". See " + settings.option("service") + ".");
 }
 
-void describe_gaps(const Settings& settings, Survey& survey) {
-  const Catalogue& catalogue = survey.catalogue;
-  Summary& summary = survey.summary;
+void describe_gaps(const Settings& settings, SearchState& state) {
+  const Catalogue& catalogue = state.catalogue;
+  Summary& summary = state.summary;
   if (!settings.only.empty() || settings.only_number) return;
   std::set<Kind> present;
   for (const Step& step : catalogue.steps) {

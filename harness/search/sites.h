@@ -5,12 +5,12 @@
 
 namespace wt::harness::search {
 
-// Adds the steps of one more cluster to the survey's catalogue, and what limits them to its summary.
+// Adds the steps of one more cluster to the state's catalogue, and what limits them to its summary.
 // `where` is empty, or tells the cluster from others in the names.
 void add_request_steps(const Baseline& baseline, const Settings& settings, const std::string& where,
-                       Survey& survey);
+                       SearchState& state);
 
 // Says in the summary which kinds of fault the complete catalogue lacks, and what no fault can show.
-void describe_gaps(const Settings& settings, Survey& survey);
+void describe_gaps(const Settings& settings, SearchState& state);
 
 }  // namespace wt::harness::search

@@ -55,15 +55,15 @@ std::optional<TimeNs> struck_time(const Trial& trial, const Played& played) {
   return has_inner ? std::optional<TimeNs>(0) : played.struck_ns;
 }
 
-oracle::FaultFacts fault_facts_of(const Reference* reference, const Trial& trial, const Played& played) {
+oracle::FaultFacts fault_facts_of(const VirtualBaseline* baseline, const Trial& trial, const Played& played) {
   oracle::FaultFacts facts = facts_of(trial, struck_time(trial, played));
   facts.has_unstruck = played.struck.size() < trial.faults.size();
-  if (reference == nullptr || trial.faults.empty()) return facts;
-  for (InputChange& change : input_changes(reference->baseline, trial)) {
+  if (baseline == nullptr || trial.faults.empty()) return facts;
+  for (InputChange& change : input_changes(*baseline, trial)) {
     if (change.fault.kind == Kind::unreadable_record)
       facts.unreadable_inputs.push_back(std::move(change.record));
   }
-  for (const auto& [pid, name] : reference->unobserved) {
+  for (const auto& [pid, name] : baseline->unobserved) {
     if (aims_only_at(trial, pid, name)) facts.unobserved_target = name;
   }
   return facts;
@@ -71,8 +71,8 @@ oracle::FaultFacts fault_facts_of(const Reference* reference, const Trial& trial
 
 }  // namespace
 
-void Reference::apply_to(Script& script) const {
-  script.baseline = &baseline;
+void VirtualBaseline::apply_to(Script& script) const {
+  script.baseline = this;
   script.pace = pace;
   script.late_topics = late_topics;
   script.calls = calls;
@@ -96,11 +96,11 @@ Script script_of(Trial trial, const Settings& settings, DurationNs usual_ns) {
 
 // A campaign's function may look at the files of a process at any time, so it needs the real one.
 VirtualRunner::VirtualRunner(Player& player, const Settings& settings,
-                             std::shared_ptr<const Reference> reference)
-    : player_(player), settings_(settings), reference_(std::move(reference)) {
-  if (!reference_ || settings_.front_end != FrontEnd::command) return;
-  const Catalogue& catalogue = reference_->survey.catalogue;
-  if (reference_->test) fault_times_ns_.insert(reference_->test->began_ns);
+                             std::shared_ptr<const VirtualBaseline> baseline)
+    : player_(player), settings_(settings), baseline_(std::move(baseline)) {
+  if (!baseline_ || settings_.front_end != FrontEnd::command) return;
+  const Catalogue& catalogue = baseline_->state.catalogue;
+  if (baseline_->test) fault_times_ns_.insert(baseline_->test->began_ns);
   for (const Trial& trial : class_trials(catalogue))
     fault_times_ns_.insert(first_fault_time(catalogue, trial));
 }
@@ -109,15 +109,15 @@ Outcome VirtualRunner::perform(const Job& job) {
   // A finding counts only once it is confirmed, so its runs may go on a little beyond the time.
   constexpr std::chrono::seconds kOvertime(10);
   Script script =
-      script_of(job.trial, settings_, reference_ ? std::max<DurationNs>(1, reference_->real_ns) : 1);
+      script_of(job.trial, settings_, baseline_ ? std::max<DurationNs>(1, baseline_->real_ns) : 1);
   script.is_repeat = job.purpose != Job::Purpose::trial;
   if (script.is_repeat && settings_.time_ns > 0) script.real_time.deadline += kOvertime;
   // A start without a snapshot would give the threads other turns, so the confirming run makes new snapshots.
   if (job.is_thorough) player_.release();
   script.run = job.run;
-  if (reference_) reference_->apply_to(script);
+  if (baseline_) baseline_->apply_to(script);
   if (!fault_times_ns_.empty() && !job.is_thorough && job.trial.seed == settings_.seed) {
-    const TimeNs first_ns = first_fault_time(reference_->survey.catalogue, job.trial);
+    const TimeNs first_ns = first_fault_time(baseline_->state.catalogue, job.trial);
     script.fault_times_ns.assign(fault_times_ns_.begin(), fault_times_ns_.lower_bound(first_ns));
     script.fault_times_ns.push_back(first_ns);
   }
@@ -133,20 +133,20 @@ Outcome VirtualRunner::perform(const Job& job) {
 }
 
 Outcome VirtualRunner::assess(const Script& script, Played& played) {
-  const Reference* const reference = played.reference ? played.reference.get() : reference_.get();
-  const Baseline* const baseline = reference == nullptr ? nullptr : &reference->baseline;
+  const VirtualBaseline* const baseline = played.baseline ? played.baseline.get() : baseline_.get();
+
   const bool is_compared = baseline != nullptr && played.history;
-  const oracle::FaultFacts facts = fault_facts_of(reference, script.trial, played);
+  const oracle::FaultFacts facts = fault_facts_of(baseline, script.trial, played);
   if (is_compared) oracle::generalize_topics(*baseline, *played.history);
   oracle::Observation run = observe(played, settings_);
   if (is_compared && facts.repeats_input) take_copies_for_redeliveries(*baseline, run.history);
   oracle::Controls controls{
-      [&](const std::vector<WrittenRecord>& records) { return run_without(*reference, script, records); }};
-  if (is_compared && played.test && reference->test) {
+      [&](const std::vector<WrittenRecord>& records) { return run_without(*baseline, script, records); }};
+  if (is_compared && played.test && baseline->test) {
     const auto fail_calls = [&](const process::CallScript& calls, bool is_thorough) {
-      return with_failed_calls(*reference, calls, is_thorough);
+      return with_failed_calls(*baseline, calls, is_thorough);
     };
-    observe_calls(*reference, played, facts, fail_calls, run.test, controls);
+    observe_calls(*baseline, played, facts, fail_calls, run.test, controls);
   }
   const oracle::Judgement judgement = oracle::decide(baseline, run, facts, controls);
   const VerdictKind kind = judgement.verdict.kind;
@@ -163,7 +163,7 @@ Outcome VirtualRunner::assess(const Script& script, Played& played) {
     if (played.history && played.has_processes()) add_timeline(*played.history, baseline, outcome);
   }
   if ((oracle::is_failure(kind) || kind == VerdictKind::not_restarted) && outcome.timeline.empty())
-    outcome.output = unusual_lines(played.output, reference == nullptr ? "" : reference->usual_output);
+    outcome.output = unusual_lines(played.output, baseline == nullptr ? "" : baseline->usual_output);
   if (judgement.verdict.symptom == oracle::Symptom::ended_for_good)
     outcome.differences.emplace_back(
         "An instance that exits with 0 is not started again. A pipeline has the exit code of its last "
@@ -174,8 +174,8 @@ Outcome VirtualRunner::assess(const Script& script, Played& played) {
   return outcome;
 }
 
-const Reference* VirtualRunner::with_failed_calls(const Reference& whole, const process::CallScript& calls,
-                                                  bool is_thorough) {
+const VirtualBaseline* VirtualRunner::with_failed_calls(const VirtualBaseline& whole,
+                                                        const process::CallScript& calls, bool is_thorough) {
   constexpr std::size_t kMostKept = 64;
   std::string key = absl::StrCat(calls.most_calls, is_thorough ? " thorough" : "");
   for (const auto& [call, arrives] : calls.failures)
@@ -189,23 +189,23 @@ const Reference* VirtualRunner::with_failed_calls(const Reference& whole, const 
 }
 
 // Such a run shows what else changes when these records are unreadable or go to the dead letters.
-const oracle::Observation* VirtualRunner::run_without(const Reference& reference, const Script& script,
+const oracle::Observation* VirtualRunner::run_without(const VirtualBaseline& baseline, const Script& script,
                                                       const std::vector<WrittenRecord>& records) {
   constexpr std::size_t kMostKept = 20;
   if (records.empty() || !player_.has_input_file()) return nullptr;
-  Script calm = script_of({.seed = settings_.seed}, settings_, reference.real_ns);
-  for (const WrittenRecord& record : records) calm.without.push_back(record.at);
-  if (const auto known = runs_without_.find(calm.without); known != runs_without_.end())
+  Script control = script_of({.seed = settings_.seed}, settings_, baseline.real_ns);
+  for (const WrittenRecord& record : records) control.without.push_back(record.at);
+  if (const auto known = runs_without_.find(control.without); known != runs_without_.end())
     return &known->second;
-  reference.apply_to(calm);
-  calm.wants_history = true;
-  calm.run = script.run + 1;
-  Played played = player_.play(calm);
+  baseline.apply_to(control);
+  control.wants_history = true;
+  control.run = script.run + 1;
+  Played played = player_.play(control);
   if (!played.failure.empty() || !played.history) return nullptr;
-  oracle::generalize_topics(reference.baseline, *played.history);
+  oracle::generalize_topics(baseline, *played.history);
   if (runs_without_.size() == kMostKept) runs_without_.clear();
-  return &(
-      runs_without_[calm.without] = {*std::move(played.history), {}, played.check, oracle::Ending::settled});
+  return &(runs_without_[control.without] = {
+               *std::move(played.history), {}, played.check, oracle::Ending::settled});
 }
 
 }  // namespace wt::harness::search

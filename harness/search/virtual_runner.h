@@ -10,39 +10,40 @@
 namespace wt::harness::search {
 
 // What the runs without faults have shown of a program with processes.
-struct Reference {
-  Baseline baseline;
-  Survey survey;
+struct VirtualBaseline : Baseline {
+  SearchState state;
   std::optional<process::Pace> pace;  // It is there if the oracle judges the runs.
   std::string usual_output;
   std::map<int, std::string> unobserved;  // The services whose effects nothing shows, by process id.
   DurationNs real_ns = 0;                 // The first run took so long.
   std::set<std::string> late_topics;
-  std::optional<TestRun> test;  // of the first world run
+  std::optional<TestRun> test;  // of the first variant
   process::CallScript calls;
 
   DurationNs test_ns() const { return test ? test->end_ns - test->began_ns + 1 : 0; }
+  void learn(Baseline measured) { Baseline::operator=(std::move(measured)); }
   // Makes a run like those that were measured.
   void apply_to(Script& script) const;
 };
 
 // Makes the runs without faults that the oracle needs.
-std::variant<std::shared_ptr<Reference>, SearchError> measure_reference(Player& player,
-                                                                        const Settings& settings);
+std::variant<std::shared_ptr<VirtualBaseline>, SearchError> measure_baseline(Player& player,
+                                                                             const Settings& settings);
 
 // Returns the inputs that may arrive late. A topic that the service reads without a group beside one that it
 // reads in a group is a table, which must be complete at the start.
 std::set<std::string> streamed_topics(const Baseline& baseline);
 
 // Makes the runs without faults again, with calls that fail. Returns null if such a run fails.
-std::shared_ptr<const Reference> measure_with_failed_calls(Player& player, const Settings& settings,
-                                                           const Reference& whole,
-                                                           const process::CallScript& calls,
-                                                           bool is_thorough);
+std::shared_ptr<const VirtualBaseline> measure_with_failed_calls(Player& player, const Settings& settings,
+                                                                 const VirtualBaseline& whole,
+                                                                 const process::CallScript& calls,
+                                                                 bool is_thorough);
 
 // Lists the faults of a campaign's function from a run that has counted its passes. Each of the function's
 // own points and of the cluster's gets a fault at `passes` of them.
-Survey survey_function(Player& player, const Settings& settings, Played& calm, std::uint64_t passes);
+SearchState list_function_faults(Player& player, const Settings& settings, Played& baseline_run,
+                                 std::uint64_t passes);
 
 // The script of a run, with the limits that the settings give. `usual_ns` is 0 before the first run has
 // ended.
@@ -50,8 +51,8 @@ Script script_of(Trial trial, const Settings& settings, DurationNs usual_ns = 0)
 
 class VirtualRunner final : public Runner {
  public:
-  // Without a reference, the function's own assertions judge each run, or the oracle that it asks for.
-  VirtualRunner(Player& player, const Settings& settings, std::shared_ptr<const Reference> reference);
+  // Without a baseline, the function's own assertions judge each run, or the oracle that it asks for.
+  VirtualRunner(Player& player, const Settings& settings, std::shared_ptr<const VirtualBaseline> baseline);
 
   Isolation isolation() const override {
     return settings_.front_end == FrontEnd::command && settings_.debugger.empty()
@@ -65,17 +66,17 @@ class VirtualRunner final : public Runner {
   Outcome assess(const Script& script, Played& played);
 
  private:
-  const Reference* with_failed_calls(const Reference& whole, const process::CallScript& calls,
-                                     bool is_thorough);
-  const oracle::Observation* run_without(const Reference& reference, const Script& script,
+  const VirtualBaseline* with_failed_calls(const VirtualBaseline& whole, const process::CallScript& calls,
+                                           bool is_thorough);
+  const oracle::Observation* run_without(const VirtualBaseline& baseline, const Script& script,
                                          const std::vector<WrittenRecord>& records);
 
   Player& player_;
   const Settings& settings_;
-  const std::shared_ptr<const Reference> reference_;
+  const std::shared_ptr<const VirtualBaseline> baseline_;
   std::set<TimeNs>
       fault_times_ns_;  // These are the times of the classes, if their runs can share checkpoints.
-  std::map<std::string, std::shared_ptr<const Reference>> with_failed_calls_;
+  std::map<std::string, std::shared_ptr<const VirtualBaseline>> with_failed_calls_;
   // Only a search that keeps files needs it.
   const std::unique_ptr<const Scratch> scratch_ =
       settings_.out.empty() ? nullptr : std::make_unique<Scratch>();

@@ -43,7 +43,7 @@ Observation billed(std::int64_t orders, std::int64_t world, Run kind) {
   return {.history = std::move(history), .ending = Ending::settled};
 }
 
-CalmRuns calm_runs(std::int64_t orders) {
+BaselineRuns calm_runs(std::int64_t orders) {
   const Observation first = billed(orders, 0, Run::calm);
   return {{first, billed(orders, 1, Run::calm), billed(orders, 2, Run::calm)},
           {billed(orders, 0, Run::reversed), first},
@@ -51,7 +51,7 @@ CalmRuns calm_runs(std::int64_t orders) {
 }
 
 void measure_six_runs(benchmark::State& state) {
-  const CalmRuns runs = calm_runs(state.range(0));
+  const BaselineRuns runs = calm_runs(state.range(0));
   for (auto _ : state) {
     if (!measure(runs).doubts.empty()) state.SkipWithError("the runs without faults fail");
   }

@@ -109,26 +109,25 @@ struct Coverage {
   std::set<oracle::Mask::Kind> masks;
 };
 
-void try_case(const Case& one, Player& player, Settings settings, const Reference& measured,
+void try_case(const Case& one, Player& player, Settings settings, const VirtualBaseline& measured,
               Coverage& coverage) {
   CAPTURE(one.fault, one.promise);
   REQUIRE(settings.promises.add_text(one.promise, "test").ok());
-  const auto reference = std::make_shared<Reference>(measured);
-  reference->baseline =
-      oracle::measure(*measured.baseline.runs, settings.promises, {}, oracle::TimeKind::simulated);
-  Trial trial = find_trials(reference->survey.catalogue, one.fault).first.at(0);
+  const auto baseline = std::make_shared<VirtualBaseline>(measured);
+  baseline->learn(oracle::measure(*measured.runs, settings.promises, {}, oracle::TimeKind::simulated));
+  Trial trial = find_trials(baseline->state.catalogue, one.fault).first.at(0);
   CHECK_FALSE(trial.faults.empty());
   trial.seed = settings.seed;
   Script script = script_of(trial, settings);
-  reference->apply_to(script);
+  baseline->apply_to(script);
   Played played = player.play(script);
-  VirtualRunner runner(player, settings, reference);
+  VirtualRunner runner(player, settings, baseline);
   const Outcome unharmed = runner.assess(script, played);
   CAPTURE(unharmed.verdict.sentence);
   CHECK(oracle::verdict_name(unharmed.verdict.kind) == one.verdict);
   CHECK((conclusion_with(unharmed) == Conclusion::passed) == (one.verdict != "unexplained"));
   coverage.excuses.insert(unharmed.excuses.begin(), unharmed.excuses.end());
-  for (const auto& [topic, output] : reference->baseline.outputs) {
+  for (const auto& [topic, output] : baseline->outputs) {
     for (const auto& [path, mask] : output->masks().all()) coverage.masks.insert(mask.kind);
   }
   for (const Harm harm : {Harm::loss, Harm::change, Harm::new_id, Harm::exit, Harm::hang}) {
@@ -197,7 +196,7 @@ TEST_CASE("No excuse, mask, promise or unknown outcome lets another harm pass", 
     const Scratch folder;
     const Settings settings;
     launch::ServicePlayer player(setup_of(system, folder.path()), folder.path(), settings);
-    const auto measured = measure_reference(player, settings);
+    const auto measured = measure_baseline(player, settings);
     if (const auto* const error = std::get_if<SearchError>(&measured)) FAIL(error->message);
     for (const Case& one : system.cases) try_case(one, player, settings, *std::get<0>(measured), coverage);
   }

@@ -15,10 +15,10 @@ Outcome outcome_of(const std::string& fault, VerdictKind kind) {
 
 struct Stub : Runner {
   Stub(const Texts& names, bool is_repeatable) {
-    survey.catalogue.is_repeatable = survey.summary.virtual_time = is_repeatable;
-    survey.summary.command = "test";
-    survey.catalogue.work.emplace_back();
-    for (const std::string& name : names) survey.catalogue.listed.push_back(faults::own_fault(name));
+    state.catalogue.is_repeatable = state.summary.virtual_time = is_repeatable;
+    state.summary.command = "test";
+    state.catalogue.work.emplace_back();
+    for (const std::string& name : names) state.catalogue.listed.push_back(faults::own_fault(name));
   }
 
   Isolation isolation() const override { return Isolation::none; }
@@ -27,11 +27,11 @@ struct Stub : Runner {
     return verdict(job);
   }
   const Summary& search() {
-    run_search(Plan::make(survey.catalogue, settings).value(), *this, settings, survey);
-    return survey.summary;
+    run_search(Plan::make(state.catalogue, settings).value(), *this, settings, state);
+    return state.summary;
   }
 
-  Survey survey;
+  SearchState state;
   Settings settings;
   std::function<Outcome(const Job&)> verdict;
   Texts played;
@@ -154,7 +154,7 @@ TEST_CASE("A search that leaves a class untried is inconclusive, and its advice 
 
 TEST_CASE("A failure is announced once, and in real time counts when the time ends before its repeats") {
   const Stub stub({"a", "b"}, false);
-  const Plan plan = Plan::make(stub.survey.catalogue, {}).value();
+  const Plan plan = Plan::make(stub.state.catalogue, {}).value();
   Sweep sweep(plan, 2, false);
   const Job first = sweep.next().value();
   const Job second = sweep.next().value();
@@ -168,7 +168,7 @@ TEST_CASE("A failure is announced once, and in real time counts when the time en
 
 TEST_CASE("A failure of a run that was given up never ends in a pass, and counts only if it is proved") {
   const Stub stub({"a", "b"}, false);
-  const Plan plan = Plan::make(stub.survey.catalogue, {}).value();
+  const Plan plan = Plan::make(stub.state.catalogue, {}).value();
   Sweep sweep(plan, 1, false);
   sweep.finish(sweep.next().value(), outcome_of("a", VerdictKind::passed));
   Outcome last = outcome_of("b", GENERATE(VerdictKind::lost, VerdictKind::stuck));
@@ -181,7 +181,7 @@ TEST_CASE("A failure of a run that was given up never ends in a pass, and counts
 
 TEST_CASE("One patient run tells a test that hangs from one with a long deadline") {
   const Stub stub({"a", "b"}, false);
-  const Plan plan = Plan::make(stub.survey.catalogue, {}).value();
+  const Plan plan = Plan::make(stub.state.catalogue, {}).value();
   Sweep sweep(plan, 1, false);
   sweep.finish(sweep.next().value(), outcome_of("a", VerdictKind::timed_out));
   const Job again = sweep.next().value();

@@ -10,11 +10,11 @@ namespace {
 using namespace oracle::test;
 using Texts = std::vector<std::string>;
 
-Survey survey_of(const History& first, const History& second, const Settings& settings = {}) {
-  Survey survey;
-  add_request_steps(oracle::measure({{{first}, {second}}}, {}, settings.overrides), settings, "", survey);
-  describe_gaps(settings, survey);
-  return survey;
+SearchState list_faults(const History& first, const History& second, const Settings& settings = {}) {
+  SearchState state;
+  add_request_steps(oracle::measure({{{first}, {second}}}, {}, settings.overrides), settings, "", state);
+  describe_gaps(settings, state);
+  return state;
 }
 
 Texts names_of(const std::vector<Trial>& trials) {
@@ -25,8 +25,8 @@ Texts names_of(const std::vector<Trial>& trials) {
 }
 
 TEST_CASE("a service inside the test's process gets faults on its own topics only, and no signals") {
-  const Survey survey = survey_of(billing(kTest), billing(kTest));
-  const std::vector<Trial> trials = class_trials(survey.catalogue);
+  const SearchState state = list_faults(billing(kTest), billing(kTest));
+  const std::vector<Trial> trials = class_trials(state.catalogue);
   REQUIRE_FALSE(trials.empty());
   CHECK(trials.front().name() == "refuse Produce invoices by rdkafka #1");
   for (const Trial& trial : trials) {
@@ -34,15 +34,15 @@ TEST_CASE("a service inside the test's process gets faults on its own topics onl
     CHECK(site.topic == (site.api == "Produce" ? "invoices" : "orders"));
     CHECK_FALSE(rule_of(trial.faults[0]).contains("restart"));
   }
-  CHECK_THAT(survey.summary.absent, Catch::VectorContains(std::string(
-                                        "'kill before', 'kill after', 'kill while processing', 'stall and "
-                                        "kill at', 'zombie at': the service cannot be restarted.")));
+  CHECK_THAT(state.summary.absent, Catch::VectorContains(std::string(
+                                       "'kill before', 'kill after', 'kill while processing', 'stall and "
+                                       "kill at', 'zombie at': the service cannot be restarted.")));
 }
 
 TEST_CASE("Pulsar commands get Pulsar's errors, lost responses and a zombie") {
   History history = with_pulsar(billing());
   const auto rule_named = [&history](const std::string& name) {
-    const std::vector<Trial> trials = find_trials(survey_of(history, history).catalogue, name).first;
+    const std::vector<Trial> trials = find_trials(list_faults(history, history).catalogue, name).first;
     return trials.empty() ? json::value() : json::value(rule_of(trials[0].faults[0]));
   };
   CHECK(text_at(rule_named("refuse SEND invoices by rdkafka"), "error") == "NotAllowedError");
@@ -66,7 +66,7 @@ TEST_CASE("the faults of replication need a replicated log, and two of them need
   History history = billing();
   const auto planned = [&history] {
     std::vector<std::string> names;
-    for (const Trial& trial : class_trials(survey_of(history, history).catalogue)) {
+    for (const Trial& trial : class_trials(list_faults(history, history).catalogue)) {
       if (trial.has(faults::Subject::replicas) && trial.faults[0].nth == 1)
         names.push_back(trial.name().substr(0, trial.name().find(" at Produce invoices")));
     }
@@ -75,7 +75,7 @@ TEST_CASE("the faults of replication need a replicated log, and two of them need
   CHECK(planned().empty());
   history.replication["invoices"].replicas = 1;
   CHECK(planned() == std::vector<std::string>{"power failure"});
-  CHECK_THAT(remarks_text(survey_of(history, history).summary),
+  CHECK_THAT(remarks_text(list_faults(history, history).summary),
              Catch::Contains("invoices has only one replica"));
   history.replication["invoices"].replicas = 3;
   CHECK(planned() == std::vector<std::string>{"lagging followers", "power failure"});
@@ -94,7 +94,7 @@ TEST_CASE("a kill at a worker's request strikes the main process of its service"
   script.commit(kService, "orders", 1);
   script.invoice(0, kWorker);
   script.read(kTest, "invoices", 0);
-  const Catalogue catalogue = survey_of(script.history, script.history).catalogue;
+  const Catalogue catalogue = list_faults(script.history, script.history).catalogue;
   CHECK(find_trials(catalogue, "kill before Produce invoices by rdkafka")
             .first.at(0)
             .faults.at(0)
@@ -107,7 +107,7 @@ TEST_CASE("a kill at a worker's request strikes the main process of its service"
 
 TEST_CASE("a rebalance needs a member of a group, and a stall with a kill one that commits late") {
   const auto plans = [](const History& history, Kind kind) {
-    return std::ranges::any_of(class_trials(survey_of(history, history).catalogue),
+    return std::ranges::any_of(class_trials(list_faults(history, history).catalogue),
                                [kind](const Trial& trial) { return trial.has({kind}); });
   };
   oracle::test::Script prompt;
@@ -127,27 +127,27 @@ TEST_CASE("a rebalance needs a member of a group, and a stall with a kill one th
 TEST_CASE("a spared service gets no fault") {
   Settings settings;
   settings.overrides.spare = {"billing.*"};
-  CHECK(survey_of(billing(), billing(), settings).catalogue.steps.empty());
+  CHECK(list_faults(billing(), billing(), settings).catalogue.steps.empty());
 }
 
 TEST_CASE("a request that the test sends too gets no fault") {
   History history = billing();
   history.requests.push_back(history.requests.front());
   history.requests.back().topics = {"invoices"};
-  const Survey survey = survey_of(history, history);
-  for (const Step& step : survey.catalogue.steps) CHECK(step.fault.site.api != "Produce");
-  CHECK_THAT(survey.summary.limits.at(0), Catch::Contains("the test sends the same request"));
+  const SearchState state = list_faults(history, history);
+  for (const Step& step : state.catalogue.steps) CHECK(step.fault.site.api != "Produce");
+  CHECK_THAT(state.summary.limits.at(0), Catch::Contains("the test sends the same request"));
 }
 
 TEST_CASE("names that differ between runs stay out of the faults") {
   History second = billing(kService, "orders-7fb2");
   for (ClientRequest& request : second.requests) request.client_id = "host-4711";
-  CHECK_THAT(names_of(class_trials(survey_of(billing(kService, "orders-7a31"), second).catalogue)),
+  CHECK_THAT(names_of(class_trials(list_faults(billing(kService, "orders-7a31"), second).catalogue)),
              Catch::VectorContains(std::string("evict before OffsetCommit orders-* #2")));
 }
 
 TEST_CASE("every planned fault can be named, and kills come first") {
-  const Catalogue catalogue = survey_of(billing(), billing()).catalogue;
+  const Catalogue catalogue = list_faults(billing(), billing()).catalogue;
   Settings settings;
   settings.pairs = true;
   const std::vector<Trial> trials = Plan::make(catalogue, settings)->listed();

@@ -17,38 +17,38 @@
 namespace wt::harness::search {
 namespace {
 
-constexpr int kVirtualWorlds = 3;
+constexpr int kVirtualVariants = 3;
 
 // The times of each effect: a request that changes state, for each topic, and a write to a file or a peer.
-std::vector<std::vector<TimeNs>> effect_times(const Played& probe) {
+std::vector<std::vector<TimeNs>> effect_times(const Played& idle_run) {
   std::vector<std::vector<TimeNs>> all;
   std::map<std::string, std::vector<TimeNs>> writes;
-  for (const ClientRequest& request : probe.history->requests) {
+  for (const ClientRequest& request : idle_run.history->requests) {
     if (request.writes() && request.pid != 0)
       writes[absl::StrJoin(request.topics, " ")].push_back(request.time_ns);
   }
   all.reserve(writes.size());
   for (auto& [topic, times] : writes) all.push_back(std::move(times));
-  for (const Step& step : probe.steps) {
+  for (const Step& step : idle_run.steps) {
     if (step.fault.kind != Kind::crash || step.fault.moment.side != faults::Side::after) continue;
     std::vector<TimeNs>& times = all.emplace_back();
     for (const Occurrence& occurrence : step.occurrences) {
       // The polls of a peer have not kept the run going.
       if (occurrence.purpose != faults::Purpose::work) continue;
-      if (probe.is_restless || occurrence.time_ns <= probe.history->work_end_ns)
+      if (idle_run.is_restless || occurrence.time_ns <= idle_run.history->work_end_ns)
         times.push_back(occurrence.time_ns);
     }
   }
   return all;
 }
 
-process::Pace measure_pace(const Played& probe) {
-  const History& history = *probe.history;
+process::Pace measure_pace(const Played& idle_run) {
+  const History& history = *idle_run.history;
 
   const TimeNs started_ns = history.requests.empty() ? 0 : history.requests.front().time_ns;
   const TimeNs work_ns = history.deliveries.empty() ? started_ns : history.deliveries.front().time_ns;
   return process::RunLength::measure_pace(
-      {effect_times(probe), work_ns, probe.last_input_ns, probe.is_restless});
+      {effect_times(idle_run), work_ns, idle_run.last_input_ns, idle_run.is_restless});
 }
 
 SearchError failure_without_faults(SearchError::Reason reason, const std::string& sentence,
@@ -191,118 +191,119 @@ std::size_t received_records(const History& history) {
 }
 
 void add_steps(const Baseline& baseline, std::vector<Step> of_processes, const Settings& settings,
-               Survey& survey) {
-  survey.catalogue.is_repeatable = survey.summary.virtual_time = true;
-  add_request_steps(baseline, settings, "", survey);
-  std::ranges::move(of_processes, back_inserter(survey.catalogue.steps));
-  follow_paths(timeline_of_run(baseline.first(), baseline.roles), survey.catalogue);
-  describe_gaps(settings, survey);
+               SearchState& state) {
+  state.catalogue.is_repeatable = state.summary.virtual_time = true;
+  add_request_steps(baseline, settings, "", state);
+  std::ranges::move(of_processes, back_inserter(state.catalogue.steps));
+  follow_paths(timeline_of_run(baseline.first(), baseline.roles), state.catalogue);
+  describe_gaps(settings, state);
 }
 
-class ReferenceMaker {
+class BaselineMaker {
  public:
-  ReferenceMaker(Player& player, const Settings& settings) : player_(player), settings_(settings) {}
+  BaselineMaker(Player& player, const Settings& settings) : player_(player), settings_(settings) {}
 
-  std::optional<SearchError> measure(Reference& reference) {
+  std::optional<SearchError> measure(VirtualBaseline& baseline) {
     const DurationNs began_ns = settings_.elapsed_ns();
     shows_progress_ = settings_.front_end == FrontEnd::command;
     const absl::Cleanup clear_progress = [this] { show_progress(""); };
-    reference.pace = probe_pace();
-    Played probe = play(reference, 0);
-    if (std::optional<SearchError> error = object_to_run(probe, settings_)) return error;
-    if (player_.has_input_file()) delay_input(reference, probe);
-    if (std::optional<SearchError> error = object_to_run(probe, settings_)) return error;
-    if (std::optional<SearchError> error = object_to_test(probe, settings_)) return error;
+    baseline.pace = idle_pace();
+    Played idle_run = play(baseline, 0);
+    if (std::optional<SearchError> error = object_to_run(idle_run, settings_)) return error;
+    if (player_.has_input_file()) delay_input(baseline, idle_run);
+    if (std::optional<SearchError> error = object_to_run(idle_run, settings_)) return error;
+    if (std::optional<SearchError> error = object_to_test(idle_run, settings_)) return error;
     const auto is_work = [](const ClientRequest& request) { return request.pid != 0 && request.writes(); };
-    if (probe.history->deliveries.empty() && std::ranges::none_of(probe.history->requests, is_work))
-      return idle_service_error(probe, settings_);
-    reference.real_ns = settings_.elapsed_ns() - began_ns;
-    reference.pace = measure_pace(probe);
-    const LastingState lasting(probe, settings_);
-    oracle::CalmRuns runs;
-    runs.idle = observation_of(probe);
+    if (idle_run.history->deliveries.empty() && std::ranges::none_of(idle_run.history->requests, is_work))
+      return idle_service_error(idle_run, settings_);
+    baseline.real_ns = settings_.elapsed_ns() - began_ns;
+    baseline.pace = measure_pace(idle_run);
+    const LastingState lasting(idle_run, settings_);
+    oracle::BaselineRuns runs;
+    runs.idle = observation_of(idle_run);
     Played first;
-    for (int world = 0; world < kVirtualWorlds; ++world) {
-      Played played = play(reference, world);
+    for (int variant = 0; variant < kVirtualVariants; ++variant) {
+      Played played = play(baseline, variant);
       if (std::optional<SearchError> error = object_to_run(played, settings_))
         return lasting.explained(*error);
       if (std::optional<SearchError> error = lasting.object_to(played)) return error;
       if (std::optional<SearchError> error = object_to_test(played, settings_))
         return lasting.explained(*error);
-      runs.worlds.push_back(observation_of(played));
-      if (world == 0) first = std::move(played);
+      runs.variants.push_back(observation_of(played));
+      if (variant == 0) first = std::move(played);
     }
-    reference.test = first.test;
-    add_schedules(reference, runs);
+    baseline.test = first.test;
+    add_schedules(baseline, runs);
     if (settings_.is_interrupted()) return SearchError{SearchError::Reason::interrupted, "Interrupted."};
-    reference.baseline = oracle::measure(std::move(runs), settings_.promises, settings_.overrides,
-                                         oracle::TimeKind::simulated);
-    reference.usual_output = std::move(first.output);
-    const std::optional<SearchError> error = describe(reference, first);
+    baseline.learn(oracle::measure(std::move(runs), settings_.promises, settings_.overrides,
+                                   oracle::TimeKind::simulated));
+    baseline.usual_output = std::move(first.output);
+    const std::optional<SearchError> error = describe(baseline, first);
     return error ? std::optional(lasting.explained(*error)) : std::nullopt;
   }
 
   // Its runs may do no work at all, and their test may fail.
-  bool measure_control(const Reference& whole, Reference& reference, bool is_thorough) {
-    runs_ = whole.survey.last_run;
+  bool measure_control(const VirtualBaseline& whole, VirtualBaseline& baseline, bool is_thorough) {
+    runs_ = whole.state.last_run;
     if (!is_thorough && settings_.front_end == FrontEnd::command) shared_until_ns_ = {whole.test->began_ns};
-    oracle::CalmRuns runs;
-    const int worlds = is_thorough || !whole.baseline.mask_lines.empty() ? kVirtualWorlds : 1;
+    oracle::BaselineRuns runs;
+    const int variants = is_thorough || !whole.mask_lines.empty() ? kVirtualVariants : 1;
     std::optional<TestRun> test;
-    for (int world = 0; world < worlds; ++world) {
-      Played played = play(reference, world);
+    for (int variant = 0; variant < variants; ++variant) {
+      Played played = play(baseline, variant);
       if (object_to_run(played, settings_) || !played.test) return false;
-      if (world == 0) test = played.test;
-      runs.worlds.push_back(observation_of(played));
+      if (variant == 0) test = played.test;
+      runs.variants.push_back(observation_of(played));
     }
-    if (is_thorough) add_schedules(reference, runs);
-    if (is_thorough || reference.pace->linger_ns > 0) {
-      reference.pace = probe_pace();
-      Played probe = play(reference, 0);
-      if (object_to_run(probe, settings_)) return false;
-      runs.idle = observation_of(probe);
+    if (is_thorough) add_schedules(baseline, runs);
+    if (is_thorough || baseline.pace->linger_ns > 0) {
+      baseline.pace = idle_pace();
+      Played idle_run = play(baseline, 0);
+      if (object_to_run(idle_run, settings_)) return false;
+      runs.idle = observation_of(idle_run);
     }
-    reference.test = std::move(test);
-    reference.baseline = oracle::measure(std::move(runs), settings_.promises, settings_.overrides,
-                                         oracle::TimeKind::simulated);
+    baseline.test = std::move(test);
+    baseline.learn(oracle::measure(std::move(runs), settings_.promises, settings_.overrides,
+                                   oracle::TimeKind::simulated));
     // A topic that these runs cannot compare would let any result pass.
-    return std::ranges::includes(whole.baseline.uncompared, reference.baseline.uncompared) &&
-           reference.baseline.check.has_value() == whole.baseline.check.has_value();
+    return std::ranges::includes(whole.uncompared, baseline.uncompared) &&
+           baseline.check.has_value() == whole.check.has_value();
   }
 
  private:
-  // These are the probe, the worlds and two schedules.
-  static constexpr int kUsualRuns = kVirtualWorlds + 3;
+  // These are the idle run, the variants and two schedules.
+  static constexpr int kUsualRuns = kVirtualVariants + 3;
 
-  process::Pace probe_pace() const { return process::RunLength::idle_pace(settings_.start_patience_ns()); }
+  process::Pace idle_pace() const { return process::RunLength::idle_pace(settings_.start_patience_ns()); }
 
-  // Replaces the probe if its input must come later.
-  void delay_input(Reference& reference, Played& probe) {
-    reference.late_topics = skipped_topics(*probe.history);
+  // Replaces the idle run if its input must come later.
+  void delay_input(VirtualBaseline& baseline, Played& idle_run) {
+    baseline.late_topics = skipped_topics(*idle_run.history);
     if (settings_.has_late_input) {
       const Baseline first =
-          oracle::measure({{{*probe.history}}}, {}, settings_.overrides, oracle::TimeKind::simulated);
-      reference.late_topics.merge(streamed_topics(first));
+          oracle::measure({{{*idle_run.history}}}, {}, settings_.overrides, oracle::TimeKind::simulated);
+      baseline.late_topics.merge(streamed_topics(first));
     }
-    if (reference.late_topics.empty()) return;
-    Played late = play(reference, 0);
+    if (baseline.late_topics.empty()) return;
+    Played late = play(baseline, 0);
     const bool fails = object_to_run(late, settings_).has_value();
     const std::set<std::string> fed =
         fails ? std::set<std::string>() : topics_with_loaded_deliveries(*late.history);
-    std::erase_if(reference.late_topics, [&fed](const std::string& topic) { return !fed.contains(topic); });
-    if (settings_.has_late_input || !reference.late_topics.empty()) probe = std::move(late);
+    std::erase_if(baseline.late_topics, [&fed](const std::string& topic) { return !fed.contains(topic); });
+    if (settings_.has_late_input || !baseline.late_topics.empty()) idle_run = std::move(late);
   }
 
-  Played play(const Reference& reference, int world, Script::Schedule schedule = Script::Schedule::usual) {
-    Script script = script_of({.seed = settings_.seed + static_cast<std::uint64_t>(world)}, settings_);
-    script.world = world;
+  Played play(const VirtualBaseline& baseline, int variant,
+              Script::Schedule schedule = Script::Schedule::usual) {
+    Script script = script_of({.seed = settings_.seed + static_cast<std::uint64_t>(variant)}, settings_);
+    script.variant = variant;
     script.schedule = schedule;
-    reference.apply_to(script);
-    script.lists_steps = world == 0 && schedule == Script::Schedule::usual;
+    baseline.apply_to(script);
+    script.lists_steps = variant == 0 && schedule == Script::Schedule::usual;
     script.wants_history = true;
     // What a start computes before the snapshot must vary too.
-    script.uses_snapshots = world == 0;
-    if (world == 0) script.fault_times_ns = shared_until_ns_;
+    script.uses_snapshots = variant == 0;
+    if (variant == 0) script.fault_times_ns = shared_until_ns_;
     script.is_first = runs_ == 1;
     script.run = ++runs_;
     show_progress("Run " + std::to_string(runs_ - 1) + " without faults, of about " +
@@ -315,25 +316,26 @@ class ReferenceMaker {
   }
 
   // A service that reads only what is there at its start cannot have another schedule.
-  void add_schedules(Reference& reference, oracle::CalmRuns& runs) {
-    reference.baseline = oracle::measure({runs.worlds}, {}, settings_.overrides, oracle::TimeKind::simulated);
+  void add_schedules(VirtualBaseline& baseline, oracle::BaselineRuns& runs) {
+    baseline.learn(oracle::measure({runs.variants}, {}, settings_.overrides, oracle::TimeKind::simulated));
     std::set<std::pair<std::string, std::int32_t>> partitions;
-    for (const Delivery& delivery : runs.worlds.front().history.deliveries)
+    for (const Delivery& delivery : runs.variants.front().history.deliveries)
       partitions.emplace(delivery.at.topic, delivery.at.partition);
-    const std::size_t usual = received_records(runs.worlds.front().history);
+    const std::size_t usual = received_records(runs.variants.front().history);
     for (const Script::Schedule schedule : {Script::Schedule::paced, Script::Schedule::reversed}) {
       if (partitions.size() < (schedule == Script::Schedule::reversed ? 2 : 1)) continue;
-      Played played = play(reference, 0, schedule);
-      const bool spoils_test = reference.calls.failures.empty() && played.test && played.test->failed();
+      Played played = play(baseline, 0, schedule);
+      const bool spoils_test = baseline.calls.failures.empty() && played.test && played.test->failed();
       if (!object_to_run(played, settings_) && !spoils_test && received_records(*played.history) >= usual)
         runs.schedules.push_back(observation_of(played));
     }
   }
 
-  std::optional<SearchError> describe(Reference& reference, Played& first) {
-    const Baseline& baseline = reference.baseline;
-    Summary& summary = reference.survey.summary;
-    if (std::optional<SearchError> error = introduce({&baseline, 1}, settings_, summary)) return error;
+  std::optional<SearchError> describe(VirtualBaseline& baseline, Played& first) {
+    Summary& summary = baseline.state.summary;
+    if (std::optional<SearchError> error =
+            introduce({static_cast<const Baseline*>(&baseline), 1}, settings_, summary))
+      return error;
     std::ranges::copy(first.remarks.warnings, back_inserter(summary.warnings));
     for (const std::string& note : first.remarks.notes) {
       if (settings_.front_end == FrontEnd::command) summary.roles.push_back("runtime   " + note);
@@ -343,29 +345,29 @@ class ReferenceMaker {
         is_blind(baseline, player_.check_without_work(runs_ + 1)))
       summary.doubts.push_back(blind_check_doubt(baseline, settings_) +
                                quoted_lines(" Its errors:", baseline.check->errors, 3));
-    reference.unobserved = unobserved_services(baseline);
-    for (const auto& [pid, name] : reference.unobserved) {
+    baseline.unobserved = unobserved_services(baseline);
+    for (const auto& [pid, name] : baseline.unobserved) {
       (accepts_blindness ? summary.limits : summary.doubts)
           .push_back(name + " writes no topic, so nothing shows whether it loses or repeats its work. " +
                      (settings_.front_end == FrontEnd::command ? "See --check." : "Return its effects."));
     }
     name_services_without_topics(first.steps, summary.roles);
-    add_input_steps(baseline, player_.has_input_file(), settings_, reference.survey.catalogue);
-    add_steps(baseline, std::move(first.steps), settings_, reference.survey);
-    if (reference.test) {
-      TimeNs& begin_ns = reference.survey.catalogue.work.front().begin_ns;
-      begin_ns = std::min(begin_ns, reference.test->began_ns);
+    add_input_steps(baseline, player_.has_input_file(), settings_, baseline.state.catalogue);
+    add_steps(baseline, std::move(first.steps), settings_, baseline.state);
+    if (baseline.test) {
+      TimeNs& begin_ns = baseline.state.catalogue.work.front().begin_ns;
+      begin_ns = std::min(begin_ns, baseline.test->began_ns);
       summary.roles.push_back("test      It runs in every run, and makes " +
-                              counted(std::ssize(reference.test->calls), "call") + " to the services.");
+                              counted(std::ssize(baseline.test->calls), "call") + " to the services.");
     }
-    if (!reference.late_topics.empty())
-      summary.roles.push_back("input     The records of " + absl::StrJoin(reference.late_topics, ", ") +
+    if (!baseline.late_topics.empty())
+      summary.roles.push_back("input     The records of " + absl::StrJoin(baseline.late_topics, ", ") +
                               " arrive in steps, once the services are ready.");
     if (!summary.unseen.empty())
       summary.unseen.back() += " No run waits for work that is over " +
                                std::to_string(process::RunLength::kLongestPause_ns / kSecond_ns) + " s late.";
-    reference.survey.last_run = runs_;
-    reference.survey.compares_nothing = baseline.compares_nothing();
+    baseline.state.last_run = runs_;
+    baseline.state.compares_nothing = baseline.compares_nothing();
     return std::nullopt;
   }
 
@@ -378,24 +380,23 @@ class ReferenceMaker {
 
 }  // namespace
 
-std::variant<std::shared_ptr<Reference>, SearchError> measure_reference(Player& player,
-                                                                        const Settings& settings) {
-  auto reference = std::make_shared<Reference>();
-  if (std::optional<SearchError> error = ReferenceMaker(player, settings).measure(*reference)) return *error;
-  return reference;
+std::variant<std::shared_ptr<VirtualBaseline>, SearchError> measure_baseline(Player& player,
+                                                                             const Settings& settings) {
+  auto baseline = std::make_shared<VirtualBaseline>();
+  if (std::optional<SearchError> error = BaselineMaker(player, settings).measure(*baseline)) return *error;
+  return baseline;
 }
 
-std::shared_ptr<const Reference> measure_with_failed_calls(Player& player, const Settings& settings,
-                                                           const Reference& whole,
-                                                           const process::CallScript& calls,
-                                                           bool is_thorough) {
-  auto reference = std::make_shared<Reference>();
-  reference->pace = whole.pace;
-  reference->late_topics = whole.late_topics;
-  reference->test = whole.test;
-  reference->calls = calls;
-  return ReferenceMaker(player, settings).measure_control(whole, *reference, is_thorough) ? reference
-                                                                                          : nullptr;
+std::shared_ptr<const VirtualBaseline> measure_with_failed_calls(Player& player, const Settings& settings,
+                                                                 const VirtualBaseline& whole,
+                                                                 const process::CallScript& calls,
+                                                                 bool is_thorough) {
+  auto baseline = std::make_shared<VirtualBaseline>();
+  baseline->pace = whole.pace;
+  baseline->late_topics = whole.late_topics;
+  baseline->test = whole.test;
+  baseline->calls = calls;
+  return BaselineMaker(player, settings).measure_control(whole, *baseline, is_thorough) ? baseline : nullptr;
 }
 
 std::set<std::string> streamed_topics(const Baseline& baseline) {
@@ -408,45 +409,46 @@ std::set<std::string> streamed_topics(const Baseline& baseline) {
   return streams.empty() ? all : streams;
 }
 
-Survey survey_function(Player& player, const Settings& settings, Played& calm, std::uint64_t passes) {
+SearchState list_function_faults(Player& player, const Settings& settings, Played& baseline_run,
+                                 std::uint64_t passes) {
   // The classes have three occurrences of each step, which is what two passes ask for.
   constexpr std::uint64_t kProcessPassFactor = 3;
-  Survey survey;
-  if (calm.reference) {
-    survey = calm.reference->survey;
-  } else if (calm.has_processes() && calm.history) {
-    // A second world shows which client ids and topics can be the filters of a rule.
+  SearchState state;
+  if (baseline_run.baseline) {
+    state = baseline_run.baseline->state;
+  } else if (baseline_run.has_processes() && baseline_run.history) {
+    // A second variant shows which client ids and topics can be the filters of a rule.
     Script script = script_of({.seed = settings.seed + 1}, settings);
-    script.world = 1;
+    script.variant = 1;
     script.wants_history = script.is_repeat = true;
-    oracle::CalmRuns runs{{observation_of(calm)}};
+    oracle::BaselineRuns runs{{observation_of(baseline_run)}};
     if (Played other = player.play(script); other.failure.empty() && other.history)
-      runs.worlds.push_back(observation_of(other));
-    add_steps(oracle::measure(std::move(runs), {}, {}, oracle::TimeKind::simulated), calm.steps, settings,
-              survey);
+      runs.variants.push_back(observation_of(other));
+    add_steps(oracle::measure(std::move(runs), {}, {}, oracle::TimeKind::simulated), baseline_run.steps,
+              settings, state);
   }
-  Catalogue& catalogue = survey.catalogue;
-  catalogue.is_repeatable = survey.summary.virtual_time = true;
-  for (const Step& step : passes > 2 ? calm.steps : std::vector<Step>()) {
+  Catalogue& catalogue = state.catalogue;
+  catalogue.is_repeatable = state.summary.virtual_time = true;
+  for (const Step& step : passes > 2 ? baseline_run.steps : std::vector<Step>()) {
     for (const std::uint64_t nth : faults::spread(step.occurrences.size(), passes * kProcessPassFactor)) {
       if (!step.occurrences[nth - 1].is_alias) catalogue.listed.push_back(step.fault.at(nth));
     }
   }
-  for (const auto& [name, count] : calm.own_passes) {
+  for (const auto& [name, count] : baseline_run.own_passes) {
     for (const std::uint64_t nth : faults::spread(count, passes))
       catalogue.listed.push_back(faults::own_fault(name).at(nth));
   }
-  if (!calm.has_processes() || calm.has_simulated_clients)
-    std::ranges::move(faults::request_faults(calm.passes, passes), back_inserter(catalogue.listed));
-  for (Fault& fault : faults::point_faults(calm.passes, passes)) {
+  if (!baseline_run.has_processes() || baseline_run.has_simulated_clients)
+    std::ranges::move(faults::request_faults(baseline_run.passes, passes), back_inserter(catalogue.listed));
+  for (Fault& fault : faults::point_faults(baseline_run.passes, passes)) {
     // Nobody releases what is held, and the program may wait for it. A delay does the same for a while.
     if (fault.action != "hold") catalogue.listed.push_back(std::move(fault));
   }
-  for (const std::string& point : calm.user_points) {
-    const std::string limit = list_every_pass(point, calm.own_passes.at(point), catalogue);
-    if (!limit.empty()) survey.summary.limits.push_back(limit);
+  for (const std::string& point : baseline_run.user_points) {
+    const std::string limit = list_every_pass(point, baseline_run.own_passes.at(point), catalogue);
+    if (!limit.empty()) state.summary.limits.push_back(limit);
   }
-  return survey;
+  return state;
 }
 
 }  // namespace wt::harness::search

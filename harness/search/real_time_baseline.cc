@@ -15,8 +15,8 @@
 namespace wt::harness::search {
 namespace {
 
-constexpr std::size_t kRealWorlds = 3;
-constexpr DurationNs kCalmTimeout_ns = 300 * kSecond_ns;
+constexpr std::size_t kRealVariants = 3;
+constexpr DurationNs kBaselineTimeout_ns = 300 * kSecond_ns;
 
 std::string quoted_service(const std::string& folder) {
   constexpr std::size_t kLines = 8;
@@ -69,7 +69,7 @@ std::optional<SearchError> check_work(const std::vector<Baseline>& baselines, co
                          quoted_service(folder)};
 }
 
-StatusOr<oracle::Observation> observe_calm_run(const std::string& folder, std::size_t cluster) {
+StatusOr<oracle::Observation> observe_baseline_run(const std::string& folder, std::size_t cluster) {
   StatusOr<History> history = history_of_cluster(folder, cluster);
   if (!history.ok()) return history.status();
   if (const std::string problem = history->violation + history->problem; !problem.empty())
@@ -100,11 +100,11 @@ RealRun RealTimeRunner::new_run(std::size_t number) const {
   return run;
 }
 
-RealRun RealTimeRunner::calm_run(DurationNs idle_ns) {
+RealRun RealTimeRunner::baseline_run(DurationNs idle_ns) {
   RealRun run = new_run(++runs_);
   // A test that does not bear another schedule must not hold up the search.
   if (settings_.timeout_ns == 0)
-    run.timeout_ns = runs_ <= kRealWorlds ? kCalmTimeout_ns : 20 * kSecond_ns + 3 * whole_run_ns_;
+    run.timeout_ns = runs_ <= kRealVariants ? kBaselineTimeout_ns : 20 * kSecond_ns + 3 * whole_run_ns_;
   run.concludes_failed_test = false;
   run.conclude = [this, idle_ns, folder = run.folder](std::size_t cluster, const EndingHooks& hooks) {
     if (!hooks.check && services_.empty()) return;
@@ -176,14 +176,14 @@ std::optional<SearchError> RealTimeRunner::perform_all(const std::vector<RealRun
 }
 
 // A service that cannot work is reported after the first run, which saves the user the wait for the others.
-std::optional<SearchError> RealTimeRunner::measure_worlds(std::size_t count, bool dumps) {
+std::optional<SearchError> RealTimeRunner::measure_variants(std::size_t count, bool dumps) {
   if (!scratch_.exists())
     return SearchError{SearchError::Reason::internal, "Cannot create a temporary folder."};
-  std::vector<oracle::CalmRuns> all;
+  std::vector<oracle::BaselineRuns> all;
   while (runs_ < count) {
     const std::size_t first = runs_ + 1;
     std::vector<RealRun> runs;
-    do runs.push_back(calm_run());
+    do runs.push_back(baseline_run());
     while (runs_ < count && (first > 1 || runs.size() < settings_.jobs));
     runs.front().plan["dumps"] = dumps;
     std::vector<RunEnd> ends;
@@ -198,7 +198,7 @@ std::optional<SearchError> RealTimeRunner::measure_worlds(std::size_t count, boo
     baselines_.clear();
     for (std::size_t index = 0; index < clusters_.size(); ++index) {
       for (const RealRun& run : runs) {
-        StatusOr<oracle::Observation> seen = observe_calm_run(run.folder, clusters_[index]);
+        StatusOr<oracle::Observation> seen = observe_baseline_run(run.folder, clusters_[index]);
         if (!seen.ok())
           return SearchError{SearchError::Reason::internal, "A run without faults cannot be analysed: " +
                                                                 std::string(message_of(seen.status())) + "."};
@@ -206,7 +206,7 @@ std::optional<SearchError> RealTimeRunner::measure_worlds(std::size_t count, boo
           if (auto error = check_declared_service(seen->history, run.folder, clusters_[index], settings_))
             return error;
         }
-        all[index].worlds.push_back(*std::move(seen));
+        all[index].variants.push_back(*std::move(seen));
       }
       baselines_.push_back(oracle::measure(all[index], settings_.promises, settings_.overrides));
     }
@@ -219,7 +219,7 @@ std::optional<SearchError> RealTimeRunner::measure_worlds(std::size_t count, boo
 }
 
 // The cluster makes the other schedules by delaying its responses to the service's fetches.
-std::optional<SearchError> RealTimeRunner::add_schedules(std::vector<oracle::CalmRuns>& all) {
+std::optional<SearchError> RealTimeRunner::add_schedules(std::vector<oracle::BaselineRuns>& all) {
   constexpr std::int64_t kStep_us = 150'000;
   constexpr std::size_t kMostPartitions = 8;
   constexpr DurationNs kLongerIdle_ns = 3 * kSecond_ns;
@@ -248,9 +248,9 @@ std::optional<SearchError> RealTimeRunner::add_schedules(std::vector<oracle::Cal
     }
     return rules;
   };
-  std::vector<RealRun> runs = {calm_run(kLongerIdle_ns)};
-  if (!partitions.empty()) runs.emplace_back(calm_run()).plan["delays"] = delays(false);
-  if (partitions.size() > 1) runs.emplace_back(calm_run()).plan["delays"] = delays(true);
+  std::vector<RealRun> runs = {baseline_run(kLongerIdle_ns)};
+  if (!partitions.empty()) runs.emplace_back(baseline_run()).plan["delays"] = delays(false);
+  if (partitions.size() > 1) runs.emplace_back(baseline_run()).plan["delays"] = delays(true);
   // Only a declared service or a check outlasts the test.
   if (services_.empty() && !last.check) runs.erase(runs.begin());
   std::vector<RunEnd> ends;
@@ -258,7 +258,7 @@ std::optional<SearchError> RealTimeRunner::add_schedules(std::vector<oracle::Cal
     return error;
   for (std::size_t index = 0; index < clusters_.size(); ++index) {
     for (std::size_t run = 0; run < runs.size(); ++run) {
-      StatusOr<oracle::Observation> seen = observe_calm_run(runs[run].folder, clusters_[index]);
+      StatusOr<oracle::Observation> seen = observe_baseline_run(runs[run].folder, clusters_[index]);
       if (!seen.ok() || ends[run].how != RunEnd::How::exited || ends[run].exit_code != 0) continue;
       (runs[run].plan.contains("delays") ? all[index].schedules.emplace_back() : all[index].idle.emplace()) =
           *std::move(seen);
@@ -302,13 +302,13 @@ bool RealTimeRunner::has_blind_check() {
 }
 
 std::optional<SearchError> RealTimeRunner::record_input() {
-  return measure_worlds(1, true);
+  return measure_variants(1, true);
 }
 
 // A test that reads a topic, fails, or goes on for long without writing is waiting for a service.
 std::optional<SearchError> RealTimeRunner::record_input_alone() {
   constexpr DurationNs kLongestPause_ns = 15 * kSecond_ns;
-  RealRun run = calm_run();
+  RealRun run = baseline_run();
   std::size_t writes = 0;
   DurationNs written_ns = settings_.elapsed_ns();
   const auto reads = [&] {
@@ -337,31 +337,31 @@ std::optional<SearchError> RealTimeRunner::record_input_alone() {
   return std::nullopt;
 }
 
-std::optional<SearchError> RealTimeRunner::survey(Survey& survey) {
-  if (std::optional<SearchError> error = measure_worlds(kRealWorlds, false)) return error;
-  if (std::optional<SearchError> error = introduce(baselines_, settings_, survey.summary)) return error;
+std::optional<SearchError> RealTimeRunner::measure_baseline(SearchState& state) {
+  if (std::optional<SearchError> error = measure_variants(kRealVariants, false)) return error;
+  if (std::optional<SearchError> error = introduce(baselines_, settings_, state.summary)) return error;
   for (std::size_t index = 0; index < baselines_.size(); ++index) {
     const std::string where = baselines_.size() == 1 ? "" : " in cluster " + std::to_string(index + 1);
-    add_request_steps(baselines_[index], settings_, where, survey);
+    add_request_steps(baselines_[index], settings_, where, state);
   }
-  for (const Step& step : survey.catalogue.steps) {
+  for (const Step& step : state.catalogue.steps) {
     if (first_steps_.empty() || first_steps_.back().fault.site != step.fault.site)
       first_steps_.push_back(step);
   }
   if (first_steps_.empty()) {
     return SearchError{
         SearchError::Reason::no_service,
-        introduction_text(survey.summary, true) +
+        introduction_text(state.summary, true) +
             "No request could be attributed to a service, so there is no fault to try. Name the "
             "service's command with " +
             settings_.option("service") + ", or its clients with " + settings_.option("target") + "." +
             quoted_service(first_folder())};
   }
-  describe_gaps(settings_, survey);
+  describe_gaps(settings_, state);
   if (!settings_.lists_only && baselines_.back().check && !settings_.promises.allows_blind_check &&
       has_blind_check())
-    survey.summary.doubts.push_back(blind_check_doubt(baselines_.back(), settings_));
-  survey.last_run = runs_;
+    state.summary.doubts.push_back(blind_check_doubt(baselines_.back(), settings_));
+  state.last_run = runs_;
   return std::nullopt;
 }
 
