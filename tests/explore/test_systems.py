@@ -97,10 +97,10 @@ find . -printf '%p %y %m\\n' | sort; grep -r . . | sort"""
 
 
 class Http(System):
-    def till(self, habit, *words, code):
+    def till(self, habit, *words, code, check=None):
         fetch = (r"import socket; s = socket.create_connection(('127.0.0.1', 9000)); s.send(b'GET / HTTP/1.0\n\n');"
                  r"print(s.makefile().read().partition('\n\n')[2])")
-        return self.explore("--peer", python("-m", "systems.provider"), "--check", python("-Sc", fetch),
+        return self.explore("--peer", python("-m", "systems.provider"), "--check", python("-Sc", check or fetch),
                             "--service", python("-m", "systems.till", habit), *words, code=code)
 
     def test_each_fault_of_the_peer_finds_its_own_bug(self):
@@ -119,10 +119,14 @@ class Http(System):
         with socket.create_server(("127.0.0.1", 0)) as server:
             server.setblocking(False)
             call = f"import socket; print(socket.socket().connect_ex({server.getsockname()}))"
-            report = self.till("careful", "--check", python("-Sc", call),
-                               "--only", "systems.till: 503 response to POST at port 9000 #1", code=11)
+            report = self.till("careful", "--only", "systems.till: 503 response to POST at port 9000 #1",
+                               check=call, code=11)
             self.assertIn("before the service has done anything", report)
             self.assertRaises(BlockingIOError, server.accept)
+
+    def test_every_check_counts(self):
+        report = self.till("careful", "--check", "echo second; exit 3", "--list", code=4)
+        self.assertRegex(report, r"(?s)exit code 3.*check 1: .*check 2: second")
 
     def test_a_peer_or_a_preparation_that_fails_is_quoted(self):
         for words, sentence in ((["--peer", "sh -c 'echo no config; exit 3'"], "exit code 3.*no config"),
