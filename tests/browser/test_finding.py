@@ -24,7 +24,8 @@ class FindingPage(test_findings.Search):
             page.eventually("document.body.dataset.ready")
             self.assertIn("output lacks 'cy'", page.text("#finding h2"))
             self.assertTrue(page.run(IS_IN_SIGHT))
-            self.assertLessEqual({"depot#1", "depot#2", "store", "brokers"}, set(page.text("#with-fault .heads").split()))
+            self.assertLessEqual({"depot#1", "depot#2", "store", "brokers"},
+                                 set(page.text("#with-fault .heads").split()))
             self.assertRegex(page.text("#without-faults [aria-current]"), "POST /charge.*201")
             page.click("#with-fault .differs")
             self.assertRegex(page.text("#without-faults [aria-current]"), "POST /claim.*201")

@@ -123,7 +123,8 @@ class Statements(Search):
 
     def test_neither_more_polls_nor_a_namesake_move_a_fault(self):
         faults = only("booker: crash after DELETE outbox #1", "booker: crash before INSERT outbox #1")
-        result = json.loads(self.booker(["0.3", "INSERT INTO outbox SELECT 'x' WHERE false"], *faults, "--json", code=5))
+        edits = ["0.3", "INSERT INTO outbox SELECT 'x' WHERE false"]
+        result = json.loads(self.booker(edits, *faults, "--json", code=5))
         self.assertEqual([run["verdict"] == "lost" for run in result["runs"]], [True, False, True])
 
 
@@ -131,7 +132,8 @@ class Debuggers(Search):
     @unittest.skipUnless(shutil.which("gdb"), "gdb is not installed")
     def test_gdb_shows_the_thread_that_waits_for_the_request(self):
         report = self.explore("--service", shlex.quote(os.path.join(os.path.dirname(PROGRAM), "findings_announcer")),
-                              *only("slow Produce output by rdkafka #1"), "--debugger", "gdb -nx -batch -ex threads", code=0)
+                              *only("slow Produce output by rdkafka #1"), "--debugger", "gdb -nx -batch -ex threads",
+                              code=0)
         self.assertRegex(report, r"rd_kafka_flush.*\n.*announce_order.*\n.*main")
 
     def test_py_spy_shows_the_call(self):
