@@ -248,6 +248,7 @@ ExploreArguments with_test_inside(ExploreArguments arguments) {
   return arguments;
 }
 
+// Leaves the input without a path if the command must run inside the simulation.
 std::optional<SearchError> record_input(const ExploreArguments& arguments, const search::Scratch& scratch,
                                         search::TestInput& input) {
   input.path = scratch.path() + "/input.jsonl";
@@ -256,6 +257,13 @@ std::optional<SearchError> record_input(const ExploreArguments& arguments, const
   search::RealTimeRunner alone(host, arguments.settings, {});
   if (std::optional<SearchError> error = alone.record_input_alone()) return error;
   if (!alone.clusters().empty()) return search::take_test_input(alone, input);
+  // A command that has not used the cluster calls the services, or is misspelt. Prepared files exist only
+  // inside.
+  if (alone.has_failed_unconnected() || !arguments.preparations.empty()) {
+    std::fputs("The command does not pass by itself, and therefore runs as with --test.\n", stderr);
+    input.path.clear();
+    return std::nullopt;
+  }
   std::fputs(
       "The command needs the services, so it runs again beside them in real time. That run is not isolated: "
       "it changes real files and reaches real servers. With --test, the command runs inside the "
@@ -285,6 +293,7 @@ int explore_in_virtual_time(const ExploreArguments& arguments, const search::Scr
     }
     if (const std::optional<SearchError> error = record_input(arguments, scratch, input))
       return stop_exploring(*error);
+    if (input.path.empty()) return explore_in_virtual_time(with_test_inside(arguments), scratch);
     setup.input = {input.path};
   }
   // The folders of a job that is interrupted go with this one.

@@ -14,6 +14,7 @@
 #include "harness/cli/unknown_option.h"
 #include "harness/config/named_options.h"
 #include "harness/journal/text_file.h"
+#include "harness/process/addresses.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
@@ -469,9 +470,10 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
         "Name the test's command after '--', as in 'wavetank explore -- pytest test_orders.py'.");
   std::vector<std::string> serve = out.serve_options;
   serve.insert(serve.begin(), "serve");
-  if (const Arguments parsed = parse_arguments(serve); parsed.command != Arguments::Command::serve)
-    return exit_with(kExitUsage, parsed.error);
-  return out;
+  const Arguments parsed = parse_arguments(serve);
+  if (parsed.command != Arguments::Command::serve) return exit_with(kExitUsage, parsed.error);
+  const std::string objection = process::objection_to(out.ports, parsed.serve.session.cluster.brokers);
+  return objection.empty() ? out : wrong_usage(objection);
 }
 
 }  // namespace wt::harness::cli

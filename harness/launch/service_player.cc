@@ -19,10 +19,6 @@ namespace {
 
 namespace ws = wavetank::sim;
 
-bool reports_error(const search::CheckOutput& output) {
-  return output.exit_code != 0 || !output.errors.empty();
-}
-
 ws::RunImpl& current_run() {
   return static_cast<wavetank::detail::RunPort*>(wavetank::detail::current_port())->run_impl();
 }
@@ -105,36 +101,35 @@ search::Played ServicePlayer::play_and_place_check(search::Script script) {
   search::Played played = player_->play(script);
   if (check_place_ == CheckPlace::outside) return played;
   if (played.remarks.cut != process::Cut::none) reason_for_outside_.clear();
-  check_place_ = reason_for_outside_.empty() ? CheckPlace::inside : CheckPlace::outside;
-  if (check_place_ == CheckPlace::inside) return played;
-  script.run = 0;  // An outside server has state under the first number by now.
-  search::Played outside = player_->play(script);
-  // An error in both places is no reason to give up the view of the run's files.
-  if (!has_private_files_ || !played.check || !outside.check || !reports_error(*outside.check) ||
-      (played.check->exit_code != 0 && outside.check->exit_code == 0))
-    return outside;
   check_place_ = CheckPlace::inside;
-  return played;
+  if (reason_for_outside_.empty()) return played;
+  move_check_outside();
+  script.run = 0;  // An outside server has state under the first number by now.
+  return player_->play(script);
 }
 
+void ServicePlayer::move_check_outside() {
+  check_place_ = CheckPlace::outside;
+  settings_.tell("Running the check outside the simulation, where it is not isolated.\n", false);
+}
+
+// A mere error shows no need of the machine. And outside, a check that works on the run's private files would
+// get the user's own.
 void ServicePlayer::try_check_inside(ws::RunImpl& run, ws::PeerGroup& peers, std::size_t number) {
   process::Supervisor& supervisor = *run.port().processes();
-  has_private_files_ = supervisor.has_private_files();
-  // Outside, a check that uses the run's files in the working folder would get the user's own.
-  const bool has_working_files = supervisor.has_private_files(sandbox_.working_folder);
-  if (!setup_.options.outside_ports.empty() && !has_private_files_) {
-    check_place_ = CheckPlace::outside;
+  const bool has_private_files = supervisor.has_private_files();
+  if (!setup_.options.outside_ports.empty() && !has_private_files) {
     reason_for_outside_ = "the services use --outside-port";
-    return;
+    return move_check_outside();
   }
   const std::size_t refusals = supervisor.network().unknown_ports().size();
-  if (!has_working_files) reason_for_outside_ = "the simulation cannot run it";  // That throws.
+  if (!has_private_files) reason_for_outside_ = "the simulation cannot run it";  // That throws.
   const search::CheckOutput output = check_inside(run, peers, number);
-  const bool complains = reports_error(output);
-  reason_for_outside_ = complains && !has_working_files ? "it reports an error inside" : "";
-  if (supervisor.network().unknown_ports().size() > refusals &&
-      (complains || output.text.empty() || !has_private_files_))
-    reason_for_outside_ = "it calls a server that the simulation lacks";
+  const bool was_refused = supervisor.network().unknown_ports().size() > refusals;
+  const bool has_suffered = output.exit_code != 0 || !output.errors.empty() || output.text.empty();
+  const bool changes_files = !supervisor.instances().back().file_writers.empty();
+  const bool leaves = was_refused && (!has_private_files || (has_suffered && !changes_files));
+  reason_for_outside_ = leaves ? "it calls a server that the simulation lacks" : "";
   run.set_check(output);
 }
 
@@ -152,6 +147,11 @@ std::vector<std::string> ServicePlayer::new_warnings() {
                ". It is not isolated there, and of a run's files it sees only those in WAVETANK_RUN_DIR.");
   std::vector<std::string> warnings = news_of(all);
   std::vector<std::string> paths = news_of(process::SharedLines(sandbox_.dropped_paths()).all());
+  // The folder of a log is really made.
+  std::erase_if(paths, [this](const std::string& path) {
+    std::error_code ignored;
+    return std::filesystem::is_symlink(sandbox_.logs() + path, ignored);
+  });
   if (paths.empty()) return warnings;
   const bool has_more = paths.size() > kMostNamed;
   // Many files of one folder must not crowd out the other places.
@@ -160,9 +160,10 @@ std::vector<std::string> ServicePlayer::new_warnings() {
   };
   if (has_more) paths.erase(std::unique(paths.begin(), paths.end(), are_siblings), paths.end());
   paths.resize(std::min(paths.size(), kMostNamed));
-  warnings.push_back("The changes to '" + printable(absl::StrJoin(paths, "', '")) +
-                     (has_more ? "' and further paths" : "'") +
-                     " were private to their runs, and are dropped. --outside-path lets a path through.");
+  warnings.push_back(
+      "The changes to '" + printable(absl::StrJoin(paths, "', '")) +
+      (has_more ? "' and further paths" : "'") +
+      " were private to their runs in virtual time, and are dropped. --outside-path lets a path through.");
   return warnings;
 }
 
@@ -312,7 +313,9 @@ search::CheckOutput ServicePlayer::check_inside(ws::RunImpl& run, ws::PeerGroup&
   } catch (const wavetank::Error& error) {
     return {1, "", std::string("The run's records cannot be dumped. ") + error.what()};
   }
-  return peers.check(shell_command(setup_.check), {{"WAVETANK_RUN", std::to_string(number)},
+  // The control API exists only outside, and a refused call shows that the check needs it.
+  return peers.check(shell_command(setup_.check), {{"WAVETANK_CONTROL", "http://127.0.0.1:1"},
+                                                   {"WAVETANK_RUN", std::to_string(number)},
                                                    {"WAVETANK_RECORDS", WT_RUN_FOLDER + records}});
 }
 

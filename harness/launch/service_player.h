@@ -43,6 +43,7 @@ class ServicePlayer final : public search::Player {
   enum class CheckPlace : std::uint8_t { open, inside, outside };
 
   search::Played play_and_place_check(search::Script script);
+  void move_check_outside();
   void try_check_inside(wavetank::sim::RunImpl& run, wavetank::sim::PeerGroup& peers, std::size_t number);
   void serve(wavetank::sim::Run& run);
   StagedInput stages_of(const search::Script& script, const std::vector<search::InputChange>& changes,
@@ -71,7 +72,6 @@ class ServicePlayer final : public search::Player {
   std::size_t plays_ = 0;
   CheckPlace check_place_ = CheckPlace::inside;
   std::string reason_for_outside_;
-  bool has_private_files_ = false;  // This concerns the run that places the check.
   std::shared_ptr<wavetank::sim::SharedProcesses> shared_;
   std::optional<wavetank::sim::FunctionPlayer> player_;
 };

@@ -4,15 +4,40 @@
 #include "harness/process/problem.h"
 
 namespace wt::harness::process {
+namespace {
+
+// A cluster without sockets advertises the first three, each for its first broker.
+constexpr int kKafkaPort = 9092;
+constexpr int kPulsarPort = 6650;
+constexpr int kAdvertisedAdminPort = 8080;
+// Many services listen on 8080 and 8081 themselves.
+constexpr int kAdminPort = 28080;
+constexpr int kRegistryPort = 18081;
+
+}  // namespace
+
+std::string objection_to(const ChosenPorts& chosen, int brokers) {
+  std::map<int, int> usual_ports;  // The usual port stands for the protocol.
+  std::string objection;
+  const auto take = [&](std::vector<std::uint16_t> first_ports, std::uint16_t usual_port, int count) {
+    first_ports.push_back(usual_port);
+    for (const int first : first_ports) {
+      if (first + count - 1 > UINT16_MAX)
+        objection = "There are not enough ports from " + std::to_string(first) + " on for all brokers.";
+      for (int port = first; port < first + count; ++port) {
+        if (usual_ports.emplace(port, usual_port).first->second != usual_port)
+          objection = "The cluster cannot have two protocols at port " + std::to_string(port) + ".";
+      }
+    }
+  };
+  take(chosen.kafka, kKafkaPort, brokers);
+  take(chosen.pulsar, kPulsarPort, brokers);
+  take({}, kAdminPort, brokers);
+  take(chosen.registry, kRegistryPort, 1);
+  return objection;
+}
 
 Addresses addresses_of(SimulatedCluster& simulated, const ChosenPorts& chosen) {
-  // A cluster without sockets advertises the first three, each for its first broker.
-  constexpr int kKafkaPort = 9092;
-  constexpr int kPulsarPort = 6650;
-  constexpr int kAdvertisedAdminPort = 8080;
-  // Many services listen on 8080 and 8081 themselves.
-  constexpr int kAdminPort = 28080;
-  constexpr int kRegistryPort = 18081;
   const cluster::ClusterOptions& options = simulated.cluster().options();
   if (options.security.tls()) {
     throw Problem{
@@ -35,13 +60,10 @@ Addresses addresses_of(SimulatedCluster& simulated, const ChosenPorts& chosen) {
   // The brokers go on advertising their usual ports, which therefore keep their meaning.
   const auto add_chosen = [&](const std::vector<std::uint16_t>& first_ports, int usual_port, int count) {
     for (const int first_port : first_ports) {
-      for (int i = 0; i < count && first_port + i <= UINT16_MAX; ++i) {
+      for (int i = 0; i < count; ++i) {
         const ClusterPort target = out.ports.at(usual_port + i);
         ClusterPort& port = out.ports.try_emplace(first_port + i, target).first->second;
         if (port.is_alias) port = target;
-        if (port.wire != target.wire || (port.wire == Wire::http && port.listener != target.listener))
-          throw Problem{"process.start",
-                        "cannot have two protocols at port " + std::to_string(first_port + i) + "."};
         if (first_port == first_ports.front())
           listeners[target.listener].port = static_cast<std::uint16_t>(first_port + i);
       }

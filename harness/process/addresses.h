@@ -20,6 +20,8 @@ struct Addresses {
   Variables variables;
 };
 
+// Returns why the cluster cannot have these ports, or nothing.
+std::string objection_to(const ChosenPorts& chosen, int brokers);
 Addresses addresses_of(SimulatedCluster& simulated, const ChosenPorts& chosen);
 
 }  // namespace wt::harness::process

@@ -142,12 +142,15 @@ void Overlay::copy_file(const std::string& path, Copying& copying) const {
                   Remedy::outside_path};
   copying.room_bytes -= static_cast<std::uint64_t>(status.st_size);
   copy_content(source, copy_of(path));
+  give_mode_and_times(copy_of(path), status);
   if (!copying.held) copying.held = copying.held_files();
   for (const struct stat& original : {status, status_at(path)}) {
     const bool is_held = copying.held->all.contains({original.st_dev, original.st_ino});
-    if (!is_held && original.st_nlink == 1) continue;
+    if (!is_held && !copying.is_linked && original.st_nlink == 1) continue;
     std::filesystem::create_directories(inodes);
     require_call(::link(copy_of(path).c_str(), link_of(original).c_str()) == 0 || errno == EEXIST);
+    std::ignore = ::symlink(link_of(original).c_str() + inodes.size() + 1,
+                            absl::StrCat(inodes, "/", status_at(copy_of(path)).st_ino).c_str());
     copying.has_held_file = copying.has_held_file || is_held;
   }
 }
@@ -181,7 +184,7 @@ bool Overlay::claim(const ShimClaim& claim, const std::string& path, std::uint64
     SharedLines(sandbox_.dropped_paths()).add(path.empty() ? "/" : path);
   merge(stays_merged ? path : folder_above(path));
   if (stays_merged) return false;
-  Copying copying{.room_bytes = limit_bytes, .held_files = held_files};
+  Copying copying{.room_bytes = limit_bytes, .held_files = held_files, .is_linked = claim.is_linked != 0};
   const WritableFolder parent(folder_above(copy_of(path)));
   copy(path, copying);
   std::filesystem::remove_all(claim_of(path));

@@ -8,6 +8,9 @@
 // - The copies.
 // - The logs, which all runs of a search share. A log really grows, so the runs see it as it is kept there. A
 //   link stands for a path that did not exist.
+//
+// A file that is open or has several names is also known by its inode. Among the inodes, a hard link to its
+// copy is named after the original's, and a symbolic link to that name after the copy's.
 #pragma once
 
 #include <functional>
@@ -41,6 +44,7 @@ class Overlay {
     std::uint64_t room_bytes = 0;
     std::function<HeldFiles()> held_files;
     std::optional<HeldFiles> held{};
+    bool is_linked = false;
     bool has_held_file = false;
   };
 

@@ -22,7 +22,8 @@ const char* advice_for(Remedy remedy, FrontEnd front_end) {
                         : " Turn off the feature that needs it, or leave out --virtual-time.";
     case Remedy::peer:
       return is_library ? " Start that peer with sim::Peers, or on loopback with its port in outside_ports."
-                        : " Start that peer with --peer or --postgres, or on loopback with --outside-port.";
+                        : " Start that peer with --peer or --postgres, or on loopback with --outside-port. "
+                          "For a broker or the registry, see --port.";
     case Remedy::spin_limit:
       return is_library ? " If it only needs longer, raise spin_limit."
                         : " If it only needs longer, raise --spin-limit.";

@@ -259,7 +259,9 @@ std::optional<Program> answer_exec(Channel& channel, const Message& request, con
     if (path.starts_with(kInRun)) return folder + "/" + path.substr(kInRun.size());
     std::error_code ignored;
     if (path.starts_with("/proc/")) return std::filesystem::canonical(path, ignored);
-    return std::filesystem::path(words[0]) / path;
+    const std::string whole = std::filesystem::path(words[0]) / path;
+    const std::string copy = folder + "/" WT_OVERLAY_COPIES + whole;  // The run may have made an interpreter.
+    return std::filesystem::is_regular_file(copy, ignored) ? copy : whole;
   };
   const auto first_variable = words.begin() + 3 + std::get<ShimExec>(request.body).arguments;
   Variables variables;

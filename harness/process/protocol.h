@@ -11,7 +11,7 @@
 // overlay.h describes these.
 #define WT_OVERLAY_COPIES ".overlay/copies"
 #define WT_OVERLAY_CLAIMS ".overlay/claims"
-#define WT_OVERLAY_INODES ".overlay/inodes"  // It has links to copies, named after their originals.
+#define WT_OVERLAY_INODES ".overlay/inodes"
 // With the value 1, shim/loading.c loads the program again at fixed addresses. The value 0 forbids that.
 #define WT_RELOAD_VARIABLE "WAVETANK_RELOAD"
 // The memory that the processes of an instance share. The sanitizers leave this address to the program.
@@ -133,7 +133,8 @@ enum ShimDepth { depth_alone, depth_if_empty, depth_whole };
 // The payload has an absolute path without links, which the thread is about to change. The root is empty.
 struct ShimClaim {
   enum ShimDepth depth;
-  int32_t is_claimed;  // Only the log is new.
+  int16_t is_linked;   // The file is about to get another name.
+  int16_t is_claimed;  // Only the log is new.
   uint64_t log;        // Unless it is 0, the file is a log, and this is its key.
 };
 

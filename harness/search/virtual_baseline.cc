@@ -140,7 +140,8 @@ SearchError idle_service_error(const Played& played, const Settings& settings) {
   if (!topics.empty())
     sentence += " The service has asked for '" + printable(absl::StrJoin(topics, "', '")) +
                 "'. Check that the input has records under that name.";
-  for (const std::string& note : played.test ? played.remarks.notes : std::set<std::string>())
+  for (const std::string& note :
+       played.test || !has_connected ? played.remarks.notes : std::set<std::string>())
     sentence += "\n" + note;
   return failure_without_faults(SearchError::Reason::no_service, sentence, played, settings);
 }

@@ -43,7 +43,8 @@ class Compose(Machine):
                        "c.request('GET', '/subjects'); print(c.getresponse().read())")
         self.assertEqual(self.inside(f"echo $PULSAR_SERVICE_URL; {caller(7650)}; {fetch}", "--registry-port=8081",
                                      "--pulsar-port=7650"), "pulsar://127.0.0.1:7650\nb'[]'\n")
-        self.assertIn("two protocols at port 9092", self.explore("--registry-port=9092", "--service=true", code=4))
+        self.assertIn("two protocols at port 9092", self.explore("--registry-port=9092", "--service=true", code=2))
+        self.assertRegex(self.explore("--service", caller(39092) + "; true", code=10), "port 39092.*see --port")
 
     def test_a_port_that_is_taken_names_both(self):
         report = self.explore("--service", listener(9464) + "; first", "--service",
@@ -90,9 +91,19 @@ class Isolation(Machine):
 
     def test_private_files_elsewhere_keep_only_a_check_inside_that_works_there(self):
         total = self.root / "total"
-        for check, is_outside in (f"echo noise >&2; cat {total}", False), (f"{PROGRAM} dump | grep -c item", True):
+        total.write_text("mine")
+        for check, is_outside in ((f"cat {total} absent; rm {total}", False), (f"{PROGRAM} dump | grep -c item", True),
+                                  (f"cat {total}; {caller(self.port)}; rm {total}", False)):
             report = self.explore("--service", counter(total), KILL, "--check", check, code=5)
             self.assertEqual("check runs outside" in report, is_outside)
+            self.assertEqual(total.read_text(), "mine")
+
+    def test_neither_a_misspelt_command_nor_a_prepared_search_lets_the_service_out(self):
+        self.input = []
+        service = ["--service", "touch started; " + counter("total"), KILL]
+        self.assertIn("feeed.py", self.explore(*service, "--", *shlex.split(python("feeed.py")), code=4))
+        self.explore(*service, "--prepare=touch schema", "--", "sh", "-c", f"{FEED}; test -e schema", code=5)
+        self.assertEqual(list(self.work.iterdir()), [])
 
 
 if __name__ == "__main__":

@@ -85,6 +85,17 @@ class Files(Machine):
         self.assertEqual((self.root / "kept/file").read_text(), "a\n")
         self.explore("--outside-path", "absent/file", "--service", "true", code=2)
 
+    def test_a_script_finds_an_interpreter_that_the_run_has_made(self):
+        script = f"ln -s /bin/sh {self.root}/sh; printf '#!{self.root}/sh\\necho up' > made; chmod +x made; ./made"
+        self.assertEqual(self.inside(script), "up\n")
+
+    def test_a_link_and_a_move_keep_the_inode_and_the_time(self):
+        old = self.work / "old"
+        old.touch()
+        os.utime(old, (1000, 1000))
+        self.assertEqual(self.inside("ln old link; mv old moved; stat -c '%i %h %Y' link moved"),
+                         f"{old.stat().st_ino} 2 1000\n" * 2)
+
     def test_a_write_to_a_device_is_refused(self):
         ends = os.openpty()
         for end in ends:

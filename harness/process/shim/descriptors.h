@@ -144,6 +144,7 @@ enum {
   use_attributes = 1 << 6,  // The call concerns no content.
   use_descriptor = 1 << 7,  // An empty path stands for the folder's descriptor.
   use_log = 1 << 8,
+  use_hard_link = 1 << 9,
 };
 
 // Returns what follows the folder, which is empty or begins with a slash, or null.
@@ -186,6 +187,8 @@ const char* original_path(const char* path);
 // These return the run's copy of a user's file, or of the folder behind a link in /proc, or null.
 const char* copy_of_inode(const struct stat* status);
 const char* copy_of_folder(const char* link);
+// Programs compare inodes to see that a link or a descriptor leads to the file that they have seen before.
+void take_inode_of_original(struct stat* status);
 // A folder of the user's gets the attributes that the run has given it. The path comes from overlay().
 void take_status_of_merged_folder(int folder, const char* path, struct stat* status);
 // Takes the entries of a real folder.

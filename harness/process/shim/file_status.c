@@ -49,8 +49,9 @@ static void give_virtual_times(struct stat* status, int folder, const char* path
   const bool was_read =
       to_ns(&status->st_atim) >= to_ns(&status->st_ctim) && to_ns(&status->st_atim) <= to_ns(&real_now);
   if (was_read || is_real_time(&status->st_atim, status)) status->st_atim = status->st_mtim;
-  status->st_ctim =
-      to_ns(&status->st_mtim) <= tree->setup.boot_ns + tree->now_ns ? status->st_mtim : wall_time();
+  status->st_ctim = to_ns(&status->st_mtim) <= tree->setup.boot_ns + tree->now_ns
+                        ? status->st_mtim
+                        : to_timespec(tree->setup.boot_ns);
 }
 
 long on_set_times(Call* call) {
@@ -114,6 +115,7 @@ static long status_of(int folder, const char* path, int flags, struct stat* stat
     describe_object(object, status);
   } else if (location.place >= place_scratch) {
     give_virtual_times(status, folder, location.path, flags);
+    take_inode_of_original(status);
   } else if (location.place == place_machine &&
              (location.subject == NULL || !is_same_text(location.entry, "/exe"))) {
     status->st_atim = status->st_ctim = status->st_mtim = to_timespec(tree->setup.boot_ns);

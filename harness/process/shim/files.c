@@ -38,7 +38,8 @@ static int use_of_name(const Call* call, const Paths* paths, bool is_source) {
   if (paths->change == change_rename)
     return use_entry | (is_source || (flags & RENAME_EXCHANGE) != 0 ? use_move : use_creation);
   if (!is_source) return use_new_entry;
-  return use_attributes | use_of_flags(flags) | ((flags & AT_SYMLINK_FOLLOW) != 0 ? 0 : use_link_itself);
+  return use_hard_link | use_attributes | use_of_flags(flags) |
+         ((flags & AT_SYMLINK_FOLLOW) != 0 ? 0 : use_link_itself);
 }
 
 static int use_of(const Call* call, const Paths* paths, bool is_source) {

@@ -67,6 +67,21 @@ const char* copy_of_inode(const struct stat* status) {
   return REAL(access, path, F_OK) == 0 ? path : NULL;
 }
 
+void take_inode_of_original(struct stat* status) {
+  char name[32];
+  struct stat linked;
+  if (!S_ISREG(status->st_mode) || status->st_nlink < 2) return;
+  const char* link = in_run(WT_OVERLAY_INODES, format_text(name, sizeof name, "/%d", (long)status->st_ino));
+  if (REAL(stat, link, &linked) != 0 || linked.st_ino != status->st_ino) return;
+  uint64_t* number = &status->st_dev;
+  status->st_dev = status->st_ino = 0;
+  for (const char* letter = target_of(link); *letter != 0; ++letter) {
+    if (*letter == '-') number = &status->st_ino;
+    if (*letter != '-') *number = *number * 10 + *letter - '0';
+  }
+  --status->st_nlink;
+}
+
 const char* copy_of_folder(const char* link) {
   const char* path = target_of(link);
   return layer_of(path) == layer_copy ? in_run(WT_OVERLAY_COPIES, path) : NULL;
@@ -244,8 +259,8 @@ static Location claim(Walk* walk, int use) {
   if (error != 0) return settled(error);
   if (S_ISCHR(mode) || S_ISBLK(mode)) return change_device(walk, use);
   struct ShimClaim request = {
-      (use & use_move) != 0 ? depth_whole : ((use & use_entry) != 0 ? depth_if_empty : depth_alone), !is_new,
-      is_log(walk, use) ? hash_of_text(walk->path) | 1 : 0};
+      (use & use_move) != 0 ? depth_whole : ((use & use_entry) != 0 ? depth_if_empty : depth_alone),
+      (use & use_hard_link) != 0, !is_new, is_log(walk, use) ? hash_of_text(walk->path) | 1 : 0};
   if (is_new || request.log != 0) {
     post_text(kShimClaim, &request, walk->path);
     await_resume();
