@@ -135,6 +135,11 @@ class LintTest(unittest.TestCase):
         self.assertIn("shellcheck: FAILED (2 files", output)
         self.assertIn("1 checks ran", output)
 
+    def test_a_file_that_is_no_longer_old_is_checked(self):
+        listing = "tools/lint/legacy_files.txt"
+        _, output = lint({**LINT_ERRORS, listing: ("tools/lint.sh\n", "")}, changes={listing: ""})
+        self.assertIn("shellcheck: FAILED (1 files", output)
+
     def test_a_changed_module_is_checked_with_its_users(self):
         _, output = lint({}, changes={"packages/python/wavetank/rules.py": ""})
         self.assertRegex(output, r"clean\.py:1: .*attr-defined")

@@ -24,6 +24,8 @@ set_tests_properties(source.rules source.self_test source.dev source.summary sou
                      source.gate PROPERTIES LABELS "source;merge;no-program" TIMEOUT 300)
 add_test(NAME source.generated COMMAND ${python} ${CMAKE_SOURCE_DIR}/tools/generate/main.py --check --program $<TARGET_FILE:wavetank>)
 set_tests_properties(source.generated PROPERTIES LABELS "source;merge" TIMEOUT 300)
-add_test(NAME source.parts COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/parts_test.py ${CMAKE_BINARY_DIR})
-set_tests_properties(source.parts PROPERTIES TIMEOUT 600
-                     LABELS "source;merge;needs:unit_tests;needs:property_tests;needs:conformance_tests")
+if(CMAKE_GENERATOR STREQUAL Ninja AND Catch2_VERSION VERSION_LESS 3)  # It reads their lists, as ./dev has them.
+  add_test(NAME source.parts COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/parts_test.py ${CMAKE_BINARY_DIR})
+  set_tests_properties(source.parts PROPERTIES TIMEOUT 600
+                       LABELS "source;merge;needs:unit_tests;needs:property_tests;needs:conformance_tests")
+endif()

@@ -17,7 +17,7 @@ import scenario  # noqa: E402
 # It stands for ./dev, and fails, edits a source or is interrupted at the commands that the environment names.
 DEV = """#!/bin/sh
 [ "$1" != setup ] || exit 0
-echo "$*" >>build/calls
+echo "$*$WT_LINT_BASE" >>build/calls
 case "$*" in
   "$FAIL") exit 1 ;;
   "$EDIT") echo edited >sim/a.cc ;;
@@ -70,6 +70,9 @@ class Gate(Scratch):
         self.assertEqual(self.last_line, "2 passed, 1 failed")
         self.assertEqual(self.calls("compilers"), ["build"])
         self.assertEqual(self.last_line, "4 passed, 0 failed")
+
+    def test_the_environment_cannot_narrow_the_lint(self):
+        self.assertIn("lint", self.calls(WT_LINT_BASE="HEAD"))
 
     def test_a_failed_preparation_ends_its_part(self):
         self.assertEqual(self.calls("pages", FAIL="package --quick", code=1), ["package --quick"])

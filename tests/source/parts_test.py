@@ -1,5 +1,6 @@
 """Each test belongs to exactly one part of `.ci/run` for each build: parts_test.py BUILD_FOLDER."""
 import json
+import re
 import shlex
 import subprocess
 import sys
@@ -58,6 +59,9 @@ class Parts(unittest.TestCase):
 
     def test_the_build_of_every_day(self):
         self.check("dev", self.view_of_build(), BUILD)
+
+    def test_no_folder_is_left_out_of_the_build(self):
+        self.assertEqual(re.findall(r"(?m)^WT_(?:UNIT|PROPERTY):\w+=.+", Path(BUILD, "CMakeCache.txt").read_text()), [])
 
     def test_the_build_with_sanitizers(self):
         subprocess.run(["cmake", "--preset", "asan", "-B", self.scratch], cwd=ROOT, check=True, stdout=subprocess.PIPE)

@@ -25,7 +25,7 @@ _EXAMPLES = """examples:
   main.py tools/generate packages/go      the new files in these folders
 """
 _CONFIGURATIONS = {
-    "cpp": {".clang-tidy", "tests/.clang-tidy"},
+    "cpp": {".clang-tidy", "tests/.clang-tidy", "tools/lint/conda.txt"},
     "python": {"tools/lint/ruff.toml", "tools/lint/requirements.txt"},
     "javascript": {"tools/lint/eslint.config.mjs", "tools/lint/package.json"},
 }
@@ -45,7 +45,8 @@ class Check:
         """A changed configuration affects all files, and so does a changed module, whose types they may use."""
         has_new_types = self.is_type_check and any(
             self.applies_to(name) and source_tree.language_of(root / name) == self.language for name in changed)
-        if has_new_types or changed & _CONFIGURATIONS.get(self.language, set()):
+        configuration = {f"tools/lint/{self.language}_checks.py", *_CONFIGURATIONS.get(self.language, ())}
+        if has_new_types or changed & configuration:
             return names
         return [name for name in names if name in changed]
 

@@ -43,10 +43,13 @@ def all_files(root: Path) -> list[str]:
 
 
 def changed_files(root: Path, commit: str) -> set[str]:
-    """Returns the files that differ from a commit, whether they are committed, untracked or deleted."""
-    commands = (["diff", "-z", "--name-only", "--no-renames", commit], ["ls-files", "-z", "-o", "--exclude-standard"])
-    return {name for words in commands
-            for name in subprocess.check_output(["git", *words], cwd=root, text=True).split("\0") if name}
+    """Returns the files that differ from a commit, committed or not, and those that have left the list of old files."""
+    def git(*words: str) -> str:
+        return subprocess.check_output(["git", *words], cwd=root, text=True)
+
+    names = git("diff", "-z", "--name-only", "--no-renames", commit) + git("ls-files", "-z", "-o", "--exclude-standard")
+    unlisted = re.findall(r"(?m)^-(\S+)$", git("diff", "--no-color", commit, "--", "tools/lint/legacy_files.txt"))
+    return {*names.split("\0"), *unlisted} - {""}
 
 
 def language_of(path: Path) -> str | None:
