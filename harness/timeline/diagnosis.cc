@@ -315,10 +315,11 @@ class Examination {
       const Membership::Member* const awaited = membership ? membership->awaited() : nullptr;
       found_.add(
           {Trouble::Kind::group,
-           absl::StrCat("The group ", group.id(), " has not settled", lasting(past.rebalance_ns),
-                        ": it is in the state ", state, " with ",
-                        counted(std::ssize(group.member_views()), "member"),
-                        awaited == nullptr ? "" : ", and waits for " + awaited_member_text(*awaited), ".")});
+           absl::StrCat(
+               "The group ", group.id(), " has not settled", lasting(past.rebalance_ns),
+               ": it is in the state ", state, " with ", counted(std::ssize(group.member_views()), "member"),
+               awaited == nullptr ? "" : ", and waits for " + waited_text(*awaited, past.rebalance_ns),
+               ".")});
     } else if (is_awaited || now_ns_ - past.assigned_ns >= patience_.progress_ns) {
       // A group whose members have left in order has finished its work.
       if (is_empty && !is_awaited && past.timed_out_ns == 0 &&
@@ -408,16 +409,36 @@ class Examination {
           has_left && !is_awaited
               ? ". Its last member left at " + moment_text(past.left_ns, cluster_.kernel().epoch()) +
                     " but is still connected, so it has either unsubscribed or exceeded max.poll.interval.ms."
-              : "." + gone_holder_text(group.group, log));
+              : "." + gone_holder_text(group.group, log, since_ns));
     });
   }
 
-  std::string gone_holder_text(const std::string& group, const broker::Partition& log) const {
+  TimeNs last_heard(const Membership::Member& member) const {
+    const auto heard = history_.heard_ns.find(member.connection);
+    return heard == history_.heard_ns.end() ? 0 : heard->second;
+  }
+
+  // A lost connection explains a trouble only if the member was silent throughout, or has missed a heartbeat.
+  bool is_gone(const Membership::Member& member, TimeNs trouble_ns) const {
+    constexpr DurationNs kLongestSilence_ns = 7 * kSecond_ns;
+    return !member.is_connected && last_heard(member) <= std::max(trouble_ns, now_ns_ - kLongestSilence_ns);
+  }
+
+  std::string waited_text(const Membership::Member& member, TimeNs trouble_ns) const {
+    const bool has_gone = is_gone(member, trouble_ns);
+    std::string text = awaited_member_text(member, has_gone);
+    if (has_gone && last_heard(member) != 0)
+      text += ". It was last heard at " + moment_text(last_heard(member), cluster_.kernel().epoch());
+    return text;
+  }
+
+  std::string gone_holder_text(const std::string& group, const broker::Partition& log,
+                               TimeNs since_ns) const {
     const std::optional<Membership> membership = Membership::of(cluster_, group);
     const Membership::Member* const holder =
         membership ? membership->holder_of({log.identity().topic, log.identity().index}) : nullptr;
-    if (holder == nullptr || holder->is_connected) return "";
-    return " The partition stays with " + awaited_member_text(*holder) + ".";
+    if (holder == nullptr || !is_gone(*holder, since_ns)) return "";
+    return " The partition stays with " + waited_text(*holder, since_ns) + ".";
   }
 
   // --- subscriptions ---

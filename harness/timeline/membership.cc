@@ -59,6 +59,9 @@ std::optional<Membership> Membership::of(cluster::Cluster& cluster, const std::s
   for (const kafka::MemberView& view : shard->find(group)->member_views()) {
     Member& member = out.members.emplace_back(Member{hash_text(view.member_id), view.client_id});
     member.is_connected = cluster::is_member_connected(cluster, *shard, group, view.member_id);
+    const auto& speakers = cluster.controls().speakers.members;
+    if (const auto speaker = speakers.find({group, view.member_id}); speaker != speakers.end())
+      member.connection = speaker->second;
     for (const auto& one : view.partitions) member.partitions.emplace(one.topic, one.partition);
     if (classic != nullptr) {
       describe_classic_member(*classic, *classic->members().find(view.member_id), member);
@@ -88,10 +91,9 @@ const Membership::Member* Membership::awaited() const {
   return slowest;
 }
 
-std::string awaited_member_text(const Membership::Member& member) {
-  if (member.is_connected)
-    return absl::StrCat("the member ", member.client,
-                        ", which is connected but has not finished its part of the rebalance");
+std::string awaited_member_text(const Membership::Member& member, bool is_gone) {
+  if (!is_gone)
+    return absl::StrCat("the member ", member.client, ", which has not finished its part of the rebalance");
   return absl::StrCat("the member ", member.client, ", whose connection is gone, until its session ",
                       member.session_ns == 0 ? "" : "of " + rough_duration(member.session_ns) + " ", "ends");
 }

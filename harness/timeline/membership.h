@@ -19,6 +19,7 @@ struct Membership {
     std::string client;
     std::set<std::string> topics{};
     std::set<Partition> partitions{};
+    std::uint64_t connection = 0;  // the latest to its coordinator
     bool is_connected = false;
     bool is_awaited = false;    // The rebalance cannot end without a request of this member.
     bool is_settled = true;     // It has all partitions that its group means to give it.
@@ -37,7 +38,8 @@ struct Membership {
   bool is_classic = false;
 };
 
-// "the member billing, whose connection is gone, until its session of 45 s ends"
-std::string awaited_member_text(const Membership::Member& member);
+// "the member billing, whose connection is gone, until its session of 45 s ends". The caller decides
+// `is_gone`, because the end of a run closes every connection and explains nothing.
+std::string awaited_member_text(const Membership::Member& member, bool is_gone);
 
 }  // namespace wt::harness

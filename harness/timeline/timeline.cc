@@ -52,6 +52,10 @@ class Timeline::Observer final : public TraceObserver {
  private:
   // Returns whether any writer knows the record's label.
   bool write(const TraceRecord& record) {
+    if (record.label->hash == ("kafka.request"_label).hash()) {
+      remembered(history.heard_ns, record.a) = record.time_ns;
+      return !faults_only_;
+    }
     bool is_known = servers.on_record(record);
     if (!faults_only_) is_known |= links.on_record(record);
     if (!faults_only_) is_known |= coordinators_.on_record(record, texts_);

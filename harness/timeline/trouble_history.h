@@ -69,6 +69,7 @@ struct TroubleHistory {
   std::map<std::string, Deletion> deletions;  // by the topic's id, and by its name until that is used again
   std::map<std::string, Incident> incidents;  // the latest of each subject
   std::map<std::string, Group> groups;
+  std::map<std::uint64_t, TimeNs> heard_ns;           // the latest Kafka request of each connection
   std::map<std::string, TimeNs> leaderless_since_ns;  // by partition
   std::map<std::string, Standstill> standstills;      // only those that the latest diagnosis has seen
   // A test has waited in vain for these, so they are examined at once, even without consumers.

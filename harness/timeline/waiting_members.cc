@@ -9,11 +9,10 @@
 namespace wt::harness {
 namespace {
 
-std::string joining_cause(const Membership& membership, const Membership::Member& member) {
-  const Membership::Member* const awaited = membership.awaited();
+std::string joining_cause(const Membership::Member& member, const Membership::Member* awaited, bool is_gone) {
   if (awaited == nullptr || awaited->id_hash == member.id_hash)
     return "it has not finished joining, so the application must keep polling";
-  return "it is still joining, and the group waits for " + awaited_member_text(*awaited);
+  return "it is still joining, and the group waits for " + awaited_member_text(*awaited, is_gone);
 }
 
 }  // namespace
@@ -120,13 +119,15 @@ WaitingMembers::Wait WaitingMembers::wait_for(const std::string& id, const Membe
   const Membership::Member* const holder = membership.holder_of(partition);
   Wait wait{member.client, "", past.since_ns};
   // At the end of a test, all members may have lost their connections together.
-  const bool is_held_by_gone = holder != nullptr && holder != &member && !holder->is_connected &&
-                               (member.is_connected || past.met_gone.contains(holder->id_hash));
-  if (is_held_by_gone) {
-    wait.cause = "the partition stays with " + awaited_member_text(*holder);
+  const auto is_gone = [&](const Membership::Member* other) {
+    return other != nullptr && other != &member && !other->is_connected &&
+           (member.is_connected || past.met_gone.contains(other->id_hash));
+  };
+  if (is_gone(holder)) {
+    wait.cause = "the partition stays with " + awaited_member_text(*holder, true);
     wait.is_passing = !past.was_assigned;
   } else if (!past.was_assigned && (membership.is_classic || !member.is_settled)) {
-    wait.cause = joining_cause(membership, member);
+    wait.cause = joining_cause(member, membership.awaited(), is_gone(membership.awaited()));
     wait.is_passing = true;
   } else if (holder == &member && !has_fetched(id, member)) {
     wait.cause =

@@ -50,6 +50,20 @@ TEST_CASE("a successor is told that a member without a connection holds its part
   CHECK(rig.at_the_end() == "");
 }
 
+TEST_CASE("a connection that closes at the end of a standstill is not its cause") {
+  Rig rig;
+  rig.write();
+  rig.join("c", GENERATE("classic", "consumer"));
+  rig.consume();
+  rig.write();
+  rig.pass(10);
+  rig.run("remove_client", R"("client":"c")");
+  CHECK_THAT(rig.at_the_end(), Contains("has made no progress") && !Contains("connection"));
+  rig.pass(8);
+  CHECK_THAT(rig.at_the_end(),
+             Contains("the member c, whose connection is gone") && Contains("last heard at"));
+}
+
 TEST_CASE("a partition that nobody holds is named with the reason, also after the member has left") {
   Rig rig;
   const bool is_late = GENERATE(false, true);
