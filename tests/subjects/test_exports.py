@@ -63,6 +63,23 @@ class Exports(ProgramTest):
         self.assertIn("bytes are lost", self.refusal({**kafka_ui_api(CLEAN[0]), "valueSerde": "SchemaRegistry"}))
         self.assertIn("this value is none", self.refusal([record, {"id": 1}]))
 
+    def test_a_payload_that_the_console_has_changed_is_restored_or_refused(self):
+        def export(shown, encoding, **more):
+            return [{**redpanda(CLEAN[0]), "value": {"payload": shown, "encoding": encoding, **more}}]
+        for content, value in ((export("abc", "text", size=5), '"abc"'), (export("abc", "json"), '"abc"'),
+                               (export("thé", "text", size=4), "thé"), (export(15, "text", size=2), "15"),
+                               (export('{"a": 1}', "json"), '{"a": 1}'), (export("", "text"), "")):
+            self.assertEqual(value, self.loaded(content)[0]["value"])
+        self.assertIn("has left out the value", self.refusal(export("", "json")))
+        for content in (export("abc", "text", size=4), export(1.5, "text", size=4)):
+            self.assertIn("which had 4 bytes", self.refusal(content))
+
+    def test_an_event_stream_is_named(self):
+        for event in ({"type": "PHASE", "phase": {}}, {"type": "MESSAGE", "message": kafka_ui_api(CLEAN[0])}):
+            for argument in ("t=file", "file"):
+                self.assertIn("event stream of Kafka UI", self.refusal(f"data:{json.dumps(event)}\n\n", argument))
+        self.assertEqual(1, len(self.loaded('data:{"type":"MESSAGE","message":"hello"}')))
+
     def test_records_of_an_unknown_tool_are_not_recommended_as_values(self):
         record = {"Offset": 1, "Key": "a", "Message": "b"}
         self.assertNotIn("TOPIC=FILE", self.refusal(record, "file"))

@@ -58,7 +58,7 @@ Status take_redpanda_payload(const JsonValue& part, const std::string& name, jso
     const JsonValue& payload = exported_member(part, "payload");
     // The console leaves out a payload that is too large to show.
     if ((payload.is_null() || payload == JsonValue::string("")) &&
-        exported_member(part, "size").to_int64().value_or(0) > 0)
+        (encoding == "json" || exported_member(part, "size").to_int64().value_or(0) > 0))
       return make_status(StatusCode::kInvalidArgument, "Redpanda Console has left out the " + name +
                                                            " of this record. Export it with kcat -J.");
     out[name] = exported_bytes(payload);
@@ -70,6 +70,25 @@ Status take_redpanda_payload(const JsonValue& part, const std::string& name, jso
                      "', so its bytes are lost. Include the raw data in the export, or use kcat -J."));
   }
   return ok_status();
+}
+
+// The console parses whatever is JSON, so a string may have lost its quotes, and a number its spelling.
+Status take_redpanda_field(const JsonValue& record, const std::string& name, json::object& out) {
+  const JsonValue& part = exported_member(record, name);
+  if (Status taken = take_redpanda_payload(part, name, out); !taken.ok()) return taken;
+  const JsonValue& payload = exported_member(part, "payload");
+  if (!out.contains(name) || out[name].is_null() || payload.is_object() || payload.is_array())
+    return ok_status();
+  const std::int64_t size = exported_member(part, "size").to_int64().value_or(0);
+  const std::string quoted = registry::print_json(payload);
+  const bool lacks_quotes = size > 0 ? size == std::ssize(quoted)
+                                     : exported_member(part, "encoding").text() == "json" &&
+                                           payload.text().find_first_of("{[") != 0;
+  if (lacks_quotes) out[name] = quoted;
+  if (size <= 0 || size == std::ssize(out[name].get_string())) return ok_status();
+  return make_status(StatusCode::kInvalidArgument,
+                     absl::StrCat("Redpanda Console has changed the ", name, " of this record, which had ",
+                                  size, " bytes. Include the raw data in the export, or use kcat -J."));
 }
 
 // Later versions of the console put a header's text in quotes, which its size does not count.
@@ -85,8 +104,8 @@ void unquote_redpanda_header(const JsonValue& part, json::object& header) {
 StatusOr<json::object> redpanda_record(const json::object& fields, const JsonValue& exact) {
   json::object out{{"partition", fields.at("partitionID")}, {"offset", fields.at("offset")}};
   if (fields.contains("timestamp")) out["timestamp"] = fields.at("timestamp");
-  Status status = take_redpanda_payload(exported_member(exact, "key"), "key", out);
-  status.Update(take_redpanda_payload(exported_member(exact, "value"), "value", out));
+  Status status = take_redpanda_field(exact, "key", out);
+  status.Update(take_redpanda_field(exact, "value", out));
   json::array headers;
   for (const JsonValue& given : exported_member(exact, "headers").items()) {
     json::object header;

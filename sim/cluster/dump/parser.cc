@@ -69,6 +69,14 @@ void interpret_go_strings(const json::object& fields, RecordLine& line, Contents
   }
 }
 
+bool is_kafka_ui_event(std::string_view line) {
+  if (!line.starts_with("data:")) return false;
+  const auto event = parse_object(line.substr(line.find(':') + 1));
+  if (!event.ok() || !event->contains("type")) return false;
+  if (event->at("type") == "PHASE") return event->contains("phase");
+  return event->contains("message") && !exporter_of(event->at("message")).empty();
+}
+
 }  // namespace
 
 Parser::Parser(std::int64_t now_ms, const ParserLimits& limits, const ParserOptions& options)
@@ -125,6 +133,10 @@ Status Parser::take_line(std::string_view line) {
   if (!is_json_) is_json_ = line[first] == '{' || (line[first] == '[' && !begins_with_tag(line));
   if (Status checked = *is_json_ ? ok_status() : check_pulsar_client_line(line, lines_); !checked.ok())
     return checked;
+  if (!*is_json_ && is_kafka_ui_event(line))
+    return refuse_line(lines_,
+                       "The file is an event stream of Kafka UI's REST API. Extract its messages with: "
+                       "sed -n 's/^data://p' FILE | jq -c '.message // empty'");
   if (!*is_json_ && !topic_) {
     return refuse_line(lines_, looks_like_comment(line)
                                    ? "The file begins with a comment, and JSON has no comments. Remove it."
