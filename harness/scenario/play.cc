@@ -445,11 +445,24 @@ class Player {
     });
   }
 
+  // Released scenarios may ignore an error of the registry, so that is only a warning.
+  void check_http_status(const Step& step, const object& answer) {
+    const bool is_admin = step.word() == "pulsar_admin_request";
+    if ((!is_admin && step.word() != "registry_request") || step.expect || step.may_fail) return;
+    const std::int64_t status = json_access::number_at(answer, "status");
+    if (status < 400) return;
+    const std::string problem = "The request for " + text_at(step.call, "path") +
+                                " has failed. If it should, add expect { status: " + std::to_string(status) +
+                                " }.";
+    if (!is_admin) return played_.warnings.push_back(printable(problem));
+    if (!excuse(step)) miss(step, problem);
+  }
+
   void expect(const Step& step, std::uint64_t line, const object& answer) {
     if (cluster_.kernel().finding()) return;
     if (timeline_) timeline_->set_outcome(line, outcome_in_words(answer, step), answer.contains("error"));
     const std::string problem = difference(answer, step.expect.value_or(object()));
-    if (problem.empty()) return;
+    if (problem.empty()) return check_http_status(step, answer);
     if (is_reset_of_lost_transaction(step, answer)) {
       played_.gaps.insert(Gap::failed_reset);
       return leave_out("reset could not abort a transaction, because its log has lost committed records.");

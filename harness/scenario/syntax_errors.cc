@@ -71,6 +71,30 @@ std::string lookalike_in(std::string_view line) {
   return absl::StrCat(at + 1, ": Only strings and comments may have characters that are not ASCII.");
 }
 
+// Returns "LINE:COLUMN" of the last brace that is never closed, or nothing.
+std::string unclosed_brace(const std::vector<std::string>& lines) {
+  std::vector<std::string> open;
+  for (std::size_t number = 0; number < lines.size(); ++number) {
+    const std::string& line = lines[number];
+    char quote = 0;
+    for (std::size_t at = 0; at < line.size() && (quote != 0 || line[at] != '#'); ++at) {
+      const char letter = line[at];
+      if (letter == '\\') {
+        ++at;
+      } else if (quote != 0) {
+        quote = letter == quote ? '\0' : quote;
+      } else if (letter == '"' || letter == '\'') {
+        quote = letter;
+      } else if (letter == '{') {
+        open.push_back(absl::StrCat(number + 1, ":", at + 1));
+      } else if (letter == '}' && !open.empty()) {
+        open.pop_back();
+      }
+    }
+  }
+  return open.empty() ? "" : open.back();
+}
+
 std::string field_hint(const std::string& complaint) {
   constexpr int kMostListed = 16;
   // The complaint is: Message type "wavetank.scenario.Send" has no field named "values".
@@ -100,6 +124,9 @@ std::string explain_syntax_error(std::string_view text, const std::string& compl
     if (const std::string found = lookalike_in(lines[number - 1]); !found.empty())
       return absl::StrCat(number, ":", found);
   }
+  // Protobuf has got an empty word if the file has ended.
+  if (const std::string brace = complaint.ends_with("got: ") ? unclosed_brace(lines) : ""; !brace.empty())
+    return brace + ": The file ends before this brace is closed.";
   const std::string counterpart = scenario_counterpart(complaint);
   return complaint + (counterpart.empty() ? field_hint(complaint) : counterpart);
 }

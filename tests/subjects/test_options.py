@@ -15,6 +15,13 @@ class Options(ProgramTest):
         (self.folder / "s.textproto").write_text(text, encoding="utf-8")
         return self.wavetank("run", "s.textproto", code=code)
 
+    def test_an_http_error_that_no_step_expects_is_reported(self):
+        for command, code in {"pulsar_admin_request": 1, "registry_request": 0}.items():
+            request = command + ' { path: "/admin/v2/nope" }'
+            self.assertIn("expect { status: 404 }", self.play(f"step {{ {request} }}", code=code))
+            for excuse in ("may_fail: true", "expect { status: 404 }"):
+                self.assertNotIn("has failed", self.play(f"step {{ {request} {excuse} }}"))
+
     def test_the_scenarios_of_the_example_project_pass(self):
         self.wavetank("run", HERE.parents[1] / "examples/cpp-simulator/scenarios")
 
@@ -55,6 +62,7 @@ class Options(ProgramTest):
                 "step { crash_broker { number: 1 } }": "Its fields are broker",
                 "step { explode {} }": "run --schema",
                 "step { heal {} step { heal {} }": "closing brace",
+                'step { create_topic { name: "}" }  # }': "3:6: The file ends before this brace",
                 "step { create_topic { name: “t” } }": "typographic quote “",
                 'step { send { client: "shop” topic: "t" } }': "typographic quote ”",
                 "step {\u00a0heal {} }": "no-break space",
