@@ -175,7 +175,9 @@ class Judge {
   // --- topics and the check ---
 
   void judge_difference(const Difference& difference) {
-    Verdict found = describe(difference, account_.expected(difference.topic).names());
+    // In real time no log has the whole record, so the sentence quotes it.
+    Verdict found = history_.events ? describe(difference, account_.expected(difference.topic).names())
+                                    : describe(difference);
 
     if (difference.kind == Difference::Kind::missing) return judge_missing(difference, std::move(found));
     if (found.kind == Kind::wrong_value && progress_.input_grew && !is_allowed(found.kind, found.topic)) {

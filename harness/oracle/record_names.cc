@@ -49,7 +49,8 @@ std::string RecordNames::of(const traffic::WrittenRecord& record, std::size_t mo
   const bool with_headers =
       std::ranges::any_of(at_issue, [](const auto& one) { return is_below(one, "headers"); });
   std::string whole = quote(record, with_headers);
-  if (whole.size() <= most_bytes || !record.value || !record.value_error.empty()) return whole;
+  if (whole.size() <= most_bytes || texts_.empty() || !record.value || !record.value_error.empty())
+    return whole;
   Cuts cuts;
   for (const auto& [path, texts] : texts_) add_cut_for(path, cuts);
   Parts parts = cut_parts(leaves_of(record), cuts);

@@ -102,6 +102,7 @@ std::string finding_text(const Finding& finding, const Summary& summary) {
   const Outcome& example = finding.example;
   const Verdict& verdict = example.verdict;
   const std::string name = oracle::verdict_name(verdict.kind);
+  const std::string label = counts(finding) ? absl::AsciiStrToUpper(name) : name;
   const std::string repeat =
       indented("Repeat:   " + only_option(example, summary) +
                (example.input.empty() ? "" : " --load " + shell_quoted(example.input)));
@@ -109,7 +110,7 @@ std::string finding_text(const Finding& finding, const Summary& summary) {
     return labelled("known", name + ": A defect of the client library is the cause. " + verdict.sentence) +
            indented("This is a known defect: " + verdict.known_defect + ".") + repeat;
   }
-  std::string text = headline(counts(finding) ? absl::AsciiStrToUpper(name) : name, verdict) +
+  std::string text = (summary.virtual_time ? headline(label, verdict) : labelled(label, verdict.sentence)) +
                      finding_evidence(finding, summary);
   const std::optional<VerdictKind> note = oracle::verdict_from_name(verdict.cause);
   // A test that fails after a redelivery may have seen a double effect, which no topic shows.
@@ -303,7 +304,9 @@ std::string finding_evidence(const Finding& finding, const Summary& summary) {
   for (const std::string& line : example.timeline) text += indented(line);
   const std::size_t used =
       line_count(headline(oracle::verdict_name(example.verdict.kind), example.verdict) + text);
-  text += further_evidence(finding, kMostFindingLines - std::min(used, kMostFindingLines));
+  // A run in real time has no course, and no log in which to find the rest.
+  text += further_evidence(
+      finding, example.course.empty() ? SIZE_MAX : kMostFindingLines - std::min(used, kMostFindingLines));
   for (const std::string& proposal : example.proposals) text += indented(proposal);
   return text;
 }

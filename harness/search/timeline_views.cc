@@ -223,7 +223,7 @@ std::vector<std::string> wrapped_lines(std::string text, std::size_t columns, st
   std::vector<std::string> lines;
   while (text.size() > columns && lines.size() + 1 < most_lines) {
     std::size_t end = text.rfind(' ', columns);
-    if (end == std::string::npos || end < columns * 2 / 3) end = columns;
+    if (end == std::string::npos || end < columns / 5) end = columns;
     while (end > 1 && (text[end] & 0xC0) == 0x80) --end;
     lines.push_back(text.substr(0, end));
     text.erase(0, text.find_first_not_of(' ', end));
