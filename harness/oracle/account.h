@@ -11,6 +11,7 @@
 #include "harness/oracle/excuses.h"
 #include "harness/oracle/expected_output.h"
 #include "harness/oracle/progress.h"
+#include "harness/oracle/replays.h"
 
 namespace wt::harness::oracle {
 

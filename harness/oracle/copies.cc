@@ -66,7 +66,8 @@ class CopyEvidence {
              (sources_.empty() || service_of(history_, change.pid) == writer_);
     };
     if (std::ranges::any_of(history_.changes, is_restart)) return Excuse::restart;
-    if (account_.faults.fails_peer && account_.faults.struck_ns.value_or(kNever_ns) <= written_ns)
+    if (account_.faults.fails_peer && account_.faults.struck_ns.value_or(kNever_ns) <= written_ns &&
+        !was_finished_before_fault())
       return Excuse::peer_failure;
     return std::nullopt;
   }
@@ -82,7 +83,10 @@ class CopyEvidence {
                           record_.timestamp_ms >= 0 && record_.timestamp_ms == original_.timestamp_ms;
     if (!record_.idempotent && (is_retry || faults.fails_broker || (faults.loses_response && was_in_doubt())))
       return Excuse::resend;
-    return faults.delays_response && was_in_doubt() ? std::optional(Excuse::own_timeout) : std::nullopt;
+    // The library's own retries delay the result too.
+    const bool was_late = faults.delays_response || ((faults.gives_retriable_error || faults.fails_broker) &&
+                                                     !is_retry && account_.strike.hits > 0);
+    return was_late && was_in_doubt() ? std::optional(Excuse::own_timeout) : std::nullopt;
   }
 
   bool has_doubled_input(const std::set<std::string>& doubled) const {
@@ -117,6 +121,26 @@ class CopyEvidence {
     });
   }
 
+  // A service without an outbox is done with a key once it has committed all input with that key.
+  bool was_finished_before_fault() const {
+    const History& usual = account_.baseline.first();
+    if (!record_.key || !record_.write() || !usual.events) return false;
+    const int pid = history_.requests[*record_.write()].pid;
+    bool has_input = false;
+    for (const Delivery& input : history_.deliveries) {
+      if (input.key != record_.key || history_.requests[input.request].pid != pid) continue;
+      has_input = true;
+      if (std::ranges::none_of(history_.commits, [&](const OffsetCommit& commit) {
+            const TimeNs time_ns = history_.requests[commit.request].time_ns;
+            return commit.at.topic == input.at.topic && commit.at.partition == input.at.partition &&
+                   commit.at.offset > input.at.offset && time_ns >= history_.time_of_write(original_) &&
+                   time_ns < account_.strike.first_ns;
+          }))
+        return false;
+    }
+    return has_input && state_writes(usual, service_of(history_, pid)).empty();
+  }
+
   // Whether the original shared a connection with a request that the fault hit, or waited behind it.
   bool was_in_doubt() const {
     if (!original_.write() || account_.strike.first_hit == nullptr) return true;
@@ -124,8 +148,8 @@ class CopyEvidence {
     const DurationNs delay_ns = account_.faults.longest_delay_ns;
     return std::ranges::any_of(history_.requests, [&](const ClientRequest& hit) {
       if (!hit.hit || hit.time_ns > history_.time_of_write(record_)) return false;
-      const bool has_waited = delay_ns > 0 && hit.pid == write.pid && &write >= &hit &&
-                              write.time_ns <= hit.time_ns + delay_ns + kSecond_ns;
+      const bool has_waited = (delay_ns > 0 || account_.faults.fails_broker) && hit.pid == write.pid &&
+                              &write >= &hit && write.time_ns <= hit.time_ns + delay_ns + kSecond_ns;
       return has_waited || (account_.faults.loses_response && hit.connection == write.connection);
     });
   }
@@ -195,6 +219,16 @@ void excuse_copies(Account& account) {
                       words_for(*excuse) + "."});
     return true;
   });
+  account.leave_unexplained(
+      [&account](const Difference& one) {
+        if (one.kind != Difference::Kind::copy || account.expected(one.topic).masks().promise().exactly_once)
+          return false;
+        const Replay* const replay = CopyEvidence(account, one).replay();
+        return replay != nullptr && !replay->is_proved;
+      },
+      false,
+      "The service went back to the start of a partition although it had committed. That is right only if "
+      "its own checkpoint said so.");
 }
 
 void explain_copy(const Account& account, const Difference& copy, Verdict& verdict) {
@@ -205,8 +239,9 @@ void explain_copy(const Account& account, const Difference& copy, Verdict& verdi
   } else if (const Replay* const replay = evidence.replay()) {
     const RecordPosition& at = replay->committed;
     verdict.symptom = Symptom::replayed_input;
-    verdict.add_clause(absl::StrCat("because the service went back to the start of ", at.topic, "-",
-                                    at.partition, " although it had committed offset ", at.offset));
+    verdict.add_clause(absl::StrCat(
+        "because the service went back to the start of ", at.topic, "-", at.partition, " although it had ",
+        at.offset == 0 ? "acknowledged it" : absl::StrCat("committed offset ", at.offset)));
   } else if (copy.row->record->transactional) {
     verdict.symptom = Symptom::transactional_copy;
     verdict.add_clause("although it is written in transactions");

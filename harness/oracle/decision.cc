@@ -37,8 +37,7 @@ Judgement as_unexplained(Judgement failed, const Baseline& baseline, const std::
   const bool is_allowed = std::ranges::all_of(failed.differences, [&baseline](const Verdict& one) {
     return baseline.promises.allows(VerdictKind::unexplained, one.topic);
   });
-  failed.verdict = {.kind = is_allowed ? VerdictKind::not_judged : VerdictKind::unexplained,
-                    .sentence = reason};
+  failed.verdict = {.kind = is_allowed ? VerdictKind::allowed : VerdictKind::unexplained, .sentence = reason};
   failed.proposals.clear();
   return failed;
 }
@@ -89,6 +88,10 @@ bool is_independent_of_calls(const Baseline& baseline, const Verdict& failure) {
 
 Judgement judge_effects(const Baseline& baseline, const Observation& run, const FaultFacts& faults,
                         const Controls& controls) {
+  if (controls.calls.fails_after_recovery && !baseline.promises.allows(VerdictKind::stuck))
+    return {.verdict = {.kind = VerdictKind::stuck,
+                        .sentence = "The service does not recover: long after the fault, " +
+                                    controls.calls.failures.back() + "."}};
   Judgement whole = compare_with_control(baseline, run, faults, controls);
   if (!is_failure(whole.verdict.kind) || controls.calls.kind == CallFacts::Kind::as_usual) return whole;
   for (const Verdict& failure : whole.differences) {

@@ -15,6 +15,7 @@ struct CallFacts {
   std::vector<std::string> failures{};  // For the report: "POST /orders #1 got no response".
   std::size_t cases = 0;                // Each says which of the failed calls have arrived.
   bool has_all_cases = true;
+  bool fails_after_recovery = false;  // The last call began when every backoff was over.
 };
 
 // Further baselines that a runner can make on demand. Each returns null if its runs fail.

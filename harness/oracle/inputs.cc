@@ -22,63 +22,6 @@ std::int64_t start_of_partition(const History& usual, const RecordPosition& at) 
   return end == usual.fetches_at_end.end() ? 0 : end->at.offset;
 }
 
-// A checkpoint needs a file, a peer, or a topic that the service both writes and reads.
-bool may_have_checkpoint(const History& usual, const std::string& service) {
-  std::set<int> pids;
-  for (const auto& [pid, process] : usual.processes) {
-    if (service_of(usual, pid) != service) continue;
-    if (process.may_keep_state) return true;
-    pids.insert(pid);
-  }
-  std::set<std::string> written;
-  for (const ClientRequest& one : usual.requests) {
-    if (one.writes() && pids.contains(one.pid)) written.insert(one.topics.begin(), one.topics.end());
-  }
-  return pids.empty() || std::ranges::any_of(usual.requests, [&](const ClientRequest& one) {
-           return (one.reads() || one.api == "ListOffsets") && pids.contains(one.pid) &&
-                  std::ranges::any_of(one.topics,
-                                      [&written](const auto& topic) { return written.contains(topic); });
-         });
-}
-
-// Takes a second delivery of the first record of a partition.
-std::optional<Replay> replay_at(const Delivery& delivery, const History& history, const History& usual) {
-  const ClientRequest& fetch = history.requests[delivery.request];
-  const RecordPosition& at = delivery.at;
-  std::set<std::string> groups;
-  std::optional<std::size_t> assigned;
-  bool has_reset = false;
-  for (std::size_t index = 0; index < delivery.request; ++index) {
-    const ClientRequest& request = history.requests[index];
-    if (request.pid != fetch.pid || request.client_id != fetch.client_id) continue;
-    if (request.api == "JoinGroup" || request.api == "ConsumerGroupHeartbeat") {
-      if (groups.insert(request.group).second && !assigned) assigned = index;
-    }
-    if (std::ranges::count(request.topics, at.topic) == 0) continue;
-    if (request.api == "SyncGroup") has_reset = false;
-    if (request.api == "SyncGroup" || (request.api == "OffsetFetch" && !has_reset)) assigned = index;
-    has_reset = has_reset || (request.wants_earliest &&
-                              std::ranges::count(request.partitions, std::pair(at.topic, at.partition)) > 0);
-  }
-  if (!assigned || (!has_reset && may_have_checkpoint(usual, service_of(history, fetch.pid))))
-    return std::nullopt;
-  // A Fetch names no group, so all of the client's groups that read the topic must have committed.
-  std::optional<Replay> replay;
-  for (const std::string& group : groups) {
-    const OffsetCommit* last = nullptr;
-    bool reads = false;
-    for (const OffsetCommit& commit : history.commits) {
-      if (!share_partition(commit.at, at) || history.requests[commit.request].group != group) continue;
-      reads = true;
-      if (commit.request < *assigned && commit.state == WriteState::committed) last = &commit;
-    }
-    if (!reads) continue;
-    if (last == nullptr || last->at.offset <= at.offset) return std::nullopt;
-    replay = {last->at, history.requests[last->request].time_ns, delivery.time_ns};
-  }
-  return replay;
-}
-
 class InputReader {
  public:
   InputReader(const History& history, const Roles& roles) : history_(history), sides_(roles, history) {}
@@ -257,19 +200,6 @@ class InputReader {
 std::map<std::string, InputProgress> read_inputs(const History& history, const Roles& roles,
                                                  const History* usual) {
   return InputReader(history, roles).read(usual);
-}
-
-std::vector<Replay> find_replays(const History& history, const History& usual) {
-  std::vector<Replay> replays;
-  std::map<std::pair<std::string, std::int32_t>, std::int64_t> starts;
-  for (const Delivery& delivery : history.deliveries) {
-    const auto [start, is_new] =
-        starts.try_emplace({delivery.at.topic, delivery.at.partition}, delivery.at.offset);
-    if (is_new || delivery.at.offset > start->second || history.requests[delivery.request].api != "Fetch")
-      continue;
-    if (const std::optional<Replay> replay = replay_at(delivery, history, usual)) replays.push_back(*replay);
-  }
-  return replays;
 }
 
 bool is_of_replacement(const History& history, const ClientRequest& request) {

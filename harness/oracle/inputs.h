@@ -23,16 +23,6 @@ struct Redelivery {
   TimeNs again_ns = 0;
 };
 
-// A group member that has gone back to the start of a partition, although it could know of a commit.
-struct Replay {
-  traffic::RecordPosition committed;
-  TimeNs commit_ns = 0;
-  TimeNs delivery_ns = 0;
-};
-
-// `usual` is a run without faults. A service that may have restored its own checkpoint makes no replay.
-std::vector<Replay> find_replays(const History& history, const History& usual);
-
 // A record counts once for each group that has received it, and an aborted one not at all.
 struct InputProgress {
   std::size_t received = 0;

@@ -85,6 +85,7 @@ class Judge {
   // Only a finding, or a kind that the user has allowed by name, can be the verdict on a test that has
   // failed.
   Verdict with_test_result(Verdict found) const {
+    if (found.kind == Kind::unexplained && is_allowed(found.kind, found.topic)) found.kind = Kind::allowed;
     if (is_failure(found.kind) || found.kind == Kind::allowed || !found.known_defect.empty()) return found;
     if (test_.stopped && found.kind != Kind::not_restarted)
       found = {Kind::timed_out, "", "The test did not end, and no topic shows why."};
@@ -98,7 +99,7 @@ class Judge {
     const bool is_accepted = is_allowed(Kind::test_fails, "") || is_allowed(found.kind, found.topic);
     // Accepting the failure does not turn a run that has shown nothing into one that the service has
     // survived.
-    if (found.kind == Kind::unexplained && is_allowed(found.kind, found.topic)) found.kind = Kind::not_judged;
+
     if (is_accepted && !is_survival(found.kind)) return found;
     return {is_accepted ? Kind::allowed : Kind::test_fails, found.topic, "The test fails. " + found.sentence,
             "", verdict_name(found.kind)};

@@ -29,9 +29,12 @@ constexpr std::array kPromiseWords = {"topic",        "varies", "id",           
 
 StatusOr<VerdictKind> allowable_verdict(const std::string& name, bool has_topic) {
   using Kind = VerdictKind;
+  if (name == "untried" || name == "blind-check")
+    return make_status(StatusCode::kInvalidArgument, name + " takes no topic");
   const Kind kind = verdict_from_name(name).value_or(Kind::passed);
-  if (std::set{Kind::passed, Kind::allowed, Kind::own_kill, Kind::missed, Kind::internal_error}.contains(
-          kind))
+  if (std::set{Kind::passed, Kind::allowed, Kind::own_kill, Kind::harmless_commit, Kind::missed,
+               Kind::internal_error}
+          .contains(kind))
     return make_status(
         StatusCode::kInvalidArgument,
         "'" + registry::proto::escape(name, registry::proto::NonAscii::keep_utf8) +

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/oracle/account.h"
 #include "harness/search/virtual_runner.h"
 #include "harness/timeline/text.h"
 
@@ -71,7 +72,7 @@ class CallObserver {
     return test;
   }
 
-  oracle::CallFacts facts() const {
+  oracle::CallFacts facts(const oracle::FaultFacts& faults) const {
     using Calls = oracle::CallFacts::Kind;
     if (failed_.empty() && has_work_of(baseline_)) return {};
     if (std::ranges::any_of(test_.calls, [](const Call& call) { return call.name.empty(); }))
@@ -79,6 +80,7 @@ class CallObserver {
     oracle::CallFacts calls{
         .kind = Calls::different, .cases = cases().size(), .has_all_cases = failed_.size() <= kMostCombined};
     std::ranges::transform(failed_, back_inserter(calls.failures), outcome_of_call);
+    calls.fails_after_recovery = fails_after_recovery(faults);
     return calls;
   }
 
@@ -88,6 +90,19 @@ class CallObserver {
   }
 
  private:
+  bool fails_after_recovery(const oracle::FaultFacts& faults) const {
+    // The end of the test's time may have cut off a call without a response.
+    if (failed_.empty() || failed_.back().text() != test_.calls.back().text() ||
+        (failed_.back().status == 0 ? !test_.exit_code : failed_.back().status < kFirstServerError))
+      return false;
+    const TimeNs over_ns = oracle::Strike(history_, faults).last_ns + faults.longest_delay_ns;
+    return faults.count == 1 && history_.events &&
+           std::ranges::any_of(*history_.events, [over_ns](const RunEvent& event) {
+             return event.kind == RunEvent::Kind::call &&
+                    event.time_ns > over_ns + process::RunLength::kLongestPause_ns;
+           });
+  }
+
   bool is_work(const Call& call) const { return !call.is_safe() || counts_safe_calls_; }
 
   std::multiset<std::pair<std::string, int>> work_of(const TestRun& test) const {
@@ -156,7 +171,7 @@ void observe_calls(const VirtualBaseline& baseline, const Played& played, const 
                    const FailCalls& fail_calls, oracle::TestResult& test, oracle::Controls& controls) {
   const CallObserver observer(baseline, played);
   test = observer.test_result(faults);
-  controls.calls = observer.facts();
+  controls.calls = observer.facts(faults);
   controls.with_failed_calls = [observer, fail_calls](std::size_t index, bool is_thorough) {
     return observer.control(fail_calls, index, is_thorough);
   };

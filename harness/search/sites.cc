@@ -169,6 +169,13 @@ std::string reason_for_no_class(Kind kind, const SiteUse& use, const Baseline& b
   const std::string& topic = use.site.topic;
   if (kind == Kind::unclean_election && !baseline.first().replication.at(topic).allows_unclean_election)
     return topic + " does not permit it";
+  const auto is_exclusive = [&use](const ClientRequest& one) {
+    return one.is_exclusive && one.pid == use.target.main_pid;
+  };
+  // The successor would be turned away at every start.
+  if (kind == Kind::zombie && baseline.time == oracle::TimeKind::simulated &&
+      std::ranges::any_of(baseline.first().requests, is_exclusive))
+    return "no other instance would get its work";
   const auto input = baseline.inputs.find(topic);
   const bool is_in_group = input != baseline.inputs.end() && input->second.is_read_in_group;
   return kind == Kind::rebalance && !is_in_group ? "the service is in no group" : "";

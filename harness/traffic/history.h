@@ -37,8 +37,9 @@ struct ClientRequest {
   bool in_pulsar_transaction = false;
   bool wants_receipt = false;    // It is an ACK whose client waits for a response.
   bool resent = false;           // The same message has been sent in the same Pulsar transaction before.
-  bool wants_earliest = false;   // It is a ListOffsets for the start of a log.
+  bool wants_earliest = false;   // It is a ListOffsets or a SEEK for the start of a log.
   bool lacks_member_id = false;  // It is a JoinGroup that the broker took for a new member's.
+  bool is_exclusive = false;     // A SUBSCRIBE that turns every other consumer away.
   bool is_reader = false;        // A SUBSCRIBE without a durable subscription.
   bool unordered = false;  // It reads through a Shared subscription or a share group, which keep no order.
   // A client library's own retry of a write has the same value here, and a new send of the application not.

@@ -118,6 +118,7 @@ void PulsarTap::on_command(std::uint64_t connection) {
     request.client_id = command.consumer_name.value_or("");
     request.group = command.subscription;
     request.is_reader = !command.durable;
+    request.is_exclusive = command.durable && command.sub_type == pulsar::SubscriptionType::exclusive;
     request.unordered = command.sub_type == pulsar::SubscriptionType::shared;
     link.consumers[command.consumer_id] = open(request, command.topic);
   } else if (type == CommandType::send) {
@@ -138,6 +139,11 @@ void PulsarTap::on_command(std::uint64_t connection) {
   } else if (type == CommandType::end_txn) {
     const bool aborts = decoded<pulsar::CommandEndTxn>(*frame).txn_action == pulsar::TxnAction::abort;
     request.details = aborts ? ": abort" : ": commit";
+  } else if (type == CommandType::seek) {
+    const auto command = decoded<pulsar::CommandSeek>(*frame);
+    copy_names(link.consumers, command.consumer_id, request);
+    request.wants_earliest = command.message_id ? static_cast<std::int64_t>(command.message_id->ledger_id) < 0
+                                                : command.message_publish_time == 0U;
   } else if (type == CommandType::flow) {
     copy_names(link.consumers, decoded<pulsar::CommandFlow>(*frame).consumer_id, request);
   } else if (type == CommandType::ack) {

@@ -1,5 +1,6 @@
 // Where each excuse ends.
 #include "harness/oracle/decision.h"
+#include "harness/oracle/replays.h"
 #include "tests/catch.h"
 #include "tests/unit/oracle/histories.h"
 
@@ -44,18 +45,51 @@ TEST_CASE("A redelivery excuses no copy of what was written before that input ca
 
 TEST_CASE("A member may go back behind its commit only to a checkpoint") {
   const bool resets = GENERATE(false, true);
-  const bool keeps_state = GENERATE(false, true);
+  const std::string checkpoint = GENERATE("none", "ahead", "written");
   Script run = billed();
-  run.history.processes[kService].may_keep_state = keeps_state;
+  const RunEvent write{.kind = RunEvent::Kind::file, .time_ns = run.history.end_ns, .service = "billing.py"};
+  run.history.events = std::make_shared<std::vector<RunEvent>>(checkpoint == "none" ? 0 : 1, write);
   const Baseline baseline = test::baseline_of(run.history);
+  if (checkpoint == "ahead") run.history.events.reset();
   run.kill();
   for (const char* api : {"JoinGroup", "SyncGroup"})
     run.request(kReplacement, api, "orders").group = "billing";
   if (resets) run.request(kReplacement, "ListOffsets", "orders").wants_earliest = true;
   for (int order = 0; order < 3; ++order) run.bill(order, kReplacement);
-  const Verdict verdict = decided(baseline, run).verdict;
-  CHECK(is_failure(verdict.kind) == (resets || !keeps_state));
-  CHECK((verdict.symptom == Symptom::replayed_input) == is_failure(verdict.kind));
+  const char* const otherwise = resets || checkpoint == "none" ? "duplicate" : "unexplained";
+  CHECK(verdict_name(decided(baseline, run).verdict.kind) ==
+        (checkpoint == "ahead" ? "redelivered" : otherwise));
+}
+
+TEST_CASE("A Pulsar consumer that seeks to the start replays what it has acknowledged") {
+  Script run = billed();
+  const std::size_t seek = run.history.requests.size();
+  run.request(kService, "Fetch", "orders").wants_earliest = true;
+  run.bill(0);
+  History history = test::with_pulsar(run.history);
+  history.commits.clear();
+  for (ClientRequest& request : history.requests) request.group = "billing";
+  CHECK(find_replays(history, history).empty());
+  history.requests[seek].api = "SEEK";
+  CHECK(find_replays(history, history).size() == 1);
+}
+
+TEST_CASE("A peer's failure excuses no copy of finished work") {
+  Script run = billed();
+  run.history.events = std::make_shared<std::vector<RunEvent>>();
+  const Baseline baseline = test::baseline_of(run.history);
+  const FaultFacts faults{.count = 1, .struck_ns = run.history.end_ns, .fails_peer = true};
+  run.invoice(2);
+  CHECK(decide(&baseline, {run.history}, faults).verdict.kind == VerdictKind::redelivered);
+  run.invoice(0);
+  CHECK(decide(&baseline, {run.history}, faults).verdict.kind == VerdictKind::duplicate);
+}
+
+TEST_CASE("A front whose calls fail long after the fault is stuck") {
+  const Baseline baseline = test::baseline_of(billed().history);
+  const Controls controls{
+      .calls = {.failures = {"POST / #5 got the status 500"}, .fails_after_recovery = true}};
+  CHECK(decide(&baseline, {billed().history}, {.count = 1}, controls).verdict.kind == VerdictKind::stuck);
 }
 
 TEST_CASE("An old copy must not be the last of its key in a compacted topic") {
