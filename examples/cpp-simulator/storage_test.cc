@@ -75,6 +75,7 @@ static Program transfers(const std::vector<bool>& commits, unsigned crash_at) {
   };
 }
 
+// sample: atomic_transfers
 TEST_CASE("Any transactions stay atomic across a failover", "[campaign]") {
   const sim::Campaign campaign = small_campaign();
   const auto faults = sim::fault_lists(campaign.faults(transfers({true, false}, 1)));
@@ -85,3 +86,4 @@ TEST_CASE("Any transactions stay atomic across a failover", "[campaign]") {
     if (!result.ok()) RC_FAIL(result.report());
   }));
 }
+// end of sample

@@ -41,15 +41,16 @@ class Site(unittest.TestCase):
         self.open("faults.html")
         labels = self.page.run("[...document.querySelector('.tabbed-labels').children].map(tab => tab.textContent)")
         self.assertEqual(["C++", "Python", "Java", "Node", "Go"], labels)
-        self.assertIn("sim.on(", self.page.text(".tabbed-content"))
+        self.assertIn("tank.on(", self.page.text(".tabbed-content"))
         self.page.click(".tabbed-labels label", "Go")
         self.page.eventually("document.querySelector('.tabbed-content').innerText.includes('tank.On(')")
 
-    def test_the_site_has_four_parts_and_the_playground_if_that_is_built(self):
+    def test_the_site_has_eight_parts_and_the_playground_if_that_is_built(self):
         self.open("reference/limits.html")
         tabs = self.page.run("[...document.querySelectorAll('.md-tabs a')].map(tab => tab.text.trim())")
         playground = ["Playground"] if (SITE / "playground.html").exists() else []
-        self.assertEqual(["Start", "How-to guides", "Reference", "Internals", *playground], tabs)
+        self.assertEqual(["Start", "Embed in a unit test", "Replay", "Fault campaigns", "Search a service",
+                          "What is simulated", "Reference", "Development", *playground], tabs)
 
     def test_no_sample_is_cut_off(self):
         for width in (420, 1366):

@@ -18,6 +18,7 @@ GUIDES = (
     ("systems.md", "Add another peer", "kill before OffsetCommit orders by cashier #1"),
     ("systems.md", "C++", None),
     ("promises.md", "", "kill before OffsetCommit signups by greeter #1"),
+    ("first-finding.md", "", "kill after OffsetCommit orders by billing #1"),
 )
 ELSEWHERE = {("explore.md", "Fall back to real time")}
 

@@ -1,6 +1,6 @@
 """Keeps the manual short, and the README's figures those of the benchmarks. With --list it prints each page's words.
 
-The start pages and the how-to guides count, with their tables and inline code. Generated pages, code blocks, markup and
+The first five sections of the site count, with their tables and inline code. Generated pages, code blocks, markup and
 the targets of links do not."""
 import pathlib
 import re
@@ -8,7 +8,7 @@ import sys
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-MAX_WORDS = 12_000
+MAX_WORDS = 19_000
 NOT_PROSE = re.compile(r"^<!-- sample: .*?^<!-- end of sample -->$|^```.*?^```$|"
                        r"<!--.*?-->|^ *<[a-z/][^>]*>|(?<=\])\([^)]*\)", re.DOTALL | re.MULTILINE)
 
@@ -20,7 +20,8 @@ def words_of(text):
 
 
 def words_by_page():
-    navigation = re.search(r"- Start:(.*)- Reference:", (ROOT / "tools/site/mkdocs.yml").read_text(), re.DOTALL)[1]
+    config = (ROOT / "tools/site/mkdocs.yml").read_text()
+    navigation = re.search(r"- Start:(.*)- What is simulated:", config, re.DOTALL)[1]
     names = re.findall(r"\S+\.md", navigation)
     pages = [ROOT / ("README.md" if name == "index.md" else f"docs/{name}") for name in names]
     return {str(page.relative_to(ROOT)): words_of(page.read_text()) for page in pages}

@@ -88,7 +88,9 @@ def render_pulsar_settings(root: pathlib.Path) -> str:
             for name, kind, default, marks in sorted(settings) if "e" in marks]
     return _page("Pulsar's settings",
                  "These [broker settings](../pulsar.md#broker-settings) have an effect. The admin API can change the "
-                 "dynamic ones.", ["\n".join(["| Setting | Type | Default | Dynamic |", "|---|---|---|---|", *rows])])
+                 "dynamic ones.\n\nThe default of `schemaCompatibilityStrategy` applies only to AVRO and JSON. If you "
+                 "set it, even to `FULL`, it applies to [every type](../pulsar-schemas.md#compatibility-strategies).",
+                 ["\n".join(["| Setting | Type | Default | Dynamic |", "|---|---|---|---|", *rows])])
 
 
 def render_contents(root: pathlib.Path) -> str:

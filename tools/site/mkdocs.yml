@@ -43,11 +43,9 @@ markdown_extensions:
 nav:
   - Start:
       - Overview: index.md
-      - Three ways to test: choosing.md
-      - Three concepts: concepts.md
+      - Ways to test: overview.md
       - Tutorial in C++: tutorial.md
       - Tutorial in Python: tutorial-python.md
-      - Projects to copy: examples.md
       - Install and first test:
           - C++ and C: cpp.md
           - Python: python.md
@@ -55,36 +53,52 @@ nav:
           - Node: node.md
           - Go: go.md
           - Other languages: any-language.md
-      - Bugs found in real programs: found-bugs.md
-      - Bugs reproduced in real clients: real-bugs.md
-  - How-to guides:
+          - In a container: container.md
+          - On macOS or Windows: wasm.md
+  - Embed in a unit test:
+      - The cluster: embedding.md
+      - Faults and failover: faults.md
       - Fence a zombie: fencing.md
-      - Crash a leader in a test: failover.md
-      - Test Kafka and Pulsar together: both-protocols.md
-      - Test a timeout without waiting: timeouts.md
-      - Search a service for bugs: explore.md
-      - Search a service with its database: systems.md
-      - State what may differ: promises.md
-      - What a pass means: passing.md
-      - Run a search in CI: ci.md
-      - Search a program from C++: processes.md
-      - Test a property under all faults: campaigns.md
-      - Understand and keep a failure: debugging.md
+      - Time: clock.md
       - Replace Testcontainers or a mock: migrating.md
-      - Run in a container: container.md
-      - Run on macOS or Windows: wasm.md
+      - Bugs reproduced in real clients: real-bugs.md
+  - Replay:
+      - Recordings and diagnosis: recordings.md
+      - Write a scenario: scenarios.md
+      - Convert and shrink: reference/convert.md
+      - Load and dump: data.md
+  - Fault campaigns:
+      - Catch2 with RapidCheck: campaigns.md
+      - Your own program: processes.md
+      - Fuzzing: fuzzing.md
+  - Search a service:
+      - First search: explore.md
+      - From a finding to a green CI: first-finding.md
+      - Databases and other servers: systems.md
+      - Results and promises: promises.md
+      - Run a search in CI: ci.md
+      - Bugs found in real programs: found-bugs.md
+  - What is simulated:
+      - Shared storage: storage.md
+      - Entry formats: interoperability.md
+      - Schema evolution: pulsar-schemas.md
+      - External schemas (PIP-420): external-schemas.md
+      - Kafka: kafka.md
+      - Pulsar: pulsar.md
+      - Transactions and the LSO: transactions.md
+      - Replication: replication.md
+      - The controller quorum: quorum.md
+      - Share groups: share-groups.md
+      - Streams groups: streams-groups.md
+      - The schema registry: schemas.md
+      - Security: security.md
+      - What is missing or differs: differences.md
   - Reference:
       - Glossary: glossary.md
       - Controlling a cluster:
-          - The embedded library: embedding.md
           - Fixtures: fixtures.md
-          - Faults: faults.md
-          - The clock: clock.md
           - Configuration: configuration.md
-          - Timelines and recordings: recordings.md
           - The diagnosis: reference/diagnosis.md
-          - Converting a recording: reference/convert.md
-          - Loading, dumping and resuming: data.md
           - The control API: control-api.md
           - Control functions: control-functions.md
       - Searches:
@@ -94,22 +108,7 @@ nav:
           - Peers: reference/peers.md
           - Steps and findings: reference/findings.md
           - The librdkafka model: rdkafka.md
-          - Scenarios: scenarios.md
-          - Fuzzing: fuzzing.md
           - The history checker: history-checker.md
-      - Kafka and Pulsar:
-          - Kafka: kafka.md
-          - Pulsar: pulsar.md
-          - Both protocols on one topic: interoperability.md
-          - Transactions: transactions.md
-          - Replication: replication.md
-          - The controller quorum: quorum.md
-          - Share groups: share-groups.md
-          - Streams groups: streams-groups.md
-          - The schema registry: schemas.md
-          - Pulsar schemas: pulsar-schemas.md
-          - Security: security.md
-          - What is missing or differs: differences.md
           - Known client defects: client-defects.md
       - Lists:
           - Command line: reference/cli.md
@@ -121,12 +120,11 @@ nav:
           - Pulsar's settings: reference/pulsar-settings.md
           - The format of dumps and seed files: reference/dump-format.md
           - Limits: reference/limits.md
-      - Releases: releases.md
+      - Compatibility: releases.md
       - Changelog: changelog.md
-  - Internals:
+  - Development:
       - Architecture: architecture.md
       - Design reasons: design-reasons.md
-      - Shared storage: storage.md
       - Contributing: contributing.md
       - Checks: checks.md
       - Client test suites: clients.md
