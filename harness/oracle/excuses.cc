@@ -279,6 +279,19 @@ bool is_surplus(const Account& account, std::int64_t added, std::int64_t own) {
 constexpr const char* kSurplus =
     "There is more that is new than the unreadable record can explain by itself.";
 
+// Whether the line has the key of a readable input, or its value if it has no key, and none of an unreadable
+// one.
+bool names_readable_input(const Account& account, const std::string& line) {
+  constexpr std::size_t kShortestName_bytes = 3;
+  const std::vector<std::string_view> words = words_of(line);
+  const auto is_named = [&words](const WrittenRecord& input) {
+    const std::string name = input.key.value_or(input.readable_value());
+    return name.size() >= kShortestName_bytes && std::ranges::count(words, name) > 0;
+  };
+  return std::ranges::none_of(account.faults.unreadable_inputs, is_named) &&
+         std::ranges::any_of(account.baseline.first().loaded, is_named);
+}
+
 // A line that the check has without that record, and has more often now, is the effect of another record.
 void excuse_lines_of_unreadable_input(Account& account) {
   const std::optional<CheckOutput>& check = account.without_input->check;
@@ -294,7 +307,9 @@ void excuse_lines_of_unreadable_input(Account& account) {
         return std::ranges::binary_search(all, line) && std::ranges::binary_search(added, line);
       });
   account.check_difference = has_copy ? Symptom::check_has_more_lines : Symptom::none;
-  if (is_surplus(account, std::ssize(added), std::ssize(own)))
+  if (is_surplus(account, std::ssize(added), std::ssize(own)) ||
+      std::ranges::any_of(
+          added, [&account](const std::string& line) { return names_readable_input(account, line); }))
     account.note({VerdictKind::unexplained, "", kSurplus});
 }
 

@@ -27,6 +27,14 @@ std::map<std::string, const Row*> last_rows_by_key(const Rows& rows) {
   return last;
 }
 
+// Whether the baseline's `count` records of this form may have the same ids, as after a repeated call.
+bool repeats_ids(const Row& row, std::size_t count, const Masks& masks) {
+  return std::ranges::all_of(row.ids, [&](const Part& id) {
+    const auto& groups = masks.all().at(id.path).groups_of_form;
+    return groups.contains(row.form) && groups.at(row.form).size() < count;
+  });
+}
+
 // Finds the parts of `ones` that `others` lacks or has with another text.
 void add_unequal(const Parts& ones, const Parts& others, std::set<std::string>& paths) {
   std::map<std::pair<std::string_view, std::string_view>, const Part*> by_place;
@@ -223,8 +231,8 @@ void ExpectedOutput::compare_shared_ids(const Rows& rows, std::vector<Difference
       const Form* const form = counted_form(*row);
       const auto id = std::ranges::find(row->ids, path, &Part::path);
       const auto groups = mask.groups_of_form.find(row->form);
-      if (form == nullptr || form->count > 1 || id == row->ids.end() || groups == mask.groups_of_form.end() ||
-          groups->second.size() > 1 || !seen.insert(row->form).second)
+      if (form == nullptr || form->count > 1 || std::ranges::count(row->ids, path, &Part::path) != 1 ||
+          groups == mask.groups_of_form.end() || groups->second.size() > 1 || !seen.insert(row->form).second)
         continue;
       const auto& [other, value] = values.try_emplace(*groups->second.begin(), &*row, id->text).first->second;
       if (value != id->text)
@@ -296,7 +304,8 @@ void ExpectedOutput::compare(const Rows& rows, std::vector<Difference>& differen
     std::size_t* const count =
         form == nullptr ? nullptr : &matched[static_cast<std::size_t>(form - forms_.data())];
     // With ids, a copy cannot stand in for a record that looks the same.
-    if (form != nullptr && *count < form->count && (original == &row || row.ids.empty())) {
+    if (form != nullptr && *count < form->count &&
+        (original == &row || repeats_ids(row, form->count, masks_))) {
       ++*count;
     } else if (original != &row) {
       add(Kind::copy, row, original);

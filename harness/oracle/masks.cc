@@ -286,20 +286,21 @@ void Masks::learn_groups(const std::string& path, const std::vector<Rows>& runs,
   using Forms = std::set<std::string>;
   Mask& mask = masks_.at(path);
   mask.kind = Mask::Kind::id;
-  bool has_repetition = false;
+
   std::set<std::set<Forms>> patterns;
   for (std::size_t index = 0; index < runs.size(); ++index) {
     std::map<std::string, Forms> by_value;
     for (Row row : runs[index]) {
       apply(row, *baseline.runs[index].history);
-      for (const Part& id : row.ids)
-        has_repetition |= id.path == path && !by_value[id.text].insert(row.form).second;
+      for (const Part& id : row.ids) {
+        if (id.path == path) by_value[id.text].insert(row.form);
+      }
     }
     std::set<Forms> pattern;
     for (auto& [value, forms] : by_value) pattern.insert(std::move(forms));
     patterns.insert(std::move(pattern));
   }
-  if (has_repetition || patterns.size() > 1) {
+  if (patterns.size() > 1) {
     mask.kind = Mask::Kind::free;
     return;
   }
