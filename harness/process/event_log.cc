@@ -70,6 +70,10 @@ std::vector<RunEvent> EventLog::events(const Exchanges& exchanges, const std::ve
     RunEvent& event = *calls_[index];
     event.text = event.name = call.name.empty() ? "a message in another protocol" : printable(call.name);
     event.data = call.data;
+    // The data begins with the path, whose id tells a retry from the next call.
+    if (!call.name.empty() && !call.data.empty())
+      event.text =
+          printable(call.name.substr(0, call.name.find(' ') + 1) + call.data.substr(0, call.data.find(' ')));
     event.writes = !call.is_safe();
     event.failed = call.status == 0 || call.status >= kFirstFailure;
     if (!call.name.empty()) event.result = std::to_string(call.status);

@@ -290,7 +290,7 @@ std::string introduction_text(const Summary& summary, bool all_limits) {
 std::string finding_evidence(const Finding& finding, const Summary& summary) {
   const Outcome& example = finding.example;
   std::string facts = "Caused by " + counted(std::ssize(finding.faults), "fault") + ". ";
-  facts += finding.repeats == 0 ? "It was not repeated."
+  facts += finding.repeats == 0 ? "No repeat was tried."
                                 : absl::StrCat("It recurred in ", finding.recurrences, " of ",
                                                counted(finding.repeats, "repeat"), ".");
   if (example.test != TestEnd::none) facts += " The test " + test_words(example.test) + ".";

@@ -62,6 +62,7 @@ class Weights {
     for (int weight = 88; const std::size_t index : of_.unusual_output)
       raise(index, std::exchange(weight, weight - 9));
     for (const std::size_t from : {fault, of_.difference}) weigh_next_commit(from);
+    weigh_ends_of_queues();
   }
 
   std::multimap<int, std::size_t, std::greater<>> heaviest_first() const {
@@ -113,6 +114,16 @@ class Weights {
       raise(index, is_other ? weight - 25 : weight);
       count = is_other ? 0 : count - 1;
       weight -= 5;
+    }
+  }
+
+  // Without its EXEC, a queued command of Redis would seem never to have run.
+  void weigh_ends_of_queues() {
+    std::map<std::string, int> heaviest;  // by instance
+    for (std::size_t index = 0; index < run_.size(); ++index) {
+      int& weight = heaviest[run_[index].who()];
+      if (run_[index].result == "QUEUED") weight = std::max(weight, weights_[index]);
+      if (run_[index].name == "EXEC" && weight > 0) raise(index, std::exchange(weight, 0) + 1);
     }
   }
 

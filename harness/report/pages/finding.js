@@ -2,7 +2,7 @@
 /* exported showFinding */
 
 /**
- * @typedef {object} Step One row, as harness/search/timeline_views.cc writes it.
+ * @typedef {object} FindingStep One row, as harness/search/timeline_views.cc writes it.
  * @property {number} id
  * @property {number} us
  * @property {string} service
@@ -20,7 +20,7 @@
 const mostInstanceLanes = 4;
 const stepsAroundCentre = 400;
 
-/** @param {Step} step */
+/** @param {FindingStep} step */
 function laneOfStep({service, instance}) {
   if (!instance) return service;
   return instance < mostInstanceLanes ? `${service}#${instance}` : `${service}#${mostInstanceLanes}…`;
@@ -28,7 +28,7 @@ function laneOfStep({service, instance}) {
 
 /**
  * Returns the names of the instances, and then those of the peers.
- * @param {Step[]} steps
+ * @param {FindingStep[]} steps
  */
 function lanesOfSteps(steps) {
   const instances = steps.filter(step => step.instance).map(laneOfStep).sort();
@@ -45,7 +45,7 @@ function laneStyle(lane, lanes) {
 }
 
 /**
- * @param {Step} step
+ * @param {FindingStep} step
  * @param {string[]} lanes
  */
 function buildStep(step, lanes) {
@@ -64,7 +64,7 @@ function buildStep(step, lanes) {
 /**
  * Fills a pane with the steps around one of them, scrolls there, and returns its row.
  * @param {HTMLElement} pane
- * @param {{steps: Step[], lanes: string[], onChoice?: (step: Step) => void}} view
+ * @param { {steps: FindingStep[], lanes: string[], onChoice?: (step: FindingStep) => void} } view
  * @param {number} centre
  * @returns {HTMLElement | undefined}
  */
@@ -89,41 +89,45 @@ function showSteps(pane, view, centre) {
   return row;
 }
 
+/** @param {string} id */
+const partOfFinding = id => /** @type {HTMLElement} */ (document.getElementById(id));
+
 /** @param {boolean} showsSteps */
 function chooseView(showsSteps) {
   document.body.classList.toggle('shows-steps', showsSteps);
-  $('of-steps').setAttribute('aria-pressed', String(showsSteps));
-  $('of-brokers').setAttribute('aria-pressed', String(!showsSteps));
+  partOfFinding('of-steps').setAttribute('aria-pressed', String(showsSteps));
+  partOfFinding('of-brokers').setAttribute('aria-pressed', String(!showsSteps));
   if (!showsSteps) dispatchEvent(new Event('resize'));
 }
 
 /**
  * `showBrokersAt` takes the time of the fault, which a finding in real time lacks.
- * @param {{verdict: string, sentence: string, fault: string, writes: string[], differences: string[], run?: Step[], usual?: Step[]}} finding
+ * @param { {verdict: string, sentence: string, fault: string, writes: string[], differences: string[],
+ *   run?: FindingStep[], usual?: FindingStep[]} } finding
  * @param {(us?: number) => void} showBrokersAt
  */
 function showFinding({verdict, sentence, fault, writes, differences, run: steps = [], usual = []}, showBrokersAt) {
   document.title = `${verdict}: ${sentence} – Wavetank`;
-  $('verdict').textContent = verdict.toUpperCase();
-  $('sentence').textContent = sentence;
-  $('evidence').textContent = [`Fault:    ${fault}`, ...writes, ...differences].join('\n');
-  $('finding').hidden = false;
-  $('views').hidden = !steps.length;
+  partOfFinding('verdict').textContent = verdict.toUpperCase();
+  partOfFinding('sentence').textContent = sentence;
+  partOfFinding('evidence').textContent = [`Fault:    ${fault}`, ...writes, ...differences].join('\n');
+  partOfFinding('finding').hidden = false;
+  partOfFinding('views').hidden = !steps.length;
   if (!steps.length) return showBrokersAt();
   const struck = Math.max(0, steps.findIndex(step => step.traits.includes('fault')));
-  $('of-steps').onclick = () => chooseView(true);
-  $('of-brokers').onclick = () => {
+  partOfFinding('of-steps').onclick = () => chooseView(true);
+  partOfFinding('of-brokers').onclick = () => {
     chooseView(false);
     showBrokersAt(steps[struck].us);
   };
   chooseView(true);
   const lanes = lanesOfSteps([...steps, ...usual]);
-  /** @param {Step} step */
+  /** @param {FindingStep} step */
   const onChoice = step => {
     const same = usual.findIndex(one => one.id === step.counterpart);
     const centre = same >= 0 ? same : Math.max(0, usual.findIndex(one => one.us >= step.us));
-    showSteps($('without-faults'), {steps: usual, lanes}, centre)?.setAttribute('aria-current', 'true');
+    showSteps(partOfFinding('without-faults'), {steps: usual, lanes}, centre)?.setAttribute('aria-current', 'true');
   };
-  showSteps($('with-fault'), {steps, lanes, onChoice}, struck);
+  showSteps(partOfFinding('with-fault'), {steps, lanes, onChoice}, struck);
   onChoice(steps[struck]);
 }

@@ -25,7 +25,7 @@ Played played(const std::string& text) {
 
 TEST_CASE("what is wrong with a scenario file is said with its line") {
   CHECK(problem_of("name: \"x\"\nstep { explode {} }").starts_with("2:"));
-  CHECK(problem_of("step { crash_controller {} \n").starts_with("2:"));
+  CHECK(problem_of("step { crash_controller {} \n").starts_with("1:6:"));
   CHECK(problem_of("\nstep { name: \"x\" }").starts_with("2:1: "));
   CHECK(problem_of("step { background: true crash_controller {} }").starts_with("1:1: "));
   CHECK(problem_of("\nstep { advance { ms: 1 } expect { hw: 9 } }")
