@@ -56,8 +56,8 @@ std::string named_step_key(const Fault& fault, const Occurrence& occurrence) {
   const faults::Moment& moment = fault.moment;
   const bool cuts_off = fault.kind == Kind::crash || fault.kind == Kind::lost_connection ||
                         fault.kind == Kind::peer_unavailable;
-  const std::string shared = absl::StrCat(moment.service, "\n", static_cast<int>(fault.kind), " ",
-                                          static_cast<int>(moment.side), moment.what);
+  std::string shared = absl::StrCat(moment.service, "\n", static_cast<int>(fault.kind), " ",
+                                    static_cast<int>(moment.side), moment.what);
   if (!cuts_off || !occurrence.writes) return shared;
   return occurrence.action == 0 ? fault.stem : absl::StrCat(shared, occurrence.action);
 }

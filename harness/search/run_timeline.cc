@@ -247,7 +247,7 @@ bool is_work_step(const RunEvent& event) {
 }
 
 std::string action_text(const RunEvent& event, bool is_brief) {
-  const std::string text = printable(is_brief && !event.brief.empty() ? event.brief : event.text);
+  std::string text = printable(is_brief && !event.brief.empty() ? event.brief : event.text);
   if (event.kind == RunEvent::Kind::output) return "| " + text;
   if (event.kind == RunEvent::Kind::call) return "calls " + text;
   if (event.peer.empty()) return text;

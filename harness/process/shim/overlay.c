@@ -260,7 +260,8 @@ static Location claim(Walk* walk, int use) {
   if (S_ISCHR(mode) || S_ISBLK(mode)) return change_device(walk, use);
   struct ShimClaim request = {
       (use & use_move) != 0 ? depth_whole : ((use & use_entry) != 0 ? depth_if_empty : depth_alone),
-      (use & use_hard_link) != 0, !is_new, is_log(walk, use) ? hash_of_text(walk->path) | 1 : 0};
+      (int16_t)((use & use_hard_link) != 0), (int16_t)!is_new,
+      is_log(walk, use) ? hash_of_text(walk->path) | 1 : 0};
   if (is_new || request.log != 0) {
     post_text(kShimClaim, &request, walk->path);
     await_resume();
