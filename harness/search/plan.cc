@@ -75,6 +75,10 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
              return matches;
            }) > 0;
   };
+  // A fault that has no class for this service may have had one in an earlier release.
+  for (const Step& step : catalogue.steps) {
+    if (step.occurrences.empty()) is_left_out({{step.fault}});
+  }
   const bool has_faults = !plan.classes_.empty();
   std::erase_if(plan.classes_, is_left_out);
   std::erase_if(plan.others_, is_left_out);

@@ -113,6 +113,16 @@ TEST_CASE("More records and more writes add no class, and every kind comes befor
   CHECK(kinds == std::set{Kind::kill_before, Kind::lost_response, Kind::crash, Kind::sigterm});
 }
 
+TEST_CASE("An exclusion may name a fault that has no class") {
+  Life life;
+  life.live(5, 2);
+  Settings settings;
+  settings.without = {"zombie"};
+  CHECK_FALSE(Plan::make(life.catalogue, settings).ok());
+  life.catalogue.steps.push_back({faults::request_fault(Kind::zombie, {"ACK"})});
+  CHECK(Plan::make(life.catalogue, settings).ok());
+}
+
 TEST_CASE("Time that is left goes to other occurrences, other seeds and lists, but never to an exclusion") {
   Life life;
   life.live(5, 2);
