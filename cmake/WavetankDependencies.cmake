@@ -3,7 +3,7 @@ include_guard()
 
 if(NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
   message(FATAL_ERROR "Wavetank builds only on Linux. On another system, run its container image: "
-                      "see docs/container.md.")
+                      "see docs/start/container.md.")
 endif()
 
 set(CMAKE_FIND_PACKAGE_PREFER_CONFIG ON)

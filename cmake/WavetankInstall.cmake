@@ -16,7 +16,7 @@ include(CMakePackageConfigHelpers)
 
 set(WT_PACKAGE_DIR ${CMAKE_INSTALL_LIBDIR}/cmake/wavetank)
 
-# Programs that were linked against these and use only the C interface keep running (docs/releases.md).
+# Programs that were linked against these and use only the C interface keep running (docs/reference/releases.md).
 set(WT_FORMER_SOVERSIONS 0.1 0.2 0.3 0.4 0.5)
 
 # wt_install_pkg_config(name description component [EXCLUDE_FROM_ALL]): the file <name>.pc for lib<name>.so.
@@ -94,7 +94,7 @@ endfunction()
 function(wt_install_public target component)
   set(map ${wavetank_SOURCE_DIR}/cmake/wavetank.map)
   set_source_files_properties(${wavetank_SOURCE_DIR}/harness/api/cluster_compat.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-  # A minor version may change the layout of public structs, so the soname carries it (docs/releases.md).
+  # A minor version may change the layout of public structs, so the soname carries it (docs/reference/releases.md).
   set_target_properties(${target} PROPERTIES
     OUTPUT_NAME wavetank EXPORT_NAME wavetank
     VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}

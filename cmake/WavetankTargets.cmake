@@ -110,7 +110,7 @@ function(wt_library name)
   endif()
 endfunction()
 
-# wt_label(labels test…): adds labels, such as a test's part or needs:TARGET (docs/checks.md).
+# wt_label(labels test…): adds labels, such as a test's part or needs:TARGET (tools/ci/README.md).
 function(wt_label labels)
   set_property(TEST ${ARGN} APPEND PROPERTY LABELS ${labels})
 endfunction()

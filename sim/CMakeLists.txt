@@ -1,4 +1,4 @@
-# The simulation, bottom layer first (docs/architecture.md). Who may include whom is a rule of tests/source.
+# The simulation, bottom layer first (docs/development/architecture.md). Who may include whom is a rule of tests/source.
 set(crypto LINK OpenSSL::Crypto)
 if(EMSCRIPTEN)
   set(crypto EXCEPT formats/crypto LINK)  # harness/wasm defines these functions.

@@ -1,4 +1,4 @@
-# The logic is in ./dev and .ci/run, where anyone can run it. See docs/checks.md.
+# The logic is in ./dev and .ci/run, where anyone can run it. See tools/ci/README.md.
 name: CI
 
 on:

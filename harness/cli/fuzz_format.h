@@ -1,4 +1,4 @@
-// The format of the lines that `wavetank fuzz --json` writes and `fuzz --merge` reads (docs/releases.md).
+// The lines that `wavetank fuzz --json` writes and `fuzz --merge` reads (docs/reference/releases.md).
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // The control API as a pure function: which calls an HTTP request asks for, and which HTTP response their
-// answers are. No sockets, no threads; docs/control-api.md describes it for users.
+// answers are. No sockets, no threads; docs/reference/control-api.md describes it for users.
 #pragma once
 
 #include <atomic>

@@ -1,4 +1,4 @@
-// The stalls of client libraries that no service can avoid. docs/client-defects.md describes them.
+// The stalls of client libraries that no service can avoid. docs/reference/client-defects.md describes them.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // Histories that others have written: what real clients did and saw, at whatever cluster. One JSON object a
-// line, in the order in which things happened; docs/history-checker.md lists the events.
+// line, in the order in which things happened; docs/reference/history-checker.md lists the events.
 #pragma once
 
 #include <istream>

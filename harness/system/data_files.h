@@ -1,4 +1,4 @@
-// Passes files to the command `load`, and the pages of the command `dump` to a file (docs/data.md).
+// Passes files to the command `load`, and the pages of the command `dump` to a file (docs/replay/data.md).
 #pragma once
 
 #include <cstdint>

@@ -11,7 +11,7 @@
 //   const auto result = wavetank::sim::Campaign().run(shipping);  // result.ok(), result.report()
 //
 // Everything happens on the calling thread and in virtual time, without sockets: a call returns when it is
-// answered, whatever time that takes. docs/campaigns.md is the guide.
+// answered, whatever time that takes. docs/campaigns/campaigns.md is the guide.
 #pragma once
 
 #include <cstdint>

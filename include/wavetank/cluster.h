@@ -9,7 +9,7 @@
 //
 // Every function may be called from any thread. A call that makes no sense throws Error with a code and a
 // sentence; destructors never throw. A cluster may be destroyed while other threads are in its calls, which
-// then throw Error{stopped}; none may begin later. docs/embedding.md is the guide.
+// then throw Error{stopped}; none may begin later. docs/embed/embedding.md is the guide.
 #pragma once
 
 #include <chrono>
@@ -108,7 +108,7 @@ class WAVETANK_API Rule {
 };
 
 // `sim.on("kafka.produce.appended").topic("orders").once().crash_leader()`: filters and counts first, in any
-// order; an action arms the rule. docs/faults.md lists points and actions. A builder that is destroyed
+// order; an action arms the rule. docs/embed/faults.md lists points and actions. A builder that is destroyed
 // without an action raises a warning.
 class WAVETANK_API RuleBuilder {
  public:
@@ -282,7 +282,7 @@ class WAVETANK_API Cluster {
   // Reads to the end, as a read_committed consumer does, one partition after the other. -1 means all.
   std::vector<TopicRecord> records(const std::string& topic, int partition = -1, std::int64_t from = 0) const;
 
-  // Loads a dump or the output of `kcat -J` (docs/data.md), and returns the number of its records. A file
+  // Loads a dump or the output of `kcat -J` (docs/replay/data.md), and returns its number of records. A file
   // that is refused changes nothing.
   std::int64_t load(const std::string& path, const LoadOptions& options = {});
   // Writes the cluster's data to a file, with all topics or only these. Returns sentences that say what was
@@ -364,7 +364,7 @@ class WAVETANK_API Cluster {
   std::vector<Request> requests() const;  // It raises a warning if requests were never tracked.
   void clear_requests();
 
-  // --- any call as JSON, as the control API has them (docs/control-api.md) ---
+  // --- any call as JSON, as the control API has them (docs/reference/control-api.md) ---
   // A rejection comes back as {"error":…}. The methods of wavetank/api.h throw it instead.
   std::string execute(std::string_view request);
   std::string query(std::string_view request) const;
@@ -389,7 +389,8 @@ class WAVETANK_API Cluster {
   void flush_recording();
   // Completes the recording here: what happens later is not in it.
   void stop_recording();
-  // Saves the run so far as a failed test does (docs/recordings.md), and returns the file. Recording goes on.
+  // Saves the run so far as a failed test does (docs/replay/recordings.md), and returns the file.
+  // Recording goes on.
   std::string keep_recording(const std::string& name = {});
 
   struct Verdict {
@@ -410,7 +411,7 @@ class WAVETANK_API Cluster {
       return out << verdict.report.c_str();
     }
   };
-  // Checks what clients have done so far (docs/history-checker.md). In the topics `exactly_once`, no two
+  // Checks what clients have done (docs/reference/history-checker.md). In the topics `exactly_once`, no two
   // records may have the same key and value. Throws Error{not_found} if the cluster is not recorded.
   [[nodiscard]] Verdict judge(std::initializer_list<std::string> exactly_once = {}) {
     return judge(std::vector<std::string>(exactly_once));

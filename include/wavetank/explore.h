@@ -1,5 +1,5 @@
 // Finds the faults that a service with real clients does not survive, from inside a C++ test. It does what
-// `wavetank explore` does for a command, which docs/explore.md describes.
+// `wavetank explore` does for a command, which docs/search/explore.md describes.
 //
 //   const wavetank::ExploreResult result = wavetank::explore([](wavetank::Cluster& cluster) {
 //     cluster.create_topic("orders");

@@ -7,7 +7,7 @@
 //     run.expect(peers.check({"psql", "-Atc", "select count(*) from bookings"}) == "6\n", "booking.lost");
 //   }
 //
-// It needs what wavetank/process.h needs. docs/systems.md is the guide.
+// It needs what wavetank/process.h needs. docs/search/systems.md is the guide.
 #pragma once
 
 #include <memory>

@@ -9,7 +9,8 @@
 //   }
 //
 // The threads of the program and of its children run one at a time, under the seed and the virtual clock,
-// whenever the test waits. It needs Linux 5.11 on x86-64, and is no sandbox. docs/processes.md is the guide.
+// whenever the test waits. It needs Linux 5.11 on x86-64, and is no sandbox.
+// docs/campaigns/processes.md is the guide.
 #pragma once
 
 #include <chrono>

@@ -10,7 +10,7 @@
 //   }
 //
 // Everything runs on the calling thread and in virtual time. The function of the campaign may also call
-// librdkafka itself, but only a Service can crash. docs/rdkafka.md is the guide.
+// librdkafka itself, but only a Service can crash. docs/reference/rdkafka.md is the guide.
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// Runs scenario files from a C++ test (docs/scenarios.md).
+// Runs scenario files from a C++ test (docs/replay/scenarios.md).
 //
 //   const wavetank::ScenarioResult result = wavetank::run_scenario("scenarios/zombie.textproto");
 //   EXPECT_TRUE(result.ok()) << result.report;

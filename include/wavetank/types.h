@@ -16,7 +16,7 @@
 #define WAVETANK_API __attribute__((visibility("default")))
 
 // Where two releases contradict each other, -DWAVETANK_COMPAT=3 or 4 chooses the way of 0.3.0 or 0.4.0
-// (docs/releases.md). All sources of a program need the same value.
+// (docs/reference/releases.md). All sources of a program need the same value.
 #ifndef WAVETANK_COMPAT
 #define WAVETANK_COMPAT 0
 #elif WAVETANK_COMPAT != 0 && WAVETANK_COMPAT != 3 && WAVETANK_COMPAT != 4
@@ -68,7 +68,7 @@ class WAVETANK_API Error : public std::runtime_error {
   std::shared_ptr<const std::string> control_code_;  // Copying an exception must not throw.
 };
 
-// How virtual time moves (docs/clock.md).
+// How virtual time moves (docs/embed/clock.md).
 enum class Clock {
   flow,          // starts at the wall clock and follows it, jumps on advance()
   frozen,        // starts at the wall clock, moves on advance() only
@@ -86,7 +86,7 @@ enum class LogKind {
   replicated,  // a copy on each replica's disk, as in stock Kafka; Pulsar's ports stay closed
 };
 
-// How clients connect, one way for all brokers (docs/security.md).
+// How clients connect, one way for all brokers (docs/simulated/security.md).
 enum class SecurityProtocol { plaintext, sasl_plaintext, ssl, sasl_ssl };
 
 // Whether clients are asked for certificates of their own.
@@ -174,11 +174,11 @@ struct Options {
   std::map<std::string, TopicSpec> topics{};  // These exist when the constructor returns.
   bool timeline = true;        // Without it requests cost less, but timeline() and page_url() throw.
   bool print_timeouts = true;  // wait_until() reports to standard error when its time is over
-  // A setting without effect is refused, instead of being accepted with a warning (docs/configuration.md).
+  // A setting without effect is refused, instead of raising a warning (docs/reference/configuration.md).
   bool strict = false;
   std::vector<std::string> config_files{};  // server.properties or broker.conf; `broker_configs` win
 
-  // These are the options of shared storage (docs/storage.md).
+  // These are the options of shared storage (docs/simulated/storage.md).
   std::string storage_profile = "OBJECT_WAL";  // This is the default for new topics.
   int bookies = 0;
   int write_quorum = 2;
@@ -186,13 +186,13 @@ struct Options {
   std::int64_t max_offload_lag_bytes = 64 << 20;
   bool start_stopped = false;  // The controller and the brokers start only on command.
 
-  int controllers = 1;  // From 2 to 7 they form a KRaft quorum (docs/quorum.md).
+  int controllers = 1;  // From 2 to 7 they form a KRaft quorum (docs/simulated/quorum.md).
 
-  // These dumps or outputs of `kcat -J` are loaded after `topics` are created (docs/data.md).
+  // These dumps or outputs of `kcat -J` are loaded after `topics` are created (docs/replay/data.md).
   std::vector<std::string> load{};
   bool shift_timestamps = false;  // See LoadOptions.
 
-  // Pulsar's schemas follow the rules "streamnative", "apache" or "documented" (docs/pulsar-schemas.md).
+  // Pulsar's schema rules: "streamnative", "apache" or "documented" (docs/simulated/pulsar-schemas.md).
   std::string pulsar_schema_rules = "streamnative";
   // The clock begins here. Without it, a virtual clock begins on 1 January 2020, and any other at the
   // present.
@@ -242,7 +242,7 @@ struct TopicRecord {
   std::optional<Schema> key_schema{};
   // Cluster::records keeps a copy of `headers` here, from which Cluster::write sees what has been changed.
   std::map<std::string, std::optional<std::string>> headers_as_read{};
-  // Reading gives the value and the key as JSON text if their schemas decode them (docs/schemas.md).
+  // Reading gives the value and key as JSON text if their schemas decode them (docs/simulated/schemas.md).
   std::optional<std::string> value_json{};
   std::optional<std::string> key_json{};
   // With an encoding, writing encodes the JSON text instead of taking the bytes. A record that was read keeps

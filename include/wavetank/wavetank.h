@@ -1,4 +1,4 @@
-/* Wavetank from C: everything is JSON text, as in the control API (docs/control-api.md).
+/* Wavetank from C: everything is JSON text, as in the control API (docs/reference/control-api.md).
  *
  *   wt_cluster* sim = wt_cluster_new("{\"seed\":42,\"brokers\":3,\"clock\":\"frozen\"}");
  *   char* answer = wt_execute(sim, "{\"do\":\"create_topic\",\"name\":\"orders\",\"partitions\":1}");

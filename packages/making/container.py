@@ -62,7 +62,7 @@ def make(place):
 
 def job_arguments(place):
     """Those of the first pod of the Kubernetes Job on the page."""
-    job = examples(place.root / "docs/fuzzing.md", "yaml")[0]
+    job = examples(place.root / "docs/campaigns/fuzzing.md", "yaml")[0]
     arguments = re.search(r"args: \[(.+)\]", job).group(1).replace("$(JOB_COMPLETION_INDEX)", "0")
     return [argument.strip('"') for argument in arguments.split(", ")]
 

@@ -107,4 +107,4 @@ def check(place):
     for page in ["any-language"] + ([] if place.library is None else ["cpp"]):
         folder = place.empty(f"deb-{page}")
         # The real sudo would drop the variables, and apt would install into the machine itself.
-        place.follow(f"docs/{page}.md", folder, prelude='sudo() { "$@"; }\n', **private_root(folder))
+        place.follow(f"docs/start/{page}.md", folder, prelude='sudo() { "$@"; }\n', **private_root(folder))

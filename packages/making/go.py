@@ -32,7 +32,7 @@ def make(place):
 def check(place):
     folder = place.empty("go")
     # A cached result would not run the test.
-    place.follow("docs/go.md", folder, GOFLAGS="-count=1")
+    place.follow("docs/start/go.md", folder, GOFLAGS="-count=1")
     shutil.copytree(place.sources / "go/tests", folder / "tests")
     run("go", "test", "-count=1", "./tests/...", folder=folder)
     if place.module:

@@ -46,9 +46,9 @@ def check(place):
     shutil.copytree(place.sources / "java/tests", folder, dirs_exist_ok=True)
     # Maven never asks again for a version that it has.
     shutil.rmtree(pathlib.Path.home() / ".m2/repository/wavetank/wavetank-junit", ignore_errors=True)
-    output = place.follow("docs/java.md", place.empty("java-page"))
+    output = place.follow("docs/start/java.md", place.empty("java-page"))
     if "Failures: 0" not in output:
-        raise CheckFailed(f"the test of docs/java.md did not run:\n{output[-4000:]}")
+        raise CheckFailed(f"the test of docs/start/java.md did not run:\n{output[-4000:]}")
     words = [f"-Dwavetank.repository={place.dist / 'maven'}", f"-Dwavetank.version={place.version}", "test"]
     maven(*words, folder=folder)
     if place.module:

@@ -33,7 +33,7 @@ def make(place):
 
 def check(place):
     folder = place.empty("node")
-    place.follow("docs/node.md", folder, npm_config_audit="false", npm_config_fund="false")
+    place.follow("docs/start/node.md", folder, npm_config_audit="false", npm_config_fund="false")
     run("npm", "pkg", "set", "type=module", folder=folder)
     fetch("npm", "install", "--no-audit", "--no-fund", "typescript@5", "@types/node@20", folder=folder)
     shutil.copytree(place.sources / "node/test", folder / "test")

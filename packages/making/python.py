@@ -45,7 +45,7 @@ def check_exploration(place, path):
     for section in ("A first search", "Fall back to real time"):
         # Elsewhere than on x86-64, the first section only writes the service that the second one needs.
         can_run = section != "A first search" or place.architecture.name == "x86_64"
-        script = script_of(place.root / "docs/explore.md", section)
+        script = script_of(place.root / "docs/search/explore.md", section)
         output = run("bash", "-c", 'bash -c "$0"' if can_run else 'bash -c "$0"; true', script,
                      folder=folder, PATH=path,
                      WAVETANK_EXPLORE_OPTIONS="--repeats 0 --only 'kill before Produce invoices by billing #1'")
@@ -66,7 +66,7 @@ def check_other_systems(place, folder):
 
 def check(place):
     folder = place.empty("python")
-    place.follow("docs/python.md", folder)
+    place.follow("docs/start/python.md", folder)
     check_failure(folder)
     check_other_systems(place, folder)
     shutil.copytree(place.sources / "python/tests", folder / "tests")

@@ -1,7 +1,7 @@
 // A Kafka producer inside the simulation: plain, idempotent or transactional.
 //
 // One batch is on its way at a time. What it makes of an error is what the Java client makes of it
-// (docs/scenarios.md): it retries until its delivery time-out, takes a new epoch where its sequence is lost,
+// (docs/replay/scenarios.md): it retries until its delivery time-out, takes a new epoch for a lost sequence,
 // must abort a transaction that cannot be whole any more, and is of no use once it was fenced.
 #pragma once
 

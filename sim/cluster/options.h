@@ -25,7 +25,7 @@ struct ClusterOptions {
   TimeNs epoch_ns = kDefaultEpoch_ns;
   std::int32_t brokers = 3;
   std::int32_t first_broker_id = 1;
-  std::int32_t controllers = 1;       // More than one form a quorum (docs/quorum.md).
+  std::int32_t controllers = 1;       // More than one form a quorum (docs/simulated/quorum.md).
   std::string cluster_id;             // empty: drawn from the seed
   std::vector<std::string> racks;     // broker.rack, by broker; missing or empty: none
   std::string profile = "kafka-4.4";  // sim/kafka/profiles
@@ -48,7 +48,7 @@ struct ClusterOptions {
   bool schema_validation_enforced = false;
   bool registry = false;  // The cluster has a schema registry.
   bool advertise_only_implemented = false;
-  bool replicated = false;  // Each broker has a disk, and followers fetch from leaders (docs/replication.md).
+  bool replicated = false;  // Each broker has a disk, and followers fetch (docs/simulated/replication.md).
 
   std::int32_t default_partitions = 0;
   std::int16_t default_replication_factor = 0;  // -1: min(3, brokers)
@@ -66,7 +66,7 @@ struct ClusterOptions {
   std::size_t max_fetch_sessions = 0;  // of each broker
   bool single_replica = false;         // any replication factor but 1 is refused
 
-  // These are the options of shared storage (docs/storage.md).
+  // These are the options of shared storage (docs/simulated/storage.md).
   std::string storage_profile = "OBJECT_WAL";  // This is the default for new topics.
   std::int32_t bookies = 0;
   std::int32_t write_quorum = 2;

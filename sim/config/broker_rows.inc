@@ -1,4 +1,4 @@
-// The broker configs that have an effect, by subject and in the manual's order. docs/contributing.md says how to add one.
+// The broker configs that have an effect, by subject and in the manual's order. docs/development/contributing.md says how to add one.
 //
 // ClusterOptions::group_configs keeps the rows with of_coordinators() as numbers, also the two whose values are words. A new row does
 // not need it.

@@ -84,7 +84,7 @@ struct Def {
     if (text.starts_with('-')) def.default_number = -def.default_number;
     return def;
   }
-  // Wavetank's default differs from Kafka's, and docs/configuration.md says why.
+  // Wavetank's default differs from Kafka's, and docs/reference/configuration.md says why.
   constexpr Def own_default(std::int64_t number) const {
     Def def = *this;
     def.default_number = number;

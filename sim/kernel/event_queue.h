@@ -14,7 +14,7 @@
 
 namespace wt {
 
-// Who waits, for what: how a timer behaves when a test skips time (docs/clock.md).
+// Who waits, for what: how a timer behaves when a test skips time (docs/embed/clock.md).
 enum class TimerKind : std::uint8_t {
   protocol,  // transaction, retention, lock, …: virtual clock only
   silence,   // session, idle connection, …: an outside client's silence; stands still during a jump

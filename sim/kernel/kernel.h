@@ -122,7 +122,7 @@ class Kernel {
     Process* outer_;
   };
 
-  // --- park timers (docs/clock.md) ---
+  // --- park timers (docs/embed/clock.md) ---
   struct Parked {
     std::uint64_t id;  // the event's sequence number
     TimeNs created_ns;

@@ -7,7 +7,7 @@
 // await_suspend here never resumes or destroys anything: it names the next handle, and the kernel's
 // loop resumes it. (g++ 12 overflows the stack with symmetric transfer in unoptimised and sanitizer
 // builds.) A coroutine takes aggregates by const reference, because g++ 12 destroys by-value
-// aggregate parameters twice; coroutine_traits below refuses them. docs/contributing.md has the list of
+// aggregate parameters twice; coroutine_traits below refuses them. docs/development/contributing.md lists the
 // shapes that it miscompiles; the source test looks for them.
 #pragma once
 

@@ -1,4 +1,4 @@
-// The limits of the schema registry. The formats have limits of their own, and docs/schemas.md lists all.
+// The limits of the schema registry. The formats have their own, and docs/reference/limits.md lists all.
 #pragma once
 
 #include <cstddef>

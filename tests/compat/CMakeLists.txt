@@ -1,4 +1,4 @@
-# What earlier releases stored and offered must keep working (docs/releases.md).
+# What earlier releases stored and offered must keep working (docs/reference/releases.md).
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 
 function(add_compat name)

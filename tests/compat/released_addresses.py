@@ -11,7 +11,7 @@ from typing import Any
 CLANG = shutil.which("clang++-19") or "clang++"
 # These need a test framework, and declare nothing that a program calls.
 FRAMEWORK_HEADERS = {"catch2.h", "gtest.h"}
-# docs/releases.md has the reasons. With the release's WAVETANK_COMPAT, only the second list may fail.
+# docs/reference/releases.md has the reasons. With the release's WAVETANK_COMPAT, only the second list may fail.
 NEED_COMPAT = {"Cluster::create_topic"}
 CONTRADICTIONS = {"Cluster::client_config", "sim::draw_faults", "sim::shrink_faults"}
 

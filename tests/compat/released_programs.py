@@ -59,10 +59,15 @@ class Release:
             if self.is_quick and EXPLORING.search(path.name):
                 path.unlink()
 
+    def page(self, name: str) -> pathlib.Path:
+        """Returns a page for getting started, which earlier releases kept directly in docs/."""
+        page = self.tree / "docs/start" / name
+        return page if page.exists() else self.tree / "docs" / name
+
     def samples(self, page: str, suffixes: tuple[str, ...], target: pathlib.Path) -> list[pathlib.Path]:
         """Saves the blocks of a page that name their file. The page's commands would install Debian packages."""
         saved = []
-        for _, _, text in BLOCK.findall((self.tree / "docs" / page).read_text(encoding="utf-8")):
+        for _, _, text in BLOCK.findall(self.page(page).read_text(encoding="utf-8")):
             if (named := FILE_NAME.match(text)) and named[1].endswith(suffixes):
                 saved.append(target / named[1])
                 saved[-1].parent.mkdir(parents=True, exist_ok=True)
@@ -71,7 +76,7 @@ class Release:
 
 
 def releases() -> dict[str, str]:
-    page = (ROOT / "docs/releases.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs/reference/releases.md").read_text(encoding="utf-8")
     return dict(re.findall(r"^\| (\d+\.\d+\.\d+) \| `([0-9a-f]+)`", page, re.MULTILINE))
 
 
@@ -207,7 +212,7 @@ def examples(release: Release) -> None:
             project.write_text(project.read_text(encoding="utf-8").replace(
                 f"wavetank-junit</artifactId><version>{release.version}<",
                 f"wavetank-junit</artifactId><version>{release.place.version}<"), encoding="utf-8")
-        page = release.tree / f"docs/{name}.md" if name.startswith("tutorial") else readme
+        page = release.page(f"{name}.md") if name.startswith("tutorial") else readme
         warnings = "-W error"
         if (release.version, name) == ("0.4.0", "tutorial-python"):  # It never waits for the service that it kills.
             warnings += " -W ignore:subprocess:ResourceWarning"

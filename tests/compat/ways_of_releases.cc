@@ -1,5 +1,5 @@
 // Source that worked with 0.3.0 or 0.4.0. test_sources.py compiles it with each value of WAVETANK_COMPAT, and
-// runs it. A part that contradicts another release is left out where docs/releases.md says so.
+// runs it. A part that contradicts another release is left out where docs/reference/releases.md says so.
 #include <cstdlib>
 #include <functional>
 #include <future>

@@ -38,7 +38,7 @@ class Site(unittest.TestCase):
         self.assertEqual([], self.page.complaints)
 
     def test_a_sample_has_a_tab_for_each_language(self):
-        self.open("faults.html")
+        self.open("embed/faults.html")
         labels = self.page.run("[...document.querySelector('.tabbed-labels').children].map(tab => tab.textContent)")
         self.assertEqual(["C++", "Python", "Java", "Node", "Go"], labels)
         self.assertIn("tank.on(", self.page.text(".tabbed-content"))
@@ -55,7 +55,8 @@ class Site(unittest.TestCase):
     def test_no_sample_is_cut_off(self):
         for width in (420, 1366):
             self.page.look(width, 800)
-            for name in ("index.html", "tutorial.html", "fencing.html", "found-bugs.html", "systems.html", "ci.html"):
+            for name in ("index.html", "start/tutorial.html", "embed/fencing.html", "search/found-bugs.html",
+                         "search/systems.html", "search/ci.html"):
                 self.open(name)
                 hidden = "[...document.querySelectorAll('pre > code')].map(c => c.scrollWidth - c.clientWidth)"
                 self.assertEqual({0}, set(self.page.run(hidden)), (name, width))

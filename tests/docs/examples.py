@@ -31,7 +31,7 @@ FEW_FAULTS = {
 
 
 def follow_example(name, place, is_whole):
-    page = f"docs/{name}.md" if name.startswith("tutorial") else f"examples/{name}/README.md"
+    page = f"docs/start/{name}.md" if name.startswith("tutorial") else f"examples/{name}/README.md"
     folder = shutil.copytree(ROOT / "examples" / name, place.scratch / name)
     options = {} if is_whole or name not in FEW_FAULTS else guides.only(*FEW_FAULTS[name])
     output = place.follow(page, folder, PRELUDES.get(name, ""), limit=3000, TMPDIR=place.empty("tmp"), **options)

@@ -1,4 +1,4 @@
-"""Installs the programs of docs/found-bugs.md, runs the page's commands, and fails unless they print its findings.
+"""Installs the programs of docs/search/found-bugs.md, runs its commands, and fails unless they print its findings.
 
 examples:
   found_bugs.py                   run every entry
@@ -21,7 +21,7 @@ from installer import Installer  # noqa: E402
 from making.pages import script_of, section_of  # noqa: E402
 from making.place import CheckFailed, no_proxy, run  # noqa: E402
 
-PAGE = ROOT / "docs/found-bugs.md"
+PAGE = ROOT / "docs/search/found-bugs.md"
 # Each program has a section of the page, whose heading is its name and version.
 PROGRAMS = {
     # Pathway does not start with a later SDK of OpenTelemetry.

@@ -30,7 +30,7 @@ def only(*faults):
 
 def require_every_section():
     for name in {name for name, section, _ in GUIDES if section}:
-        page = ROOT / "docs" / name
+        page = ROOT / "docs/search" / name
         listed = {section for other, section, *_ in (*GUIDES, *ELSEWHERE) if other == name}
         for heading in ["", *re.findall(r"^## (.+)$", page.read_text(), re.MULTILINE)]:
             if "```" in section_of(page, heading).partition("\n## ")[0] and heading not in listed:
@@ -61,7 +61,7 @@ def follow(place, is_whole):
             raise CheckFailed(f"{output[-20000:]}\n{where} shows lines that were not printed: {missing}")
 
     for name, section, fault in GUIDES:
-        page = ROOT / "docs" / name
+        page = ROOT / "docs/search" / name
         check(name, script_of(page, section), section_of(page, section), fault)
     if "<failure" not in (folder / "explore.xml").read_text():
         raise CheckFailed("the JUnit report of ci.md has no failure")

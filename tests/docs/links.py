@@ -41,7 +41,7 @@ def links_of(page):
 def problems_in(root):
     manual = sorted(root.glob("docs/**/*.md"))
     beside_code = [page for folder in CODE for page in root.glob(f"{folder}/**/README.md")]
-    pages = [*root.glob("*.md"), *manual, *beside_code]
+    pages = [*root.glob("*.md"), *manual, *beside_code, *root.glob("tests/*/differences.md")]
     for page in pages:
         for link, target, anchor in links_of(page):
             if not target.exists():

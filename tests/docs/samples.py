@@ -33,7 +33,7 @@ def follow_text(text):
 
 class Samples(unittest.TestCase):
     def test_pages_run_as_printed(self):
-        for name in ("scenarios.md", "history-checker.md"):
+        for name in ("replay/scenarios.md", "reference/history-checker.md"):
             with self.subTest(name):
                 done = follow(ROOT / "docs" / name)
                 self.assertEqual(0, done.returncode, done.stdout)

@@ -40,7 +40,7 @@ class Words(unittest.TestCase):
         section = (ROOT / "README.md").read_text().partition("## Figures")[2].partition("\n## ")[0]
         figures = re.findall(r"(?<=[|:] )[\d.,]+ (?:ms|µs)", section)
         self.assertTrue(figures)
-        benchmarks = (ROOT / "docs/benchmarks.md").read_text()
+        benchmarks = (ROOT / "docs/development/benchmarks.md").read_text()
         self.assertEqual([], [figure for figure in figures if f"| {figure} |" not in benchmarks])
 
 

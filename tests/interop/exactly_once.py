@@ -9,7 +9,7 @@ from clients import CLIENTS
 from processes import Program
 from raw import TRANSACTION
 
-# The steps of a transaction in their order; docs/transactions.md says where they are.
+# The steps of a transaction in their order; docs/simulated/transactions.md says where they are.
 POINTS = ["txn.verify.call", "txn.verified", "txn.prepared", "txn.appended", "txn.answer.before", "txn.markers.call",
           "txn.marker.received", "txn.marker.appended", "txn.completing"]
 ROLES = ["leader", "transaction coordinator", "group coordinator"]

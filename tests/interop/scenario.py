@@ -199,7 +199,7 @@ def coordinator_crash(run, protocol):
     print(f"  {again} of {len(log)} delivered again", flush=True)
 
 
-# docs/client-defects.md describes how these stall after a crash. The first four are librdkafka.
+# docs/reference/client-defects.md describes how these stall after a crash. The first four are librdkafka.
 CAN_STALL = {"librdkafka", "confluent_kafka", "confluent_kafka_go", "rust_rdkafka", "kafka_python", "aiokafka", "kafkajs",
              "platformatic_kafka"}
 STEPS = [codecs, group_of_two, killed_member, leader_crash, coordinator_crash, exactly_once]

@@ -55,7 +55,7 @@ class Runner(unittest.TestCase):
                 self.assertRaises(entries.GalleryError, entries.read_entry, path)
 
     def test_the_manual_has_every_entry(self):
-        page = (ROOT / "docs/real-bugs.md").read_text(encoding="utf-8")
+        page = (ROOT / "docs/embed/real-bugs.md").read_text(encoding="utf-8")
         known = entries.all_entries()
         self.assertIn(f"reproduces {sum(entry.repaired is not None for entry in known)} publicly", page)
         for entry in known:

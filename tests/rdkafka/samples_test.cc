@@ -1,4 +1,4 @@
-// The samples of docs/rdkafka.md and of RapidCheck in docs/campaigns.md.
+// The samples of docs/reference/rdkafka.md and of RapidCheck in docs/campaigns/campaigns.md.
 #include <rapidcheck.h>
 
 #include <set>

@@ -1,4 +1,4 @@
-// The property of docs/rdkafka.md finds the bug of each faulty twin, and nothing in the corrected one.
+// The property of docs/reference/rdkafka.md finds the bug of each faulty twin, and none in the corrected one.
 #include "tests/rdkafka/twins.h"
 
 #include <iostream>

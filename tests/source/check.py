@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Reads the sources of the repository and reports what breaks the rules of docs/architecture.md.
+"""Reads the sources of the repository and reports what breaks the rules of docs/development/architecture.md.
 
   check.py                   checks every tracked (or new, not ignored) file of the repository
   check.py FILE...           checks only these files

@@ -53,7 +53,7 @@ class Parts(unittest.TestCase):
             for test in selected:
                 parts[test].append(name)
         self.assertEqual({test: names for test, names in parts.items() if len(names) != 1}, {},
-                         "Give each of these the label of one part; see docs/checks.md.")
+                         "Give each of these the label of one part; see tools/ci/README.md.")
         targets = {line.partition(":")[0] for line in output_of("ninja", "-C", build, "-t", "targets", "all").split()}
         self.assertEqual(set().union(*map(targets_of, tests.values())) - targets, set())
 

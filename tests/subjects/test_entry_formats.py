@@ -1,4 +1,4 @@
-"""Real clients of both protocols share a topic, as docs/interoperability.md says."""
+"""Real clients of both protocols share a topic, as docs/simulated/interoperability.md says."""
 import base64
 import datetime
 import subprocess

@@ -1,4 +1,4 @@
-"""Real Pulsar clients evolve their schemas, as docs/pulsar-schemas.md says."""
+"""Real Pulsar clients evolve their schemas, as docs/simulated/pulsar-schemas.md says."""
 import json
 
 import pulsar

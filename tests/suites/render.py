@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes docs/clients.md from results/ and reasons.tsv: render.py [--check]."""
+"""Makes docs/development/clients.md from results/ and reasons.tsv: render.py [--check]."""
 import collections
 import fnmatch
 import os
@@ -8,7 +8,7 @@ import sys
 import results
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-PAGE = os.path.join(ROOT, "docs", "clients.md")
+PAGE = os.path.join(ROOT, "docs", "development", "clients.md")
 # The folder of results, the title, the real broker, and what a reader must know to compare the rows.
 SUITES = (
     ("librdkafka", "librdkafka 2.15", "real-kafka-4.4",
@@ -152,7 +152,7 @@ def main():
     if sys.argv[1:] == ["--check"]:
         with open(PAGE, encoding="utf-8") as file:
             if file.read() != text:
-                print("docs/clients.md is not what tests/suites/render.py makes of the results", file=sys.stderr)
+                print(f"{PAGE} is not what tests/suites/render.py makes of the results", file=sys.stderr)
                 return 1
         return 0
     with open(PAGE, "w", encoding="utf-8") as file:

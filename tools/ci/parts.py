@@ -1,4 +1,4 @@
-"""The parts of `.ci/run`: their commands, and the files that they depend on. See docs/checks.md."""
+"""The parts of `.ci/run`: their commands, and the files that they depend on. See tools/ci/README.md."""
 from __future__ import annotations
 
 import dataclasses
@@ -49,7 +49,7 @@ PARTS = {
                   ("./dev test", _tests("merge"), "./dev package --quick --check python", "./dev lint"),
                   preparations=("./dev build dev wavetank",), setup="./dev setup merge", ignores=()),
     "sweeps": Part("Sweeps, fixed seeds, fuzz corpora and long test cases", (_tests("sweeps"),), ignores=_NOT_BUILT,
-                   reads=("docs/differences.md",)),
+                   reads=("tests/conformance/differences.md",)),
     "searches": Part("Whole searches and campaigns on services", (_tests("searches"),), ignores=_NOT_BUILT),
     "runtimes": Part("Languages and servers in virtual time, and the shared clock", (_tests("runtimes"),),
                      setup="./dev setup && ./dev setup extended", reads=("docs/reference/processes.md",)),
@@ -65,7 +65,7 @@ PARTS = {
     "clients": _clients("Further client libraries, whose recordings three builds replay", "clients"),
     "more-clients": _clients("The same for older and rarer clients, and for command-line tools", "more-clients"),
     "real-bugs": Part("The bugs of released clients and programs", (_tests("real-bugs"),),
-                      reads=("docs/found-bugs.md", "docs/real-bugs.md")),
+                      reads=("docs/search/found-bugs.md", "docs/embed/real-bugs.md")),
     "packages": Part("The other packages, and projects that use the library",
                      (_tests("packages"), "./dev package --quick --check program library node java go deb container"),
                      ignores=_CATCH_TESTS),
@@ -73,9 +73,9 @@ PARTS = {
                   ("./dev docs --check", _tests("pages"), "python3 -B tests/docs/examples.py --all"),
                   preparations=_PACKAGES, ignores=_CATCH_TESTS),
     "releases": Part("The tests and samples of every release", (f"{_RELEASED} --except examples",),
-                     preparations=_PACKAGES, reads=("docs/releases.md",)),
+                     preparations=_PACKAGES, reads=("docs/reference/releases.md",)),
     "released-examples": Part("The examples of every release", (f"{_RELEASED} examples",),
-                              preparations=_PACKAGES, reads=("docs/releases.md",)),
+                              preparations=_PACKAGES, reads=("docs/reference/releases.md",)),
     "toolchain": Part("The newest compiler and libraries", ("./dev current",), ignores=_NOT_BUILT),
     "wasm": Part("The WebAssembly module",
                  ("./dev package --quick --check wasm python node java go", f"./dev conformance {_IN_MODULE}",

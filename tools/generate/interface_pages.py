@@ -51,7 +51,7 @@ def render_command_line(program: str) -> str:
     overview = help_of()
     commands = re.findall(r"^  (\w+) ", overview.partition("Subcommands:\n")[2].partition("\n\n")[0], re.MULTILINE)
     return _page("Command line",
-                 "This is the output of `--help`. [The program](../any-language.md) explains how to install it.",
+                 "This is the output of `--help`. [The program](../start/any-language.md) explains how to install it.",
                  [_section("wavetank", "text", overview),
                   *(_section(f"wavetank {command}", "text", help_of(command)) for command in commands)])
 
@@ -75,7 +75,7 @@ def render_methods(root: pathlib.Path) -> str:
     java = _matches(r"^  public (?:synchronized )?(?!static|interface|WavetankCluster)(.*\)) {", root / JAVA)
     node = re.sub(r"(?s) */\*\*.*?\*/\n", "", _block(root / NODE, "export class Wavetank"))
     go = _matches(r"^func \(\w+ \*Tank\) ([A-Z].*?) {", *sorted(root.glob("packages/go/*.go")))
-    return _page("Methods", "These are the signatures of the methods that [Fixtures](../fixtures.md#methods) explains. "
+    return _page("Methods", "These are the signatures of the methods that [Fixtures](fixtures.md#methods) explains. "
                  "Those of C++ are in [cluster.h](../../include/wavetank/cluster.h).",
                  [_section("Python", "python", "\n".join(python)), _section("Java", "java", "\n".join(java)),
                   _section("Node", "ts", node), _section("Go", "go", "\n".join(go))])
@@ -87,9 +87,10 @@ def render_pulsar_settings(root: pathlib.Path) -> str:
     rows = [f"| `{name}` | {kind.replace('|', ', ')} | {default} | {'Yes' if 'd' in marks else ''} |"
             for name, kind, default, marks in sorted(settings) if "e" in marks]
     return _page("Pulsar's settings",
-                 "These [broker settings](../pulsar.md#broker-settings) have an effect. The admin API can change the "
-                 "dynamic ones.\n\nThe default of `schemaCompatibilityStrategy` applies only to AVRO and JSON. If you "
-                 "set it, even to `FULL`, it applies to [every type](../pulsar-schemas.md#compatibility-strategies).",
+                 "These [broker settings](../simulated/pulsar.md#broker-settings) have an effect. The admin API can "
+                 "change the dynamic ones.\n\nThe default of `schemaCompatibilityStrategy` applies only to AVRO and "
+                 "JSON. If you set it, even to `FULL`, it applies to "
+                 "[every type](../simulated/pulsar-schemas.md#compatibility-strategies).",
                  ["\n".join(["| Setting | Type | Default | Dynamic |", "|---|---|---|---|", *rows])])
 
 

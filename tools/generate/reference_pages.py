@@ -14,13 +14,14 @@ BOUNDS = (("minimum", "maximum", ""), ("minItems", "maxItems", " items"),
 COMMANDS_HEAD = f"""<!-- {NOTICE} -->
 # Command reference
 
-This page lists every control command with its fields. [The control API](../control-api.md) explains how to call a
+This page lists every control command with its fields. [The control API](control-api.md) explains how to call a
 command from each language and over HTTP, and what its errors mean."""
 
 POINTS_HEAD = f"""<!-- {NOTICE} -->
 # Fault point reference
 
-This page lists every fault point in the order in which a request passes them. [Faults](../faults.md) explains rules,
+This page lists every fault point in the order in which a request passes them.
+[Faults](../embed/faults.md) explains rules,
 filters and actions."""
 
 

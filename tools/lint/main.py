@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs the linters and type checkers on new files: those that are not in legacy_files.txt. See docs/checks.md."""
+"""Runs the linters and type checkers on new files: those that are not in legacy_files.txt. See tools/ci/README.md."""
 from __future__ import annotations
 
 import argparse

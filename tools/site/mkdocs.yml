@@ -43,73 +43,72 @@ markdown_extensions:
 nav:
   - Start:
       - Overview: index.md
-      - Ways to test: overview.md
-      - Tutorial in C++: tutorial.md
-      - Tutorial in Python: tutorial-python.md
+      - Ways to test: start/overview.md
+      - Tutorial in C++: start/tutorial.md
+      - Tutorial in Python: start/tutorial-python.md
       - Install and first test:
-          - C++ and C: cpp.md
-          - Python: python.md
-          - Java: java.md
-          - Node: node.md
-          - Go: go.md
-          - Other languages: any-language.md
-          - In a container: container.md
-          - On macOS or Windows: wasm.md
+          - C++ and C: start/cpp.md
+          - Python: start/python.md
+          - Java: start/java.md
+          - Node: start/node.md
+          - Go: start/go.md
+          - Other languages: start/any-language.md
+          - In a container: start/container.md
   - Embed in a unit test:
-      - The cluster: embedding.md
-      - Faults and failover: faults.md
-      - Fence a zombie: fencing.md
-      - Time: clock.md
-      - Replace Testcontainers or a mock: migrating.md
-      - Bugs reproduced in real clients: real-bugs.md
+      - The cluster: embed/embedding.md
+      - Faults and failover: embed/faults.md
+      - Fence a zombie: embed/fencing.md
+      - Time: embed/clock.md
+      - Replace Testcontainers or a mock: embed/migrating.md
+      - Bugs reproduced in real clients: embed/real-bugs.md
   - Replay:
-      - Recordings and diagnosis: recordings.md
-      - Write a scenario: scenarios.md
-      - Convert and shrink: reference/convert.md
-      - Load and dump: data.md
+      - Recordings and diagnosis: replay/recordings.md
+      - Write a scenario: replay/scenarios.md
+      - Convert and shrink: replay/convert.md
+      - Load and dump: replay/data.md
   - Fault campaigns:
-      - Catch2 with RapidCheck: campaigns.md
-      - Your own program: processes.md
-      - Fuzzing: fuzzing.md
+      - Catch2 with RapidCheck: campaigns/campaigns.md
+      - Your own program: campaigns/processes.md
+      - Fuzzing: campaigns/fuzzing.md
   - Search a service:
-      - First search: explore.md
-      - From a finding to a green CI: first-finding.md
-      - Databases and other servers: systems.md
-      - Results and promises: promises.md
-      - Run a search in CI: ci.md
-      - Bugs found in real programs: found-bugs.md
+      - First search: search/explore.md
+      - From a finding to a green CI: search/first-finding.md
+      - Databases and other servers: search/systems.md
+      - Results and promises: search/promises.md
+      - Run a search in CI: search/ci.md
+      - Bugs found in real programs: search/found-bugs.md
   - What is simulated:
-      - Shared storage: storage.md
-      - Entry formats: interoperability.md
-      - Schema evolution: pulsar-schemas.md
-      - External schemas (PIP-420): external-schemas.md
-      - Kafka: kafka.md
-      - Pulsar: pulsar.md
-      - Transactions and the LSO: transactions.md
-      - Replication: replication.md
-      - The controller quorum: quorum.md
-      - Share groups: share-groups.md
-      - Streams groups: streams-groups.md
-      - The schema registry: schemas.md
-      - Security: security.md
-      - What is missing or differs: differences.md
+      - Shared storage: simulated/storage.md
+      - Entry formats: simulated/interoperability.md
+      - Schema evolution: simulated/pulsar-schemas.md
+      - External schemas (PIP-420): simulated/external-schemas.md
+      - Kafka: simulated/kafka.md
+      - Pulsar: simulated/pulsar.md
+      - Transactions and the LSO: simulated/transactions.md
+      - Replication: simulated/replication.md
+      - The controller quorum: simulated/quorum.md
+      - Share groups: simulated/share-groups.md
+      - Streams groups: simulated/streams-groups.md
+      - The schema registry: simulated/schemas.md
+      - Security: simulated/security.md
+      - What is missing or differs: simulated/differences.md
   - Reference:
-      - Glossary: glossary.md
+      - Glossary: reference/glossary.md
       - Controlling a cluster:
-          - Fixtures: fixtures.md
-          - Configuration: configuration.md
+          - Fixtures: reference/fixtures.md
+          - Configuration: reference/configuration.md
           - The diagnosis: reference/diagnosis.md
-          - The control API: control-api.md
-          - Control functions: control-functions.md
+          - The control API: reference/control-api.md
+          - Control functions: reference/control-functions.md
       - Searches:
           - Explore: reference/explore.md
           - The oracle and promises: reference/oracle.md
           - Processes: reference/processes.md
           - Peers: reference/peers.md
           - Steps and findings: reference/findings.md
-          - The librdkafka model: rdkafka.md
-          - The history checker: history-checker.md
-          - Known client defects: client-defects.md
+          - The librdkafka model: reference/rdkafka.md
+          - The history checker: reference/history-checker.md
+          - Known client defects: reference/client-defects.md
       - Lists:
           - Command line: reference/cli.md
           - Options: reference/options.md
@@ -120,13 +119,12 @@ nav:
           - Pulsar's settings: reference/pulsar-settings.md
           - The format of dumps and seed files: reference/dump-format.md
           - Limits: reference/limits.md
-      - Compatibility: releases.md
+      - WebAssembly, for macOS and Windows: reference/wasm.md
+      - Compatibility: reference/releases.md
       - Changelog: changelog.md
   - Development:
-      - Architecture: architecture.md
-      - Design reasons: design-reasons.md
-      - Contributing: contributing.md
-      - Checks: checks.md
-      - Client test suites: clients.md
-      - Benchmarks: benchmarks.md
-      - Bug bank: bug-bank.md
+      - Architecture: development/architecture.md
+      - Design reasons: development/design-reasons.md
+      - Contributing: development/contributing.md
+      - Client test suites: development/clients.md
+      - Benchmarks: development/benchmarks.md

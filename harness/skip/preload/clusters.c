@@ -78,7 +78,7 @@ static bool has_other_cluster(void) {
   return false;
 }
 
-// docs/releases.md describes the variable.
+// docs/reference/releases.md describes the variable.
 static bool follows_release(const char* minor) {
   const char* const chosen = getenv("WAVETANK_COMPAT");
   return chosen != NULL && strcmp(chosen, minor) == 0;

@@ -1,4 +1,4 @@
-// A Produce in one call, where nothing can come between its steps: docs/design-reasons.md.
+// A Produce in one call, where nothing can come between its steps: docs/development/design-reasons.md.
 #pragma once
 
 #include "sim/broker/broker.h"

@@ -1,7 +1,7 @@
 // Converts between the data of a record and JSON, with a schema of the registry.
 //
 // Records are client input. Bad data gives InvalidArgument, and data beyond a limit ResourceExhausted, each
-// with a sentence that names the place in the value. docs/schemas.md describes the JSON forms.
+// with a sentence that names the place in the value. docs/simulated/schemas.md describes the JSON forms.
 #pragma once
 
 #include <cstddef>

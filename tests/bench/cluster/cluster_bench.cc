@@ -1,4 +1,4 @@
-// The whole simulated cluster without sockets: produces, small runs, idling. docs/benchmarks.md says
+// The simulated cluster without sockets: produces, small runs, idling. docs/development/benchmarks.md says
 // what each figure means. `--profile N` only produces N times, for a profiler.
 #include <benchmark/benchmark.h>
 #include <malloc.h>

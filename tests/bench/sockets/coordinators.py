@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """What old commits cost a coordinator: memory, and the time until the next one answers after a crash. Few keys are
-written again and again, so that both should stay the same. docs/benchmarks.md says more.
+written again and again, so that both should stay the same. docs/development/benchmarks.md says more.
 
   coordinators.py --bin DIR [--most N]
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """What is left of what has been: requests while the clock stands still, records that were deleted, topics that are gone, a
-long log. docs/benchmarks.md says what should come of it.
+long log. docs/development/benchmarks.md says what should come of it.
 
   endurance.py --bin DIR [--only PART]
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""How long a client waits for its answers while another one sends without pause. docs/benchmarks.md has the aim.
+"""How long a client waits for its answers while another one sends without pause.
+docs/development/benchmarks.md has the aim.
 
   fairness.py --bin DIR [--seconds S] [--record]
 

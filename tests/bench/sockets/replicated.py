@@ -2,7 +2,7 @@
 """Compares the replicated log with the shared log, with kfake and with three real brokers.
 
 It measures acks=all with three replicas, the memory of stored records, and how fast an idle cluster skips time.
-docs/benchmarks.md explains the figures. The exit code is 1 if a measurement fails or a target is missed.
+docs/development/benchmarks.md explains the figures. The exit code is 1 if a measurement fails or a target is missed.
 
   replicated.py --bin build/release/bin --with kfake --with real-kafka
 """

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Wavetank and other servers under the same loads, in turns, over loopback. docs/benchmarks.md explains the
+"""Wavetank and other servers under the same loads, in turns, over loopback. docs/development/benchmarks.md explains the
 figures. Everything it starts ends with it.
 
   run.py --bin DIR [--quick] [--with kfake] [--with real-kafka] [--only PATTERN] [--rounds N] [--seconds S]

@@ -1,4 +1,4 @@
-// docs/differences.md: where Wavetank means to differ from a real broker, and why.
+// tests/conformance/differences.md: where Wavetank means to differ from a real broker, and why.
 #pragma once
 
 #include <string>

@@ -20,7 +20,7 @@ enum class Outcome : std::uint8_t {
 struct StepDifference {
   std::size_t step = 0;  // from 0
   Difference difference;
-  // "[3].responses[0].errorCode", as docs/differences.md names it.
+  // "[3].responses[0].errorCode", as tests/conformance/differences.md names it.
   std::string path() const;
 };
 

@@ -1,5 +1,6 @@
-"""Kafka and Pulsar clients on the same topics, with TLS and a token: the statements of docs/interoperability.md that real
-clients can show. What the clients do is in the Java files; here is what pulsar-admin does."""
+"""Kafka and Pulsar clients on the same topics, with TLS and a token: the statements of
+docs/simulated/interoperability.md that real clients can show. What the clients do is in the Java files;
+here is what pulsar-admin does."""
 
 import base64
 import hashlib

@@ -126,7 +126,7 @@ topics --delete --topic a
 topics --list
 """.strip().splitlines()
 
-# Where the double differs on purpose (docs/differences.md): only that the tool ends in the same way is checked.
+# Where the double differs on purpose (docs/simulated/differences.md): only how the tool ends is checked.
 MEANT = {
     "metadata-quorum describe": "one controller is the only voter, brokers are observers",
     "metadata-quorum remove-controller": "the voters it names are others",

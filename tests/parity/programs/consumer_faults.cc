@@ -5,8 +5,9 @@ namespace parity {
 namespace {
 
 // The real client stalls if a request is due for its retry before the coordinator has been found again: each
-// new connection then fails that request, which drops the coordinator once more (docs/client-defects.md). The
-// lookup may wait behind a Fetch, so these settings make it far quicker than the retry.
+// new connection then fails that request, which drops the coordinator once more
+// (docs/reference/client-defects.md). The lookup may wait behind a Fetch, so these settings make it far
+// quicker than the retry.
 Settings late_retries() {
   return {{"retry.backoff.ms", "3000"}, {"fetch.wait.max.ms", "100"}};
 }

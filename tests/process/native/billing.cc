@@ -58,7 +58,7 @@ rd_kafka_t* open_client(rd_kafka_type_t type, std::map<std::string, std::string>
   return rd_kafka_new(type, conf, nullptr, 0);
 }
 
-// librdkafka can hang after it has lost its coordinator (docs/client-defects.md), so a liveness probe ends
+// librdkafka can hang after losing its coordinator (docs/reference/client-defects.md), so a probe ends
 // an instance that neither gets orders nor polls with nothing left to read.
 void probe_liveness() {
   for (int seen = 0;; seen = signs_of_life) {

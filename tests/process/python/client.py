@@ -22,7 +22,7 @@ alive, caught_up = threading.Event(), threading.Event()
 
 
 def probe_liveness():
-    """librdkafka can hang after it has lost its coordinator (docs/client-defects.md)."""
+    """librdkafka can hang after it has lost its coordinator (docs/reference/client-defects.md)."""
     while True:
         alive.clear()
         if not threading.Event().wait(30) and not alive.is_set():

@@ -1,4 +1,4 @@
-// docs/control-functions.md is true: every call in it is made against a running cluster, and no function of
+// docs/reference/control-functions.md is true: a running cluster takes every call in it, and no function of
 // librdkafka's mock is left out.
 #include <algorithm>
 #include <fstream>
@@ -17,7 +17,7 @@ using namespace wt::harness;
 namespace {
 
 std::string document() {
-  std::ifstream file(WT_SOURCE_DIR "/docs/control-functions.md");
+  std::ifstream file(WT_SOURCE_DIR "/docs/reference/control-functions.md");
   return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
 }
 

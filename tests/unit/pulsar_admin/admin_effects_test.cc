@@ -103,7 +103,7 @@ TEST_CASE("the manual lists exactly the Pulsar policies that have no effect") {
   for (const PolicyRow& row : policy_rows()) {
     if (!has_effect(row)) without.emplace(row.name_space);
   }
-  CHECK(without == names_between(manual("differences.md"), "These policies are stored", "\n\n"));
+  CHECK(without == names_between(manual("simulated/differences.md"), "These policies are", "\n\n"));
 }
 
 TEST_CASE("what Pulsar's admin API accepts without effect raises a warning, which strict mode refuses") {

@@ -37,7 +37,7 @@ struct Settings {
   bool pulsar = false;
   bool replicated = false;
   std::string matrix = WT_SOURCE_DIR "/tests/conformance/kafka/matrix.json";
-  std::string differences = WT_SOURCE_DIR "/docs/differences.md";
+  std::string differences = WT_SOURCE_DIR "/tests/conformance/differences.md";
   std::string starter = WT_SOURCE_DIR "/tests/conformance/real_kafka/real_kafka";
   std::vector<std::string> filter;
   std::string against = "simulation";

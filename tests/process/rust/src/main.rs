@@ -8,7 +8,7 @@ use std::time::Duration;
 
 static ALIVE: AtomicBool = AtomicBool::new(true);
 
-/// librdkafka can hang after it has lost its coordinator (docs/client-defects.md).
+/// librdkafka can hang after it has lost its coordinator (docs/reference/client-defects.md).
 async fn probe_liveness() {
     while ALIVE.swap(false, SeqCst) {
         tokio::time::sleep(Duration::from_secs(30)).await;
