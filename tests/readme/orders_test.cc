@@ -4,9 +4,9 @@
 #include <wavetank/catch2.h>
 #include <wavetank/cluster.h>
 
-static void produce(const wavetank::Cluster& sim, const char* topic, std::string value) {
+static void produce(const wavetank::Cluster& tank, const char* topic, std::string value) {
   rd_kafka_conf_t* conf = rd_kafka_conf_new();
-  for (const auto& [key, setting] : sim.client_config())
+  for (const auto& [key, setting] : tank.client_config())
     rd_kafka_conf_set(conf, key.c_str(), setting.c_str(), nullptr, 0);
   rd_kafka_conf_set(conf, "enable.idempotence", "true", nullptr, 0);
   rd_kafka_t* producer = rd_kafka_new(RD_KAFKA_PRODUCER, conf, nullptr, 0);
@@ -17,15 +17,15 @@ static void produce(const wavetank::Cluster& sim, const char* topic, std::string
 }
 
 TEST_CASE("A record survives a leader crash") {
-  wavetank::Cluster sim;  // Three brokers are listening when the constructor returns.
-  sim.create_topic("orders");
+  wavetank::Cluster tank;  // Three brokers are listening when the constructor returns.
+  tank.create_topic("orders");
   // Crash the leader after it appends the record and before it responds.
-  auto crash = sim.on("kafka.produce.appended").topic("orders").once().crash_leader();
+  auto crash = tank.on("kafka.produce.appended").topic("orders").once().crash_leader();
 
-  produce(sim, "orders", "a");
+  produce(tank, "orders", "a");
 
   CHECK(crash.hits() == 1);
-  CHECK(sim.partition("orders").leader_epoch == 1);
-  CHECK(sim.records("orders").size() == 1);
+  CHECK(tank.partition("orders").leader_epoch == 1);
+  CHECK(tank.records("orders").size() == 1);
 }
 // end of sample

@@ -97,6 +97,9 @@ nav:
       - Controlling a cluster:
           - Fixtures: reference/fixtures.md
           - Configuration: reference/configuration.md
+          - Fault rules: reference/rules.md
+          - Steps and clients of a scenario: reference/scenario-steps.md
+          - Recordings and data files: reference/recording-files.md
           - The diagnosis: reference/diagnosis.md
           - The control API: reference/control-api.md
           - Control functions: reference/control-functions.md
@@ -106,7 +109,6 @@ nav:
           - Processes: reference/processes.md
           - Peers: reference/peers.md
           - Steps and findings: reference/findings.md
-          - The librdkafka model: reference/rdkafka.md
           - The history checker: reference/history-checker.md
           - Known client defects: reference/client-defects.md
       - Lists:
@@ -119,7 +121,12 @@ nav:
           - Pulsar's settings: reference/pulsar-settings.md
           - The format of dumps and seed files: reference/dump-format.md
           - Limits: reference/limits.md
-      - WebAssembly, for macOS and Windows: reference/wasm.md
+      - Frozen features:
+          - Searching in real time: reference/real-time.md
+          - Skipping idle time: reference/skip-idle.md
+          - WebAssembly, for macOS and Windows: reference/wasm.md
+          - The librdkafka model: reference/rdkafka.md
+          - WAVETANK_COMPAT: reference/compat.md
       - Compatibility: reference/releases.md
       - Changelog: changelog.md
   - Development:
