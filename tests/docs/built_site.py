@@ -61,6 +61,14 @@ class Site(unittest.TestCase):
                 hidden = "[...document.querySelectorAll('pre > code')].map(c => c.scrollWidth - c.clientWidth)"
                 self.assertEqual({0}, set(self.page.run(hidden)), (name, width))
 
+    def test_a_diagram_fits_a_phone_without_wrapping(self):
+        self.page.look(420, 800)
+        for name in ("simulated/storage.html", "development/architecture.html"):
+            self.open(name)
+            diagram = "document.querySelector('.diagram pre > code')"
+            self.assertEqual("pre", self.page.run(f"getComputedStyle({diagram}).whiteSpace"), name)
+            self.assertEqual(0, self.page.run(f"{diagram}.scrollWidth - {diagram}.clientWidth"), name)
+
     def test_no_page_loads_anything_from_the_network(self):
         pages = [page for page in SITE.rglob("*.html") if page.name != "playground.html"]
         self.assertGreater(len(pages), 50)

@@ -27,6 +27,7 @@ NOT_SEARCHED = "---\nsearch:\n  exclude: true\n---\n"
 LINK = re.compile(r'^```(?s:.*?)^```$|`[^`\n]*`|\[(?P<text>[^\[\]]*)\]\((?P<link>[^):\s]+)\)|'
                   r'\b(?P<attribute>src|srcset)="(?P<picture>[^":]+)"', re.MULTILINE)
 SAMPLE = re.compile(r"^<!-- sample: \w+ -->\n(.*?)^<!-- end of sample -->$", re.DOTALL | re.MULTILINE)
+DIAGRAM = re.compile(r"^```text$(?=[^`]*┌)", re.MULTILINE)
 FOLDED = re.compile(r"<details><summary>(.+?)</summary>\n\n(.*?)\n\n</details>\n", re.DOTALL)
 
 
@@ -66,7 +67,8 @@ def adapted(page: pathlib.Path, linked: list[pathlib.Path]) -> str:
 
     head = NOT_SEARCHED if place_of(page).startswith(("source/", "changelog", "contents")) else ""
     # MkDocs takes a page's title from its first line.
-    return head + SAMPLE.sub(with_tabs, LINK.sub(relink, re.sub(r"\A<!--.*-->\n", "", text)))
+    text = SAMPLE.sub(with_tabs, LINK.sub(relink, re.sub(r"\A<!--.*-->\n", "", text)))
+    return head + DIAGRAM.sub("```{ .text .diagram }", text)
 
 
 def prepare(folder: pathlib.Path) -> None:
