@@ -18,6 +18,7 @@
 #include "sim/kafka/wire/messages/fetch.h"
 #include "sim/kafka/wire/messages/metadata.h"
 #include "sim/kafka/wire/messages/offsets.h"
+#include "sim/kafka/wire/single_produce.h"
 #include "sim/kernel/refusals.h"
 
 namespace wt::kafka {
@@ -223,6 +224,14 @@ class ResponseWalk {
   ErrorCode injected_;
 };
 
+// What ResponseWalk traces for the usual response to a Produce, without a look at the tables.
+void trace_stored(const RequestContext& context, const ProduceResponse::TopicProduceResponse& topic) {
+  constexpr std::uint64_t kOperation = hash_text("Produce");
+  const std::string name = name_or_id(context.broker, topic.name, topic.topic_id);
+  for (const auto& answer : topic.partition_responses)
+    trace_served(context.broker.process(), context.client_id, kOperation, subject_key(name, answer.index));
+}
+
 // The first of the records that trace an assignment or committed offsets.
 void trace_group_client(const RequestContext& context, std::string_view group) {
   const TraceValue client = context.process.traced(context.client_id);
@@ -281,6 +290,8 @@ void trace_directions(const RequestContext& context, const schema::AnyMessage& r
 }  // namespace
 
 void trace_outcome(const RequestContext& context, const schema::AnyMessage& response, ErrorCode injected) {
+  if (const auto* produced = response.get<ProduceResponse>(); produced != nullptr && is_plain(*produced))
+    return trace_stored(context, produced->responses.front());
   ResponseWalk(context, injected).run(response);
   trace_directions(context, response);
 }
@@ -293,6 +304,7 @@ void trace_produce_outcome(broker::Broker& broker, std::string_view client, std:
 }
 
 void note_acknowledged(const RequestContext& context, const ProduceResponse& response, bool was_in_doubt) {
+  if (!was_in_doubt && context.broker.log_store() == nullptr) return;
   for (const auto& topic : response.responses) {
     for (const auto& answer : topic.partition_responses) {
       if (answer.error_code != ErrorCode::kNone) continue;

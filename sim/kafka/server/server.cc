@@ -79,6 +79,19 @@ std::string call_text(const RequestPrefix& prefix) {
                       prefix.api_version);
 }
 
+StatusOr<SliceList> frame_of(const RequestContext& context, const AnyMessage& response, ByteWriter& scratch) {
+  const std::int32_t correlation_id = context.request.header.correlation_id;
+  if (const auto* produced = response.get<ProduceResponse>()) {
+    if (std::optional<Slice> frame =
+            write_plain_answer(context.version(), correlation_id, *produced, scratch))
+      return SliceList{*std::move(frame)};
+  }
+  EncodeOptions options;
+  options.length_prefix = true;
+  options.inline_below_bytes = kCopyBelow_bytes;
+  return encode_response(*context.request.api, context.version(), correlation_id, response.object(), options);
+}
+
 void end_share_sessions(KafkaService& service, ConnectionId connection) {
   if (as_controller(service) == nullptr) service.shares().on_disconnect(connection);
 }
@@ -505,12 +518,7 @@ bool KafkaServer::send(ByteStream& stream, const RequestContext& context, const 
   // a broker does it: whoever wants no answers may write and leave.
   if (!stream.open()) return false;
   WT_INVARIANT(static_cast<bool>(reply.body), "kafka.reply", "a handler gave no answer");
-  EncodeOptions options;
-  options.length_prefix = true;
-  options.inline_below_bytes = kCopyBelow_bytes;
-  StatusOr<SliceList> bytes =
-      encode_response(*context.request.api, context.version(), context.request.header.correlation_id,
-                      reply.body.object(), options);
+  StatusOr<SliceList> bytes = frame_of(context, reply.body, scratch_);
   if (!bytes.ok()) {
     const std::int64_t what = call_of(context.request.api->key, context.version());
     process_.trace("kafka.refused.unencodable"_label, context.connection.id, what);

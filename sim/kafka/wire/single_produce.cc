@@ -16,6 +16,64 @@ constexpr schema::VersionRange kFlexible = schema::since(9);
 constexpr schema::VersionRange kById = schema::since(13);
 constexpr std::int32_t kNull = -1;
 
+// Writes the frame of a success for one topic.
+class AnswerWriter {
+ public:
+  AnswerWriter(schema::Version version, ByteWriter& out)
+      : version_(version), flexible_(kFlexible.contains(version)), out_(out) {}
+
+  void begin(std::int32_t correlation_id, std::string_view topic, const Uuid& topic_id,
+             std::uint8_t partitions) {
+    out_.clear();
+    out_.i32(0);  // the length of the frame
+    out_.i32(correlation_id);
+    no_tags();
+    length(1);
+    if (kById.contains(version_)) {
+      out_.bytes(topic_id.bytes);
+    } else {
+      text_length(static_cast<std::int32_t>(topic.size()));
+      out_.text(topic);
+    }
+    length(partitions);
+  }
+
+  void add(std::int32_t partition, const ProduceResponse::PartitionProduceResponse& answer) {
+    out_.i32(partition);
+    out_.i16(0);  // no error
+    out_.i64(answer.base_offset);
+    out_.i64(answer.log_append_time_ms);
+    if (kWithLogStart.contains(version_)) out_.i64(answer.log_start_offset);
+    if (kWithRecordErrors.contains(version_)) {
+      length(0);
+      text_length(kNull);
+    }
+    no_tags();
+  }
+
+  Slice finish() {
+    no_tags();
+    out_.i32(0);  // not throttled
+    no_tags();
+    out_.patch_i32(0, static_cast<std::int32_t>(out_.size() - 4));
+    return out_.to_slice();
+  }
+
+ private:
+  void text_length(std::int32_t size) {
+    flexible_ ? out_.unsigned_varint(static_cast<std::uint32_t>(size + 1))
+              : out_.i16(static_cast<std::int16_t>(size));
+  }
+  void length(std::uint8_t few) { flexible_ ? out_.u8(few + 1) : out_.i32(few); }
+  void no_tags() {
+    if (flexible_) out_.u8(0);
+  }
+
+  const schema::Version version_;
+  const bool flexible_;
+  ByteWriter& out_;
+};
+
 }  // namespace
 
 [[gnu::flatten]] std::optional<SingleProduce> read_single_produce(const Slice& frame) {
@@ -60,44 +118,35 @@ constexpr std::int32_t kNull = -1;
 [[gnu::flatten]] Slice write_single_answer(const SingleProduce& request,
                                            const ProduceResponse::PartitionProduceResponse& answer,
                                            ByteWriter& scratch) {
-  ByteWriter& out = scratch;
-  const bool flexible = kFlexible.contains(request.version);
-  const auto text_length = [&](std::int32_t size) {
-    flexible ? out.unsigned_varint(static_cast<std::uint32_t>(size + 1))
-             : out.i16(static_cast<std::int16_t>(size));
-  };
-  const auto length = [&](std::uint8_t few) { flexible ? out.u8(few + 1) : out.i32(few); };
-  const auto no_tags = [&] {
-    if (flexible) out.u8(0);
-  };
+  AnswerWriter writer(request.version, scratch);
+  writer.begin(request.correlation_id, request.topic, request.topic_id.value_or(Uuid()), 1);
+  writer.add(request.partition, answer);
+  return writer.finish();
+}
 
-  out.clear();
-  out.i32(0);  // the length of the frame
-  out.i32(request.correlation_id);
-  no_tags();
-  length(1);
-  if (request.topic_id) {
-    out.bytes(request.topic_id->bytes);
-  } else {
-    text_length(static_cast<std::int32_t>(request.topic.size()));
-    out.text(request.topic);
-  }
-  length(1);
-  out.i32(request.partition);
-  out.i16(0);  // no error
-  out.i64(answer.base_offset);
-  out.i64(answer.log_append_time_ms);
-  if (kWithLogStart.contains(request.version)) out.i64(answer.log_start_offset);
-  if (kWithRecordErrors.contains(request.version)) {
-    length(0);
-    text_length(kNull);
-  }
-  no_tags();
-  no_tags();
-  out.i32(0);  // not throttled
-  no_tags();
-  out.patch_i32(0, static_cast<std::int32_t>(out.size() - 4));
-  return out.to_slice();
+bool is_plain(const ProduceResponse& response) {
+  if (response.responses.size() != 1 || response.throttle_time_ms != 0 || !response.node_endpoints.empty())
+    return false;
+  return std::ranges::all_of(response.responses.front().partition_responses, [](const auto& answer) {
+    return answer.error_code == ErrorCode::kNone && answer.record_errors.empty() && !answer.error_message &&
+           answer.current_leader.leader_id == -1 && answer.current_leader.leader_epoch == -1;
+  });
+}
+
+[[gnu::flatten]] std::optional<Slice> write_plain_answer(schema::Version version, std::int32_t correlation_id,
+                                                         const ProduceResponse& response,
+                                                         ByteWriter& scratch) {
+  constexpr std::size_t kLongestName = 249;
+  constexpr std::size_t kMostPartitions = 100;  // The scratch keeps its largest size.
+  if (!kKnown.contains(version) || !is_plain(response)) return std::nullopt;
+  const ProduceResponse::TopicProduceResponse& topic = response.responses.front();
+  if (topic.name.size() > kLongestName || topic.partition_responses.size() > kMostPartitions)
+    return std::nullopt;
+  AnswerWriter writer(version, scratch);
+  writer.begin(correlation_id, topic.name, topic.topic_id,
+               static_cast<std::uint8_t>(topic.partition_responses.size()));
+  for (const auto& answer : topic.partition_responses) writer.add(answer.index, answer);
+  return writer.finish();
 }
 
 }  // namespace wt::kafka

@@ -31,4 +31,11 @@ std::optional<SingleProduce> read_single_produce(const Slice& frame);
 Slice write_single_answer(const SingleProduce& request,
                           const ProduceResponse::PartitionProduceResponse& answer, ByteWriter& scratch);
 
+// Whether the response has one topic, and nothing but the offsets and times of its stored records.
+bool is_plain(const ProduceResponse& response);
+
+// The same frame for any number of partitions, or nothing unless the response is plain.
+std::optional<Slice> write_plain_answer(schema::Version version, std::int32_t correlation_id,
+                                        const ProduceResponse& response, ByteWriter& scratch);
+
 }  // namespace wt::kafka

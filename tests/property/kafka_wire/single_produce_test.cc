@@ -77,5 +77,30 @@ TEST_CASE("what is read as a single produce, whole or damaged, the tables read a
   }
 }
 
+TEST_CASE("a plain response to a produce has the bytes of the tables, and any other is left to them") {
+  const schema::VersionRange versions = ProduceRequest::kTable.versions;
+  ByteWriter scratch;
+  for (Version version = versions.first; version <= versions.last; ++version) {
+    INFO("version " << version);
+    ProduceResponse response;
+    auto& topic = response.responses.emplace_back();
+    topic.name.assign(200, 't');
+    topic.topic_id = Uuid::from_halves(7, 8);
+    for (std::int32_t index = 0; index < 100; ++index) {
+      topic.partition_responses.push_back(
+          {.index = index, .base_offset = index + 1, .log_append_time_ms = -2, .log_start_offset = 3});
+      REQUIRE(write_plain_answer(version, 9, response, scratch).value() ==
+              flatten(*encode_response(*find_api(kProduceKey), version, 9, &response)));
+    }
+    std::vector<ProduceResponse> others(5, response);
+    others[0].throttle_time_ms = 1;
+    others[1].responses.emplace_back();
+    others[2].responses[0].partition_responses[1].error_code = ErrorCode::kRequestTimedOut;
+    others[3].responses[0].partition_responses[1].error_message = "";
+    others[4].responses[0].partition_responses.resize(300);
+    for (const ProduceResponse& other : others) REQUIRE(!write_plain_answer(version, 9, other, scratch));
+  }
+}
+
 }  // namespace
 }  // namespace wt::kafka
