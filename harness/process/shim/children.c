@@ -169,12 +169,15 @@ static bool reap_real_children(void) {
   return true;
 }
 
-// Returns false if the baton was lost.
+// Returns false if the baton was lost. A shell waits here for as long as its service lives, so it looks ever
+// more rarely.
 static bool take_baton(bool watches) {
-  const struct timespec patience = {0, 10L * kMillisecond_ns};
+  enum { kFirstPatience_ns = 10 * kMillisecond_ns, kLongestPatience_ns = 160 * kMillisecond_ns };
+  struct timespec patience = {0, kFirstPatience_ns};
   while (__atomic_exchange_n(&me->baton, 0, __ATOMIC_ACQUIRE) == 0) {
     const long result = REAL(futex, &me->baton, FUTEX_WAIT, 0, watches ? &patience : NULL);
     if (result == -ETIMEDOUT && reap_real_children()) return false;
+    patience.tv_nsec = smaller(2 * patience.tv_nsec, kLongestPatience_ns);
   }
   return true;
 }
