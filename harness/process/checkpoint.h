@@ -1,6 +1,8 @@
 // The runs of a search are equal until their first fault. A checkpoint has the services as they were at some
 // time before it. In a later run the cluster and the peers really run up to that time, but they meet only the
 // transcripts of the services, which then go on as forks of the checkpoint.
+//
+// Runs without faults differ in their input and in their calls, and so share only the start of the services.
 #pragma once
 
 #include <chrono>
@@ -13,6 +15,9 @@
 #include "harness/process/transcript.h"
 
 namespace wt::harness::process {
+
+// A run without faults has this time as its only one in RunSettings::fault_times_ns.
+inline constexpr DurationNs kAfterAnyRun_ns = kMinute_ns * 60 * 24 * 365;
 
 struct Checkpoint {
   struct Member {
@@ -29,8 +34,12 @@ struct Checkpoint {
   TimeNs time_ns = 0;
   std::uint64_t trace = 0;
   std::chrono::nanoseconds saved_real_time{0};
-  std::vector<Member> members;
-  std::unique_ptr<const SavedFiles> files;
+  // Only the runs with these two can share it.
+  std::uint64_t seed = 0;
+  std::int32_t pid_series = 0;
+  bool is_of_start = false;  // No service has asked for input yet.
+  std::vector<Member> members{};
+  std::unique_ptr<const SavedFiles> files{};
 };
 
 }  // namespace wt::harness::process

@@ -13,16 +13,38 @@ constexpr std::size_t kMostCheckpoints = 16;
 // A checkpoint must save this much real time over the one before it, and a twentieth of what that saves.
 constexpr std::chrono::milliseconds kLeastGain{10};
 constexpr int kGainDivisor = 20;
+// The same for a checkpoint that no fault asks for. It waits for a pause, so that a long start needs only
+// few.
+constexpr std::chrono::milliseconds kLeastGainAtStart{100};
+constexpr int kGainDivisorAtStart = 4;
+constexpr DurationNs kPauseAfterStart_ns = 20 * kMillisecond_ns;
 
 bool is_replaceable(const Instance& instance) {
   return instance.service->spec.role == Role::service && instance.has_begun;
 }
 
+bool is_before_input(const std::list<Instance>& instances) {
+  return std::ranges::none_of(instances, [](const Instance& one) {
+    return one.service->is_test || one.facts.fetches || !one.facts.subscriptions.empty();
+  });
+}
+
+bool shares_only_start(const RunSettings& settings, TimeNs now_ns) {
+  return settings.fault_times_ns.back() - now_ns > kAfterAnyRun_ns / 2;
+}
+
 }  // namespace
 
 void Supervisor::choose_checkpoint() {
+  // The services of another series share no memory with those of the first, so only one such series is kept.
+  snapshots_.checkpoints().remove_if([this](const std::shared_ptr<const Checkpoint>& one) {
+    return settings_.pid_series != 0 && one->pid_series != 0 && one->pid_series != settings_.pid_series;
+  });
   if (settings_.fault_times_ns.empty()) return;
   for (const std::shared_ptr<const Checkpoint>& checkpoint : snapshots_.checkpoints()) {
+    if (checkpoint->seed != seed_ || checkpoint->pid_series != settings_.pid_series ||
+        (!checkpoint->is_of_start && shares_only_start(settings_, now())))
+      continue;
     if (checkpoint->time_ns < settings_.fault_times_ns.back() &&
         (replayed_ == nullptr || checkpoint->turns > replayed_->turns))
       replayed_ = checkpoint;
@@ -59,7 +81,9 @@ void Supervisor::after_turn(Instance& instance, std::chrono::nanoseconds real_ti
   if (replayed_ == nullptr && instance.transcript) {
     real_time_of_services_ += real_time;
     // No checkpoint follows the run's own fault.
-    if (now() >= settings_.fault_times_ns.back()) instance.channel.set_transcript(nullptr);
+    if (now() >= settings_.fault_times_ns.back() ||
+        (shares_only_start(settings_, now()) && !is_before_input(instances_)))
+      instance.channel.set_transcript(nullptr);
   }
   if (replayed_ == nullptr || turns_ < replayed_->turns) return;
   // A peer that reads a file of the services may have acted otherwise without it.
@@ -83,24 +107,29 @@ void Supervisor::after_turn(Instance& instance, std::chrono::nanoseconds real_ti
 bool Supervisor::is_checkpoint_due() const {
   const std::vector<TimeNs>& times_ns = settings_.fault_times_ns;
   const auto next_fault = std::ranges::upper_bound(times_ns, last_turn_ns_);
-  if (replayed_ != nullptr || next_fault == times_ns.end() || *next_fault > now() + kLinkLatency_ns)
-    return false;
+  if (replayed_ != nullptr || next_fault == times_ns.end()) return false;
+  const auto gains = [this](std::chrono::nanoseconds least, int divisor) {
+    return real_time_of_services_ - saved_real_time_ >= std::max(least, saved_real_time_ / divisor);
+  };
+  const bool precedes_fault = *next_fault <= now() + kLinkLatency_ns && gains(kLeastGain, kGainDivisor);
+  const bool follows_start = now() - last_turn_ns_ >= kPauseAfterStart_ns &&
+                             gains(kLeastGainAtStart, kGainDivisorAtStart) && is_before_input(instances_);
+  if (!precedes_fault && !follows_start) return false;
   if (has_end_since_turn_ || has_changed_real_file_ || !remarks_.lasting_state.empty() ||
       snapshots_.checkpoints().size() >= kMostCheckpoints)
     return false;
   const auto is_unknown = [](const Instance& one) {
     return is_replaceable(one) && (!one.transcript || !one.transcript->is_complete());
   };
-  return real_time_of_services_ - saved_real_time_ >=
-             std::max<std::chrono::nanoseconds>(kLeastGain, saved_real_time_ / kGainDivisor) &&
-         std::ranges::none_of(instances_, is_unknown);
+  return std::ranges::none_of(instances_, is_unknown);
 }
 
 void Supervisor::before_turn() {
   if (!is_checkpoint_due()) return;
   saved_real_time_ = real_time_of_services_;
-  auto checkpoint = std::make_shared<Checkpoint>(
-      Checkpoint{turns_, last_turn_ns_, remarks_.trace, saved_real_time_, {}, {}});
+  auto checkpoint =
+      std::make_shared<Checkpoint>(Checkpoint{turns_, last_turn_ns_, remarks_.trace, saved_real_time_, seed_,
+                                              settings_.pid_series, is_before_input(instances_)});
   HeldFiles held;
   bool is_whole = true;
   for (Instance& instance : instances_) {
