@@ -55,6 +55,7 @@ void PartitionLine::describe(Table& table) {
   add_field(table, "start_offset", start_offset).between(0, kMaxOffset);
   add_field(table, "end_offset", end_offset).between(0, kMaxOffset);
   add_field(table, "terminated", terminated);
+  add_field(table, "in_transactions", in_transactions);
 }
 
 void CommittedOffsetLine::describe(Table& table) {

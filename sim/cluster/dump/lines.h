@@ -75,6 +75,7 @@ struct PartitionLine : PartitionFields {
   std::int64_t start_offset = 0;
   std::optional<std::int64_t> end_offset;
   std::optional<bool> terminated;
+  std::optional<bool> in_transactions = std::nullopt;  // See transactional_log.h.
   void describe(Table& table);
 };
 

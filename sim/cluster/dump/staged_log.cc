@@ -7,6 +7,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "sim/cluster/dump/transactional_log.h"
 #include "sim/formats/crc32c.h"
 #include "sim/formats/records/pulsar_entry.h"
 
@@ -26,18 +27,6 @@ constexpr std::size_t kMaxStagedRecord_bytes = (std::size_t{64} << 20) - 2 * kSt
 
 Status invalid_line(const std::string& sentence) {
   return make_status(StatusCode::kInvalidArgument, sentence);
-}
-
-// The batch was built here, so it needs no validation. A topic's limits apply to new records only.
-formats::Entry entry_of_batch(Slice batch, std::int64_t base_offset) {
-  formats::BatchVerdict verdict;
-  verdict.header = *formats::parse_batch_header(batch.bytes());
-  verdict.batch = std::move(batch);
-  verdict.max_timestamp = verdict.header.max_timestamp;
-  verdict.timestamp_type = verdict.header.timestamp_type();
-  formats::EntryStamp stamp;
-  stamp.base_offset = base_offset;
-  return formats::make_kafka_entry(verdict, stamp);
 }
 
 // The marker belongs to no producer. It takes the last offset, so that a consumer that skips it has passed
@@ -78,6 +67,17 @@ Status check_ranges(const SubscriptionLine& line) {
 }
 
 }  // namespace
+
+formats::Entry entry_of_batch(Slice batch, std::int64_t base_offset) {
+  formats::BatchVerdict verdict;
+  verdict.header = *formats::parse_batch_header(batch.bytes());
+  verdict.batch = std::move(batch);
+  verdict.max_timestamp = verdict.header.max_timestamp;
+  verdict.timestamp_type = verdict.header.timestamp_type();
+  formats::EntryStamp stamp;
+  stamp.base_offset = base_offset;
+  return formats::make_kafka_entry(verdict, stamp);
+}
 
 void append_gap(std::vector<formats::Entry>& entries, std::int64_t begin, std::int64_t end) {
   while (begin < end) {
@@ -155,7 +155,7 @@ Status StagedLog::add(RecordLine& line, std::int64_t now_ms) {
   const bool is_dated = line.has_timestamp && time_ms >= 0;
   // With LogAppendTime, all records of a batch have the same timestamp.
   const bool fits =
-      open_ && offset == next_offset_ && open_->is_dated == is_dated &&
+      open_ && !is_transactional() && offset == next_offset_ && open_->is_dated == is_dated &&
       offset - open_->base_offset < kStagedBatchOffsets &&
       builder_.size_bytes() + record_bytes <= kStagedBatch_bytes &&
       open_->options.timestamp_type == line.timestamp_type &&
@@ -231,7 +231,17 @@ Status StagedLog::finish() {
   const std::int64_t first = is_cut ? entries_.front().header.last_offset() : first_offset();
   if (first < bounds.start_offset)
     return refuse_line(bounds_->number,
-                       absl::StrCat("The partition starts behind its record at offset ", first, "."));
+                       absl::StrCat("The partition starts after its record at offset ", first, "."));
+  if (is_transactional() && !entries_.empty()) {
+    entries_ = in_transactions(entries_);
+    next_offset_ = entries_.back().header.next_offset();
+    dated_entries_.clear();
+    for (std::size_t index = 0; index < entries_.size(); ++index) {
+      const formats::EntryHeader& header = entries_[index].header;
+      if (header.kind == formats::PayloadKind::kKafkaBatch && header.max_timestamp >= 0)
+        dated_entries_.push_back(index);
+    }
+  }
   const std::int64_t end_offset = bounds.end_offset.value_or(next_offset_);
   if (end_offset < next_offset_) {
     return refuse_line(bounds_->number,

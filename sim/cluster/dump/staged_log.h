@@ -16,6 +16,8 @@
 
 namespace wt::cluster::dump {
 
+// The batch was built here, so it needs no validation. A topic's limits apply to new records only.
+formats::Entry entry_of_batch(Slice batch, std::int64_t base_offset);
 // Appends the entries that cover the offsets from `begin` to before `end`.
 void append_gap(std::vector<formats::Entry>& entries, std::int64_t begin, std::int64_t end);
 
@@ -66,6 +68,7 @@ class StagedLog {
     bool is_dated = false;
   };
 
+  bool is_transactional() const noexcept { return bounds_ && bounds_->line.in_transactions.value_or(false); }
   Status place(std::int64_t offset);
   void note_time(std::int64_t time_ms);
   void note_framings(const formats::NewRecord& record);

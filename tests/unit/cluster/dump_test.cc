@@ -77,6 +77,21 @@ TEST_CASE("every kind of consumer reads loaded records across gaps of any size, 
   CHECK(sim.finding() == "");
 }
 
+TEST_CASE("records that are loaded in transactions lie between aborted copies and markers") {
+  DumpSim sim(options_of(GENERATE(false, true)));
+  sim.load(R"({"type":"partition","topic":"t","in_transactions":true})"
+           "\n" +
+           record(0, "a") + record(1, "b") + record(2, "c"));
+  sim.must("add_client",
+           R"("name":"careful","kafka_consumer":{"group":"g","topics":["t"],"isolation":"read_committed"})");
+  sim.must("add_client",
+           R"("name":"hasty","kafka_consumer":{"group":"h","topics":["t"],"isolation":"read_uncommitted"})");
+  CHECK(sim.poll("careful", R"(,"count":3)") == Texts{"0:a", "5:b", "10:c"});
+  CHECK(sim.poll("hasty", R"(,"count":5)") == Texts{"0:a", "3:b", "5:b", "8:c", "10:c"});
+  CHECK(sim.cluster.partition("t", 0)->lso == 11);
+  CHECK(sim.finding() == "");
+}
+
 TEST_CASE("a dump has committed records only, and nothing that is written while it is under way") {
   DumpSim sim;
   sim.create_topic("t");
@@ -127,7 +142,7 @@ TEST_CASE("a file that is refused names its line and changes nothing") {
       {R"({"type":"record","topic":"__consumer_offsets"})", "is internal"},
       {R"({"type":"record","topic":"a b"})", "a b"},
       {R"({"topic":"t","payload":{"id":1},"value_schema_id":1})", "Run kcat without -s"},
-      {R"({"type":"partition","topic":"t","start_offset":8})", "starts behind its record"},
+      {R"({"type":"partition","topic":"t","start_offset":8})", "starts after its record"},
       {R"({"type":"partition","topic":"t","end_offset":7})", "must be at least 8"},
       {R"({"type":"topic","topic":"u","configs":{"retention.ms":"soon"}})", "retention.ms"},
       {R"({"type":"config","resource_type":"broker","configs":{"log.retention.ms":"soon"}})",
