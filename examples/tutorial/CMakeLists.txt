@@ -31,7 +31,7 @@ target_link_libraries(bridge_test PRIVATE clients wavetank::wavetank Catch2::Cat
 enable_testing()
 find_program(WAVETANK wavetank REQUIRED HINTS ${wavetank_DIR}/../../../bin)
 add_test(NAME search
-         COMMAND ${WAVETANK} explore --virtual-time --jobs 2 --topic shipments
+         COMMAND ${WAVETANK} explore --virtual-time --topic shipments
                  --load orders=${CMAKE_CURRENT_SOURCE_DIR}/orders.txt
                  --service $<TARGET_FILE:bridge>)
 

@@ -12,6 +12,7 @@
 #include "harness/api/run_port.h"
 #include "harness/api/search_errors.h"
 #include "harness/search/console.h"
+#include "harness/search/outage_stage.h"
 #include "harness/system/kept_recordings.h"
 
 namespace wavetank {
@@ -84,6 +85,7 @@ class CampaignCall {
     search::SearchState state = list_faults(baseline_run);
     settings_.only_number = campaign_.only;
     settings_.without = campaign_.without;
+    add_outage_stage(baseline_run, state);
     settings_.random_lists = campaign_.pairs;
     settings_.repeats = has_processes ? 1 : 0;
     settings_.jobs = static_cast<std::size_t>(campaign_.jobs);
@@ -126,12 +128,14 @@ class CampaignCall {
   Result run_with(const std::vector<Fault>& chosen) {
     search::Script script{{{}, 0, settings_.seed}};
     check_faults(chosen, player_.options_of(script, false));
-    if (std::ranges::any_of(chosen, [this](const Fault& fault) {
-          return has_request_name(fault) && !shared_->named_faults.contains(fault.point);
-        })) {
+    const auto is_unknown = [this](const Fault& fault) {
+      return has_request_name(fault) && !shared_->named_faults.contains(fault.point);
+    };
+    if (std::ranges::any_of(chosen, is_unknown)) {
       search::Played baseline_run = play_baseline_run();
       if (!result_.failures.empty()) return finish();
-      (void)list_faults(baseline_run);
+      search::SearchState state = list_faults(baseline_run);
+      if (std::ranges::any_of(chosen, is_unknown)) add_outage_stage(baseline_run, state);
       result_ = {};
     }
     for (const Fault& fault : chosen) {
@@ -170,10 +174,20 @@ class CampaignCall {
   search::SearchState list_faults(search::Played& baseline_run) {
     search::SearchState state = search::list_function_faults(player_, settings_, baseline_run, passes());
     if (shared_->named_faults.size() > 100 * kMostNotes) shared_->named_faults.clear();
-    for (const search::Step& step : state.catalogue.steps) {
+    remember_names(state.catalogue);
+    return state;
+  }
+
+  void add_outage_stage(const search::Played& baseline_run, search::SearchState& state) {
+    if (baseline_run.baseline == nullptr) return;
+    search::plan_outage_stage(player_, settings_, *baseline_run.baseline, state);
+    remember_names(state.catalogue);
+  }
+
+  void remember_names(const search::Catalogue& catalogue) {
+    for (const search::Step& step : catalogue.steps) {
       if (step.fault.target.is_service) shared_->named_faults.insert_or_assign(step.fault.stem, step.fault);
     }
-    return state;
   }
 
   // What the user does in gdb may change the run, so it is played only once.

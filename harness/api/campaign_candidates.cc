@@ -91,7 +91,8 @@ std::vector<Fault> candidate_faults(const search::Played& baseline_run, const se
   for (const search::Step& step : catalogue.steps) {
     for (const faults::Fault& sequel : step.sequels) candidates.add_named(sequel.stem, 1, 1);
     // A list may have several faults of replication, which no setting protects against.
-    if (step.fault.subject() == faults::Subject::request && !faults::is_plain(step.fault.kind))
+    if (step.fault.subject() == faults::Subject::request && !faults::is_plain(step.fault.kind) &&
+        !faults::kOutageStage.has(step.fault.kind))
       candidates.add_named(step.fault.stem, step.occurrences.size(), passes);
   }
   return candidates.take();

@@ -11,6 +11,7 @@
 #include "harness/api/campaign_assertions.h"
 #include "harness/api/campaign_processes.h"
 #include "harness/api/cluster_impl.h"
+#include "harness/api/recovery_tester.h"
 #include "harness/api/run_port.h"
 #include "harness/journal/json_access.h"
 #include "harness/search/virtual_runner.h"
@@ -96,7 +97,8 @@ wt::harness::process::RunSettings RunImpl::settings() const {
           settings_.front_end == search::FrontEnd::command ? FrontEnd::command_line : FrontEnd::library,
           shared_.sandbox,
           std::move(fault_times_ns),
-          has_faults() ? settings_.debugger : ""};
+          has_faults() ? settings_.debugger : "",
+          script_.trial.has({faults::Kind::host_failure})};
 }
 
 void RunImpl::fail_with(const std::string& process, const wt::harness::process::Problem& problem) {
@@ -134,6 +136,8 @@ void RunImpl::take_processes() {
     }
   }
   played_.last_input_ns = processes.length().last_input_ns() - epoch_ns_;
+  if (script_.lists_steps) played_.memory_bytes = processes.memory_bytes();
+  played_.has_had_outage = processes.length().has_had_outage();
   played_.is_restless = processes.length().is_restless();
   for (const auto& instance : processes.instances()) {
     if (instance.number == 1) played_.output += instance.service->output;
@@ -143,14 +147,62 @@ void RunImpl::take_processes() {
   if (has_history_) add_processes_to(taps_->stop());
 }
 
+bool RunImpl::tests_recovery() const {
+  if (baseline() == nullptr || !healed_ || failed() || !baseline()->recovery.has_work()) return false;
+  const std::optional<std::set<search::Sign>>& signs = baseline()->recovery.signs;
+  return signs ? !signs->empty() && script_.tests_recovery && has_faults() : script_.learns_recovery;
+}
+
+// The run's result is complete by now. A process that fails from here on only leaves its work undone.
+void RunImpl::test_recovery() {
+  wt::harness::process::Supervisor& processes = *port_->processes();
+  RecoveryTester tester(*this, baseline()->recovery);
+  const wt::TimeNs began_ns = elapsed_ns();
+  std::optional<search::Sign> missing;
+  try {
+    if (script_.learns_recovery) played_.signs = tester.learn();
+    if (!script_.learns_recovery) missing = tester.find_missing_sign();
+  } catch (const Error& error) {
+    note_failure("exception", error.what());
+  }
+  played_.remarks.cut = processes.remarks().cut;
+  if (played_.remarks.cut != wt::harness::process::Cut::none || cluster_.finding() || check_ == "exception") {
+    played_.failure = failed() ? check_ : cluster_.finding()->check;
+    played_.failure_text = failed() ? what_ : cluster_.finding()->message;
+    return;
+  }
+  if (!missing) return;
+  played_.unhandled = missing->absence();
+  std::ranges::copy(tester.events(), back_inserter(played_.history->cluster_events));
+  auto events = std::make_shared<std::vector<wt::harness::RunEvent>>(*played_.history->events);
+  using EventKind = wt::harness::RunEvent::Kind;
+  for (wt::harness::RunEvent& event : processes.events(epoch_ns_)) {
+    if (event.time_ns > began_ns && (event.kind == EventKind::output || event.kind == EventKind::end))
+      events->push_back(std::move(event));
+  }
+  played_.history->events = std::move(events);
+}
+
 search::Played RunImpl::play(const std::function<void(Run&)>& program) {
+  bool is_concluded = false;
   {
     detail::RunPort port(*this);
     port_ = &port;
     call_program(program);
     if (port.processes() != nullptr) take_processes();
+    is_concluded = has_history_ && !port.failed() && tests_recovery();
+    if (is_concluded) {
+      port.processes()->keep_leavers();
+      conclude();
+      if (!port.failed()) test_recovery();
+    }
     port_ = nullptr;
   }
+  if (!is_concluded) conclude();
+  return std::move(played_);
+}
+
+void RunImpl::conclude() {
   count_hits();
   const wt::Warnings& warnings = detail::ClusterImpl::of(cluster_).session().simulated().kernel().warnings();
   if (warnings.failures() > 0) note_failure("strict", warnings.last_failure());
@@ -169,7 +221,6 @@ search::Played RunImpl::play(const std::function<void(Run&)>& program) {
     played_.history = taps_->finish();
   }
   taps_.reset();
-  return std::move(played_);
 }
 
 void RunImpl::note_failure(const std::string& check, const std::string& what) {
@@ -194,6 +245,7 @@ void RunImpl::heal() {
   healed_ = true;
   if (port_->processes() != nullptr) work_end_ns();
   count_hits();
+  if (steps_) steps_->end_outages();
   cluster_.execute(wt::harness::kHealBeginsNote);
   cluster_.remove_rules();
   cluster_.execute(R"({"do":"heal"})");
@@ -234,6 +286,7 @@ void RunImpl::bring_back() {
       cluster_.execute(json::serialize(json::object{{"do", "restart_bookie"}, {"bookie", bookie}}));
   }
   for (const int broker : cluster_.brokers()) {
+    if (steps_ && steps_->has_lost(broker)) continue;
     if (storage.at("log_kind") == "replicated")
       cluster_.execute(json::serialize(json::object{{"do", "set_disk_bytes"}, {"broker", broker}}));
     const BrokerStatus status = cluster_.broker_status(broker);

@@ -40,7 +40,7 @@ struct ProgramEvent {
 };
 inline constexpr std::string_view kOwnFaultActor = "fault";
 
-class RunImpl {
+class RunImpl final : private search::OutageHost {
  public:
   // The cluster's clock begins at `date`.
   RunImpl(const Options& options, TimePoint date, search::Script script, SharedProcesses& shared,
@@ -82,6 +82,8 @@ class RunImpl {
   const search::History& history_so_far() const { return taps_->so_far(); }
   // What the processes do from now on is no part of the run's history.
   void take_processes();
+  // Whether the processes must outlive the program, to show that they still work.
+  bool tests_recovery() const;
   const std::optional<wt::harness::process::Pace>& pace() const noexcept { return pace_; }
   // The oracle of this baseline judges the run, which must not have started a process yet.
   void use_baseline(std::shared_ptr<const search::VirtualBaseline> baseline);
@@ -120,7 +122,13 @@ class RunImpl {
 
   void call_program(const std::function<void(Run&)>& program);
   void note_foreign_exception();
+  void conclude();
+  void test_recovery();
   void count_hits();
+  void plan_end(wt::TimeNs end_ns) override;
+  void close_abandoned_connections() override;
+  std::uint64_t exits() const override;
+  std::uint64_t commits() const override;
   bool strikes(const faults::Fault& fault, std::uint64_t pass);
   bool has_steps() const;
   void expire_departed();
@@ -130,6 +138,9 @@ class RunImpl {
   int pid_of(const wt::harness::process::Instance& instance) const;
   wt::TimeNs work_end_ns();
   void add_processes_to(search::History& history);
+  const search::VirtualBaseline* baseline() const {
+    return played_.baseline ? played_.baseline.get() : script_.baseline;
+  }
   void bring_back();
   bool is_well();
   json::object ask(const json::object& question);

@@ -7,6 +7,7 @@
 #include "harness/api/run_port.h"
 #include "harness/process/settling.h"
 #include "harness/search/command_output.h"
+#include "harness/search/virtual_runner.h"
 
 namespace wavetank {
 inline namespace v1 {
@@ -21,9 +22,11 @@ constexpr std::int64_t kLongestZombie_ms = 20'000;
 // Without an input file, another schedule comes from delaying the responses to fetches.
 std::vector<json::object> delay_rules(const search::Script& script) {
   constexpr std::int64_t kStep_us = 1'000'000;
+  const std::set<std::string> streams = search::flowing_topics(*script.baseline);
   std::vector<std::pair<std::string, std::int32_t>> partitions;
   for (const search::Delivery& delivery : script.baseline->first().deliveries) {
-    if (std::ranges::count(partitions, std::pair(delivery.at.topic, delivery.at.partition)) == 0)
+    if (streams.contains(delivery.at.topic) &&
+        std::ranges::count(partitions, std::pair(delivery.at.topic, delivery.at.partition)) == 0)
       partitions.emplace_back(delivery.at.topic, delivery.at.partition);
   }
   std::vector<json::object> rules;
@@ -61,6 +64,7 @@ void RunImpl::arm() {
       if (pid_of(instance) == fault.target.main_pid) return port_->processes()->crash(*instance.service);
     }
   };
+  hooks.outage_host = this;
   if (const wt::Status status = steps_.emplace(session, std::move(armed), hooks).arm(); !status.ok())
     throw Error(ErrorCode::invalid_argument, std::string(wt::message_of(status)));
   if (script_.schedule == search::Script::Schedule::usual || has_staged_input_) return;
@@ -77,6 +81,28 @@ void RunImpl::count_hits() {
     if (script_.counts_passes && hits != nullptr)
       played_.passes[faults::counter_name(ruled[index])] = hits->to_number<std::uint64_t>();
   }
+}
+
+void RunImpl::plan_end(wt::TimeNs end_ns) {
+  port_->processes()->length().plan_outage_end(port_->now_ns(), epoch_ns_ + end_ns);
+}
+
+void RunImpl::close_abandoned_connections() {
+  port_->processes()->network().close_abandoned_connections();
+}
+
+std::uint64_t RunImpl::exits() const {
+  return static_cast<std::uint64_t>(
+      std::ranges::count_if(port_->processes()->instances(), [](const Instance& one) {
+        return one.pid == 0 && !one.was_killed && !one.service->is_test &&
+               one.service->spec.role == wt::harness::process::Role::service;
+      }));
+}
+
+std::uint64_t RunImpl::commits() const {
+  std::uint64_t sum = 0;
+  for (const Instance& instance : port_->processes()->instances()) sum += instance.facts.commits;
+  return sum;
 }
 
 bool RunImpl::strikes(const faults::Fault& fault, std::uint64_t pass) {
@@ -164,8 +190,8 @@ void RunImpl::expire_departed() {
   const auto tell = [this](const json::object& command) { cluster_.execute(json::serialize(command)); };
   for (const Instance& instance : port_->processes()->instances()) {
     const bool is_gone = instance.pid == 0 || !instance.held_connections.empty();
-    if (!is_gone || instance.service->succession.is_latest(instance.number) ||
-        !departed_.insert(pid_of(instance)).second)
+    if (!is_gone || instance.abandons_connections ||
+        instance.service->succession.is_latest(instance.number) || !departed_.insert(pid_of(instance)).second)
       continue;
     for (const std::string& group : cluster_.groups()) {
       for (const auto& member : cluster_.group(group).members) {

@@ -97,7 +97,10 @@ class SettlingProcesses {
   bool has_stalled_instance() const { return supervisor_.has_stalled_instance() || awaits_work(); }
   // A service that crashes again and again lingers for ever.
   bool awaits_work() const {
-    return supervisor_.is_lingering() && now() - began_ns_ < process::RunLength::kLongestWait_ns;
+    const process::RunLength& length = supervisor_.length();
+    return length.awaits_outage(now()) ||
+           (supervisor_.is_lingering() &&
+            now() - std::max(began_ns_, length.outage_end_ns()) < process::RunLength::kLongestWait_ns);
   }
 
   void heal() {
@@ -159,6 +162,7 @@ class SettlingProcesses {
 
 struct Process::State {
   Run& run;
+  RunImpl& impl;
   std::weak_ptr<process::Supervisor> owner;
   process::Service& unchecked_service;
 
@@ -183,14 +187,17 @@ Process::Process(Run& run, const std::string& name, const std::vector<std::strin
     const bool had_failed = impl.failed();
     process::Service& service = impl.port().processes()->add(std::move(spec));
     if (!had_failed) impl.port().raise_failure();
-    state_ = std::make_unique<State>(State{run, impl.port().processes(), service});
+    state_ = std::make_unique<State>(State{run, impl, impl.port().processes(), service});
   } catch (const process::Problem& problem) {
     impl.fail_with(name, problem);
   }
 }
 
 Process::~Process() {
-  if (!state_->owner.expired()) state_->supervisor().remove(state_->service());
+  if (state_->owner.expired()) return;
+  process::Supervisor& supervisor = state_->supervisor();
+  state_->impl.tests_recovery() ? supervisor.remove_soon(state_->service())
+                                : supervisor.remove(state_->service());
 }
 
 void Process::settle(Run& run, Duration quiet) {

@@ -18,6 +18,12 @@ bool wait_and_heal(Run& run, RunImpl& impl, const std::function<bool()>& conditi
   const wt::harness::process::OneProcessor processor;
   if (Process::wait_until(run, condition, patience)) return true;
   if (!impl.has_faults()) return false;
+  const auto is_past_outage = [&] {
+    const wt::TimeNs end_ns = impl.port().processes()->length().outage_end_ns();
+    return condition() || impl.port().now_ns() - patience.count() >= end_ns;
+  };
+  if (!impl.is_healed() && Process::wait_until(run, is_past_outage, Duration::max()) && condition())
+    return true;
   if (!impl.is_healed()) impl.heal();
   return Process::wait_until(run, condition, patience);
 }

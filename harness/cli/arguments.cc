@@ -587,7 +587,7 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
   if (takes_command && dashes != arguments.end()) {
     command.assign(dashes + 1, arguments.end());
     arguments.erase(dashes, arguments.end());
-    if (command.empty()) return usage_error(arguments.front() + ": behind '--' there must be a command.");
+    if (command.empty()) return usage_error(arguments.front() + ": a command must follow '--'.");
     out.run.command = command;
   }
   std::reverse(arguments.begin(), arguments.end());

@@ -20,6 +20,7 @@
 #include "harness/launch/service_player.h"
 #include "harness/search/console.h"
 #include "harness/search/known_findings.h"
+#include "harness/search/outage_stage.h"
 #include "harness/search/recording_checks.h"
 #include "harness/search/rule_text.h"
 #include "harness/search/test_input.h"
@@ -316,6 +317,7 @@ int explore_in_virtual_time(const ExploreArguments& arguments, const search::Scr
   search::describe_test_input(input, *baseline, baseline->state.summary);
   if (!arguments.ready.empty() && !baseline->test && baseline->late_topics.empty())
     baseline->state.summary.warnings.emplace_back("--ready has no effect without --test or --late-input.");
+  search::plan_outage_stage(player, settings, *baseline, baseline->state);
   player.release();
   std::vector<std::vector<std::string>> command_lines;
   command_lines.reserve(arguments.services.size());

@@ -15,10 +15,13 @@
 #include "harness/config/named_options.h"
 #include "harness/journal/text_file.h"
 #include "harness/process/addresses.h"
+#include "harness/system/resources.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
 namespace {
+
+constexpr std::size_t kMostJobs = 256;
 
 constexpr const char* kExploreExamples =
     "Examples:\n"
@@ -114,7 +117,8 @@ void add_fault_options(CLI::App& app, ExploreArguments& out) {
       ->excludes(only);
   app.add_flag("--list", out.settings.lists_only, "Print the roles, the limits and the faults, and try none");
   add_repeatable(app, "--without", out.settings.without, "PATTERN",
-                 "Leave out the faults whose names begin with these words.");
+                 "Leave out the faults whose names begin with these words. 'outages' leaves out all failures "
+                 "that last, flowing input and faults in a recovery.");
   app.add_option("--service", out.services,
                  "Shell command of the service, which explore then starts, kills and restarts itself. With "
                  "--virtual-time it can be repeated")
@@ -177,9 +181,9 @@ void add_verdict_options(CLI::App& app, ExploreArguments& out, VerdictWords& pro
                  "Read from this file what may differ between runs, or must not.");
   add_repeatable(app, "--promise", promises.texts, "PROMISE",
                  "One such promise, as in 'topic: \"invoices\" varies: \"value.attempt\"'.");
-  add_repeatable(
-      app, "--allow", promises.allowed, "VERDICT[:TOPIC]",
-      "Accept this verdict, also when the test fails, or one of the doubts untried and blind-check.");
+  add_repeatable(app, "--allow", promises.allowed, "VERDICT[:TOPIC]",
+                 "Accept this verdict, also when the test fails. untried and blind-check accept an "
+                 "inconclusive search.");
   add_repeatable(app, "--exactly-once", promises.exactly_once, "TOPIC",
                  "Report duplicates in this topic as a finding even after a redelivery.");
   app.add_option("--known", out.known,
@@ -211,9 +215,12 @@ void add_run_options(CLI::App& app, ExploreArguments& out) {
   constexpr std::int64_t kYear_s = std::int64_t{365} * 24 * 3600;
   app.option_defaults()->group("Runs");
   app.add_option("--jobs", out.settings.jobs,
-                 "Number of parallel runs, which share the test's database and ports")
-      ->check(CLI::Range(1, 256))
-      ->capture_default_str();
+                 "Number of parallel runs. In real time they share the test's database and ports, and the "
+                 "default is 1. "
+                 "In virtual time it is one for each core that has the memory, unless the runs share "
+                 "something outside")
+      ->option_text("N")
+      ->check(CLI::Range(std::size_t{1}, kMostJobs));
   const auto add_seconds = [&app](const char* name, DurationNs& value_ns, const char* help) {
     app.add_option_function<std::int64_t>(
            name, [&value_ns](std::int64_t seconds) { value_ns = seconds * kSecond_ns; }, help)
@@ -285,6 +292,10 @@ void add_virtual_time_options(CLI::App& app, ExploreArguments& out) {
   add_repeatable(app, "--load", out.load, "FILE",
                  "Take the input from this file, and do not run the command.")
       ->needs(flag);
+  add_repeatable(
+      app, "--aim", out.settings.aimed, "SERVICE",
+      "Aim the faults only at the service with this name in the report, while the others just run.")
+      ->needs(flag);
   app.add_flag(
          "--postgres", out.postgres,
          "Start the installed PostgreSQL inside the simulation, and set PGHOST, DATABASE_URL and their like")
@@ -310,7 +321,7 @@ void add_virtual_time_options(CLI::App& app, ExploreArguments& out) {
          "Deliver the input in steps once the services are ready, as for a consumer that starts at the end")
       ->needs(flag);
   app.add_option("--course", out.settings.course,
-                 "Warn if the run of --only takes another course than that of the Repeat line with this hash")
+                 "Warn if the run of --only has another schedule than that of the Repeat line with this hash")
       ->option_text("HASH")
       ->check([](const std::string& text) {
         const bool is_hash =
@@ -432,6 +443,10 @@ ExploreArguments parse_explore_arguments(std::vector<std::string> arguments,
   }
   if (const Status valid = take_promises(promises, out.settings.promises); !valid.ok())
     return wrong_usage(std::string(message_of(valid)));
+  if (out.virtual_time && app.count("--jobs") == 0) {
+    out.settings.jobs = std::min(usable_cores(), kMostJobs);
+    out.settings.may_lower_jobs = true;
+  }
   if (!out.settings.debugger.empty()) {
     out.settings.jobs = 1;
     out.settings.repeats = 0;

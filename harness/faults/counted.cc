@@ -34,7 +34,8 @@ bool can_strike(Kind kind, const RequestRow& request, const Passes& passes) {
 }  // namespace
 
 bool is_plain(Kind kind) {
-  return row_of(kind).subject == Subject::request && !kSignals.has(kind) && !kAtDeliveries.has(kind);
+  return row_of(kind).subject == Subject::request && !kSignals.has(kind) && !kAtDeliveries.has(kind) &&
+         !kOutageStage.has(kind);
 }
 
 std::string counter_name(const Fault& fault) {

@@ -43,6 +43,7 @@ Kind kind_of_rule(const Fault& fault) {
   Kind found = Kind::point;
   for (std::size_t index = 0; index < kKinds.size(); ++index) {
     const KindRow& row = kKinds.at(index);
+    if (row.has(of_outage_stage)) continue;
     if (row.action == fault.action && (found == Kind::point || row.delay_ms == fault.delay_ms))
       found = static_cast<Kind>(index);
   }
@@ -60,6 +61,11 @@ std::string Moment::text() const {
 std::string Fault::name() const {
   if (!work_number.empty()) return stem + work_number;
   return stem + std::string(moment.steps.empty() ? "" : kAtPass) + " #" + std::to_string(nth);
+}
+
+DurationNs Fault::outage_ns() const {
+  const bool fails_writes = kind == Kind::error_outage && find_request(site.api)->role == Role::write;
+  return (fails_writes ? kWriteOutage_ms : row_of(kind).outage_ms) * kMillisecond_ns;
 }
 
 Fault Fault::at(std::uint64_t occurrence) const {
@@ -86,7 +92,8 @@ Fault request_fault(Kind kind, const Site& site) {
               .action = std::string(row_of(kind).action),
               .delay_ms = row_of(kind).delay_ms,
               .site = site};
-  if (kind == Kind::retriable) fault.error = request.retriable_error;
+  if (kind == Kind::retriable || kind == Kind::error_outage) fault.error = request.retriable_error;
+  if (kind == Kind::unappended_timeout || kind == Kind::appended_timeout) fault.error = "REQUEST_TIMED_OUT";
   if (kind == Kind::refused) fault.error = request.is_pulsar ? kPulsarRefusal : kKafkaRefusal;
   return fault;
 }
@@ -146,7 +153,9 @@ json::object rule_of(const Fault& fault) {
         std::pair("transactional_id", &site.transactional_id), std::pair("client_id", &site.client_id)}) {
     if (!filter->empty()) rule[name] = *filter;
   }
-  if (fault.nth > 0) rule["nth"] = static_cast<std::int64_t>(fault.nth);
+  const auto nth = static_cast<std::int64_t>(fault.nth);
+  if (nth > 1 && row_of(fault.kind).has(repeats)) rule["skip"] = nth - 1;
+  if (nth > 0 && !row_of(fault.kind).has(repeats)) rule["nth"] = nth;
   if (kSignals.has(fault.kind) && fault.target.restartable) rule["restart"] = true;
   rule["action"] = fault.action;
   if (fault.delay_ms != 0 || fault.action == "delay")
@@ -169,6 +178,19 @@ std::string steps_after_rule(const Fault& fault) {
   }
   if (fault.kind == Kind::power_failure)
     return "Release the request. When it is written, call power_off and restart_broker for the leader.";
+  const std::int64_t outage_s = fault.outage_ns() / kSecond_ns;
+  if (row_of(fault.kind).has(repeats) && outage_s > 0)
+    return absl::StrCat("Remove the rule when the service gives up, or after ", outage_s, " s.");
+  if (fault.kind == Kind::broker_outage) return "Do not restart the broker.";
+  if (fault.kind == Kind::host_failure) return "Let the session of the killed instance expire by itself.";
+  if (fault.kind == Kind::cluster_outage) {
+    return absl::StrCat(
+        "When it holds the request, call close_port for every broker. Release the request, and "
+        "call open_port ",
+        outage_s, " s later.");
+  }
+  if (fault.kind == Kind::rolling_restart)
+    return "Release the request, and call stop_broker and restart_broker for one broker after another.";
   if (fault.kind != Kind::unclean_election) return "";
   return "When it holds the request, call stop_broker for a follower of " + topic +
          ". Release the request, crash the other replicas, restart the follower, and call elect_leader with "

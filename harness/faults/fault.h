@@ -29,9 +29,10 @@ struct Target {
   int generations = 0;       // from its process up to that one
   std::string group{};       // A rebalance concerns this group, or else those with the site's client id.
   DurationNs wait_ns = 0;    // A kill while processing comes so long after the delivery.
+  std::string service{};     // Its name, in virtual time. A job's process does not get it.
 };
 
-enum class Effect : std::uint8_t { request, delivery, file, peer, job, slowness };
+enum class Effect : std::uint8_t { request, delivery, file, peer, job, slowness, registry };
 enum class Side : std::uint8_t { before, after, during };
 
 // What a message to a peer is for. A login has no purpose of its own.
@@ -79,6 +80,11 @@ struct Fault {
 
   Subject subject() const { return row_of(kind).subject; }
   bool has_rule() const { return !action.empty(); }
+  const std::string& service() const {
+    return subject() == Subject::process ? moment.service : target.service;
+  }
+  // How long the failure lasts at most, or 0 if it strikes only once.
+  DurationNs outage_ns() const;
   // "kill before Produce invoices by billing #1"
   std::string name() const;
   Fault at(std::uint64_t occurrence) const;

@@ -45,6 +45,16 @@ enum class Kind : std::uint8_t {
   repeated_record,
   unreadable_record,
   added_partition,
+  error_outage,
+  link_outage,
+  broker_outage,
+  cluster_outage,
+  rolling_restart,
+  host_failure,
+  unappended_timeout,
+  appended_timeout,
+  throttle,
+  transactional_input,
   own,
   point,
 };
@@ -68,10 +78,13 @@ enum Trait : std::uint32_t {
   lasts = 1U << 7,    // More requests can fail than the one that is struck.
   signals = 1U << 8,  // The rule signals the client's process, and has it started again.
   at_delivery = 1U << 9,
-  after_handling = 1U << 10,  // A Kafka broker has handled the request by then.
-  rarely_finds = 1U << 11,    // Client libraries mostly recover by themselves, so these runs come late.
-  waits = 1U << 12,           // The fault needs a clock that runs.
-  is_outage = 1U << 13,       // These runs come last, and a time limit may leave them out without a doubt.
+  after_handling = 1U << 10,   // A Kafka broker has handled the request by then.
+  rarely_finds = 1U << 11,     // Client libraries mostly recover by themselves, so these runs come late.
+  waits = 1U << 12,            // The fault needs a clock that runs.
+  of_outage_stage = 1U << 13,  // See search::Trial::is_in_outage_stage.
+  repeats = 1U << 14,          // The rule strikes every request from the chosen one on, until it is removed.
+  gives_retriable_error = 1U << 15,
+  loses_request = 1U << 16,
 };
 
 struct KindRow {
@@ -83,12 +96,19 @@ struct KindRow {
   std::string_view action{};  // A fault that begins with "hold" takes further steps.
   std::int64_t delay_ms = 0;
   std::string_view why_absent = "the service takes no such step";
+  std::int64_t outage_ms = 0;  // The failure lasts at most so long.
 
   constexpr bool has(Trait trait) const { return (traits & trait) != 0; }
 };
 
 // Clients commit automatically every 5 s by default.
 inline constexpr std::int64_t kPastAutomaticCommit_ms = 6'000;
+// The delay of a failure lets other requests queue up behind the one that fails.
+inline constexpr std::int64_t kQueueing_ms = 200;
+// Most retry loops give up within a minute, and a group member's session ends after 45 s.
+inline constexpr std::int64_t kOutage_ms = 70'000;
+// librdkafka's producer gives up after 300 s, and a consumer leaves its group after as long without a poll.
+inline constexpr std::int64_t kWriteOutage_ms = 330'000;
 
 inline constexpr auto kKinds = std::to_array<KindRow>({
     {Kind::kill_before, "kill before", Subject::request, Situations::all, kills | signals, "kill_client"},
@@ -109,13 +129,12 @@ inline constexpr auto kKinds = std::to_array<KindRow>({
     // Clients give up a request, and coordinators a transaction, after 60 s by default.
     {Kind::timeout, "time out", Subject::request, Situations::first_and_middle,
      loses_response | delays_response | lasts | after_handling | rarely_finds | waits, "delay", 70'000},
-    // The delay lets other requests queue up behind the one that fails.
-    {Kind::retriable, "retriable error to", Subject::request, Situations::first_and_middle, rarely_finds,
-     "answer", 200},
+    {Kind::retriable, "retriable error to", Subject::request, Situations::first_and_middle,
+     gives_retriable_error | rarely_finds, "answer", kQueueing_ms},
     {Kind::lost_response, "lose response to", Subject::request, Situations::first_and_middle,
      loses_response | rarely_finds, "close_after"},
-    {Kind::lost_request, "disconnect before", Subject::request, Situations::first_and_middle, rarely_finds,
-     "close"},
+    {Kind::lost_request, "disconnect before", Subject::request, Situations::first_and_middle,
+     loses_request | rarely_finds, "close"},
     {Kind::crash_broker, "crash broker at", Subject::request, Situations::first_and_middle,
      fails_broker | after_handling | rarely_finds, "crash"},
     {Kind::lagging_followers, "lagging followers at", Subject::replicas, Situations::first_and_middle,
@@ -144,13 +163,34 @@ inline constexpr auto kKinds = std::to_array<KindRow>({
     // HTTP clients that have a timeout mostly wait for 60 s or less.
     {Kind::peer_late, "late response", Subject::process, Situations::first_and_middle, fails_peer | lasts, "",
      70'000, "no HTTP peer that it calls runs inside"},
-    // Most retry loops give up within a minute.
     {Kind::peer_outage, "outage", Subject::process, Situations::first_and_middle,
-     fails_peer | lasts | is_outage, "", 70'000, "no HTTP peer that it calls runs inside"},
+     fails_peer | lasts | of_outage_stage, "", 0, "no peer that the service calls runs inside", kOutage_ms},
     {Kind::repeated_record, "repeated record in", Subject::input, Situations::all},
     {Kind::unreadable_record, "unreadable record in", Subject::input, Situations::first_and_middle},
     // A consumer learns of a new partition within metadata.max.age.ms, which is five minutes by default.
     {Kind::added_partition, "added partition in", Subject::input, Situations::all, 0, "", 330'000},
+    {Kind::error_outage, "outage: retriable error to", Subject::request, Situations::first_and_middle,
+     gives_retriable_error | lasts | repeats | of_outage_stage, "answer", kQueueing_ms, "", kOutage_ms},
+    {Kind::link_outage, "outage: disconnect before", Subject::request, Situations::first_and_middle,
+     loses_request | loses_response | lasts | repeats | of_outage_stage, "close", kQueueing_ms, "",
+     kOutage_ms},
+    {Kind::broker_outage, "outage: crash broker at", Subject::request, Situations::first_and_middle,
+     fails_broker | after_handling | lasts | of_outage_stage, "crash", 0, "", kOutage_ms},
+    {Kind::cluster_outage, "outage: unreachable cluster at", Subject::request, Situations::first_and_middle,
+     fails_broker | lasts | of_outage_stage, "hold", 0, "", kOutage_ms},
+    {Kind::rolling_restart, "outage: rolling restart at", Subject::request, Situations::first_and_middle,
+     fails_broker | lasts | of_outage_stage, "hold", 0, "", kWriteOutage_ms},
+    // Nobody closes the connections of a lost host or ends its sessions, so the successor meets them.
+    {Kind::host_failure, "outage: kill before", Subject::request, Situations::first_and_middle,
+     kills | signals | of_outage_stage, "kill_client", 0, "", kOutage_ms},
+    {Kind::unappended_timeout, "REQUEST_TIMED_OUT before", Subject::request, Situations::first_and_middle,
+     gives_retriable_error | delays_response | lasts | of_outage_stage, "answer", kPastAutomaticCommit_ms},
+    {Kind::appended_timeout, "REQUEST_TIMED_OUT after", Subject::request, Situations::first_and_middle,
+     loses_response | delays_response | lasts | after_handling | of_outage_stage, "answer",
+     kPastAutomaticCommit_ms},
+    {Kind::throttle, "throttle", Subject::request, Situations::first_and_middle, repeats | of_outage_stage,
+     "throttle", 1},
+    {Kind::transactional_input, "aborted transactions in", Subject::input, Situations::all, of_outage_stage},
     {Kind::own, "own fault", Subject::program, Situations::all},
     // A delay at an inner point is longer than the clients of a campaign wait for a response.
     {Kind::point, "fault of the cluster", Subject::cluster, Situations::all, 0, "", 3'000},
@@ -189,6 +229,7 @@ inline constexpr KindSet kKills = kinds_with(kills);
 inline constexpr KindSet kSignals = kinds_with(signals);
 inline constexpr KindSet kAtDeliveries = kinds_with(at_delivery);
 inline constexpr KindSet kBrokerFailures = kinds_with(fails_broker);
+inline constexpr KindSet kOutageStage = kinds_with(of_outage_stage);
 
 // What a request means to a program.
 enum class Role : std::uint8_t { write, commit, transaction_end, heartbeat, other, lookup };
@@ -202,6 +243,17 @@ struct RequestRow {
   KindSet virtual_kinds{};  // In real time these would mostly wait for a client's timeout.
 
   bool changes_state() const { return kinds.has(Kind::kill_after); }
+  // A request can have each outage whose short form it can have.
+  constexpr bool can_have_outage(Kind kind) const {
+    const auto has = [this](Kind one) { return kinds.has(one) || virtual_kinds.has(one); };
+    if (kind == Kind::error_outage) return has(Kind::retriable);
+    if (kind == Kind::link_outage) return has(Kind::lost_request);
+    if (kind == Kind::host_failure) return has(Kind::kill_before);
+    if (kind == Kind::unappended_timeout || kind == Kind::appended_timeout || kind == Kind::throttle)
+      return name == "Produce";
+    return (kind == Kind::broker_outage || kind == Kind::cluster_outage || kind == Kind::rolling_restart) &&
+           has(Kind::crash_broker);
+  }
 };
 
 constexpr auto request_rows() {

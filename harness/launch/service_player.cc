@@ -19,6 +19,8 @@ namespace {
 
 namespace ws = wavetank::sim;
 
+constexpr std::chrono::milliseconds kSlowPause(3000);
+
 ws::RunImpl& current_run() {
   return static_cast<wavetank::detail::RunPort*>(wavetank::detail::current_port())->run_impl();
 }
@@ -133,6 +135,14 @@ void ServicePlayer::try_check_inside(ws::RunImpl& run, ws::PeerGroup& peers, std
   run.set_check(output);
 }
 
+bool ServicePlayer::shares_outside() const {
+  std::error_code ignored;
+  const bool has_logs = std::filesystem::exists(sandbox_.logs(), ignored) &&
+                        !std::filesystem::is_empty(sandbox_.logs(), ignored);
+  return !setup_.options.outside_ports.empty() || !setup_.outside_paths.empty() || has_logs ||
+         check_place_ == CheckPlace::outside;
+}
+
 std::vector<std::string> ServicePlayer::new_warnings() {
   constexpr std::size_t kMostNamed = 8;
   const auto news_of = [this](const std::set<std::string>& lines) {
@@ -181,15 +191,15 @@ void ServicePlayer::load_input(wavetank::Cluster& cluster) const {
 }
 
 // A cluster of its own brings any input into one form, with the timestamps that it has in the other runs.
-StagedInput ServicePlayer::stages_of(const search::Script& script,
-                                     const std::vector<search::InputChange>& changes,
-                                     wavetank::TimePoint date) const {
+const std::string& ServicePlayer::dumped_input(const search::Script& script, wavetank::TimePoint date) {
+  if (dumped_.first == date) return dumped_.second;
   wavetank::Cluster cluster =
       wavetank::detail::ClusterImpl::starting_at(player_->options_of(script, false), date);
   load_input(cluster);
   const std::string path = own_folder() + "/input.jsonl";
   cluster.dump(path);
-  return staged_input(search::read_file(path), script, changes);
+  dumped_ = {date, search::read_file(path)};
+  return dumped_.second;
 }
 
 std::list<ws::Process> ServicePlayer::start_services(ws::Run& run, std::size_t number) const {
@@ -222,22 +232,54 @@ void ServicePlayer::await_readiness(ws::Run& run, const ws::ProcessOptions& opti
   }
 }
 
+// The pause is well below the delay of a failing request, so that further ones follow it. During an outage
+// the rest of the records is spread out, and each waits for a leader as its producer would.
+void ServicePlayer::let_flow(ws::Run& run, const Stage& stage, TimeNs& outage_seen_ns) const {
+  constexpr std::chrono::milliseconds kPause(50);
+  ws::RunImpl& impl = current_run();
+  const TimeNs now_ns = impl.port().now_ns();
+  if (now_ns < impl.port().processes()->length().outage_end_ns())
+    outage_seen_ns = std::min(outage_seen_ns, now_ns);
+  const bool is_slow = now_ns - faults::kQueueing_ms * kMillisecond_ns > outage_seen_ns;
+  (void)ws::Process::wait_until(
+      run, [] { return false; }, is_slow ? kSlowPause : kPause);
+  const auto is_loaded = [&] {
+    const wavetank::Partition partition = run.cluster().partition(stage.first.topic, stage.first.partition);
+    if (!partition.writable || partition.leo > stage.first.offset) return partition.writable;
+    try {
+      load_stage(run, stage.dump);
+    } catch (const wavetank::Error&) {
+      return false;  // The leader has failed meanwhile.
+    }
+    return true;
+  };
+  if (!ws::Process::wait_until(run, is_loaded, std::chrono::nanoseconds(process::RunLength::kLongestWait_ns)))
+    load_stage(run, stage.dump);  // Its error says why.
+}
+
 // Gives the services the input that comes after their start: the later stages, and the test.
-void ServicePlayer::feed(ws::Run& run, const std::vector<std::string>& stages, std::size_t number) const {
+void ServicePlayer::feed(ws::Run& run, const std::vector<Stage>& stages, std::size_t number) const {
   const search::Script& script = current_run().script();
   // Several steps of the usual schedule fall into a restart.
-  const std::chrono::milliseconds pause(script.schedule == search::Script::Schedule::usual ? 700 : 3000);
+  const auto pause =
+      script.schedule == search::Script::Schedule::usual ? std::chrono::milliseconds(700) : kSlowPause;
   ws::ProcessOptions options = setup_.options;
   options.environment["WAVETANK_RUN"] = std::to_string(number);
   options.faults = ws::ProcessFaults::none();
   options.restarts = false;
-  const bool awaits_readiness = !script.late_topics.empty() || !setup_.test.empty();
+  const bool awaits_readiness =
+      !script.late_topics.empty() || !setup_.test.empty() || script.trial.has_flowing_input;
   if (awaits_readiness) await_readiness(run, options);
+  TimeNs outage_seen_ns = kNever_ns;
   for (std::size_t stage = 1; stage < stages.size(); ++stage) {
+    if (script.trial.has_flowing_input) {
+      let_flow(run, stages[stage], outage_seen_ns);
+      continue;
+    }
     const std::chrono::nanoseconds start(stage == 1 && !awaits_readiness ? script.pace->start_ns : 0);
     (void)ws::Process::wait_until(
         run, [] { return false; }, start + pause);
-    load_stage(run, stages[stage]);
+    load_stage(run, stages[stage].dump);
   }
   if (!setup_.test.empty()) ws::Process::run_test(run, shell_command(setup_.test), options);
 }
@@ -268,14 +310,16 @@ void ServicePlayer::serve(ws::Run& run) {
   const search::Script& script = impl.script();
   const std::vector<search::InputChange> changes = input_changes(*script.baseline, script.trial);
   const bool is_staged =
-      has_input_file() && (!changes.empty() || script.schedule != search::Script::Schedule::usual ||
-                           !script.without.empty() || !script.late_topics.empty());
+      has_input_file() &&
+      (!changes.empty() || script.schedule != search::Script::Schedule::usual || !script.without.empty() ||
+       !script.late_topics.empty() || script.trial.has_flowing_input);
   const wavetank::TimePoint date = run.cluster().now() - std::chrono::nanoseconds(impl.elapsed_ns());
-  const auto [stages, new_partitions] = is_staged ? stages_of(script, changes, date) : StagedInput();
+  const auto [stages, new_partitions] =
+      is_staged ? staged_input(dumped_input(script, date), script, changes) : StagedInput();
   if (is_staged) {
     impl.note_staged_input();
     run.cluster().advance(std::chrono::milliseconds(500));
-    load_stage(run, stages.front());
+    load_stage(run, stages.front().dump);
   } else {
     load_input(run.cluster());
   }

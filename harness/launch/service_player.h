@@ -35,6 +35,7 @@ class ServicePlayer final : public search::Player {
   search::Played play(const search::Script& script) override;
   bool has_input_file() const override { return !setup_.input.empty(); }
   std::optional<search::CheckOutput> check_without_work(std::size_t run) override;
+  bool shares_outside() const override;
   void release() override { player_->release(); }
   // Returns what the runs of all jobs have warned of since the last call, and the changes that were dropped.
   std::vector<std::string> new_warnings();
@@ -46,11 +47,11 @@ class ServicePlayer final : public search::Player {
   void move_check_outside();
   void try_check_inside(wavetank::sim::RunImpl& run, wavetank::sim::PeerGroup& peers, std::size_t number);
   void serve(wavetank::sim::Run& run);
-  StagedInput stages_of(const search::Script& script, const std::vector<search::InputChange>& changes,
-                        wavetank::TimePoint date) const;
+  const std::string& dumped_input(const search::Script& script, wavetank::TimePoint date);
   void add_partitions(wavetank::sim::Run& run, const std::string& stage) const;
   std::list<wavetank::sim::Process> start_services(wavetank::sim::Run& run, std::size_t number) const;
-  void feed(wavetank::sim::Run& run, const std::vector<std::string>& stages, std::size_t number) const;
+  void feed(wavetank::sim::Run& run, const std::vector<Stage>& stages, std::size_t number) const;
+  void let_flow(wavetank::sim::Run& run, const Stage& stage, TimeNs& outage_seen_ns) const;
   void await_readiness(wavetank::sim::Run& run, const wavetank::sim::ProcessOptions& options) const;
   void load_stage(wavetank::sim::Run& run, const std::string& stage) const;
   search::CheckOutput check(wavetank::Cluster& cluster, std::size_t number, const std::string& run_dir) const;
@@ -69,6 +70,7 @@ class ServicePlayer final : public search::Player {
   wavetank::sim::PeerOptions peers_;
   const process::Sandbox sandbox_;
   std::set<std::string> told_;  // new_warnings() has returned these warnings and paths.
+  std::pair<wavetank::TimePoint, std::string> dumped_;  // the input of the runs with this date
   std::size_t plays_ = 0;
   CheckPlace check_place_ = CheckPlace::inside;
   std::string reason_for_outside_;

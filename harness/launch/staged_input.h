@@ -9,10 +9,14 @@
 
 namespace wt::harness::launch {
 
-// All of these are dumps.
+struct Stage {
+  std::string dump{};
+  search::RecordPosition first{};  // A stage of flowing input has records of one partition, from this one on.
+};
+
 struct StagedInput {
-  std::vector<std::string> stages;  // The first is loaded before the services start.
-  std::string new_partitions;       // It comes once they are at work, unless it is empty.
+  std::vector<Stage> stages;   // The first is loaded before the services start.
+  std::string new_partitions;  // This dump comes once they are at work, unless it is empty.
 };
 
 // Takes the dump of a cluster that has loaded the input. The result has the script's schedule and the

@@ -58,6 +58,8 @@ Judgement judge_call_cases(const Baseline& baseline, const Judgement& whole, con
     Judgement judgement = judge(*control, run, faults);
     if (is_doubt(judgement.verdict.kind)) {
       doubtful = std::move(judgement);
+    } else if (judgement.verdict.symptom == Symptom::not_recovered) {
+      return judgement;  // The case explains everything else.
     } else if (!is_failure(judgement.verdict.kind)) {
       judgement.excuses.insert(Excuse::failed_call);
       return judgement;
@@ -81,9 +83,15 @@ Judgement judge_call_cases(const Baseline& baseline, const Judgement& whole, con
 
 bool is_independent_of_calls(const Baseline& baseline, const Verdict& failure) {
   using enum Symptom;
-  return std::set{silent_after_restart, ended_for_good, endless_copies}.contains(failure.symptom) ||
+  return std::set{silent_after_restart, ended_for_good, not_recovered, endless_copies}.contains(
+             failure.symptom) ||
          failure.kind == VerdictKind::test_fails || failure.kind == VerdictKind::internal_error ||
          (failure.kind == VerdictKind::duplicate && baseline.promises.about(failure.topic).exactly_once);
+}
+
+// A service may put the offset of its input into its output, as a key that tells copies apart.
+bool may_show_offsets(const Verdict& failure) {
+  return failure.kind == VerdictKind::wrong_value || failure.symptom == Symptom::check_has_other_lines;
 }
 
 Judgement judge_effects(const Baseline& baseline, const Observation& run, const FaultFacts& faults,
@@ -93,6 +101,11 @@ Judgement judge_effects(const Baseline& baseline, const Observation& run, const 
                         .sentence = "The service does not recover: long after the fault, " +
                                     controls.calls.failures.back() + "."}};
   Judgement whole = compare_with_control(baseline, run, faults, controls);
+  if (faults.moves_offsets && std::ranges::any_of(whole.differences, may_show_offsets))
+    return {
+        .verdict = {
+            .kind = VerdictKind::not_judged,
+            .sentence = "The output has other values, which may come from the other offsets of the input."}};
   if (!is_failure(whole.verdict.kind) || controls.calls.kind == CallFacts::Kind::as_usual) return whole;
   for (const Verdict& failure : whole.differences) {
     if (is_independent_of_calls(baseline, failure)) return {.verdict = failure};
@@ -187,7 +200,7 @@ Judgement decide(const Baseline* baseline, const Observation& run, const FaultFa
     result.verdict = {.kind = VerdictKind::not_judged,
                       .sentence = "Nothing shows the effects of " + faults.unobserved_target + "."};
   } else if (faults.has_unstruck) {
-    result.verdict = {.kind = VerdictKind::missed, .sentence = "Not all of the faults struck."};
+    result.verdict = {.kind = VerdictKind::missed, .sentence = "Not all of the faults were injected."};
   }
   return result;
 }

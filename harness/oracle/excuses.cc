@@ -172,10 +172,21 @@ bool has_output_after(const Account& account, TimeNs time_ns) {
   });
 }
 
+// A write can reach the service's own deadline before it is sent, while its client looks for a broker.
+bool delays_unsent_writes(const Account& account) {
+  constexpr std::array kPreparations = {"Metadata", "InitProducerId", "AddPartitionsToTxn",
+                                        "LOOKUP",   "PRODUCER",       "PARTITIONED_METADATA"};
+  return account.faults.fails_broker ||
+         std::ranges::any_of(account.history.requests, [&kPreparations](const ClientRequest& request) {
+           return request.hit && std::ranges::count(kPreparations, request.api) > 0;
+         });
+}
+
 // Takes the dead letters of inputs whose handling has failed elsewhere than at a write. Returns their number.
 std::size_t take_letters_of_inputs(Account& account) {
   const FaultFacts& faults = account.faults;
-  if (!faults.fails_peer && !faults.delays_response && !faults.lasts) return 0;
+  if (!faults.fails_peer && !faults.delays_response && !faults.lasts && !delays_unsent_writes(account))
+    return 0;
   std::vector<Difference> letters;
   std::erase_if(account.differences, [&](const Difference& one) {
     const WrittenRecord* const input =

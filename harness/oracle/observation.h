@@ -66,6 +66,8 @@ struct Observation {
   Ending ending = Ending::with_test;
   std::optional<Abort> abort{};
   bool has_history = true;
+  // What the services have left undone when they got more input after the run: "billing receives no record".
+  std::string unhandled{};
 };
 
 // What the faults of a run do. A flag is set if it holds for any of them.
@@ -96,6 +98,7 @@ struct FaultFacts {
   std::string unobserved_target{};  // All are aimed at this service, whose effects nothing shows.
   bool repeats_input = false;
   bool adds_partition = false;
+  bool moves_offsets = false;  // The input has other offsets than without faults.
   std::vector<traffic::WrittenRecord> unreadable_inputs{};  // as they are without faults
 };
 

@@ -46,6 +46,7 @@ class Judge {
         ending_(run.ending),
         strike_(account_.strike),
         was_aborted_(run.abort.has_value()),
+        unhandled_(run.unhandled),
         known_defect_(defect_behind_undone_work()) {
     if (test_.fails_at_any_kill) test_ = {.fails_at_any_kill = true, .end_ns = 0};
     is_stalled_ = progress_.idle_ns >= stuck_after(baseline);
@@ -136,7 +137,7 @@ class Judge {
       return std::pair(one.kind, stages.depth_of(one.topic));
     });
     if (!failures_.empty()) {
-      if (!strike_.has_struck) failures_.front().sentence += " No fault had struck in this run.";
+      if (!strike_.has_struck) failures_.front().sentence += " No fault had been injected in this run.";
       return failures_.front();
     }
     for (const Verdict& note : account_.notes) {
@@ -379,7 +380,7 @@ class Judge {
     if (const std::string input = input_with_loss(); !input.empty() && (is_unfinished || test_.failed))
       return Verdict{has_received_rest_of(input) || !has_stopped ? Kind::not_judged : Kind::unexplained, "",
                      "The fault has also cost records of the input " + input + "."};
-    if (silent.empty() && !is_unfinished) return std::nullopt;
+    if (silent.empty() && !is_unfinished) return judge_recovery();
     if (silent.empty() && ending_ != Ending::settled && waited_for_rebalance(history_, strike_))
       return Verdict{Kind::not_judged, "", "The group was waiting for a former member's session to expire."};
     if (silent.empty() && !has_stopped) return std::nullopt;
@@ -397,6 +398,21 @@ class Judge {
     }
     if (!silent.empty() && is_allowed(Kind::not_restarted, ""))
       return Verdict{Kind::not_judged, "", stuck.sentence};
+    if (is_allowed(Kind::stuck, "")) return Verdict{Kind::allowed, "", stuck.sentence};
+    add(std::move(stuck));
+    return std::nullopt;
+  }
+
+  // Another failure is the graver finding, and mostly has the same cause.
+  std::optional<Verdict> judge_recovery() {
+    if (unhandled_.empty() || !failures_.empty()) return std::nullopt;
+    Verdict stuck{.kind = Kind::stuck,
+                  .sentence = "The service does not recover: when more input arrives, " + unhandled_ + ".",
+                  .symptom = Symptom::not_recovered};
+    if (!known_defect_.empty()) {
+      account_.excuses.insert(Excuse::known_stall);
+      return Verdict{Kind::not_judged, "", stuck.sentence, known_defect_};
+    }
     if (is_allowed(Kind::stuck, "")) return Verdict{Kind::allowed, "", stuck.sentence};
     add(std::move(stuck));
     return std::nullopt;
@@ -447,7 +463,7 @@ class Judge {
     if (const std::string reason = absent_effect(history_, faults_); !reason.empty()) return unjudged(reason);
     if (const Verdict* const note = note_of(Kind::diverted)) return *note;
     if (!account_.notes.empty()) return account_.notes.front();
-    if (strike_.hits < faults_.at_requests) return {Kind::missed, "", "Not all of the faults struck."};
+    if (strike_.hits < faults_.at_requests) return {Kind::missed, "", "Not all of the faults were injected."};
     return {};
   }
 
@@ -481,6 +497,7 @@ class Judge {
   const Ending ending_;
   const Strike& strike_;
   const bool was_aborted_;
+  const std::string& unhandled_;
   std::string known_defect_;
   bool is_stalled_ = false;
   bool was_left_to_finish_ = false;

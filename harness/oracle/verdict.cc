@@ -66,6 +66,7 @@ constexpr auto kSymptoms = std::to_array<SymptomRow>({
     {Symptom::endless_copies, "endless-copies"},
     {Symptom::replayed_input, "replayed-input"},
     {Symptom::ended_for_good, "ended-for-good"},
+    {Symptom::not_recovered, "not-recovered"},
 });
 
 template <class Row, std::size_t Size>

@@ -77,6 +77,7 @@ enum class Symptom : std::uint8_t {
   endless_copies,
   replayed_input,
   ended_for_good,
+  not_recovered,
 };
 std::string symptom_name(Symptom symptom);  // "changed-record"
 std::optional<Symptom> symptom_from_name(const std::string& name);

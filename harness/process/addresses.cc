@@ -48,7 +48,7 @@ Addresses addresses_of(SimulatedCluster& simulated, const ChosenPorts& chosen) {
   std::vector<ListenerAddress> listeners;
   const auto add = [&](int first_port, int count, Wire wire) {
     for (int i = 0; i < count; ++i) {
-      out.ports[first_port + i] = {listeners.size(), wire};
+      out.ports[first_port + i] = {listeners.size(), wire, false, first_port == kRegistryPort};
       if (first_port == kAdminPort) out.ports[kAdvertisedAdminPort + i] = {listeners.size(), wire, true};
       listeners.push_back({"", "127.0.0.1", static_cast<std::uint16_t>(first_port + i)});
     }

@@ -13,6 +13,7 @@ struct ClusterPort {
   std::size_t listener = 0;
   Wire wire = Wire::kafka;
   bool is_alias = false;  // A process may take this port for itself.
+  bool is_registry = false;
 };
 
 struct Addresses {

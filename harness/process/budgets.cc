@@ -11,7 +11,6 @@
 #include "harness/process/problem.h"
 
 namespace wt::harness::process {
-namespace {
 
 // Each process of an instance maps the same shared memory.
 std::uint64_t resident_bytes(const std::vector<pid_t>& processes) {
@@ -27,6 +26,8 @@ std::uint64_t resident_bytes(const std::vector<pid_t>& processes) {
   }
   return (own_kib + shared_kib) << 10;
 }
+
+namespace {
 
 std::uint64_t allocated_bytes(const std::string& folder) {
   constexpr std::uint64_t kBlock_bytes = 512;

@@ -9,6 +9,7 @@ namespace {
 constexpr int kFirstError = 400;
 constexpr int kSwitchingProtocols = 101;
 constexpr std::size_t kMostResponse_bytes = 64 << 10;
+constexpr std::size_t kMostKeptRequest_bytes = 1 << 20;
 
 std::int64_t link_of(const Message& message) {
   if (const auto* const data = message.as<ShimData>()) return data->link;
@@ -63,10 +64,17 @@ CallTap::Passage CallTap::on_request(std::int64_t link, std::string_view bytes) 
       passage.is_input = passage.is_input || !is_safe_method(name);
     }
     if (!watched.withholds_request) passage.bytes += piece.bytes;
+    if (watched.is_http && watched.request.size() <= kMostKeptRequest_bytes) watched.request += piece.bytes;
     if (!piece.ends_message) continue;
     watched.withholds_request = false;
-    calls_[watched.latest->call].data =
-        watched.requests.message().path() + " " + watched.requests.message().body;
+    Call& call = calls_[watched.latest->call];
+    call.data = watched.requests.message().path() + " " + watched.requests.message().body;
+    std::string request = std::exchange(watched.request, {});
+    const bool is_first_of_its_kind =
+        !std::exchange(call.is_safe() ? has_safe_request_ : has_unsafe_request_, true);
+    if (!is_first_of_its_kind || request.size() > kMostKeptRequest_bytes) continue;
+    call.request = std::move(request);
+    call.port = watched.port;
   }
   fail_withheld(link, watched, passage.responses);
   return passage;

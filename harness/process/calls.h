@@ -22,6 +22,9 @@ struct Call {
   std::string response{};  // Only a failure's is kept.
   End end = End::none;     // The service's side has ended the link before the next call.
   std::string data{};      // See RunEvent.
+  // With these, a call can be made again. Only the first safe call and the first other one have them.
+  std::string request{};
+  std::int64_t port = 0;
 
   bool is_safe() const { return is_safe_method(name); }
   std::string text() const { return name + " #" + std::to_string(nth); }
@@ -49,7 +52,7 @@ class CallTap {
   explicit CallTap(CallScript script = {}) : script_(std::move(script)) {}
 
   // Takes the test's end of a link to a service.
-  void watch(std::int64_t link) { links_[link] = {}; }
+  void watch(std::int64_t link, std::int64_t port = 0) { links_[link] = {.port = port}; }
   void forget(std::int64_t link) { links_.erase(link); }
   bool watches(std::int64_t link) const { return links_.contains(link); }
 
@@ -70,10 +73,12 @@ class CallTap {
     bool arrives() const { return failure == nullptr || failure->arrives; }
   };
   struct Watched {
+    std::int64_t port = 0;
+    std::string request{};  // the bytes of the current one
     HttpReader requests{HttpReader::Direction::requests};
     HttpReader responses{HttpReader::Direction::responses};
-    std::deque<Open> open;  // the calls that await their response
-    std::optional<Open> latest;
+    std::deque<Open> open{};  // the calls that await their response
+    std::optional<Open> latest{};
     bool is_http = false;
     bool withholds_request = false;
     bool has_failed = false;  // The test gets nothing more until its next call.
@@ -92,6 +97,8 @@ class CallTap {
   std::map<std::string, std::size_t> counts_;
   std::size_t counted_ = 0;
   bool has_passed_limit_ = false;
+  bool has_safe_request_ = false;
+  bool has_unsafe_request_ = false;
 };
 
 }  // namespace wt::harness::process

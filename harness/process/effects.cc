@@ -173,8 +173,11 @@ std::int64_t Supervisor::open_link(Instance& instance, std::int64_t port) {
 void Supervisor::on_connect(Instance& instance, std::int64_t port) {
   if (instance.service->is_test) return connect_test(instance, port);
   const ServiceSpec& spec = instance.service->spec;
-  if (offer(instance, spec.loses_links && !network_.is_of_cluster(port), Kind::refused_connection,
-            {instance.service_name, Side::during, Effect::peer, "to " + network_.name_of(port)}))
+  const bool is_registry = network_.is_of_registry(port) && length_.has_pace();
+  if (offer(instance, spec.loses_links && (is_registry || !network_.is_of_cluster(port)),
+            Kind::refused_connection,
+            {instance.service_name, Side::during, is_registry ? Effect::registry : Effect::peer,
+             "to " + (is_registry ? "the registry" : network_.name_of(port))}))
     return respond(instance, ShimConnected{0});
   respond(instance, ShimConnected{open_link(instance, port)});
 }
@@ -199,15 +202,23 @@ void Supervisor::on_send(Instance& instance, const ShimSend& send, const std::st
     if (send.actor.attempt == attempt_first) link->effect = link->tap->on_request(bytes, instance.facts);
   }
   if (instance.facts.inquiries != inquiries) length_.note_inquiry(now());
+  const auto pass_on = [&,
+                        is_for_registry = link != nullptr && link->registry_requests && length_.has_pace()] {
+    is_for_registry ? send_to_registry(instance, send.link, bytes)
+                    : network_.send(instance, send.link, bytes);
+  };
   if (link == nullptr || link->effect.empty()) {
-    network_.send(instance, send.link, bytes);
+    pass_on();
     return respond(instance);
   }
   const std::string what = link->effect;
   if (!before_effect(instance, send.actor, {instance.service_name, Side::before, Effect::request, what}))
     return;
   note_effect(instance, Effect::request);
-  network_.send(instance, send.link, bytes);
+  if (const faults::RequestRow* const row = faults::find_request(what);
+      row != nullptr && row->role != faults::Role::write)
+    ++instance.facts.commits;
+  pass_on();
   after_effect(instance, Effect::request, what, send.actor);
   respond(instance);
 }

@@ -1,6 +1,7 @@
 #include "harness/process/network.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/kernel/hash.h"
 
@@ -14,6 +15,8 @@ constexpr std::int64_t kNoPort = -1;
 constexpr std::size_t kSegment_bytes = 536;
 constexpr std::uint64_t kSplitRarity = 2;
 constexpr DurationNs kSegmentGap_ns = 20 * kMicrosecond_ns;
+// At the usual latency, a consumer that cannot pass a batch would use up the real time of its run.
+constexpr DurationNs kSpinLatency_ns = 100 * kMillisecond_ns;
 
 // Returns the link whose bytes or end the message brings, or 0.
 std::int64_t stream_of(const Message& message) {
@@ -29,6 +32,10 @@ std::int64_t stream_of(const Message& message) {
 
 bool Network::is_of_cluster(std::int64_t port) const {
   return cluster_ports_.contains(port) && !cluster_ports_.at(port).is_alias;
+}
+
+bool Network::is_ephemeral(std::int64_t port) {
+  return port >= kFirstFreePort && port < kFirstFreePort + kFreePorts;
 }
 
 std::int64_t Network::port_of(const std::string& unix_socket) {
@@ -128,12 +135,14 @@ std::int64_t Network::connect_cluster(Endpoint& from, std::int64_t port) {
   for (const auto& entry : cluster_ports_) {
     if (entry.second.is_alias && entry.second.listener == target.listener) from.uses_admin_api = true;
   }
+  if (target.is_registry && surroundings_.now_ns() < registry_refuses_until_ns_) return 0;
   const std::uint64_t connection = surroundings_.connect_listener(target.listener);
   if (connection == 0) return 0;
-  return by_connection_[connection] = add({.owner = &from,
-                                           .port = port,
-                                           .connection = connection,
-                                           .tap = std::make_unique<WireTap>(target.wire)});
+  Link link{
+      .owner = &from, .port = port, .connection = connection, .tap = std::make_unique<WireTap>(target.wire)};
+  if (target.is_registry)
+    link.registry_requests = std::make_unique<HttpReader>(HttpReader::Direction::requests);
+  return by_connection_[connection] = add(std::move(link));
 }
 
 std::int64_t Network::connect_outside(Endpoint& from, std::uint16_t port, DurationNs timeout_ns) {
@@ -175,6 +184,7 @@ void Network::note_consumed(std::int64_t id, std::int64_t bytes) {
 
 void Network::send(Endpoint& from, std::int64_t id, const std::string& bytes) {
   Link* const link = find(id);
+  if (link != nullptr && link->drops_writes && link->tap) return;
   if (link != nullptr && link->drops_writes) return deliver(from, {ShimConsumed{id, std::ssize(bytes)}});
   if (link != nullptr && link->outside) return link->outside->write(bytes);
   if (link != nullptr && by_connection_.contains(link->connection))
@@ -234,8 +244,15 @@ void Network::remove(const Endpoint& endpoint) {
   std::erase_if(bindings_, [&endpoint](const Binding& binding) { return binding.owner == &endpoint; });
   for (auto next = links_.begin(); next != links_.end();) {
     const auto link = next++;
-    if (link->second.owner == &endpoint) close(link->first);
+    if (link->second.owner != &endpoint) continue;
+    if (endpoint.abandons_connections && by_connection_.erase(link->second.connection) > 0)
+      abandoned_.push_back(link->second.connection);
+    close(link->first);
   }
+}
+
+void Network::close_abandoned_connections() {
+  for (const std::uint64_t connection : std::exchange(abandoned_, {})) surroundings_.close(connection);
 }
 
 std::int64_t Network::read_outside_peers() {
@@ -275,10 +292,21 @@ void Network::cut_off(Endpoint& server, TimeNs until_ns) {
   for (const std::int64_t id : clients) reset(id);
 }
 
+void Network::cut_off_registry(TimeNs until_ns) {
+  registry_refuses_until_ns_ = until_ns;
+  std::vector<std::int64_t> clients;
+  for (const auto& [id, link] : links_) {
+    if (link.registry_requests) clients.push_back(id);
+  }
+  for (const std::int64_t id : clients) reset(id);
+}
+
 void Network::respond_instead(std::int64_t id, std::string_view response) {
   Link& link = links_.at(id);
+  if (by_connection_.erase(link.connection) > 0) surroundings_.close(link.connection);
+  if (link.tap) link.tap->on_response(response);
   shut_down(id);
-  links_.at(std::exchange(link.other_end, 0)).other_end = 0;
+  if (link.other_end != 0) links_.at(std::exchange(link.other_end, 0)).other_end = 0;
   link.drops_writes = true;
   deliver_data(*link.owner, id, response, WireTap::News::none);
   deliver(*link.owner, {ShimShutdown{id}});
@@ -320,7 +348,10 @@ void Network::on_bytes(std::uint64_t connection, std::string_view bytes) {
   const auto found = by_connection_.find(connection);
   if (found == by_connection_.end() || bytes.empty()) return;
   const Link& link = links_.at(found->second);
-  deliver_data(*link.owner, found->second, bytes, link.tap->on_response(bytes));
+  const WireTap::News news = link.tap->on_response(bytes);
+  if (news == WireTap::News::records) ++link.owner->facts.deliveries;
+  deliver_data(*link.owner, found->second, bytes, news);
+  if (link.tap->is_spinning()) link.owner->arrivals.back().time_ns += kSpinLatency_ns;
 }
 
 void Network::on_closed(std::uint64_t connection, bool is_reset) {

@@ -23,6 +23,7 @@ struct Endpoint {
   std::deque<Arrival> arrivals;
   ClientFacts facts;
   bool uses_admin_api = false;
+  bool abandons_connections = false;  // The cluster does not learn of its end.
   TimeNs refuses_until_ns = 0;
 };
 
@@ -32,6 +33,7 @@ struct Link {
   bool is_accepted = false;
   std::uint64_t connection = 0;  // Only a link to the cluster has this and a tap.
   std::unique_ptr<WireTap> tap{};
+  std::unique_ptr<HttpReader> registry_requests{};
   std::int64_t other_end = 0;
   std::unique_ptr<OutsidePeer> outside{};
   bool awaits_peer = false;
@@ -54,6 +56,11 @@ class Network {
       : surroundings_(surroundings), cluster_ports_(std::move(ports)), random_(seed) {}
 
   bool is_of_cluster(std::int64_t port) const;
+  bool is_of_registry(std::int64_t port) const {
+    return is_of_cluster(port) && cluster_ports_.at(port).is_registry;
+  }
+  // Whether bind() may have chosen the port, so that the next instance gets another one.
+  static bool is_ephemeral(std::int64_t port);
   // The name of a Unix socket has a number, which stands wherever a port does.
   std::int64_t port_of(const std::string& unix_socket);
   // Returns "port 80", or "socket" and the name.
@@ -85,6 +92,7 @@ class Network {
   // Closes the link, and tells its owner.
   void reset(std::int64_t id);
   void remove(const Endpoint& endpoint);
+  void close_abandoned_connections();
   // Returns the port of a peer that has responded too late, or 0.
   std::int64_t read_outside_peers();
 
@@ -92,6 +100,7 @@ class Network {
   bool has_listener(const std::string& service) const;
   // Resets the links to the server, which refuses new ones until that time.
   void cut_off(Endpoint& server, TimeNs until_ns);
+  void cut_off_registry(TimeNs until_ns);
   // The server sees the link end, and gets nothing more.
   void respond_instead(std::int64_t id, std::string_view response);
   void hold_responses(std::int64_t id, TimeNs until_ns);
@@ -135,6 +144,8 @@ class Network {
   std::int64_t last_link_ = 0;
   std::int64_t free_ports_taken_ = 0;  // As in Linux, a port is not given out again at once.
   TimeNs last_failure_ns_ = 0;
+  TimeNs registry_refuses_until_ns_ = 0;
+  std::vector<std::uint64_t> abandoned_;
 };
 
 }  // namespace wt::harness::process

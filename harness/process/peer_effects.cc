@@ -12,6 +12,7 @@ namespace {
 
 constexpr std::string_view kUnavailableResponse =
     "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
+constexpr DurationNs kPeerOutage_ns = faults::kOutage_ms * kMillisecond_ns;
 
 }  // namespace
 
@@ -28,6 +29,7 @@ void Supervisor::note_exchange(Instance& instance, const Link& link, bool has_en
   exchanges_.update(link.exchange, tap);
   const bool knows_polls = length_.has_pace() || peer_behind(link) != nullptr;
   if (tap.access() == Access::login && knows_polls) return;
+  if (tap.access() == Access::write && has_ended) ++instance.facts.peer_writes;
   if (tap.access() == Access::write) return note_effect(instance, faults::Effect::peer);
   const TimeNs earlier_ns = note_repetition(instance, tap.shape());
   if (earlier_ns <= length_.last_input_ns() || !knows_polls) return prolong_run(instance);
@@ -76,13 +78,12 @@ void Supervisor::offer_peer_faults(Instance& instance, std::int64_t id, const fa
   if (peer == nullptr || !instance.service->spec.loses_links) return;
   const ServiceSpec& spec = peer->service->spec;
   if (offer(instance, spec.crashes, Kind::peer_crash, moment)) return crash_peer(*peer);
-  if (link.peer_tap->protocol() != PeerTap::Protocol::http || moment.steps.empty()) return;
   // Without the oracle's pace, a campaign's own timeouts would have to allow for the outage.
   if (offer(instance, spec.is_unavailable_at_times && length_.has_pace(), Kind::peer_outage, moment)) {
-    const DurationNs duration_ns = faults::row_of(Kind::peer_outage).delay_ms * kMillisecond_ns;
-    length_.note_outage(now(), duration_ns);
-    return cut_off(*peer, duration_ns);
+    length_.plan_outage_end(now(), now() + kPeerOutage_ns);
+    return cut_off(*peer, kPeerOutage_ns);
   }
+  if (link.peer_tap->protocol() != PeerTap::Protocol::http || moment.steps.empty()) return;
   faults::Moment call = moment;
   call.side = faults::Side::during;
   const std::string method = call.steps[0].substr(0, call.steps[0].find(' '));
@@ -93,6 +94,39 @@ void Supervisor::offer_peer_faults(Instance& instance, std::int64_t id, const fa
   if (!offer(instance, spec.is_late_at_times, Kind::peer_late, call)) return;
   peer->slow_until_ns = now() + faults::row_of(Kind::peer_late).delay_ms * kMillisecond_ns;
   network_.hold_responses(id, peer->slow_until_ns);
+}
+
+// The schema registry belongs to the cluster, but to a service it is one more HTTP peer.
+void Supervisor::send_to_registry(Instance& instance, std::int64_t id, const std::string& bytes) {
+  using faults::Kind;
+  using faults::Side;
+  HttpReader& reader = *network_.find(id)->registry_requests;
+  bool begins = false;
+  bool ends = false;
+  for (std::string_view rest = bytes; !rest.empty() && !reader.is_lost();) {
+    const HttpReader::Piece piece = reader.read(rest);
+    begins = begins || piece.ends_head;
+    ends = piece.ends_message;
+  }
+  const std::string name = printable(reader.message().name());
+  const auto strikes = [&](bool is_due, Kind kind, Side side) {
+    return offer(
+        instance, is_due && instance.service->spec.loses_links, kind,
+        {instance.service_name, side, faults::Effect::registry, side == Side::during ? "to " + name : name});
+  };
+  if (strikes(begins, Kind::peer_outage, Side::before)) {
+    length_.plan_outage_end(now(), now() + kPeerOutage_ns);
+    network_.cut_off_registry(now() + kPeerOutage_ns);
+  } else if (strikes(begins, Kind::lost_connection, Side::before)) {
+    network_.reset(id);
+  } else if (strikes(begins, Kind::peer_unavailable, Side::during)) {
+    network_.respond_instead(id, kUnavailableResponse);
+  } else if (strikes(begins, Kind::peer_late, Side::during)) {
+    length_.plan_outage_end(now(), now() + faults::row_of(Kind::peer_late).delay_ms * kMillisecond_ns);
+    network_.hold_responses(id, length_.outage_end_ns());
+  }
+  network_.send(instance, id, bytes);
+  if (strikes(ends && !is_safe_method(name), Kind::lost_connection, Side::after)) network_.reset(id);
 }
 
 void Supervisor::read_peer_request(const Instance& instance, std::int64_t id, const std::string& bytes) {

@@ -70,7 +70,7 @@ void Supervisor::connect_test(Instance& test, std::int64_t port) {
   test.held_connect.reset();
   const std::int64_t link = open_link(test, port);
   const bool is_call = server != nullptr && is_under_test(*static_cast<const Instance*>(server)->service);
-  if (link != 0 && is_call) network_.calls().watch(link);
+  if (link != 0 && is_call) network_.calls().watch(link, port);
   respond(test, ShimConnected{link});
 }
 

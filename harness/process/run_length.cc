@@ -25,9 +25,14 @@ Pace RunLength::measure_pace(const IdleRun& idle) {
   return {0, linger_ns, idle.first_work_ns + kMargin_ns, idle.is_restless ? linger_ns : kHorizon_ns};
 }
 
-void RunLength::note_outage(TimeNs now_ns, DurationNs duration_ns) {
-  outage_begin_ns_ = now_ns;
-  outage_end_ns_ = now_ns + duration_ns;
+void RunLength::plan_outage_end(TimeNs now_ns, TimeNs end_ns) {
+  if (!has_had_outage()) outage_begin_ns_ = now_ns;
+  outage_end_ns_ = end_ns;
+}
+
+bool RunLength::awaits_outage(TimeNs now_ns) const {
+  const DurationNs backoff_ns = pace_.value_or(Pace()).awaits_backoff ? outage_end_ns_ - outage_begin_ns_ : 0;
+  return has_had_outage() && now_ns < outage_end_ns_ + std::max(backoff_ns, kLongGap_ns);
 }
 
 DurationNs RunLength::restart_backoff_ns(TimeNs now_ns) const {
@@ -59,8 +64,8 @@ bool RunLength::is_poll(TimeNs now_ns, TimeNs earlier_ns) const {
 }
 
 bool RunLength::is_lingering(TimeNs now_ns, TimeNs last_start_ns) const {
-  if (now_ns - outage_end_ns_ < outage_end_ns_ - outage_begin_ns_) return true;
-  return pace_ && (now_ns - last_input_ns_ < pace_->linger_ns || now_ns - last_start_ns < pace_->start_ns);
+  return pace_ && (now_ns - std::max(last_input_ns_, outage_end_ns_) < pace_->linger_ns ||
+                   now_ns - last_start_ns < pace_->start_ns);
 }
 
 }  // namespace wt::harness::process

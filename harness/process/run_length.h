@@ -4,6 +4,7 @@
 // come long after the last input are those of an idle service, such as heartbeats, and do not prolong it.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <vector>
 
@@ -18,6 +19,8 @@ struct Pace {
   DurationNs linger_ns = 0;   // so long after the last input,
   DurationNs start_ns = 0;    // and so long after the start of an instance.
   DurationNs horizon_ns = 0;  // An effect that comes later after an input is periodic, and counts as idle.
+  bool awaits_backoff =
+      true;  // A client's backoff may have grown as long as an outage, so the run waits as long.
 };
 
 class RunLength {
@@ -61,8 +64,8 @@ class RunLength {
   // A request that is known to change the cluster or a peer.
   void note_work(TimeNs now_ns) { last_work_ns_ = now_ns; }
   void note_inquiry(TimeNs now_ns) { last_inquiry_ns_ = now_ns; }
-  // A backoff may have grown as long as the outage, so the run lasts at least twice as long.
-  void note_outage(TimeNs now_ns, DurationNs duration_ns);
+  // An outage begins, or gets another end.
+  void plan_outage_end(TimeNs now_ns, TimeNs end_ns);
   // A service may crash for as long as an outage lasts, and is restarted with a growing delay.
   DurationNs restart_backoff_ns(TimeNs now_ns) const;
   // These two return whether the run is prolonged.
@@ -73,6 +76,10 @@ class RunLength {
 
   TimeNs last_activity_ns() const { return last_activity_ns_; }
   TimeNs last_input_ns() const { return last_input_ns_; }
+  bool has_had_outage() const { return outage_end_ns_ != 0; }
+  TimeNs outage_end_ns() const { return outage_end_ns_; }
+  // Whether an outage lasts, or a backoff that it has caused.
+  bool awaits_outage(TimeNs now_ns) const;
   // Whether an effect has counted as idle, because it came too long after the last input.
   bool is_restless() const { return is_restless_; }
   TimeNs work_end_ns() const { return is_restless_ ? last_input_ns_ + kMargin_ns : last_activity_ns_; }
@@ -82,7 +89,9 @@ class RunLength {
   // Whether the pace says that work may still come.
   bool is_lingering(TimeNs now_ns, TimeNs last_start_ns) const;
   // Whether a client with open requests or unread records may merely be backing off.
-  bool may_be_pausing(TimeNs now_ns) const { return now_ns - last_activity_ns_ < kLongestPause_ns; }
+  bool may_be_pausing(TimeNs now_ns) const {
+    return now_ns - std::max(last_activity_ns_, outage_end_ns_) < kLongestPause_ns;
+  }
 
  private:
   std::optional<Pace> pace_;

@@ -58,6 +58,8 @@ struct RunSettings {
   std::vector<TimeNs> fault_times_ns{};
   // This command attaches to an instance whenever a fault strikes it.
   std::string debugger{};
+  // An instance that a rule kills leaves its connections to the cluster open.
+  bool loses_hosts = false;
 };
 
 }  // namespace wt::harness::process

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
+#include <utility>
 
 #include "harness/process/problem.h"
 #include "harness/process/spawn.h"
@@ -92,6 +93,14 @@ void Supervisor::watch(const Service& service, const std::vector<pid_t>& process
   service.spec.budgets.check_memory(processes);
 }
 
+std::uint64_t Supervisor::memory_bytes() const {
+  std::uint64_t sum = 0;
+  for (const Instance& one : instances_) {
+    if (one.parent) sum += resident_bytes(real_processes(one.pid, one.parent->processes()));
+  }
+  return sum;
+}
+
 Remarks Supervisor::remarks() const {
   Remarks all = remarks_;
   all.has_missed_checkpoint = replayed_ != nullptr;
@@ -143,6 +152,7 @@ void Supervisor::warn(const Instance& instance, const std::string& what) {
 Service& Supervisor::add(ServiceSpec spec) {
   namespace fs = std::filesystem;
   Launch& launch = spec.launch;
+  remove_leavers();
   for (const Service& other : services_) {
     if (other.spec.launch.name == launch.name && !other.is_removed)
       throw Problem{"process.start", "is already the name of a process in this run."};
@@ -247,6 +257,10 @@ void Supervisor::remove(Service& service) {
   service.is_removed = true;
   service.succession.cancel_start();
   crash(service);
+}
+
+void Supervisor::remove_leavers() {
+  for (Service* const service : std::exchange(leavers_, {})) remove(*service);
 }
 
 void Supervisor::crash(Service& service) {
@@ -358,6 +372,7 @@ void Supervisor::kill_client(std::uint64_t connection, bool restart) {
   if (instance == nullptr) return;
   instance->kill_at_ns = now();
   instance->kill_reason = "a crash by a fault rule";
+  instance->abandons_connections = settings_.loses_hosts;
   if (restart) plan_restart(*instance);
 }
 
@@ -392,6 +407,7 @@ TimeNs Supervisor::next_due_ns() const {
 }
 
 void Supervisor::run() {
+  remove_leavers();
   while (next_due_ns() <= now() && !surroundings_.failed()) {
     if (network_.release_responses()) note_activity();
     for (Service& service : services_) {

@@ -115,6 +115,9 @@ class Supervisor {
   bool has_private_files(const std::string& folder = "") const { return overlay_.has_claims(folder); }
   Service& add(ServiceSpec spec);
   void remove(Service& service);
+  // The service is removed before the next turn, unless keep_leavers() comes first.
+  void remove_soon(Service& service) { leavers_.push_back(&service); }
+  void keep_leavers() { leavers_.clear(); }
   void start(Service& service);
   void crash(Service& service);
   void terminate(Service& service);
@@ -147,6 +150,7 @@ class Supervisor {
   std::vector<RunEvent> events(TimeNs start_ns) {
     return events_.events(exchanges_, network_.calls().calls(), start_ns);
   }
+  std::uint64_t memory_bytes() const;
   bool has_stalled_instance() const;
   // Returns whether a client that has no effects may yet be retrying or waiting for a timeout.
   bool may_still_act() const;
@@ -170,6 +174,7 @@ class Supervisor {
   void warn(const Instance& instance, const std::string& what);
   std::shared_ptr<Snapshot> snapshot_for(const Instance& instance);
   static TimeNs next_start_ns(const Service& service);
+  void remove_leavers();
   void watch(const Service& service, const std::vector<pid_t>& processes) const;
   void fork_instance(Instance& instance, std::shared_ptr<FrozenTree> tree);
   void plan_restart(const Instance& instance);
@@ -236,6 +241,7 @@ class Supervisor {
   Instance* peer_behind(const Link& link);
   void note_exchange(Instance& instance, const Link& link, bool has_ended);
   void read_peer_request(const Instance& instance, std::int64_t id, const std::string& bytes);
+  void send_to_registry(Instance& instance, std::int64_t id, const std::string& bytes);
   void on_peer_request(Instance& instance, const ShimSend& send, const std::string& bytes);
   void on_peer_response(Instance& instance, std::int64_t id, const std::string& bytes);
   void on_send_of_peer(Instance& peer, const ShimSend& send);
@@ -257,6 +263,7 @@ class Supervisor {
   EventLog events_;
   std::list<Service> services_;
   std::list<Instance> instances_;
+  std::vector<Service*> leavers_;
   Remarks remarks_;
   RunLength length_;
   const TimeNs boot_ns_;

@@ -16,7 +16,7 @@ void Transcript::resume() {
 }
 
 void Transcript::throw_divergence() {
-  throw Problem{"process.start", "has left the course of its checkpoint."};
+  throw Problem{"process.start", "no longer follows the schedule of its checkpoint."};
 }
 
 void Transcript::add(Entry entry, std::size_t size_bytes) {

@@ -15,6 +15,7 @@
 #include "sim/kafka/wire/messages/share_fetch.h"
 #include "sim/kafka/wire/messages/share_groups.h"
 #include "sim/kafka/wire/messages/streams_groups.h"
+#include "sim/kernel/hash.h"
 #include "sim/pulsar/wire/commands_consume.h"
 #include "sim/pulsar/wire/frame.h"
 
@@ -170,10 +171,14 @@ WireTap::News WireTap::on_kafka_response(const Slice& frame) {
   if (request.is_fetch && body != last_empty_fetch_) {
     const auto response = kafka::decode_response(*kafka::find_api(request.key), request.version, frame);
     if (response.ok() && (carries_records(response->body.get<kafka::FetchResponse>()) ||
-                          carries_records(response->body.get<kafka::ShareFetchResponse>())))
-      return News::records;
+                          carries_records(response->body.get<kafka::ShareFetchResponse>()))) {
+      const std::uint64_t hash = hash_text(body);
+      same_fetches_ = std::exchange(last_records_hash_, hash) == hash ? same_fetches_ + 1 : 0;
+      return is_spinning() ? News::none : News::records;
+    }
     last_empty_fetch_ = body;
   }
+  if (request.is_fetch) same_fetches_ = 0;
   return request.is_effect ? News::effect_answered : News::none;
 }
 

@@ -17,6 +17,9 @@ struct ClientFacts {
   std::set<std::pair<std::string, std::string>> subscriptions;  // Each is a topic and a name.
   std::map<std::string, std::int64_t> offsets;                  // The last commits, by group and partition.
   std::uint64_t inquiries = 0;  // These are the requests that an idle client does not repeat.
+  std::uint64_t deliveries = 0;
+  std::uint64_t commits = 0;
+  std::uint64_t peer_writes = 0;
   bool fetches = false;
   bool can_be_replaced = false;  // The cluster hands its work to a successor.
 };
@@ -31,8 +34,13 @@ class WireTap {
   News on_response(std::string_view bytes);
   // Returns whether a request is open that a broker answers promptly.
   bool awaits_response() const;
+  // Returns whether the client asks for the same records again and again. They are no news then.
+  bool is_spinning() const { return same_fetches_ >= kFetchesOfSpin; }
 
  private:
+  // A consumer that seeks back to retry a record gives up long before.
+  static constexpr std::uint64_t kFetchesOfSpin = 200;
+
   struct OpenRequest {
     std::int16_t key = 0;
     std::int16_t version = 0;
@@ -52,6 +60,8 @@ class WireTap {
   std::map<std::int32_t, OpenRequest> open_;  // by Kafka's correlation id
   std::int64_t unanswered_ = 0;               // These are of Pulsar or HTTP.
   std::string last_empty_fetch_;              // An idle consumer gets this response again and again.
+  std::uint64_t last_records_hash_ = 0;
+  std::uint64_t same_fetches_ = 0;
 };
 
 }  // namespace wt::harness::process

@@ -69,8 +69,8 @@ oracle::FaultFacts facts_of(const Trial& trial, std::optional<TimeNs> struck_ns)
     // The history does not know to which command a response of Pulsar belongs.
     if (fault.has_rule() && fault.kind != point && fault.point != "pulsar.command.answered")
       ++facts.at_requests;
-    facts.longest_delay_ns =
-        std::max(facts.longest_delay_ns, faults::row_of(fault.kind).delay_ms * kMillisecond_ns);
+    facts.longest_delay_ns = std::max(
+        {facts.longest_delay_ns, faults::row_of(fault.kind).delay_ms * kMillisecond_ns, fault.outage_ns()});
     if (fault.kind == unclean_election) facts.unclean_elections.push_back(fault.site.topic);
     facts.is_restartable |= fault.target.restartable || fault.subject() == faults::Subject::process;
   }
@@ -81,17 +81,18 @@ oracle::FaultFacts facts_of(const Trial& trial, std::optional<TimeNs> struck_ns)
   facts.rebalances = trial.has({rebalance});
   facts.evicts = has(faults::evicts);
   facts.refuses = trial.has({refused});
-  facts.gives_retriable_error = trial.has({retriable});
-  facts.loses_request = trial.has({lost_request});
+  facts.gives_retriable_error = has(faults::gives_retriable_error);
+  facts.loses_request = has(faults::loses_request);
   facts.loses_response = has(faults::loses_response);
   facts.delays_response = has(faults::delays_response);
   facts.lasts = has(faults::lasts);
   // To a client, a fault inside the cluster looks like the failure of a broker.
   facts.fails_broker = trial.has(faults::kBrokerFailures) || trial.has({point});
   facts.fails_peer = has(faults::fails_peer);
-  facts.crashes_peer = trial.has({peer_crash});
+  facts.crashes_peer = trial.has({peer_crash, peer_outage});
   facts.repeats_input = trial.has({repeated_record});
   facts.adds_partition = trial.has({added_partition});
+  facts.moves_offsets = trial.has({transactional_input});
   facts.of_replication = trial.has(faults::Subject::replicas);
   return facts;
 }

@@ -3,7 +3,9 @@
 #include <absl/strings/numbers.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
+#include <fnmatch.h>
 
+#include <functional>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -36,6 +38,11 @@ using Group = std::vector<Member>;
 
 bool is_poll(const Fault& fault) {
   return fault.has_rule() && !faults::changes_state(fault.site.api) && !faults::kAtDeliveries.has(fault.kind);
+}
+
+// The outage stage chooses the few occurrences of these itself.
+bool has_no_classes(const Fault& fault) {
+  return faults::kOutageStage.has(fault.kind) && fault.subject() != Subject::process;
 }
 
 // The table's kills strike at the same places.
@@ -97,6 +104,7 @@ std::vector<Group> groups_of(const Catalogue& catalogue) {
   std::vector<Group> groups;
   Group of_processes;
   for (const Step& step : catalogue.steps) {
+    if (has_no_classes(step.fault)) continue;
     Group& group = step.fault.subject() == Subject::process ? of_processes : groups.emplace_back();
     for (std::uint64_t nth = 1; nth <= step.occurrences.size(); ++nth) group.push_back({&step, nth});
   }
@@ -127,7 +135,9 @@ std::vector<Group> groups_of(const Catalogue& catalogue) {
 
 // A start's logins and migrations are no effects, but a crash can damage the files that it writes.
 bool matters_at_start(const Fault& fault) {
-  if (fault.subject() != Subject::process || fault.kind == Kind::refused_connection) return true;
+  if (fault.subject() != Subject::process || fault.kind == Kind::refused_connection ||
+      fault.moment.effect == Effect::registry)
+    return true;
   return fault.kind == Kind::crash && fault.moment.effect != Effect::peer;
 }
 
@@ -220,7 +230,10 @@ std::string form_tag(std::uint64_t form) {
 
 void add_trials(const Member& member, std::vector<Trial>& trials) {
   const Fault fault = member.step->at(member.nth);
-  trials.push_back({{fault}, member.step->cluster});
+  trials.push_back({.faults = {fault},
+                    .cluster = member.step->cluster,
+                    .is_in_outage_stage =
+                        faults::kOutageStage.has(fault.kind) || fault.moment.effect == Effect::registry});
   for (const Fault& sequel : member.step->sequels) trials.push_back({{fault, sequel}, member.step->cluster});
 }
 
@@ -318,9 +331,34 @@ std::vector<Trial> class_trials(const Catalogue& catalogue) {
   }
   std::ranges::move(others, std::back_inserter(firsts));
   for (const Fault& fault : catalogue.listed) firsts.push_back({{fault}});
-  std::ranges::stable_partition(
-      firsts, [](const Trial& trial) { return !trial.has(faults::kinds_with(faults::is_outage)); });
+  std::ranges::copy(catalogue.outages, std::back_inserter(firsts));
+  std::ranges::stable_partition(firsts, std::not_fn(&Trial::is_in_outage_stage));
   return firsts;
+}
+
+bool matches_pattern(const Trial& trial, const std::string& pattern) {
+  if (pattern == kOutageStagePattern && trial.is_in_outage_stage) return true;
+  std::string names = trial.name();
+  for (const Fault& fault : trial.faults) {
+    for (const std::string& name : fault.other_names) names += " + " + name;
+  }
+  // The brackets of a statement's tag are no set of characters.
+  return (names + " ").starts_with(pattern + " ") ||
+         ::fnmatch(("*[+:] " + pattern + "[: ]*").c_str(), ("+ " + names + " ").c_str(), 0) == 0;
+}
+
+bool is_aimed_at(const Trial& trial, const std::vector<std::string>& services, const Catalogue& catalogue) {
+  const auto is_chosen = [&services](const Fault& fault) {
+    return std::ranges::count(services, fault.service()) > 0;
+  };
+  return services.empty() || std::ranges::all_of(trial.faults, [&](const Fault& fault) {
+           const auto is_reader = [&](const Step& step) {
+             return faults::kAtDeliveries.has(step.fault.kind) && step.fault.site.topic == fault.site.topic &&
+                    is_chosen(step.fault);
+           };
+           return fault.subject() == Subject::input ? std::ranges::any_of(catalogue.steps, is_reader)
+                                                    : is_chosen(fault);
+         });
 }
 
 std::string describe_untried_paths(const Catalogue& catalogue) {
@@ -351,7 +389,8 @@ std::vector<Trial> occurrence_trials(const Catalogue& catalogue) {
   for (const Trial& trial : trials) names.insert(trial.name());
   std::vector<Trial> others;
   for (const Step& step : catalogue.steps) {
-    for (std::uint64_t nth = 1; nth <= step.occurrences.size() && !repeats_a_kill(step.fault); ++nth) {
+    if (repeats_a_kill(step.fault) || has_no_classes(step.fault)) continue;
+    for (std::uint64_t nth = 1; nth <= step.occurrences.size(); ++nth) {
       if (!step.occurrences[nth - 1].is_alias) add_trials({&step, nth}, others);
     }
   }
@@ -382,6 +421,7 @@ std::vector<Trial> pair_trials(const Catalogue& catalogue) {
 }
 
 TimeNs first_fault_time(const Catalogue& catalogue, const Trial& trial) {
+  if (trial.has_flowing_input) return 0;
   TimeNs first_ns = kNever_ns;
   for (const Fault& fault : trial.faults) {
     Fault found;
@@ -395,12 +435,18 @@ TimeNs first_fault_time(const Catalogue& catalogue, const Trial& trial) {
 
 std::pair<std::vector<Trial>, std::string> find_trials(const Catalogue& catalogue, const std::string& name) {
   std::vector<Trial> trials(1);
-  for (const std::string& part : std::vector<std::string>(absl::StrSplit(name, " + "))) {
+  const bool flows = name.starts_with(kFlowingPrefix);
+  if (flows && !catalogue.can_flow) return {{}, name};
+  for (const std::string& part :
+       std::vector<std::string>(absl::StrSplit(name.substr(flows ? kFlowingPrefix.size() : 0), " + "))) {
     for (Trial& trial : std::exchange(trials, {})) {
       for (const Fault& fault : faults_named(catalogue, part, trial))
         trials.emplace_back(trial).faults.push_back(fault);
     }
     if (trials.empty()) return {{}, part};
+  }
+  for (Trial& trial : trials) {
+    if (flows) trial = std::move(trial).with_flowing_input();
   }
   return {trials, ""};
 }

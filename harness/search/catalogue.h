@@ -50,13 +50,20 @@ struct Catalogue {
   std::vector<WorkSpan> work;  // by cluster
   // Each of these has a run as it is, after those of the classes.
   std::vector<Fault> listed;
+  std::vector<Trial> outages;             // See outage_stage.h.
   std::map<Kind, std::string> obstacles;  // Why this service does not get a kind of fault.
+  bool has_outage_stage = false;          // Only the oracle can tell how long a run with an outage must last.
+  bool can_flow = false;                  // A run without faults has had the usual result with flowing input.
   bool is_repeatable = false;             // Its runs are a function of their seed and their faults.
 };
 
 // One trial for each class: the occurrences that strike the same step in the same situation. The trials begin
 // with one of every kind.
 std::vector<Trial> class_trials(const Catalogue& catalogue);
+// Whether one of its faults has a name that begins with these words, in which '*' stands for any text.
+bool matches_pattern(const Trial& trial, const std::string& pattern);
+// Whether the trial strikes only these services, or there are none. A fault of the input strikes its readers.
+bool is_aimed_at(const Trial& trial, const std::vector<std::string>& services, const Catalogue& catalogue);
 // Says how many faults the limit on paths leaves without a class, or nothing.
 std::string describe_untried_paths(const Catalogue& catalogue);
 // Lists a point of the user's function at the passes that it still lacks. Returns a limit, or nothing.

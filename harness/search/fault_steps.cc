@@ -1,5 +1,6 @@
 #include "harness/search/fault_steps.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "harness/simulation/rule_request.h"
@@ -21,6 +22,7 @@ Status FaultSteps::arm() {
     if (fault.subject() == faults::Subject::replicas)
       replication_faults_.emplace_back(session_, fault.kind, fault.site.topic, rule, hooks_.log,
                                        hooks_.now_ns);
+    if (fault.outage_ns() > 0) outages_.emplace_back(session_, fault, rule, *hooks_.outage_host, hooks_.log);
   }
   return ok_status();
 }
@@ -37,6 +39,15 @@ void FaultSteps::poll() {
   }
   if (hooks_.now_ns() >= restart_at_ns_) restart_brokers();
   for (ReplicationFault& fault : replication_faults_) fault.poll();
+  for (Outage& outage : outages_) outage.poll(hooks_.now_ns());
+}
+
+void FaultSteps::end_outages() {
+  for (Outage& outage : outages_) outage.end(hooks_.now_ns());
+}
+
+bool FaultSteps::has_lost(std::int32_t broker) const {
+  return std::ranges::count(outages_, broker, &Outage::lost_broker) > 0;
 }
 
 // If a command fails, the verdict says that the fault had no effect.

@@ -5,6 +5,7 @@
 #include <map>
 #include <vector>
 
+#include "harness/search/outage.h"
 #include "harness/search/replication_fault.h"
 
 namespace wt::harness::search {
@@ -16,6 +17,7 @@ class FaultSteps {
     // It waits, and then kills and restarts the process that the rule has hit.
     std::function<void(std::uint32_t rule, const Fault& fault)> kill;
     ReplicationFault::Log log;
+    OutageHost* outage_host = nullptr;  // Only virtual time has outages.
   };
 
   // Every fault must have a rule.
@@ -27,6 +29,9 @@ class FaultSteps {
   const std::vector<std::uint32_t>& rules() const noexcept { return rules_; }
   // Takes the steps that are due. It must not be called on the driver's thread.
   void poll();
+  void end_outages();
+  // Whether an outage has taken this broker for good.
+  bool has_lost(std::int32_t broker) const;
 
  private:
   void follow_hit(std::uint32_t rule, const Fault& fault);
@@ -39,6 +44,7 @@ class FaultSteps {
   std::vector<std::uint32_t> rules_;
   std::map<std::uint32_t, const Fault*> awaited_;  // by rule
   std::vector<ReplicationFault> replication_faults_;
+  std::vector<Outage> outages_;
   TimeNs restart_at_ns_ = kNever_ns;
 };
 

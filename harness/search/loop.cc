@@ -18,6 +18,7 @@ json::value job_to_json(const Job& job) {
   return json::object{{"faults", faults::to_json(job.trial.faults)},
                       {"cluster", job.trial.cluster},
                       {"seed", static_cast<std::int64_t>(job.trial.seed)},
+                      {"flows", job.trial.has_flowing_input},
                       {"purpose", static_cast<int>(job.purpose)},
                       {"is_thorough", job.is_thorough},
                       {"patient", job.patient},
@@ -26,7 +27,8 @@ json::value job_to_json(const Job& job) {
 
 Job job_from_json(const json::value& value) {
   const auto number = [&value](const char* name) { return static_cast<std::size_t>(number_at(value, name)); };
-  return {.trial = {faults::faults_from_json(member(value, "faults")), number("cluster"), number("seed")},
+  return {.trial = {faults::faults_from_json(member(value, "faults")), number("cluster"), number("seed"),
+                    flag_at(value, "flows")},
           .purpose = static_cast<Job::Purpose>(number("purpose")),
           .is_thorough = flag_at(value, "is_thorough"),
           .patient = flag_at(value, "patient"),
@@ -54,6 +56,18 @@ Outcome outcome_of_result(const json::value& result) {
   return outcome;
 }
 
+// Returns the cost of a run in proportion to that of others. A run that waits for a fault to end costs more,
+// and those are not spread evenly over a plan.
+std::int64_t cost_of(const Trial& trial) {
+  constexpr std::int64_t kUsualRun_s = 40;
+  std::int64_t cost_s = kUsualRun_s;
+  for (const Fault& fault : trial.faults) {
+    const DurationNs outage_ns = std::min(fault.outage_ns(), 2 * faults::kOutage_ms * kMillisecond_ns);
+    cost_s += (faults::row_of(fault.kind).delay_ms * kMillisecond_ns + outage_ns) / kSecond_ns;
+  }
+  return cost_s;
+}
+
 class SearchLoop {
  public:
   SearchLoop(const Plan& plan, Runner& runner, const Settings& settings, SearchState& state)
@@ -72,7 +86,8 @@ class SearchLoop {
   bool run() {
     while (!is_ended_ && !settings_.is_interrupted()) {
       if (settings_.is_time_over()) sweep_.stop_trying();
-      const bool has_room = (!workers_ || workers_->busy() < settings_.jobs) && !is_out_of_time();
+      const bool has_room =
+          (!workers_ || workers_->busy() < std::min(settings_.jobs, state_.most_jobs)) && !is_out_of_time();
       if (std::optional<Job> job = has_room ? sweep_.next() : std::nullopt) {
         start(*std::move(job));
       } else if (pending_.empty()) {
@@ -124,7 +139,7 @@ class SearchLoop {
       is_ended_ = is_ended_ || outcome.ends_search;
       if (sweep_.finish(job, outcome) && !is_ended_ && !outcome.is_known)
         settings_.tell(sighting_text(outcome, state_.summary), false);
-      ++finished_;
+      finished_cost_ += cost_of(job.trial);
       entry = pending_.erase(entry);
     }
   }
@@ -140,8 +155,9 @@ class SearchLoop {
       absl::StrAppend(&line, ", and ", sweep_.outcomes().size() - done, " more");
     for (const Finding& finding : sweep_.findings())
       line += ", " + oracle::verdict_name(finding.example.verdict.kind) + (finding.confirmed ? "" : "?");
-    DurationNs left_ns =
-        finished_ == 0 ? 0 : (now_ns - began_ns_) / finished_ * static_cast<std::int64_t>(left);
+    std::int64_t left_cost = 0;
+    for (const std::size_t number : sweep_.untried()) left_cost += cost_of(plan_.at(number));
+    DurationNs left_ns = finished_cost_ == 0 ? 0 : (now_ns - began_ns_) / finished_cost_ * left_cost;
     if (settings_.time_ns > 0 && (left == 0 || left_ns > settings_.time_ns - now_ns))
       left_ns = settings_.time_ns - now_ns;
     if (left_ns >= kSecond_ns) absl::StrAppend(&line, "; about ", left_ns / kSecond_ns, " s left");
@@ -162,7 +178,7 @@ class SearchLoop {
     if (!settings_.course.empty() && !summary.outcomes.empty() &&
         std::ranges::count(summary.outcomes, settings_.course, &Outcome::course) == 0) {
       summary.warnings.emplace_back(
-          "This run has taken another course than the reported one, so its fault may have struck elsewhere. "
+          "This run has another schedule than the reported one, so its fault may have hit another step. "
           "The service, its input, the options or the host are not the same.");
       settings_.tell("warning   " + summary.warnings.back() + "\n", false);
     }
@@ -175,16 +191,9 @@ class SearchLoop {
     const std::string advice =
         absl::StrCat(" Raise ", settings_.option("time"),
                      settings_.front_end == FrontEnd::function ? "" : " or " + settings_.option("jobs"));
-    const auto is_outage = [this](std::size_t number) {
-      return number >= plan_.required() - settings_.random_lists ||
-             plan_.at(number).has(faults::kinds_with(faults::is_outage));
-    };
-    if (settings_.only.empty() && first.has(faults::kinds_with(faults::is_outage)) &&
-        std::ranges::all_of(sweep_.untried(), is_outage))
-      return summary.unseen.push_back(sentence + advice + ".");
+    if (first.is_in_outage_stage) return summary.unseen.push_back(sentence + advice + ".");
     // A campaign's last runs are for the cluster's own points and for random pairs.
-    if (first.has(faults::Subject::cluster) ||
-        *sweep_.untried().begin() >= plan_.required() - settings_.random_lists)
+    if (first.has(faults::Subject::cluster) || plan_.is_random_list(*sweep_.untried().begin()))
       return summary.limits.push_back(sentence + advice + ".");
     const std::string accept = settings_.front_end == FrontEnd::command ? ", or see --allow untried."
                                : settings_.front_end == FrontEnd::function
@@ -202,7 +211,7 @@ class SearchLoop {
   std::map<std::size_t, std::pair<Job, std::optional<Outcome>>> pending_;  // by run
   const DurationNs began_ns_ = settings_.elapsed_ns();
   DurationNs shown_ns_ = 0;
-  std::int64_t finished_ = 0;
+  std::int64_t finished_cost_ = 0;
   bool is_ended_ = false;
 };
 

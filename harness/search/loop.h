@@ -8,8 +8,9 @@ namespace wt::harness::search {
 // The faults that the baseline has shown, and the report so far.
 struct SearchState {
   Catalogue catalogue;
-  Summary summary;                // It has the lines of the introduction, and the doubts so far.
-  std::size_t last_run = 0;       // The numbers for WAVETANK_RUN go on from here.
+  Summary summary;           // It has the lines of the introduction, and the doubts so far.
+  std::size_t last_run = 0;  // The numbers for WAVETANK_RUN go on from here.
+  std::size_t most_jobs = SIZE_MAX;
   bool compares_nothing = false;  // The doubts say why.
 };
 

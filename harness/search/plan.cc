@@ -1,9 +1,10 @@
 #include "harness/search/plan.h"
 
 #include <absl/strings/str_cat.h>
-#include <fnmatch.h>
+#include <absl/strings/str_join.h>
 
 #include <set>
+#include <span>
 #include <utility>
 
 #include "sim/kernel/hash.h"
@@ -20,14 +21,18 @@ Status not_found(const std::string& sentence, const Settings& settings) {
   return make_status(StatusCode::kNotFound, sentence + (lists ? "; --list shows the faults." : "."));
 }
 
-bool begins_with_pattern(const Trial& trial, const std::string& pattern) {
-  std::string names = trial.name();
-  for (const Fault& fault : trial.faults) {
-    for (const std::string& name : fault.other_names) names += " + " + name;
+Status check_aim(const Catalogue& catalogue, const Settings& settings) {
+  std::set<std::string> services;
+  for (const Step& step : settings.aimed.empty() ? std::span<const Step>() : catalogue.steps)
+    services.insert(step.fault.service());
+  services.erase("");
+  for (const std::string& name : settings.aimed) {
+    if (!services.contains(name))
+      return make_status(StatusCode::kNotFound, "--aim: there is no service '" + name +
+                                                    "'. The services are " + absl::StrJoin(services, ", ") +
+                                                    ".");
   }
-  // The brackets of a statement's tag are no set of characters.
-  return (names + " ").starts_with(pattern + " ") ||
-         ::fnmatch(("*[+:] " + pattern + "[: ]*").c_str(), ("+ " + names + " ").c_str(), 0) == 0;
+  return ok_status();
 }
 
 // Client ids may contain the host name, and in real time the number of a middle request may vary.
@@ -68,9 +73,10 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
     if (index < pairs.size()) plan.others_.push_back(std::move(pairs[index]));
   }
   std::set<std::string> unmatched(settings.without.begin(), settings.without.end());
+  unmatched.erase(std::string(kOutageStagePattern));
   const auto is_left_out = [&](const Trial& trial) {
     return std::ranges::count_if(settings.without, [&](const std::string& pattern) {
-             const bool matches = begins_with_pattern(trial, pattern);
+             const bool matches = matches_pattern(trial, pattern);
              if (matches) unmatched.erase(pattern);
              return matches;
            }) > 0;
@@ -82,10 +88,16 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
   const bool has_faults = !plan.classes_.empty();
   std::erase_if(plan.classes_, is_left_out);
   std::erase_if(plan.others_, is_left_out);
+  if (Status known = check_aim(catalogue, settings); !known.ok()) return known;
+  const auto is_spared = [&](const Trial& trial) { return !is_aimed_at(trial, settings.aimed, catalogue); };
+  if (settings.only.empty()) std::erase_if(plan.classes_, is_spared);
+  std::erase_if(plan.others_, is_spared);
   const std::string option = settings.option("without");
   if (!unmatched.empty())
     return not_found(option + ": no fault begins with '" + *unmatched.begin() + "'", settings);
   if (has_faults && plan.classes_.empty()) return not_found(option + " leaves no fault to try", settings);
+  std::ranges::copy_if(plan.classes_, back_inserter(plan.outages_), &Trial::is_in_outage_stage);
+  std::erase_if(plan.classes_, [](const Trial& trial) { return trial.is_in_outage_stage; });
   std::map<Kind, std::vector<std::size_t>> by_kind;
   for (std::size_t index = 0; index < plan.classes_.size(); ++index) {
     const Trial& trial = plan.classes_[index];
@@ -94,30 +106,37 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
       by_kind[trial.faults.front().kind].push_back(index);
   }
   for (auto& [kind, indexes] : by_kind) plan.by_kind_.push_back(std::move(indexes));
-  plan.size_ = plan.required_ = plan.classes_.size() + (plan.by_kind_.empty() ? 0 : settings.random_lists);
+  plan.size_ = plan.required_ =
+      plan.classes_.size() + (plan.by_kind_.empty() ? 0 : settings.random_lists) + plan.outages_.size();
   if (settings.time_ns > 0 && settings.only.empty() && !plan.by_kind_.empty())
     plan.size_ += plan.is_repeatable_ ? kMaxFurtherRuns * plan.shards_ : plan.others_.size();
   return plan;
 }
 
+const Trial* Plan::fixed_trial(std::size_t number) const {
+  if (number < classes_.size()) return &classes_[number];
+  return number >= first_outage() && number < required_ ? &outages_[number - first_outage()] : nullptr;
+}
+
 bool Plan::has(std::size_t number) const {
   if (only_number_) return *only_number_ == number + 1;
   if (shards_ == 1) return true;
-  return (number < classes_.size() ? shard_key(classes_[number], is_repeatable_) : mix64(number)) % shards_ ==
-         shard_;
+  const Trial* const fixed = fixed_trial(number);
+  return (fixed != nullptr ? shard_key(*fixed, is_repeatable_) : mix64(number)) % shards_ == shard_;
 }
 
 Trial Plan::at(std::size_t number) const {
-  if (number >= classes_.size()) return number < required_ ? random_list(number, 2) : further(number);
-  Trial trial = classes_[number];
+  const Trial* const fixed = fixed_trial(number);
+  if (fixed == nullptr) return number < required_ ? random_list(number, 2) : further(number);
+  Trial trial = *fixed;
   trial.seed = seed_;
   return trial;
 }
 
 std::vector<Trial> Plan::listed() const {
   std::vector<Trial> trials;
-  for (std::size_t number = 0; number < classes_.size(); ++number) {
-    if (has(number)) trials.push_back(at(number));
+  for (std::size_t number = 0; number < required_; ++number) {
+    if (has(number) && !is_random_list(number)) trials.push_back(at(number));
   }
   return trials;
 }
@@ -126,8 +145,8 @@ std::string Plan::describe_classes() const {
   const auto is_single = [](const Trial& trial) {
     return trial.faults.size() == 1 || !trial.faults[0].has_rule();
   };
-  return absl::StrCat(classes_.size(), " classes stand for ",
-                      std::ssize(classes_) + std::ranges::count_if(others_, is_single),
+  const std::ptrdiff_t classes = std::ssize(classes_) + std::ssize(outages_);
+  return absl::StrCat(classes, " classes stand for ", classes + std::ranges::count_if(others_, is_single),
                       " occurrences of their faults.");
 }
 

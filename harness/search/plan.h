@@ -15,6 +15,10 @@ class Plan {
   // The verdict needs the runs with lower numbers than this. Those up to size() use the time that is left.
   std::size_t required() const noexcept { return required_; }
   std::size_t size() const noexcept { return size_; }
+  // The classes come first, then the random lists, and then the outage stage.
+  bool is_random_list(std::size_t number) const {
+    return number >= classes_.size() && number < first_outage();
+  }
   // It is false for a number that another shard has, or that the settings leave out.
   bool has(std::size_t number) const;
   Trial at(std::size_t number) const;
@@ -24,10 +28,14 @@ class Plan {
   std::string describe_classes() const;
 
  private:
+  std::size_t first_outage() const { return required_ - outages_.size(); }
+  // Returns null for a trial that is drawn.
+  const Trial* fixed_trial(std::size_t number) const;
   Trial further(std::size_t number) const;
   Trial random_list(std::size_t number, std::uint64_t length) const;
 
   std::vector<Trial> classes_;
+  std::vector<Trial> outages_;
   std::vector<Trial> others_;  // The other occurrences and the pairs take turns.
   std::vector<std::vector<std::size_t>> by_kind_;
   std::size_t required_ = 0;

@@ -8,6 +8,7 @@
 #include "harness/process/calls.h"
 #include "harness/process/surroundings.h"
 #include "harness/search/loop.h"
+#include "harness/search/recovery.h"
 
 namespace wt::harness::search {
 
@@ -20,8 +21,8 @@ struct Script {
   Trial trial{};
   int variant = 0;  // Each has a date, process ids and a start delay of its own.
   Schedule schedule = Schedule::usual;
-  std::vector<RecordPosition> without{};  // The input lacks these records.
-  const Baseline* baseline = nullptr;     // These two need it to know the input.
+  std::vector<RecordPosition> without{};      // The input lacks these records.
+  const VirtualBaseline* baseline = nullptr;  // It tells which partitions the services read.
   std::optional<process::Pace> pace{};
   std::set<std::string> late_topics{};  // Their input arrives in steps, once the services are ready.
   process::CallScript calls{};
@@ -35,6 +36,8 @@ struct Script {
   bool is_repeat = false;                // The same trial has been played before.
   std::size_t run = 0;
   process::RealTimeLimit real_time{};
+  bool tests_recovery = true;  // A run without faults does so only with `learns_recovery`.
+  bool learns_recovery = false;
 };
 
 // What a test has done inside the simulation.
@@ -70,6 +73,10 @@ struct Played {
   std::optional<TimeNs> struck_ns{};  // See oracle::FaultFacts.
   json::object details{};             // See Outcome.
   bool ends_search = false;
+  bool has_had_outage = false;
+  std::uint64_t memory_bytes = 0;  // of the processes, if the run lists its steps
+  std::set<Sign> signs{};          // of the work on the input that tests the recovery
+  std::string unhandled{};         // See oracle::Observation.
 
   bool has_processes() const { return remarks.commands != 0; }
 };
@@ -83,6 +90,8 @@ class Player {
   virtual bool has_input_file() const { return false; }
   // Returns the output of the check without any work, if there is a check that can run alone.
   virtual std::optional<CheckOutput> check_without_work(std::size_t /*run*/) { return std::nullopt; }
+  // Whether the runs so far have shared a server or a file of the machine.
+  virtual bool shares_outside() const { return true; }
   virtual void release() = 0;
 };
 

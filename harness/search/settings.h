@@ -26,6 +26,7 @@ struct Settings {
   std::vector<std::string> only;
   std::optional<std::uint64_t> only_number;  // The planned runs count from 1.
   std::vector<std::string> without;
+  std::vector<std::string> aimed;  // Only these services get faults, unless there are none.
   bool pairs = false;
   bool every_occurrence = false;
   std::uint64_t random_lists = 0;  // These have a run whatever the time.
@@ -44,8 +45,9 @@ struct Settings {
   std::string debugger;  // This command attaches to the service at each fault.
 
   std::size_t jobs = 1;
-  DurationNs time_ns = 0;     // 0: no limit
-  DurationNs timeout_ns = 0;  // of one run; 0: it follows from the runs without faults
+  bool may_lower_jobs = false;  // The user has not chosen their number, so it must fit the services.
+  DurationNs time_ns = 0;       // 0: no limit
+  DurationNs timeout_ns = 0;    // of one run; 0: it follows from the runs without faults
   Clock::time_point began = Clock::now();
   std::string out;  // The folder for the files of findings. If it is empty, none are kept.
   std::function<bool()> is_interrupted = [] { return false; };

@@ -27,6 +27,7 @@ struct SiteUse {
   faults::Target target{.is_service = true, .restartable = true};
   std::vector<Occurrence> requests{};
   std::vector<Occurrence> deliveries{};  // These are the requests that brought records.
+  std::string service{};
   bool wants_receipt = false;
   bool is_pulsar_cpp = false;
   bool is_transactional = false;
@@ -79,6 +80,9 @@ struct Variant {
 
   void note_process(const ClientRequest& request, SiteUse& use) const {
     faults::Target& target = use.target;
+    const auto process = history.processes.find(request.pid);
+    if (use.service.empty() && process != history.processes.end() && !process->second.arguments.empty())
+      use.service = process->second.arguments.front();
     const auto generations = roles.restartable.find(request.pid);
     target.restartable = target.restartable && generations != roles.restartable.end();
     if (target.restartable && (use.requests.empty() || generations->second < target.generations))
@@ -153,7 +157,8 @@ std::string obstacle_to(Kind kind, const SiteUse& use, const Baseline& baseline)
   if (kind == Kind::fence && writes && !use.is_transactional) return "the service has no transactions";
   // A Pulsar broker ignores the ACK of a closed consumer, whose client would wait longer than most tests do.
   if (kind == Kind::evict && use.wants_receipt) return "the consumer would only wait for a receipt";
-  if (kind == Kind::retriable && use.site.api == "SUBSCRIBE" && use.is_pulsar_cpp)
+  if ((kind == Kind::retriable || kind == Kind::error_outage) && use.site.api == "SUBSCRIBE" &&
+      use.is_pulsar_cpp)
     return "Pulsar's C++ client hangs on it";
   const auto topic = history.replication.find(use.site.topic);
   if (faults::row_of(kind).subject == Subject::replicas && topic == history.replication.end())
@@ -185,11 +190,14 @@ void add_steps_at(SiteUse use, const std::string& suffix, const Baseline& baseli
   const faults::RequestRow& request = *faults::find_request(use.site.api);
   if (const auto input = baseline.inputs.find(use.site.topic); input != baseline.inputs.end())
     use.target.group = input->second.group;
+  if (catalogue.is_repeatable) use.target.service = use.service;
   use.target.wait_ns =
       baseline.reaction_ns > 0 ? std::min(baseline.reaction_ns / 2, kSecond_ns) : 50 * kMillisecond_ns;
   for (std::size_t index = 0; index < faults::kKinds.size(); ++index) {
     const auto kind = static_cast<Kind>(index);
-    if (!request.kinds.has(kind) && !(request.virtual_kinds.has(kind) && catalogue.is_repeatable)) continue;
+    if (!request.kinds.has(kind) && !(request.virtual_kinds.has(kind) && catalogue.is_repeatable) &&
+        !(request.can_have_outage(kind) && catalogue.has_outage_stage))
+      continue;
     std::string obstacle = obstacle_to(kind, use, baseline);
     if (obstacle.empty()) {
       Step step{faults::request_fault(kind, use.site), {}, {}, catalogue.work.size() - 1};
@@ -203,6 +211,17 @@ void add_steps_at(SiteUse use, const std::string& suffix, const Baseline& baseli
       catalogue.steps.push_back(std::move(step));
     }
     if (!obstacle.empty()) catalogue.obstacles.try_emplace(kind, obstacle);
+  }
+}
+
+void add_steps_of(const std::vector<SiteUse>& uses, const std::string& where, const Baseline& baseline,
+                  Catalogue& catalogue) {
+  for (const SiteUse& use : uses) {
+    const bool is_ambiguous = std::ranges::count(uses, faults::site_name(use.site), [](const SiteUse& other) {
+                                return faults::site_name(other.site);
+                              }) > 1;
+    const std::string suffix = is_ambiguous ? " as " + use.site.group + use.site.transactional_id : "";
+    add_steps_at(use, suffix + where, baseline, catalogue);
   }
 }
 
@@ -232,18 +251,25 @@ void add_request_steps(const Baseline& baseline, const Settings& settings, const
                        ", because the test sends the same request. Give the test its own client id.");
     if (use && !use->requests.empty()) uses.push_back(*std::move(use));
   }
-  for (const SiteUse& use : uses) {
-    const bool is_ambiguous = std::ranges::count(uses, faults::site_name(use.site), [](const SiteUse& other) {
-                                return faults::site_name(other.site);
-                              }) > 1;
-    const std::string suffix = is_ambiguous ? " as " + use.site.group + use.site.transactional_id : "";
-    add_steps_at(use, suffix + where, baseline, catalogue);
-  }
+  add_steps_of(uses, where, baseline, catalogue);
   // Otherwise a wrong guess shows as a failed restart.
   if (!settings.lists_only && settings.front_end == FrontEnd::command) return;
   for (const std::string& command : baseline.roles.guessed_commands)
     limits.push_back("The command for a restart is a guess from /proc: " +
                      shortened(command, kMaxCommand_bytes) + ". See " + settings.option("service") + ".");
+}
+
+Catalogue requests_of_run(const History& run, const Baseline& baseline, const Settings& settings) {
+  std::vector<Variant> variants = {{run, settings.overrides}};
+  for (const oracle::Observation& variant : baseline.runs->variants)
+    variants.emplace_back(variant.history, settings.overrides);
+  std::vector<SiteUse> uses;
+  for (const Site& site : sites_of(variants)) {
+    if (std::optional<SiteUse> use = common_use(site, variants, true)) uses.push_back(*std::move(use));
+  }
+  Catalogue catalogue{.work = {variants.front().work()}, .has_outage_stage = true, .is_repeatable = true};
+  add_steps_of(uses, "", baseline, catalogue);
+  return catalogue;
 }
 
 void describe_gaps(const Settings& settings, SearchState& state) {
@@ -257,7 +283,7 @@ void describe_gaps(const Settings& settings, SearchState& state) {
   std::map<std::string, std::vector<std::string>> by_reason;
   for (std::size_t index = 0; index < static_cast<std::size_t>(Kind::own); ++index) {
     const auto kind = static_cast<Kind>(index);
-    if (present.contains(kind) ||
+    if (present.contains(kind) || (faults::kOutageStage.has(kind) && kind != Kind::peer_outage) ||
         (faults::row_of(kind).subject == Subject::input && !settings.has_input_faults))
       continue;
     const auto known = catalogue.obstacles.find(kind);
@@ -270,6 +296,9 @@ void describe_gaps(const Settings& settings, SearchState& state) {
   if (!settings.without.empty())
     summary.absent.push_back("'" + absl::StrJoin(settings.without, "', '") + "': left out by " +
                              settings.option("without") + ".");
+  if (!settings.aimed.empty())
+    summary.absent.push_back("The faults of all services but " + absl::StrJoin(settings.aimed, " and ") +
+                             ": left out by --aim.");
   if (!settings.has_input_faults) {
     const bool can_ask = settings.front_end == FrontEnd::command && catalogue.is_repeatable;
     summary.unseen.push_back(

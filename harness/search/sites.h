@@ -10,6 +10,9 @@ namespace wt::harness::search {
 void add_request_steps(const Baseline& baseline, const Settings& settings, const std::string& where,
                        SearchState& state);
 
+// Returns the faults at the requests of a further run in virtual time, with their occurrences in that run.
+Catalogue requests_of_run(const History& run, const Baseline& baseline, const Settings& settings);
+
 // Says in the summary which kinds of fault the complete catalogue lacks, and what no fault can show.
 void describe_gaps(const Settings& settings, SearchState& state);
 

@@ -320,7 +320,7 @@ std::string remarks_text(const Summary& summary) {
 
 std::string doubts_text(const Summary& summary) {
   std::string text;
-  for (const std::string& doubt : summary.doubts) text += "\n" + labelled_lines("doubt", doubt);
+  for (const std::string& doubt : summary.doubts) text += "\n" + labelled_lines("unsure", doubt);
   return text;
 }
 

@@ -26,6 +26,12 @@ bool fails_alike_alone(const Finding& finding, const Trial& trial, const Outcome
          });
 }
 
+// A fault's sequel is a class of its own, and makes no pair.
+bool is_pair_with_one_of(const Trial& trial, const std::set<std::string>& names) {
+  return trial.faults.size() == 2 && trial.faults[0].target.is_service && trial.faults[1].target.is_service &&
+         std::ranges::any_of(trial.faults, [&names](const Fault& one) { return names.contains(one.name()); });
+}
+
 void remove_files(Outcome& outcome) {
   for (std::string* path : {&outcome.recording, &outcome.log}) {
     if (!path->empty()) (void)std::remove(std::exchange(*path, "").c_str());
@@ -54,12 +60,6 @@ Sweep::Sweep(const Plan& plan, std::int64_t repeats, bool is_repeatable)
   required_ = untried_.size();
 }
 
-// A pair says nothing new when one of its faults fails alone. A fault's sequel is a class of its own.
-bool Sweep::is_superfluous(const Trial& trial) const {
-  return trial.faults.size() == 2 && trial.faults[0].target.is_service && trial.faults[1].target.is_service &&
-         std::ranges::any_of(trial.faults, [this](const Fault& one) { return failed_.contains(one.name()); });
-}
-
 std::optional<Job> Sweep::next() {
   if (!queued_.empty()) {
     Job job = std::move(queued_.front());
@@ -67,12 +67,17 @@ std::optional<Job> Sweep::next() {
     job.patient = job.patient || job.is_thorough || deadline_ == Deadline::present;
     return job;
   }
-  while (!stopped_ && next_ < plan_.size()) {
-    const std::size_t number = next_++;
-    if (!plan_.has(number)) continue;
-    Job job{.trial = plan_.at(number), .number = number, .patient = deadline_ == Deadline::present};
-    if (!is_superfluous(job.trial)) return job;
-    required_ -= untried_.erase(number);
+  for (; !stopped_ && next_ < plan_.size(); ++next_) {
+    if (!plan_.has(next_)) continue;
+    Job job{.trial = plan_.at(next_), .number = next_, .patient = deadline_ == Deadline::present};
+    // A pair says nothing new when one of its faults fails alone, so it waits for their outcomes.
+    if (is_pair_with_one_of(job.trial, running_)) return std::nullopt;
+    if (!is_pair_with_one_of(job.trial, failed_)) {
+      running_.insert(job.trial.name());
+      ++next_;
+      return job;
+    }
+    required_ -= untried_.erase(next_);
   }
   return std::nullopt;
 }
@@ -81,6 +86,7 @@ bool Sweep::finish(const Job& job, Outcome outcome) {
   outcome.fault = job.trial.name();
   outcome.seed = job.trial.seed;
   outcome.number = job.number;
+  if (job.purpose == Job::Purpose::trial) running_.erase(outcome.fault);
   outcome.is_required = job.number < plan_.required();
   const VerdictKind kind = outcome.verdict.kind;
   const bool fails = oracle::is_failure(kind);

@@ -71,7 +71,6 @@ class Sweep {
     bool is_cut_short = false;
     std::set<std::pair<Kind, Kind>> kinds;
   };
-  bool is_superfluous(const Trial& trial) const;
   bool add_failure(const Job& job, Outcome& outcome);
   void follow_timeouts(const Job& job, const Outcome& outcome);
   void take_shrinking(const Job& job, Outcome& outcome);
@@ -95,6 +94,7 @@ class Sweep {
   std::vector<Finding> findings_;
   std::vector<Confirmation> confirmations_;  // by finding
   std::set<std::string> failed_;
+  std::set<std::string> running_;  // The planned trials that have no outcome yet.
 };
 
 }  // namespace wt::harness::search

@@ -1,17 +1,22 @@
 // The runs without faults in virtual time.
 #include <absl/cleanup/cleanup.h>
 #include <absl/strings/str_join.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <set>
 
+#include "harness/process/budgets.h"
+#include "harness/process/network.h"
 #include "harness/search/assessment.h"
 #include "harness/search/command_output.h"
 #include "harness/search/input_faults.h"
 #include "harness/search/lasting_state.h"
+#include "harness/search/parallel_runs.h"
 #include "harness/search/paths.h"
 #include "harness/search/sites.h"
 #include "harness/search/virtual_runner.h"
+#include "harness/system/resources.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::search {
@@ -200,6 +205,34 @@ void add_steps(const Baseline& baseline, std::vector<Step> of_processes, const S
   describe_gaps(settings, state);
 }
 
+// A call that the test makes first has the fewest preconditions.
+RecoveryTest recovery_test_of(const Baseline& first, const Played& idle_run) {
+  RecoveryTest test;
+  for (const std::string& topic : flowing_topics(first)) {
+    const oracle::Input& input = first.inputs.at(topic);
+    if (!input.is_internal && input.received > 0) test.inputs.push_back(topic);
+  }
+  for (const auto& [topic, output] : first.outputs) {
+    if (std::ranges::count(test.inputs, topic) == 0) test.outputs.insert(topic);
+  }
+  for (const process::Call& call : idle_run.test ? idle_run.test->calls : std::vector<process::Call>()) {
+    if (!call.request.empty() && !process::Network::is_ephemeral(call.port) &&
+        (!test.call || !call.is_safe()))
+      test.call = call;
+  }
+  return test;
+}
+
+// A second order of the partitions needs two of them.
+std::vector<Script::Schedule> schedules_for(const Baseline& baseline) {
+  std::set<std::pair<std::string, std::int32_t>> partitions;
+  for (const Delivery& delivery : baseline.first().deliveries)
+    partitions.emplace(delivery.at.topic, delivery.at.partition);
+  std::vector<Script::Schedule> schedules = {Script::Schedule::paced, Script::Schedule::reversed};
+  schedules.resize(std::min(schedules.size(), partitions.size()));
+  return schedules;
+}
+
 class BaselineMaker {
  public:
   BaselineMaker(Player& player, const Settings& settings) : player_(player), settings_(settings) {}
@@ -219,22 +252,39 @@ class BaselineMaker {
       return idle_service_error(idle_run, settings_);
     baseline.real_ns = settings_.elapsed_ns() - began_ns;
     baseline.pace = measure_pace(idle_run);
+    baseline.has_lasting_state = !idle_run.remarks.lasting_state.empty();
     const LastingState lasting(idle_run, settings_);
+    baseline.learn(measure_alone(idle_run));
+    baseline.recovery = recovery_test_of(baseline, idle_run);
+    fit_jobs(idle_run, baseline.state);
+    const std::vector<Script::Schedule> schedules = schedules_for(baseline);
+    const std::size_t earlier_runs = std::exchange(runs_, runs_ + kVirtualVariants + schedules.size());
+    const auto play_one = [&](std::size_t run) {
+      const bool is_variant = run < kVirtualVariants;
+      return play(baseline, earlier_runs + run + 1, is_variant ? static_cast<int>(run) : 0,
+                  is_variant ? Script::Schedule::usual : schedules[run - kVirtualVariants]);
+    };
+    ParallelRuns others(player_, play_one, lanes_for(schedules.size(), baseline.state), settings_);
     oracle::BaselineRuns runs;
     runs.idle = observation_of(idle_run);
     Played first;
-    for (int variant = 0; variant < kVirtualVariants; ++variant) {
-      Played played = play(baseline, variant);
+    std::optional<std::set<Sign>> signs;
+    for (std::size_t variant = 0; variant < kVirtualVariants; ++variant) {
+      Played played = others.take(variant);
       if (std::optional<SearchError> error = object_to_run(played, settings_))
         return lasting.explained(*error);
       if (std::optional<SearchError> error = lasting.object_to(played)) return error;
       if (std::optional<SearchError> error = object_to_test(played, settings_))
         return lasting.explained(*error);
+      if (signs) std::erase_if(played.signs, [&signs](const Sign& one) { return !signs->contains(one); });
+      signs = std::move(played.signs);
       runs.variants.push_back(observation_of(played));
       if (variant == 0) first = std::move(played);
     }
+    for (std::size_t index = 0; index < schedules.size(); ++index)
+      add_schedule(others.take(kVirtualVariants + index), baseline, runs);
     baseline.test = first.test;
-    add_schedules(baseline, runs);
+    baseline.recovery.signs = std::move(signs);
     if (settings_.is_interrupted()) return SearchError{SearchError::Reason::interrupted, "Interrupted."};
     baseline.learn(oracle::measure(std::move(runs), settings_.promises, settings_.overrides,
                                    oracle::TimeKind::simulated));
@@ -256,7 +306,11 @@ class BaselineMaker {
       if (variant == 0) test = played.test;
       runs.variants.push_back(observation_of(played));
     }
-    if (is_thorough) add_schedules(baseline, runs);
+    if (is_thorough) {
+      baseline.learn(oracle::measure({runs.variants}, {}, settings_.overrides, oracle::TimeKind::simulated));
+      for (const Script::Schedule schedule : schedules_for(baseline))
+        add_schedule(play(baseline, ++runs_, 0, schedule), baseline, runs);
+    }
     if (is_thorough || baseline.pace->linger_ns > 0) {
       baseline.pace = idle_pace();
       Played idle_run = play(baseline, 0);
@@ -277,14 +331,15 @@ class BaselineMaker {
 
   process::Pace idle_pace() const { return process::RunLength::idle_pace(settings_.start_patience_ns()); }
 
+  Baseline measure_alone(const Played& played) const {
+    return oracle::measure({{{*played.history}}}, settings_.promises, settings_.overrides,
+                           oracle::TimeKind::simulated);
+  }
+
   // Replaces the idle run if its input must come later.
   void delay_input(VirtualBaseline& baseline, Played& idle_run) {
     baseline.late_topics = skipped_topics(*idle_run.history);
-    if (settings_.has_late_input) {
-      const Baseline first =
-          oracle::measure({{{*idle_run.history}}}, {}, settings_.overrides, oracle::TimeKind::simulated);
-      baseline.late_topics.merge(streamed_topics(first));
-    }
+    if (settings_.has_late_input) baseline.late_topics.merge(streamed_topics(measure_alone(idle_run)));
     if (baseline.late_topics.empty()) return;
     Played late = play(baseline, 0);
     const bool fails = object_to_run(late, settings_).has_value();
@@ -294,21 +349,46 @@ class BaselineMaker {
     if (settings_.has_late_input || !baseline.late_topics.empty()) idle_run = std::move(late);
   }
 
-  Played play(const VirtualBaseline& baseline, int variant,
-              Script::Schedule schedule = Script::Schedule::usual) {
+  // A job keeps checkpoints beside the processes of its run, and these share only a part of their memory.
+  void fit_jobs(const Played& idle_run, SearchState& state) const {
+    constexpr std::uint64_t kCopies = 3;
+    constexpr std::uint64_t kLeastJob_bytes = std::uint64_t{256} << 20;
+    if (!settings_.may_lower_jobs) return;
+    const std::uint64_t own_bytes = process::resident_bytes({::getpid()});
+    const std::uint64_t job_bytes = kLeastJob_bytes + kCopies * (own_bytes + idle_run.memory_bytes);
+    state.most_jobs =
+        player_.shares_outside() ? 1 : std::max<std::uint64_t>(1, available_memory_bytes() / job_bytes);
+  }
+
+  // Only the first variant and the schedules can use the snapshots of this process, so it takes those first.
+  std::vector<std::size_t> lanes_for(std::size_t schedules, const SearchState& state) const {
+    const std::size_t jobs = player_.shares_outside() ? 1 : std::min(settings_.jobs, state.most_jobs);
+    std::vector<std::size_t> lanes(kVirtualVariants + schedules);
+    for (std::size_t run = 0; run < lanes.size(); ++run)
+      lanes[run] = jobs == 2 ? static_cast<std::size_t>(run > 0 && run < kVirtualVariants) : run % jobs;
+    return lanes;
+  }
+
+  Played play(const VirtualBaseline& baseline, int variant) {
+    return play(baseline, ++runs_, variant, Script::Schedule::usual);
+  }
+
+  Played play(const VirtualBaseline& baseline, std::size_t run, int variant, Script::Schedule schedule) {
     Script script = script_of({.seed = settings_.seed + static_cast<std::uint64_t>(variant)}, settings_);
     script.variant = variant;
     script.schedule = schedule;
     baseline.apply_to(script);
     script.lists_steps = variant == 0 && schedule == Script::Schedule::usual;
     script.wants_history = true;
+    script.learns_recovery = schedule == Script::Schedule::usual;
     // What a start computes before the snapshot must vary too.
     script.uses_snapshots = variant == 0;
     if (variant == 0) script.fault_times_ns = shared_until_ns_;
-    script.is_first = runs_ == 1;
-    script.run = ++runs_;
-    show_progress("Run " + std::to_string(runs_ - 1) + " without faults, of about " +
-                  std::to_string(kUsualRuns));
+    script.is_first = run == 2;
+    script.run = run;
+    if (::getpid() == pid_)
+      show_progress("Run " + std::to_string(run - 1) + " without faults, of about " +
+                    std::to_string(kUsualRuns));
     return player_.play(script);
   }
 
@@ -317,19 +397,11 @@ class BaselineMaker {
   }
 
   // A service that reads only what is there at its start cannot have another schedule.
-  void add_schedules(VirtualBaseline& baseline, oracle::BaselineRuns& runs) {
-    baseline.learn(oracle::measure({runs.variants}, {}, settings_.overrides, oracle::TimeKind::simulated));
-    std::set<std::pair<std::string, std::int32_t>> partitions;
-    for (const Delivery& delivery : runs.variants.front().history.deliveries)
-      partitions.emplace(delivery.at.topic, delivery.at.partition);
-    const std::size_t usual = received_records(runs.variants.front().history);
-    for (const Script::Schedule schedule : {Script::Schedule::paced, Script::Schedule::reversed}) {
-      if (partitions.size() < (schedule == Script::Schedule::reversed ? 2 : 1)) continue;
-      Played played = play(baseline, 0, schedule);
-      const bool spoils_test = baseline.calls.failures.empty() && played.test && played.test->failed();
-      if (!object_to_run(played, settings_) && !spoils_test && received_records(*played.history) >= usual)
-        runs.schedules.push_back(observation_of(played));
-    }
+  void add_schedule(Played played, const VirtualBaseline& baseline, oracle::BaselineRuns& runs) const {
+    const bool spoils_test = baseline.calls.failures.empty() && played.test && played.test->failed();
+    if (!object_to_run(played, settings_) && !spoils_test &&
+        received_records(*played.history) >= received_records(runs.variants.front().history))
+      runs.schedules.push_back(observation_of(played));
   }
 
   std::optional<SearchError> describe(VirtualBaseline& baseline, Played& first) {
@@ -353,6 +425,7 @@ class BaselineMaker {
                      (settings_.front_end == FrontEnd::command ? "See --check." : "Return its effects."));
     }
     name_services_without_topics(first.steps, summary.roles);
+    baseline.state.catalogue.has_outage_stage = true;
     add_input_steps(baseline, player_.has_input_file(), settings_, baseline.state.catalogue);
     add_steps(baseline, std::move(first.steps), settings_, baseline.state);
     if (baseline.test) {
@@ -376,6 +449,7 @@ class BaselineMaker {
   const Settings& settings_;
   std::vector<TimeNs> shared_until_ns_;  // See Script::fault_times_ns.
   std::size_t runs_ = 1;                 // The test may have had this number.
+  const pid_t pid_ = ::getpid();
   bool shows_progress_ = false;
 };
 
@@ -408,6 +482,40 @@ std::set<std::string> streamed_topics(const Baseline& baseline) {
     all.insert(topic);
   }
   return streams.empty() ? all : streams;
+}
+
+std::set<std::string> flowing_topics(const Baseline& baseline) {
+  const History& history = baseline.first();
+  std::map<std::string, std::size_t> first_requests;
+  std::map<std::string, int> readers;
+  std::set<std::string> subscribed;
+  for (std::size_t index = 0; index < history.requests.size(); ++index) {
+    const ClientRequest& request = history.requests[index];
+    if (request.api == "Metadata" || request.writes()) continue;
+    for (const std::string& topic : request.topics) {
+      first_requests.try_emplace(topic, index);
+      readers.try_emplace(topic, request.pid);
+      if (request.shares() || (request.api == "SUBSCRIBE" && !request.is_reader)) subscribed.insert(topic);
+    }
+  }
+  std::map<std::string, std::size_t> last_deliveries;
+  for (const Delivery& delivery : history.deliveries)
+    last_deliveries[delivery.at.topic] = delivery.next_request;
+  const std::set<std::string> streams = streamed_topics(baseline);
+  const auto is_in_group = [&](const std::string& topic) {
+    return baseline.inputs.at(topic).is_read_in_group || subscribed.contains(topic);
+  };
+  std::set<std::string> flowing;
+  for (const std::string& topic : streams) {
+    const auto depends_on_it = [&](const std::string& other) {
+      if (other == topic || readers[other] != readers[topic] || !is_in_group(other)) return false;
+      return !is_in_group(topic) ||
+             (last_deliveries.contains(topic) && !baseline.inputs.at(other).is_internal &&
+              last_deliveries[topic] <= first_requests[other]);
+    };
+    if (std::ranges::none_of(streams, depends_on_it)) flowing.insert(topic);
+  }
+  return flowing;
 }
 
 SearchState list_function_faults(Player& player, const Settings& settings, Played& baseline_run,

@@ -29,7 +29,8 @@ oracle::Observation observe(const Played& played, const Settings& settings) {
   oracle::Observation run{.history = played.history.value_or(History()),
                           .check = played.check,
                           .ending = oracle::Ending::settled,
-                          .has_history = played.history.has_value()};
+                          .has_history = played.history.has_value(),
+                          .unhandled = played.unhandled};
   if (played.remarks.cut != process::Cut::none) {
     run.abort = {.kind = oracle::Abort::Kind::time_limit, .text = played.failure_text};
   } else if (!played.failure.empty()) {
@@ -125,8 +126,18 @@ Outcome VirtualRunner::perform(const Job& job) {
     script.fault_times_ns.clear();
     script.real_time = {};
   }
+  // Most services are back at work long before the longest backoff is over. Only the others need that wait.
+  const bool is_hasty = script.pace && settings_.front_end == FrontEnd::command && !script.is_repeat &&
+                        settings_.debugger.empty() && !baseline_->has_lasting_state;
+  if (is_hasty) script.pace->awaits_backoff = false;
   Played played = player_.play(script);
   Outcome outcome = assess(script, played);
+  if (is_hasty && played.has_had_outage && played.remarks.cut == process::Cut::none &&
+      !oracle::is_survival(outcome.verdict.kind)) {
+    script.pace->awaits_backoff = true;
+    played = player_.play(script);
+    outcome = assess(script, played);
+  }
   if (scratch_ != nullptr)
     write_run_files(job, played, script.baseline, settings_, scratch_->folder_of(job.run), outcome);
   return outcome;
@@ -139,6 +150,7 @@ Outcome VirtualRunner::assess(const Script& script, Played& played) {
   const oracle::FaultFacts facts = fault_facts_of(baseline, script.trial, played);
   if (is_compared) oracle::generalize_topics(*baseline, *played.history);
   oracle::Observation run = observe(played, settings_);
+  if (is_compared && facts.moves_offsets) drop_aborted_deliveries(run.history);
   if (is_compared && facts.repeats_input) take_copies_for_redeliveries(*baseline, run.history);
   oracle::Controls controls{
       [&](const std::vector<WrittenRecord>& records) { return run_without(*baseline, script, records); }};

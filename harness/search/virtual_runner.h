@@ -19,6 +19,8 @@ struct VirtualBaseline : Baseline {
   std::set<std::string> late_topics;
   std::optional<TestRun> test;  // of the first variant
   process::CallScript calls;
+  RecoveryTest recovery;
+  bool has_lasting_state = false;  // A run cannot be played twice under one number.
 
   DurationNs test_ns() const { return test ? test->end_ns - test->began_ns + 1 : 0; }
   void learn(Baseline measured) { Baseline::operator=(std::move(measured)); }
@@ -33,6 +35,10 @@ std::variant<std::shared_ptr<VirtualBaseline>, SearchError> measure_baseline(Pla
 // Returns the inputs that may arrive late. A topic that the service reads without a group beside one that it
 // reads in a group is a table, which must be complete at the start.
 std::set<std::string> streamed_topics(const Baseline& baseline);
+
+// Returns those of them whose records may also arrive while the services work on the others. A topic that a
+// service has read to its end before it asks for its other input is a table too.
+std::set<std::string> flowing_topics(const Baseline& baseline);
 
 // Makes the runs without faults again, with calls that fail. Returns null if such a run fails.
 std::shared_ptr<const VirtualBaseline> measure_with_failed_calls(Player& player, const Settings& settings,

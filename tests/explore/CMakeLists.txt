@@ -18,6 +18,8 @@ add_explore_test(explore_input "interop;searches" test_input.py InputFaults Comm
 add_explore_test(explore_checkpoint "interop;searches" test_input.py Shortcuts.test_a_checkpoint_saves_the_start)
 add_explore_test(explore_systems "interop;searches" test_systems.py WorkingFolder Http Postgres)
 add_explore_test(explore_systems_whole "interop;registry;searches" test_systems.py WholeSearch ShareGroup Traces)
+add_explore_test(explore_outages "interop;registry;searches" test_outages.py Outages)
+add_explore_test(explore_recovery "interop;registry;searches" test_outages.py Recovery Input Jobs)
 if(TARGET process_tests)
   wt_label(needs:process_tests interop.explore_systems_whole)
 endif()

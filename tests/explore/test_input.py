@@ -101,7 +101,7 @@ class Commands(Doubler):
         fault, service = "refuse Produce output by rdkafka #1", python("-m", "effects.doubler", "careful")
         words = ["--only", fault, "--course", self.runs(service, [fault], code=5)[0]["course"], "--json"]
         warnings = [json.loads(self.search(start + service, *words, code=5))["warnings"] for start in ("", "sleep 9; ")]
-        self.assertEqual(["another course" in str(one) for one in warnings], [False, True])
+        self.assertEqual(["another schedule" in str(one) for one in warnings], [False, True])
 
     def test_a_service_may_be_a_loop_and_need_no_input(self):
         source = python("-c", "import rdkafka, sys; rdkafka.Producer('input').send(b'k', sys.argv[1].encode())")

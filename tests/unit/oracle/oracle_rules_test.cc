@@ -22,6 +22,7 @@ namespace {
 //                                              jam.
 //   open, never                                It commits only tea, or nothing.
 //   peer                                       It has a database.
+//   ?Metadata                                  The fault hits this request.
 //
 // In a value, _ is a blank and ' a double quote. $id is a new id and $same the last one. $ms, $iso and $bytes
 // show the clock, and $due the next day. $pid names the process, and $jam is the value of jam, which `drawn`
@@ -69,6 +70,7 @@ class Play : Script {
     if (step == "again") read(pid_, "orders", 1);
     if (step == "twice") read(pid_, "orders", write(kTest, "orders", "j", jam_).at.offset);
     if (step == "open" || step == "never") committed_ = step == "open" ? 1 : 0;
+    if (step.starts_with("?")) request(pid_, step.substr(1), "out").hit = true;
     if (step == "peer") history.has_peer = true;
     if (step == "restart") {
       kill();
@@ -313,6 +315,9 @@ TEST_CASE("a dead letter stands for one record that the fault hit") {
       {kAll, refused + " parked/j/2", "diverted"},
       {kAll, refused, "lost"},
       {kAll, kNoJam + " parked/j/jam", "lost"},
+      {kAll, "out/t/1 ?Metadata parked/j/jam out/o/3", "diverted"},
+      {kAll, "out/t/1 ?Metadata out/o/3", "lost"},
+      {kAll, "out/t/1 ?Heartbeat parked/j/jam out/o/3", "lost"},
       {kAll, refused + " parked/j/failed", "lost", "", "dead_letters: true"},
       {kAll, refused + " parked/t/tea", "lost", "", "dead_letters: true"},
       {kAll, "out/t/1 !out/j/2 parked/j/jam parked/o/oil", "lost"},

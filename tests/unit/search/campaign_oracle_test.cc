@@ -70,14 +70,16 @@ std::string without_times(const std::string& text) {
 TEST_CASE("The command and a campaign try the same faults on a service, and report the same finding",
           "[long]") {
   Greeting greeting;
-  greeting.campaign.without = {"cluster:"};
+  // Only the command knows its input, and can offer it in other ways.
+  greeting.campaign.without = {"cluster:", "outages"};
   const sim::Result result = greeting.campaign.run(greeting.judged("greeter.py"));
-  const std::string command = "cd " + wt::harness::shell_quoted(greeting.folder.path()) +
-                              " && '" WT_BUILD_DIR
-                              "/bin/wavetank' explore --virtual-time --repeats 1 --topic signups --topic "
-                              "greetings --load input.jsonl "
-                              "--set offsets.topic.num.partitions=1 --service 'python3 " +
-                              kGreeter + " buggy' >report 2>&1";
+  const std::string command =
+      "cd " + wt::harness::shell_quoted(greeting.folder.path()) +
+      " && '" WT_BUILD_DIR
+      "/bin/wavetank' explore --virtual-time --without outages --repeats 1 --topic signups --topic "
+      "greetings --load input.jsonl "
+      "--set offsets.topic.num.partitions=1 --service 'python3 " +
+      kGreeter + " buggy' >report 2>&1";
   CHECK(WEXITSTATUS(std::system(command.c_str())) == 5);
   const std::string report = search::read_file(greeting.folder.path() + "/report");
   INFO(report << result.report());
@@ -91,6 +93,22 @@ TEST_CASE("The command and a campaign try the same faults on a service, and repo
   const sim::Result again =
       sim::Campaign(greeting.campaign).run_with(greeting.judged("greeter.py"), failure.injected);
   CHECK(again.failures.at(0).what == failure.what);
+}
+
+TEST_CASE("A campaign with the oracle has outages, after which a correct service works on", "[long]") {
+  const Greeting greeting;
+  const auto verdict_on = [&greeting](const std::string& twin) {
+    const auto program = sim::with_oracle(greeting.campaign, [&](sim::Run& run) {
+      greeting.serve(run, "greeter", twin);
+      return "";
+    });
+    const sim::Result result =
+        greeting.campaign.run_with(program, {{"outage: retriable error to Produce greetings by rdkafka"}});
+    CHECK(result.unreached.empty());
+    return result.ok() ? "passed" : result.failures.at(0).check;
+  };
+  CHECK(verdict_on("corrected") == "passed");
+  CHECK(verdict_on("buggy") == "lost");
 }
 
 TEST_CASE("A campaign's oracle judges the calls of a test by their responses", "[long]") {

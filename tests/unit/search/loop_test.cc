@@ -152,6 +152,22 @@ TEST_CASE("A search that leaves a class untried is inconclusive, and its advice 
                  Catch::Contains(stub.settings.front_end == FrontEnd::command ? "--time" : "Campaign::time"));
 }
 
+TEST_CASE("The outages come after the random lists, and a search that lacks only them passes and says so") {
+  Stub stub({"a", "b"}, true);
+  stub.state.catalogue.outages.push_back({.faults = {faults::own_fault("long")}, .is_in_outage_stage = true});
+  stub.settings.random_lists = 2;
+  stub.settings.time_ns = kMinute_ns;
+  const std::size_t runs = GENERATE(4U, 5U);
+  stub.verdict = [&](const Job&) {
+    if (stub.played.size() == runs) stub.settings.began -= std::chrono::minutes(1);
+    return Outcome();
+  };
+  const Summary& summary = stub.search();
+  CHECK(passes(summary));
+  CHECK((stub.played.back() == "long #1") == (runs == 5));
+  CHECK((results_text(summary).find("such as 'long #1'") != std::string::npos) == (runs == 4));
+}
+
 TEST_CASE("A failure is announced once, and in real time counts when the time ends before its repeats") {
   const Stub stub({"a", "b"}, false);
   const Plan plan = Plan::make(stub.state.catalogue, {}).value();

@@ -1,0 +1,75 @@
+// Keeps up a failure of the cluster that a rule has begun, and ends it. Its commands are recorded, so a
+// replay needs none of this.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/search/names.h"
+#include "harness/search/trial.h"
+#include "harness/session/session.h"
+
+namespace wt::harness::search {
+
+// What an outage needs from the services of its run. All times count from the start of the cluster.
+class OutageHost {
+ public:
+  virtual ~OutageHost() = default;
+
+  // The run lasts at least until then. A later call replaces the time.
+  virtual void plan_end(TimeNs end_ns) = 0;
+  virtual void close_abandoned_connections() = 0;
+  // These two count from the start of the run.
+  virtual std::uint64_t exits() const = 0;
+  virtual std::uint64_t commits() const = 0;
+};
+
+class Outage {
+ public:
+  using Log = std::function<void(const std::string& text, bool struck)>;
+
+  Outage(Session& session, Fault fault, std::uint32_t rule, OutageHost& host, Log log)
+      : session_(session), fault_(std::move(fault)), rule_(rule), host_(host), log_(std::move(log)) {}
+
+  // Takes the next step if it is due. The cluster must stand still.
+  void poll(TimeNs now_ns);
+  void end(TimeNs now_ns);
+  // The cluster does without this broker for the rest of the run.
+  std::optional<std::int32_t> lost_broker() const { return lost_broker_; }
+
+ private:
+  enum class Stage : std::uint8_t { armed, lasting, over };
+
+  cluster::Cluster& cluster() const { return session_.simulated().cluster(); }
+  std::uint64_t hits() const;
+  json::value execute(const json::object& command);
+  void tell_brokers(const char* command, const std::vector<std::int32_t>& brokers);
+  std::vector<std::int32_t> down_brokers() const;
+  bool are_all_partitions_writable() const;
+
+  void begin(TimeNs now_ns);
+  bool has_service_given_up(TimeNs now_ns);
+  void follow_crash(TimeNs now_ns);
+  void roll_on(TimeNs now_ns);
+
+  Session& session_;
+  Fault fault_;
+  std::uint32_t rule_;
+  OutageHost& host_;
+  Log log_;
+  Stage stage_ = Stage::armed;
+  TimeNs end_ns_ = 0;
+  TimeNs next_step_ns_ = 0;
+  // The counts when the rule was last hit.
+  std::uint64_t hits_ = 0;
+  std::uint64_t commits_ = 0;
+  TimeNs last_hit_ns_ = 0;
+  std::uint64_t exits_ = 0;     // when the outage began
+  std::size_t roll_steps_ = 0;  // Each broker has a stop and a start.
+  bool has_spared_first_broker_ = false;
+  std::optional<std::int32_t> lost_broker_;
+};
+
+}  // namespace wt::harness::search

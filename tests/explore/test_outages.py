@@ -1,0 +1,186 @@
+"""The outage stage of a search in virtual time, the proof of recovery, and searches with several jobs or services."""
+import json
+import platform
+import shlex
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+from test_effects import HERE, PROGRAM
+
+sys.path.insert(0, str(HERE.parent / "interop"))
+
+import clients  # noqa: E402 (It needs the path above.)
+
+CLIENT = clients.Python(str(HERE / "outages"), "confluent-kafka==2.16.1", "pulsar-client==3.13.0")
+WRITE, COMMIT = "Produce invoices by billing", "OffsetCommit orders by billing"
+IDLE_EVICTION = "evict before Heartbeat billing by billing #3"
+SURVIVED = {"passed", "redelivered"}
+
+
+def command(habit):
+    return shlex.join([*CLIENT.prepare("explore_outages"), habit])
+
+
+class Search(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+        self.load(partitions=1)
+
+    def load(self, partitions):
+        (self.folder / "orders.jsonl").write_text("".join(
+            json.dumps({"topic": "orders", "partition": number % partitions, "key": f"k{number % partitions}",
+                        "value": f"order {number}"}) + "\n" for number in range(4)))
+
+    def explore(self, habit, *words, code=0, loads=True):
+        done = subprocess.run([PROGRAM, "explore", "--virtual-time", "--topic", "invoices", "--repeats", "1", "--service",
+                               command(habit), *(["--load", "orders.jsonl"] if loads else []), *words],
+                              cwd=self.folder, capture_output=True, text=True, timeout=900)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout or done.stderr
+
+    def listed(self, habit, *words, **how):
+        lines = self.explore(habit, "--list", *words, **how).splitlines()
+        return [line.split(None, 1)[1] for line in lines if line.startswith("fault ")]
+
+    def stage(self, habit, *words, **how):
+        earlier = self.listed(habit, *words, "--without", "outages", **how)
+        whole = self.listed(habit, *words, **how)
+        self.assertEqual(whole[:len(earlier)], earlier)
+        return whole[len(earlier):]
+
+    def runs(self, habit, faults, *words, **how):
+        report = self.explore(habit, "--json", *words, *(f"--only={fault}" for fault in faults), **how)
+        runs = {run["fault"]: run for run in json.loads(report)["runs"]}
+        return [runs[fault] for fault in faults]
+
+    def verdicts(self, *arguments, **how):
+        return [run["verdict"] for run in self.runs(*arguments, **how)]
+
+    def assert_survives(self, habit, faults, *words, **how):
+        self.assertTrue(faults)
+        for run in self.runs(habit, faults, *words, **how):
+            self.assertIn(run["verdict"], SURVIVED, run)
+
+
+class Outages(Search):
+    def test_only_a_failure_that_lasts_uses_up_the_retries(self):
+        lasting = [f"outage: retriable error to {WRITE} #2", f"flowing input: outage: disconnect before {WRITE} #1"]
+        self.assertLessEqual(set(lasting), set(self.stage("gives-up")))
+        self.assertEqual(self.verdicts("gives-up", [f"retriable error to {WRITE} #2", *lasting], code=5),
+                         ["passed", "lost", "lost"])
+        subprocess.run([PROGRAM, "replay", "found/lost.wtj"], cwd=self.folder, check=True, capture_output=True)
+
+    def test_a_service_may_crash_throughout_an_outage_or_back_off_after_it(self):
+        for habit in ("crashes", "backs-off"):
+            self.assert_survives(habit, [fault for fault in self.stage(habit) if "outage:" in fault and " + " not in fault])
+
+    def test_the_replicated_log_gets_its_broker_back(self):
+        words = ["--log-kind", "replicated", "--set", "min.insync.replicas=3"]
+        self.assert_survives("crashes", [f"outage: crash broker at {WRITE} #1"], *words)
+
+    def test_a_broker_other_than_the_first_stays_down(self):
+        self.assert_survives("crashes", [f"outage: crash broker at {WRITE} #1"])
+        [log] = (self.folder / "found").glob("outage-*.log")
+        self.assertRegex(log.read_text(), "broker [23] stays down")
+
+    def test_a_successor_waits_for_the_session_of_a_lost_host(self):
+        def restart_seconds(fault):
+            self.assert_survives("crashes", [fault], "--out", fault)
+            [log] = (self.folder / fault).glob("*kill*.log")
+            return float(next(line for line in log.read_text().splitlines() if "again" in line).split()[0])
+
+        self.assertGreater(restart_seconds(f"outage: kill before {COMMIT} #2"), restart_seconds(f"kill before {COMMIT} #2") + 30)
+
+    def test_pulsar_has_outages_too(self):
+        faults = [fault for fault in self.stage("pulsar") if "outage:" in fault]
+        self.assertLessEqual({"retriable", "disconnect", "crash", "unreachable", "rolling", "kill"},
+                             {fault.rpartition("outage: ")[2].split()[0] for fault in faults})
+        self.assert_survives("pulsar", faults)
+        self.assertEqual(self.verdicts("pulsar-gives-up", ["outage: unreachable cluster at SEND invoices #2"], code=5), ["lost"])
+
+    def test_the_registry_fails_as_a_peer_does(self):
+        faults = [fault for fault in self.stage("registry") if fault.endswith(("versions #1", "registry #1"))]
+        self.assertEqual(len(faults), 6)
+        self.assert_survives("registry", faults)
+        self.assertEqual(self.verdicts("careless", faults, code=5), ["lost"] * 6)
+
+    def test_a_request_of_the_restart_fails(self):
+        [fault] = [one for one in self.stage("forgetful") if one.startswith("kill") and "+ retriable error to OffsetFetch" in one]
+        first = fault.partition(" + ")[0]
+        self.assertEqual(self.verdicts("forgetful", [first, fault], code=5)[0], "passed")
+
+
+class Recovery(Search):
+    def test_a_living_service_must_handle_one_more_record(self):
+        self.assertEqual(self.verdicts("crashes", [IDLE_EVICTION]), ["passed"])
+        for habit in ("deaf", "mute"):
+            [run] = self.runs(habit, [IDLE_EVICTION], code=6)
+            self.assertIn("when more input arrives, nothing is written to invoices", run["message"])
+            self.assertIn("gets a copy of its last record", (self.folder / "found/stuck.log").read_text())
+        self.assertEqual(self.verdicts("deaf", [IDLE_EVICTION], "--allow", "stuck"), ["allowed"])
+
+    def test_a_front_must_answer_one_more_call(self):
+        words = ["--peer", command("stock"), "--test", command("buyer")]
+        faults = [fault for fault in self.listed("front", *words, loads=False) if ": peer crash " in fault or ": outage " in fault]
+        self.assert_survives("front", faults, *words, loads=False)
+        [run] = self.runs("front-without-retry", faults[:1], *words, loads=False, code=6)
+        self.assertIn("POST /orders gets a server error", run["message"])
+
+
+class Input(Search):
+    def test_a_batch_job_gets_no_flowing_input_and_no_proof(self):
+        report = self.explore("job", "--list")
+        self.assertNotIn("flowing input:", report)
+        for words in ("No fault strikes while the input flows", "No run proves", "more than 4 records"):
+            self.assertIn(words, report)
+        self.assert_survives("job", [f"outage: retriable error to {WRITE} #2"])
+
+    def test_a_table_is_there_in_every_run(self):
+        (self.folder / "rates").write_text("1.08\n")
+        self.assert_survives("join", [f"flowing input: kill after {WRITE} #2"], "--load", "rates=rates")
+
+    def test_aborted_transactions_lie_between_the_records(self):
+        fault = ["aborted transactions in orders #1"]
+        self.assertIn(fault[0], self.stage("crashes"))
+        self.assertEqual(self.verdicts("crashes", fault) + self.verdicts("hasty", fault, code=5) +
+                         self.verdicts("offsets", fault, code=11), ["passed", "lost", "not-judged"])
+
+    def test_a_pulsar_consumer_gets_the_faults_of_the_input(self):
+        self.load(partitions=2)
+        faults = [f"{kind} in orders #1" for kind in ("repeated record", "unreadable record", "added partition")]
+        self.assertEqual(self.verdicts("pulsar", faults), ["redelivered", "passed", "passed"])
+        self.assertEqual(self.verdicts("pulsar-gives-up", faults[1:2], code=6), ["stuck"])
+
+
+class Jobs(Search):
+    def test_the_result_does_not_depend_on_their_number(self):
+        def result(jobs):
+            report = json.loads(self.explore("gives-up", "--json", "--jobs", jobs, "--without", "client.py:", "--without",
+                                             "* Heartbeat", "--without", "outage:", code=5))
+            runs = [(run["fault"], run["verdict"], run["course"]) for run in report["runs"]]
+            return runs, [(one["fault"], one["faults"]) for one in report["findings"]], report["unseen"]
+
+        self.assertEqual(result("1"), result("3"))
+
+    def test_the_faults_can_be_aimed_at_one_service(self):
+        words = ["--service", command("pulsar"), "--topic", "orders"]
+        whole, aimed = (self.listed("crashes", *words, *more) for more in ([], ["--aim", "client.py-2"]))
+        self.assertEqual(aimed, [fault for fault in whole if "billing" not in fault.replace("ACK billing", "").replace("SUBSCRIBE billing", "")
+                                 and not fault.startswith("client.py:")])
+        self.assertIn("The services are client.py, client.py-2", self.explore("crashes", *words, "--list", "--aim", "x", code=2))
+
+
+if __name__ == "__main__":
+    try:
+        CLIENT.prepare("explore_outages")
+    except clients.CannotBeHad as reason:
+        print("skipped:", reason)
+        sys.exit(77)
+    if platform.machine() != "x86_64":
+        sys.exit(77)
+    unittest.main()
