@@ -53,7 +53,6 @@ enum class Kind : std::uint8_t {
   host_failure,
   unappended_timeout,
   appended_timeout,
-  throttle,
   transactional_input,
   own,
   point,
@@ -188,8 +187,6 @@ inline constexpr auto kKinds = std::to_array<KindRow>({
     {Kind::appended_timeout, "REQUEST_TIMED_OUT after", Subject::request, Situations::first_and_middle,
      loses_response | delays_response | lasts | after_handling | of_outage_stage, "answer",
      kPastAutomaticCommit_ms},
-    {Kind::throttle, "throttle", Subject::request, Situations::first_and_middle, repeats | of_outage_stage,
-     "throttle", 1},
     {Kind::transactional_input, "aborted transactions in", Subject::input, Situations::all, of_outage_stage},
     {Kind::own, "own fault", Subject::program, Situations::all},
     // A delay at an inner point is longer than the clients of a campaign wait for a response.
@@ -249,8 +246,7 @@ struct RequestRow {
     if (kind == Kind::error_outage) return has(Kind::retriable);
     if (kind == Kind::link_outage) return has(Kind::lost_request);
     if (kind == Kind::host_failure) return has(Kind::kill_before);
-    if (kind == Kind::unappended_timeout || kind == Kind::appended_timeout || kind == Kind::throttle)
-      return name == "Produce";
+    if (kind == Kind::unappended_timeout || kind == Kind::appended_timeout) return name == "Produce";
     return (kind == Kind::broker_outage || kind == Kind::cluster_outage || kind == Kind::rolling_restart) &&
            has(Kind::crash_broker);
   }

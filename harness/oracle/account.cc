@@ -68,6 +68,7 @@ Account::Account(const Baseline& usual, const History& run, const FaultFacts& fa
   excuse_retries(*this);
   excuse_dead_letters(*this);
   excuse_unreadable_input(*this);
+  excuse_known_loss(*this);
   pair_changes();
   pair_changed_copies();
   progress.output_is_missing = std::ranges::any_of(differences, [this](const Difference& one) {

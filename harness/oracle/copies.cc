@@ -2,6 +2,7 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <span>
 
 #include "harness/oracle/account.h"
 
@@ -29,6 +30,8 @@ const char* words_for(Excuse excuse) {
       return "after the service was started again";
     case Excuse::peer_failure:
       return "after a request to a peer failed";
+    case Excuse::failed_write:
+      return "after a later write of the service failed";
     case Excuse::own_timeout:
       return "because the service sent it again while the response was late";
     case Excuse::doubled_input:
@@ -69,6 +72,7 @@ class CopyEvidence {
     if (account_.faults.fails_peer && account_.faults.struck_ns.value_or(kNever_ns) <= written_ns &&
         !was_finished_before_fault())
       return Excuse::peer_failure;
+    if (follows_failed_write() && !was_finished_before_fault()) return Excuse::failed_write;
     return std::nullopt;
   }
 
@@ -119,6 +123,20 @@ class CopyEvidence {
       return may_come_from(one.first.topic) && one.second.first_ns <= history_.time_of_write(original_) &&
              one.second.again_ns <= history_.time_of_write(record_);
     });
+  }
+
+  // Whether a write of the same process has failed between the original and the copy, in a way that its
+  // client library cannot hide.
+  bool follows_failed_write() const {
+    if (!account_.faults.refuses && !account_.faults.lasts) return false;
+    if (!original_.write() || !record_.write() || *original_.write() >= *record_.write()) return false;
+    const int pid = history_.requests[*record_.write()].pid;
+    const auto between =
+        std::span(history_.requests).subspan(*original_.write(), *record_.write() - *original_.write());
+    return between.front().pid == pid &&
+           std::ranges::any_of(between.subspan(1), [pid](const ClientRequest& one) {
+             return one.hit && one.writes() && one.pid == pid && (!one.handled || !one.error.empty());
+           });
   }
 
   // A service without an outbox is done with a key once it has committed all input with that key.

@@ -55,6 +55,8 @@ class InputReader {
     std::size_t records = 0;
     std::size_t last_commit = 0;
     std::optional<std::size_t> last_attempt;
+    std::map<std::int32_t, std::size_t> last_attempts;  // by partition
+    bool has_record_without_attempt = false;            // It is open, and no commit has failed since it came.
     std::size_t last_delivery = 0;
     std::map<std::string, std::size_t> received;  // by group
   };
@@ -66,7 +68,7 @@ class InputReader {
       if (!sides_.is_service(request, topic)) continue;
       InputProgress& input = inputs_[topic];
       input.is_pulsar = input.is_pulsar || request.pulsar;
-      if (request.commits()) topics_[topic].last_attempt = index;
+      if (request.commits()) note_attempt(index, topic);
       if (request.reads() && !request.commits() && is_of_replacement(history_, request) &&
           replacements_.insert(request.pid).second)
         restart_ = index;
@@ -74,6 +76,18 @@ class InputReader {
       input.groups.insert(request.group);
       groups_.try_emplace({request.pid, request.client_id, topic}, request.group);
     }
+  }
+
+  void note_attempt(std::size_t index, const std::string& topic) {
+    topics_[topic].last_attempt = index;
+    for (const auto& [name, partition] : history_.requests[index].partitions) {
+      if (name == topic) topics_[topic].last_attempts[partition] = index;
+    }
+  }
+
+  bool is_failed_commit(std::size_t index) const {
+    const ClientRequest& attempt = history_.requests[index];
+    return attempt.api == "OffsetCommit" && (!attempt.handled || !attempt.error.empty());
   }
 
   // A Fetch names no group, so the other requests of its client must tell it.
@@ -96,6 +110,10 @@ class InputReader {
                              : !request.pulsar && at.offset >= committed_[{group, at.topic, at.partition}];
     topic.last_delivery = delivery.next_request;
     input.is_open_since_restart |= is_open && delivery.next_request > restart_;
+    const auto attempt = topic.last_attempts.find(at.partition);
+    topic.has_record_without_attempt |=
+        is_open && (attempt == topic.last_attempts.end() || attempt->second < delivery.next_request ||
+                    !is_failed_commit(attempt->second));
     if (const auto [first, is_new] = received_.try_emplace({group, at}, delivery.time_ns); !is_new) {
       input.redeliveries.try_emplace(at, Redelivery{first->second, delivery.time_ns});
       if (!input.redelivery_ns) input.redelivery_ns = delivery.time_ns;
@@ -176,9 +194,11 @@ class InputReader {
     }
     input.is_drained = has_all && input.open == 0;
     input.commits = topic.last_attempt.has_value();
-    if (!input.commits || *topic.last_attempt < topic.last_delivery) return;
-    const ClientRequest& attempt = history_.requests[*topic.last_attempt];
-    input.has_failed_commit = attempt.api == "OffsetCommit" && (!attempt.handled || !attempt.error.empty());
+    if (!input.commits || input.is_pulsar) return;
+    // A service that commits each partition by itself may have succeeded with another one since.
+    input.has_failed_commit =
+        (*topic.last_attempt >= topic.last_delivery && is_failed_commit(*topic.last_attempt)) ||
+        (input.open > 0 && !topic.has_record_without_attempt);
   }
 
   const History& history_;

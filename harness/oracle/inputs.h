@@ -28,7 +28,7 @@ struct InputProgress {
   std::size_t received = 0;
   std::size_t open = 0;                // those of them that are not committed or acknowledged
   bool is_open_since_restart = false;  // A later instance has not merely started behind all of those.
-  bool has_failed_commit = false;      // Its last commit came after its last record, and had no effect.
+  bool has_failed_commit = false;      // The last commit of its open records has had no effect.
   bool is_drained = false;             // It has received and committed all that the topic holds.
   bool is_pulsar = false;
   bool commits = false;

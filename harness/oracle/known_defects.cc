@@ -6,6 +6,7 @@
 #include <set>
 #include <span>
 
+#include "harness/oracle/account.h"
 #include "harness/oracle/roles.h"
 
 namespace wt::harness::oracle {
@@ -68,11 +69,31 @@ class Stall {
   std::set<std::pair<std::string, std::int32_t>> own_;
 };
 
+bool is_of_librdkafka(const ClientRequest& request, const History& history) {
+  const auto software = history.software.find(request.connection);
+  return software != history.software.end() &&
+         (absl::StrContains(software->second, "rdkafka") || software->second.starts_with("confluent-kafka"));
+}
+
+// Whether the batch that followed the rejected one became the first of its producer in that partition.
+bool was_overtaken(const WrittenRecord& hit, const History& history, DurationNs delay_ns) {
+  if (!hit.idempotent || !hit.request) return false;
+  const ClientRequest& rejected = history.requests[*hit.request];
+  if (rejected.error.empty() || !is_of_librdkafka(rejected, history)) return false;
+  std::size_t first = history.requests.size();
+  for (const WrittenRecord& one : history.records) {
+    if (one.request && one.at.topic == hit.at.topic && one.at.partition == hit.at.partition &&
+        history.requests[*one.request].pid == rejected.pid)
+      first = std::min(first, *one.request);
+  }
+  if (first <= *hit.request || first == history.requests.size()) return false;
+  // A request that waited behind the rejected one is handled in the instant of the rejection.
+  const ClientRequest& next = history.requests[first];
+  return next.connection == rejected.connection && next.time_ns <= rejected.time_ns + delay_ns;
+}
+
 std::string defect_after(const ClientRequest& hit, const History& history, const FaultFacts& faults) {
-  const auto software = history.software.find(hit.connection);
-  if (software == history.software.end()) return "";
-  if (!absl::StrContains(software->second, "rdkafka") && !software->second.starts_with("confluent-kafka"))
-    return "";
+  if (!is_of_librdkafka(hit, history)) return "";
   const Stall stall(history, hit);
   if (hit.api == "OffsetFetch" && faults.gives_retriable_error && stall.never_fetches())
     return "librdkafka never fetches after NOT_COORDINATOR to its first OffsetFetch (its issue 5586)";
@@ -87,6 +108,29 @@ std::string defect_after(const ClientRequest& hit, const History& history, const
 }
 
 }  // namespace
+
+void excuse_known_loss(Account& account) {
+  if (!account.faults.gives_retriable_error) return;
+  for (const WrittenRecord& hit : account.history.hit_records) {
+    const auto is_missing = [&hit](const Difference& one) {
+      return one.kind == Difference::Kind::missing && one.topic == hit.at.topic;
+    };
+    if (std::ranges::none_of(account.differences, is_missing) ||
+        !was_overtaken(hit, account.history, account.faults.error_delay_ns))
+      continue;
+    for (const Row& row : account.expected(hit.at.topic).masks().rows({&hit}, account.writes)) {
+      const auto missing = std::ranges::find_if(account.differences, [&](const Difference& one) {
+        return is_missing(one) && one.row->form == row.form;
+      });
+      if (missing == account.differences.end()) continue;
+      account.differences.erase(missing);
+      account.excuses.insert(Excuse::known_loss);
+      account.note({VerdictKind::not_judged, hit.at.topic, hit.at.topic + " lacks " + quote(hit) + ".",
+                    "Kafka accepts a producer's second batch although it has rejected the first "
+                    "(KAFKA-15591), and librdkafka then reports both as written"});
+    }
+  }
+}
 
 KnownStall known_stall(const History& history, const FaultFacts& faults) {
   for (const ClientRequest& request : history.requests) {

@@ -1,4 +1,5 @@
-// The stalls of client libraries that no service can avoid. docs/reference/client-defects.md describes them.
+// The stalls and losses of client libraries that no service can avoid. docs/reference/client-defects.md
+// describes them.
 #pragma once
 
 #include <string>

@@ -83,6 +83,7 @@ struct FaultFacts {
   bool evicts = false;      // It evicts a member or fences a transaction, which voids a commit.
   bool refuses = false;
   bool gives_retriable_error = false;
+  DurationNs error_delay_ns = 0;  // The connection's next request waits so long for that error.
   bool loses_request = false;
   bool loses_response = false;
   bool fails_broker = false;  // This includes the faults of replication.

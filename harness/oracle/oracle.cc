@@ -455,7 +455,7 @@ class Judge {
       return unjudged(
           "The test may have ended before the fault had its effect, and nothing else looks at it. See "
           "--check.");
-    for (const Kind kind : {Kind::allowed, Kind::unexplained}) {
+    for (const Kind kind : {Kind::allowed, Kind::unexplained, Kind::not_judged}) {
       if (const Verdict* const note = note_of(kind)) return *note;
     }
     if (!unfinished_output_.empty())

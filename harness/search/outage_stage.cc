@@ -38,7 +38,6 @@ constexpr auto kChoices = std::to_array<Choice>({
     {Kind::kill_after, Role::write, Place::middle, true},
     {Kind::unappended_timeout, Role::write, Place::middle, true},
     {Kind::appended_timeout, Role::write, Place::middle},
-    {Kind::throttle, Role::write, Place::first, true},
     {Kind::evict, Role::commit, Place::middle, true},
     {Kind::link_outage, Role::write, Place::first, true},
     {Kind::error_outage, Role::commit, Place::middle},

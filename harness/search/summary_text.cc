@@ -171,8 +171,8 @@ std::string notes_text(const Summary& summary, bool of_survivals) {
     text += verdict.known_defect.empty()
                 ? labelled(of_survivals ? "note" : "unknown",
                            oracle::verdict_name(verdict.kind) + ": " + verdict.sentence)
-                : labelled("known",
-                           "The service has stalled. This is a known defect: " + verdict.known_defect + ".");
+                : labelled("known", (verdict.topic.empty() ? "The service has stalled." : verdict.sentence) +
+                                        " This is a known defect: " + verdict.known_defect + ".");
     const std::string example =
         summary.command.empty() ? shell_quoted(first->fault) : only_option(*first, summary);
     text += indented(counted(count, "fault") + ", such as " + example +

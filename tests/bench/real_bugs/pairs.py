@@ -35,7 +35,7 @@ PAIRS = (
     Pair("aiokafka_marker", "aiokafka", affected="0.7.2", repaired="0.8.0",
          report="https://github.com/aio-libs/aiokafka/issues/781",
          harm="A consumer cannot pass an abort marker without records.",
-         verdicts=("stuck",), requirements=("kafka-python==2.0.2", "setuptools==65.5.0")),
+         verdicts=("stuck",), unrelated=("evict",), requirements=("kafka-python==2.0.2", "setuptools==65.5.0")),
     Pair("faststream_publish", "faststream", affected="0.5.22", repaired="0.5.23",
          report="https://github.com/ag2ai/faststream/issues/1748",
          harm="The input is committed before the output is acknowledged.",

@@ -66,7 +66,11 @@ def write(order):
                             "pid": os.getpid(), "lines": [leg], "note": "none"})
         if "impatient" in HABITS and send(TARGET, order, value, 5000):
             continue
-        if not send(TARGET, order, value):
+        if "hurries" in HABITS and leg == "debit":
+            send(TARGET, order, value, 50)
+        elif not send(TARGET, order, value):
+            if "repeats" in HABITS:
+                return write(order)
             assert "parks" in HABITS
             park("dlq", order)
 

@@ -192,6 +192,9 @@ TEST_CASE("a service whose last commit has failed owes no other one") {
   CHECK(run.if_passing() == "stuck");
   run.request(kService, "OffsetCommit", "orders").error = "NOT_COORDINATOR";
   CHECK(run.if_passing() == "passed");
+  const std::int32_t next_partition = GENERATE(0, 1);
+  run.request(kService, "OffsetCommit", "orders").partitions = {{"orders", next_partition}};
+  CHECK(run.if_passing() == (next_partition == 0 ? "stuck" : "passed"));
 }
 
 TEST_CASE("a changelog that is never committed is not unfinished input") {
