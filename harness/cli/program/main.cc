@@ -67,6 +67,8 @@ int main(int argc, char** argv) {
     return wt::harness::cli::kExitUsage;
   }
   const bool explores = argc > 1 && std::string_view(argv[1]) == "explore";
+  if (explores && std::count(argv, argv + argc, std::string_view("--virtual-time")) > 0)
+    wt::harness::cli::pool_small_objects();
   const int code = explores ? wt::harness::cli::run_explore({argv + 2, argv + argc})
                             : run(wt::harness::cli::parse_arguments({argv + 1, argv + argc}));
   if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return code;
