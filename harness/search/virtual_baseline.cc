@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 
 #include "harness/process/budgets.h"
+#include "harness/process/checkpoint.h"
 #include "harness/process/network.h"
 #include "harness/search/assessment.h"
 #include "harness/search/command_output.h"
@@ -294,18 +296,27 @@ class BaselineMaker {
   }
 
   // Its runs may do no work at all, and their test may fail.
-  bool measure_control(const VirtualBaseline& whole, VirtualBaseline& baseline, bool is_thorough) {
+  bool measure_control(const VirtualBaseline& whole, VirtualBaseline& baseline, bool is_thorough,
+                       const VirtualBaseline* quick) {
     runs_ = whole.state.last_run;
     if (!is_thorough && settings_.front_end == FrontEnd::command) shared_until_ns_ = {whole.test->began_ns};
     oracle::BaselineRuns runs;
     const int variants = is_thorough || !whole.mask_lines.empty() ? kVirtualVariants : 1;
     std::optional<TestRun> test;
-    for (int variant = 0; variant < variants; ++variant) {
+    if (quick != nullptr) std::tie(runs.variants, test) = std::tie(quick->plain_variants, quick->test);
+    const int known = static_cast<int>(runs.variants.size());
+    runs.variants.resize(static_cast<std::size_t>(variants));
+    // The start of only one later variant is kept, so each case begins with the one that ended the last case.
+    const bool goes_back = !baseline.calls.failures.empty() && !baseline.calls.failures.front().arrives;
+    is_control_ = true;
+    for (int step = known; step < variants; ++step) {
+      const int variant = goes_back && step > 0 ? variants - step : step;
       Played played = play(baseline, variant);
       if (object_to_run(played, settings_) || !played.test) return false;
       if (variant == 0) test = played.test;
-      runs.variants.push_back(observation_of(played));
+      runs.variants[static_cast<std::size_t>(variant)] = observation_of(played);
     }
+    if (!is_thorough) baseline.plain_variants = runs.variants;
     if (is_thorough) {
       baseline.learn(oracle::measure({runs.variants}, {}, settings_.overrides, oracle::TimeKind::simulated));
       for (const Script::Schedule schedule : schedules_for(baseline))
@@ -384,6 +395,9 @@ class BaselineMaker {
     // What a start computes before the snapshot must vary too.
     script.uses_snapshots = variant == 0;
     if (variant == 0) script.fault_times_ns = shared_until_ns_;
+    if (script.fault_times_ns.empty() && settings_.front_end == FrontEnd::command &&
+        (is_control_ || (variant == 0 && baseline.late_topics.empty())))
+      script.fault_times_ns = {process::kAfterAnyRun_ns};
     script.is_first = run == 2;
     script.run = run;
     if (::getpid() == pid_)
@@ -451,6 +465,7 @@ class BaselineMaker {
   std::size_t runs_ = 1;                 // The test may have had this number.
   const pid_t pid_ = ::getpid();
   bool shows_progress_ = false;
+  bool is_control_ = false;
 };
 
 }  // namespace
@@ -465,13 +480,15 @@ std::variant<std::shared_ptr<VirtualBaseline>, SearchError> measure_baseline(Pla
 std::shared_ptr<const VirtualBaseline> measure_with_failed_calls(Player& player, const Settings& settings,
                                                                  const VirtualBaseline& whole,
                                                                  const process::CallScript& calls,
-                                                                 bool is_thorough) {
+                                                                 bool is_thorough,
+                                                                 const VirtualBaseline* quick) {
   auto baseline = std::make_shared<VirtualBaseline>();
   baseline->pace = whole.pace;
   baseline->late_topics = whole.late_topics;
   baseline->test = whole.test;
   baseline->calls = calls;
-  return BaselineMaker(player, settings).measure_control(whole, *baseline, is_thorough) ? baseline : nullptr;
+  return BaselineMaker(player, settings).measure_control(whole, *baseline, is_thorough, quick) ? baseline
+                                                                                               : nullptr;
 }
 
 std::set<std::string> streamed_topics(const Baseline& baseline) {

@@ -189,14 +189,18 @@ Outcome VirtualRunner::assess(const Script& script, Played& played) {
 const VirtualBaseline* VirtualRunner::with_failed_calls(const VirtualBaseline& whole,
                                                         const process::CallScript& calls, bool is_thorough) {
   constexpr std::size_t kMostKept = 64;
-  std::string key = absl::StrCat(calls.most_calls, is_thorough ? " thorough" : "");
+  std::string key = absl::StrCat(calls.most_calls);
   for (const auto& [call, arrives] : calls.failures)
     absl::StrAppend(&key, "\n", call.text(), " ", call.status, " ", static_cast<int>(call.end),
                     arrives ? "+" : "-");
+  const auto quick = with_failed_calls_.find(key);
+  const auto earlier = quick == with_failed_calls_.end() ? nullptr : quick->second;
+  if (is_thorough) key += " thorough";
   if (const auto known = with_failed_calls_.find(key); known != with_failed_calls_.end())
     return known->second.get();
   if (with_failed_calls_.size() == kMostKept) with_failed_calls_.clear();
-  return (with_failed_calls_[key] = measure_with_failed_calls(player_, settings_, whole, calls, is_thorough))
+  return (with_failed_calls_[key] =
+              measure_with_failed_calls(player_, settings_, whole, calls, is_thorough, earlier.get()))
       .get();
 }
 

@@ -21,6 +21,7 @@ struct VirtualBaseline : Baseline {
   process::CallScript calls;
   RecoveryTest recovery;
   bool has_lasting_state = false;  // A run cannot be played twice under one number.
+  std::vector<oracle::Observation> plain_variants;  // A quick control keeps them for the thorough one.
 
   DurationNs test_ns() const { return test ? test->end_ns - test->began_ns + 1 : 0; }
   void learn(Baseline measured) { Baseline::operator=(std::move(measured)); }
@@ -40,11 +41,13 @@ std::set<std::string> streamed_topics(const Baseline& baseline);
 // service has read to its end before it asks for its other input is a table too.
 std::set<std::string> flowing_topics(const Baseline& baseline);
 
-// Makes the runs without faults again, with calls that fail. Returns null if such a run fails.
+// Makes the runs without faults again, with calls that fail. Returns null if such a run fails. The runs of
+// `quick` are not played again.
 std::shared_ptr<const VirtualBaseline> measure_with_failed_calls(Player& player, const Settings& settings,
                                                                  const VirtualBaseline& whole,
                                                                  const process::CallScript& calls,
-                                                                 bool is_thorough);
+                                                                 bool is_thorough,
+                                                                 const VirtualBaseline* quick);
 
 // Lists the faults of a campaign's function from a run that has counted its passes. Each of the function's
 // own points and of the cluster's gets a fault at `passes` of them.

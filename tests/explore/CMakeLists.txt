@@ -15,7 +15,9 @@ add_explore_test(explore_virtual "interop;merge" test_virtual.py)
 add_explore_test(explore_inside "interop;merge" test_inside.py)
 add_explore_test(explore_input "interop;searches" test_input.py InputFaults Commands
                  Shortcuts.test_snapshots_and_checkpoints_change_no_verdict)
-add_explore_test(explore_checkpoint "interop;searches" test_input.py Shortcuts.test_a_checkpoint_saves_the_start)
+add_explore_test(explore_checkpoint "interop;searches" test_input.py Shortcuts.test_a_checkpoint_saves_the_start
+                 Shortcuts.test_the_runs_without_faults_share_a_slow_start
+                 Shortcuts.test_the_runs_that_repeat_a_failed_call_share_their_starts)
 add_explore_test(explore_systems "interop;searches" test_systems.py WorkingFolder Http Postgres)
 add_explore_test(explore_systems_whole "interop;registry;searches" test_systems.py WholeSearch ShareGroup Traces)
 add_explore_test(explore_outages "interop;registry;searches" test_outages.py Outages)

@@ -1,4 +1,6 @@
 """The faults of the input, and the shortcuts of a search in virtual time."""
+import contextlib
+import ctypes
 import json
 import os
 import platform
@@ -16,6 +18,22 @@ SUM = python("-Sc", "import os, sqlite3; print(*sqlite3.connect(os.environ['WAVE
              ".execute('SELECT sum(number) FROM numbers'))")
 REPEATED, UNREADABLE, ADDED = (f"{kind} in input #1" for kind in (
     "repeated record", "unreadable record", "added partition"))
+
+
+def slow_start(file, module, habit):
+    """Returns a service that reads the file and computes, both after its snapshot."""
+    return python("-c", f"import hashlib, os; os.urandom(1); open('{file}').close(); "
+                  f"hashlib.pbkdf2_hmac('sha512', b'', b'', 500_000); import effects.{module}", habit)
+
+
+@contextlib.contextmanager
+def counted_reads(path):
+    """Yields a function that returns how often the file was opened. A write would rule out checkpoints."""
+    closed, opened, event_bytes = 0x10, 0x20, 16  # The kernel would merge the events if all were of one kind.
+    libc = ctypes.CDLL(None)
+    with open(libc.inotify_init1(os.O_NONBLOCK), "rb", buffering=0) as events:
+        libc.inotify_add_watch(events.fileno(), bytes(path), opened | closed)
+        yield lambda: len(events.read(1 << 16)) // (2 * event_bytes)
 
 
 class Doubler(unittest.TestCase):
@@ -87,6 +105,20 @@ class Shortcuts(Doubler):
         service = python("-m", "effects.doubler", "slow")
         with mock.patch.dict(os.environ, LOG=str(self.folder / "starts")):
             self.assertLess(self.cost_and_runs(service)[0], 0.8 * self.cost_and_runs('echo >> "$LOG"; ' + service)[0])
+
+    def test_the_runs_without_faults_share_a_slow_start(self):
+        with counted_reads(self.folder / "values") as reads:
+            self.search(slow_start("values", "doubler", "careful"), "--jobs", "1", "--list", code=0)
+            self.assertEqual(reads(), 3)  # Each variant starts once.
+
+    def test_the_runs_that_repeat_a_failed_call_share_their_starts(self):
+        with counted_reads(self.folder / "values") as reads:
+            self.explore("--topic", "orders", "--jobs", "1", "--repeats", "0", "--test",
+                         python("-m", "effects.buyer", "give-up"), "--service", slow_start("values", "shop", "ledger"),
+                         "--check", 'cat "$WAVETANK_RUN_DIR/ledger"',
+                         "--only", "kill before Produce orders by rdkafka #2", code=5)
+            # The baseline has three starts, and the fault two. The later variants of two cases need three.
+            self.assertEqual(reads(), 3 + 2 + 3)
 
 
 class Commands(Doubler):
