@@ -44,7 +44,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--bin", required=True, type=os.path.abspath, help="the folder with the built programs")
     parser.add_argument("--only", action="append", choices=rows.GROUPS, help="measure only these rows; repeatable")
     parser.add_argument("--baseline", type=os.path.abspath,
-                        help="version 0.4.0's packaged program, with which runs and fuzzing plans are compared")
+                        help="the last release's packaged program, with which searches and fuzzing plans are compared")
     parser.add_argument("--rounds", type=positive, default=5)
     parser.add_argument("--seconds", type=seconds, default=1.0,
                         help="the length of a round; Pulsar's are twice as long")

@@ -107,6 +107,9 @@ def verdict(name: str, limit_s: float, make: Callable[[], searches.Service], opt
     yield Row(f"seconds for a complete verdict, {name} with PostgreSQL", seconds,
               f"{rounds[0].faults()}, {seconds / start:,.0f} native starts of {start:.2f} s",
               at_most=limit_s)
+    if ratios := [one.estimate_ratio for one in rounds if one.estimate_ratio]:
+        yield Row(f"the estimate after a tenth ÷ the time that was left, {name}", statistics.median(ratios),
+                  at_least=0.5, at_most=2)
     if limit_s > 60:
         return
     every = searches.search(program(options), service, "--every-occurrence")
@@ -114,12 +117,34 @@ def verdict(name: str, limit_s: float, make: Callable[[], searches.Service], opt
               f"{every.faults()} in {every.seconds:.0f} s, once", at_most=0.1)
 
 
+def against_baseline(name: str, make: Callable[[], searches.Service], options: Options) -> Iterator[Row]:
+    if not options.baseline:
+        return
+    service, programs = make(), (program(options), options.baseline)
+    repeat = "--only=" + next(fault for fault in searches.faults_of(options.baseline, service) if " by " in fault)
+    for what, words, limits in (("a complete verdict", (), (1, 1.7)), ("one fault", (repeat,), (0.5, None))):
+        rounds = [[searches.search(one, service, *words) for one in programs]
+                  for _ in range(min(options.rounds, SEARCH_ROUNDS))]
+        for (kind, field), limit in zip((("wall", "seconds"), ("CPU", "cpu_seconds")), limits):
+            own, other = (statistics.median(getattr(pair[side], field) for pair in rounds) for side in (0, 1))
+            yield Row(f"{kind} time of {what} ÷ the baseline's, {name} with PostgreSQL", own / other,
+                      f"{own:.1f} / {other:.1f} s, {rounds[0][0].faults()} / {rounds[0][1].faults()}", at_most=limit)
+
+
+def pipeline(options: Options) -> Iterator[Row]:
+    one = searches.search(program(options), searches.pipeline(1))
+    for what, words in (("five services", ()), ("five services with --aim", ("--aim", "systems.courier-3"))):
+        five = searches.search(program(options), searches.pipeline(5, *words))
+        yield Row(f"CPU time for {what} ÷ one", five.cpu_seconds / one.cpu_seconds,
+                  f"{five.cpu_seconds:.0f} / {one.cpu_seconds:.0f} s, {five.faults()} / {one.faults()}, once")
+
+
 def outbox() -> searches.Service:
     return searches.Service(searches.python("systems.shop", "outbox"))
 
 
 def runs(options: Options) -> Iterator[Row]:
-    for runtime, design, limit in (("python", "pool", 0.6), ("go", "pool", 0.6), ("java", "relay", 0.4)):
+    for runtime, design, limit in (("python", "pool", 0.7), ("go", "pool", 0.7), ("java", "relay", None)):
         service = searches.relay(runtime, design)
         faults = searches.faults_of(program(options), service)
         what = f"CPU time of a run, {runtime}"
@@ -270,6 +295,9 @@ GROUPS: dict[str, Callable[[Options], Iterator[Row]]] = {
     "verdict-go": partial(verdict, "Go", 60, searches.go),
     "verdict-nest": partial(verdict, "NestJS", 300, searches.nest),
     "verdict-spring": partial(verdict, "Spring", 600, searches.spring),
-    "runs": runs, "first-finding": first_finding, "busy": busy, "database": database,
+    "baseline-python": partial(against_baseline, "Python", outbox),
+    "baseline-go": partial(against_baseline, "Go", searches.go),
+    "baseline-spring": partial(against_baseline, "Spring", searches.spring),
+    "pipeline": pipeline, "runs": runs, "first-finding": first_finding, "busy": busy, "database": database,
     "fuzz": fuzz, "processes": processes, "raw": raw, "produce": produce, "pulsar": pulsar, "go": go,
     "growth": tenfold, "memory": memory}

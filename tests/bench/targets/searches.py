@@ -4,6 +4,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import resource
 import shlex
 import shutil
@@ -23,6 +24,7 @@ import clients  # noqa: E402
 import runtimes  # noqa: E402
 
 RECORDS = 20
+PROGRESS = re.compile(r"(\d+) of (\d+) faults tried.*about (\d+) s left")
 SCHEMA = TESTS / "explore/systems/schema.sql"
 ORDERS = "psql -XAtc 'SELECT item FROM orders'"
 WITH_POSTGRES = ("--postgres", "--prepare", f"psql -Xf {shlex.quote(str(SCHEMA))}", "--check", ORDERS)
@@ -44,6 +46,7 @@ class Search:
     seconds: float
     cpu_seconds: float
     first_finding_seconds: float | None
+    estimate_ratio: float | None  # the time left that was announced after a tenth of the faults ÷ the real one
     output: str
 
     def faults(self) -> str:
@@ -74,9 +77,17 @@ def go() -> Service:
 
 
 def relay(runtime: str, design: str) -> Service:
-    """Returns a service without a database, which version 0.4.0 can search too."""
+    """Returns a service without a database."""
     words = runtimes.RUNTIMES[runtime][0].prepare("process_" + runtime)
     return Service(shlex.join([*words, design, "correct"]), (), ("orders", "invoices"))
+
+
+def pipeline(length: int, *options: str) -> Service:
+    """Returns services that pass each record on, from `input` to `output`."""
+    topics = ["input", *(f"stage{number}" for number in range(1, length)), "output"]
+    first, *others = (python("systems.courier", *pair) for pair in zip(topics, topics[1:]))
+    return Service(first, [*(f"--topic={topic}:3" for topic in topics[1:-1]),
+                           *(f"--service={command}" for command in others), *options])
 
 
 def cpu_seconds_of_children() -> float:
@@ -95,21 +106,26 @@ def cluster_options(service: Service, folder: str) -> list[str]:
 def search(program: str, service: Service, *options: str, exit_codes: Sequence[int] = (0,),
            variables: dict[str, str] | None = None) -> Search:
     with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryFile("w+") as output:
-        command = [program, "explore", "--virtual-time", "--jobs", "2", *cluster_options(service, folder),
+        command = [program, "explore", "--virtual-time", *cluster_options(service, folder),
                    "--service", service.command, *service.options, *options]
         began, cpu_before, first_finding = time.monotonic(), cpu_seconds_of_children(), None
         with subprocess.Popen(command, cwd=folder, env=ENVIRONMENT | (variables or {}), stdout=output,
                               stderr=subprocess.PIPE, text=True) as process:
             news = []
+            estimates: list[tuple[float, int]] = []
             for line in process.stderr or ():
                 news.append(line)
                 if first_finding is None and line.startswith("seen "):
                     first_finding = time.monotonic() - began
+                if (shown := PROGRESS.match(line)) and 10 * int(shown[1]) >= int(shown[2]):
+                    estimates.append((time.monotonic(), int(shown[3])))
         output.seek(0)
         if process.returncode not in exit_codes:
             raise RuntimeError(f"{shlex.join(command)} ended with {process.returncode}:\n{''.join(news[-20:])}"
                                + output.read())
-        return Search(time.monotonic() - began, cpu_seconds_of_children() - cpu_before, first_finding, output.read())
+        ended = time.monotonic()
+        ratio = estimates[0][1] / (ended - estimates[0][0]) if estimates else None
+        return Search(ended - began, cpu_seconds_of_children() - cpu_before, first_finding, ratio, output.read())
 
 
 def faults_of(program: str, service: Service, variables: dict[str, str] | None = None) -> list[str]:
