@@ -337,7 +337,8 @@ std::vector<Trial> class_trials(const Catalogue& catalogue) {
 }
 
 bool matches_pattern(const Trial& trial, const std::string& pattern) {
-  if (pattern == kOutageStagePattern && trial.is_in_outage_stage) return true;
+  if (pattern == kOutageStagePattern)
+    return trial.is_in_outage_stage || trial.has_flowing_input || trial.has(faults::kOutageStage);
   std::string names = trial.name();
   for (const Fault& fault : trial.faults) {
     for (const std::string& name : fault.other_names) names += " + " + name;

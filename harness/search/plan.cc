@@ -51,6 +51,7 @@ StatusOr<Plan> Plan::make(const Catalogue& catalogue, const Settings& settings) 
   plan.shard_ = static_cast<std::uint64_t>(settings.shard);
   plan.shards_ = static_cast<std::uint64_t>(settings.shards);
   plan.only_number_ = settings.only_number;
+  plan.is_chosen_ = !settings.only.empty();
   plan.is_repeatable_ = catalogue.is_repeatable;
   for (const std::string& name : settings.only) {
     auto [trials, unknown] = find_trials(catalogue, name);

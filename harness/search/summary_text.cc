@@ -126,7 +126,9 @@ std::string finding_text(const Finding& finding, const Summary& summary) {
   text += indented("Details:  " + (finding.page.empty() ? "wavetank report " : finding.page + ", ") +
                    example.recording);
   if (!example.log.empty()) text += indented("Log:      " + example.log);
-  return text + indented("Resume:   " + resume_command(example.recording));
+  // The brokers of a run without sockets have advertised these ports, so only they repeat its responses.
+  const char* const ports = summary.virtual_time ? " --port 9092 --pulsar-port 6650 --admin-port 8080" : "";
+  return text + indented("Resume:   " + resume_command(example.recording) + ports);
 }
 
 std::string acceptance_of(const Verdict& verdict, const Summary& summary) {

@@ -71,8 +71,8 @@ std::optional<Job> Sweep::next() {
     if (!plan_.has(next_)) continue;
     Job job{.trial = plan_.at(next_), .number = next_, .patient = deadline_ == Deadline::present};
     // A pair says nothing new when one of its faults fails alone, so it waits for their outcomes.
-    if (is_pair_with_one_of(job.trial, running_)) return std::nullopt;
-    if (!is_pair_with_one_of(job.trial, failed_)) {
+    if (!plan_.is_chosen() && is_pair_with_one_of(job.trial, running_)) return std::nullopt;
+    if (plan_.is_chosen() || !is_pair_with_one_of(job.trial, failed_)) {
       running_.insert(job.trial.name());
       ++next_;
       return job;

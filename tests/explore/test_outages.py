@@ -74,6 +74,9 @@ class Outages(Search):
         self.assertEqual(self.verdicts("gives-up", [f"retriable error to {WRITE} #2", *lasting], code=5),
                          ["passed", "lost", "lost"])
         subprocess.run([PROGRAM, "replay", "found/lost.wtj"], cwd=self.folder, check=True, capture_output=True)
+        pair = f"{lasting[0]} + {IDLE_EVICTION}"
+        self.assertEqual(self.verdicts("gives-up", [lasting[0], pair], code=5)[0], "lost")
+        self.assertIn("leaves no fault", self.explore("gives-up", "--only", lasting[0], "--without", "outages", code=2))
 
     def test_a_service_may_crash_throughout_an_outage_or_back_off_after_it(self):
         for habit in ("crashes", "backs-off"):
@@ -123,6 +126,14 @@ class Recovery(Search):
             self.assertIn("when more input arrives, nothing is written to invoices", run["message"])
             self.assertIn("gets a copy of its last record", (self.folder / "found/stuck.log").read_text())
         self.assertEqual(self.verdicts("deaf", [IDLE_EVICTION], "--allow", "stuck"), ["allowed"])
+
+    def test_a_thread_that_dies_of_a_failed_commit_is_no_defect_of_the_client(self):
+        self.assertEqual(self.verdicts("worker", [f"outage: retriable error to {COMMIT} #2"], code=6), ["stuck"])
+
+    def test_a_finding_can_be_resumed(self):
+        report = self.explore("deaf", "--only", IDLE_EVICTION, code=6)
+        words = shlex.split(report.partition("Resume:   wavetank")[2].splitlines()[0])
+        subprocess.run([PROGRAM, *words, "--", "true"], cwd=self.folder, check=True, capture_output=True)
 
     def test_a_front_must_answer_one_more_call(self):
         words = ["--peer", command("stock"), "--test", command("buyer")]

@@ -67,7 +67,7 @@ PAIRS = (
     Pair("kafkajs_outage", "kafkajs", affected="1.16.0", repaired="2.0.0",
          report="https://github.com/tulios/kafkajs/pull/1304",
          harm="A consumer does not restart after connection errors.",
-         verdicts=("stuck",)),
+         verdicts=("stuck",), unrelated=("kill",)),
     Pair("kafkajs_throttle", "kafkajs", affected="2.2.3", repaired="2.2.4",
          report="https://github.com/tulios/kafkajs/pull/1532",
          harm="A request stays queued after a very short throttle time.",

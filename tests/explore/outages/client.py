@@ -3,6 +3,7 @@ import http.server
 import os
 import socket
 import sys
+import threading
 import time
 import urllib.request
 
@@ -152,5 +153,9 @@ elif HABIT.startswith("front"):
     serve_front()
 elif HABIT.startswith("pulsar"):
     bill_with_pulsar()
+elif HABIT == "worker":
+    kafka = Kafka()
+    threading.Thread(target=kafka.bill).start()
+    time.sleep(10 ** 6)
 else:
     Kafka().bill()
