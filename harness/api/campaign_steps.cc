@@ -172,7 +172,9 @@ void RunImpl::take_steps() {
   steps_->poll();
   expire_departed();
   wake_zombies();
-  if (!has_faults() || script_.trial.has({faults::Kind::unreadable_record})) watch_starts();
+  if (!has_faults() ||
+      script_.trial.has({faults::Kind::unreadable_record, faults::Kind::transactional_input}))
+    watch_starts();
 }
 
 void RunImpl::sleep_until(wt::TimeNs time_ns) {
@@ -221,7 +223,7 @@ void RunImpl::wake_zombies() {
 }
 
 // A service may exit a few times until its peer or its topic exists, but the user should not wait for that.
-// Nor will an unreadable record go away.
+// Nor will an unreadable record or a marker go away.
 void RunImpl::watch_starts() {
   const int most_failed_starts = has_faults() ? 10 : 20;
   constexpr std::size_t kQuotedLines = 8;

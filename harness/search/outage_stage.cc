@@ -120,6 +120,7 @@ class OutagePlanner {
     for (const int service : services) {
       add_cluster_outages(service);
       add_eviction_in_outage(service);
+      add_lost_pulsar_producer(service);
       add_recovery(service, Kind::kill_after, {Role::transaction_end, Role::commit, Role::write});
       add_recovery(service, Kind::evict, {Role::commit, Role::heartbeat});
     }
@@ -218,6 +219,19 @@ class OutagePlanner {
     const Fault outage = fault_at(*write, Place::first, usual_);
     const TimeNs time_ns = write->occurrences[outage.nth - 1].time_ns;
     add({{outage, heartbeat->fault.at(first_after(*heartbeat, time_ns) + kHeartbeatsBefore)}});
+  }
+
+  // A Pulsar client reconnects after each error to a SEND, and may start the send's timeout anew. So a send
+  // fails for good, while ACKs succeed, only if its producer cannot be created again.
+  void add_lost_pulsar_producer(int service) {
+    const Step* const send = step_of(usual_.steps, service, Kind::lost_request, {Role::write});
+    if (send == nullptr) return;
+    const auto creation = std::ranges::find_if(usual_.steps, [&](const Step& step) {
+      return is_at_request(step, Kind::error_outage) && step.fault.site.api == "PRODUCER" &&
+             service_of(step) == service;
+    });
+    if (creation != usual_.steps.end())
+      add({{fault_at(*send, Place::middle, usual_), creation->fault.at(creation->occurrences.size() + 1)}});
   }
 
   void add_recovery(int service, Kind kind, std::initializer_list<Role> roles) {

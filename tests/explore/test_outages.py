@@ -41,7 +41,7 @@ class Search(unittest.TestCase):
                                command(habit), *(["--load", "orders.jsonl"] if loads else []), *words],
                               cwd=self.folder, capture_output=True, text=True, timeout=900)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
-        return done.stdout or done.stderr
+        return done.stderr if code == 2 else done.stdout
 
     def listed(self, habit, *words, **how):
         lines = self.explore(habit, "--list", *words, **how).splitlines()
@@ -95,7 +95,7 @@ class Outages(Search):
         def restart_seconds(fault):
             self.assert_survives("crashes", [fault], "--out", fault)
             [log] = (self.folder / fault).glob("*kill*.log")
-            return float(next(line for line in log.read_text().splitlines() if "again" in line).split()[0])
+            return float(next(line for line in log.read_text().splitlines() if "again" in line and line[0] != "#").split()[0])
 
         self.assertGreater(restart_seconds(f"outage: kill before {COMMIT} #2"), restart_seconds(f"kill before {COMMIT} #2") + 30)
 
@@ -104,7 +104,8 @@ class Outages(Search):
         self.assertLessEqual({"retriable", "disconnect", "crash", "unreachable", "rolling", "kill"},
                              {fault.rpartition("outage: ")[2].split()[0] for fault in faults})
         self.assert_survives("pulsar", faults)
-        self.assertEqual(self.verdicts("pulsar-gives-up", ["outage: unreachable cluster at SEND invoices #2"], code=5), ["lost"])
+        [lost_producer] = [fault for fault in faults if fault.startswith("disconnect before SEND")]
+        self.assertEqual(self.verdicts("pulsar-gives-up", [lost_producer], code=5), ["lost"])
 
     def test_the_registry_fails_as_a_peer_does(self):
         faults = [fault for fault in self.stage("registry") if fault.endswith(("versions #1", "registry #1"))]
@@ -172,7 +173,7 @@ class Jobs(Search):
     def test_the_result_does_not_depend_on_their_number(self):
         def result(jobs):
             report = json.loads(self.explore("gives-up", "--json", "--jobs", jobs, "--without", "client.py:", "--without",
-                                             "* Heartbeat", "--without", "outage:", code=5))
+                                             "* Heartbeat", "--without", "outage: kill", code=5))
             runs = [(run["fault"], run["verdict"], run["course"]) for run in report["runs"]]
             return runs, [(one["fault"], one["faults"]) for one in report["findings"]], report["unseen"]
 

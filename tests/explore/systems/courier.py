@@ -145,4 +145,6 @@ elif TARGET == "peer":
     serve(9000)
 else:
     producer = new_producer()
+    if "hurries" in HABITS:  # Otherwise both legs wait for the topic's metadata, and share a batch.
+        call("topic_new", producer, TARGET.encode(), None)
     serve(8000) if SOURCE in ("http", "tcp") else consume()
