@@ -79,7 +79,7 @@ PAIRS = (
     Pair("pulsar_go_transaction", "github.com/apache/pulsar-client-go", affected="0.12.1", repaired="0.13.0",
          report="https://github.com/apache/pulsar-client-go/issues/1227",
          harm="A client never reconnects to its transaction coordinator.",
-         verdicts=("stuck", "lost")),
+         verdicts=("stuck",)),
     Pair("pulsar_zero_queue", "pulsar-client", affected="3.5.0", repaired="3.8.0",
          report="https://github.com/apache/pulsar-client-cpp/pull/473",
          harm="A consumer without a queue asks for no message after a reconnection.",
