@@ -20,7 +20,7 @@ struct VirtualBaseline : Baseline {
   std::optional<TestRun> test;  // of the first variant
   process::CallScript calls;
   RecoveryTest recovery;
-  bool has_lasting_state = false;  // A run cannot be played twice under one number.
+  bool has_lasting_state = false;                   // A run cannot be played twice under one number.
   std::vector<oracle::Observation> plain_variants;  // A quick control keeps them for the thorough one.
 
   DurationNs test_ns() const { return test ? test->end_ns - test->began_ns + 1 : 0; }

@@ -37,8 +37,8 @@ class Search(unittest.TestCase):
                         "value": f"order {number}"}) + "\n" for number in range(4)))
 
     def explore(self, habit, *words, code=0, loads=True):
-        done = subprocess.run([PROGRAM, "explore", "--virtual-time", "--topic", "invoices", "--repeats", "1", "--service",
-                               command(habit), *(["--load", "orders.jsonl"] if loads else []), *words],
+        done = subprocess.run([PROGRAM, "explore", "--virtual-time", "--topic", "invoices", "--repeats", "1",
+                               "--service", command(habit), *(["--load", "orders.jsonl"] if loads else []), *words],
                               cwd=self.folder, capture_output=True, text=True, timeout=900)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stderr if code == 2 else done.stdout
@@ -80,7 +80,7 @@ class Outages(Search):
 
     def test_a_service_may_crash_throughout_an_outage_or_back_off_after_it(self):
         for habit in ("crashes", "backs-off"):
-            self.assert_survives(habit, [fault for fault in self.stage(habit) if "outage:" in fault and " + " not in fault])
+            self.assert_survives(habit, [one for one in self.stage(habit) if "outage:" in one and " + " not in one])
 
     def test_the_replicated_log_gets_its_broker_back(self):
         words = ["--log-kind", "replicated", "--set", "min.insync.replicas=3"]
@@ -95,9 +95,11 @@ class Outages(Search):
         def restart_seconds(fault):
             self.assert_survives("crashes", [fault], "--out", fault)
             [log] = (self.folder / fault).glob("*kill*.log")
-            return float(next(line for line in log.read_text().splitlines() if "again" in line and line[0] != "#").split()[0])
+            lines = [line for line in log.read_text().splitlines() if not line.startswith("#")]
+            return float(next(line for line in lines if "again" in line).split()[0])
 
-        self.assertGreater(restart_seconds(f"outage: kill before {COMMIT} #2"), restart_seconds(f"kill before {COMMIT} #2") + 30)
+        self.assertGreater(restart_seconds(f"outage: kill before {COMMIT} #2"),
+                           restart_seconds(f"kill before {COMMIT} #2") + 30)
 
     def test_pulsar_has_outages_too(self):
         faults = [fault for fault in self.stage("pulsar") if "outage:" in fault]
@@ -114,7 +116,8 @@ class Outages(Search):
         self.assertEqual(self.verdicts("careless", faults, code=5), ["lost"] * 6)
 
     def test_a_request_of_the_restart_fails(self):
-        [fault] = [one for one in self.stage("forgetful") if one.startswith("kill") and "+ retriable error to OffsetFetch" in one]
+        [fault] = [one for one in self.stage("forgetful")
+                   if one.startswith("kill") and "+ retriable error to OffsetFetch" in one]
         first = fault.partition(" + ")[0]
         self.assertEqual(self.verdicts("forgetful", [first, fault], code=5)[0], "passed")
 
@@ -138,7 +141,8 @@ class Recovery(Search):
 
     def test_a_front_must_answer_one_more_call(self):
         words = ["--peer", command("stock"), "--test", command("buyer")]
-        faults = [fault for fault in self.listed("front", *words, loads=False) if ": peer crash " in fault or ": outage " in fault]
+        faults = [fault for fault in self.listed("front", *words, loads=False)
+                  if ": peer crash " in fault or ": outage " in fault]
         self.assert_survives("front", faults, *words, loads=False)
         [run] = self.runs("front-without-retry", faults[:1], *words, loads=False, code=6)
         self.assertIn("POST /orders gets a server error", run["message"])
@@ -172,8 +176,8 @@ class Input(Search):
 class Jobs(Search):
     def test_the_result_does_not_depend_on_their_number(self):
         def result(jobs):
-            report = json.loads(self.explore("gives-up", "--json", "--jobs", jobs, "--without", "client.py:", "--without",
-                                             "* Heartbeat", "--without", "outage: kill", code=5))
+            report = json.loads(self.explore("gives-up", "--json", "--jobs", jobs, "--without", "client.py:",
+                                             "--without", "* Heartbeat", "--without", "outage: kill", code=5))
             runs = [(run["fault"], run["verdict"], run["course"]) for run in report["runs"]]
             return runs, [(one["fault"], one["faults"]) for one in report["findings"]], report["unseen"]
 
@@ -182,9 +186,9 @@ class Jobs(Search):
     def test_the_faults_can_be_aimed_at_one_service(self):
         words = ["--service", command("pulsar"), "--topic", "orders"]
         whole, aimed = (self.listed("crashes", *words, *more) for more in ([], ["--aim", "client.py-2"]))
-        self.assertEqual(aimed, [fault for fault in whole if "billing" not in fault.replace("ACK billing", "").replace("SUBSCRIBE billing", "")
-                                 and not fault.startswith("client.py:")])
-        self.assertIn("The services are client.py, client.py-2", self.explore("crashes", *words, "--list", "--aim", "x", code=2))
+        self.assertEqual(aimed, [one for one in whole if "billing" not in one and not one.startswith("client.py:")])
+        self.assertIn("The services are client.py, client.py-2",
+                      self.explore("crashes", *words, "--list", "--aim", "x", code=2))
 
 
 if __name__ == "__main__":

@@ -83,7 +83,8 @@ class Kafka:
 
 
 def is_drained(consumer):
-    return all(max(one.offset, 0) == consumer.get_watermark_offsets(one)[1] for one in consumer.committed(consumer.assignment()))
+    return all(max(one.offset, 0) == consumer.get_watermark_offsets(one)[1]
+               for one in consumer.committed(consumer.assignment()))
 
 
 def has_schema():
