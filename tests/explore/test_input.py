@@ -71,7 +71,8 @@ class InputFaults(Doubler):
         without, listed = (self.search(python("-m", "effects.doubler", "careful"), "--list", *words, code=0)
                            for words in ([], ["--input-faults"]))
         self.assertEqual(["See --input-faults" in text for text in (without, listed)], [True, False])
-        self.assertEqual([text.count(" in input #") for text in (without, listed)], [0, 6])
+        self.assertIn("aborted transactions in input #1", without)
+        self.assertEqual([text.count(" in input #") for text in (without, listed)], [1, 7])
 
 
 class Shortcuts(Doubler):
@@ -108,7 +109,8 @@ class Shortcuts(Doubler):
 
     def test_the_runs_without_faults_share_a_slow_start(self):
         with counted_reads(self.folder / "values") as reads:
-            self.search(slow_start("values", "doubler", "careful"), "--jobs", "1", "--list", code=0)
+            self.search(slow_start("values", "doubler", "careful"), "--jobs", "1", "--list", "--without", "outages",
+                        code=0)
             self.assertEqual(reads(), 3)  # Each variant starts once.
 
     def test_the_runs_that_repeat_a_failed_call_share_their_starts(self):
