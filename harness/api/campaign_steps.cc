@@ -5,7 +5,6 @@
 #include "harness/api/campaign_run.h"
 #include "harness/api/cluster_impl.h"
 #include "harness/api/run_port.h"
-#include "harness/process/settling.h"
 #include "harness/search/command_output.h"
 #include "harness/search/virtual_runner.h"
 
@@ -178,10 +177,8 @@ void RunImpl::take_steps() {
 }
 
 void RunImpl::sleep_until(wt::TimeNs time_ns) {
-  const auto activity = [this] { return port_->processes()->length().last_activity_ns(); };
   while (has_steps() && port_->now_ns() < time_ns && !port_->failed()) {
-    port_->run_until([&activity, before = activity()] { return activity() != before; },
-                     std::min(time_ns, port_->now_ns() + wt::harness::process::kConditionInterval_ns));
+    port_->await_activity(time_ns, steps_->is_under_way() ? 0 : time_ns);
     if (!port_->failed()) take_steps();
   }
   port_->sleep_until(time_ns);

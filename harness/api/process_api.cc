@@ -217,17 +217,13 @@ bool Process::wait_until(Run& run, const std::function<bool()>& condition, Durat
   detail::RunPort& port = run.impl_.port();
   const wt::TimeNs deadline_ns =
       wt::saturating_add(port.now_ns(), std::max<wt::DurationNs>(0, timeout.count()));
-  const auto activity = [&port] {
-    return port.processes() ? port.processes()->length().last_activity_ns() : 0;
-  };
   for (;;) {
     port.raise_failure();
     run.impl_.limit_calls();
     run.impl_.take_steps();
     if (condition()) return true;
     if (port.now_ns() >= deadline_ns) return false;
-    port.run_until([&activity, before = activity()] { return activity() != before; },
-                   std::min(deadline_ns, port.now_ns() + process::kConditionInterval_ns));
+    port.await_activity(deadline_ns);
   }
 }
 

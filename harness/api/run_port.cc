@@ -1,11 +1,14 @@
 #include "harness/api/run_port.h"
 
+#include <absl/cleanup/cleanup.h>
+
 #include <algorithm>
 #include <tuple>
 #include <utility>
 
 #include "harness/api/campaign_processes.h"
 #include "harness/api/cluster_impl.h"
+#include "harness/process/settling.h"
 #include "sim/kernel/warnings.h"
 
 namespace wavetank {
@@ -64,6 +67,7 @@ void RunPort::become_guest() {
   simulated_.cluster().rules().set_listener([this](const wt::FaultNotice& notice) {
     using Kind = wt::FaultNotice::Kind;
     if (notice.kind == Kind::hit && processes_ != nullptr) processes_->debug_client(notice.connection);
+    if (notice.kind == Kind::hit && activity_before_sleep_ns_) sleeps_until_ns_ = 0;
     if (notice.kind == Kind::hit) return;
     PortUser::Signal signal = PortUser::Signal::kill;
     if (notice.kind == Kind::pause) signal = PortUser::Signal::pause;
@@ -105,9 +109,26 @@ void RunPort::sleep_until(wt::TimeNs time_ns) {
   run_until([] { return false; }, time_ns);
 }
 
+void RunPort::await_activity(wt::TimeNs deadline_ns, wt::TimeNs passive_until_ns) {
+  const wt::TimeNs look_ns = std::min(deadline_ns, now_ns() + wt::harness::process::kConditionInterval_ns);
+  if (processes_ == nullptr) return run_until([] { return false; }, look_ns);
+  // Runs that wait in different ways share the start of their services, which must not show the difference.
+  sleeps_until_ns_ = processes_->is_before_input() ? 0 : std::max(look_ns, passive_until_ns);
+  activity_before_sleep_ns_ = processes_->length().last_activity_ns();
+  const absl::Cleanup wake = [this] {
+    sleeps_until_ns_ = 0;
+    activity_before_sleep_ns_.reset();
+  };
+  run_until([this] { return is_woken(); }, look_ns);
+}
+
+bool RunPort::is_woken() const {
+  return activity_before_sleep_ns_ && *activity_before_sleep_ns_ != processes_->length().last_activity_ns();
+}
+
 wt::TimeNs RunPort::passive_until_ns() const {
-  const bool has_work =
-      user_ != nullptr || !blocked_.empty() || !to_reset_.empty() || simulated_.streams().external_pending();
+  const bool has_work = is_woken() || user_ != nullptr || !blocked_.empty() || !to_reset_.empty() ||
+                        simulated_.streams().external_pending();
   // The cluster's bytes need a link's latency. So a rule's kill or pause can find a process that much ahead.
   const wt::TimeNs arrival_ns = wt::saturating_add(kernel_.next_due(), wt::harness::process::kLinkLatency_ns);
   return has_work ? 0 : std::min(sleeps_until_ns_, arrival_ns);

@@ -44,6 +44,9 @@ class RunPort final : public ClientPort,
 
   // Only a failure ends it early, which lets processes run ahead of the cluster.
   void sleep_until(wt::TimeNs time_ns);
+  // Ends at the next activity of a process, or when it is time to look at a condition again. The caller does
+  // nothing before `passive_until_ns`, unless there has been an activity or a rule has hit.
+  void await_activity(wt::TimeNs deadline_ns, wt::TimeNs passive_until_ns = 0);
   // Ends the program if the run has failed.
   void raise_failure();
   // Creates the supervisor of the run's processes, unless it exists. It runs beside the port's user.
@@ -61,6 +64,7 @@ class RunPort final : public ClientPort,
     return run_.process_fault(kind, moment, sequels);
   }
   wt::TimeNs passive_until_ns() const override;
+  bool is_woken() const;
   void become_guest();
   void on_outputs(std::vector<wt::harness::Output>& outputs) override;
   void run() override;
@@ -82,6 +86,7 @@ class RunPort final : public ClientPort,
   std::set<wt::ConnectionId> closed_;       // The client has closed them, and the broker has not.
   std::vector<wt::ConnectionId> to_reset_;  // They were written to after the client had closed them.
   wt::TimeNs sleeps_until_ns_ = 0;
+  std::optional<wt::TimeNs> activity_before_sleep_ns_;  // It is there if an activity ends the sleep.
   wt::TimeNs clock_ns_ = 0;
   std::uint64_t clock_reads_ = 0;  // These are the reads since the virtual clock overtook clock_ns_.
 };

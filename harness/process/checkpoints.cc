@@ -23,17 +23,17 @@ bool is_replaceable(const Instance& instance) {
   return instance.service->spec.role == Role::service && instance.has_begun;
 }
 
-bool is_before_input(const std::list<Instance>& instances) {
-  return std::ranges::none_of(instances, [](const Instance& one) {
-    return one.service->is_test || one.facts.fetches || !one.facts.subscriptions.empty();
-  });
-}
-
 bool shares_only_start(const RunSettings& settings, TimeNs now_ns) {
   return settings.fault_times_ns.back() - now_ns > kAfterAnyRun_ns / 2;
 }
 
 }  // namespace
+
+bool Supervisor::is_before_input() const {
+  return std::ranges::none_of(instances_, [](const Instance& one) {
+    return one.service->is_test || one.facts.fetches || !one.facts.subscriptions.empty();
+  });
+}
 
 void Supervisor::choose_checkpoint() {
   // The services of another series share no memory with those of the first, so only one such series is kept.
@@ -82,7 +82,7 @@ void Supervisor::after_turn(Instance& instance, std::chrono::nanoseconds real_ti
     real_time_of_services_ += real_time;
     // No checkpoint follows the run's own fault.
     if (now() >= settings_.fault_times_ns.back() ||
-        (shares_only_start(settings_, now()) && !is_before_input(instances_)))
+        (shares_only_start(settings_, now()) && !is_before_input()))
       instance.channel.set_transcript(nullptr);
   }
   if (replayed_ == nullptr || turns_ < replayed_->turns) return;
@@ -113,7 +113,7 @@ bool Supervisor::is_checkpoint_due() const {
   };
   const bool precedes_fault = *next_fault <= now() + kLinkLatency_ns && gains(kLeastGain, kGainDivisor);
   const bool follows_start = now() - last_turn_ns_ >= kPauseAfterStart_ns &&
-                             gains(kLeastGainAtStart, kGainDivisorAtStart) && is_before_input(instances_);
+                             gains(kLeastGainAtStart, kGainDivisorAtStart) && is_before_input();
   if (!precedes_fault && !follows_start) return false;
   if (has_end_since_turn_ || has_changed_real_file_ || !remarks_.lasting_state.empty() ||
       snapshots_.checkpoints().size() >= kMostCheckpoints)
@@ -129,7 +129,7 @@ void Supervisor::before_turn() {
   saved_real_time_ = real_time_of_services_;
   auto checkpoint =
       std::make_shared<Checkpoint>(Checkpoint{turns_, last_turn_ns_, remarks_.trace, saved_real_time_, seed_,
-                                              settings_.pid_series, is_before_input(instances_)});
+                                              settings_.pid_series, is_before_input()});
   HeldFiles held;
   bool is_whole = true;
   for (Instance& instance : instances_) {

@@ -152,6 +152,8 @@ class Supervisor {
   }
   std::uint64_t memory_bytes() const;
   bool has_stalled_instance() const;
+  // Whether no service has asked for input yet, and no test has begun.
+  bool is_before_input() const;
   // Returns whether a client that has no effects may yet be retrying or waiting for a timeout.
   bool may_still_act() const;
   // Returns a sentence, or nothing.

@@ -42,6 +42,11 @@ void FaultSteps::poll() {
   for (Outage& outage : outages_) outage.poll(hooks_.now_ns());
 }
 
+bool FaultSteps::is_under_way() const {
+  return restart_at_ns_ != kNever_ns || std::ranges::any_of(outages_, &Outage::is_under_way) ||
+         std::ranges::any_of(replication_faults_, &ReplicationFault::is_under_way);
+}
+
 void FaultSteps::end_outages() {
   for (Outage& outage : outages_) outage.end(hooks_.now_ns());
 }

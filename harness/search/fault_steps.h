@@ -29,6 +29,8 @@ class FaultSteps {
   const std::vector<std::uint32_t>& rules() const noexcept { return rules_; }
   // Takes the steps that are due. It must not be called on the driver's thread.
   void poll();
+  // Whether poll() may take a step although no further rule hits.
+  bool is_under_way() const;
   void end_outages();
   // Whether an outage has taken this broker for good.
   bool has_lost(std::int32_t broker) const;

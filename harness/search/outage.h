@@ -38,6 +38,7 @@ class Outage {
   void end(TimeNs now_ns);
   // The cluster does without this broker for the rest of the run.
   std::optional<std::int32_t> lost_broker() const { return lost_broker_; }
+  bool is_under_way() const { return stage_ == Stage::lasting; }
 
  private:
   enum class Stage : std::uint8_t { armed, lasting, over };

@@ -27,6 +27,7 @@ class ReplicationFault {
 
   // Takes the next step if it is due. It must not be called on the driver's thread.
   void poll();
+  bool is_under_way() const { return stage_ != Stage::armed && stage_ != Stage::over; }
 
  private:
   enum class Stage : std::uint8_t { armed, writing, written, electing, down, over };

@@ -53,16 +53,17 @@ TEST_CASE("signals interrupt, restart and cancel frequent calls") {
   require_ok(Once({kProbe, "interrupted"}).result);
 }
 
-TEST_CASE("a process that runs ahead during settle does everything at the same time") {
+TEST_CASE("a process that runs ahead during a wait does everything at the same time") {
   const std::string fault = GENERATE("crash after Produce", "second instance after Produce");
   std::set<std::vector<std::int64_t>> histories;
-  for (const bool settles : {true, false}) {
+  for (const std::string wait : {"settle", "wait", "advance"}) {
     const auto program = [&](sim::Run& run) {
       for (const char* topic : {"orders", "invoices"}) run.cluster().create_topic(topic);
       run.cluster().write("orders", {{"1"}, {"2"}});
       sim::Process billing(run, "billing", {kBilling, "buffer", "correct"});
-      if (settles) sim::Process::settle(run, 30s);
-      if (!settles) CHECK(!billing.wait(30s));
+      if (wait == "settle") sim::Process::settle(run, 30s);
+      if (wait == "wait") CHECK(!billing.wait(30s));
+      if (wait == "advance") run.cluster().advance(30s);  // No process runs ahead of this call.
       std::vector<std::int64_t> times;
       for (const auto& invoice : run.cluster().records("invoices")) times.push_back(invoice.timestamp_ms);
       CHECK(times.size() >= 2);
