@@ -9,6 +9,7 @@
 #include <fstream>
 #include <span>
 
+#include "harness/process/budgets.h"
 #include "harness/process/problem.h"
 #include "harness/process/spawn.h"
 #include "sim/kernel/hash.h"
@@ -18,6 +19,10 @@ namespace {
 
 constexpr DurationNs kWarmUp_ns = kSecond_ns;
 constexpr std::size_t kMaxSnapshots = 24;
+// The snapshots of a service that keeps failing would crowd out all others.
+constexpr int kMostKeptInstances = 5;
+// Each time of a restart needs a snapshot, and one of Python holds all of its imports.
+constexpr std::uint64_t kMaxPythonRestarts_bytes = std::uint64_t{320} << 20;
 constexpr std::size_t kMaxEarlyOutput_bytes = 1 << 16;
 
 void copy_path(const std::string& path, std::span<char> out) {
@@ -83,6 +88,7 @@ void Snapshot::run_to_snapshot() {
       const std::optional<Program> program = answer_exec(channel_, *message, folder_.path());
       if (program) settings_.insert(program->settings);
       has_sanitizer_ = has_sanitizer_ || (program && program->traits.is_sanitized != 0);
+      runs_python_ = runs_python_ || (program && program->traits.runtime == runtime_python);
       if (program && exec->is_first_process != 0) program_ = *program;
     } else if (message->as<ShimHello>() != nullptr) {
       ShimSetup setup{};
@@ -149,14 +155,14 @@ std::shared_ptr<FolderImage> Snapshots::image_of(const std::shared_ptr<const Run
 }
 
 // Only a trial shows whether the program can be frozen when its snapshot is due.
-std::shared_ptr<Snapshot> Snapshots::of(const Launch& launch, const Birth& birth, bool keeps,
+std::shared_ptr<Snapshot> Snapshots::of(const Launch& launch, const Birth& birth, int instance,
                                         const Snapshot::Watch& watch) {
   Snapshot::Plan plan;
   for (auto known = recent_.begin(); known != recent_.end(); ++known) {
-    if ((*known)->launch() == launch) plan = (*known)->plan();
-    if (!(*known)->serves(launch, birth)) continue;
+    if (known->snapshot->launch() == launch) plan = known->snapshot->plan();
+    if (!known->snapshot->serves(launch, birth)) continue;
     recent_.splice(recent_.begin(), recent_, known);
-    return recent_.front();
+    return recent_.front().snapshot;
   }
   std::shared_ptr<Snapshot> snapshot;
   while (snapshot == nullptr) {
@@ -166,8 +172,14 @@ std::shared_ptr<Snapshot> Snapshots::of(const Launch& launch, const Birth& birth
       plan.last_fork = late.fork;
     }
   }
-  if (keeps) recent_.push_front(snapshot);
+  const bool is_limited = instance > 1 && snapshot->runs_python();
+  if (instance <= kMostKeptInstances)
+    recent_.push_front({snapshot, is_limited ? resident_bytes(snapshot->tree()->processes()) : 0});
   if (recent_.size() > kMaxSnapshots) recent_.pop_back();
+  std::uint64_t sum_bytes = 0;
+  recent_.remove_if([&sum_bytes](const Kept& one) {
+    return one.limited_bytes > 0 && (sum_bytes += one.limited_bytes) > kMaxPythonRestarts_bytes;
+  });
   return snapshot;
 }
 

@@ -56,6 +56,7 @@ class Snapshot {
   const Plan& plan() const { return plan_; }
   const Program& program() const { return program_; }
   bool has_sanitizer() const { return has_sanitizer_; }
+  bool runs_python() const { return runs_python_; }
   // The settings of every program that has run so far.
   const std::set<std::string>& settings() const { return settings_; }
   // These are the output and the warnings from before the snapshot, which belong to every instance.
@@ -82,6 +83,7 @@ class Snapshot {
   Program program_;
   std::set<std::string> settings_;
   bool has_sanitizer_ = program_.traits.is_sanitized != 0;
+  bool runs_python_ = program_.traits.runtime == runtime_python;
   Descriptor output_;  // The dynamic linker writes here.
   Channel channel_;
   pid_t pid_ = 0;
@@ -96,8 +98,8 @@ struct Checkpoint;
 class Snapshots {
  public:
   Workspace& workspace() { return workspace_ ? *workspace_ : workspace_.emplace(); }
-  // A new snapshot is kept for later runs only if `keeps`.
-  std::shared_ptr<Snapshot> of(const Launch& launch, const Birth& birth, bool keeps,
+  // `instance` counts the starts of the service in its run, from 1.
+  std::shared_ptr<Snapshot> of(const Launch& launch, const Birth& birth, int instance,
                                const Snapshot::Watch& watch);
   // Returns the image of these files, which is kept until another one is asked for.
   std::shared_ptr<FolderImage> image_of(const std::shared_ptr<const RunFolder>& original);
@@ -105,8 +107,13 @@ class Snapshots {
   void clear();
 
  private:
+  struct Kept {
+    std::shared_ptr<Snapshot> snapshot;
+    std::uint64_t limited_bytes = 0;  // Its memory, if that counts towards a limit.
+  };
+
   std::optional<Workspace> workspace_;
-  std::list<std::shared_ptr<Snapshot>> recent_;
+  std::list<Kept> recent_;
   std::list<std::shared_ptr<const Checkpoint>> checkpoints_;
   std::shared_ptr<FolderImage> image_;
 };

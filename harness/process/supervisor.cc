@@ -24,8 +24,6 @@ constexpr std::size_t kMaxWarnings = 10;
 constexpr DurationNs kBirthInterval_ns = 100 * kMillisecond_ns;
 constexpr DurationNs kRestartInterval_ns = 500 * kMillisecond_ns;
 constexpr DurationNs kLeastUptime_ns = 1000 * kSecond_ns;
-// The snapshots of a service that keeps failing would crowd out all others.
-constexpr int kMostKeptInstances = 5;
 constexpr std::uint64_t kMaxTimeline_lines = 20'000;
 
 std::string last_words(const Instance& instance) {
@@ -200,7 +198,7 @@ std::shared_ptr<Snapshot> Supervisor::snapshot_for(const Instance& instance) {
   const Snapshot::Watch watch_start = [this, &service](pid_t pid) { watch(service, real_processes(pid)); };
   // A snapshot may have read the user's version of a file that this run has changed.
   if (service.spec.uses_snapshot && !has_private_files())
-    return snapshots_.of(service.spec.launch, birth, instance.number <= kMostKeptInstances, watch_start);
+    return snapshots_.of(service.spec.launch, birth, instance.number, watch_start);
   return std::make_shared<Snapshot>(snapshots_.workspace(), service.spec.launch, birth,
                                     Snapshot::Plan{.is_immediate = true}, watch_start);
 }

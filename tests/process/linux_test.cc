@@ -141,6 +141,12 @@ TEST_CASE("Python's generator follows the run's seed, unless the program has see
         std::set<std::string>{"0.6394267984578837\n"});
 }
 
+TEST_CASE("the hash seeds of a library in Rust do not end Python's snapshot") {
+  const std::string seeds = "import os; os.getrandom(16, 4); os.getrandom(0); seed = os.getrandom(64); ";
+  CHECK(outputs_of(python(seeds + "print(seed.hex())"), 2).size() == 1);
+  CHECK(outputs_of(python(seeds + "print(os.urandom(64).hex())"), 2).size() == 2);
+}
+
 TEST_CASE("the watchdog leaves the signal stacks of threads alone") {
   sim::ProcessOptions options;
   options.spin_limit = 40ms;

@@ -13,11 +13,22 @@ long fill_random(void* bytes, long size) {
   return size;
 }
 
+// A library in Rust, such as pydantic, seeds its hash tables while Python imports it. The standard ones accept
+// insecure bytes. Those of the crate ahash follow a call that only tests for the system call.
+static bool seeds_rust_hashes(const Call* call) {
+  enum { kInsecure = 4, kAhashSeed_bytes = 64 };
+  static bool has_tested;
+  const bool follows_test = has_tested;
+  has_tested = call->a[1].n == 0;
+  return me->traits.runtime == runtime_python &&
+         (call->a[2].i == kInsecure || has_tested || (follows_test && call->a[1].n == kAhashSeed_bytes));
+}
+
 // Runtimes draw for their own start without blocking. What else is drawn, such as a UUID, depends on the
 // seed.
 long on_getrandom(Call* call) {
   enum { kWithoutBlocking = 1 };
-  if (call->a[2].i != kWithoutBlocking && me->traits.runtime != runtime_shell &&
+  if (!seeds_rust_hashes(call) && call->a[2].i != kWithoutBlocking && me->traits.runtime != runtime_shell &&
       me->traits.runtime < runtime_java)
     become_instance();
   fill_random(call->a[0].p, call->a[1].n);
