@@ -318,7 +318,6 @@ int explore_in_virtual_time(const ExploreArguments& arguments, const search::Scr
   if (!arguments.ready.empty() && !baseline->test && baseline->late_topics.empty())
     baseline->state.summary.warnings.emplace_back("--ready has no effect without --test or --late-input.");
   search::plan_outage_stage(player, settings, *baseline, baseline->state);
-  player.release();
   std::vector<std::vector<std::string>> command_lines;
   command_lines.reserve(arguments.services.size());
   for (const std::string& service : arguments.services)

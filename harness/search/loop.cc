@@ -77,6 +77,11 @@ class SearchLoop {
         state_(state),
         sweep_(plan, settings.repeats, state.catalogue.is_repeatable) {
     if (runner.isolation() == Runner::Isolation::none && settings.jobs == 1) return;
+    if (runner.isolation() == Runner::Isolation::process_for_each_job) {
+      // Only this process has the snapshots of the runs without faults, and one fault needs no other job.
+      if (!settings.only.empty() && sweep_.required() == 1) return;
+      runner.release();
+    }
     workers_.emplace([&runner](const json::value& request) { return perform_request(runner, request); },
                      runner.isolation() == Runner::Isolation::process_for_each_run
                          ? Workers::Lifetime::one_request
@@ -99,6 +104,7 @@ class SearchLoop {
       runner_.poll();
       show_progress();
     }
+    if (!workers_ && runner_.isolation() == Runner::Isolation::process_for_each_job) runner_.release();
     workers_.reset();
     take_outcomes(false);
     sweep_.abandon();

@@ -23,7 +23,7 @@ class Runner {
   enum class Isolation : std::uint8_t { none, process_for_each_job, process_for_each_run };
   virtual Isolation isolation() const = 0;
   virtual Outcome perform(const Job& job) = 0;
-  // It is called in a job's process before that ends.
+  // It is called in a process that performs no more runs.
   virtual void release() {}
   // It is called now and then in the search's own process.
   virtual void poll() {}

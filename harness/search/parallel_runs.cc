@@ -1,6 +1,7 @@
 #include "harness/search/parallel_runs.h"
 
 #include <absl/strings/escaping.h>
+#include <sys/mman.h>
 
 #include <boost/pfr/core.hpp>
 #include <cstring>
@@ -90,26 +91,33 @@ auto parts_of(Played& played) {
                   played.output, played.remarks, played.signs);
 }
 
+std::shared_ptr<std::atomic<unsigned>> shared_zero() {
+  using Word = std::atomic<unsigned>;
+  void* const page = ::mmap(nullptr, sizeof(Word), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (page == MAP_FAILED) return nullptr;
+  return {std::construct_at(static_cast<Word*>(page), 0U), [](Word* word) { ::munmap(word, sizeof(Word)); }};
+}
+
 }  // namespace
 
-ParallelRuns::ParallelRuns(Player& player, Play play, std::vector<std::size_t> lanes,
+ParallelRuns::ParallelRuns(Player& player, Play play, std::vector<std::size_t> order, std::size_t jobs,
                            const Settings& settings)
     : player_(player),
       play_(std::move(play)),
-      lanes_(std::move(lanes)),
+      order_(std::move(order)),
       settings_(settings),
-      workers_([this](const json::value& request) { return play_lane(request); },
+      claimed_(jobs > 1 ? shared_zero() : nullptr),
+      workers_([this](const json::value& request) { return play_from_end(request); },
                Workers::Lifetime::many_requests) {
-  for (const std::size_t lane : std::set(lanes_.begin(), lanes_.end())) {
-    if (lane != 0) workers_.start(lane, lane);
-  }
+  for (std::size_t job = 1; claimed_ && job < std::min(jobs, order_.size()); ++job) workers_.start(job, job);
 }
 
-json::value ParallelRuns::play_lane(const json::value& request) {
+json::value ParallelRuns::play_from_end(const json::value& request) {
   json::array results;
   if (request.is_null()) player_.release();
-  for (std::size_t run = 0; run < lanes_.size() && !request.is_null(); ++run) {
-    if (lanes_[run] != request.to_number<std::size_t>()) continue;
+  for (std::size_t index = order_.size() - 1; index > 0 && !request.is_null(); --index) {
+    const std::size_t run = order_[index];
+    if (!claim(run)) continue;
     Played played = play_(run);
     auto parts = parts_of(played);
     Archive<true> archive;
@@ -120,9 +128,8 @@ json::value ParallelRuns::play_lane(const json::value& request) {
 }
 
 Played ParallelRuns::take(std::size_t run) {
-  const bool is_own = lanes_[run] == 0;
-  for (; next_own_ < (is_own ? run + 1 : lanes_.size()); ++next_own_) {
-    if (lanes_[next_own_] == 0) played_[next_own_] = play_(next_own_);
+  while (claimed_ && !played_.contains(run) && next_own_ < order_.size()) {
+    if (const std::size_t next = order_[next_own_++]; claim(next)) played_[next] = play_(next);
   }
   while (!played_.contains(run) && workers_.busy() > 0 && !settings_.is_interrupted()) {
     const std::optional<Workers::Done> done = workers_.wait();

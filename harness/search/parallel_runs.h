@@ -1,9 +1,10 @@
 // Plays some runs without faults side by side.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <map>
-#include <optional>
+#include <memory>
 #include <vector>
 
 #include "harness/search/player.h"
@@ -15,20 +16,24 @@ class ParallelRuns {
  public:
   using Play = std::function<Played(std::size_t run)>;
 
-  // `lanes` has a number for each run. The runs of lane 0 are played in this process once they are needed,
-  // and every other lane gets a process at once. Such a run returns only what the oracle and an error message
-  // need.
-  ParallelRuns(Player& player, Play play, std::vector<std::size_t> lanes, const Settings& settings);
+  // This process plays the runs in `order` once they are needed, and always the first. With further jobs,
+  // other processes begin at once from the end of the order. Their runs return only what the oracle and an
+  // error message need.
+  ParallelRuns(Player& player, Play play, std::vector<std::size_t> order, std::size_t jobs,
+               const Settings& settings);
 
   Played take(std::size_t run);
 
  private:
-  json::value play_lane(const json::value& request);
+  // Returns false if another process has been first.
+  bool claim(std::size_t run) { return (claimed_->fetch_or(1U << run) & 1U << run) == 0; }
+  json::value play_from_end(const json::value& request);
 
   Player& player_;
   const Play play_;
-  const std::vector<std::size_t> lanes_;
+  const std::vector<std::size_t> order_;
   const Settings& settings_;
+  std::shared_ptr<std::atomic<unsigned>> claimed_;  // All processes share it. With one job it is null.
   std::map<std::size_t, Played> played_;
   std::size_t next_own_ = 0;
   Workers workers_;

@@ -11,6 +11,7 @@
 #include "harness/process/checkpoint.h"
 #include "harness/process/network.h"
 #include "harness/search/assessment.h"
+#include "harness/search/baseline_errors.h"
 #include "harness/search/command_output.h"
 #include "harness/search/input_faults.h"
 #include "harness/search/lasting_state.h"
@@ -56,101 +57,6 @@ process::Pace measure_pace(const Played& idle_run) {
   const TimeNs work_ns = history.deliveries.empty() ? started_ns : history.deliveries.front().time_ns;
   return process::RunLength::measure_pace(
       {effect_times(idle_run), work_ns, idle_run.last_input_ns, idle_run.is_restless});
-}
-
-SearchError failure_without_faults(SearchError::Reason reason, const std::string& sentence,
-                                   const Played& played, const Settings& settings) {
-  constexpr std::size_t kLines = 12;
-  if (played.remarks.cut == process::Cut::deadline) reason = SearchError::Reason::never_ends;
-  // The failure of a process may quote its last lines itself.
-  const std::vector<std::string> last = last_lines(played.output, 1);
-  const bool is_quoted = played.failure == "process.crashed" || played.failure == "process.sanitizer" ||
-                         (!last.empty() && played.failure_text.ends_with(last.front()));
-  std::string text = sentence + (is_quoted ? "" : quoted_lines("\nThe last output:", played.output, kLines));
-  if (settings.out.empty() || last_lines(played.output, kLines + 1).size() <= kLines) return {reason, text};
-  std::error_code ignored;
-  std::filesystem::create_directories(settings.out, ignored);
-  const std::string path = settings.out + "/without-faults.log";
-  return {reason, write_file(path, played.output) ? text + "\nThe whole output is in " + path + "." : text};
-}
-
-std::optional<SearchError> object_to_run(const Played& played, const Settings& settings) {
-  if (settings.is_interrupted()) return SearchError{SearchError::Reason::interrupted, "Interrupted."};
-  const std::string problem = played.history ? played.history->problem : "It has no process.";
-  if (played.failure.empty() && problem.empty()) return std::nullopt;
-  if (played.remarks.cut == process::Cut::deadline && settings.is_time_over())
-    return SearchError{SearchError::Reason::never_ends,
-                       kNoTimeForFaults + (" Raise " + settings.option("time") + ".")};
-  const std::string advice =
-      played.remarks.cut == process::Cut::deadline ? " --timeout gives it longer." : "";
-  const std::string heading = settings.front_end == FrontEnd::command
-                                  ? "A run without faults fails in virtual time: "
-                                  : "The program fails without faults, as " + played.failure + ". ";
-  std::string notes;
-  for (const std::string& note :
-       played.failure == "liveness.service" ? played.remarks.notes : std::set<std::string>())
-    notes += "\n" + note;
-  return failure_without_faults(
-      SearchError::Reason::fails_without_faults,
-      heading + (played.failure.empty() ? problem : played.failure_text) + advice + notes, played, settings);
-}
-
-std::optional<SearchError> object_to_test(const Played& played, const Settings& settings) {
-  if (!played.test || !played.test->failed()) return std::nullopt;
-  std::string sentence = played.test->exit_code ? "The test fails without faults, with exit code " +
-                                                      std::to_string(*played.test->exit_code) + "."
-                                                : "The test does not end within ten minutes of virtual time.";
-  for (const std::string& note : played.remarks.notes) sentence += "\n" + note;
-  if (settings.front_end == FrontEnd::command) sentence += "\nIf it has begun too early, see --ready.";
-  return failure_without_faults(
-      played.test->exit_code ? SearchError::Reason::fails_without_faults : SearchError::Reason::never_ends,
-      sentence, played, settings);
-}
-
-std::set<std::string> topics_with_loaded_deliveries(const History& history) {
-  std::set<RecordPosition> loaded;
-  for (const WrittenRecord& record : history.loaded) loaded.insert(record.at);
-  std::set<std::string> topics;
-  for (const Delivery& delivery : history.deliveries) {
-    if (loaded.contains(delivery.at)) topics.insert(delivery.at.topic);
-  }
-  return topics;
-}
-
-// Returns the topics whose consumers may have begun behind the loaded records.
-std::set<std::string> skipped_topics(const History& history) {
-  std::set<std::string> topics;
-  for (const ClientRequest& request : history.requests) {
-    if (request.api == "SUBSCRIBE" || request.shares() ||
-        (request.api == "ListOffsets" && !request.wants_earliest))
-      topics.insert(request.topics.begin(), request.topics.end());
-  }
-  for (const std::string& topic : topics_with_loaded_deliveries(history)) topics.erase(topic);
-  return topics;
-}
-
-// A service without work has often been given its input under another topic's name.
-SearchError idle_service_error(const Played& played, const Settings& settings) {
-  std::set<std::string> topics;
-  for (const ClientRequest& request : played.history->requests)
-    topics.insert(request.topics.begin(), request.topics.end());
-  std::string sentence = "In virtual time the service has neither received nor written a record.";
-  const bool has_connected = std::ranges::any_of(
-      played.history->requests, [](const ClientRequest& request) { return request.pid != 0; });
-  if (played.history->has_change(ProcessChange::Kind::exited))
-    sentence += " Its command has ended, and must stay in the foreground.";
-  if (!has_connected) sentence += " It has never connected to KAFKA_BOOTSTRAP_SERVERS or PULSAR_SERVICE_URL.";
-  if (!played.test && settings.front_end == FrontEnd::command)
-    sentence +=
-        " Only the cluster's data is its input there, as from --load. For calls or other input, see --test.";
-  if (played.test && played.test->calls.empty()) sentence += " The test has made no call to it.";
-  if (!topics.empty())
-    sentence += " The service has asked for '" + printable(absl::StrJoin(topics, "', '")) +
-                "'. Check that the input has records under that name.";
-  for (const std::string& note :
-       played.test || !has_connected ? played.remarks.notes : std::set<std::string>())
-    sentence += "\n" + note;
-  return failure_without_faults(SearchError::Reason::no_service, sentence, played, settings);
 }
 
 // Returns the names of the services whose effects neither a topic nor the check shows, by process id.
@@ -235,6 +141,13 @@ std::vector<Script::Schedule> schedules_for(const Baseline& baseline) {
   return schedules;
 }
 
+// Only the first variant and the schedules can use the snapshots of this process, so it takes those first.
+std::vector<std::size_t> order_of_runs(std::size_t schedules) {
+  std::vector<std::size_t> order = {0};
+  for (std::size_t run = kVirtualVariants + schedules - 1; run > 0; --run) order.push_back(run);
+  return order;
+}
+
 class BaselineMaker {
  public:
   BaselineMaker(Player& player, const Settings& settings) : player_(player), settings_(settings) {}
@@ -266,7 +179,9 @@ class BaselineMaker {
       return play(baseline, earlier_runs + run + 1, is_variant ? static_cast<int>(run) : 0,
                   is_variant ? Script::Schedule::usual : schedules[run - kVirtualVariants]);
     };
-    ParallelRuns others(player_, play_one, lanes_for(schedules.size(), baseline.state), settings_);
+    ParallelRuns others(player_, play_one, order_of_runs(schedules.size()),
+                        player_.shares_outside() ? 1 : std::min(settings_.jobs, baseline.state.most_jobs),
+                        settings_);
     oracle::BaselineRuns runs;
     runs.idle = observation_of(idle_run);
     Played first;
@@ -369,15 +284,6 @@ class BaselineMaker {
     const std::uint64_t job_bytes = kLeastJob_bytes + kCopies * (own_bytes + idle_run.memory_bytes);
     state.most_jobs =
         player_.shares_outside() ? 1 : std::max<std::uint64_t>(1, available_memory_bytes() / job_bytes);
-  }
-
-  // Only the first variant and the schedules can use the snapshots of this process, so it takes those first.
-  std::vector<std::size_t> lanes_for(std::size_t schedules, const SearchState& state) const {
-    const std::size_t jobs = player_.shares_outside() ? 1 : std::min(settings_.jobs, state.most_jobs);
-    std::vector<std::size_t> lanes(kVirtualVariants + schedules);
-    for (std::size_t run = 0; run < lanes.size(); ++run)
-      lanes[run] = jobs == 2 ? static_cast<std::size_t>(run > 0 && run < kVirtualVariants) : run % jobs;
-    return lanes;
   }
 
   Played play(const VirtualBaseline& baseline, int variant) {
@@ -489,50 +395,6 @@ std::shared_ptr<const VirtualBaseline> measure_with_failed_calls(Player& player,
   baseline->calls = calls;
   return BaselineMaker(player, settings).measure_control(whole, *baseline, is_thorough, quick) ? baseline
                                                                                                : nullptr;
-}
-
-std::set<std::string> streamed_topics(const Baseline& baseline) {
-  std::set<std::string> streams;
-  std::set<std::string> all;
-  for (const auto& [topic, input] : baseline.inputs) {
-    if (input.is_read_in_group || input.is_committed) streams.insert(topic);
-    all.insert(topic);
-  }
-  return streams.empty() ? all : streams;
-}
-
-std::set<std::string> flowing_topics(const Baseline& baseline) {
-  const History& history = baseline.first();
-  std::map<std::string, std::size_t> first_requests;
-  std::map<std::string, int> readers;
-  std::set<std::string> subscribed;
-  for (std::size_t index = 0; index < history.requests.size(); ++index) {
-    const ClientRequest& request = history.requests[index];
-    if (request.api == "Metadata" || request.writes()) continue;
-    for (const std::string& topic : request.topics) {
-      first_requests.try_emplace(topic, index);
-      readers.try_emplace(topic, request.pid);
-      if (request.shares() || (request.api == "SUBSCRIBE" && !request.is_reader)) subscribed.insert(topic);
-    }
-  }
-  std::map<std::string, std::size_t> last_deliveries;
-  for (const Delivery& delivery : history.deliveries)
-    last_deliveries[delivery.at.topic] = delivery.next_request;
-  const std::set<std::string> streams = streamed_topics(baseline);
-  const auto is_in_group = [&](const std::string& topic) {
-    return baseline.inputs.at(topic).is_read_in_group || subscribed.contains(topic);
-  };
-  std::set<std::string> flowing;
-  for (const std::string& topic : streams) {
-    const auto depends_on_it = [&](const std::string& other) {
-      if (other == topic || readers[other] != readers[topic] || !is_in_group(other)) return false;
-      return !is_in_group(topic) ||
-             (last_deliveries.contains(topic) && !baseline.inputs.at(other).is_internal &&
-              last_deliveries[topic] <= first_requests[other]);
-    };
-    if (std::ranges::none_of(streams, depends_on_it)) flowing.insert(topic);
-  }
-  return flowing;
 }
 
 SearchState list_function_faults(Player& player, const Settings& settings, Played& baseline_run,

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "harness/oracle/decision.h"
+#include "harness/search/input_topics.h"
 #include "harness/search/player.h"
 #include "harness/search/run_folder.h"
 
@@ -32,14 +33,6 @@ struct VirtualBaseline : Baseline {
 // Makes the runs without faults that the oracle needs.
 std::variant<std::shared_ptr<VirtualBaseline>, SearchError> measure_baseline(Player& player,
                                                                              const Settings& settings);
-
-// Returns the inputs that may arrive late. A topic that the service reads without a group beside one that it
-// reads in a group is a table, which must be complete at the start.
-std::set<std::string> streamed_topics(const Baseline& baseline);
-
-// Returns those of them whose records may also arrive while the services work on the others. A topic that a
-// service has read to its end before it asks for its other input is a table too.
-std::set<std::string> flowing_topics(const Baseline& baseline);
 
 // Makes the runs without faults again, with calls that fail. Returns null if such a run fails. The runs of
 // `quick` are not played again.

@@ -119,8 +119,8 @@ class Shortcuts(Doubler):
                          python("-m", "effects.buyer", "give-up"), "--service", slow_start("values", "shop", "ledger"),
                          "--check", 'cat "$WAVETANK_RUN_DIR/ledger"',
                          "--only", "kill before Produce orders by rdkafka #2", code=5)
-            # The baseline has three starts, and the fault two. The later variants of two cases need three.
-            self.assertEqual(reads(), 3 + 2 + 3)
+            # The baseline has three starts, and the fault a restart. The later variants of two cases need three.
+            self.assertEqual(reads(), 3 + 1 + 3)
 
 
 class Commands(Doubler):
