@@ -94,14 +94,17 @@ bool was_overtaken(const WrittenRecord& hit, const History& history, DurationNs 
 
 // A service that prints the error of its commit has got it back from the call. librdkafka's own log lines
 // begin with a percent sign.
-bool has_printed_commit_error(const History& history) {
-  if (!history.events) return false;
+bool has_printed_commit_error(const History& history, int pid) {
+  const auto process = history.processes.find(pid);
+  if (!history.events || process == history.processes.end() || process->second.arguments.empty())
+    return false;
   TimeNs last_commit_ns = 0;
   for (const ClientRequest& request : history.requests) {
-    if (request.hit && request.api == "OffsetCommit") last_commit_ns = request.time_ns;
+    if (request.hit && request.api == "OffsetCommit" && request.pid == pid) last_commit_ns = request.time_ns;
   }
-  return std::ranges::any_of(*history.events, [last_commit_ns](const RunEvent& event) {
-    return event.kind == RunEvent::Kind::output && event.is_of_service && event.time_ns >= last_commit_ns &&
+  return std::ranges::any_of(*history.events, [&](const RunEvent& event) {
+    return event.kind == RunEvent::Kind::output && event.service == process->second.arguments.front() &&
+           event.instance == pid % traffic::kPidsPerService && event.time_ns >= last_commit_ns &&
            !event.text.starts_with("%") &&
            (absl::StrContains(event.text, "NOT_COORDINATOR") ||
             absl::StrContains(event.text, "Not coordinator"));
@@ -115,7 +118,7 @@ std::string defect_after(const ClientRequest& hit, const History& history, const
     return "librdkafka never fetches after NOT_COORDINATOR to its first OffsetFetch (its issue 5586)";
   if (hit.api == "OffsetCommit" &&
       (faults.gives_retriable_error || faults.loses_response || faults.fails_broker) &&
-      !stall.commits_later() && !has_printed_commit_error(history))
+      !stall.commits_later() && !has_printed_commit_error(history, hit.pid))
     return "librdkafka's synchronous commit sometimes does not return after it has lost its coordinator";
   if (!hit.transactional_id.empty() && faults.fails_broker && stall.is_sending_offsets())
     return "librdkafka's send_offsets_to_transaction sometimes does not return after the group's coordinator "

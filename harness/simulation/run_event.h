@@ -1,4 +1,4 @@
-// One line of the timeline of a run with services. No recording has these, and no verdict depends on them.
+// One line of the timeline of a run with services. No recording has these, so a verdict needs none.
 #pragma once
 
 #include <cstdint>

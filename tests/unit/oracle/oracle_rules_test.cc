@@ -349,6 +349,18 @@ TEST_CASE("a run without the input of a dead letter shows what else may differ")
   CHECK(verdict("", nullptr) == "unexplained");
 }
 
+TEST_CASE("a failed broker explains a dead letter, but no loss") {
+  const Baseline baseline = measured({kAll});
+  const auto verdict = [&baseline](const std::string& steps, bool fails_broker) {
+    const FaultFacts faults{.count = 1, .struck_ns = 0, .fails_broker = fails_broker};
+    return verdict_name(judge(baseline, Play(steps, 3).observed(), faults).verdict.kind);
+  };
+  CHECK(verdict("out/t/1 parked/j/jam out/o/3", true) == "diverted");
+  CHECK(verdict("out/t/1 parked/j/jam out/o/3", false) == "lost");
+  CHECK(verdict("out/t/1 out/o/3", true) == "lost");
+  CHECK(verdict("out/t/1 parked/j/jam parked/o/oil", true) == "unexplained");
+}
+
 TEST_CASE("an unreadable record excuses only as much as its own effects") {
   const auto checked = [](const std::string& steps, const std::string& lines) {
     Observation run = Play(steps, 0).observed();
