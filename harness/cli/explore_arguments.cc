@@ -296,9 +296,9 @@ void add_virtual_time_options(CLI::App& app, ExploreArguments& out) {
       app, "--aim", out.settings.aimed, "SERVICE",
       "Aim the faults only at the service with this name in the report, while the others just run.")
       ->needs(flag);
-  app.add_flag(
-         "--postgres", out.postgres,
-         "Start the installed PostgreSQL inside the simulation, and set PGHOST, DATABASE_URL and their like")
+  app.add_flag("--postgres", out.postgres,
+               "Start the installed PostgreSQL inside the simulation, and set PGHOST, DATABASE_URL and "
+               "related variables")
       ->needs(flag);
   add_repeatable(app, "--peer", out.peers, "COMMAND",
                  "Start this server, such as Redis or a stub, inside the simulation before the services.")

@@ -82,9 +82,9 @@ ControlCall plan(const HttpRequest& request) {
       for (const auto& [name, segment] : captures) input.parts.emplace_back(segment);
       const bool wanted = route.takes_parameters || parameters.empty();
       if (!wanted || !read_parameters(route, parameters, input.body)) {
-        return answered_with(error_response(
-            400, "bad_request",
-            wanted ? "A parameter is broken." : "This call takes no parameters behind a '?'."));
+        return answered_with(
+            error_response(400, "bad_request",
+                           wanted ? "A parameter is broken." : "This call takes no parameters after a '?'."));
       }
       return run_route(route, std::move(input), request.body);
     }

@@ -36,8 +36,8 @@ struct GapName {
 inline constexpr std::array<GapName, 16> kGapNames = {{
     {"lost_records", "a partition lost committed records, as Kafka permits"},
     {"undecided_transactions", "such a loss may have taken a transaction's marker or decision"},
-    {"lost_group_state", "such a loss struck a group's coordinator"},
-    {"lost_share_state", "such a loss struck a share group's coordinator"},
+    {"lost_group_state", "such a loss hit a group's coordinator"},
+    {"lost_share_state", "such a loss hit a share group's coordinator"},
     {"stalled_clients", "the judge killed a client that such a loss kept busy"},
     {"too_few_replicas", "a partition lacked the replicas to serve while servers stayed down"},
     {"too_few_bookies", "no bookie could stay down"},

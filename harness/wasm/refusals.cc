@@ -70,7 +70,7 @@ Status wasm::check_request(const std::string& request) {
   if (!rule.ok() || json_access::text_at(*rule, "do") != "add_rule") return ok_status();
   const boost::json::array& steps = json_access::items(json_access::member(*rule, "steps"));
   if (!signals_client(*rule) && std::none_of(steps.begin(), steps.end(), signals_client)) return ok_status();
-  return needs_native("A rule that kills or pauses a client", "it looks up the process behind a connection");
+  return needs_native("A rule that kills or pauses a client", "it looks up the process of a connection");
 }
 
 void cli::add_skip_options(CLI::App& app, SkipArguments& out) {

@@ -1984,7 +1984,7 @@ struct StorageState {
 struct CommitState {
   // The first offset.
   std::int64_t start_offset{};
-  // The offset behind the last record.
+  // The offset after the last record.
   std::int64_t end_offset{};
   // The size of its object or entry.
   std::int64_t bytes{};

@@ -1395,7 +1395,7 @@ export interface StorageState {
 export interface CommitState {
   /** The first offset. */
   start_offset: number;
-  /** The offset behind the last record. */
+  /** The offset after the last record. */
   end_offset: number;
   /** The size of its object or entry. */
   bytes: number;

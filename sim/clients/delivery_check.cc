@@ -128,7 +128,7 @@ class DeliveryJudge {
       if (offsets_.count(value) != 1 || may_be_removed(value) || twins.contains(id)) continue;
       const auto here = offsets_.find(value);
       if (before != offsets_.end() && here->second <= before->second) {
-        found_.emplace("inconsistent", "In " + where_ + " '" + value + "' lies behind '" +
+        found_.emplace("inconsistent", "In " + where_ + " '" + value + "' comes after '" +
                                            std::string(before->first) +
                                            "' for Pulsar's clients, and not for Kafka's.");
       }

@@ -79,10 +79,10 @@ StatusOr<GetResponse> ObjectStore::get(const GetRequest& request) const {
   if (found == objects_.end()) return make_status(StatusCode::kNotFound, request.key);
   const Object& object = found->second;
   if (request.offset > object.size_bytes)
-    return make_status(StatusCode::kOutOfRange, "behind the end of " + request.key);
+    return make_status(StatusCode::kOutOfRange, "beyond the end of " + request.key);
   const std::uint64_t rest_bytes = object.size_bytes - request.offset;
   if (request.size_bytes != kToEnd && request.size_bytes > rest_bytes)
-    return make_status(StatusCode::kOutOfRange, "behind the end of " + request.key);
+    return make_status(StatusCode::kOutOfRange, "beyond the end of " + request.key);
   GetResponse response;
   response.info = {found->first, object.size_bytes, object.checksum};
   std::uint64_t skip = request.offset;

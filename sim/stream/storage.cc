@@ -70,7 +70,7 @@ Status StreamStorage::validate(const StorageOptions& options) {
   if (options.objects == 0) return wrong("there is no object store, which every object profile needs");
   if (uses_ledgers(options.default_profile) && options.ledgers.bookies == 0)
     return wrong("a ledger profile needs a ledger service, and there is none");
-  if (options.call_timeout_ns <= 0) return wrong("the time-out of calls must be positive");
+  if (options.call_timeout_ns <= 0) return wrong("the timeout of calls must be positive");
   if (options.limits.session_ttl_ns <= 0) return wrong("the time to live of a session must be positive");
   if (options.limits.recovery_backoff_ns <= 0) return wrong("the back-off of a recovery must be positive");
   return ok_status();

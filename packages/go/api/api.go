@@ -2398,7 +2398,7 @@ type CommitState struct {
 	// The first offset.
 	StartOffset int64 `json:"start_offset"`
 
-	// The offset behind the last record.
+	// The offset after the last record.
 	EndOffset int64 `json:"end_offset"`
 
 	// The size of its object or entry.

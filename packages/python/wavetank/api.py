@@ -504,7 +504,7 @@ class StorageState(TypedDict):
 class CommitState(TypedDict):
     # The first offset.
     start_offset: int
-    # The offset behind the last record.
+    # The offset after the last record.
     end_offset: int
     # The size of its object or entry.
     bytes: int

@@ -253,7 +253,7 @@ struct CommitState {
   void describe(Table& table) {
     table.name("CommitState");
     table.field("start_offset", start_offset, "The first offset.");
-    table.field("end_offset", end_offset, "The offset behind the last record.");
+    table.field("end_offset", end_offset, "The offset after the last record.");
     table.field("bytes", bytes, "The size of its object or entry.");
     table.field("generation", generation, "It is 0 for the write-ahead log, and 1 for an offloaded copy.");
     table.field("key", key, "The key of its object or entry.");

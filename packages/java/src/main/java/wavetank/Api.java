@@ -3660,7 +3660,7 @@ public final class Api {
       return get("start_offset", ApiObject::asLong);
     }
 
-    /** The offset behind the last record. */
+    /** The offset after the last record. */
     public long endOffset() {
       return get("end_offset", ApiObject::asLong);
     }
