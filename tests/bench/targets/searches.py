@@ -135,9 +135,12 @@ def faults_of(program: str, service: Service, variables: dict[str, str] | None =
 
 def cpu_seconds_of_run(program: str, service: Service, faults: list[str],
                        variables: dict[str, str] | None = None) -> float:
-    """The runs without faults cost the same in a search of all these faults and in one of two."""
+    """The runs without faults cost the same in a search of all these faults and in one of two.
+
+    A second job would make its own snapshots, and slow down a CPU that shares its core.
+    """
     def cost(chosen: list[str]) -> float:
-        return search(program, service, "--repeats", "0", *(f"--only={fault}" for fault in chosen),
+        return search(program, service, "--jobs=1", "--repeats=0", *(f"--only={fault}" for fault in chosen),
                       exit_codes=(0, 5, 6, 11), variables=variables).cpu_seconds
 
     return (cost(faults) - cost(faults[:2])) / (len(faults) - 2)
