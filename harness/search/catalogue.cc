@@ -106,7 +106,9 @@ std::vector<Group> groups_of(const Catalogue& catalogue) {
   for (const Step& step : catalogue.steps) {
     if (has_no_classes(step.fault)) continue;
     Group& group = step.fault.subject() == Subject::process ? of_processes : groups.emplace_back();
-    for (std::uint64_t nth = 1; nth <= step.occurrences.size(); ++nth) group.push_back({&step, nth});
+    for (std::uint64_t nth = 1; nth <= step.occurrences.size(); ++nth) {
+      if (!step.occurrences[nth - 1].is_spared) group.push_back({&step, nth});
+    }
   }
   std::ranges::stable_sort(of_processes, {}, [](const Member& member) { return member.occurrence().order; });
   std::map<std::string, Trail> trails;
@@ -392,7 +394,8 @@ std::vector<Trial> occurrence_trials(const Catalogue& catalogue) {
   for (const Step& step : catalogue.steps) {
     if (repeats_a_kill(step.fault) || has_no_classes(step.fault)) continue;
     for (std::uint64_t nth = 1; nth <= step.occurrences.size(); ++nth) {
-      if (!step.occurrences[nth - 1].is_alias) add_trials({&step, nth}, others);
+      const Occurrence& one = step.occurrences[nth - 1];
+      if (!one.is_alias && !one.is_spared) add_trials({&step, nth}, others);
     }
   }
   std::ranges::stable_sort(others, {}, [](const Trial& trial) {

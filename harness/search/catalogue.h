@@ -18,6 +18,7 @@ struct Occurrence {
   bool locates_input = false;  // It asks where a partition that holds input begins or ends.
   std::uint64_t send = 0;      // See RunEvent.
   bool is_alias = false;       // Reports name this occurrence after another step.
+  bool is_spared = false;      // A service that --aim leaves out sends this one of a shared request.
   std::vector<std::string> other_names{};
   // follow_paths() fills in the rest.
   bool writes = true;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "harness/search/finding_files.h"
@@ -159,8 +160,12 @@ class SearchLoop {
     std::string line = absl::StrCat(done, " of ", sweep_.required(), " faults tried");
     if (sweep_.outcomes().size() > done)
       absl::StrAppend(&line, ", and ", sweep_.outcomes().size() - done, " more");
-    for (const Finding& finding : sweep_.findings())
-      line += ", " + oracle::verdict_name(finding.example.verdict.kind) + (finding.confirmed ? "" : "?");
+    std::set<std::string> named;
+    for (const Finding& finding : sweep_.findings()) {
+      const std::string name =
+          oracle::verdict_name(finding.example.verdict.kind) + (finding.confirmed ? "" : "?");
+      if (named.insert(name).second) line += ", " + name;
+    }
     std::int64_t left_cost = 0;
     for (const std::size_t number : sweep_.untried()) left_cost += cost_of(plan_.at(number));
     DurationNs left_ns = finished_cost_ == 0 ? 0 : (now_ns - began_ns_) / finished_cost_ * left_cost;

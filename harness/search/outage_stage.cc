@@ -60,17 +60,22 @@ int service_of(const Step& step) {
 
 // The middle is the earlier of two, so that work is left.
 Fault fault_at(const Step& step, Place place, const Catalogue& catalogue) {
-  const std::vector<Occurrence>& all = step.occurrences;
-  const auto work = std::ranges::lower_bound(all, catalogue.work.front().begin_ns, {}, &Occurrence::time_ns);
-  const std::ptrdiff_t count = all.end() - work;
-  const std::ptrdiff_t index =
-      count == 0 ? std::ssize(all) - 1 : work - all.begin() + (place == Place::middle ? (count - 1) / 2 : 0);
-  return step.fault.at(static_cast<std::uint64_t>(index) + 1);
+  std::vector<std::uint64_t> at_work;
+  std::uint64_t last = step.occurrences.size();
+  for (std::uint64_t nth = 1; nth <= step.occurrences.size(); ++nth) {
+    const Occurrence& one = step.occurrences[nth - 1];
+    if (one.is_spared) continue;
+    if (one.time_ns >= catalogue.work.front().begin_ns) at_work.push_back(nth);
+    last = nth;
+  }
+  return step.fault.at(at_work.empty() ? last
+                                       : at_work[place == Place::middle ? (at_work.size() - 1) / 2 : 0]);
 }
 
 // Returns the number of the first occurrence after that time, which may be beyond the last one.
 std::uint64_t first_after(const Step& step, TimeNs time_ns) {
-  const auto next = std::ranges::upper_bound(step.occurrences, time_ns, {}, &Occurrence::time_ns);
+  const auto next = std::ranges::find_if(
+      step.occurrences, [time_ns](const Occurrence& one) { return one.time_ns > time_ns && !one.is_spared; });
   return static_cast<std::uint64_t>(next - step.occurrences.begin()) + 1;
 }
 

@@ -28,9 +28,9 @@ Status check_aim(const Catalogue& catalogue, const Settings& settings) {
   services.erase("");
   for (const std::string& name : settings.aimed) {
     if (!services.contains(name))
-      return make_status(StatusCode::kNotFound, "--aim: there is no service '" + name +
-                                                    "'. The services are " + absl::StrJoin(services, ", ") +
-                                                    ".");
+      return make_status(StatusCode::kNotFound, "--aim: no service '" + name +
+                                                    "' does any work. Those that do are " +
+                                                    absl::StrJoin(services, ", ") + ".");
   }
   return ok_status();
 }

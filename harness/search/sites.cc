@@ -31,16 +31,19 @@ struct SiteUse {
   bool wants_receipt = false;
   bool is_pulsar_cpp = false;
   bool is_transactional = false;
+
+  bool is_unused() const { return std::ranges::all_of(requests, &Occurrence::is_spared); }
 };
 
 struct Variant {
   const History& history;
   oracle::Roles roles;
+  const std::vector<std::string>& aimed;
   std::set<std::string> names;  // the client ids, groups, transactional ids and topics that occur
   std::set<std::pair<std::string, std::int32_t>> delivered;  // the partitions whose records were received
 
-  Variant(const History& run, const oracle::RoleOverrides& overrides)
-      : history(run), roles(oracle::infer_roles(run, overrides)) {
+  Variant(const History& run, const Settings& settings)
+      : history(run), roles(oracle::infer_roles(run, settings.overrides)), aimed(settings.aimed) {
     for (const ClientRequest& request : history.requests) {
       names.insert({request.client_id, request.group, request.transactional_id});
       names.insert(request.topics.begin(), request.topics.end());
@@ -52,18 +55,27 @@ struct Variant {
   // Returns nothing when the test sends such a request too.
   std::optional<SiteUse> use_of(const Site& site) const {
     SiteUse use{site};
+    // Services with one client id share a site, whose requests a rule counts together.
+    const bool has_aimed =
+        !aimed.empty() && std::ranges::any_of(history.requests, [&](const ClientRequest& one) {
+          return site_matches(site, one) && is_aimed(one);
+        });
+    const auto is_spared = [&](const ClientRequest& one) { return has_aimed && !is_aimed(one); };
     std::set<std::size_t> fetches;
     for (const Delivery& delivery : history.deliveries) {
       if (delivery.at.topic == site.topic && site_matches(site, history.requests[delivery.request]) &&
           fetches.insert(delivery.request).second)
-        use.deliveries.push_back({delivery.time_ns});
+        use.deliveries.push_back(
+            {.time_ns = delivery.time_ns, .is_spared = is_spared(history.requests[delivery.request])});
     }
     for (const ClientRequest& request : history.requests) {
       if (!site_matches(site, request)) continue;
       if (!roles.is_service(request)) return std::nullopt;
-      note_process(request, use);
-      if (use.requests.empty() || request.time_ns <= history.work_end_ns)
-        use.requests.push_back({.time_ns = request.time_ns, .locates_input = locates_input(request)});
+      if (!is_spared(request)) note_process(request, use);
+      if (use.is_unused() || request.time_ns <= history.work_end_ns)
+        use.requests.push_back({.time_ns = request.time_ns,
+                                .locates_input = locates_input(request),
+                                .is_spared = is_spared(request)});
       const auto software = history.software.find(request.connection);
       use.is_pulsar_cpp = software != history.software.end() && software->second.starts_with("Pulsar-CPP");
       use.wants_receipt = use.wants_receipt || request.wants_receipt;
@@ -78,14 +90,23 @@ struct Variant {
            });
   }
 
+  std::string service_of(const ClientRequest& request) const {
+    const auto process = history.processes.find(request.pid);
+    return process == history.processes.end() || process->second.arguments.empty()
+               ? ""
+               : process->second.arguments.front();
+  }
+
+  bool is_aimed(const ClientRequest& request) const {
+    return std::ranges::count(aimed, service_of(request)) > 0;
+  }
+
   void note_process(const ClientRequest& request, SiteUse& use) const {
     faults::Target& target = use.target;
-    const auto process = history.processes.find(request.pid);
-    if (use.service.empty() && process != history.processes.end() && !process->second.arguments.empty())
-      use.service = process->second.arguments.front();
+    if (use.service.empty()) use.service = service_of(request);
     const auto generations = roles.restartable.find(request.pid);
     target.restartable = target.restartable && generations != roles.restartable.end();
-    if (target.restartable && (use.requests.empty() || generations->second < target.generations))
+    if (target.restartable && (use.is_unused() || generations->second < target.generations))
       target.generations = generations->second;
     const auto activity = std::ranges::find(roles.activities, request.pid, &oracle::Activity::pid);
     if (target.main_pid == 0 && activity != roles.activities.end()) target.main_pid = activity->main_pid;
@@ -239,7 +260,7 @@ void add_request_steps(const Baseline& baseline, const Settings& settings, const
   constexpr std::size_t kMaxCommand_bytes = 120;
   std::vector<Variant> variants;
   for (const oracle::Observation& variant : baseline.runs->variants)
-    variants.emplace_back(variant.history, settings.overrides);
+    variants.emplace_back(variant.history, settings);
   Catalogue& catalogue = state.catalogue;
   std::vector<std::string>& limits = state.summary.limits;
   catalogue.work.push_back(variants.front().work());
@@ -251,6 +272,12 @@ void add_request_steps(const Baseline& baseline, const Settings& settings, const
                        ", because the test sends the same request. Give the test its own client id.");
     if (use && !use->requests.empty()) uses.push_back(*std::move(use));
   }
+  const auto is_shared = [](const SiteUse& use) {
+    return std::ranges::any_of(use.requests, &Occurrence::is_spared);
+  };
+  if (const auto shared = std::ranges::find_if(uses, is_shared); shared != uses.end())
+    limits.push_back("Another service also sends " + faults::site_name(shared->site) +
+                     ", so an outage or an eviction can hit it too. Give each service its own client id.");
   add_steps_of(uses, where, baseline, catalogue);
   // Otherwise a wrong guess shows as a failed restart.
   if (!settings.lists_only && settings.front_end == FrontEnd::command) return;
@@ -260,9 +287,9 @@ void add_request_steps(const Baseline& baseline, const Settings& settings, const
 }
 
 Catalogue requests_of_run(const History& run, const Baseline& baseline, const Settings& settings) {
-  std::vector<Variant> variants = {{run, settings.overrides}};
+  std::vector<Variant> variants = {{run, settings}};
   for (const oracle::Observation& variant : baseline.runs->variants)
-    variants.emplace_back(variant.history, settings.overrides);
+    variants.emplace_back(variant.history, settings);
   std::vector<SiteUse> uses;
   for (const Site& site : sites_of(variants)) {
     if (std::optional<SiteUse> use = common_use(site, variants, true)) uses.push_back(*std::move(use));
@@ -296,9 +323,9 @@ void describe_gaps(const Settings& settings, SearchState& state) {
   if (!settings.without.empty())
     summary.absent.push_back("'" + absl::StrJoin(settings.without, "', '") + "': left out by " +
                              settings.option("without") + ".");
-  if (!settings.aimed.empty())
-    summary.absent.push_back("The faults of all services but " + absl::StrJoin(settings.aimed, " and ") +
-                             ": left out by --aim.");
+  if (const std::set aimed(settings.aimed.begin(), settings.aimed.end()); !aimed.empty())
+    summary.absent.push_back("The faults of all services but " + absl::StrJoin(aimed, " and ") +
+                             kLeftOutByAim);
   if (!settings.has_input_faults) {
     const bool can_ask = settings.front_end == FrontEnd::command && catalogue.is_repeatable;
     summary.unseen.push_back(

@@ -8,6 +8,9 @@
 
 namespace wt::harness::search {
 
+// The end of the line in Summary::absent that names the services of --aim.
+inline constexpr const char* kLeftOutByAim = ": left out by --aim.";
+
 struct Summary {
   std::string command;   // It is empty for a campaign, whose report says in its own way how to repeat a run.
   std::string language;  // of the rules to paste; see rule_text.h

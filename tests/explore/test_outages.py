@@ -187,8 +187,28 @@ class Jobs(Search):
         words = ["--service", command("pulsar"), "--topic", "orders"]
         whole, aimed = (self.listed("crashes", *words, *more) for more in ([], ["--aim", "client.py-2"]))
         self.assertEqual(aimed, [one for one in whole if "billing" not in one and not one.startswith("client.py:")])
-        self.assertIn("The services are client.py, client.py-2",
+        self.assertIn("Those that do are client.py, client.py-2",
                       self.explore("crashes", *words, "--list", "--aim", "x", code=2))
+
+    def test_services_with_one_client_id_get_their_own_requests(self):
+        self.load(partitions=2)
+        words = ["--service", command("crashes"), "--without", "outages"]
+        kills = [{one for one in self.listed("crashes", *words, "--aim", name) if one.startswith("kill after Produce")}
+                 for name in ("client.py", "client.py-2")]
+        self.assertTrue(kills[0] and kills[1] and not kills[0] & kills[1], kills)
+        report = self.explore("crashes", *words[:2], "--aim", "client.py-2", "--only", min(kills[1]), "--out", "logs")
+        self.assertIn("Give each service its own client id", report)
+        [log] = (self.folder / "logs").glob("kill*.log")
+        self.assertRegex(log.read_text(), r"client.py-2#1 +ends with a crash")
+
+    def test_shards_with_different_aims_cannot_be_merged(self):
+        for shard, name in enumerate(("client.py", "client.py-2")):
+            (self.folder / f"{shard}.json").write_text(self.explore(
+                "crashes", "--service", command("pulsar"), "--topic", "orders", "--aim", name, "--json", "--shard",
+                f"{shard}/2", "--without", "outages", "--without", "[!e]*"))
+        done = subprocess.run([PROGRAM, "explore", "--merge", "0.json", "1.json"], cwd=self.folder, capture_output=True,
+                              text=True)
+        self.assertEqual((done.returncode, done.stderr.count("differ in --aim")), (4, 1))
 
 
 if __name__ == "__main__":
