@@ -98,7 +98,10 @@ wt::harness::process::RunSettings RunImpl::settings() const {
           shared_.sandbox,
           std::move(fault_times_ns),
           has_faults() ? settings_.debugger : "",
-          script_.trial.has({faults::Kind::host_failure})};
+          script_.trial.has({faults::Kind::host_failure}),
+          script_.trial.has_flowing_input ||
+              std::ranges::any_of(script_.trial.faults,
+                                  [](const faults::Fault& one) { return one.outage_ns() > 0; })};
 }
 
 void RunImpl::fail_with(const std::string& process, const wt::harness::process::Problem& problem) {

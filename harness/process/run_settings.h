@@ -60,6 +60,8 @@ struct RunSettings {
   std::string debugger{};
   // An instance that a rule kills leaves its connections to the cluster open.
   bool loses_hosts = false;
+  // Few other runs restart a service at the same times as this one.
+  bool has_rare_restarts = false;
 };
 
 }  // namespace wt::harness::process

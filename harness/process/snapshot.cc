@@ -155,7 +155,7 @@ std::shared_ptr<FolderImage> Snapshots::image_of(const std::shared_ptr<const Run
 }
 
 // Only a trial shows whether the program can be frozen when its snapshot is due.
-std::shared_ptr<Snapshot> Snapshots::of(const Launch& launch, const Birth& birth, int instance,
+std::shared_ptr<Snapshot> Snapshots::of(const Launch& launch, const Birth& birth, int instance, bool is_rare,
                                         const Snapshot::Watch& watch) {
   Snapshot::Plan plan;
   for (auto known = recent_.begin(); known != recent_.end(); ++known) {
@@ -173,6 +173,12 @@ std::shared_ptr<Snapshot> Snapshots::of(const Launch& launch, const Birth& birth
     }
   }
   const bool is_limited = instance > 1 && snapshot->runs_python();
+  if (is_rare && is_limited && instance <= kMostKeptInstances) {
+    const auto oldest = std::find_if(recent_.rbegin(), recent_.rend(), [&launch](const Kept& one) {
+      return one.limited_bytes > 0 && one.snapshot->launch() == launch;
+    });
+    if (oldest != recent_.rend()) recent_.erase(std::next(oldest).base());
+  }
   if (instance <= kMostKeptInstances)
     recent_.push_front({snapshot, is_limited ? resident_bytes(snapshot->tree()->processes()) : 0});
   if (recent_.size() > kMaxSnapshots) recent_.pop_back();

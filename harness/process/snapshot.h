@@ -98,8 +98,9 @@ struct Checkpoint;
 class Snapshots {
  public:
   Workspace& workspace() { return workspace_ ? *workspace_ : workspace_.emplace(); }
-  // `instance` counts the starts of the service in its run, from 1.
-  std::shared_ptr<Snapshot> of(const Launch& launch, const Birth& birth, int instance,
+  // `instance` counts the starts of the service in its run, from 1. The snapshot of a restart that `is_rare`
+  // takes the place of an older one.
+  std::shared_ptr<Snapshot> of(const Launch& launch, const Birth& birth, int instance, bool is_rare,
                                const Snapshot::Watch& watch);
   // Returns the image of these files, which is kept until another one is asked for.
   std::shared_ptr<FolderImage> image_of(const std::shared_ptr<const RunFolder>& original);

@@ -198,7 +198,8 @@ std::shared_ptr<Snapshot> Supervisor::snapshot_for(const Instance& instance) {
   const Snapshot::Watch watch_start = [this, &service](pid_t pid) { watch(service, real_processes(pid)); };
   // A snapshot may have read the user's version of a file that this run has changed.
   if (service.spec.uses_snapshot && !has_private_files())
-    return snapshots_.of(service.spec.launch, birth, instance.number, watch_start);
+    return snapshots_.of(service.spec.launch, birth, instance.number, settings_.has_rare_restarts,
+                         watch_start);
   return std::make_shared<Snapshot>(snapshots_.workspace(), service.spec.launch, birth,
                                     Snapshot::Plan{.is_immediate = true}, watch_start);
 }
