@@ -137,6 +137,8 @@ os._exit(len(seen) < 2))"));
 TEST_CASE("Python's generator follows the run's seed, unless the program has seeded it") {
   const std::string draw = "; time.sleep(1); print(random.random())";
   CHECK(outputs_of(python("import random, time" + draw), 2).size() == 2);
+  CHECK(outputs_of(python("import random, time; random.random()" + draw), 2).size() == 2);
+  CHECK(outputs_of(python("import random, time; random.randbytes(10000)" + draw), 2).size() == 2);
   CHECK(outputs_of(python("import random, time; random.seed(42)" + draw), 2) ==
         std::set<std::string>{"0.6394267984578837\n"});
 }

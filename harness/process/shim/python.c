@@ -18,14 +18,22 @@ void note_python_seed(const unsigned char* key, long size) {
     key_in_hex[i] = "0123456789abcdef"[key[i / 2] >> (i % 2 == 0 ? 4 : 0) & 15];
 }
 
-// The run's seed reaches the generator only if the program has neither seeded nor used it.
-static int reseed_untouched_generator(void* unused) {
-  static char code[sizeof key_in_hex + 256];
+// The run's seed reaches the generator only if the program has not seeded it. A Mersenne Twister's state is a
+// block of 624 words and a position, so a generator that was only used has one of the key's first blocks.
+static int reseed_unseeded_generator(void* unused) {
+  static char code[sizeof key_in_hex + 512];
   int (*run)(const char*) = NULL;
   *(void**)&run = dlsym(RTLD_DEFAULT, "PyRun_SimpleString");
   format_text(code, sizeof code,
-              "(lambda r: hasattr(r, 'getstate') and r.getstate() == r.Random(int.from_bytes(bytes.fromhex("
-              "'%s'), 'little')).getstate() and r.seed())(__import__('sys').modules.get('random'))",
+              "exec('''\n"
+              "import sys\n"
+              "random = sys.modules.get('random')\n"
+              "if hasattr(random, 'getstate'):\n"
+              "  block, unused = random.getstate()[1][:-1], random.Random(int.from_bytes(key, 'little'))\n"
+              "  for _ in range(64):\n"
+              "    if unused.getstate()[1][:-1] == block: random.seed(); break\n"
+              "    unused.getrandbits(624 * 32)\n"
+              "''', {'key': bytes.fromhex('%s')})",
               key_in_hex);
   if (run != NULL) run(code);
   return 0;
@@ -37,7 +45,7 @@ void reseed_python(void) {
   if (key_in_hex[0] == 0) return;
   *(void**)&is_running = dlsym(RTLD_DEFAULT, "Py_IsInitialized");
   *(void**)&call_soon = dlsym(RTLD_DEFAULT, "Py_AddPendingCall");
-  if (is_running != NULL && call_soon != NULL && is_running()) call_soon(reseed_untouched_generator, NULL);
+  if (is_running != NULL && call_soon != NULL && is_running()) call_soon(reseed_unseeded_generator, NULL);
 }
 
 // --- a heap of its own ---
