@@ -323,9 +323,11 @@ void describe_gaps(const Settings& settings, SearchState& state) {
   if (!settings.without.empty())
     summary.absent.push_back("'" + absl::StrJoin(settings.without, "', '") + "': left out by " +
                              settings.option("without") + ".");
-  if (const std::set aimed(settings.aimed.begin(), settings.aimed.end()); !aimed.empty())
+  if (const std::set aimed(settings.aimed.begin(), settings.aimed.end()); !aimed.empty()) {
+    summary.aimed.assign(aimed.begin(), aimed.end());
     summary.absent.push_back("The faults of all services but " + absl::StrJoin(aimed, " and ") +
-                             kLeftOutByAim);
+                             ": left out by --aim.");
+  }
   if (!settings.has_input_faults) {
     const bool can_ask = settings.front_end == FrontEnd::command && catalogue.is_repeatable;
     summary.unseen.push_back(

@@ -22,9 +22,10 @@ void add_new(std::vector<std::string>& all, const std::vector<std::string>& more
   }
 }
 
-// Every list of sentences, by its name in JSON.
+// Every list of texts, by its name in JSON.
 constexpr auto kLineLists = std::to_array<std::pair<const char*, std::vector<std::string> Summary::*>>({
     {"roles", &Summary::roles},
+    {"aimed", &Summary::aimed},
     {"masks", &Summary::masks},
     {"promises", &Summary::promises},
     {"uncompared", &Summary::uncompared},
@@ -138,14 +139,9 @@ StatusOr<Summary> merge_summaries(const std::vector<Summary>& parts) {
   all.language = parts[0].language;
   all.roles = parts[0].roles;
   all.virtual_time = parts[0].virtual_time;
-  const auto aim_of = [](const Summary& part) {
-    const auto line = std::ranges::find_if(
-        part.absent, [](const std::string& one) { return one.ends_with(kLeftOutByAim); });
-    return line == part.absent.end() ? "" : *line;
-  };
   std::set<std::int64_t> seen;
   for (const Summary& part : parts) {
-    if (aim_of(part) != aim_of(parts[0])) return invalid("The shards differ in --aim.");
+    if (part.aimed != parts[0].aimed) return invalid("The shards differ in --aim.");
     if (part.command != all.command || part.virtual_time != all.virtual_time ||
         part.shards != parts[0].shards)
       return invalid("The files come from different commands or different numbers of shards.");

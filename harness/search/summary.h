@@ -8,9 +8,6 @@
 
 namespace wt::harness::search {
 
-// The end of the line in Summary::absent that names the services of --aim.
-inline constexpr const char* kLeftOutByAim = ": left out by --aim.";
-
 struct Summary {
   std::string command;   // It is empty for a campaign, whose report says in its own way how to repeat a run.
   std::string language;  // of the rules to paste; see rule_text.h
@@ -20,6 +17,7 @@ struct Summary {
   bool virtual_time = false;
   // These are known after the runs without faults.
   std::vector<std::string> roles;
+  std::vector<std::string> aimed;  // the services of --aim, sorted
   std::vector<std::string> masks;
   std::vector<std::string> promises;
   std::vector<std::string> uncompared;
