@@ -40,20 +40,26 @@ constexpr const char* kExploreExamples =
     "  wavetank explore --merge 0.json 1.json\n"
     "  wavetank explore --recording run.wtj\n"
     "\n"
-    "The command runs up to six times without faults and then once for each class of fault, on a new "
-    "cluster\n"
-    "each time. It finds the cluster in KAFKA_BOOTSTRAP_SERVERS and PULSAR_SERVICE_URL, or starts one with "
-    "a\n"
-    "Wavetank fixture. "
+    "The command runs up to six times without faults. Then each fault is tried at a few places in the\n"
+    "input, such as the first and the last record. Every run has a new cluster. The command finds it in\n"
+    "KAFKA_BOOTSTRAP_SERVERS and PULSAR_SERVICE_URL, or starts one with a Wavetank fixture.\n"
     "WAVETANK_EXPLORE_OPTIONS may hold further options.\n"
     "\n"
-    "Exit codes: 0 the service survived every class of fault; 1 the test fails under a fault; 2 wrong\n"
-    "usage; 4 the test, the service or the check fails without faults; 5 records are lost, wrong, duplicated "
-    "or\n"
-    "reordered, or wrongly read or committed, or the output of the check differs; 6 the service is stuck;\n"
-    "7 Wavetank itself failed; 8 the command never connects; 9 it never ends, or --time is over before\n"
-    "the first fault; 10 no service was seen at work; 11 the result is inconclusive; 127 the command cannot\n"
-    "be started; 130 interrupted.";
+    "Exit codes:\n"
+    "  0    The service survived every fault that was tried.\n"
+    "  1    The test fails under a fault.\n"
+    "  2    The options are wrong.\n"
+    "  4    The test, the service or the command of --check fails without faults.\n"
+    "  5    Records are lost, wrong, duplicated, reordered, or wrongly read or committed, or the\n"
+    "       command of --check prints other lines.\n"
+    "  6    The service is stuck.\n"
+    "  7    Wavetank itself failed.\n"
+    "  8    The command never connects.\n"
+    "  9    The command never ends, or --time is over before the first fault.\n"
+    "  10   No service was seen at work.\n"
+    "  11   The result is inconclusive.\n"
+    "  127  The command cannot be started.\n"
+    "  130  The search was interrupted.";
 
 void take_shard(const std::string& text, ExploreArguments& out) {
   const std::size_t slash = text.find('/');
@@ -113,7 +119,7 @@ void add_fault_options(CLI::App& app, ExploreArguments& out) {
   app.add_flag("--pairs", out.settings.pairs, "Also try pairs of faults, after the single ones")
       ->excludes(only);
   app.add_flag("--every-occurrence", out.settings.every_occurrence,
-               "Try each fault at every occurrence, and not only at one of each class")
+               "Try each fault at every request that it can strike, and not only at a few")
       ->excludes(only);
   app.add_flag("--list", out.settings.lists_only, "Print the roles, the limits and the faults, and try none");
   add_repeatable(app, "--without", out.settings.without, "PATTERN",
@@ -229,8 +235,8 @@ void add_run_options(CLI::App& app, ExploreArguments& out) {
   };
   add_seconds(
       "--time", out.settings.time_ns,
-      "Start no run after this many seconds. What the classes leave of them goes to other occurrences "
-      "and pairs, and in virtual time to other seeds and random lists");
+      "Start no run after this many seconds. If the usual faults leave time, explore tries them at other "
+      "requests and in pairs. In virtual time it also tries other seeds and random lists of faults");
   add_seconds(
       "--timeout", out.settings.timeout_ns,
       "Time limit of one run. By default it is 300 without faults, and with a fault 120 plus five times "

@@ -1,11 +1,11 @@
 // Wavetank: a whole Kafka cluster inside a test, with a clock and faults that the test owns.
 //
-//   wavetank::Cluster sim;                                       // three brokers, listening on 127.0.0.1
-//   sim.create_topic("orders", {3});
-//   auto cut = sim.on("kafka.produce.appended").topic("orders").once().crash_leader();
-//   … point any Kafka client at sim.kafka_bootstrap() …
-//   sim.advance(std::chrono::minutes(15));
-//   sim.partition("orders", 0).hw;
+//   wavetank::Cluster tank;                                      // three brokers, listening on 127.0.0.1
+//   tank.create_topic("orders", {3});
+//   auto cut = tank.on("kafka.produce.appended").topic("orders").once().crash_leader();
+//   … point any Kafka client at tank.kafka_bootstrap() …
+//   tank.advance(std::chrono::minutes(15));
+//   tank.partition("orders", 0).hw;
 //
 // Every function may be called from any thread. A call that makes no sense throws Error with a code and a
 // sentence; destructors never throw. A cluster may be destroyed while other threads are in its calls, which
@@ -107,7 +107,7 @@ class WAVETANK_API Rule {
   std::uint32_t id_;
 };
 
-// `sim.on("kafka.produce.appended").topic("orders").once().crash_leader()`: filters and counts first, in any
+// `tank.on("kafka.produce.appended").topic("orders").once().crash_leader()`: filters and counts first, in any
 // order; an action arms the rule. docs/embed/faults.md lists points and actions. A builder that is destroyed
 // without an action raises a warning.
 class WAVETANK_API RuleBuilder {

@@ -59,8 +59,8 @@ struct ExploreResult {
   std::size_t faults_tried = 0;  // It is lower than faults_planned when the time ran out.
   std::vector<ExploreFinding> findings{};
   std::string report{};  // It is the text that `wavetank explore` prints.
-  // It is false when the service has survived no fault, a failure did not recur, or the report names another
-  // doubt.
+  // It is false when the service has survived no fault, a failure did not recur, or the report has another
+  // line `unsure`.
   bool conclusive = true;
 
   bool ok() const { return findings.empty() && conclusive; }

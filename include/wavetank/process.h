@@ -96,8 +96,8 @@ class WAVETANK_API Process {
   // for two seconds. The run fails as "liveness.service" if that does not happen.
   static void wait_until_ready(Run& run);
   // Waits for that, and then runs the command once as the process "test", which gets no faults. Under
-  // with_oracle, the responses to its HTTP calls say which effects are due. Returns its exit code, or nothing
-  // if it does not end.
+  // with_oracle, the responses to its HTTP calls say which effects are expected. Returns its exit code, or
+  // nothing if it does not end.
   static std::optional<int> run_test(Run& run, const std::vector<std::string>& command,
                                      const ProcessOptions& options = {});
   // Waits until no instance runs or is about to be restarted, and returns the exit code of the last one, or

@@ -16,84 +16,84 @@ wavetank::Options with_orders() {
   return options;
 }
 
-void run_command(wavetank::Cluster& sim, const std::string& command) {
-  REQUIRE_THAT(sim.execute(command), !Catch::Contains(R"("error")"));
+void run_command(wavetank::Cluster& tank, const std::string& command) {
+  REQUIRE_THAT(tank.execute(command), !Catch::Contains(R"("error")"));
 }
 
-void produce_order(wavetank::Cluster& sim) {
-  run_command(sim, R"({"do":"add_client","name":"shop","kafka_producer":{}})");
-  run_command(sim, R"({"do":"send","client":"shop","topic":"orders","value":["a"]})");
+void produce_order(wavetank::Cluster& tank) {
+  run_command(tank, R"({"do":"add_client","name":"shop","kafka_producer":{}})");
+  run_command(tank, R"({"do":"send","client":"shop","topic":"orders","value":["a"]})");
 }
 
-void commit_order(wavetank::Cluster& sim) {
-  run_command(sim, R"({"do":"add_client","name":"shop","kafka_producer":{"transactional_id":"shop"}})");
-  run_command(sim, R"({"do":"begin_transaction","client":"shop"})");
-  run_command(sim, R"({"do":"send","client":"shop","topic":"orders","value":["a"]})");
-  run_command(sim, R"({"do":"commit_transaction","client":"shop"})");
+void commit_order(wavetank::Cluster& tank) {
+  run_command(tank, R"({"do":"add_client","name":"shop","kafka_producer":{"transactional_id":"shop"}})");
+  run_command(tank, R"({"do":"begin_transaction","client":"shop"})");
+  run_command(tank, R"({"do":"send","client":"shop","topic":"orders","value":["a"]})");
+  run_command(tank, R"({"do":"commit_transaction","client":"shop"})");
 }
 
 }  // namespace
 
 TEST_CASE("A rule crashes the leader") {
-  wavetank::Cluster sim(with_orders());
+  wavetank::Cluster tank(with_orders());
   // sample: rule
-  auto crash = sim.on("kafka.produce.appended").topic("orders").once().crash_leader();
-  produce_order(sim);
+  auto crash = tank.on("kafka.produce.appended").topic("orders").once().crash_leader();
+  produce_order(tank);
   CHECK(crash.hits() == 1);
   // end of sample
 }
 
 TEST_CASE("A held marker keeps the LSO back") {
-  wavetank::Cluster sim(with_orders());
+  wavetank::Cluster tank(with_orders());
   // sample: marker
-  auto marker = sim.on("txn.marker.received").topic("orders").once().hold();
-  commit_order(sim);
+  auto marker = tank.on("txn.marker.received").topic("orders").once().hold();
+  commit_order(tank);
   REQUIRE(marker.wait_held());
-  CHECK(sim.partition("orders").lso == 0);
+  CHECK(tank.partition("orders").lso == 0);
   marker.release();
   // end of sample
-  CHECK(sim.wait_until([](const wavetank::View& view) { return view.partition("orders").lso == 2; }, 60s));
+  CHECK(tank.wait_until([](const wavetank::View& view) { return view.partition("orders").lso == 2; }, 60s));
 }
 
 TEST_CASE("An advance lets retention delete a record") {
-  wavetank::Cluster sim;
+  wavetank::Cluster tank;
   // sample: retention
-  sim.create_topic("orders", {1, 3, {{"retention.ms", "60000"}}});
-  sim.write("orders", {{"a"}});
-  sim.advance(15min);
-  CHECK(sim.records("orders").empty());
+  tank.create_topic("orders", {1, 3, {{"retention.ms", "60000"}}});
+  tank.write("orders", {{"a"}});
+  tank.advance(15min);
+  CHECK(tank.records("orders").empty());
   // end of sample
 }
 
 TEST_CASE("A typed command moves a leader") {
-  wavetank::Cluster sim(with_orders());
-  sim.move_leader("orders", 0, 1);
+  wavetank::Cluster tank(with_orders());
+  tank.move_leader("orders", 0, 1);
   // sample: command
-  wavetank::api::Client(sim).move_leader({.topic = "orders", .to = 2});
+  wavetank::api::Client(tank).move_leader({.topic = "orders", .to = 2});
   // end of sample
-  CHECK(sim.partition("orders").leader == 2);
+  CHECK(tank.partition("orders").leader == 2);
 }
 
 TEST_CASE("A power failure loses an unflushed record") {
   // sample: loss
-  wavetank::Cluster sim({.brokers = 1, .log_kind = wavetank::LogKind::replicated});
-  sim.create_topic("orders");
-  sim.write("orders", {{"a"}});
-  wavetank::api::Client(sim).power_off({1});
-  sim.restart(1);
+  wavetank::Cluster tank({.brokers = 1, .log_kind = wavetank::LogKind::replicated});
+  tank.create_topic("orders");
+  tank.write("orders", {{"a"}});
+  wavetank::api::Client(tank).power_off({1});
+  tank.restart(1);
   // end of sample
-  CHECK(sim.records("orders").empty());
-  CHECK(wavetank::api::Client(sim).get_losses().losses.size() == 1);
+  CHECK(tank.records("orders").empty());
+  CHECK(wavetank::api::Client(tank).get_losses().losses.size() == 1);
 }
 
 TEST_CASE("An isolated controller is replaced") {
-  wavetank::Cluster sim({.controllers = 3});
-  const int before = wavetank::api::Client(sim).get_quorum().leader;
+  wavetank::Cluster tank({.controllers = 3});
+  const int before = wavetank::api::Client(tank).get_quorum().leader;
   // sample: quorum
-  wavetank::api::Client api(sim);
+  wavetank::api::Client api(tank);
   api.block({"controller", "controllers"});
   api.block({"controllers", "controller"});
-  sim.advance(10s);
+  tank.advance(10s);
   // end of sample
   CHECK(api.get_quorum().leader != before);
   CHECK(api.get_quorum().leader != -1);
@@ -101,71 +101,71 @@ TEST_CASE("An isolated controller is replaced") {
 
 TEST_CASE("The client settings fit a secured cluster") {
   // sample: login
-  wavetank::Cluster sim(
+  wavetank::Cluster tank(
       {.security_protocol = wavetank::SecurityProtocol::sasl_ssl, .sasl_users = {{"alice", "secret"}}});
-  auto settings = sim.client_config();
+  auto settings = tank.client_config();
   // end of sample
   CHECK(settings["sasl.username"] == "alice");
-  CHECK(settings["ssl.ca.location"] == sim.tls_ca_file());
+  CHECK(settings["ssl.ca.location"] == tank.tls_ca_file());
 }
 
 TEST_CASE("A rule fails a request to the registry") {
-  wavetank::Cluster sim;
+  wavetank::Cluster tank;
   // sample: registry
-  sim.on("registry.request.received").once().answer("503");
+  tank.on("registry.request.received").once().answer("503");
   // end of sample
-  CHECK(wavetank::api::Client(sim).registry_request({.path = "/subjects"}).status == 503);
+  CHECK(wavetank::api::Client(tank).registry_request({.path = "/subjects"}).status == 503);
 }
 
 TEST_CASE("An advance ends a share group's lock") {
-  wavetank::Cluster sim(with_orders());
-  sim.write("orders", {{"a"}});
+  wavetank::Cluster tank(with_orders());
+  tank.write("orders", {{"a"}});
   run_command(
-      sim,
+      tank,
       R"({"do":"add_client","name":"w","kafka_share_consumer":{"group":"workers","topics":["orders"]}})");
-  run_command(sim, R"({"do":"poll","client":"w","count":1})");
+  run_command(tank, R"({"do":"poll","client":"w","count":1})");
   // sample: lock
-  sim.advance(31s);
-  CHECK(wavetank::api::Client(sim).get_share_group({"workers"}).available == 1);
+  tank.advance(31s);
+  CHECK(wavetank::api::Client(tank).get_share_group({"workers"}).available == 1);
   // end of sample
 }
 
 TEST_CASE("A record keeps repeated headers") {
-  wavetank::Cluster sim(with_orders());
+  wavetank::Cluster tank(with_orders());
   // sample: record
   wavetank::TopicRecord order{"value", "key"};
   order.header_list = {{"via", "shop"}, {"via", "gateway"}};
-  sim.write("orders", {order});
-  CHECK(sim.records("orders").at(0).headers.at("via") == "gateway");
+  tank.write("orders", {order});
+  CHECK(tank.records("orders").at(0).headers.at("via") == "gateway");
   // end of sample
   // sample: wait
-  REQUIRE(sim.wait_until([](const wavetank::View& view) { return view.partition("orders").hw == 1; }, 5s));
+  REQUIRE(tank.wait_until([](const wavetank::View& view) { return view.partition("orders").hw == 1; }, 5s));
   // end of sample
 }
 
 TEST_CASE("The cleaner keeps the last value of a key") {
-  wavetank::Cluster sim;
+  wavetank::Cluster tank;
   // sample: compaction
-  sim.create_topic("users", {1, 3, {{"cleanup.policy", "compact"}, {"segment.ms", "1000"}}});
-  sim.write("users", {{"old", "alice"}, {"new", "alice"}});
-  sim.advance(2s);
-  sim.write("users", {{"other", "bob"}});  // This record starts a new segment.
-  sim.advance(16s);
-  CHECK(sim.records("users").size() == 2);
+  tank.create_topic("users", {1, 3, {{"cleanup.policy", "compact"}, {"segment.ms", "1000"}}});
+  tank.write("users", {{"old", "alice"}, {"new", "alice"}});
+  tank.advance(2s);
+  tank.write("users", {{"other", "bob"}});  // This record starts a new segment.
+  tank.advance(16s);
+  CHECK(tank.records("users").size() == 2);
   // end of sample
 }
 
 TEST_CASE("A subject's schema encodes and decodes JSON") {
-  wavetank::Cluster sim(with_orders());
+  wavetank::Cluster tank(with_orders());
   const std::string schema = R"({"schema": "{\"type\": \"map\", \"values\": \"int\"}"})";
-  run_command(sim,
+  run_command(tank,
               R"({"do":"registry_request","method":"POST","path":"/subjects/orders-value/versions","body":)" +
                   schema + "}");
   // sample: json
   wavetank::TopicRecord order;
   order.value_json = R"({"id": 7})";
   order.encoding = {"orders-value"};
-  sim.write("orders", {order});
-  CHECK(sim.records("orders").at(0).value_json == R"({"id":7})");
+  tank.write("orders", {order});
+  CHECK(tank.records("orders").at(0).value_json == R"({"id":7})");
   // end of sample
 }
