@@ -3,7 +3,7 @@ set_source_files_properties(pulsar/commands.cc PROPERTIES SKIP_UNITY_BUILD_INCLU
 wt_library(conformance FOLDERS runner pulsar sim sockets EXCEPT runner/cli DEPS embed LINK protobuf::libprotobuf)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS pulsar/commands.proto)
 set(descriptors ${CMAKE_CURRENT_BINARY_DIR}/commands.pb)
-execute_process(COMMAND ${Protobuf_PROTOC_EXECUTABLE} --proto_path=${CMAKE_CURRENT_SOURCE_DIR}/pulsar
+execute_process(COMMAND ${WT_PROTOC} --proto_path=${CMAKE_CURRENT_SOURCE_DIR}/pulsar
                         --descriptor_set_out=${descriptors} commands.proto COMMAND_ERROR_IS_FATAL ANY)
 target_compile_definitions(wt_conformance PRIVATE WT_PULSAR_COMMANDS="${descriptors}")
 wt_tests(conformance TIMEOUT 300 FOLDERS self DEPS conformance)
