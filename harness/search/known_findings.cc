@@ -130,15 +130,18 @@ void KnownFindings::apply_to(Summary& summary, bool is_whole) const {
   }
   summary.gone.clear();
   for (const Finding& finding : earlier) {
+    const auto was_survived = [&survived](const std::string& one) { return survived.contains(one); };
+    // A repair can leave a fault nothing to test, so such a run counts only if no other shows the repair.
+    const bool shows_repair = std::ranges::any_of(finding.faults, was_survived);
     const bool stays = std::ranges::any_of(summary.outcomes, [&](const Outcome& one) {
+      const VerdictKind kind = one.verdict.kind;
       return have_same_cause(one, finding.example) ||
-             (std::ranges::count(finding.faults, one.fault) > 0 && !survived.contains(one.fault) &&
-              (one.is_known || !oracle::is_failure(one.verdict.kind)));
+             (std::ranges::count(finding.faults, one.fault) > 0 && !was_survived(one.fault) &&
+              (one.is_known || oracle::is_doubt(kind) || (!oracle::is_failure(kind) && !shows_repair)));
     });
     const bool was_tried =
         (is_whole && summary.planned == std::ssize(summary.outcomes) && finding.example.is_required) ||
-        std::ranges::all_of(finding.faults,
-                            [&survived](const std::string& one) { return survived.contains(one); });
+        std::ranges::all_of(finding.faults, was_survived);
     if (!stays && was_tried) summary.gone.push_back(brief_finding(finding));
   }
 }

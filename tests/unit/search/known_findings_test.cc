@@ -1,0 +1,37 @@
+// What a search says about the findings of an earlier one.
+#include "harness/search/known_findings.h"
+
+#include "tests/catch.h"
+
+namespace wt::harness::search::known_findings_test {
+namespace {
+
+Summary search_with(VerdictKind first, VerdictKind second) {
+  Summary summary;
+  summary.planned = 2;
+  summary.outcomes = {{.fault = "kill after OffsetCommit orders by billing #1"},
+                      {.fault = "kill after OffsetCommit orders by billing #2"}};
+  summary.outcomes[0].verdict.kind = first;
+  summary.outcomes[1].verdict.kind = second;
+  return summary;
+}
+
+bool loss_is_gone(Summary later, bool is_whole) {
+  KnownFindings(search_with(VerdictKind::lost, VerdictKind::lost)).apply_to(later, is_whole);
+  return !later.gone.empty();
+}
+
+TEST_CASE("a finding is gone although its repair leaves one of its faults nothing to test") {
+  CHECK(loss_is_gone(search_with(VerdictKind::passed, VerdictKind::not_judged), true));
+  CHECK(loss_is_gone(search_with(VerdictKind::redelivered, VerdictKind::missed), true));
+}
+
+TEST_CASE("a finding is not gone while a run may still have it, or none shows its repair") {
+  CHECK_FALSE(loss_is_gone(search_with(VerdictKind::passed, VerdictKind::lost), true));
+  CHECK_FALSE(loss_is_gone(search_with(VerdictKind::passed, VerdictKind::unexplained), true));
+  CHECK_FALSE(loss_is_gone(search_with(VerdictKind::not_judged, VerdictKind::not_judged), true));
+  CHECK_FALSE(loss_is_gone(search_with(VerdictKind::passed, VerdictKind::not_judged), false));
+}
+
+}  // namespace
+}  // namespace wt::harness::search::known_findings_test
