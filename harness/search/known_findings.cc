@@ -135,9 +135,10 @@ void KnownFindings::apply_to(Summary& summary, bool is_whole) const {
     const bool shows_repair = std::ranges::any_of(finding.faults, was_survived);
     const bool stays = std::ranges::any_of(summary.outcomes, [&](const Outcome& one) {
       const VerdictKind kind = one.verdict.kind;
+      const bool may_hide_harm = oracle::is_doubt(kind) || !one.verdict.known_defect.empty();
       return have_same_cause(one, finding.example) ||
              (std::ranges::count(finding.faults, one.fault) > 0 && !was_survived(one.fault) &&
-              (one.is_known || oracle::is_doubt(kind) || (!oracle::is_failure(kind) && !shows_repair)));
+              (one.is_known || may_hide_harm || (!oracle::is_failure(kind) && !shows_repair)));
     });
     const bool was_tried =
         (is_whole && summary.planned == std::ssize(summary.outcomes) && finding.example.is_required) ||

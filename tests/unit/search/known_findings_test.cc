@@ -33,5 +33,11 @@ TEST_CASE("a finding is not gone while a run may still have it, or none shows it
   CHECK_FALSE(loss_is_gone(search_with(VerdictKind::passed, VerdictKind::not_judged), false));
 }
 
+TEST_CASE("a finding is not gone while a client's known stall may hide it") {
+  Summary later = search_with(VerdictKind::passed, VerdictKind::not_judged);
+  later.outcomes[1].verdict.known_defect = "the consumer does not rejoin";
+  CHECK_FALSE(loss_is_gone(later, true));
+}
+
 }  // namespace
 }  // namespace wt::harness::search::known_findings_test
