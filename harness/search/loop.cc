@@ -183,6 +183,8 @@ class SearchLoop {
                          describe_untried_paths(state_.catalogue)};
       std::erase(summary.classes, "");
     }
+    if (sweep_.required() < required_at_start_)
+      summary.classes.emplace_back("Pairs of faults were left out where one of the two fails alone.");
     summary.outcomes = sweep_.outcomes();
     summary.findings = sweep_.findings();
     summary.planned = std::ssize(summary.outcomes) + std::ssize(sweep_.untried());
@@ -218,6 +220,7 @@ class SearchLoop {
   const Settings& settings_;
   SearchState& state_;
   Sweep sweep_;
+  const std::size_t required_at_start_ = sweep_.required();
   std::optional<Workers> workers_;
   std::map<std::size_t, std::pair<Job, std::optional<Outcome>>> pending_;  // by run
   const DurationNs began_ns_ = settings_.elapsed_ns();

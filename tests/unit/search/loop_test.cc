@@ -109,6 +109,20 @@ TEST_CASE("A list belongs to the finding of a fault that fails alike alone") {
   CHECK_THAT(results_text(summary), !Catch::Contains("without recurring"));
 }
 
+TEST_CASE("A pair is left out if one of its faults fails alone, and the report says so") {
+  const bool fails_alone = GENERATE(false, true);
+  Stub stub({"a", "b"}, true);
+  for (Fault& fault : stub.state.catalogue.listed) fault.target.is_service = true;
+  stub.state.catalogue.outages.push_back({.faults = stub.state.catalogue.listed});
+  stub.verdict = [fails_alone](const Job& job) {
+    return outcome_of("",
+                      fails_alone && job.trial.name() == "a #1" ? VerdictKind::lost : VerdictKind::passed);
+  };
+  const Summary& summary = stub.search();
+  CHECK(summary.outcomes.size() == (fails_alone ? 2 : 3));
+  CHECK((results_text(summary).find("Pairs of faults were left out") != std::string::npos) == fails_alone);
+}
+
 TEST_CASE(
     "Whatever fails, a search tries each fault once, ends, and has the same result with any number of jobs") {
   const std::uint64_t seed = GENERATE(range<std::uint64_t>(1, 13));
