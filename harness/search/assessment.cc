@@ -25,7 +25,7 @@ Circumstance circumstance_of(const Verdict& verdict, const Baseline& baseline, c
       history.has_change(ProcessChange::Kind::killed) || history.has_change(ProcessChange::Kind::exited);
   const TimeNs fault_ns = time_of_fault(history, facts.struck_ns);
   const auto is_earlier_work = [&](const ClientRequest& request, TimeNs time_ns) {
-    return time_ns <= fault_ns + kSecond_ns / 100 && !request.topics.empty() &&
+    return time_ns - kSecond_ns / 100 <= fault_ns && !request.topics.empty() &&
            baseline.roles.resembles_service(history, request, request.topics[0]);
   };
   const bool had_begun =

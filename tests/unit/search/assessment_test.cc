@@ -25,6 +25,17 @@ TEST_CASE("A redelivery is a circumstance of a duplicate, and none of a foreign 
   CHECK(circumstance(VerdictKind::foreign_commit, true) == circumstance(VerdictKind::foreign_commit, false));
 }
 
+TEST_CASE("A kill after some work is no crash at the start, although the fault has not struck") {
+  oracle::test::Script run;
+  run.feed();
+  run.bill(0);
+  run.kill();
+  const oracle::FaultFacts facts{.count = 1, .at_requests = 1};
+  const Outcome outcome =
+      outcome_of({.verdict = {VerdictKind::lost}}, baseline_of(billing()), {run.history}, {}, facts, {});
+  CHECK(outcome.circumstance == Circumstance::restart);
+}
+
 std::ptrdiff_t lines_ending_in(const oracle::test::Script& run, std::string_view end) {
   const Baseline baseline = baseline_of(billing());
   Outcome outcome;
