@@ -165,7 +165,8 @@ Status check_format(std::string_view text, const pb::Descriptor& type) {
 template <class ParseInfoTree>
 int line_of(const ParseInfoTree& places, const pb::FieldDescriptor* field, int index) {
   if constexpr (requires { places.GetFieldLocation(field, index); }) {
-    const auto place = places.GetFieldLocation(field, index);
+    const auto place =
+        field->is_repeated() ? places.GetFieldLocation(field, index) : places.GetFieldLocation(field);
     return place.ok() ? place->full.start.line + 1 : 0;
   } else {
     return places.GetLocation(field, index).line + 1;
