@@ -106,10 +106,12 @@ bool KnownFindings::has(const Outcome& failure) const {
 void KnownFindings::apply_to(Summary& summary, bool is_whole) const {
   std::set<std::string> unknown;
   std::set<std::string> survived;
+  std::set<std::string> unjudged;
   for (Outcome& outcome : summary.outcomes) {
     outcome.is_known = outcome.is_known || has(outcome);
     if (oracle::is_failure(outcome.verdict.kind) && !outcome.is_known) unknown.insert(outcome.fault);
     if (oracle::is_survival(outcome.verdict.kind)) survived.insert(outcome.fault);
+    if (outcome.verdict.kind == VerdictKind::not_judged) unjudged.insert(outcome.fault);
   }
   for (Finding& finding : std::exchange(summary.findings, {})) {
     const bool is_known =
@@ -143,7 +145,12 @@ void KnownFindings::apply_to(Summary& summary, bool is_whole) const {
     const bool was_tried =
         (is_whole && summary.planned == std::ssize(summary.outcomes) && finding.example.is_required) ||
         std::ranges::all_of(finding.faults, was_survived);
-    if (!stays && was_tried) summary.gone.push_back(brief_finding(finding));
+    if (stays || !was_tried) continue;
+    const auto unjudged_count = std::ranges::count_if(
+        finding.faults, [&](const std::string& one) { return unjudged.contains(one) && !was_survived(one); });
+    summary.gone.push_back(brief_finding(finding));
+    if (unjudged_count > 0)
+      absl::StrAppend(&summary.gone.back(), " This search could not judge ", unjudged_count, " of them.");
   }
 }
 

@@ -26,6 +26,17 @@ TEST_CASE("a finding is gone although its repair leaves one of its faults nothin
   CHECK(loss_is_gone(search_with(VerdictKind::redelivered, VerdictKind::missed), true));
 }
 
+TEST_CASE("a finding that is gone says how many of its faults were not judged") {
+  const auto gone_after = [](VerdictKind second) {
+    Summary later = search_with(VerdictKind::passed, second);
+    KnownFindings(search_with(VerdictKind::lost, VerdictKind::lost)).apply_to(later, true);
+    return later.gone.at(0);
+  };
+  const std::string finding = "lost, by 2 faults such as 'kill after OffsetCommit orders by billing #1'.";
+  CHECK(gone_after(VerdictKind::passed) == finding);
+  CHECK(gone_after(VerdictKind::not_judged) == finding + " This search could not judge 1 of them.");
+}
+
 TEST_CASE("a finding is not gone while a run may still have it, or none shows its repair") {
   CHECK_FALSE(loss_is_gone(search_with(VerdictKind::passed, VerdictKind::lost), true));
   CHECK_FALSE(loss_is_gone(search_with(VerdictKind::passed, VerdictKind::unexplained), true));
