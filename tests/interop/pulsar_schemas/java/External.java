@@ -30,6 +30,7 @@ final class External implements Schema<GenericRecord> {
     this.codec = codec;
   }
 
+  // sample: external_schema_in_java
   @Override
   public SchemaInfo getSchemaInfo() {
     return SchemaInfo.builder().name("").type(SchemaType.EXTERNAL).schema(new byte[0]).build();
@@ -62,6 +63,7 @@ final class External implements Schema<GenericRecord> {
     buffer.get(data);
     return decode(data);
   }
+  // end of sample
 
   @Override
   public Schema<GenericRecord> clone() {
