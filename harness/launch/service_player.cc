@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "harness/api/cluster_impl.h"
-#include "harness/api/run_port.h"
+#include "harness/campaign/run_port.h"
 #include "harness/launch/command_name.h"
 #include "harness/launch/command_run.h"
 #include "harness/process/shared_lines.h"

@@ -3,8 +3,8 @@
 
 #include <list>
 
-#include "harness/api/campaign_player.h"
-#include "harness/api/peer_group.h"
+#include "harness/campaign/campaign_player.h"
+#include "harness/campaign/peer_group.h"
 #include "harness/launch/staged_input.h"
 #include "harness/search/run_folder.h"
 #include "wavetank/process.h"

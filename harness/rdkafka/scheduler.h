@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/api/client_port.h"
+#include "harness/campaign/client_port.h"
 #include "harness/process/succession.h"  // layers-ok: It is a header alone.
 #include "harness/rdkafka/fiber.h"
 #include "harness/rdkafka/owned.h"

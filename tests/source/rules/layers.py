@@ -16,11 +16,12 @@ NEIGHBOURS = {"clients": {"kafka", "pulsar", "registry"}, "kafka": {"registry"},
 # A folder of harness/ may include sim/, itself and the folders before it. The first list is the session core.
 HARNESS_CORE = ["journal", "simulation", "timeline", "report", "control", "core"]
 HARNESS = HARNESS_CORE + ["system", "gateway", "config", "session", "skip", "faults", "process", "traffic", "oracle",
-                          "search", "http", "api", "rdkafka", "scenario", "fuzzer", "convert", "launch", "cli", "wasm"]
+                          "search", "http", "api", "campaign", "rdkafka", "scenario", "fuzzer", "convert", "launch",
+                          "cli", "wasm"]
 # Of the folders before them, these may include only the following. The oracle takes timeline/text.h for its sentences.
 ONLY = {"traffic": {"journal", "simulation"}, "oracle": {"traffic", "timeline"}}
 # It is a library of its own, which sees only this header of the other one.
-RDKAFKA_PORT = "harness/api/client_port.h"
+RDKAFKA_PORT = "harness/campaign/client_port.h"
 
 # What a single-threaded WebAssembly host does not have, and sim/ and the session core therefore do without.
 NOT_PORTABLE = {

@@ -6,11 +6,11 @@
 #include <cstdio>
 #include <utility>
 
-#include "harness/api/campaign_assertions.h"
-#include "harness/api/campaign_candidates.h"
-#include "harness/api/campaign_explain.h"
-#include "harness/api/run_port.h"
 #include "harness/api/search_errors.h"
+#include "harness/campaign/campaign_assertions.h"
+#include "harness/campaign/campaign_candidates.h"
+#include "harness/campaign/campaign_explain.h"
+#include "harness/campaign/run_port.h"
 #include "harness/search/console.h"
 #include "harness/search/outage_stage.h"
 #include "harness/system/kept_recordings.h"

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/api/campaign_faults.h"
+#include "harness/campaign/campaign_faults.h"
 #include "sim/kernel/random.h"
 
 namespace wavetank {

@@ -7,8 +7,8 @@
 #include <exception>
 #include <utility>
 
-#include "harness/api/campaign_run.h"
 #include "harness/api/cluster_impl.h"
+#include "harness/campaign/campaign_run.h"
 #include "harness/journal/json_access.h"
 #include "harness/simulation/campaign_notes.h"
 #include "harness/timeline/text.h"

@@ -1,7 +1,7 @@
 // Plays the runs that a search asks for, with a function as their program.
 #pragma once
 
-#include "harness/api/campaign_processes.h"
+#include "harness/campaign/campaign_processes.h"
 
 namespace wavetank {
 inline namespace v1 {

@@ -1,6 +1,6 @@
 // A test that runs inside the simulation, once the services are ready (include/wavetank/process.h).
-#include "harness/api/campaign_run.h"
-#include "harness/api/run_port.h"
+#include "harness/campaign/campaign_run.h"
+#include "harness/campaign/run_port.h"
 #include "harness/process/spawn.h"
 #include "wavetank/process.h"
 

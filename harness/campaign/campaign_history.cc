@@ -1,8 +1,8 @@
 // What the processes of a run have done, as a history for the oracle.
 #include <algorithm>
 
-#include "harness/api/campaign_run.h"
-#include "harness/api/run_port.h"
+#include "harness/campaign/campaign_run.h"
+#include "harness/campaign/run_port.h"
 #include "harness/traffic/taps.h"
 
 namespace wavetank {

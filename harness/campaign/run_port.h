@@ -3,8 +3,8 @@
 
 #include <set>
 
-#include "harness/api/campaign_run.h"
-#include "harness/api/client_port.h"
+#include "harness/campaign/campaign_run.h"
+#include "harness/campaign/client_port.h"
 #include "harness/process/supervisor.h"
 #include "harness/session/session.h"
 

@@ -1,4 +1,4 @@
-#include "harness/api/campaign_processes.h"
+#include "harness/campaign/campaign_processes.h"
 
 #include <absl/strings/numbers.h>
 #include <absl/strings/str_cat.h>

@@ -1,4 +1,4 @@
-#include "harness/api/run_port.h"
+#include "harness/campaign/run_port.h"
 
 #include <absl/cleanup/cleanup.h>
 
@@ -6,8 +6,8 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/api/campaign_processes.h"
 #include "harness/api/cluster_impl.h"
+#include "harness/campaign/campaign_processes.h"
 #include "harness/process/settling.h"
 #include "sim/kernel/warnings.h"
 

@@ -1,11 +1,11 @@
-#include "harness/api/campaign_player.h"
+#include "harness/campaign/campaign_player.h"
 
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
 
-#include "harness/api/campaign_explain.h"
 #include "harness/api/cluster_impl.h"
+#include "harness/campaign/campaign_explain.h"
 
 namespace wavetank {
 inline namespace v1 {

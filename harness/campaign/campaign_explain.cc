@@ -1,4 +1,4 @@
-#include "harness/api/campaign_explain.h"
+#include "harness/campaign/campaign_explain.h"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
@@ -9,8 +9,8 @@
 #include <system_error>
 #include <typeindex>
 
-#include "harness/api/campaign_run.h"
 #include "harness/api/cluster_impl.h"
+#include "harness/campaign/campaign_run.h"
 #include "harness/report/run_report.h"
 #include "harness/session/recording_snapshot.h"
 #include "harness/system/kept_recordings.h"

@@ -1,4 +1,4 @@
-#include "harness/api/campaign_functions.h"
+#include "harness/campaign/campaign_functions.h"
 
 namespace wavetank {
 inline namespace v1 {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/api/campaign_faults.h"
+#include "harness/campaign/campaign_faults.h"
 #include "harness/search/fault_steps.h"
 #include "harness/search/player.h"
 #include "harness/traffic/taps.h"

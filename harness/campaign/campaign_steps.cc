@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/api/campaign_run.h"
 #include "harness/api/cluster_impl.h"
-#include "harness/api/run_port.h"
+#include "harness/campaign/campaign_run.h"
+#include "harness/campaign/run_port.h"
 #include "harness/search/command_output.h"
 #include "harness/search/virtual_runner.h"
 

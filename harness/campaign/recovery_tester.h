@@ -1,7 +1,7 @@
 // Gives the services of a settled run more input, and watches for signs of work. See search/recovery.h.
 #pragma once
 
-#include "harness/api/campaign_run.h"
+#include "harness/campaign/campaign_run.h"
 #include "harness/process/supervisor.h"
 
 namespace wavetank {

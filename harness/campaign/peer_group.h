@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/api/campaign_processes.h"
+#include "harness/campaign/campaign_processes.h"
 #include "harness/process/postgres.h"
 #include "harness/process/supervisor.h"
 #include "wavetank/peers.h"

@@ -1,4 +1,4 @@
-#include "harness/api/peer_group.h"
+#include "harness/campaign/peer_group.h"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "harness/api/cluster_impl.h"
-#include "harness/api/run_port.h"
+#include "harness/campaign/run_port.h"
 #include "harness/process/spawn.h"
 #include "harness/search/command_output.h"
 #include "harness/search/run_folder.h"

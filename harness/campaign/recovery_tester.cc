@@ -1,4 +1,4 @@
-#include "harness/api/recovery_tester.h"
+#include "harness/campaign/recovery_tester.h"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "harness/api/cluster_impl.h"
-#include "harness/api/run_port.h"
+#include "harness/campaign/run_port.h"
 #include "harness/process/spawn.h"
 #include "sim/cluster/subscriptions.h"
 

@@ -1,7 +1,7 @@
 // Translates between a campaign's public faults and those of the search.
 #pragma once
 
-#include "harness/api/campaign_functions.h"
+#include "harness/campaign/campaign_functions.h"
 #include "harness/faults/fault.h"
 #include "wavetank/campaign.h"
 

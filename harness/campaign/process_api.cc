@@ -7,8 +7,8 @@
 #include <fstream>
 #include <iterator>
 
-#include "harness/api/campaign_processes.h"
-#include "harness/api/run_port.h"
+#include "harness/campaign/campaign_processes.h"
+#include "harness/campaign/run_port.h"
 #include "harness/process/problem.h"
 #include "harness/process/settling.h"
 #include "harness/process/spawn.h"

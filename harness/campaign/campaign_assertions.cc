@@ -1,4 +1,4 @@
-#include "harness/api/campaign_assertions.h"
+#include "harness/campaign/campaign_assertions.h"
 
 #include <absl/cleanup/cleanup.h>
 #include <sys/mman.h>
@@ -10,7 +10,7 @@
 #include <new>
 #include <utility>
 
-#include "harness/api/campaign_run.h"
+#include "harness/campaign/campaign_run.h"
 
 namespace wavetank {
 inline namespace v1 {

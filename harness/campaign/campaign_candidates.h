@@ -1,7 +1,7 @@
 // The faults that a property draws from, and those that a campaign accepts from its caller.
 #pragma once
 
-#include "harness/api/campaign_player.h"
+#include "harness/campaign/campaign_player.h"
 #include "harness/search/virtual_runner.h"
 
 namespace wavetank {

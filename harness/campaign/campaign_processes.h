@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "harness/api/campaign_run.h"
+#include "harness/campaign/campaign_run.h"
 #include "harness/process/supervisor.h"
 #include "wavetank/process.h"
 

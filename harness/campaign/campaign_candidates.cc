@@ -1,4 +1,4 @@
-#include "harness/api/campaign_candidates.h"
+#include "harness/campaign/campaign_candidates.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "harness/api/campaign_run.h"
+#include "harness/campaign/campaign_run.h"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -8,11 +8,11 @@
 #include <exception>
 #include <utility>
 
-#include "harness/api/campaign_assertions.h"
-#include "harness/api/campaign_processes.h"
 #include "harness/api/cluster_impl.h"
-#include "harness/api/recovery_tester.h"
-#include "harness/api/run_port.h"
+#include "harness/campaign/campaign_assertions.h"
+#include "harness/campaign/campaign_processes.h"
+#include "harness/campaign/recovery_tester.h"
+#include "harness/campaign/run_port.h"
 #include "harness/journal/json_access.h"
 #include "harness/search/virtual_runner.h"
 #include "harness/simulation/campaign_notes.h"
