@@ -16,10 +16,10 @@ if(EMSCRIPTEN)
 endif()
 
 # Beast and Protobuf's reflection would take a batch over its share of memory.
-set_source_files_properties(http/http_server.cc process/http_reader.cc scenario/schema.cc
+set_source_files_properties(http/http_server.cc readers/http_reader.cc scenario/schema.cc
                             PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-wt_library(process FOLDERS faults process DEPS session_core cluster)
+wt_library(process FOLDERS faults readers process DEPS session_core cluster)
 include(process/shim.cmake)
 
 wt_library(embed FOLDERS system gateway config session traffic oracle search http api campaign

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/process/channel.h"
-#include "harness/process/http_reader.h"
+#include "harness/readers/http_reader.h"
 
 namespace wt::harness::process {
 

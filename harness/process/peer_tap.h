@@ -2,7 +2,7 @@
 // protocols of PostgreSQL, MySQL and Redis, and HTTP/1.
 #pragma once
 
-#include "harness/process/peer_reader.h"
+#include "harness/readers/peer_reader.h"
 
 namespace wt::harness::process {
 

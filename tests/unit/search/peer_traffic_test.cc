@@ -6,7 +6,7 @@
 #include "harness/process/postgres.h"
 #include "harness/process/problem.h"
 #include "harness/process/scratch.h"
-#include "harness/process/sql_text.h"
+#include "harness/readers/sql_text.h"
 #include "sim/kernel/random.h"
 #include "tests/catch.h"
 

@@ -7,9 +7,9 @@
 #include <optional>
 #include <utility>
 
-#include "harness/process/http_reader.h"
-#include "harness/process/peer_reader.h"
-#include "harness/process/sql_text.h"
+#include "harness/readers/http_reader.h"
+#include "harness/readers/peer_reader.h"
+#include "harness/readers/sql_text.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::process {

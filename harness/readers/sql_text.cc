@@ -1,4 +1,4 @@
-#include "harness/process/sql_text.h"
+#include "harness/readers/sql_text.h"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/numbers.h>

@@ -1,4 +1,4 @@
-#include "harness/process/http_reader.h"
+#include "harness/readers/http_reader.h"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_join.h>

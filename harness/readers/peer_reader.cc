@@ -1,11 +1,11 @@
-#include "harness/process/peer_reader.h"
+#include "harness/readers/peer_reader.h"
 
 #include <absl/strings/ascii.h>
 
 #include <algorithm>
 #include <utility>
 
-#include "harness/process/sql_text.h"
+#include "harness/readers/sql_text.h"
 #include "harness/timeline/text.h"
 #include "sim/kernel/hash.h"
 

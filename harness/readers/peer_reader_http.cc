@@ -2,8 +2,8 @@
 // shows only its method and its path.
 #include <absl/strings/str_cat.h>
 
-#include "harness/process/http_reader.h"
-#include "harness/process/peer_reader.h"
+#include "harness/readers/http_reader.h"
+#include "harness/readers/peer_reader.h"
 
 namespace wt::harness::process {
 namespace {

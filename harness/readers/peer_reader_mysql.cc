@@ -3,8 +3,8 @@
 #include <map>
 #include <utility>
 
-#include "harness/process/peer_reader.h"
-#include "harness/process/sql_text.h"
+#include "harness/readers/peer_reader.h"
+#include "harness/readers/sql_text.h"
 
 namespace wt::harness::process {
 namespace {

@@ -9,8 +9,8 @@
 #include <map>
 #include <utility>
 
-#include "harness/process/peer_reader.h"
-#include "harness/process/sql_text.h"
+#include "harness/readers/peer_reader.h"
+#include "harness/readers/sql_text.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::process {
