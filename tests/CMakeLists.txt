@@ -50,9 +50,9 @@ target_link_libraries(wt_corpus_main PRIVATE absl::status absl::statusor)
 wt_tier(fuzz)
 
 # Every other folder with a CMakeLists.txt follows. The first two have programs that others use.
-file(GLOB folders RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS */CMakeLists.txt)
-list(TRANSFORM folders REPLACE "/.*" "")
-list(REMOVE_ITEM folders conformance scenario process rdkafka)
-foreach(folder process rdkafka ${folders})
+file(GLOB folders RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS */CMakeLists.txt search/*/CMakeLists.txt)
+list(TRANSFORM folders REPLACE "/CMakeLists.txt" "")
+list(REMOVE_ITEM folders conformance scenario search/process rdkafka)
+foreach(folder search/process rdkafka ${folders})
   add_subdirectory(${folder})
 endforeach()

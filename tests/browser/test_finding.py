@@ -5,7 +5,7 @@ from pathlib import Path
 
 import chromium
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "findings"))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "search/findings"))
 
 import test_findings  # noqa: E402
 

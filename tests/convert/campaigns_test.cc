@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "tests/catch.h"
-#include "tests/process/billing_check.h"
 #include "tests/rdkafka/twins.h"
+#include "tests/search/process/billing_check.h"
 
 namespace convert_campaigns {
 namespace {

@@ -258,12 +258,12 @@ class Services(Conversions):
     def test_shrinks_a_finding_of_explore(self):
         self.wavetank("explore", "--topic", "signups", "--topic", "greetings", "--repeats", "0", "--only",
                       "kill before Produce greetings by rdkafka #2", "--", sys.executable, "-B",
-                      TESTS / "explore/greets_everybody.py", "buggy", code=5)
+                      TESTS / "search/explore/greets_everybody.py", "buggy", code=5)
         self.assert_in_order(self.convert("found/lost.wtj", "--shrink", "lost"), "of signups is consumed", 'key: "bo"',
                              "poll {", "commit {", "remove_client", 'topic: "greetings" } expect { record: [] }')
 
     def test_shrinks_the_findings_of_the_python_services(self):
-        runtimes = runpy.run_path(str(TESTS / "process/runtimes.py"))
+        runtimes = runpy.run_path(str(TESTS / "search/process/runtimes.py"))
         client, designs = runtimes["RUNTIMES"]["python"]
         try:
             command = client.prepare("process_python")

@@ -641,7 +641,7 @@ class Explore(Case):
 
     def test_each_run_has_its_own_clock_and_restarts_its_service_on_it(self):
         test = ["sh", "-c", 'echo $WAVETANK_CLOCK >> clocks; sleep 20; exec "$@"', "sh", sys.executable, "-B",
-                HERE.parent / "explore/greets_everybody.py", "buggy"]
+                HERE.parent / "search/explore/greets_everybody.py", "buggy"]
         done = self.explore("--topic", "signups", "--topic", "greetings", "--only",
                             "kill before Produce greetings by rdkafka #2", "--", *test, code=5)
         self.assertEqual([finding["verdict"] for finding in json.loads(done.stdout)["findings"]], ["lost"])
@@ -654,7 +654,7 @@ class Explore(Case):
         self.run_program("replay", "found/lost.wtj")
 
     def test_a_declared_service_and_the_check_are_on_the_clock(self):
-        effects = HERE.parent / "explore/effects"
+        effects = HERE.parent / "search/explore/effects"
         total = python("""
             import sqlite3
             time.sleep(20)

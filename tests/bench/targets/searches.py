@@ -19,19 +19,19 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 TESTS = HERE.parents[1]
-sys.path[:0] = [str(TESTS / "interop"), str(TESTS / "process")]
+sys.path[:0] = [str(TESTS / "interop"), str(TESTS / "search/process")]
 import clients  # noqa: E402
 import runtimes  # noqa: E402
 
 RECORDS = 20
 PROGRESS = re.compile(r"(\d+) of (\d+) faults tried.*about (\d+) s left")
-SCHEMA = TESTS / "explore/systems/schema.sql"
+SCHEMA = TESTS / "search/explore/systems/schema.sql"
 ORDERS = "psql -XAtc 'SELECT item FROM orders'"
 WITH_POSTGRES = ("--postgres", "--prepare", f"psql -Xf {shlex.quote(str(SCHEMA))}", "--check", ORDERS)
 # Debian's wrappers would add the start of Perl to each use of psql outside the simulation.
 POSTGRES_PROGRAMS = [str(folder) for folder in sorted(Path("/usr/lib/postgresql").glob("*/bin"))[-1:]]
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("PG")} | {
-    "PYTHONPATH": str(TESTS / "explore"), "PATH": ":".join([*POSTGRES_PROGRAMS, os.environ["PATH"]])}
+    "PYTHONPATH": str(TESTS / "search/explore"), "PATH": ":".join([*POSTGRES_PROGRAMS, os.environ["PATH"]])}
 
 
 @dataclass(frozen=True)
@@ -73,7 +73,7 @@ def spring() -> Service:
 
 
 def go() -> Service:
-    return Service(shlex.join(clients.Go(str(TESTS / "explore/systems/clerk")).prepare("systems_clerk")))
+    return Service(shlex.join(clients.Go(str(TESTS / "search/explore/systems/clerk")).prepare("systems_clerk")))
 
 
 def relay(runtime: str, design: str) -> Service:

@@ -16,7 +16,7 @@ namespace sim = wavetank::sim;
 namespace search = wt::harness::search;
 using Catch::Contains;
 
-constexpr const char* kGreeter = WT_SOURCE_DIR "/tests/explore/greeter.py";
+constexpr const char* kGreeter = WT_SOURCE_DIR "/tests/search/explore/greeter.py";
 constexpr const char* kSignups =
     R"({"topic":"signups","partition":0,"offset":0,"key":"al","payload":"Al"}
        {"topic":"signups","partition":0,"offset":1,"key":"bo","payload":"Bo"})";
@@ -117,7 +117,7 @@ TEST_CASE("A campaign's oracle judges the calls of a test by their responses", "
     campaign.explain = campaign.print_progress = false;
     campaign.cluster.topics = {{"orders", {}}};
     const sim::ProcessOptions options{
-        .environment = {{"PYTHONPATH", WT_SOURCE_DIR "/tests/explore"}, {"WAVETANK_RUN_DIR", "."}}};
+        .environment = {{"PYTHONPATH", WT_SOURCE_DIR "/tests/search/explore"}, {"WAVETANK_RUN_DIR", "."}}};
     const auto program = sim::with_oracle(campaign, [&](sim::Run& run) {
       const sim::Process shop(run, "shop", {"python3", "-m", "effects.shop", habit}, options);
       sim::Process::run_test(run, {"python3", "-m", "effects.buyer", "give-up"}, options);

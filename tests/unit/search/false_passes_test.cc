@@ -41,7 +41,7 @@ launch::ServiceSetup setup_of(const System& system, const std::string& folder) {
   launch::ServiceSetup setup;
   setup.campaign.cluster.broker_configs["offsets.topic.num.partitions"] = "1";
   setup.campaign.cluster.topics = {{"in", {}}, {"middle", {}}, {"out", {}}, {"dlq", {}}, {"retry", {}}};
-  setup.options.environment["PYTHONPATH"] = WT_SOURCE_DIR "/tests/explore";
+  setup.options.environment["PYTHONPATH"] = WT_SOURCE_DIR "/tests/search/explore";
   std::ranges::transform(system.services, back_inserter(setup.services), courier);
   if (system.has_peer) setup.peers = {courier("http peer")};
   if (system.has_check) setup.check = R"(cat "$WAVETANK_RUN_DIR"/o-* || true)";

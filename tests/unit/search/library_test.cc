@@ -178,7 +178,7 @@ TEST_CASE("A C++ exploration starts and kills a declared service, whose folder t
   options.only = {"kill before OffsetCommit input by rdkafka #1"};
   options.repeats = 0;
   options.out = out.folder_of(0);
-  options.service = "cd '" WT_SOURCE_DIR "/tests/explore' && python3 -B -m effects.archive";
+  options.service = "cd '" WT_SOURCE_DIR "/tests/search/explore' && python3 -B -m effects.archive";
   options.check = [](wavetank::Cluster&) { return read_file(wavetank::explore_run_dir() + "/archive"); };
   const auto feed = [](wavetank::Cluster& tank) {
     tank.create_topic("input");

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "tests/catch.h"
-#include "tests/process/billing_check.h"
+#include "tests/search/process/billing_check.h"
 
 namespace wt::process_test {
 

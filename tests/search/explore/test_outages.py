@@ -10,7 +10,7 @@ from pathlib import Path
 
 from test_effects import HERE, PROGRAM
 
-sys.path.insert(0, str(HERE.parent / "interop"))
+sys.path.insert(0, str(HERE.parents[1] / "interop"))
 
 import clients  # noqa: E402 (It needs the path above.)
 

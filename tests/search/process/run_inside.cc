@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iostream>
 
-#include "tests/process/billing_check.h"
+#include "tests/search/process/billing_check.h"
 
 namespace {
 

@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <sstream>
 
-#include "tests/process/process_helpers.h"
+#include "tests/search/process/process_helpers.h"
 
 namespace wt::process_test {
 namespace {

@@ -13,7 +13,7 @@
 #include <future>
 #include <thread>
 
-#include "tests/process/process_helpers.h"
+#include "tests/search/process/process_helpers.h"
 #include "wavetank/rapidcheck.h"
 
 namespace wt::process_test {

@@ -10,7 +10,7 @@ import unittest
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path += [str(HERE.parent / "explore"), str(HERE.parent / "interop")]
+sys.path += [str(HERE.parent / "explore"), str(HERE.parents[1] / "interop")]
 
 import rdkafka  # noqa: E402
 import test_systems  # noqa: E402

@@ -1,9 +1,9 @@
-// sim::Peers. tests/explore/test_systems.py has whole searches of services with peers.
+// sim::Peers. tests/search/explore/test_systems.py has whole searches of services with peers.
 #include "wavetank/peers.h"
 
 #include <cstdlib>
 
-#include "tests/process/process_helpers.h"
+#include "tests/search/process/process_helpers.h"
 
 namespace wt::process_test {
 namespace {

@@ -234,7 +234,7 @@ class Traces(Shop):
         self.check_one_trace(self.python_shop("twice"), "[twice]")
 
     def test_go(self):
-        sys.path.insert(0, str(HERE.parent / "interop"))
+        sys.path.insert(0, str(HERE.parents[1] / "interop"))
         import clients
         try:
             self.check_one_trace(shlex.join(clients.Go(str(HERE / "systems/clerk")).prepare("systems_clerk")))

@@ -93,7 +93,7 @@ def run_suite(suite, prefix, folder):
 
 
 def listed_patterns():
-    with open(f"{HERE}/../../docs/reference/processes.md") as file:
+    with open(f"{HERE}/../../../docs/reference/processes.md") as file:
         section = file.read().partition("## Differences from Linux")[2].partition("\n## ")[0]
     cells = [line.rstrip(" |").rpartition("|")[2] for line in section.splitlines() if line.startswith("|")]
     return [pattern for cell in cells for pattern in re.findall("`([^`]+)`", cell)]

@@ -1,5 +1,5 @@
 // Services that are trees of processes. linux_test.cc compares their system calls with those of Linux.
-#include "tests/process/process_helpers.h"
+#include "tests/search/process/process_helpers.h"
 
 namespace wt::process_test {
 namespace {

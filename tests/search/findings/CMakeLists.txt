@@ -14,7 +14,7 @@ add_findings_test(classes merge test_findings.py Classes)
 add_findings_test(report merge test_findings.py Report)
 add_findings_test(repeat searches test_findings.py Repeat Known)
 add_findings_test(statements runtimes test_findings.py Statements)
-add_findings_test(page pages ../browser/test_finding.py)
+add_findings_test(page pages ../../browser/test_finding.py)
 if(TARGET PkgConfig::rdkafka)
   # It stands for a user's program, so it does not get the sanitizers of this build.
   add_executable(findings_announcer announcer.cc)
