@@ -192,6 +192,7 @@ PartitionSettings Broker::settings_of(const controller::MetadataImage& image,
   if (options_.kept_bytes > 0) limit_kept(options_.kept_bytes, settings.segments);
   if (options_.ursa && settings.entry_format == formats::EntryFormat::kPulsarNonBatched)
     settings.entry_format = formats::EntryFormat::kPulsar;
+  settings.scans = options_.scans;
   return settings;
 }
 

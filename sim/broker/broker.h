@@ -58,6 +58,7 @@ struct BrokerOptions {
   DurationNs retention_check_ns = 0;
   std::int64_t kept_bytes = 0;  // of each log; 0: as much as the topic's configs say
   bool ursa = false;            // a topic's pulsar_non_batched means pulsar
+  ScanLimits scans;
   Access access;
   std::string pulsar_retention;  // The JSON text of the policy that holds where no other is set.
 };

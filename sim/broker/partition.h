@@ -55,6 +55,11 @@ enum class Refusal : std::uint8_t {
 };
 
 // What topic configuration means for one partition.
+struct ScanLimits {
+  std::int64_t checkpoint_entries = 65'536;  // A new leader reads at most so many, unless checkpoints fail.
+  std::size_t read_bytes = 1 << 20;          // One read of a coordinator's load or of a compaction.
+};
+
 struct PartitionSettings {
   PartitionSettings();  // It has Kafka's defaults.
   explicit PartitionSettings(const config::Resolver& configs);
@@ -66,6 +71,7 @@ struct PartitionSettings {
   CleaningLimits cleaning;
   std::int64_t cleaner_backoff_ms;  // negative: the cleaner is off
   SegmentLimits segments;
+  ScanLimits scans;
   std::int64_t max_message_bytes;
   std::int64_t producer_id_expiration_ms;
   std::int64_t min_in_sync;

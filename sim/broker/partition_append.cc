@@ -18,10 +18,8 @@ constexpr std::size_t kContentLimit_bytes = std::size_t{64} << 20;
 // Writes that share one append take no more than this, or are one alone.
 constexpr std::size_t kShared_bytes = std::size_t{16} << 20;
 constexpr std::size_t kSharedWrites = 1024;
-// Entries: what a new leader has to read at most, unless checkpoints fail.
-constexpr std::int64_t kCheckpointEvery = 65'536;
-// Fewer are read at once.
-constexpr std::int64_t kWorthCheckpoint = 4096;
+// Below this share of the distance between checkpoints, entries are read faster than a checkpoint is saved.
+constexpr std::int64_t kCheckpointShare = 16;
 constexpr DurationNs kSettleRetry_ns = 50 * kMillisecond_ns;
 
 // `ready` has the entries of the write, unless that is a batch. A load gives its entries the epochs that they
@@ -456,13 +454,14 @@ void Partition::apply(const formats::Entry& entry) {
                    std::to_string(entry.header.producer_epoch) + " after epoch " +
                    std::to_string(producer->epoch));
   state_.apply(entry);
-  if (state_.entries().count() % kCheckpointEvery == 0) {
+  if (state_.entries().count() % settings_.scans.checkpoint_entries == 0) {
     process_.spawn(save_checkpoint(weak_from_this().lock()));
   }
 }
 
 bool Partition::wants_checkpoint() const {
-  return role_ == Role::leader && state_.entries().count() % kCheckpointEvery >= kWorthCheckpoint;
+  const std::int64_t distance = settings_.scans.checkpoint_entries;
+  return role_ == Role::leader && state_.entries().count() % distance > (distance - 1) / kCheckpointShare;
 }
 
 Task<void> Partition::save_checkpoint([[maybe_unused]] std::shared_ptr<Partition> self) {

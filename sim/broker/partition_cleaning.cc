@@ -134,7 +134,7 @@ Task<std::vector<formats::Entry>> Partition::read_on(CleaningRun& run, std::int6
   if (!leads(run.epoch)) co_return entries;
   LogReadLimits limits;
   limits.upper_offset = run.end;
-  limits.max_bytes = kStep_bytes;
+  limits.max_bytes = std::min(kStep_bytes, settings_.scans.read_bytes);
   limits.first_may_overflow = true;
   StatusOr<LogRead> read = co_await log_->read(from, limits);
   if (!read.ok() || !leads(run.epoch)) co_return entries;

@@ -9,7 +9,6 @@
 namespace wt::broker {
 namespace {
 
-constexpr std::size_t kReadChunk_bytes = std::size_t{1} << 20;
 constexpr std::size_t kReplayedContentLimit_bytes = std::size_t{64} << 20;
 constexpr DurationNs kReadRetry_ns = 50 * kMillisecond_ns;
 
@@ -104,7 +103,7 @@ Task<bool> ReplayedLog::catch_up() {
   while (!stopped() && applied_ < readable_end()) {
     LogReadLimits limits;
     limits.upper_offset = readable_end();
-    limits.max_bytes = kReadChunk_bytes;
+    limits.max_bytes = partition_->settings().scans.read_bytes;
     limits.first_may_overflow = true;
     const StatusOr<LogRead> read = co_await partition_->read(applied_, limits);
     if (stopped()) break;

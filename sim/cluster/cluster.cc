@@ -172,6 +172,7 @@ void Cluster::start_broker(BrokerSlot& slot) {
   options.first_retention_check_ns = options_.first_retention_check_ns;
   options.retention_check_ns = options_.retention_check_ns;
   options.kept_bytes = options_.kept_bytes;
+  options.scans = {options_.checkpoint_entries, options_.scan_bytes};
   options.ursa = options_.ursa;
   options.access = access(options_.security);
   pulsar::apply_broker_settings(options_.static_configs, options);

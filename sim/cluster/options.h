@@ -72,7 +72,12 @@ struct ClusterOptions {
   std::int32_t write_quorum = 2;
   std::int32_t ack_quorum = 2;
   std::int64_t max_offload_lag_bytes = 64 << 20;
-  bool start_stopped = false;      // The controller and the brokers start only on command.
+  // With low limits, a short run takes the paths of a long one.
+  std::size_t cache_entries = 8192;          // The tail cache of each log.
+  std::int32_t page_entries = 64;            // One page of an index or of a recovery.
+  std::int64_t checkpoint_entries = 65'536;  // The distance between two checkpoints.
+  std::size_t scan_bytes = 1 << 20;          // One read of a coordinator's load or of a compaction.
+  bool start_stopped = false;                // The controller and the brokers start only on command.
   bool activation_barrier = true;  // Only the replay of an earlier release's recording turns it off.
 
   // A crash is noticed when the broker's session expires, as in reality, instead of at once.

@@ -58,6 +58,8 @@ void StorageServices::complete(stream::StorageOptions& options) const {
   options.ledgers.bookies = cluster_.options().bookies;
   options.ledgers.write_quorum = cluster_.options().write_quorum;
   options.ledgers.ack_quorum = cluster_.options().ack_quorum;
+  options.limits.tail_cache_entries = cluster_.options().cache_entries;
+  options.limits.index_page = options.limits.recovery_page_commits = cluster_.options().page_entries;
   options.limits.max_offload_lag_bytes = cluster_.options().max_offload_lag_bytes;
 }
 

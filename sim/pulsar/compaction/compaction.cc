@@ -14,7 +14,6 @@ namespace wt::pulsar {
 namespace {
 
 constexpr DurationNs kCompactionRetry_ns = 100 * kMillisecond_ns;
-constexpr std::size_t kCompactionRead_bytes = std::size_t{1} << 20;
 constexpr std::int32_t kErasedAtOnce = 1000;
 
 bool is_transient(const Status& status) {
@@ -157,7 +156,7 @@ Task<bool> Compaction::read_log(TopicPtr topic, std::shared_ptr<Subscription> ho
   broker::LogReadLimits limits;
   limits.by_ordinal = true;
   limits.upper_offset = shown_before(*partition);
-  limits.max_bytes = kCompactionRead_bytes;
+  limits.max_bytes = partition->settings().scans.read_bytes;
   limits.first_may_overflow = true;
   Views views(partition);
   while (!holder->is_closed()) {
