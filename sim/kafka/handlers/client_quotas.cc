@@ -4,6 +4,7 @@
 #include <map>
 
 #include "sim/broker/broker.h"
+#include "sim/kafka/groups/hash_order.h"
 #include "sim/kafka/handlers/controller_errors.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/wire/messages/client_quotas.h"
@@ -101,6 +102,18 @@ void name_entity(const controller::QuotaEntity& entity, std::vector<Entity>& out
   }
 }
 
+// A broker lists an entity's quotas from a HashMap that is just large enough. Keys of one slot keep the order
+// in which they came, which for those of one request is that of a table with 16 slots.
+template <class Value>
+void sort_quota_values(std::vector<Value>& values) {
+  const std::uint32_t slots = values.size() <= 3 ? 4 : 8;
+  std::ranges::stable_sort(values, {}, [slots](const Value& value) {
+    const std::uint32_t hash = java_hash(value.key);
+    const std::uint32_t mixed = hash ^ (hash >> 16U);
+    return std::pair(mixed % slots, mixed % 16);
+  });
+}
+
 controller::AlterClientQuotas to_controller(const AlterClientQuotasRequest& request) {
   controller::AlterClientQuotas wanted;
   wanted.validate_only = request.validate_only;
@@ -143,6 +156,7 @@ Task<Reply> handle_describe_client_quotas(RequestContext& context) {
       value.key = key;
       value.value = std::bit_cast<decltype(value.value)>(bits);
     }
+    sort_quota_values(entry.values);
   }
   co_return answer_with(std::move(response));
 }
