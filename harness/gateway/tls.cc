@@ -102,6 +102,14 @@ void trust_clients_of(SSL_CTX* context, const std::string& authorities) {
   }
 }
 
+// Java checks the extended key usage only of a client's own certificate, and not even that of a trusted one.
+int verify_as_java(int is_valid, X509_STORE_CTX* chain) {
+  if (is_valid == 1 || X509_STORE_CTX_get_error(chain) != X509_V_ERR_INVALID_PURPOSE) return is_valid;
+  if (X509_STORE_CTX_get_error_depth(chain) == 0 && X509_STORE_CTX_get_num_untrusted(chain) > 0) return 0;
+  X509_STORE_CTX_set_error(chain, X509_V_OK);
+  return 1;
+}
+
 }  // namespace
 
 TlsContext::TlsContext() : context_(SSL_CTX_new(TLS_server_method())) {
@@ -209,7 +217,7 @@ Status TlsContext::check_clients(const TlsOptions& options) {
                        "To ask clients for certificates, name the authority that signs them.");
   }
   const int required = options.client_auth == ClientAuth::required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
-  SSL_CTX_set_verify(context_, SSL_VERIFY_PEER | required, nullptr);
+  SSL_CTX_set_verify(context_, SSL_VERIFY_PEER | required, &verify_as_java);
   return ok_status();
 }
 
