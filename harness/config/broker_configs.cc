@@ -63,6 +63,12 @@ StatusOr<bool> take_option(SessionOptions& options, const std::string& name, con
       std::from_chars(value.data(), value.data() + value.size(), options.cluster.first_broker_id);
     return true;
   }
+  if (name == config::broker::kAwaitCoordinators.name) {
+    if (!config::parse_number(config::broker::kAwaitCoordinators, value))
+      return bad_config("'" + name + "' is true or false, not '" + value + "'.");
+    options.cluster.static_configs[name] = absl::AsciiStrToLower(value);
+    return true;
+  }
   const bool never_idle = name == config::broker::kConnectionsMaxIdleMs.name && value.starts_with('-');
   return cluster::take_file_config(
       options.cluster, name, never_idle ? std::to_string(kLongestJump_ns * 10 / kMillisecond_ns) : value);

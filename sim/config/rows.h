@@ -17,6 +17,8 @@ WT_CONFIG(kFirstProducerEpoch, broker_def(Type::short_integer, "wavetank.first.p
                                    .own_limits(0, 32'766))
 // Kafka has no such config either. It opens the controllers' ports, and is the port of the first one.
 WT_CONFIG(kControllerPort, broker_def(Type::integer, "wavetank.controller.port").own_limits(0, 65'535))
+// With this config of Wavetank's own, FindCoordinator waits for the topic that it has caused to be created.
+WT_CONFIG(kAwaitCoordinators, broker_def(Type::boolean, "wavetank.await.coordinators", "false"))
 }  // namespace wt::config::broker
 
 namespace wt::config::topic {

@@ -1,9 +1,12 @@
 // FindCoordinator (10).
 #include "sim/kafka/wire/messages/coordinator.h"
 
+#include <algorithm>
 #include <charconv>
 
 #include "sim/broker/broker.h"
+#include "sim/config/resolver.h"
+#include "sim/config/rows.h"
 #include "sim/kafka/groups/coordinator.h"
 #include "sim/kafka/handlers/handlers.h"
 #include "sim/kafka/security/authorizer.h"
@@ -31,14 +34,18 @@ struct Found {
   std::int32_t port = -1;
 };
 
+const controller::TopicState* coordinators_topic(const RequestContext& context, KeyType type) {
+  const std::string_view of_groups = type == KeyType::share ? kShareStateTopic : kOffsetsTopic;
+  return context.broker.image().topic(type == KeyType::transaction ? kTransactionsTopic : of_groups);
+}
+
 // The leader of the partition that the key belongs to. Without the topic it is created: the client asks
 // again.
 Found find_leader(RequestContext& context, KeyType type, std::string_view key) {
   Found found;
   const bool transaction = type == KeyType::transaction;
   const controller::MetadataImage& image = context.broker.image();
-  const std::string_view of_groups = type == KeyType::share ? kShareStateTopic : kOffsetsTopic;
-  const controller::TopicState* topic = image.topic(transaction ? kTransactionsTopic : of_groups);
+  const controller::TopicState* topic = coordinators_topic(context, type);
   if (topic == nullptr) {
     if (transaction) {
       context.service.transactions().create_topic();
@@ -105,6 +112,26 @@ Found find_coordinator(RequestContext& context, KeyType type, std::string_view k
   return found;
 }
 
+// A new Kafka responds with an error while it creates the topic, after which clients back off for seconds.
+// The wait ends when the metadata stands still, so that a topic that cannot be created still gives that
+// error.
+Task<void> await_coordinators_topic(RequestContext& context, KeyType type) {
+  constexpr int kMostChanges = 16;
+  const auto& request = context.body<FindCoordinatorRequest>();
+  const auto starts_creation = [&context, type](const std::string& key) {
+    return find_coordinator(context, type, key).code == ErrorCode::kCoordinatorNotAvailable;
+  };
+  if (context.version() < kFirstVersionWithKeys
+          ? !starts_creation(request.key)
+          : std::ranges::none_of(request.coordinator_keys, starts_creation))
+    co_return;
+  for (int change = 0; change < kMostChanges && coordinators_topic(context, type) == nullptr; ++change) {
+    const controller::MetadataOffset next = context.broker.image().end_offset() + 1;
+    co_await context.broker.follower().catch_up_briefly(next);
+    if (context.broker.image().end_offset() < next) break;
+  }
+}
+
 // Before version 4 a share key is no key at all.
 bool is_known(std::int8_t type, Version version) {
   const auto last = version < kFirstVersionWithKeys ? KeyType::transaction : KeyType::share;
@@ -131,6 +158,10 @@ Task<Reply> handle_find_coordinator(RequestContext& context) {
   const auto& request = context.body<FindCoordinatorRequest>();
   const bool known = is_known(request.key_type, context.version());
   const auto type = static_cast<KeyType>(request.key_type);
+  if (known && coordinators_topic(context, type) == nullptr &&
+      config::Resolver(context.service.groups().options().static_configs)
+          .get(config::broker::kAwaitCoordinators))
+    co_await await_coordinators_topic(context, type);
   Found refused;
   refused.code = ErrorCode::kInvalidRequest;
   FindCoordinatorResponse response;
