@@ -1,5 +1,7 @@
 #include "harness/cli/arguments.h"
 
+#include <unistd.h>
+
 #include <CLI/CLI.hpp>
 #include <charconv>
 #include <optional>
@@ -9,6 +11,7 @@
 #include "harness/cli/scenario_arguments.h"
 #include "harness/cli/unknown_option.h"
 #include "harness/config/config_file.h"
+#include "harness/config/image_settings.h"
 #include "harness/config/named_options.h"
 #include "sim/broker/settings.h"
 #include "sim/config/rows.h"
@@ -40,6 +43,8 @@ struct ServeFlags {
   std::vector<std::string> settings;
   bool strict = false;
   std::vector<std::string> config_files;
+  std::string image;
+  bool has_default_brokers = false;
   std::vector<std::string> features;
   std::vector<std::string> topics;
   std::string record;
@@ -77,6 +82,7 @@ constexpr const char* kServeExamples =
     "  wavetank serve --security-protocol SASL_SSL --sasl-user alice:secret\n"
     "  wavetank serve --set num.partitions=6 --set auto.create.topics.enable=false\n"
     "  wavetank serve --config server.properties\n"
+    "  KAFKA_NUM_PARTITIONS=6 wavetank serve --image kafka\n"
     "  wavetank serve --load shop.jsonl --shift-timestamps\n"
     "  wavetank serve --port 9092 --data dev.jsonl\n"
     "  wavetank serve --resume run.wtj --until 12.5s\n"
@@ -224,8 +230,13 @@ void add_cluster(CLI::App& app, ServeFlags& flags) {
             "Set a feature level, such as group.version=0. Repeatable");
   add_value(app, "--set", "KEY=VALUE", flags.settings,
             "Set a broker config, as in server.properties. Repeatable");
-  add_value(app, "--config", "FILE", flags.config_files,
-            "Read a server.properties or a broker.conf, which --set overrides. Repeatable");
+  add_value(
+      app, "--config", "FILE", flags.config_files,
+      "Read a server.properties, a broker.conf or an image's variables, which --set overrides. Repeatable");
+  add_value(
+      app, "--image", "NAME", flags.image,
+      "Stand in for the image kafka or pulsar, with its ports, its defaults and its environment variables")
+      ->check(CLI::IsMember({"kafka", "pulsar"}));
   app.add_flag("--strict", flags.strict,
                "Treat warnings, such as those about settings without effect, as errors");
   app.add_flag("--advertise-only-implemented", flags.advertise_only_implemented,
@@ -368,6 +379,16 @@ Status take_feature(const std::string& text, cluster::ClusterOptions& options) {
   return ok_status();
 }
 
+Variables own_environment() {
+  Variables variables;
+  for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
+    const std::string text = *entry;
+    const std::size_t equals = text.find('=');
+    if (equals != std::string::npos) variables[text.substr(0, equals)] = text.substr(equals + 1);
+  }
+  return variables;
+}
+
 StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   ServeArguments out;
   cluster::ClusterOptions& cluster = out.session.cluster;
@@ -420,8 +441,16 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   if (flags.controller_port)
     cluster.security.configs[std::string(config::broker::kControllerPort.name)] =
         std::to_string(*flags.controller_port);
+  out.session.listen = flags.listen;
+  out.session.advertise = flags.advertise;
+  out.session.has_default_brokers = flags.has_default_brokers;
   for (const std::string& file : flags.config_files) {
     if (Status applied = apply_config_file(out.session, file); !applied.ok()) return applied;
+  }
+  if (!flags.image.empty()) {
+    const Image image = flags.image == "kafka" ? Image::kafka : Image::pulsar;
+    if (Status applied = stand_in_for_image(out.session, image, own_environment()); !applied.ok())
+      return applied;
   }
   for (const std::string& setting : flags.settings) {
     const std::size_t equals = setting.find('=');
@@ -446,8 +475,6 @@ StatusOr<ServeArguments> serve_arguments(const ServeFlags& flags) {
   out.exit_with_parent = flags.exit_with_parent;
   out.follow = flags.follow;
   out.skip = flags.skip;
-  out.session.listen = flags.listen;
-  out.session.advertise = flags.advertise;
   if (Status valid = cluster::validate(cluster); !valid.ok()) return valid;
   return out;
 }
@@ -609,6 +636,7 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
   if (serve_app.parsed()) {
     if (const Status fits = check_data_options(serve_app, serve.data, serve.resume); !fits.ok())
       return usage_error(std::string(message_of(fits)));
+    serve.has_default_brokers = serve_app.count("--brokers") == 0;
     StatusOr<ServeArguments> parsed = serve_arguments(serve);
     if (!parsed.ok()) return usage_error(std::string(message_of(parsed.status())));
     if (serve.skip.is_on && command.empty()) {

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <string_view>
 
+#include "harness/config/image_settings.h"
 #include "harness/journal/text_file.h"
 #include "harness/timeline/text.h"
 
@@ -39,7 +40,48 @@ void append_utf8(std::uint32_t code, std::string& out) {
   out += static_cast<char>(0x80U | (code & 0x3FU));
 }
 
-StatusOr<std::string> unescaped(std::string_view text) {
+// The name ends at the first '=', ':' or blank that is not escaped.
+Status take_property(std::string_view text, std::uint64_t line, std::map<std::string, Property>& out) {
+  constexpr std::string_view kExport = "export ";  // A file of variables may be meant for a shell too.
+  if (text.starts_with(kExport) && text.find('=') != std::string_view::npos &&
+      !after_blanks(text.substr(kExport.size())).starts_with('='))
+    text = after_blanks(text.substr(kExport.size()));
+  // The colon of "1:broker.rack" belongs to the name.
+  const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
+  std::size_t end = digits > 0 && text.substr(digits).starts_with(":broker.rack") ? digits + 1 : 0;
+  while (end < text.size() && std::string_view("=: \t\f").find(text[end]) == std::string_view::npos)
+    end += text[end] == '\\' ? 2 : 1;
+  std::string_view rest = after_blanks(text.substr(std::min(end, text.size())));
+  if (rest.starts_with('=') || rest.starts_with(':')) rest = after_blanks(rest.substr(1));
+  const StatusOr<std::string> name = unescape_property(text.substr(0, end));
+  const StatusOr<std::string> value = unescape_property(rest);
+  if (!name.ok() || !value.ok()) {
+    const Status& problem = name.ok() ? value.status() : name.status();
+    return bad_config_file("line " + std::to_string(line) + ": " + std::string(message_of(problem)));
+  }
+  out[*name] = {*value, line};
+  return ok_status();
+}
+
+// Compose drops the quotes around a value, and a comment after it.
+std::string value_of_variable(const std::string& text) {
+  if (!text.starts_with('"') && !text.starts_with('\'')) return text.substr(0, text.find(" #"));
+  const std::size_t end = text.rfind(text.front());
+  return end == 0 ? text : text.substr(1, end - 1);
+}
+
+// A file of another kind would otherwise yield nothing but warnings about unknown names.
+bool is_setting_name(std::string_view name) {
+  return !name.empty() && std::ranges::all_of(name, [](char letter) {
+    return (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
+           (letter >= '0' && letter <= '9') || letter == '.' || letter == '_' || letter == '-' ||
+           letter == ':';
+  });
+}
+
+}  // namespace
+
+StatusOr<std::string> unescape_property(std::string_view text) {
   constexpr std::string_view kLetters = "tnrf";
   constexpr std::string_view kMeanings = "\t\n\r\f";
   std::string out;
@@ -60,36 +102,6 @@ StatusOr<std::string> unescaped(std::string_view text) {
   }
   return out;
 }
-
-// The name ends at the first '=', ':' or blank that is not escaped.
-Status take_property(std::string_view text, std::uint64_t line, std::map<std::string, Property>& out) {
-  // The colon of "1:broker.rack" belongs to the name.
-  const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
-  std::size_t end = digits > 0 && text.substr(digits).starts_with(":broker.rack") ? digits + 1 : 0;
-  while (end < text.size() && std::string_view("=: \t\f").find(text[end]) == std::string_view::npos)
-    end += text[end] == '\\' ? 2 : 1;
-  std::string_view rest = after_blanks(text.substr(std::min(end, text.size())));
-  if (rest.starts_with('=') || rest.starts_with(':')) rest = after_blanks(rest.substr(1));
-  const StatusOr<std::string> name = unescaped(text.substr(0, end));
-  const StatusOr<std::string> value = unescaped(rest);
-  if (!name.ok() || !value.ok()) {
-    const Status& problem = name.ok() ? value.status() : name.status();
-    return bad_config_file("line " + std::to_string(line) + ": " + std::string(message_of(problem)));
-  }
-  out[*name] = {*value, line};
-  return ok_status();
-}
-
-// A file of another kind would otherwise yield nothing but warnings about unknown names.
-bool is_setting_name(std::string_view name) {
-  return !name.empty() && std::ranges::all_of(name, [](char letter) {
-    return (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-           (letter >= '0' && letter <= '9') || letter == '.' || letter == '_' || letter == '-' ||
-           letter == ':';
-  });
-}
-
-}  // namespace
 
 StatusOr<std::map<std::string, Property>> read_properties(std::istream& input) {
   std::map<std::string, Property> properties;
@@ -130,18 +142,28 @@ Status apply_config_file(SessionOptions& options, const std::string& path) {
   if (!properties.ok()) return unreadable(properties.status());
   if (properties->empty())
     options.cluster.warnings[path] = printable("The file '" + path + "' has no settings.");
+  Variables variables;
   for (const auto& [name, property] : *properties) {
+    if (is_setting_name(name) && is_variable_name(name)) variables[name] = value_of_variable(property.value);
+  }
+  const bool is_of_image = configures_image(variables);
+  for (const auto& [name, property] : *properties) {
+    if (is_of_image && variables.contains(name)) continue;
     const std::string place = path + ":" + std::to_string(property.line) + ": ";
     if (!is_setting_name(name))
       return bad_config_file(
           printable(place + "'" + shortened(name, 60) + "' is not the name of a setting."));
-    const StatusOr<bool> known = apply_known_config(options, name, property.value);
+    const StatusOr<bool> known = apply_known_config(options, name,
+                                                    is_of_image && name.find('.') == std::string::npos
+                                                        ? value_of_variable(property.value)
+                                                        : property.value);
     if (!known.ok()) return bad_config_file(printable(place + std::string(message_of(known.status()))));
     if (!*known)
       options.cluster.warnings[name] =
           "The setting '" + name + "' is unknown and has no effect." + setting_hint(name);
   }
-  return ok_status();
+  const Status applied = is_of_image ? apply_image_variables(options, variables) : ok_status();
+  return applied.ok() ? applied : bad_config_file(printable(path + ": " + std::string(message_of(applied))));
 }
 
 }  // namespace wt::harness

@@ -15,11 +15,14 @@ struct Property {
   std::uint64_t line = 0;
 };
 
+// Resolves the escapes with backslashes in a name or a value.
+StatusOr<std::string> unescape_property(std::string_view text);
+
 // The last line of a name counts. An error is a clause such as "line 3: …".
 StatusOr<std::map<std::string, Property>> read_properties(std::istream& input);
 
 // Applies each line as apply_broker_config() does. An unknown name is only a warning, because real brokers
-// start with the settings of plug-ins in their files.
+// start with the settings of plug-ins in their files. The file may also hold the variables of an image.
 Status apply_config_file(SessionOptions& options, const std::string& path);
 
 // Returns false for a name that neither Kafka nor Pulsar has, and is otherwise like apply_broker_config().

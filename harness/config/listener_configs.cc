@@ -34,28 +34,6 @@ void warn_at_start(SessionOptions& options, const std::string& key, const std::s
 
 using Users = std::map<std::string, std::string>;
 
-// Reads the options user_NAME="PASSWORD" of PlainLoginModule.
-Users plain_users(std::string_view jaas) {
-  constexpr std::string_view kOption = "user_";
-  constexpr std::string_view kSeparators = " \t\r\n;=";
-  std::vector<std::string> words;
-  for (std::size_t at = jaas.find_first_not_of(kSeparators); at < jaas.size();) {
-    const bool quoted = jaas[at] == '"' || jaas[at] == '\'';
-    const std::size_t first = quoted ? at + 1 : at;
-    const std::size_t end =
-        std::min(quoted ? jaas.find(jaas[at], first) : jaas.find_first_of(kSeparators, first), jaas.size());
-    words.emplace_back(jaas.substr(first, end - first));
-    at = jaas.find_first_not_of(kSeparators, end + 1);
-  }
-  Users users;
-  // The module and its flag come first, and pairs of a name and a value follow.
-  for (std::size_t at = 2; at + 1 < words.size(); at += 2) {
-    if (!words[at].starts_with(kOption)) continue;
-    users[words[at].substr(kOption.size())] = words[at + 1];
-  }
-  return users;
-}
-
 void take_users(SessionOptions& options, const std::string& key, const std::string& value) {
   const Users users = holds_plain_users(key) ? plain_users(value) : Users();
   if (users.empty()) warn_at_start(options, key, ", because it names no users of the mechanism PLAIN");
@@ -227,6 +205,27 @@ bool depends_on_listeners(std::string_view key) {
   const config::PrefixedName parts = config::split_listener_prefix(key);
   return !parts.listener.empty() || key == kClientAuthKey || key == kJaas || key == kMechanisms ||
          is_tls_option(key);
+}
+
+Users plain_users(std::string_view jaas) {
+  constexpr std::string_view kOption = "user_";
+  constexpr std::string_view kSeparators = " \t\r\n;=";
+  std::vector<std::string> words;
+  for (std::size_t at = jaas.find_first_not_of(kSeparators); at < jaas.size();) {
+    const bool quoted = jaas[at] == '"' || jaas[at] == '\'';
+    const std::size_t first = quoted ? at + 1 : at;
+    const std::size_t end =
+        std::min(quoted ? jaas.find(jaas[at], first) : jaas.find_first_of(kSeparators, first), jaas.size());
+    words.emplace_back(jaas.substr(first, end - first));
+    at = jaas.find_first_not_of(kSeparators, end + 1);
+  }
+  Users users;
+  // The module and its flag come first, and pairs of a name and a value follow.
+  for (std::size_t at = 2; at + 1 < words.size(); at += 2) {
+    if (!words[at].starts_with(kOption)) continue;
+    users[words[at].substr(kOption.size())] = words[at + 1];
+  }
+  return users;
 }
 
 bool holds_plain_users(std::string_view key) {

@@ -3,13 +3,17 @@
 #include <algorithm>
 #include <charconv>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "harness/gateway/socket_settings.h"
 #include "harness/simulation/controller_listeners.h"
 #include "sim/cluster/controller_ports.h"
 #include "sim/cluster/security_listeners.h"
+#include "sim/cluster/security_tokens.h"
+#include "sim/config/rows.h"
 
 namespace wt::harness {
 namespace {
@@ -24,13 +28,9 @@ std::uint16_t port_of_broker(std::uint16_t first, std::size_t broker) {
 
 Status take_hosts(const cluster::ListenerConfig& listener, const DriverOptions& driver,
                   ListenerOptions& socket) {
-  socket.host = listener.host.empty() ? driver.host : listener.host;
+  socket.host =
+      listener.host.empty() || cluster::is_foreign_name(listener.host) ? driver.host : listener.host;
   if (socket.host == "localhost") socket.host = "127.0.0.1";
-  if (socket.host.find_first_not_of("0123456789.") != std::string::npos) {
-    return bad_port(
-        "The listener " + listener.name + " cannot listen on '" + socket.host +
-        "'. Give it an IPv4 address, localhost or no host, and put the name into 'advertised.listeners'.");
-  }
   socket.advertised_host =
       listener.advertised_host.empty() ? driver.advertised_host : listener.advertised_host;
   if (socket.advertised_host.empty())
@@ -80,6 +80,11 @@ void take_recorded_listeners(const SessionOptions& options, SimulatedCluster& si
       driver.listeners[simulated.kafka_listener(number, broker)].tls =
           cluster::uses_tls(configs[number].protocol);
   }
+  const std::vector<pulsar::Listener>& of_pulsar = simulated.pulsar_listeners();
+  for (std::size_t number = 0; number < of_pulsar.size(); ++number) {
+    for (std::size_t broker = 0; broker < static_cast<std::size_t>(options.cluster.brokers); ++broker)
+      driver.listeners[simulated.pulsar_listener(number, broker)].tls = of_pulsar[number].tls;
+  }
 }
 
 // A host is a name, or an address with four numbers.
@@ -115,11 +120,57 @@ Status take_addresses(const SessionOptions& options, DriverOptions& driver) {
   return ok_status();
 }
 
+// Pulsar's usual ports 6650 and 6651 are neighbours. So the first broker gets the configured ports, and a
+// further broker whose next port is taken gets a free one, which clients learn from lookups.
+void take_pulsar_listeners(const SessionOptions& options, const SimulatedCluster& simulated,
+                           DriverOptions& driver) {
+  const auto brokers = static_cast<std::size_t>(options.cluster.brokers);
+  const std::vector<pulsar::Listener>& listeners = simulated.pulsar_listeners();
+  if (listeners.empty()) return;
+  std::set<std::uint16_t> taken;
+  const auto claim = [&taken](std::uint16_t port) {
+    return taken.insert(port).second ? port : std::uint16_t{0};
+  };
+  for (std::size_t broker = 0; broker < brokers; ++broker) {
+    for (const std::size_t main : {brokers + broker, 2 * brokers + broker})
+      driver.ports[main] = claim(driver.ports[main]);
+    for (std::size_t number = 0; number < listeners.size(); ++number) {
+      const pulsar::Listener& listener = listeners[number];
+      ListenerOptions& socket = driver.listeners[simulated.pulsar_listener(number, broker)];
+      socket.host = driver.host;
+      socket.port = claim(port_of_broker(listener.port, broker));
+      socket.tls = listener.tls;
+      socket.advertised_host =
+          listener.advertised_host.empty() ? driver.advertised_host : listener.advertised_host;
+      if (broker == 0 || socket.port != 0)
+        socket.advertised_port = port_of_broker(listener.advertised_port, broker);
+    }
+  }
+}
+
+// `ports` are those that serve the listener's clients.
+void note_dead_address(const std::string& name, const ListenerOptions& socket,
+                       const std::set<std::uint16_t>& ports, std::vector<std::string>& notes) {
+  const bool is_other_port = socket.advertised_port != 0 && !ports.contains(socket.advertised_port);
+  const std::string told = socket.advertised_host == "localhost" ? "127.0.0.1" : socket.advertised_host;
+  const bool is_other_host = socket.host != "0.0.0.0" && !told.empty() && told != socket.host;
+  if (!is_other_port && !is_other_host) return;
+  const auto address = [](const std::string& host, std::uint16_t port) {
+    return port == 0 ? "a free port of " + host : host + ":" + std::to_string(port);
+  };
+  notes.push_back(
+      "The listener " + name + " advertises " +
+      address(socket.advertised_host, socket.advertised_port == 0 ? socket.port : socket.advertised_port) +
+      ", but listens on " + address(socket.host, socket.port) +
+      ". Its clients need a port mapping, a proxy or a host name that leads there.");
+}
+
 Status take_listeners(const SessionOptions& options, SimulatedCluster& simulated, DriverOptions& driver) {
   if (options.resumed && !options.resumed->listeners.empty()) {
     take_recorded_listeners(options, simulated, driver);
     return ok_status();
   }
+  take_pulsar_listeners(options, simulated, driver);
   const cluster::SecurityOptions& security = options.cluster.security;
   if (security.configs.empty()) return ok_status();
   const std::vector<cluster::ListenerConfig> listeners = cluster::listeners_of(security).value();
@@ -140,6 +191,8 @@ Status take_listeners(const SessionOptions& options, SimulatedCluster& simulated
       socket.tls = cluster::uses_tls(listener.protocol);
       // The session's own options apply to the main listener where its configs leave a port open.
       if (number == 0 && socket.port == 0) socket.port = driver.ports[index];
+      if (socket.port == 0 && !security.configs.contains(config::broker::kListeners.name))
+        socket.port = socket.advertised_port;
       if (number == 0 && socket.advertised_port == 0)
         socket.advertised_port = port_of_broker(driver.advertised_port, broker);
       if (socket.port == 0) continue;
@@ -170,12 +223,46 @@ Status take_sockets(const SessionOptions& options, SimulatedCluster& simulated, 
   return take_listeners(options, simulated, driver);
 }
 
+std::vector<std::string> listener_notes(const SessionOptions& options, const SimulatedCluster& simulated,
+                                        const DriverOptions& driver) {
+  std::vector<std::string> notes;
+  if (options.resumed) return notes;
+  const cluster::SecurityOptions& security = options.cluster.security;
+  const std::vector<cluster::ListenerConfig> listeners = cluster::listeners_of(security).value();
+  for (std::size_t number = 0; number < listeners.size(); ++number) {
+    const cluster::ListenerConfig& listener = listeners[number];
+    // The flag --advertise is meant for an address that leads here in another way.
+    if (listener.host.empty() && listener.advertised_host.empty() && listener.advertised_port == 0) continue;
+    const ListenerOptions socket = socket_of(driver, simulated.kafka_listener(number, 0));
+    note_dead_address(listener.name, socket, {socket.port}, notes);
+  }
+  if (security.sasl() && security.users.empty() && !cluster::has_token_endpoint(security))
+    notes.emplace_back(
+        "No client can log in with SASL until a user is added. Use --sasl-user or an admin client.");
+  if (!options.cluster.pulsar) return notes;
+
+  const auto brokers = static_cast<std::size_t>(options.cluster.brokers);
+  if (options.cluster.static_configs.contains("advertisedAddress")) {
+    const ListenerOptions socket = socket_of(driver, brokers);
+    note_dead_address("of Pulsar", socket, {socket.port}, notes);
+  }
+  const std::vector<pulsar::Listener>& of_pulsar = simulated.pulsar_listeners();
+  std::set<std::uint16_t> ports = {driver.ports[brokers], driver.ports[2 * brokers]};
+  for (const pulsar::Listener& listener : of_pulsar) ports.insert(listener.port);
+  for (std::size_t number = 0; number < of_pulsar.size(); ++number) {
+    if (!of_pulsar[number].name.empty())
+      note_dead_address(of_pulsar[number].id(), socket_of(driver, simulated.pulsar_listener(number, 0)),
+                        ports, notes);
+  }
+  return notes;
+}
+
 std::optional<TlsOptions> tls_of(const SessionOptions& options, const DriverOptions& driver) {
   TlsOptions tls = options.tls;
   bool is_needed = driver.tls_by_default;
   for (const auto& [index, listener] : driver.listeners) {
     is_needed = is_needed || listener.tls;
-    if (listener.tls) tls.names.push_back(listener.advertised_host);
+    if (listener.tls && !listener.advertised_host.empty()) tls.names.push_back(listener.advertised_host);
   }
   if (!is_needed) return std::nullopt;
   if (!driver.advertised_host.empty()) tls.names.push_back(driver.advertised_host);

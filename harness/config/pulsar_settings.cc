@@ -14,10 +14,13 @@
 #include "absl/strings/numbers.h"
 #include "harness/config/key_types.h"
 #include "sim/cluster/option_table.h"
+#include "sim/cluster/security_listeners.h"
 #include "sim/config/values.h"
 #include "sim/formats/text/base64.h"
 #include "sim/formats/token/token.h"
+#include "sim/pulsar/policies/broker_options.h"
 #include "sim/pulsar/policies/broker_settings.h"
+#include "sim/pulsar/policies/listeners.h"
 
 namespace wt::harness {
 namespace {
@@ -122,33 +125,36 @@ Status settle_authentication(SessionOptions& options) {
   if (!has_own && !is_enabled) {
     if (given(options, "authorizationEnabled") == "true")
       return bad_setting("'authorizationEnabled' needs authenticationEnabled=true.");
-    for (const char* const name : {"superUserRoles", "anonymousUserRole", "authenticationProviders",
-                                   "authorizationAllowWildcardsMatching", "authenticateMetricsEndpoint",
-                                   "tokenAuthClaim", "tokenAudienceClaim", "tokenAudience",
-                                   "authenticationRefreshCheckSeconds", "authenticateOriginalAuthData"})
+    for (const char* const name :
+         {"superUserRoles", "anonymousUserRole", "authenticationProviders",
+          "authorizationAllowWildcardsMatching", "authenticateMetricsEndpoint", "tokenAuthClaim",
+          "tokenAudienceClaim", "tokenAudience", "authenticationRefreshCheckSeconds",
+          "authenticateOriginalAuthData", "brokerClientAuthenticationPlugin"})
       warn_if_given(options, name, "without authenticationEnabled=true");
     return ok_status();
   }
-  if (!has_own && !settings.contains("tokenSecretKey") && !settings.contains("tokenPublicKey")) {
+  if (!has_own && !settings.contains("tokenSecretKey") && !settings.contains("tokenPublicKey") &&
+      !pulsar::has_certificate_provider(settings)) {
     return bad_setting(
-        "'authenticationEnabled' needs 'tokenSecretKey' or 'tokenPublicKey', because Wavetank "
-        "implements only Pulsar's token provider.");
+        "'authenticationEnabled' needs 'tokenSecretKey', 'tokenPublicKey' or AuthenticationProviderTls, "
+        "because Wavetank "
+        "implements only Pulsar's providers for tokens and certificates.");
   }
   if (settings.contains("tokenAudienceClaim") && !settings.contains("tokenAudience"))
     return bad_setting("'tokenAudienceClaim' needs 'tokenAudience'.");
   for (const std::string& provider : cluster::split_config(given(options, "authenticationProviders"), ',')) {
-    if (provider != kTokenProvider) warn_if_given(options, "authenticationProviders", "for " + provider);
+    if (provider != kTokenProvider && provider != pulsar::kCertificateProvider)
+      warn_if_given(options, "authenticationProviders", "for " + provider);
   }
   return ok_status();
 }
 
-// A broker has one port of each kind, which speaks TLS if the cluster does. Further brokers take the next
-// ports.
+// A broker's main ports speak TLS if the cluster does. Further brokers take the next ports.
 Status settle_ports(SessionOptions& options, const std::string& plain, std::vector<std::uint16_t>& ports) {
   const bool tls = options.cluster.security.tls();
   const std::string name = tls ? plain + "Tls" : plain;
-  warn_if_given(options, tls ? plain : plain + "Tls",
-                tls ? "with TLS" : "without the security protocol SSL or SASL_SSL");
+  if (tls && given(options, name).empty())
+    warn_if_given(options, plain, "with TLS, unless " + name + " is set too");
   std::int32_t first = 0;
   if (!absl::SimpleAtoi(given(options, name), &first) || first == 0) return ok_status();
   if (first < 0 || first > 65'536 - options.cluster.brokers)
@@ -186,13 +192,79 @@ void settle_tls_list(SessionOptions& options, const std::string& name, std::vect
     warn_if_given(options, name, "because another setting gives the list that all ports share");
 }
 
-void settle_tls(SessionOptions& options) {
+// Returns why the settings give no usable TLS ports, or an empty text.
+std::string obstacle_to_tls(const SessionOptions& options) {
+  if (given(options, "tlsCertificateFilePath").empty() != given(options, "tlsKeyFilePath").empty())
+    return "unless tlsCertificateFilePath and tlsKeyFilePath are given together";
+  for (const char* const name : {"tlsCertificateFilePath", "tlsKeyFilePath", "tlsTrustCertsFilePath"}) {
+    const std::string path = given(options, name);
+    if (!path.empty() && !std::ifstream(path).is_open()) return "because '" + path + "' cannot be read";
+  }
+  return "";
+}
+
+// A broker.conf of production names hosts and files that a test's machine lacks. Its main ports still open.
+std::vector<pulsar::Listener> settle_listeners(SessionOptions& options) {
+  auto& settings = options.cluster.static_configs;
+  const bool is_main_tls = options.cluster.security.tls();
+  const StatusOr<std::vector<pulsar::Listener>> listeners = pulsar::extra_listeners(settings, is_main_tls);
+  std::string obstacle;
+  if (!listeners.ok()) {
+    obstacle = "because of this error: " + std::string(message_of(listeners.status()));
+    obstacle.pop_back();
+  } else if (options.cluster.replicated) {
+    obstacle = "with the replicated log, which has no Pulsar ports";
+  } else if (!is_main_tls && std::ranges::any_of(*listeners, &pulsar::Listener::tls)) {
+    obstacle = obstacle_to_tls(options);
+  }
+  if (obstacle.empty()) return *listeners;
+  for (const char* const name :
+       {"advertisedListeners", "bindAddresses", is_main_tls ? "brokerServicePort" : "brokerServicePortTls",
+        is_main_tls ? "webServicePort" : "webServicePortTls"}) {
+    warn_if_given(options, name, obstacle);
+    settings.erase(name);
+  }
+  return {};
+}
+
+// Pulsar gives the internal listener, by default the first, to clients that name none. A cluster on loopback
+// does so only if that address is its own, so that a test is never sent to another broker.
+void settle_internal_listener(SessionOptions& options, const std::vector<pulsar::Listener>& listeners) {
+  constexpr const char* kSetting = "internalListenerName";
+  const auto is_own = [&](const pulsar::Listener& listener) {
+    const std::uint16_t port = listener.advertised_port;
+    return cluster::is_loopback_host(listener.advertised_host) &&
+           (port == 0 || std::ranges::count(options.pulsar_ports, port) > 0 ||
+            std::ranges::count(listeners, port, &pulsar::Listener::port) > 0);
+  };
+  std::string name = given(options, kSetting);
+  bool is_advertised = false;
+  bool is_reachable = true;
+  for (const pulsar::Listener& listener : listeners) {
+    if (listener.is_web || listener.advertised_host.empty()) continue;
+    if (name.empty()) name = listener.name;
+    if (name != listener.name) continue;
+    is_advertised = true;
+    is_reachable = is_reachable && (!cluster::is_loopback_host(options.listen) || is_own(listener));
+  }
+  if (is_advertised && is_reachable) {
+    options.cluster.static_configs[kSetting] = name;
+    return;
+  }
+  warn_if_given(options, kSetting, "unless advertisedListeners gives it an address of this cluster");
+  options.cluster.static_configs.erase(kSetting);
+}
+
+void settle_tls(SessionOptions& options, const std::vector<pulsar::Listener>& listeners) {
   constexpr const char* kClientAuth = "tlsRequireTrustedClientCertOnConnect";
-  if (!options.cluster.security.tls()) {
+  const bool takes_certificates = pulsar::has_certificate_provider(options.cluster.static_configs);
+  if (!options.cluster.security.tls() && std::ranges::none_of(listeners, &pulsar::Listener::tls)) {
+    if (takes_certificates)
+      warn_if_given(options, "authenticationProviders", "for certificates without a TLS port");
     for (const char* const name :
          {"tlsCertificateFilePath", "tlsKeyFilePath", "tlsTrustCertsFilePath", kClientAuth, "tlsProtocols",
           "tlsCiphers", "webServiceTlsProtocols", "webServiceTlsCiphers"})
-      warn_if_given(options, name, "without the security protocol SSL or SASL_SSL");
+      warn_if_given(options, name, "without a TLS port");
     return;
   }
   TlsOptions& tls = options.tls;
@@ -200,6 +272,13 @@ void settle_tls(SessionOptions& options) {
   if (tls.key_file.empty()) tls.key_file = given(options, "tlsKeyFilePath");
   if (tls.client_ca_file.empty()) tls.client_ca_file = given(options, "tlsTrustCertsFilePath");
   if (given(options, kClientAuth) == "true") tls.client_auth = ClientAuth::required;
+  if (takes_certificates && tls.client_auth == ClientAuth::none) {
+    if (tls.client_ca_file.empty() && !tls.certificate_file.empty()) {
+      warn_if_given(options, "authenticationProviders", "for certificates without tlsTrustCertsFilePath");
+    } else {
+      tls.client_auth = ClientAuth::requested;
+    }
+  }
   if (!tls.client_ca_file.empty() && tls.client_auth == ClientAuth::none) {
     options.cluster.warnings["client_ca_file"] =
         "The TLS authority '" + tls.client_ca_file +
@@ -219,7 +298,9 @@ Status settle_pulsar_settings(SessionOptions& options) {
   if (Status ports = settle_ports(options, "webServicePort", options.admin_ports); !ports.ok()) return ports;
   if (options.advertise.empty()) options.advertise = given(options, "advertisedAddress");
   settle_bind_address(options);
-  settle_tls(options);
+  const std::vector<pulsar::Listener> listeners = settle_listeners(options);
+  settle_internal_listener(options, listeners);
+  settle_tls(options, listeners);
   return settle_authentication(options);
 }
 

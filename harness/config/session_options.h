@@ -21,6 +21,7 @@ struct SessionOptions : CoreOptions {
   std::string advertise;             // The HOST or HOST:PORT that clients are told, if it is not `listen`.
   int spare_descriptors = 0;         // How many of the process's descriptors connections leave to others.
   bool holds_clients = false;        // No client is accepted before Driver::admit_clients().
+  bool has_default_brokers = false;  // Nobody has chosen their number, so an image's variables make it 1.
   TlsOptions tls;                    // These apply when the security protocol has TLS.
 };
 

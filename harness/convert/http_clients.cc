@@ -45,7 +45,7 @@ std::optional<json::object> command_of_request(const http::Request& request) {
 void HttpClients::on_input(const Entry& input) {
   AcceptPayload accepted;
   if (input.kind == EntryKind::accept && decode(input.payload.bytes(), accepted) &&
-      accepted.listener < listeners_.size() && listeners_[accepted.listener].service == kHttpService)
+      accepted.listener < listeners_.size() && pulsar::is_web_service(listeners_[accepted.listener].service))
     draft_.see_http_client();
   if (input.kind == EntryKind::half_close || input.kind == EntryKind::reset) readers_.erase(input.connection);
   if (input.kind != EntryKind::bytes || input.payload.empty()) return;

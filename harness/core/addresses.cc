@@ -76,7 +76,15 @@ cluster::json::object describe_addresses(const SimulatedCluster& simulated,
     out["security_protocol"] = std::string(cluster::protocol_name(configs.front().protocol));
   if (cluster::has_token_endpoint(options.security))
     out["oauth_token_url"] = addresses.registry_url + std::string(cluster::kTokenPath);
-  if (!options.security.configs.contains("listeners") || listeners.empty()) return out;
+  if (listeners.empty()) return out;
+  cluster::json::object of_pulsar;
+  for (std::size_t number = 0; number < simulated.pulsar_listeners().size(); ++number) {
+    const pulsar::Listener& listener = simulated.pulsar_listeners()[number];
+    of_pulsar[listener.id()] = std::string(listener.scheme()) + "://" +
+                               host_and_port(listeners, simulated.pulsar_listener(number, 0));
+  }
+  if (!of_pulsar.empty()) out["pulsar_listeners"] = std::move(of_pulsar);
+  if (!options.security.configs.contains("listeners") && configs.size() == 1) return out;
   cluster::json::object by_name;
   for (std::size_t number = 0; number < configs.size(); ++number) {
     std::string servers;

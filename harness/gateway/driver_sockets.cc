@@ -106,8 +106,9 @@ bool Driver::introduce(Connection& connection) {
   if (std::exchange(connection.introduced, true)) return true;
   const std::string subject = connection.peer_subject();
   if (subject.empty()) return true;
-  const std::optional<std::string> principal = options_.tls->principals().map(subject);
-  if (!principal) return !runner_.is_kafka(connection.listener);
+  const std::optional<std::string> principal =
+      runner_.is_kafka(connection.listener) ? options_.tls->principals().map(subject) : subject;
+  if (!principal) return false;
   runner_.introduce(connection.id(), *principal);
   return true;
 }

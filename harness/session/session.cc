@@ -22,8 +22,8 @@ SessionOptions prepared(SessionOptions options) {
 
 namespace {
 
-void print_warning(const Warning& warning) {
-  std::fprintf(stderr, "wavetank: warning: %s\n", printable(warning.message).c_str());
+void print_warning(const std::string& message) {
+  std::fprintf(stderr, "wavetank: warning: %s\n", printable(message).c_str());
 }
 
 }  // namespace
@@ -52,7 +52,7 @@ Status Session::begin() {
     if (printed_warnings_ != nullptr && printed_warnings_->size() == kMostRemembered)
       printed_warnings_->clear();
     if (printed_warnings_ == nullptr || printed_warnings_->insert(warning.message).second)
-      print_warning(warning);
+      print_warning(warning.message);
   });
   if (options_.clock != ClockMode::virtual_time) note_cluster_on_clock(this, true);
   RecorderOptions recorder;
@@ -73,6 +73,9 @@ Status Session::begin() {
   // The brokers enforce max.connections, each for itself. This limit is for all ports together.
   driver.max_connections = std::max(driver.max_connections, options_.cluster.max_connections);
   if (Status configured = configure_runner(options_, simulated_, driver); !configured.ok()) return configured;
+  if (driver.listen) {
+    for (const std::string& note : listener_notes(options_, simulated_, driver)) print_warning(note);
+  }
   if (Status tls = begin_tls(driver); !tls.ok()) return tls;
   driver_ = std::make_unique<Driver>(simulated_, driver, process_wall_clock(), recorder_.get());
   if (driver.listen) ClientProcesses::install(*driver_, simulated_.cluster());

@@ -31,6 +31,8 @@ std::vector<ListenerSpec> SimulatedCluster::listeners() {
     listener.node = cluster_.registry_node();
     listener.service = kHttpService;
   }
+  for (std::size_t i = 0; i < pulsar_listeners_.size(); ++i)
+    add("pulsar", pulsar::service_of(pulsar_listeners_[i], i), ":" + pulsar_listeners_[i].id());
   const std::vector<cluster::ListenerConfig> configured =
       cluster::listeners_of(cluster_.options().security).value();
   for (std::size_t i = 1; i < configured.size(); ++i)

@@ -7,6 +7,7 @@
 #include "harness/simulation/campaign_notes.h"
 #include "harness/simulation/skipped_time.h"
 #include "sim/cluster/commands.h"
+#include "sim/cluster/pulsar_listeners.h"
 
 namespace wt::harness {
 
@@ -18,7 +19,8 @@ class SimulatedCluster final : public Simulated {
       : cluster_(options),
         commands_(cluster_, history),
         broker_ids_(cluster_.broker_ids()),
-        services_(options.pulsar ? 3 : 1) {}
+        services_(options.pulsar ? 3 : 1),
+        pulsar_listeners_(cluster::extra_pulsar_listeners(options)) {}
 
   cluster::Cluster& cluster() noexcept { return cluster_; }
   const cluster::Cluster& cluster() const noexcept { return cluster_; }
@@ -33,15 +35,22 @@ class SimulatedCluster final : public Simulated {
   Streams& streams() override { return cluster_.streams(); }
   NodeId outside_node() override { return cluster_.outside_node(); }
   // "kafka:<id>" in the order of the brokers' ids, then "pulsar:<id>" and "admin:<id>" where there are such
-  // ports, "registry" if the cluster has a schema registry, and last "kafka:<id>:<NAME>" for the other Kafka
-  // listeners.
+  // ports, "registry" if the cluster has a schema registry, "pulsar:<id>:<listener>" for Pulsar's
+  // extra listeners, and last "kafka:<id>:<NAME>" for the other Kafka listeners.
   std::vector<ListenerSpec> listeners() override;
   bool is_registry(std::size_t listener) const {
     return listener >= broker_ids_.size() * services_ && listener < first_extra();
   }
   // Returns the index of a Kafka listener, by its place in listeners_of() and the broker's among the brokers.
   std::size_t kafka_listener(std::size_t number, std::size_t broker) const {
-    return number == 0 ? broker : first_extra() + (number - 1) * broker_ids_.size() + broker;
+    return number == 0
+               ? broker
+               : first_extra() + (pulsar_listeners_.size() + number - 1) * broker_ids_.size() + broker;
+  }
+  const std::vector<pulsar::Listener>& pulsar_listeners() const noexcept { return pulsar_listeners_; }
+  // Returns the index of a listener by its place in pulsar_listeners().
+  std::size_t pulsar_listener(std::size_t number, std::size_t broker) const {
+    return first_extra() + number * broker_ids_.size() + broker;
   }
   // Returns -1 for the listener of the schema registry.
   std::int32_t broker_of(std::size_t listener) const {
@@ -87,6 +96,7 @@ class SimulatedCluster final : public Simulated {
   std::function<void(std::string_view)> executed_;
   const std::vector<std::int32_t> broker_ids_;  // asked for in every turn of the gateway
   const std::size_t services_;                  // that each broker has a listener for
+  const std::vector<pulsar::Listener> pulsar_listeners_;
   std::size_t addresses_known_ = 0;
   bool started_ = false;
 };

@@ -52,6 +52,9 @@ std::string without_effect(const std::string& name, const char* what) {
 }  // namespace
 
 Status wasm::check_command(const std::vector<std::string>& words) {
+  if (std::ranges::any_of(
+          words, [](const std::string& word) { return word == "--image" || word.starts_with("--image="); }))
+    return needs_native("--image", "it reads the environment; --config takes a file of variables");
   for (const NativeCommand& command : kNativeCommands) {
     if (!words.empty() && words.front() == command.name)
       return needs_native(absl::StrCat("'", command.name, "'"), command.reason);

@@ -115,6 +115,8 @@ Status Server::prepare_run() {
       [](const Warning& warning) { cli::complain("warning: " + printable(warning.message)); });
   if (Status opened = open_recording(); !opened.ok()) return opened;
   if (Status taken = take_sockets(options_, simulated_, sockets_); !taken.ok()) return taken;
+  for (const std::string& note : listener_notes(options_, simulated_, sockets_))
+    cli::complain("warning: " + printable(note));
   if (Status configured = configure_runner(options_, simulated_, sockets_); !configured.ok())
     return configured;
   const std::optional<TlsOptions> tls = tls_of(options_, sockets_);
@@ -277,8 +279,9 @@ void Server::accept(const json::object& peer) {
                                text_at(peer, "host"), std::nullopt};
   if (arrival.peer_host == "127.0.0.1") arrival.peer_host.clear();
   const std::string subject = text_at(peer, "subject");
-  if (!subject.empty()) arrival.principal = principals_.map(subject);
-  const bool is_unmapped = !subject.empty() && !arrival.principal && runner_->is_kafka(arrival.listener);
+  if (!subject.empty())
+    arrival.principal = runner_->is_kafka(arrival.listener) ? principals_.map(subject) : subject;
+  const bool is_unmapped = !subject.empty() && !arrival.principal;
   if (is_unmapped || simulated_.kernel().finding()) return send_bytes(arrival.socket, nullptr, 0, kReset);
   connections_.arrive(std::move(arrival));
 }

@@ -55,6 +55,7 @@ bool is_granted(const controller::MetadataImage& image, const controller::TopicN
 
 StatusOr<std::string> Access::role_of(std::string_view token, TimeNs now_ns) const {
   if (is_open()) return std::string();
+  if (key.empty()) return make_status(StatusCode::kUnauthenticated, "Authentication required");
   if (token.starts_with(kTokenPrefix)) token.remove_prefix(kTokenPrefix.size());
   return role_of_token(token, key, now_ns / kSecond_ns, {role_claim, audience_claim, audience});
 }
@@ -77,6 +78,22 @@ StatusOr<std::string> Access::role_of_user(std::string_view name_and_password) c
                      user->second == name_and_password.substr(colon + 1);
   if (holds) return user->first;
   return make_status(StatusCode::kUnauthenticated, "Unknown user or invalid password");
+}
+
+StatusOr<std::string> Access::role_of_certificate(std::string_view subject) {
+  constexpr std::string_view kCommonName = "CN=";
+  std::size_t begin = 0;
+  for (std::size_t at = 0; at <= subject.size(); ++at) {
+    if (at == subject.size() || subject[at] == ',') {
+      const std::string_view part = subject.substr(begin, at - begin);
+      if (part.starts_with(kCommonName) && part != kCommonName)
+        return std::string(part.substr(kCommonName.size()));
+      begin = at + 1;
+    } else if (subject[at] == '\\') {
+      ++at;
+    }
+  }
+  return make_status(StatusCode::kUnauthenticated, "Client unable to authenticate with TLS certificate");
 }
 
 bool Access::allows(const controller::MetadataImage& image, std::string_view topic, std::string_view role,

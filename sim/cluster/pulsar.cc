@@ -1,5 +1,6 @@
 // The Pulsar side of a broker process.
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/pulsar_listeners.h"
 #include "sim/network/http_client.h"
 #include "sim/pulsar/admin/admin.h"
 #include "sim/pulsar/handlers/server.h"
@@ -37,6 +38,18 @@ Task<void> send_admin_request(Process& process, Streams& streams, std::unique_pt
     co_return;
   }
 }
+
+class ExtraPulsarPort final : public ProcessPart, public Acceptor {
+ public:
+  ExtraPulsarPort(pulsar::PulsarServer& server, std::string listener)
+      : server_(server), listener_(std::move(listener)) {}
+
+  void on_accept(ByteStream stream) override { server_.accept(std::move(stream), listener_); }
+
+ private:
+  pulsar::PulsarServer& server_;
+  std::string listener_;
+};
 
 }  // namespace
 
@@ -77,12 +90,21 @@ void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   topics.continuation = &continuation();
   topics.objects = topics.metadata;
   topics.objects.to = objects_node_;
+  topics.is_main_tls = options_.security.tls();
+  topics.certificate_subjects = &controls_.certificate_subjects;
+  const std::vector<pulsar::Listener> extras = extra_pulsar_listeners(options_);
+  for (std::size_t i = 0; i < extras.size(); ++i) {
+    for (const BrokerSlot& other : brokers_) {
+      const auto address = other.extra_listeners.find(pulsar::service_of(extras[i], i));
+      if (address != other.extra_listeners.end())
+        topics.extra_endpoints[{other.id, extras[i].id()}] = address->second;
+    }
+  }
   pulsar::ServerOptions server;
   server.max_connections = options_.max_connections;
   server.watcher = &pulsar_watcher_;
   server.max_message_bytes = options_.max_pulsar_message_bytes;
   server.keep_alive_ns = options_.pulsar_keep_alive_ns;
-  server.tls = options_.security.tls();
   server.strict_entry_format = options_.strict_entry_format;
   // The engine Ursa knows no clients by topic.
   if (!options_.ursa) slot.broker->traffic().turn_on();
@@ -100,14 +122,23 @@ void Cluster::start_pulsar(BrokerSlot& slot, Process& process) {
   auto& listener = process.emplace<pulsar::PulsarServer>(process, loaded, schemas, server);
   streams_.listen(slot.node, process, listener, Service::pulsar);
   pulsar::AdminOptions admin;
-  admin.tls = server.tls;
+  admin.tls = topics.is_main_tls;
   auto& handler = process.emplace<pulsar::Admin>(process, loaded, schemas, *slot.peers, admin);
   HttpHandler& routes = with_registry_routes(slot, process, handler);
   HttpServerOptions http;
+  http.port.tls = topics.is_main_tls;
   if (const std::int64_t most = loaded.settings().number("maxHttpServerConnections"); most > 0)
     http.max_connections = static_cast<std::size_t>(most);
   auto& web = process.emplace<HttpServer>(process, streams_, routes, http);
   streams_.listen(slot.node, process, web, kHttpService);
+  for (std::size_t i = 0; i < extras.size(); ++i) {
+    http.port = {extras[i].name, extras[i].tls};
+    Acceptor& port =
+        extras[i].is_web
+            ? static_cast<Acceptor&>(process.emplace<HttpServer>(process, streams_, routes, http))
+            : process.emplace<ExtraPulsarPort>(listener, extras[i].name);
+    streams_.listen(slot.node, process, port, pulsar::service_of(extras[i], i));
+  }
 }
 
 }  // namespace wt::cluster

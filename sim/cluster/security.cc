@@ -133,7 +133,8 @@ Status validate(const SecurityOptions& options) {
   if (given && !options.sasl()) {
     return bad_security("SASL users and mechanisms need the security protocol SASL_PLAINTEXT or SASL_SSL.");
   }
-  if (options.sasl() && options.users.empty() && !has_token_endpoint(options))
+  // With `listeners`, a script may add the users through another listener.
+  if (uses_sasl(options.protocol) && options.users.empty() && !has_token_endpoint(options))
     return bad_security("SASL needs at least one user (--sasl-user).");
   return ok_status();
 }

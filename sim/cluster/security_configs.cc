@@ -32,6 +32,8 @@ constexpr const config::Def* kSecurityConfigs[] = {
     &config::broker::kControllerQuotaWindowSizeSeconds,
 };
 constexpr std::string_view kStandardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+// It is the authorizer of Kafka 3 with ZooKeeper, and follows the same rules.
+constexpr std::string_view kAclAuthorizer = "kafka.security.authorizer.AclAuthorizer";
 
 // Returns what the value has to be, or an empty text if it is valid.
 std::string requirement(const config::Def& def, const std::string& value) {
@@ -40,7 +42,8 @@ std::string requirement(const config::Def& def, const std::string& value) {
   if (def.type == config::Type::boolean && !number) return "true or false";
   if (def.type == config::Type::integer && (!number || *number < def.own_low || *number > def.own_high))
     return "a whole number between " + std::to_string(def.own_low) + " and " + std::to_string(def.own_high);
-  if (&def == &config::broker::kAuthorizerClassName && !value.empty() && value != kStandardAuthorizer)
+  if (&def == &config::broker::kAuthorizerClassName && !value.empty() && value != kStandardAuthorizer &&
+      value != kAclAuthorizer)
     return std::string(kStandardAuthorizer) + " or empty";
   if (&def == &config::broker::kSuperUsers && !std::ranges::all_of(split_config(value, ';'), has_type))
     return "a list such as User:admin;User:ops";

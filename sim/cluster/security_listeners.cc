@@ -84,6 +84,10 @@ Status take_advertised(const SecurityOptions& options, std::vector<ListenerConfi
   const StatusOr<std::vector<ListenerConfig>> advertised =
       parse_addresses(options, config::broker::kAdvertisedListeners);
   if (!advertised.ok()) return advertised.status();
+  // As in the images of Apache and Confluent, the advertised listeners are the default.
+  if (listeners.empty()) {
+    for (const ListenerConfig& address : *advertised) listeners.emplace_back().name = address.name;
+  }
   for (const ListenerConfig& address : *advertised) {
     const auto listener = std::ranges::find(listeners, address.name, &ListenerConfig::name);
     if (listener == listeners.end())
@@ -99,22 +103,33 @@ Status take_advertised(const SecurityOptions& options, std::vector<ListenerConfi
 
 }  // namespace
 
+bool is_loopback_host(std::string_view host) {
+  return host == "localhost" || host.starts_with("127.");
+}
+
+bool is_foreign_name(std::string_view host) {
+  return host != "localhost" && host.find_first_not_of("0123456789.") != std::string_view::npos;
+}
+
 StatusOr<std::vector<ListenerConfig>> listeners_of(const SecurityOptions& options) {
   StatusOr<std::vector<ListenerConfig>> parsed = parse_addresses(options, config::broker::kListeners);
   if (!parsed.ok()) return parsed;
   std::vector<ListenerConfig>& listeners = *parsed;
   const std::string protocol_text(protocol_name(options.protocol));
-  if (listeners.empty()) {
-    if (options.configs.contains(config::broker::kListeners.name))
-      return bad_listener("'listeners' has no listener for clients.");
-    listeners.emplace_back().name = protocol_text;
-  }
+  if (listeners.empty() && options.configs.contains(config::broker::kListeners.name))
+    return bad_listener("'listeners' has no listener for clients.");
+  const bool is_for_container =
+      listeners.empty() || std::ranges::any_of(listeners, is_foreign_name, &ListenerConfig::host);
+  if (Status taken = take_advertised(options, listeners); !taken.ok()) return taken;
+  if (listeners.empty()) listeners.emplace_back().name = protocol_text;
+  // Such configs mostly begin with a listener that only other containers can reach.
+  if (is_for_container)
+    std::ranges::stable_partition(listeners, is_loopback_host, &ListenerConfig::advertised_host);
   for (ListenerConfig& listener : listeners) {
     const StatusOr<SecurityProtocol> protocol = protocol_of(options, listener.name);
     if (!protocol.ok()) return protocol.status();
     listener.protocol = *protocol;
   }
-  if (Status taken = take_advertised(options, listeners); !taken.ok()) return taken;
   if (options.protocol == SecurityProtocol::plaintext) return parsed;
   const auto main = std::ranges::find(listeners, options.protocol, &ListenerConfig::protocol);
   if (main == listeners.end())

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/cluster/security.h"
@@ -19,6 +20,10 @@ struct ListenerConfig {
   std::string advertised_host;        // empty: where it listens
   std::uint16_t advertised_port = 0;  // 0: where it listens
 };
+
+bool is_loopback_host(std::string_view host);
+// Returns whether the host is a name other than localhost, such as that of a container.
+bool is_foreign_name(std::string_view host);
 
 // Returns at least one listener, and none of the controller's. The first is the main listener, which is the
 // first one with the cluster's security protocol if that is not PLAINTEXT. InvalidArgument has a sentence.

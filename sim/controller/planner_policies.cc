@@ -112,6 +112,10 @@ const ConfigMap* find_policies(const MetadataImage& image, std::string_view reso
   return begun == founded().end() ? nullptr : &begun->second;
 }
 
+bool is_unchanged_since_start(const MetadataImage& image, std::string_view resource) {
+  return founded().contains(resource) && image.configs(kPolicyResource, resource).empty();
+}
+
 const std::string* find_policy(const MetadataImage& image, std::string_view resource, std::string_view key) {
   const ConfigMap* policies = find_policies(image, resource);
   if (policies == nullptr) return nullptr;

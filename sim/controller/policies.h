@@ -33,6 +33,8 @@ void for_each_topic_with_new_settings(const MetadataImage& before, const Metadat
                                       const std::function<void(const TopicState&)>& visit);
 // Null when there is no such resource.
 const ConfigMap* find_policies(const MetadataImage& image, std::string_view resource);
+// Returns whether every cluster begins with the resource, and nobody has changed it.
+bool is_unchanged_since_start(const MetadataImage& image, std::string_view resource);
 // Null when it has no such policy, or does not exist.
 const std::string* find_policy(const MetadataImage& image, std::string_view resource, std::string_view key);
 

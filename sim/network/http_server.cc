@@ -35,9 +35,11 @@ Task<void> HttpServer::serve(ByteStream stream) {
   bool go_on = true;
   bool silent = false;
   while (go_on) {
-    const std::optional<http::Request> request = co_await next(stream, reader);
+    std::optional<http::Request> request = co_await next(stream, reader);
     if (!request) break;
     if (silent) continue;  // The client would take a response for the one that was withheld.
+    request->port = options_.port;
+    request->connection = stream.id();
     process_.trace("http.request"_label, stream.id(), hash_text(request->method), request->body.size());
     const std::optional<http::Response> response = co_await handler_.answer(*request);
     if (!response) break;

@@ -29,6 +29,7 @@ struct HttpServerOptions {
   std::size_t max_connections = 2'048;  // more are closed at once
   DurationNs max_idle_ns = 5 * kMinute_ns;
   http::Limits limits;
+  http::Port port;
 };
 
 class HttpServer final : public ProcessPart, public Acceptor {

@@ -8,7 +8,7 @@ import sys
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-MAX_WORDS = 46_000
+MAX_WORDS = 46_500
 MAX_WORDS_OF_GUIDES = 12_500
 MAX_WORDS_FOR_A_SAMPLE = 200
 NOT_PROSE = re.compile(r"^<!-- sample: .*?^<!-- end of sample -->$|^```.*?^```$|"

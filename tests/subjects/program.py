@@ -1,6 +1,7 @@
 """A test case that runs the program in a folder of its own."""
 import json
 import os
+import socket
 import subprocess
 import tempfile
 import time
@@ -29,6 +30,14 @@ def http(method, url, body=None, **headers):
         return response.status, json.loads(response.read() or b"null")
 
 
+def free_ports(count):
+    sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
+    ports = [one.getsockname()[1] for one in sockets]
+    for one in sockets:
+        one.close()
+    return ports
+
+
 class ProgramTest(unittest.TestCase):
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
@@ -52,6 +61,10 @@ class ProgramTest(unittest.TestCase):
                 [PROGRAM, "serve", "--exit-with-parent", "--record", "run.wtj", "--brokers", str(brokers), *few,
                  *flags], cwd=self.folder, stdout=subprocess.PIPE, stderr=log)
         self.ready = json.loads(self.server.stdout.readline() or self.fail(self.log()))
+
+    def serve_config(self, *lines, flags=(), brokers=1):
+        (self.folder / "broker.conf").write_text("\n".join(lines) + "\n", encoding="utf-8")
+        self.serve("--config", "broker.conf", *flags, brokers=brokers)
 
     def stop(self):
         if self.server:

@@ -18,6 +18,12 @@ struct Limits {
   std::size_t body_bytes = 8 * 1024 * 1024;
 };
 
+// The port through which a request has come.
+struct Port {
+  std::string listener;  // It is empty unless the port has a name.
+  bool tls = false;
+};
+
 struct Request {
   std::string method;
   std::string target;                          // path and query as they came
@@ -26,6 +32,9 @@ struct Request {
   std::map<std::string, std::string> headers;  // names in lower case
   std::string body;
   bool keep_alive = true;
+  // The server sets these two.
+  Port port;
+  std::uint64_t connection = 0;
 
   // Null when there is none; `name` in lower case.
   const std::string* header(std::string_view name) const;

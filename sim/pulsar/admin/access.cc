@@ -1,13 +1,15 @@
 // Who may ask what of the administration, where clients show who they are.
 #include "sim/formats/text/base64.h"
 #include "sim/pulsar/admin/admin.h"
+#include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/topics/permissions.h"
 
 namespace wt::pulsar {
 namespace {
 
 // Who shows nothing that holds is the role for strangers, if there is one.
-StatusOr<std::string> role_of(const broker::Access& access, const http::Request& request, TimeNs now_ns) {
+StatusOr<std::string> role_of(const broker::Access& access, const http::Request& request,
+                              std::string_view subject, TimeNs now_ns) {
   constexpr std::string_view kToken = "Bearer ";
   constexpr std::string_view kUser = "Basic ";
   StatusOr<std::string> role = make_status(StatusCode::kUnauthenticated, "Authentication required");
@@ -20,6 +22,8 @@ StatusOr<std::string> role_of(const broker::Access& access, const http::Request&
     if (user)
       role = access.role_of_user(std::string_view(reinterpret_cast<const char*>(user->data()), user->size()));
   }
+  if (!role.ok() && access.takes_certificates && !subject.empty())
+    role = broker::Access::role_of_certificate(subject);
   if (!role.ok() && !access.anonymous_role.empty()) return access.anonymous_role;
   return role;
 }
@@ -65,7 +69,8 @@ std::optional<http::Response> Admin::refuse_client(const http::Request& request)
   if (is_for_all &&
       (match.route->path != "metrics" || !topics_.settings().flag("authenticateMetricsEndpoint")))
     return std::nullopt;
-  const StatusOr<std::string> role = role_of(access, request, process_.now());
+  const StatusOr<std::string> role =
+      role_of(access, request, certificate_subject(topics_, request.connection), process_.now());
   if (!role.ok()) return refuse(401, message_of(role.status()));
   if (is_for_all) return std::nullopt;
   const std::string* header = request.header("x-original-principal");

@@ -75,6 +75,18 @@ bool Admin::knows_cluster(std::string_view name) {
          controller::find_policies(image(), controller::cluster_resource(name)) != nullptr;
 }
 
+// Without credentials of its own, a real standalone fails to create the tenant `public` and its namespace, so
+// start scripts create them with their grants. Here they always exist, and such a first creation changes
+// them.
+controller::AlterPolicies::Action Admin::creation_of(std::string_view resource) {
+  const BrokerSettings settings = topics_.settings();
+  const bool is_left_to_user = settings.flag("authenticationEnabled") &&
+                               settings.text("brokerClientAuthenticationPlugin").empty() &&
+                               controller::is_unchanged_since_start(image(), resource);
+  return is_left_to_user ? controller::AlterPolicies::Action::change
+                         : controller::AlterPolicies::Action::create;
+}
+
 std::optional<http::Response> Admin::refuse_excess(const http::Request& request) {
   const BrokerSettings settings = topics_.settings();
   const std::int64_t most_bytes = settings.number("httpMaxRequestSize");
@@ -144,7 +156,8 @@ Task<http::Response> Admin::run(const http::Request& request, bool from_broker) 
 }
 
 http::Response Admin::redirect(const Call& call, std::int32_t leader) {
-  const std::optional<std::string> url = http_url(topics(), leader, options_.tls);
+  const std::optional<std::string> url =
+      http_url(topics(), leader, call.request.port.tls, call.request.port.listener);
   if (!url || call.from_broker) return refuse(503, "No broker serves " + call.topic() + " now");
   std::string target = call.request.target;
   if (call.request.parameter("authoritative").empty())

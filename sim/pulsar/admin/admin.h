@@ -65,6 +65,8 @@ class Admin final : public ProcessPart,
   std::string cluster_name() const { return std::string(topics_.settings().text("clusterName")); }
   // Returns whether the name is that of this cluster, or of one that an administrator has registered.
   bool knows_cluster(std::string_view name);
+  // Returns the action that creates this tenant or namespace.
+  controller::AlterPolicies::Action creation_of(std::string_view resource);
 
   // Asks the controller, and waits until this broker knows the change. Nothing when no controller answers.
   template <class Request>

@@ -118,24 +118,31 @@ Task<http::Response> look_up(Admin& admin, const Call& call) {
     co_return refuse(404, "Namespace not found");
   const TopicPlace place = find_topic(admin.image(), call.topic());
   if (place.standing == TopicStanding::bad_name) co_return refuse(412, "Topic name is not valid");
-  if (const std::string_view listener = call.request.parameter("listenerName"); !listener.empty())
+  const auto is_known = [&admin](std::string_view name) {
+    return !lookup_urls(admin.topics(), admin.broker().id(), name).empty();
+  };
+  std::string_view listener = call.request.parameter("listenerName");
+  if (!listener.empty() && !is_known(listener))
     co_return refuse(500, "the broker do not have " + std::string(listener) + " listener");
+  if (listener.empty() && is_known(call.request.port.listener)) listener = call.request.port.listener;
   // A topic that does not exist is made where somebody first uses it: here.
   std::int32_t owner = admin.broker().id();
   if (place.topic != nullptr && place.partition < place.topic->partition_count())
     owner = place.topic->partition(place.partition)->leader;
   if (place.standing == TopicStanding::in_memory) owner = owner_in_memory(admin.image(), call.topic());
-  const bool tls = admin.options().tls;
-  const std::optional<std::string> broker = pulsar_url(admin.topics(), owner, tls);
-  const std::optional<std::string> web = http_url(admin.topics(), owner, tls);
-  if (!broker || !web) co_return refuse(503, "No broker serves " + call.topic() + " now");
+  const BrokerUrls urls = lookup_urls(admin.topics(), owner, listener);
+  if (urls.empty()) co_return refuse(503, "No broker serves " + call.topic() + " now");
   // Some clients read the addresses for TLS whether there are any or not.
   JsonWriter out;
   out.begin_object();
-  out.member("brokerUrl", tls ? std::string() : *broker);
-  if (tls) out.member("brokerUrlTls", *broker);
-  out.member(tls ? "httpUrlTls" : "httpUrl", *web);
-  out.member("nativeUrl", *broker).member("brokerUrlSsl", tls ? *broker : std::string()).end_object();
+  out.member("brokerUrl", urls.plain.value_or(""));
+  if (urls.tls) out.member("brokerUrlTls", *urls.tls);
+  for (const bool tls : {false, true}) {
+    if (const auto web = http_url(admin.topics(), owner, tls))
+      out.member(tls ? "httpUrlTls" : "httpUrl", *web);
+  }
+  out.member("nativeUrl", urls.plain ? *urls.plain : *urls.tls);
+  out.member("brokerUrlSsl", urls.tls.value_or("")).end_object();
   co_return json_reply(out.take());
 }
 

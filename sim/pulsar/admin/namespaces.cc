@@ -81,8 +81,8 @@ Task<http::Response> get_namespace(Admin& admin, const Call& call) {
 Task<http::Response> create_namespace(Admin& admin, const Call& call) {
   if (!is_valid_name(call["n"])) co_return refuse(412, "Namespace name is not valid");
   AlterPolicies request;
-  request.action = Action::create;
   request.resource = namespace_resource(call.name_space());
+  request.action = admin.creation_of(request.resource);
   const std::int64_t most = admin.topics().settings().number("maxNamespacesPerTenant");
   const std::string of_tenant = namespace_resource(std::string(call["t"]) + "/");
   if (most > 0 && std::ssize(controller::policy_resources(admin.image(), of_tenant)) >= most)

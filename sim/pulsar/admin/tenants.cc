@@ -48,8 +48,8 @@ Task<http::Response> write_tenant(Admin& admin, const Call& call, Action action)
   const std::optional<json_text::Object> info = json_text::read_object(call.request.body);
   if (!info) co_return unreadable();
   AlterPolicies request;
-  request.action = action;
   request.resource = tenant_resource(call["t"]);
+  request.action = action == Action::create ? admin.creation_of(request.resource) : action;
   std::vector<std::string> clusters;
   for (const std::string_view key : {"adminRoles", "allowedClusters"}) {
     const auto given = info->find(key);
@@ -121,6 +121,10 @@ Task<http::Response> get_cluster(Admin& admin, const Call& call) {
     const bool tls = admin.options().tls;
     out.member("serviceUrl", *http_url(admin.topics(), admin.broker().id(), tls));
     out.member("brokerServiceUrl", *pulsar_url(admin.topics(), admin.broker().id(), tls));
+    if (const auto url = http_url(admin.topics(), admin.broker().id(), true))
+      out.member("serviceUrlTls", *url);
+    if (const auto url = pulsar_url(admin.topics(), admin.broker().id(), true))
+      out.member("brokerServiceUrlTls", *url);
     out.member("brokerClientTlsEnabled", tls);
   } else if (found == nullptr) {
     co_return refuse(404, "Cluster does not exist");

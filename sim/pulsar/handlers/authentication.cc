@@ -6,6 +6,7 @@
 #include "sim/formats/token/token.h"
 #include "sim/kernel/refusals.h"
 #include "sim/pulsar/handlers/connection.h"
+#include "sim/pulsar/topics/addresses.h"
 #include "sim/pulsar/wire/commands_auth.h"
 
 namespace wt::pulsar {
@@ -32,6 +33,8 @@ DurationNs refresh_period_ns(const BrokerSettings& settings) {
 StatusOr<std::string> Connection::role_of(std::string_view method, std::string_view shown) const {
   const broker::Access& access = server_.broker().access();
   if (method == "basic") return access.role_of_user(shown);
+  if (method == "tls" && access.takes_certificates)
+    return broker::Access::role_of_certificate(certificate_subject(server_.topics(), stream_.id()));
   if (shown.empty() && !access.anonymous_role.empty()) return access.anonymous_role;
   return access.role_of(shown, process_.now());
 }
@@ -50,7 +53,7 @@ void Connection::arm_token_check(std::string_view token) {
   process_.cancel(token_check_);
   const broker::Access& access = server_.broker().access();
   const DurationNs period_ns = refresh_period_ns(server_.topics().settings());
-  if (access.is_open() || period_ns <= 0) return;
+  if (access.key.empty() || period_ns <= 0) return;
   const std::optional<TimeNs> expiry_ns = expiry_of(token, access.key);
   if (!expiry_ns) return;
   const TimeNs expired_ns = std::max(*expiry_ns, process_.now());

@@ -29,8 +29,12 @@ WT_STRUCT(AnyCommand, WT_FIELD(number).required(1));
 
 }  // namespace
 
-Connection::Connection(PulsarServer& server, ByteStream stream)
-    : server_(server), process_(server.process()), stream_(std::move(stream)), drained_(process_) {}
+Connection::Connection(PulsarServer& server, ByteStream stream, std::string listener)
+    : server_(server),
+      process_(server.process()),
+      stream_(std::move(stream)),
+      listener_(std::move(listener)),
+      drained_(process_) {}
 
 Connection::Handler Connection::find_handler(std::int32_t type) {
   static constexpr std::pair<CommandType, Handler> kHandlers[] = {

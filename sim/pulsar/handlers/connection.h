@@ -22,7 +22,7 @@ namespace wt::pulsar {
 
 class Connection final : public ClientLink, public std::enable_shared_from_this<Connection> {
  public:
-  Connection(PulsarServer& server, ByteStream stream);
+  Connection(PulsarServer& server, ByteStream stream, std::string listener);
 
   // Until the client goes or sends what is no command.
   Task<void> serve();
@@ -189,6 +189,7 @@ class Connection final : public ClientLink, public std::enable_shared_from_this<
   PulsarServer& server_;
   Process& process_;
   ByteStream stream_;
+  std::string listener_;
   bool connected_ = false;
   bool ended_ = false;
   bool has_refused_ = false;  // The client has been told why its connection ends.

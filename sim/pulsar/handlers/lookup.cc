@@ -1,5 +1,6 @@
 // Where topics are, and which there are.
 #include "sim/controller/names.h"
+#include "sim/controller/policies.h"
 #include "sim/formats/schema/protobuf.h"
 #include "sim/pulsar/handlers/connection.h"
 #include "sim/pulsar/topics/addresses.h"
@@ -25,6 +26,11 @@ Task<void> create_and_respond(Topics& topics, std::shared_ptr<ClientLink> link, 
   send_command(*link, response);
 }
 
+bool is_loopback_url(const std::optional<std::string>& url) {
+  return url &&
+         (url->find("://localhost:") != std::string::npos || url->find("://127.") != std::string::npos);
+}
+
 }  // namespace
 
 bool Connection::on_partitioned_metadata(const Frame& frame) {
@@ -45,7 +51,15 @@ bool Connection::on_partitioned_metadata(const Frame& frame) {
   const bool may_create = command->metadata_auto_creation_enabled && creation.allowed;
   const bool is_public = is_coordinator_topic(command->topic);
   if (!is_public && !may("produce", command->topic) && !may("consume", command->topic)) {
-    refuse(ServerError::authorization, "Client is not authorized to Get Partition Metadata");
+    // A real broker fails to find the tenant while it looks for the tenant's administrators.
+    const auto name = controller::parse_topic_name(command->topic);
+    if (name && controller::find_policies(server_.broker().image(),
+                                          controller::tenant_resource(name->tenant)) == nullptr) {
+      refuse(ServerError::topic_not_found,
+             "Tenant or namespace or topic does not exist: " + name->tenant + "/" + name->name_space);
+    } else {
+      refuse(ServerError::authorization, "Client is not authorized to Get Partition Metadata");
+    }
     answer(response);
     return true;
   }
@@ -96,7 +110,9 @@ bool Connection::on_lookup(const Frame& frame) {
     owner = place.topic->partition(place.partition)->leader;
   if (place.standing == TopicStanding::in_memory)
     owner = owner_in_memory(server_.broker().image(), command->topic);
-  const std::optional<std::string> url = pulsar_url(server_.topics(), owner, server_.options().tls);
+  const std::string& listener =
+      command->advertised_listener_name.empty() ? listener_ : command->advertised_listener_name;
+  const BrokerUrls urls = lookup_urls(server_.topics(), owner, listener);
   const bool is_public = is_coordinator_topic(command->topic);
   if (is_name && !is_public && !may("produce", command->topic) && !may("consume", command->topic)) {
     response.response = LookupOutcome::failed;
@@ -110,19 +126,24 @@ bool Connection::on_lookup(const Frame& frame) {
     response.response = LookupOutcome::failed;
     response.error = ServerError::topic_not_found;
     response.message = "Namespace not found";
-  } else if (!command->advertised_listener_name.empty()) {
+  } else if (!listener.empty() && lookup_urls(server_.topics(), server_.broker().id(), listener).empty()) {
     // Clients know this sentence.
     response.response = LookupOutcome::failed;
     response.error = ServerError::service_not_ready;
-    response.message = "the broker do not have " + command->advertised_listener_name + " listener";
-  } else if (!url) {
+    response.message = "the broker do not have " + listener + " listener";
+  } else if (urls.empty()) {
     response.response = LookupOutcome::failed;
     response.error = ServerError::service_not_ready;
     response.message = "No broker leads " + command->topic + " now";
   } else {
     response.response = LookupOutcome::connect;
     response.authoritative = true;
-    (server_.options().tls ? response.broker_service_url_tls : response.broker_service_url) = *url;
+    if (urls.plain) response.broker_service_url = *urls.plain;
+    if (urls.tls) response.broker_service_url_tls = *urls.tls;
+    // The clients of a standalone keep the address that they know, so that its port can be mapped.
+    response.proxy_through_service_url = owner == server_.broker().id() &&
+                                         is_loopback_url(urls.plain ? urls.plain : urls.tls) &&
+                                         server_.topics().settings().flag("isRunningStandalone");
   }
   answer(response);
   return true;

@@ -25,7 +25,7 @@ const char* reached_limit(const BrokerSettings& settings, std::size_t connection
 
 }  // namespace
 
-void PulsarServer::on_accept(ByteStream stream) {
+void PulsarServer::accept(ByteStream stream, const std::string& listener) {
   if (connections_ >= options_.max_connections) {
     process_.trace("pulsar.connection.limit"_label, stream.id(), connections_);
     trace_closing(process_, "", "the broker has reached its limit on Pulsar connections");
@@ -45,7 +45,7 @@ void PulsarServer::on_accept(ByteStream stream) {
     return;
   }
   ++connections_;
-  process_.spawn(serve(std::make_shared<Connection>(*this, std::move(stream)), &connections_));
+  process_.spawn(serve(std::make_shared<Connection>(*this, std::move(stream), listener), &connections_));
 }
 
 // As long as a real broker's: it is part of each message, and so of what the largest one has room for.

@@ -19,7 +19,6 @@ struct ServerOptions {
   CommandWatcher* const* watcher = nullptr;  // the place where the cluster keeps its watcher
   std::size_t max_producers = 10'000;        // of one connection, and as many consumers
   DurationNs keep_alive_ns = 30 * kSecond_ns;
-  bool tls = false;                  // clients reach the brokers by pulsar+ssl://
   bool strict_entry_format = false;  // producers are refused where a topic has Kafka's format
 };
 
@@ -32,7 +31,9 @@ class PulsarServer final : public ProcessPart, public Acceptor {
         watches_(topics.broker().follower()),
         options_(options) {}
 
-  void on_accept(ByteStream stream) override;
+  void on_accept(ByteStream stream) override { accept(std::move(stream), ""); }
+  // The client's lookups return the addresses of that listener, unless it names another.
+  void accept(ByteStream stream, const std::string& listener);
 
   Process& process() noexcept { return process_; }
   Topics& topics() noexcept { return topics_; }

@@ -1,8 +1,17 @@
 #include "sim/pulsar/policies/broker_options.h"
 
+#include <algorithm>
 #include "absl/strings/str_cat.h"
+#include "sim/config/values.h"
 
 namespace wt::pulsar {
+
+bool has_certificate_provider(const std::map<std::string, std::string>& file) {
+  const auto enabled = file.find("authenticationEnabled");
+  const auto providers = file.find("authenticationProviders");
+  return enabled != file.end() && enabled->second == "true" && providers != file.end() &&
+         std::ranges::count(config::split_list(providers->second), kCertificateProvider) > 0;
+}
 
 void apply_broker_settings(const std::map<std::string, std::string>& file, broker::BrokerOptions& options) {
   const auto given = [&file](const char* name, const std::string& otherwise) {
@@ -20,6 +29,7 @@ void apply_broker_settings(const std::map<std::string, std::string>& file, broke
     access.key = given("tokenSecretKey", given("tokenPublicKey", ""));
     access.authorizes = given("authorizationEnabled", "") == "true";
   }
+  access.takes_certificates = has_certificate_provider(file);
   if (access.is_open()) return;
   if (access.anonymous_role.empty()) access.anonymous_role = given("anonymousUserRole", "");
   access.super_roles = given("superUserRoles", "");

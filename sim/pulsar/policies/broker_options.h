@@ -8,6 +8,10 @@
 
 namespace wt::pulsar {
 
+inline constexpr std::string_view kCertificateProvider =
+    "org.apache.pulsar.broker.authentication.AuthenticationProviderTls";
+bool has_certificate_provider(const std::map<std::string, std::string>& file);
+
 // `file` holds the settings with which the brokers are started. A token key that `options` has already stays.
 void apply_broker_settings(const std::map<std::string, std::string>& file, broker::BrokerOptions& options);
 

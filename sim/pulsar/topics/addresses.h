@@ -22,8 +22,22 @@ std::string client_address(ConnectionId connection);
 // "host:port" of the broker's HTTP port, by which administrators know it. Nothing for a broker without one.
 std::optional<std::string> http_address(Topics& topics, controller::BrokerId broker);
 // The same with "http://" or "https://".
-std::optional<std::string> http_url(Topics& topics, controller::BrokerId broker, bool tls);
-// "pulsar://host:port" or "pulsar+ssl://host:port"
-std::optional<std::string> pulsar_url(Topics& topics, controller::BrokerId broker, bool tls);
+std::optional<std::string> http_url(Topics& topics, controller::BrokerId broker, bool tls,
+                                    std::string_view listener = {});
+// "pulsar://host:port" or "pulsar+ssl://host:port". Without a name, `internalListenerName` applies.
+std::optional<std::string> pulsar_url(Topics& topics, controller::BrokerId broker, bool tls,
+                                      std::string_view listener = {});
+
+struct BrokerUrls {
+  std::optional<std::string> plain;
+  std::optional<std::string> tls;
+
+  bool empty() const { return !plain && !tls; }
+};
+// Returns what a lookup through that listener finds.
+BrokerUrls lookup_urls(Topics& topics, controller::BrokerId broker, std::string_view listener);
+
+// Returns the subject of the certificate that the client has shown, or an empty text.
+std::string_view certificate_subject(const Topics& topics, ConnectionId connection);
 
 }  // namespace wt::pulsar

@@ -28,6 +28,11 @@ struct TopicsOptions {
   CallOptions metadata;                 // how the store of the subscriptions' records is reached
   CallOptions objects;                  // how the store of the compacted copies is reached
   const Continuation* continuation = nullptr;  // It is the cluster's, and must be set.
+  bool is_main_tls = false;
+  // These are the addresses of the extra listeners, by broker and Listener::id().
+  std::map<std::pair<controller::BrokerId, std::string>, controller::Endpoint> extra_endpoints;
+  // The cluster keeps the subjects of clients' certificates here, by connection.
+  const std::map<ConnectionId, std::string>* certificate_subjects = nullptr;
 };
 
 using TopicPtr = std::shared_ptr<Topic>;

@@ -364,7 +364,8 @@ TEST_CASE("wrong listener configs are refused with a reason", "[kafka_handlers/s
   CHECK_THAT(reason({{"listeners", "PLAINTEXT://:65536"}}), Catch::Contains("NAME://HOST:PORT"));
   CHECK_THAT(reason({{"listeners", "OWN://:1"}}), Catch::Contains("has no security protocol"));
   CHECK_THAT(reason({{"listeners", "SSL://:1,ssl://:2"}}), Catch::Contains("two listeners"));
-  CHECK_THAT(reason({{"advertised.listeners", "SSL://host:1"}}), Catch::Contains("does not have"));
+  CHECK_THAT(reason({{"listeners", "PLAINTEXT://:1"}, {"advertised.listeners", "SSL://host:1"}}),
+             Catch::Contains("does not have"));
   CHECK_THAT(reason({{"advertised.listeners", "PLAINTEXT://0.0.0.0:1"}}), Catch::Contains("0.0.0.0"));
 }
 

@@ -289,7 +289,7 @@ TEST_CASE("a broker.conf gives a session its Pulsar ports and token key") {
   CHECK(ported.pulsar_ports == std::vector<std::uint16_t>{7000, 7001});
   CHECK(ported.admin_ports == flags.admin_ports);
   CHECK(ported.advertise == "pulsar");
-  CHECK(ported.cluster.warnings.size() == 2);
+  CHECK(ported.cluster.warnings.size() == 1);
   CHECK_FALSE(settled({{"brokerServicePort", "65535"}}, flags).ok());
   CHECK_FALSE(settled({{"authenticationEnabled", "true"}}).ok());
   CHECK_FALSE(settled({{"authorizationEnabled", "true"}}).ok());
