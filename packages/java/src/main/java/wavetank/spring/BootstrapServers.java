@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
@@ -19,7 +20,7 @@ import wavetank.Wavetank;
  * this by itself; a class with another cluster gets another application context.
  */
 public final class BootstrapServers implements ContextCustomizerFactory {
-  private static final String REGISTRY_URL = "spring.kafka.properties.schema.registry.url";
+  static final String REGISTRY_URL = "spring.kafka.properties.schema.registry.url";
 
   @Override
   public ContextCustomizer createContextCustomizer(
@@ -54,6 +55,11 @@ public final class BootstrapServers implements ContextCustomizerFactory {
           beans -> ((DefaultSingletonBeanRegistry) beans).registerDisposableBean("wavetank.cluster", tank::release));
       Map<String, Object> properties = new HashMap<>();
       properties.put("spring.kafka.bootstrap-servers", tank.bootstrap());
+      // Next to an embedded broker, the placeholder means that broker.
+      if (!MergedAnnotations.from(configuration.getTestClass(), MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+          .isPresent("org.springframework.kafka.test.context.EmbeddedKafka")) {
+        properties.put("spring.embedded.kafka.brokers", tank.bootstrap());
+      }
       if (tank.addresses().fields().get("pulsar") instanceof String url && !url.isEmpty()) {
         properties.put("spring.pulsar.client.service-url", url);
         properties.put("spring.pulsar.admin.service-url", tank.adminUrl());
@@ -62,6 +68,7 @@ public final class BootstrapServers implements ContextCustomizerFactory {
         properties.put(REGISTRY_URL, tank.registryUrl());
       }
       context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("wavetank", properties));
+      context.getEnvironment().getPropertySources().addFirst(new ClientAddresses(context.getEnvironment()));
       // An application that names a security protocol also has its own credentials.
       if (context.getEnvironment().containsProperty("spring.kafka.security.protocol")
           || context.getEnvironment().containsProperty("spring.kafka.properties.security.protocol")) {
