@@ -1,0 +1,45 @@
+import socket
+
+import pytest
+from confluent_kafka import Consumer, Producer
+from wavetank import WavetankError
+from wavetank.testcontainers import KafkaContainer
+
+
+def test_the_variables_apply_and_the_first_group_does_not_wait():
+    with KafkaContainer().with_kraft().with_cluster_id("shop").with_env("KAFKA_NUM_PARTITIONS", 3) as kafka:
+        address = {"bootstrap.servers": kafka.get_bootstrap_server()}
+        assert address["bootstrap.servers"] == f"{kafka.get_container_host_ip()}:{kafka.get_exposed_port(9093)}"
+        producer = Producer(address)
+        producer.produce("orders", "tea")
+        assert producer.flush(60) == 0
+        consumer = Consumer({**address, "group.id": "readers", "auto.offset.reset": "earliest"})
+        consumer.subscribe(["orders"])
+        assert consumer.poll(60).value() == b"tea"
+        metadata = consumer.list_topics(timeout=60)
+        consumer.close()
+        assert metadata.cluster_id == "shop"
+        assert {name: len(topic.partitions) for name, topic in metadata.topics.items()} == {
+            "orders": 3,
+            "__consumer_offsets": 1,
+        }
+        assert "COORDINATOR_NOT_AVAILABLE" not in kafka.tank.story()
+        assert kafka.tank.warnings() == []
+
+
+def test_a_bound_port_is_open_until_the_stop():
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    with KafkaContainer().with_bind_ports(9093, port):
+        socket.create_connection(("127.0.0.1", port)).close()
+    with pytest.raises(ConnectionError):
+        socket.create_connection(("127.0.0.1", port))
+
+
+def test_what_needs_docker_fails_with_the_reason_and_the_timeline(capsys):
+    with pytest.raises(WavetankError, match="needs a real container"), KafkaContainer() as kafka:
+        kafka.tank.create_topic("invoices")
+        kafka.exec("kafka-topics --list")
+    assert "invoices" in capsys.readouterr().err
+    with pytest.raises(WavetankError, match="not started"):
+        kafka.get_bootstrap_server()
