@@ -1,7 +1,6 @@
 package wavetank
 
 import (
-	"net/http"
 	"regexp"
 	"strconv"
 	"strings"
@@ -14,11 +13,16 @@ var topicWithPartitions = regexp.MustCompile(`^(.+):(\d+)$`)
 // the Topics that the cluster lacks, and logs every other option as having no effect.
 func Attach(t testing.TB, control string, options ...Option) *Tank {
 	t.Helper()
+	return attach(t, control, options)
+}
+
+func attach(t reporter, control string, options []Option) *Tank {
+	t.Helper()
 	if !strings.Contains(control, "://") {
 		control = "http://" + control
 	}
-	tank := &Tank{t: t, Control: strings.TrimRight(control, "/")}
-	tank.client.Transport = &http.Transport{}
+	tank := newTank(t)
+	tank.Control = strings.TrimRight(control, "/")
 	var found addresses
 	tank.Call("GET", "/v1/addresses", nil, &found)
 	tank.takeAddresses(found, options)

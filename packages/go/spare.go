@@ -67,7 +67,7 @@ func warmUp(readyLine []byte) error {
 	if err := json.Unmarshal(readyLine, &ready); err != nil {
 		return err
 	}
-	caller := Tank{Control: ready.Control, client: http.Client{Transport: &http.Transport{DisableKeepAlives: true}}}
+	caller := Tank{Control: ready.Control, errors: &errorText{}, client: http.Client{Transport: &http.Transport{DisableKeepAlives: true}}}
 	return caller.trackRequests()
 }
 

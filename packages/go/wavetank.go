@@ -45,28 +45,47 @@ type Tank struct {
 	// Security holds the credentials and certificates of a secured cluster.
 	Security Security
 
-	t             testing.TB
+	t             reporter
 	server        *server // It is nil if the cluster is attached.
 	startingSpare sync.WaitGroup
-	errors        errorText
+	errors        *errorText
 	client        http.Client
 	// An attached cluster may have had failures in strict mode before this test.
 	earlierFailures int
 }
 
+// A reporter is the part of testing.TB that a Tank needs.
+type reporter interface {
+	Helper()
+	Name() string
+	Cleanup(func())
+	Failed() bool
+	Logf(format string, arguments ...any)
+	Errorf(format string, arguments ...any)
+	Fatalf(format string, arguments ...any)
+}
+
+func newTank(t reporter) *Tank {
+	// HTTP mocking libraries replace the default transport.
+	return &Tank{t: t, errors: &errorText{}, client: http.Client{Transport: &http.Transport{}}}
+}
+
 // Start begins a cluster that ends with the test. If WAVETANK_ATTACH is set, it calls Attach with that address instead.
 func Start(t testing.TB, options ...Option) *Tank {
 	t.Helper()
+	return start(t, options)
+}
+
+func start(t reporter, options []Option) *Tank {
+	t.Helper()
 	if control := os.Getenv("WAVETANK_ATTACH"); control != "" {
-		return Attach(t, control, options...)
+		return attach(t, control, options)
 	}
 	words, err := command()
 	if err != nil {
 		t.Fatalf("wavetank: %v", err)
 	}
-	tank := &Tank{t: t}
-	// HTTP mocking libraries replace the default transport.
-	tank.client.Transport = &http.Transport{}
+	tank := newTank(t)
 	t.Cleanup(tank.end)
 	planned := newLaunch(words, options)
 	taken, isRepeated := takeSpare(planned)
@@ -78,7 +97,7 @@ func Start(t testing.TB, options ...Option) *Tank {
 				"and set WAVETANK_ATTACH", err)
 		}
 		if err := tank.adopt(started, options); err != nil {
-			t.Fatal(err)
+			t.Fatalf("%v", err)
 		}
 	}
 	// Nobody reads a spare's standard error, so one with many warnings could never get ready.
@@ -95,7 +114,7 @@ func Start(t testing.TB, options ...Option) *Tank {
 // adopt makes the server this tank's, or stops it and says why it is of no use.
 func (tank *Tank) adopt(server *server, options []Option) error {
 	tank.server = server
-	line, err := server.awaitReady(&tank.errors)
+	line, err := server.awaitReady(tank.errors)
 	if err != nil {
 		server.wait()
 		return errors.New(tank.errors.String())
@@ -204,7 +223,7 @@ func (tank *Tank) Story() string {
 	tank.t.Helper()
 	story, err := tank.request("GET", "/v1/story", nil)
 	if err != nil {
-		tank.t.Fatal(err)
+		tank.t.Fatalf("%v", err)
 	}
 	return string(story)
 }
