@@ -23,7 +23,7 @@ def collect_packages(version: str, dist: Path, suffix: str, assets: Path) -> Non
     for pattern in (f"{name}-linux-*.tar.gz", f"lib{name}-linux-*.tar.gz", f"{name}-*.whl",
                     f"wavetank_{version}_*.deb", f"libwavetank-dev_{version}_*.deb"):
         shutil.copy(only(dist, pattern), assets)
-    for path in (only(dist, f"{name}.tgz"), only(dist, f"{name}-container.tar")):
+    for path in (only(dist, f"{name}.tgz"), only(dist, f"{name}-container.tar"), only(dist, f"{name}-compose.tar")):
         shutil.copy(path, assets / f"{path.stem}{suffix}{path.suffix}")
     for folder in ("go", "maven"):
         archive(only(dist, folder), assets / f"{name}-{folder}{suffix}")

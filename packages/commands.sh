@@ -6,7 +6,7 @@ cross_configure() {
   setup_group aarch64
   step "libraries for aarch64 in $sysroot"
   # shellcheck disable=SC2086  # The list is split on purpose.
-  python3 -B packages/making/sysroot.py "$sysroot" arm64 $packages_libraries librdkafka-dev || die "could not get Debian's arm64 libraries"
+  python3 -B packages/making/sysroot.py "$sysroot" arm64 $packages_libraries librdkafka-dev bash busybox || die "could not get Debian's arm64 libraries"
   configure aarch64 "-DCMAKE_SYSROOT=$sysroot"
 }
 
@@ -55,6 +55,7 @@ train_profile() {
 packaging_tools() {
   if [[ "$2" == *node* ]]; then packages_of node:nodejs npm:npm; fi
   if [[ "$2" == *java* ]]; then packages_of javac:default-jdk-headless mvn:maven; fi
+  if [[ "$2" == *container* ]]; then echo busybox; fi
   if [ -n "$1" ]; then echo "$packages_test make"; fi
 }
 
@@ -73,7 +74,7 @@ cmd_package() {
     esac
     shift
   done
-  packages_packaging+=" $(packaging_tools "$check" "${kinds[*]:-node java}")"
+  packages_packaging+=" $(packaging_tools "$check" "${kinds[*]:-node java container}")"
   setup_group package
   scratch=$(realpath -m "$build_root/packages")
   if [[ " ${kinds[*]} " == *" wasm "* ]]; then

@@ -6,7 +6,8 @@ import json
 import re
 import tarfile
 
-from .place import CheckFailed, examples, missing
+from . import compose
+from .place import CheckFailed, examples, missing, run
 from .root import emulated, make_root, run_inside
 
 # What `docker run` does without a command of its own.
@@ -16,11 +17,11 @@ PORTS = (6650, 6651, 6652, 8080, 8081, 8090, 8091, 8092, 9092, 9093, 9094)
 
 
 def missing_to_make():
-    return missing("readelf")
+    return missing("readelf", "busybox")
 
 
 def missing_to_check():
-    return missing("chroot")
+    return missing("chroot", "unshare")
 
 
 def as_root(entry):
@@ -36,6 +37,14 @@ def make(place):
     # The fuzzer saves its findings there.
     (root / "found").mkdir()
     (root / "found").chmod(0o1777)
+    plain = write_image(place, root, "container", [place.version, "latest"], {
+        "Entrypoint": ["/wavetank"], "Cmd": SERVE, "Env": ["PATH=/"], "StopSignal": "SIGTERM",
+        "User": "65534:65534", "ExposedPorts": {f"{port}/tcp": {} for port in PORTS}})
+    compose.add_commands(place, root)
+    return [plain, write_image(place, root, "compose", [f"{place.version}-compose", "compose"], compose.CONFIG)]
+
+
+def write_image(place, root, kind, tags, command):
     layer = io.BytesIO()
     with tarfile.open(fileobj=layer, mode="w") as archive:
         for path in sorted(root.rglob("*")):
@@ -43,21 +52,20 @@ def make(place):
     digest = hashlib.sha256(layer.getvalue()).hexdigest()
     config = json.dumps({
         "architecture": place.architecture.debian, "os": "linux", "created": "2026-01-01T00:00:00Z",
-        "config": {"Entrypoint": ["/wavetank"], "Cmd": SERVE, "Env": ["PATH=/"], "StopSignal": "SIGTERM",
-                   "User": "65534:65534", "ExposedPorts": {f"{port}/tcp": {} for port in PORTS}},
+        "config": command,
         "rootfs": {"type": "layers", "diff_ids": [f"sha256:{digest}"]},
         "history": [{"created": "2026-01-01T00:00:00Z", "created_by": "wavetank"}],
     }).encode()
     name = f"{hashlib.sha256(config).hexdigest()}.json"
-    manifest = [{"Config": name, "RepoTags": [f"wavetank:{place.version}", "wavetank:latest"], "Layers": ["layer.tar"]}]
-    image = place.dist / f"wavetank-{place.version}-container.tar"
+    manifest = [{"Config": name, "RepoTags": [f"wavetank:{tag}" for tag in tags], "Layers": ["layer.tar"]}]
+    image = place.dist / f"wavetank-{place.version}-{kind}.tar"
     with tarfile.open(image, "w") as archive:
         for file, content in ((name, config), ("layer.tar", layer.getvalue()),
                               ("manifest.json", json.dumps(manifest).encode())):
             entry = as_root(tarfile.TarInfo(file))
             entry.size = len(content)
             archive.addfile(entry, io.BytesIO(content))
-    return [image]
+    return image
 
 
 def job_arguments(place):
@@ -67,14 +75,41 @@ def job_arguments(place):
     return [argument.strip('"') for argument in arguments.split(", ")]
 
 
-def check(place):
-    """Runs the image's own files as a container would, without an engine."""
-    root = place.empty("container")
-    with tarfile.open(place.dist / f"wavetank-{place.version}-container.tar") as image:
+def unpack(place, kind):
+    root = place.empty(kind)
+    with tarfile.open(place.dist / f"wavetank-{place.version}-{kind}.tar") as image:
         manifest = json.load(image.extractfile("manifest.json"))[0]
         command = json.load(image.extractfile(manifest["Config"]))["config"]
         with tarfile.open(fileobj=image.extractfile(manifest["Layers"][0])) as layer:
             layer.extractall(root)
+    return root, command
+
+
+def check_compose(place):
+    """The image's ports are fixed, so it gets a network of its own."""
+    root, command = unpack(place, "compose")
+    (root / "dev").mkdir()
+    (root / "dev/null").touch()  # A shell's background job reads this file.
+    for start, health, expected in (
+            (" ".join(command["Cmd"]), "kafka-broker-api-versions --bootstrap-server kafka:9092", "kafka:9092"),
+            ("/entrypoint.sh /run.sh --topic orders", "/opt/kafka/bin/kafka-topics.sh --list", "orders"),
+            ("/etc/confluent/docker/run", "kafka-cluster cluster-id", "Cluster ID: shop"),
+            ("bin/pulsar standalone -nss", "bin/pulsar-admin brokers healthcheck && pulsar-admin clusters list", "okwest"),
+            ("bin/pulsar standalone -a broker", "curl -sf 127.0.0.1:8080/admin/v2/clusters/west", "pulsar://broker:6650")):
+        script = (f"export {command['Env'][0]}; cd {command['WorkingDir']}; {health} && exit 1; {start} >/tmp/output & "
+                  f"for i in {{1..300}}; do sleep 0.1; {health} && break; done; kill $!; wait")
+        told = run("unshare", "-n", "sh", "-c", 'busybox ip link set lo up && exec "$@"', "sh",
+                   "chroot", f"--userspec={command['User']}", root, "/bin/bash", "-c", script, LC_ALL="C",
+                   KAFKA_ADVERTISED_LISTENERS="PLAINTEXT://kafka:9092", CLUSTER_ID="shop", PULSAR_PREFIX_clusterName="west")
+        if expected not in told:
+            raise CheckFailed(f"after '{start}', '{health}' says: {told}")
+
+
+def check(place):
+    """Runs the image's own files as a container would, without an engine."""
+    if not place.architecture.is_foreign:
+        check_compose(place)
+    root, command = unpack(place, "container")
     # The ports of the image may be taken on this machine.
     options = ["0" if word.isdecimal() else word for word in command["Cmd"]]
     told = run_inside(place, root, *command["Entrypoint"], *options,
