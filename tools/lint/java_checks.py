@@ -10,6 +10,7 @@ from source_tree import nearest
 from workspace import Workspace
 
 _FIXTURE = "packages/java"
+_MODULES = (".", "adapters/core", "adapters/spring-kafka", "adapters/testcontainers")
 _DEPENDENCY_PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1"
 _FIXTURE_DEPENDENCY = re.compile(r"(?s)<dependency>\s*<groupId>wavetank</groupId>.*?</dependency>")
 _REPOSITORIES = re.compile(r"(?s)<repositories>.*?</repositories>")
@@ -49,11 +50,12 @@ def javac(workspace: Workspace, names: list[str]) -> list[str]:
         pom = nearest(workspace.root, name, "pom.xml") or workspace.root / _FIXTURE / "pom.xml"
         projects[pom, _source_root(workspace.root, name)].append(name)
     findings = []
+    shared = ":".join(f"{_FIXTURE}/{module}/src/main/java" for module in _MODULES)
     for (pom, source_root), members in projects.items():
         output = workspace.run("javac", "-Xlint:all", "-Xmaxwarns", "10000", "-proc:none", "-encoding", "UTF-8",
-                               "-J-Duser.language=en", "-d", workspace.new_folder(),
+                               "-J-Duser.language=en", "-Xprefer:source", "-d", workspace.new_folder(),
                                "-classpath", _class_path(workspace, pom),
-                               "-sourcepath", f"{source_root}:{pom.parent}/src/main/java:{_FIXTURE}/src/main/java",
+                               "-sourcepath", f"{source_root}:{pom.parent}/src/main/java:{shared}",
                                *members)
         findings += diagnostics.in_files(output, _DIAGNOSTIC, members)
     return findings

@@ -2,6 +2,8 @@ package wavetank;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -31,8 +33,10 @@ import java.util.Map;
  */
 public class WavetankCluster implements AutoCloseable {
   // HttpURLConnection cannot send PATCH.
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY).build();
+  private static final class Http {
+    static final HttpClient CLIENT =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY).build();
+  }
 
   private final List<String> arguments = new ArrayList<>(List.of("serve", "--exit-with-parent"));
   private Process process;
@@ -157,8 +161,22 @@ public class WavetankCluster implements AutoCloseable {
       throw new WavetankException("not_started", error.getMessage() + ". Set WAVETANK_PROGRAM to a program that can "
           + "run here, or start the container image and set WAVETANK_ATTACH to its control address.");
     }
-    call("POST", "/v1/requests", Map.of("on", true));
+    if (!trackRequestsQuickly()) call("POST", "/v1/requests", Map.of("on", true));
     return this;
+  }
+
+  // Creating the HttpClient takes far longer than starting a cluster, and many tests make no other call.
+  private boolean trackRequestsQuickly() {
+    try {
+      var connection = (HttpURLConnection) URI.create(control() + "/v1/requests").toURL().openConnection(Proxy.NO_PROXY);
+      connection.setDoOutput(true);
+      connection.setRequestProperty("Connection", "close");
+      connection.getOutputStream().write("{\"on\":true}".getBytes(StandardCharsets.UTF_8));
+      connection.getInputStream().close();
+      return true;
+    } catch (IOException error) {
+      return false;
+    }
   }
 
   // Any call starts the cluster, because static initializers and Spring ask for addresses before JUnit's callbacks.
@@ -572,7 +590,7 @@ public class WavetankCluster implements AutoCloseable {
         .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(Json.write(body)))
         .build();
     try {
-      HttpResponse<String> response = HTTP.send(request, BodyHandlers.ofString(StandardCharsets.UTF_8));
+      HttpResponse<String> response = Http.CLIENT.send(request, BodyHandlers.ofString(StandardCharsets.UTF_8));
       if (response.statusCode() < 400) return response.body();
       @SuppressWarnings("unchecked")
       Answer error = new Answer((Map<String, Object>) object(response.body()).get("error"));

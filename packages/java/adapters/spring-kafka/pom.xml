@@ -1,0 +1,29 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>wavetank</groupId>
+  <artifactId>wavetank-spring-kafka-test</artifactId>
+  <version>0</version>
+  <description>Runs @EmbeddedKafka tests on Wavetank, in place of spring-kafka-test 3.1 or later</description>
+  <licenses>
+    <license><name>Apache-2.0</name></license>
+  </licenses>
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>wavetank</groupId><artifactId>wavetank-adapter-core</artifactId><version>${project.version}</version>
+    </dependency>
+    <!-- Spring Boot's dependency management replaces this version with the project's own. -->
+    <dependency>
+      <groupId>org.springframework.kafka</groupId><artifactId>spring-kafka-test</artifactId><version>3.3.10</version>
+    </dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.13.0</version></plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,22 @@
+package wavetank.testcontainers.spring;
+
+import java.util.List;
+import org.springframework.boot.kafka.autoconfigure.KafkaConnectionDetails;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.testcontainers.service.connection.ContainerConnectionDetailsFactory;
+import org.springframework.boot.testcontainers.service.connection.ContainerConnectionSource;
+import wavetank.testcontainers.AbstractKafkaContainer;
+
+/** Serves {@code @ServiceConnection} for Kafka in Spring Boot 4. */
+class Boot4KafkaConnection extends ContainerConnectionDetailsFactory<AbstractKafkaContainer<?>, KafkaConnectionDetails> {
+  @Override
+  protected KafkaConnectionDetails getContainerConnectionDetails(ContainerConnectionSource<AbstractKafkaContainer<?>> source) {
+    return new Details(source);
+  }
+
+  private static final class Details extends ContainerConnectionDetails<AbstractKafkaContainer<?>> implements KafkaConnectionDetails {
+    Details(ContainerConnectionSource<AbstractKafkaContainer<?>> source) { super(source); }
+    @Override public SslBundle getSslBundle() { return super.getSslBundle(); }
+    @Override public List<String> getBootstrapServers() { return List.of(getContainer().getBootstrapServers()); }
+  }
+}
