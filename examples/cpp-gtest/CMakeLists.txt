@@ -28,4 +28,6 @@ find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
 add_executable(shop_test shop_test.cc)
 target_link_libraries(shop_test PRIVATE clients wavetank::wavetank GTest::gtest_main rapidcheck)
-add_test(NAME shop COMMAND shop_test)
+add_test(NAME shop COMMAND wavetank::program test -- $<TARGET_FILE:shop_test> --gtest_filter=ShopTest.*)
+# A campaign puts its processes into a simulation of its own.
+add_test(NAME checkout COMMAND shop_test --gtest_filter=Checkout.*)

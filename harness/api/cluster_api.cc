@@ -101,8 +101,7 @@ Cluster::Cluster(const Options& options, TimePoint start)
 // it is out.
 Cluster::~Cluster() {
   if (impl_->display() != nullptr) impl_->display()->withdraw();
-  impl_->session().stop();
-  detail::retire_recording(*impl_);
+  detail::retire_cluster(*impl_);
 }
 
 // --- where clients connect ---

@@ -1,6 +1,5 @@
 #include "harness/api/display.h"
 
-#include <exception>
 #include <utility>
 #include <vector>
 
@@ -15,7 +14,6 @@ namespace {
 struct Displays {
   std::mutex mutex;
   std::vector<Display*> running;
-  std::string unwound;  // This is the timeline of the latest cluster that an exception has destroyed.
 };
 
 Displays& displays() {
@@ -38,12 +36,10 @@ Display& display_of(ClusterImpl& cluster) {
 
 }  // namespace
 
-Display::Display(wt::harness::Session& session)
-    : session_(session), backend_(session), exceptions_at_start_(std::uncaught_exceptions()) {
+Display::Display(wt::harness::Session& session) : session_(session), backend_(session) {
   backend_.follow_requests();
   const std::scoped_lock lock(displays().mutex);
   displays().running.push_back(this);
-  displays().unwound.clear();  // That exception was expected, or its test is over.
 }
 
 Display::~Display() {
@@ -65,29 +61,18 @@ std::string Display::page_url() {
 
 void Display::withdraw() noexcept {
   if (session_.driver().in_forked_child()) return;
-  try {
-    const std::scoped_lock lock(displays().mutex);
-    std::erase(displays().running, this);
-    if (std::uncaught_exceptions() > exceptions_at_start_) displays().unwound = timeline();
-  } catch (const std::exception&) {
-    // The exception that is under way matters more than its timeline.
-  }
+  const std::scoped_lock lock(displays().mutex);
+  std::erase(displays().running, this);
 }
 
 }  // namespace detail
 
 std::string failure_timelines() {
   if (detail::is_in_predicate()) return "";
+  std::string text = detail::take_unwound_timeline();
   const std::scoped_lock lock(detail::displays().mutex);
-  std::string text = std::exchange(detail::displays().unwound, {});
   for (detail::Display* const display : detail::displays().running) text += display->timeline();
   return text;
-}
-
-void forget_destroyed_clusters() {
-  detail::forget_retired_recording();
-  const std::scoped_lock lock(detail::displays().mutex);
-  detail::displays().unwound.clear();
 }
 
 std::string Cluster::timeline() const {

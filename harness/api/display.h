@@ -25,14 +25,12 @@ class Display {
   void announce_advance(wt::DurationNs by_ns) { backend_.announce_advance(by_ns); }
   // Opens the port at the first call, and throws Error if it cannot.
   std::string page_url();
-  // Takes the cluster out of failure_timelines(), before its session stops. If an exception is destroying the
-  // cluster, the timeline is kept, because the test framework sees the failure only afterwards.
+  // Takes the cluster out of failure_timelines(), before its session stops.
   void withdraw() noexcept;
 
  private:
   wt::harness::Session& session_;
   wt::harness::SessionBackend backend_;
-  int exceptions_at_start_;
   std::mutex server_mutex_;
   std::unique_ptr<wt::harness::HttpServer> server_;
 };

@@ -11,6 +11,7 @@
 #include "harness/search/agent.h"
 #include "harness/search/console.h"
 #include "harness/search/real_time_runner.h"
+#include "harness/system/test_run.h"
 #include "wavetank/explore.h"
 
 namespace wt::harness::search {
@@ -165,6 +166,7 @@ namespace wavetank {
 inline namespace v1 {
 
 ExploreResult explore(const std::function<bool(Cluster&)>& test, const ExploreOptions& options) {
+  if (wt::harness::is_in_test_run()) throw Error(ErrorCode::unavailable, wt::harness::kSearchInTestRun);
   return wt::harness::search::explore_function(test, options);
 }
 

@@ -9,6 +9,7 @@
 #include "harness/cli/data_arguments.h"
 #include "harness/cli/help_formatter.h"
 #include "harness/cli/scenario_arguments.h"
+#include "harness/cli/test_command.h"
 #include "harness/cli/unknown_option.h"
 #include "harness/config/config_file.h"
 #include "harness/config/image_settings.h"
@@ -539,7 +540,8 @@ void add_other_commands(CLI::App& app, Arguments& out) {
       .add_option("-o,--out", out.report.out,
                   "The page to write. Without it, the recording's name with .html is used")
       ->option_text("FILE");
-  // This subcommand has a parser of its own, and is only listed here.
+  // These two have parsers of their own, and are only listed here.
+  app.add_subcommand("test", kTestSummary);
   app.add_subcommand("explore", "Find the faults that your service does not survive");
   add_clock_command(app, out.clock);
   add_dump_command(app, out.dump);
@@ -590,7 +592,8 @@ Arguments parse_arguments(std::vector<std::string> arguments) {
   app.formatter(std::make_shared<HelpFormatter>());
   app.require_subcommand(1);
   app.footer(
-      "Examples:\n  wavetank explore --virtual-time --load orders=orders.txt --service 'python3 billing.py'\n"
+      "Examples:\n  wavetank test -- pytest\n"
+      "  wavetank explore --virtual-time --load orders=orders.txt --service 'python3 billing.py'\n"
       "  wavetank demo\n  wavetank serve --topic orders:3:3\n  wavetank run scenarios/\n"
       "  wavetank replay run.wtj\n"
       "\n'wavetank COMMAND --help' explains a command.");

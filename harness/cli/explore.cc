@@ -25,6 +25,7 @@
 #include "harness/search/rule_text.h"
 #include "harness/search/test_input.h"
 #include "harness/search/virtual_runner.h"
+#include "harness/system/test_run.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::cli {
@@ -384,6 +385,7 @@ int run_explore(const std::vector<std::string>& command_line) {
   }
   if (!arguments.merged.empty()) return merge_shards(arguments);
   if (!arguments.recording.empty()) return print_recording_check(arguments);
+  if (is_in_test_run()) return stop_exploring(kExitUsage, kSearchInTestRun);
   return explore(arguments);
 }
 

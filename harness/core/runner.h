@@ -108,6 +108,7 @@ class Runner final : private OutputReceiver {
   // status is Aborted after end_advance(), and Cancelled if the run finishes on the way. A shared wall
   // clock moves by as much at the end.
   void advance(DurationNs by_ns, bool silence_counts, Callback<Status> done);
+  void begin_case() { wall_.begin_case(); }
   // Reports true once `condition` holds at the end of a turn, and false after the timeout or a finding. The
   // timeout is virtual time, or wall time while the clock is frozen. A virtual clock moves only for waits. An
   // exception from `condition` ends the wait, and is stored in `thrown` unless that is null.

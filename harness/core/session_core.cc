@@ -130,8 +130,10 @@ void SessionCore::execute(std::string request, DurationNs wait_ns, Callback<std:
   };
   if (json_access::text_at(command, "do") != "reset")
     return runner_.execute(std::move(request), std::move(respond));
-  after_turns(runner_, kTurnsToSeeCloses,
-              [this, request = std::move(request), respond] { runner_.execute(request, respond); });
+  after_turns(runner_, kTurnsToSeeCloses, [this, request = std::move(request), respond] {
+    runner_.begin_case();
+    runner_.execute(request, respond);
+  });
 }
 
 void SessionCore::wait_for_operation(const std::string& operation, DurationNs wait_ns,

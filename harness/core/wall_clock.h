@@ -20,6 +20,8 @@ class WallClock {
   virtual DurationNs skipped_ns() { return 0; }
   // Makes a shared clock jump, and returns by how much.
   virtual DurationNs move(DurationNs /*by_ns*/) { return 0; }
+  // Tells the clock of `wavetank test` that the next case begins.
+  virtual void begin_case() {}
 };
 
 // A wall clock without the jumps that are made through this object. A cluster that has moved a shared clock
@@ -33,6 +35,7 @@ class OwnWallClock final : public WallClock {
   bool is_shared() override { return wall_.is_shared(); }
   DurationNs skipped_ns() override { return wall_.skipped_ns() - moved_ns_; }
   DurationNs move(DurationNs by_ns) override;
+  void begin_case() override { wall_.begin_case(); }
 
  private:
   WallClock& wall_;

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "harness/gateway/socket_settings.h"
+#include "harness/system/test_run.h"
 
 namespace wt::harness {
 
@@ -94,6 +95,7 @@ bool Driver::set_listening(std::size_t index, bool listening) {
 }
 
 void Driver::run_thread() {
+  mark_cluster_thread();
   owner_.store(std::this_thread::get_id());
   while (!stopping_.load(std::memory_order_relaxed)) turn(kNever_ns);
   finish();

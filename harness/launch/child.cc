@@ -7,6 +7,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 
 namespace wt::harness::launch {
 namespace {
@@ -37,6 +38,11 @@ Status cannot_run(const std::string& program, int error) {
 }
 
 }  // namespace
+
+std::string own_program() {
+  std::error_code ignored;
+  return std::filesystem::read_symlink("/proc/self/exe", ignored).string();
+}
 
 StatusOr<Child> Child::start(const std::vector<std::string>& command,
                              const std::vector<std::string>& variables) {

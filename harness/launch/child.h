@@ -9,6 +9,9 @@
 
 namespace wt::harness::launch {
 
+// Returns the path of this program.
+std::string own_program();
+
 class Child {
  public:
   // With the program's own environment and these variables, NAME=VALUE. It is looked for as a shell does.

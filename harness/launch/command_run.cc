@@ -110,11 +110,6 @@ bool is_interrupt_pending() {
                              [&pending](int signal) { return sigismember(&pending, signal) == 1; });
 }
 
-std::string own_program() {
-  std::error_code ignored;
-  return std::filesystem::read_symlink("/proc/self/exe", ignored).string();
-}
-
 // The words of `wrapper` run the shell of the check.
 CheckOutput check_on(const RunClock& clock, std::vector<std::string> wrapper, const std::string& command,
                      const std::string& folder, const std::vector<std::string>& variables,

@@ -3,6 +3,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include <csignal>
 #include <cstdio>
 #include <fstream>
 
@@ -13,12 +14,17 @@
 namespace wt::harness::process {
 namespace {
 
-bool is_being_traced(pid_t process) {
+// Returns "0" for a process that is gone.
+std::string status_field(pid_t process, const std::string& name) {
   std::ifstream status("/proc/" + std::to_string(process) + "/status");
   for (std::string line; std::getline(status, line);) {
-    if (line.starts_with("TracerPid:")) return line != "TracerPid:\t0";
+    if (line.starts_with(name + ":\t")) return line.substr(name.size() + 2);
   }
-  return false;
+  return "0";
+}
+
+bool is_being_traced(pid_t process) {
+  return status_field(process, "TracerPid") != "0";
 }
 
 // The kernel knows only the running thread. For each other one, this command loads the registers that
@@ -77,6 +83,7 @@ void add_gdb_options(Spawn& gdb, const Program& program, const Scratch& folder) 
   std::ofstream(folder.path() + "/threads.gdb") << kThreadsCommand;
   add("-ix", folder.path() + "/threads.gdb");
   add("-iex", "handle SIGSYS nostop noprint pass");
+  add("-iex", "handle SIGURG stop nopass");
   add("-iex", "set libthread-db-search-path /nonexistent");  // The kernel knows none of the threads.
   // The JVM raises SIGSEGV in normal work, and so do rdtsc and lock sites, with the code SI_KERNEL.
   add("-iex", "handle SIGSEGV nostop noprint pass");
@@ -106,29 +113,45 @@ pid_t acting_process(const std::vector<pid_t>& processes) {
   return acting.empty() ? processes.back() : acting.back();
 }
 
+bool is_gdb(const std::string& command) {
+  return command.substr(0, command.find(' ')).ends_with("gdb");
+}
+
+// No real SIGURG has a handler, so it is harmless if gdb has left.
+void stop_in_debugger(pid_t process) {
+  if (!is_being_traced(process)) return;
+  ::kill(process, SIGURG);
+  // The process runs for a moment between the signal and its stop.
+  while (is_being_traced(process) && !status_field(process, "State").starts_with('S') &&
+         !status_field(process, "State").starts_with('Z'))
+    ::usleep(10'000);
+}
+
 void run_debugger(const std::string& command, const std::string& instance, pid_t process,
                   const Program& program, int library) {
   const Scratch folder;
-  const bool is_gdb = command.substr(0, command.find(' ')).ends_with("gdb");
   Spawn debugger = debugger_for(command + R"( "$@")", process, library);
   debugger.descriptors[1] = 2;  // Standard output may be the search's JSON.
-  if (is_gdb) add_gdb_options(debugger, program, folder);
+  if (is_gdb(command)) add_gdb_options(debugger, program, folder);
   std::fprintf(stderr, "%s stands at the fault, as process %d. The run goes on when the debugger ends.%s\n",
-               instance.c_str(), process, is_gdb ? " Enter 'threads' for all stacks." : "");
+               instance.c_str(), process, is_gdb(command) ? " Enter 'threads' for all stacks." : "");
   if (const int status = await_child(spawn_child(debugger)); status != 0)
     std::fprintf(stderr, "wavetank: warning: the debugger has ended with %s.\n",
                  describe_status(status).c_str());
 }
 
-pid_t attach_debugger(pid_t instance, const Program& program, int library) {
+pid_t attach_debugger(pid_t instance, const Program& program, int library, const std::string& command) {
   const Scratch folder;
-  Spawn gdb = debugger_for(R"(eval "exec ${WAVETANK_GDB:-gdb} \"\$@\"")", instance, library);
+  Spawn gdb = debugger_for(
+      command.empty() ? R"(eval "exec ${WAVETANK_GDB:-gdb} \"\$@\"")" : "exec " + command + R"( "$@")",
+      instance, library);
   add_gdb_options(gdb, program, folder);
   const pid_t debugger = spawn_child(gdb);
   for (int status = 0; !is_being_traced(instance); ::usleep(10'000)) {
     if (::waitpid(debugger, &status, WNOHANG) == 0) continue;
-    throw Problem{"process.start", "cannot be debugged, because gdb ended with " + describe_status(status) +
-                                       ". Install it, or set WAVETANK_GDB to its command."};
+    throw Problem{"process.start",
+                  "cannot be debugged, because gdb ended with " + describe_status(status) +
+                      (command.empty() ? ". Install it, or set WAVETANK_GDB to its command." : ".")};
   }
   return debugger;
 }

@@ -6,7 +6,11 @@
 namespace wt::harness::process {
 
 // Returns gdb's process once it has attached. `library` is the descriptor of the shim's library.
-pid_t attach_debugger(pid_t instance, const Program& program, int library);
+// Without a `command`, WAVETANK_GDB has it.
+pid_t attach_debugger(pid_t instance, const Program& program, int library, const std::string& command = "");
+bool is_gdb(const std::string& command);
+// Lets an attached gdb stop the process, and returns when it goes on.
+void stop_in_debugger(pid_t process);
 
 // Returns the real process of an instance that has had the latest turn.
 pid_t acting_process(const std::vector<pid_t>& processes);

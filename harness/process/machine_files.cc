@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <sstream>
 
 #include "harness/process/problem.h"
 
@@ -81,6 +82,20 @@ std::map<std::string, std::string> machine_files() {
 }
 
 }  // namespace
+
+void adopt_local_names(const std::string& root) {
+  std::ifstream real("/etc/hosts");
+  std::ofstream own(root + "/etc/hosts", std::ios::app);
+  for (std::string line; std::getline(real, line);) {
+    if (!line.starts_with("127.")) continue;
+    std::istringstream words(line.substr(0, line.find('#')));
+    std::string address;
+    words >> address;
+    for (std::string name; words >> name;) {
+      if (name != "localhost") own << address << ' ' << name << '\n';
+    }
+  }
+}
 
 void write_machine_files(const std::string& root) {
   const std::filesystem::path base = root;

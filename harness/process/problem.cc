@@ -16,8 +16,13 @@ constexpr const char* kFullDisk =
 
 const char* advice_for(Remedy remedy, FrontEnd front_end) {
   const bool is_library = front_end == FrontEnd::library;
+  const bool is_test = front_end == FrontEnd::test_command;
   switch (remedy) {
+    case Remedy::other_machine:
+      return is_test ? " Without 'wavetank test', it runs in real time."
+                     : " Search in real time with wavetank explore.";
     case Remedy::real_time:
+      if (is_test) return " Turn off the feature that needs it, or run this test without 'wavetank test'.";
       return is_library ? " Turn off the feature that needs it, or search in real time with wavetank explore."
                         : " Turn off the feature that needs it, or leave out --virtual-time.";
     case Remedy::peer:
@@ -54,6 +59,8 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
   const char* const uncontrolled = ", which the simulation does not control.";
   const char* const undeclared = ", but only 127.0.0.1 exists in the simulation.";
   const auto octet = [number](int index) { return (number >> (40 - 8 * index)) & 0xff; };
+  const std::string address =
+      StrCat(octet(0), ".", octet(1), ".", octet(2), ".", octet(3), ":", number & 0xffff);
   switch (problem.kind) {
     case problem_system_call:
       return {
@@ -63,10 +70,7 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
     case problem_operation:
       return {"process.system_call", StrCat("uses ", text, " ", number, uncontrolled), Remedy::real_time};
     case problem_address:
-      return {"process.address",
-              StrCat("sends to ", octet(0), ".", octet(1), ".", octet(2), ".", octet(3), ":", number & 0xffff,
-                     undeclared),
-              Remedy::peer};
+      return {"process.address", StrCat("sends to ", address, undeclared), Remedy::peer};
     case problem_host_name:
       return {"process.address",
               StrCat("looks up the host '", text,
@@ -110,9 +114,22 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
                          ", which the simulation lacks, and gets ENOSYS.")};
     case problem_ignored_argument:
       return {"", StrCat("tries ", text, " ", number, ", which the simulation does not emulate.")};
+    case problem_unreachable_host:
+      return {"", StrCat("tried to reach ", address, undeclared)};
+    case problem_unknown_host:
+      return {"", StrCat("looked up the host '", text, "'", undeclared)};
+    case problem_absent_docker:
+      return {"", kDockerProblem};
+    case problem_clock_moved:
+      return {
+          "",
+          "called advance(), which also moves the clock of its clients and of the test runner's timeout."};
+    case problem_clock_kept:
+      return {"",
+              "called advance() while several clusters were running, so the clients' clock did not move."};
     default:
-      return {"process.start", StrCat("cannot run on this machine, because ", text,
-                                      ". Search in real time with wavetank explore.")};
+      return {"process.start", StrCat("cannot run on this machine, because ", text, "."),
+              Remedy::other_machine};
   }
 }
 

@@ -13,6 +13,7 @@ namespace wt::harness::process {
 enum class Remedy : std::uint8_t {
   none,
   real_time,
+  other_machine,
   peer,
   spin_limit,
   outside_path,
@@ -32,6 +33,12 @@ struct Problem {
   // Returns `what` and the advice.
   std::string text(FrontEnd front_end) const;
 };
+
+inline constexpr const char* kDeadlockCheck = "process.deadlock";
+inline constexpr const char* kDockerProblem =
+    "connects to Docker, whose containers would run outside the simulation. Start their servers as child "
+    "processes of "
+    "the test, or run this test without 'wavetank test'.";
 
 // Returns the advice as a sentence behind a space, or nothing.
 const char* advice_for(Remedy remedy, FrontEnd front_end);

@@ -3,6 +3,7 @@
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
 #include <elf.h>
 #include <sys/stat.h>
@@ -159,7 +160,19 @@ void prepend_entry(std::string& list, const std::string& entry, const char* sepa
   if (list.find(entry) == std::string::npos) list = absl::StrCat(entry, list.empty() ? "" : separator, list);
 }
 
-void add_runtime_settings(Program& program, Variables& variables) {
+// G1's refinement thread would spin until the service's threads move. Without it they refine by themselves.
+// Without the two intrinsics, the locks of java.util.concurrent pass through the shim.
+std::vector<std::string> java_options(ShimLoad load) {
+  std::vector<std::string> options = {"-XX:-UsePerfData", "-XX:TieredStopAtLevel=1",
+                                      "-XX:G1ConcRefinementThreads=0"};
+  if (load == load_none || load == load_overloaded)
+    options.insert(options.end(), {"-XX:+UnlockDiagnosticVMOptions",
+                                   "-XX:DisableIntrinsic=_compareAndSetInt,_compareAndSetLong"});
+  if (load == load_none) options.push_back(absl::StrCat("-Djava.io.tmpdir=", kScratchPath));
+  return options;
+}
+
+void add_runtime_settings(Program& program, Variables& variables, ShimLoad load) {
   const auto set = [&](const char* name, const std::string& value, const char* separator = nullptr) {
     if (separator == nullptr) variables.erase(name);
     prepend_entry(variables[name], value, separator);
@@ -171,16 +184,15 @@ void add_runtime_settings(Program& program, Variables& variables) {
     set("PYTHONDONTWRITEBYTECODE", "1");
     set("PYTHONUNBUFFERED", "1");
   }
-  // G1's refinement thread would spin until the service's threads move. Without it they refine by themselves.
-  // Without the two intrinsics, the locks of java.util.concurrent pass through the shim.
-  if (program.traits.runtime == runtime_java)
-    set("JAVA_TOOL_OPTIONS",
-        absl::StrCat(
-            "-XX:-UsePerfData -XX:TieredStopAtLevel=1 -XX:G1ConcRefinementThreads=0 "
-            "-XX:+UnlockDiagnosticVMOptions -XX:DisableIntrinsic=_compareAndSetInt,_compareAndSetLong "
-            "-Djava.io.tmpdir=",
-            kScratchPath),
-        " ");
+  if (program.traits.runtime == runtime_java) {
+    const std::vector<std::string> options = java_options(load);
+    // Java announces this variable in its output, which a test command shows.
+    if (load == load_none || program.arguments.empty()) {
+      set("JAVA_TOOL_OPTIONS", absl::StrJoin(options, " "), " ");
+    } else {
+      program.arguments.insert(program.arguments.begin() + 1, options.begin(), options.end());
+    }
+  }
   // RocksDB, which Kafka Streams uses, would start a shell to find that out.
   if (program.traits.runtime == runtime_java) set("ROCKSDB_MUSL_LIBC", "false");
   // Diagnostics need named pipes, and code that is mapped twice cannot be forked.
@@ -196,16 +208,18 @@ void add_runtime_settings(Program& program, Variables& variables) {
   if (!program.traits.is_sanitized) return;
   // The leak check needs ptrace, and clang's symbolizer would be one more process in each report.
   const std::string common =
-      absl::StrCat("halt_on_error=1:external_symbolizer_path=:exitcode=", kShimSanitizerExitCode);
+      load != load_none
+          ? "halt_on_error=1"
+          : absl::StrCat("halt_on_error=1:external_symbolizer_path=:exitcode=", kShimSanitizerExitCode);
   set("ASAN_OPTIONS", common + ":detect_leaks=0:verify_asan_link_order=0", ":");
   set("TSAN_OPTIONS", common, ":");
 }
 
-void complete_program(Program& program, Variables variables) {
+void complete_program(Program& program, Variables variables, ShimLoad load) {
   const Executable executable = inspect_executable(program.path);
   program.traits = executable.traits;
   if (executable.is_static) program.static_program = std::exchange(program.path, kCarrier);
-  add_runtime_settings(program, variables);
+  add_runtime_settings(program, variables, load);
   prepend_entry(variables["LD_PRELOAD"], "/proc/self/fd/" + std::to_string(kShimLibrary), ":");
   // Through rseq, the kernel would tell glibc the real processor.
   prepend_entry(variables["GLIBC_TUNABLES"], "glibc.pthread.rseq=0", ":");
@@ -241,22 +255,23 @@ std::string find_program(const std::string& name, const std::string& folder, con
   refuse_program(name, searches ? "is not on PATH" : "is no executable file");
 }
 
-Program prepare_program(const std::vector<std::string>& command, Variables variables) {
+Program prepare_program(const std::vector<std::string>& command, Variables variables, ShimLoad load) {
   Program program;
   program.path = command.front();
   program.arguments = command;
   resolve_scripts(program, program.path, [](const std::string& path) { return path; });
-  variables.try_emplace("TMPDIR", kScratchPath);
-  complete_program(program, std::move(variables));
+  if (load == load_none) variables.try_emplace("TMPDIR", kScratchPath);
+  complete_program(program, std::move(variables), load);
   return program;
 }
 
-std::optional<Program> answer_exec(Channel& channel, const Message& request, const std::string& folder) {
+std::optional<Program> answer_exec(Channel& channel, const Message& request, const std::string& folder,
+                                   ShimLoad load) {
   std::vector<std::string> words = absl::StrSplit(request.payload, '\0');
   words.pop_back();
   const auto real_path = [&](const std::string& path) -> std::string {
     constexpr std::string_view kInRun = WT_RUN_FOLDER "/";
-    if (path.starts_with(kInRun)) return folder + "/" + path.substr(kInRun.size());
+    if (load == load_none && path.starts_with(kInRun)) return folder + "/" + path.substr(kInRun.size());
     std::error_code ignored;
     if (path.starts_with("/proc/")) return std::filesystem::canonical(path, ignored);
     const std::string whole = std::filesystem::path(words[0]) / path;
@@ -272,7 +287,7 @@ std::optional<Program> answer_exec(Channel& channel, const Message& request, con
   program.arguments = {words.begin() + 3, first_variable};
   try {
     resolve_scripts(program, words[2], real_path);
-    complete_program(program, std::move(variables));
+    complete_program(program, std::move(variables), load);
   } catch (const Problem& problem) {
     if (problem.exec_error == 0) throw;
     channel.queue({ShimProgram{{}, 0, problem.exec_error}});

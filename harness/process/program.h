@@ -26,9 +26,10 @@ Variables inherited_variables();
 // Returns an absolute path, found as a shell in `folder` would find it.
 std::string find_program(const std::string& name, const std::string& folder, const Variables& variables);
 // Takes the command of a service, whose first word is an absolute path.
-Program prepare_program(const std::vector<std::string>& command, Variables variables);
+Program prepare_program(const std::vector<std::string>& command, Variables variables, ShimLoad load);
 // Responds to a ShimExec, and returns the program that takes over unless the exec fails. `folder` is the real
 // folder of the run.
-std::optional<Program> answer_exec(Channel& channel, const Message& request, const std::string& folder);
+std::optional<Program> answer_exec(Channel& channel, const Message& request, const std::string& folder,
+                                   ShimLoad load);
 
 }  // namespace wt::harness::process

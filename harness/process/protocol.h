@@ -43,6 +43,9 @@ enum ShimRuntime {
   runtime_node
 };
 
+// How busy the machine is on which a test command runs. A service of a search has no load.
+enum ShimLoad { load_none, load_idle, load_light, load_busy, load_overloaded };
+
 // What the shim must know about a program.
 struct ShimTraits {
   enum ShimRuntime runtime;
@@ -138,6 +141,24 @@ struct ShimClaim {
   uint64_t log;        // Unless it is 0, the file is a log, and this is its key.
 };
 
+// A thread of a test command waits for its standard input, which may precede ShimResume as a ShimInput.
+struct ShimRead {
+  int32_t is_needed;  // The command cannot go on without it.
+};
+
+enum ShimHaltReason { halt_start, halt_failure };
+
+// A process of a test command stands where a debugger may want it.
+struct ShimHalt {
+  enum ShimHaltReason reason;
+  int32_t real_pid;
+};
+
+// None of a test command's own threads has a deadline. The payload has a line for each.
+struct ShimStuck {
+  int32_t has_background;  // Threads of clusters, clients or runtimes are still at work.
+};
+
 // --- notices: the shim sends one and goes on ---
 
 // The payload has what was appended to the run's copy of a log.
@@ -156,6 +177,11 @@ struct ShimUnbind {
 // The payload has the text.
 struct ShimOutput {
   int32_t pid;
+};
+
+// The same for a test command.
+struct ShimPrint {
+  int32_t descriptor;
 };
 
 // What follows happens at this time, which is before the horizon.
@@ -181,6 +207,12 @@ enum ShimProblemKind {
   problem_no_locks,
   problem_absent_call,
   problem_ignored_argument,
+  // Only a test command has these.
+  problem_unknown_host,
+  problem_unreachable_host,
+  problem_absent_docker,
+  problem_clock_moved,
+  problem_clock_kept,
 };
 
 // The payload has a text. describe_problem() knows what it and the number mean for each kind.
@@ -263,6 +295,8 @@ struct ShimSetup {
   struct ShimTraits traits;
   int32_t pid;
   int32_t last_fork;  // See ShimTooLate. 0 stands for none.
+  enum ShimLoad load;
+  int32_t wait_limit_s;  // See ShimStuck.
 };
 
 struct ShimPaths {
@@ -321,6 +355,13 @@ struct ShimIncoming {
 
 // The first process is a shell that explore has put around the user's commands, and passes the signal on.
 enum { kShimCommands = -1 };
+// The processes that a terminal's Ctrl-C would reach.
+enum { kShimForeground = -2 };
+
+// The payload has the bytes, and is empty at the end of the input.
+struct ShimInput {
+  int32_t unused;
+};
 
 struct ShimSignal {
   int32_t number;
@@ -356,11 +397,12 @@ struct ShimReap {
 // clang-format off
 #define WT_SHIM_MESSAGES(X) \
   X(ShimHello) X(ShimExec) X(ShimIdle) X(ShimConnect) X(ShimBind) X(ShimSend) X(ShimChange) X(ShimChanged) \
+  X(ShimRead) X(ShimHalt) X(ShimStuck) X(ShimPrint) \
   X(ShimWork) X(ShimListen) X(ShimUnbind) X(ShimOutput) X(ShimAhead) X(ShimProblem) X(ShimBusy) \
   X(ShimGrown) X(ShimClaim) X(ShimAppend) X(ShimEnded) X(ShimSnapshot) X(ShimTooLate) X(ShimFrozen) X(ShimResult) \
   X(ShimShutdown) X(ShimClose) X(ShimConsumed) X(ShimSetup) X(ShimProgram) X(ShimConnected) X(ShimBound) \
   X(ShimRetry) X(ShimResume) X(ShimHorizon) X(ShimData) X(ShimIncoming) X(ShimSignal) \
-  X(ShimCopied) X(ShimFreeze) X(ShimMove) X(ShimFork) X(ShimReap)
+  X(ShimInput) X(ShimCopied) X(ShimFreeze) X(ShimMove) X(ShimFork) X(ShimReap)
 // clang-format on
 
 // The kind of a message is the name of its struct after a `k`.

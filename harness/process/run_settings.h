@@ -12,7 +12,7 @@
 namespace wt::harness::process {
 
 // Advice in a message names the options of the front end in use.
-enum class FrontEnd : std::uint8_t { library, command_line };
+enum class FrontEnd : std::uint8_t { library, command_line, test_command };
 
 // Why a run was ended before it could have a verdict.
 enum class Cut : std::uint8_t { none, deadline, interruption };

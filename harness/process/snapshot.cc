@@ -48,21 +48,22 @@ Snapshot::Snapshot(Workspace& workspace, Launch launch, Birth birth, Plan plan, 
       birth_(birth),
       plan_(plan),
       folder_(workspace_.next_folder()),
-      program_(prepare_program(launch_.command, launch_.variables)),
+      program_(prepare_program(launch_.command, launch_.variables, launch_.load)),
       settings_({program_.settings}),
       output_(::memfd_create("output", MFD_CLOEXEC)) {
   if (!output_.is_open()) throw_system_problem("memfd_create", errno);
   launch_.fill(folder_);
   {
     const Descriptor other = channel_.open(launch_.patience_ns(), [this, &watch] { watch(pid_); });
+    const bool is_test = launch_.load != load_none;
     pid_ = spawn_child({program_.path,
                         program_.arguments,
                         program_.environment,
                         {{1, output_.get()},
-                         {2, output_.get()},
+                         {2, is_test ? STDERR_FILENO : output_.get()},
                          {kShimChannel, other.get()},
                          {kShimLibrary, workspace_.library()}},
-                        folder_.path() + "/" + launch_.name});
+                        is_test ? "." : folder_.path() + "/" + launch_.name});
   }
   workspace_.add_group(pid_);
   try {
@@ -85,7 +86,7 @@ void Snapshot::run_to_snapshot() {
     }
     if (const auto* const late = message->as<ShimTooLate>()) throw ShimTooLate{late->fork};
     if (const auto* const exec = message->as<ShimExec>()) {
-      const std::optional<Program> program = answer_exec(channel_, *message, folder_.path());
+      const std::optional<Program> program = answer_exec(channel_, *message, folder_.path(), launch_.load);
       if (program) settings_.insert(program->settings);
       has_sanitizer_ = has_sanitizer_ || (program && program->traits.is_sanitized != 0);
       runs_python_ = runs_python_ || (program && program->traits.runtime == runtime_python);
@@ -129,6 +130,8 @@ std::string Snapshot::early_output() const {
 void Snapshot::send_setup(Channel& channel, ShimSetup setup, const std::string& folder) const {
   setup.traits = program_.traits;
   setup.pid = birth_.pid;
+  setup.load = launch_.load;
+  setup.wait_limit_s = launch_.wait_limit_s;
   setup.last_fork = plan_.last_fork;
   ShimPaths paths{};
   copy_path(folder, paths.folder);

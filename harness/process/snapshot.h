@@ -22,6 +22,8 @@ struct Launch {
   std::map<std::string, std::string> files;
   DurationNs spin_limit_ns = 0;
   Sandbox sandbox{};
+  ShimLoad load = load_none;  // A test command has one, and runs in the real working folder.
+  std::int32_t wait_limit_s = 0;
   bool operator==(const Launch&) const = default;
 
   // Creates the service's own folder, with its files.

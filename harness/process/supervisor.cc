@@ -83,6 +83,7 @@ void Supervisor::guard(const Service& service, const std::function<void()>& acti
 
 void Supervisor::watch(const Service& service, const std::vector<pid_t>& processes) const {
   enforce(settings_.real_time);
+  if (service.spec.terminal != nullptr) return;
   const bool is_debugged =
       std::ranges::any_of(services_, [](const Service& one) { return one.spec.debugged_instance != 0; });
   if (!is_debugged)
@@ -212,7 +213,8 @@ TimeNs Supervisor::next_start_ns(const Service& service) {
 
 void Supervisor::fork_instance(Instance& instance, std::shared_ptr<FrozenTree> tree) {
   const ServiceSpec& spec = instance.service->spec;
-  const bool is_debugged = instance.number == spec.debugged_instance;
+  const bool is_debugged =
+      instance.number == spec.debugged_instance || (spec.terminal != nullptr && !settings_.debugger.empty());
   const auto watch_instance = [this, &instance] {
     watch(*instance.service, real_processes(instance.pid, instance.parent->processes()));
   };
@@ -321,6 +323,7 @@ void Supervisor::end(Instance& instance, const std::string& reason) {
 // An abort is how C++ ends after an uncaught exception.
 void Supervisor::note_own_end(const Instance& instance, const ShimEnded& end, const std::string& child) {
   const std::string subject = end.is_first_process != 0 ? "" : "has a child process, " + child + ", that ";
+  if (instance.service->spec.terminal != nullptr) return note_end_in_test(instance, end, subject);
   judge_end(end, subject, last_words(instance));
   if (WIFSIGNALED(end.status) && WTERMSIG(end.status) == SIGABRT && end.cause == cause_own)
     remarks_.notes.insert(instance.service_name + " " + subject + "ended with SIGABRT in at least one run.");

@@ -13,6 +13,7 @@
 #include "harness/process/problem.h"
 #include "harness/process/snapshot.h"
 #include "harness/process/succession.h"
+#include "harness/process/terminal.h"
 #include "harness/process/transcript.h"
 
 namespace wt::harness::process {
@@ -33,6 +34,7 @@ struct ServiceSpec {
   Role role = Role::service;
   bool is_durable = false;  // The peer's data survives a kill.
   bool is_unavailable_at_times = false, is_late_at_times = false;
+  Terminal* terminal = nullptr;  // Only the command of `wavetank test` has one.
 };
 
 struct Service {
@@ -72,6 +74,10 @@ struct Instance : Endpoint {
   pid_t pid = 0;  // It is 0 after the end, and -1 during a replay.
   std::optional<ShimEnded> own_end;
   pid_t debugger = 0;
+  pid_t debugged = 0;  // This real process of a test command is the debugger's.
+  Program latest_program;
+  std::set<std::int64_t> refused_ports;
+  std::optional<Problem> deadlock;  // The test command has been interrupted because of it.
   int processor = -1;
   TimeNs started_ns = 0;
   TimeNs ended_ns = kNever_ns;  // It stays so if the test has removed the service.
@@ -130,6 +136,12 @@ class Supervisor {
   // The process of this name is no service, and its calls to the services are read.
   const Service& mark_test(const std::string& name);
   bool has_held_test() const { return has_held_test_; }
+
+  // --- test_command.cc ---
+  // SIGINT reaches all processes of the foreground, as from a terminal, and any other signal the first one.
+  void send_signal(Service& service, int signal);
+  // Returns the real processes of all instances.
+  std::vector<pid_t> processes() const;
 
   void run();
   TimeNs next_due_ns() const;
@@ -215,6 +227,14 @@ class Supervisor {
   // --- readiness.cc ---
   bool is_ready(Instance& instance);
   void connect_test(Instance& test, std::int64_t port);
+
+  // --- test_command.cc ---
+  // Returns false for a message that means the same as from a service.
+  bool handle_for_test(Instance& instance, const Message& message);
+  void refuse_outside_connection(Instance& instance, std::int64_t port, const std::string& unix_socket);
+  void on_halt(Instance& instance, const ShimHalt& halt);
+  void on_stuck(Instance& instance, const ShimStuck& stuck, const std::string& threads);
+  void note_end_in_test(const Instance& instance, const ShimEnded& end, const std::string& subject);
 
   // --- effects.cc ---
   std::int64_t open_link(Instance& instance, std::int64_t port);

@@ -112,6 +112,7 @@ TimeNs Supervisor::horizon_ns(const Instance& instance) const {
 }
 
 void Supervisor::handle(Instance& instance, const Message& message) {
+  if (instance.service->spec.terminal != nullptr && handle_for_test(instance, message)) return;
   const std::string& payload = message.payload;
   std::visit(
       Handlers{[&](const ShimHello&) { greet(instance); },
@@ -171,18 +172,20 @@ void Supervisor::greet(Instance& instance) {
 }
 
 void Supervisor::note_settings(const Instance& instance, const std::string& settings) {
-  if (!settings.empty())
+  if (!settings.empty() && instance.service->spec.terminal == nullptr)
     remarks_.notes.insert(absl::StrCat(instance.service_name, " runs with ", settings, "."));
 }
 
 void Supervisor::on_exec(Instance& instance, const Message& request) {
   const bool is_replayed = instance.parent == nullptr;
   const std::optional<Program> program = is_replayed ? instance.transcript->next_program()
-                                                     : answer_exec(instance.channel, request, folder_.path());
+                                                     : answer_exec(instance.channel, request, folder_.path(),
+                                                                   instance.service->spec.launch.load);
   if (instance.transcript && !is_replayed) instance.transcript->note_program(program);
   if (!program) return;
   note_settings(instance, program->settings);
   instance.has_sanitizer = instance.has_sanitizer || program->traits.is_sanitized != 0;
+  if (instance.service->spec.terminal != nullptr) instance.latest_program = *program;
   if (request.as<ShimExec>()->is_first_process != 0) instance.program = *program;
 }
 

@@ -13,6 +13,7 @@
 #include "harness/process/machine_files.h"
 #include "harness/process/problem.h"
 #include "harness/process/spawn.h"
+#include "harness/system/test_run.h"
 
 extern "C" const unsigned char wavetank_shim[];
 extern "C" const unsigned long wavetank_shim_bytes;
@@ -89,8 +90,13 @@ Workspace::Workspace()
     : scratch_("processes", place_for_runs()), library_(::memfd_create("wavetank-shim", MFD_CLOEXEC)) {
   if (wavetank_shim_bytes == 0) {
     throw Problem{"process.start",
-                  "cannot run, because the simulation of system calls exists only for Linux on x86-64. Use "
-                  "wavetank explore."};
+                  "cannot run, because the simulation of system calls exists only for Linux on x86-64.",
+                  Remedy::other_machine};
+  }
+  if (is_in_test_run()) {
+    throw Problem{"process.start",
+                  "cannot run below 'wavetank test', because a campaign controls its processes "
+                  "itself. Run this test without that command."};
   }
   if (::write(library_.get(), wavetank_shim, wavetank_shim_bytes) !=
       static_cast<ssize_t>(wavetank_shim_bytes))

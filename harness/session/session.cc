@@ -41,6 +41,7 @@ StatusOr<std::unique_ptr<Session>> Session::start(SessionOptions options) {
     settle_key_stores(options);
   }
   if (Status valid = validate(options); !valid.ok()) return valid;
+  if (options.clock != ClockMode::virtual_time) process_wall_clock().begin_case();
   std::unique_ptr<Session> session(new Session(std::move(options)));
   if (Status begun = session->begin(); !begun.ok()) return begun;
   return session;

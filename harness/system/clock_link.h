@@ -1,4 +1,5 @@
-// What the preload library of harness/skip offers to a cluster in its process. This header is also C.
+// What the preload library of harness/skip, or the shim under `wavetank test`, offers to a cluster in its
+// process. This header is also C.
 //
 // The cluster may be of another release than the library, so a change needs a function with a new name.
 #pragma once
@@ -11,6 +12,14 @@
 #define WT_CLOCK_LINK_FUNCTION "wavetank_clock_link_v1"
 // The library also exports `void NAME(const void* cluster, bool is_running)`, unless it is older than 0.4.0.
 #define WT_CLOCK_CLUSTER_FUNCTION "wavetank_clock_note_cluster_v1"
+
+// access() finds this path only under `wavetank test`. Paths serve the fixtures of every language.
+#define WT_TEST_PATH "/proc/wavetank"
+// There, access() to this path begins a case, whose timing does not depend on earlier ones. Its name may
+// follow.
+#define WT_TEST_CASE_PATH WT_TEST_PATH "/case/"
+// The timers of a thread with this name do not show that a test gets anywhere.
+#define WT_CLUSTER_THREAD "wt:cluster"
 
 struct ClockLink {
   // How far the shared clock is ahead of the machine's.

@@ -16,7 +16,9 @@
 #include <map>
 #include <system_error>
 
+#include "harness/system/test_run.h"
 #include "harness/timeline/text.h"
+#include "sim/kernel/hash.h"
 
 namespace wt::harness {
 namespace {
@@ -89,6 +91,18 @@ std::error_code write_kept_file(std::string& pattern, std::string_view bytes) {
   return {error, std::generic_category()};
 }
 
+// A repeated run of `wavetank test` must print the same name, although the earlier file is still there.
+std::error_code name_by_content(std::string& path, std::string_view bytes) {
+  constexpr std::string_view kLetters = "0123456789abcdefghijklmnopqrstuvwxyz";
+  const std::string drawn = path;
+  std::uint64_t hash = hash_text(bytes);
+  for (std::size_t place = 1; place < kKeptRandomPart.size(); ++place, hash /= kLetters.size())
+    path[path.size() - kKeptSuffix.size() - place] = kLetters[hash % kLetters.size()];
+  std::error_code error;
+  std::filesystem::rename(drawn, path, error);
+  return error;
+}
+
 }  // namespace
 
 StatusOr<std::string> save_recording(std::string_view bytes, std::string_view name,
@@ -97,6 +111,7 @@ StatusOr<std::string> save_recording(std::string_view bytes, std::string_view na
   const std::filesystem::path parent = recordings_folder(folder, error);
   std::string path = (parent / kept_name_pattern(name)).string();
   if (!error) error = write_kept_file(path, bytes);
+  if (!error && !bytes.empty() && is_in_test_run()) error = name_by_content(path, bytes);
   if (error) {
     return make_status(StatusCode::kUnavailable, "no recording can be created in '" +
                                                      printable(parent.string()) + "': " + error.message());

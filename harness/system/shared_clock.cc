@@ -3,6 +3,7 @@
 #include <dlfcn.h>
 
 #include "harness/system/clock_link.h"
+#include "harness/system/test_run.h"
 
 namespace wt::harness {
 namespace {
@@ -23,6 +24,7 @@ class SharedWallClock final : public WallClock {
   bool is_shared() override { return true; }
   DurationNs skipped_ns() override { return clock_link()->skipped_ns(); }
   DurationNs move(DurationNs by_ns) override { return clock_link()->move(by_ns); }
+  void begin_case() override { begin_test_case(); }
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// The clock that this process shares with others under `--skip-idle` or `wavetank clock` (harness/skip).
+// The clock that this process shares with others under `wavetank test`, `--skip-idle` or `wavetank clock`.
 #pragma once
 
 #include "harness/core/wall_clock.h"

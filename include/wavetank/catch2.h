@@ -107,6 +107,7 @@ class Catch2Timeline : public Catch2Listener {
     Catch2Listener::testCaseStarting(test);
     detail::catch2_case_name = test.name;
     may_fail_ = test.okToFail();
+    detail::begin_test_case(test.name);
   }
   // Every test case begins with a section of its own.
   void sectionStarting(const Catch::SectionInfo& section) override {

@@ -49,8 +49,11 @@ WAVETANK_API std::vector<AssertedFailure> take_asserted_failures();
 // Returns the first assertion since the last call that went to a run without the framework counting it.
 WAVETANK_API std::optional<Assertion> take_uncounted_assertion();
 
-// Keeps the recordings of the running clusters and of the one that the test has destroyed last. Returns the
-// lines to print.
+// Under `wavetank test`, what follows does not depend on the tests before it.
+WAVETANK_API void begin_test_case(const std::string& name);
+
+// Keeps the recordings of the running clusters, and of those that the test and an exception have destroyed
+// last. Returns the lines to print.
 WAVETANK_API std::string failure_recordings(const std::string& test);
 
 // Returns the scenario files below a folder in order. If there is none or the folder cannot be read, the

@@ -86,6 +86,7 @@ class GoogleTestTimeline : public ::testing::EmptyTestEventListener {
  public:
   void OnTestStart(const ::testing::TestInfo& test) override {
     start_afresh(std::string(test.test_suite_name()) + "." + test.name());
+    detail::begin_test_case(test_);
   }
   void OnTestEnd(const ::testing::TestInfo& test) override {
     const std::optional<detail::Assertion> uncounted = detail::take_uncounted_assertion();

@@ -59,6 +59,7 @@ nav:
       - Faults and failover: embed/faults.md
       - Fence a zombie: embed/fencing.md
       - Time: embed/clock.md
+      - Deterministic tests: embed/deterministic.md
       - Replace Testcontainers or a mock: embed/migrating.md
       - Bugs reproduced in real clients: embed/real-bugs.md
   - Replay:
@@ -123,6 +124,7 @@ nav:
           - Limits: reference/limits.md
       - Frozen features:
           - Searching in real time: reference/real-time.md
+          - wavetank test: reference/test-command.md
           - Skipping idle time: reference/skip-idle.md
           - WebAssembly, for macOS and Windows: reference/wasm.md
           - The librdkafka model: reference/rdkafka.md

@@ -7,6 +7,8 @@
 #include "harness/cli/commands.h"
 #include "harness/cli/explore.h"
 #include "harness/cli/program/small_objects.h"
+#include "harness/cli/test_command.h"
+#include "harness/system/test_run.h"
 
 using wt::harness::cli::Arguments;
 
@@ -38,6 +40,10 @@ static int run(const Arguments& arguments) {
     case Arguments::Command::convert:
       return wt::harness::cli::convert_recording(arguments.convert);
     case Arguments::Command::fuzz:
+      if (wt::harness::is_in_test_run()) {
+        std::fprintf(stderr, "wavetank: %s\n", wt::harness::kSearchInTestRun);
+        return wt::harness::cli::kExitUsage;
+      }
       return arguments.fuzz.merged.empty() ? wt::harness::cli::fuzz(arguments.fuzz)
                                            : wt::harness::cli::merge_parts(arguments.fuzz);
     case Arguments::Command::report:
@@ -69,8 +75,10 @@ int main(int argc, char** argv) {
   const bool explores = argc > 1 && std::string_view(argv[1]) == "explore";
   if (explores && std::count(argv, argv + argc, std::string_view("--virtual-time")) > 0)
     wt::harness::cli::pool_small_objects();
-  const int code = explores ? wt::harness::cli::run_explore({argv + 2, argv + argc})
-                            : run(wt::harness::cli::parse_arguments({argv + 1, argv + argc}));
+  const bool tests = argc > 1 && std::string_view(argv[1]) == "test";
+  const int code = tests      ? wt::harness::cli::run_test_command({argv + 2, argv + argc})
+                   : explores ? wt::harness::cli::run_explore({argv + 2, argv + argc})
+                              : run(wt::harness::cli::parse_arguments({argv + 1, argv + argc}));
   if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return code;
   // Nobody has seen the results.
   std::fputs("wavetank: standard output could not be written\n", stderr);

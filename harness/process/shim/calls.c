@@ -277,6 +277,7 @@ static const Row kRows[] = {
     CALL(munlockall, succeed),
     CALL(rseq, is_unused),
     CALL(pkey_alloc, is_unused),
+    CALL(execveat, is_absent),
     CALL(openat2, is_absent),
     CALL(io_setup, is_absent),
     CALL(io_uring_setup, is_absent),
@@ -294,10 +295,10 @@ static bool reads_outside_file(const Call* call) {
 
 long perform_call(Call* call) {
   const Row* row = &kRows[call->number];
-  spend(effort_call);
+  spend(row->may_switch && !reads_outside_file(call) ? effort_call : effort_quiet_call);
   if (row->may_switch && !reads_outside_file(call)) {
     trace(call->number);
-    charge(kMicrosecond_ns);
+    if (!is_test()) charge(kMicrosecond_ns);
     maybe_switch();
   }
   const long result =

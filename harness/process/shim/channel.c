@@ -66,6 +66,7 @@ void post_text(enum ShimKind kind, const void* body, const char* text) {
 }
 
 void warn(enum ShimProblemKind problem, long number, const char* text) {
+  if (problem == problem_outside_file && is_test()) return;  // A test's files are meant to be real.
   post_text(kShimProblem, &(struct ShimProblem){problem, me->pid, number}, text);
 }
 
@@ -95,6 +96,10 @@ void receive_bytes(void* bytes, size_t size) {
 
 static void deliver_signal(const struct ShimSignal* signal) {
   if (signal->pid == kShimCommands) signal_commands(first_process, signal->number);
+  FOR_PROCESSES(member) {
+    if (signal->pid == kShimForeground && member->group == first_process->group)
+      raise_signal(member, NULL, signal->number, (Origin){.code = SI_KERNEL});
+  }
   Process* process = signal->pid == 0 ? first_process : find_process(signal->pid);
   if (process != NULL) raise_signal(process, NULL, signal->number, (Origin){.code = SI_USER});
 }
@@ -121,6 +126,8 @@ Message await_resume(void) {
       flush_channel();
     } else if (kind == kShimCopied) {
       follow_copies_everywhere();
+    } else if (kind == kShimInput) {
+      receive_input(message.header.payload_bytes);
     } else if (kind == kShimSignal) {
       deliver_signal(&message.ShimSignal);
     } else if (kind >= kShimSetup && kind <= kShimRetry) {

@@ -104,9 +104,23 @@ void give_baton(Process* taker, Thread* next) {
   REAL(futex, &taker->baton, FUTEX_WAKE, 1);
 }
 
+// The others die with the first process. In a test they get a moment, as for a cluster to end its recording.
+static void outlive_children(void) {
+  enum { kLooks = 100, kLook_ns = 10 * kMillisecond_ns };
+  me->is_zombie = true;
+  me->fatal_signal = 0;
+  remove_threads(me, self);
+  release_held(self);
+  for (int descriptor = 0; descriptor < kShimChannel; ++descriptor) set_descriptor(me, descriptor, NULL);
+  leave_orphans(me);
+  for (int look = 0; look < kLooks && !is_alone(); ++look) wait_for(wait_pause, tree->now_ns + kLook_ns);
+}
+
 void end_process(int status, enum ShimCause cause) {
   if (me == first_process) become_instance();
+  if (status != 0) offer_halt(halt_failure);
   for (int descriptor = 0; descriptor < kShimChannel; ++descriptor) report_close(descriptor);
+  if (me == first_process && is_test() && self->id != 0) outlive_children();
   report_end(me, status, cause);
   if (me == first_process) {
     flush_channel();
@@ -280,7 +294,7 @@ static Process* copy_process(void) {
   child->pid = pid;
   child->parent = me;
   child->real_pid = child->status = child->parent_death_signal = child->fatal_signal = 0;
-  child->is_subreaper = false;
+  child->is_subreaper = child->only_serves = false;
   child->vfork_caller = NULL;
   child->began_ns = tree->now_ns;
   child->cpu_ns = child->children_cpu_ns = 0;

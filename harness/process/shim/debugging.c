@@ -9,6 +9,10 @@ void admit_debugger(void) {
   if (tree->tracer != 0) REAL(prctl, PR_SET_PTRACER, tree->tracer);
 }
 
+void offer_halt(enum ShimHaltReason reason) {
+  if (is_test() && tree->tracer != 0) ASK(ShimHalt, reason, (int32_t)REAL(getpid, 0));
+}
+
 WT_INTERPOSE const struct {
   uintptr_t count, threads;
   const void* own_process;

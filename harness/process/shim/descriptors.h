@@ -82,6 +82,13 @@ void close_socket(Object* socket);
 long send_datagram(Object* socket, const Transfer* transfer);
 Handler on_socket, on_connect, on_bind, on_listen, on_accept, on_shutdown, on_socket_name;
 
+// --- loopback.c ---
+
+// The first two return whether they have succeeded.
+bool bind_on_loopback(Object* socket, int port);
+bool connect_on_loopback(Object* socket);
+void close_on_loopback(Object* socket, bool is_abort);
+
 // --- names.c ---
 
 long answer_name_query(Object* socket, const Transfer* query);
@@ -210,6 +217,9 @@ Handler on_open, on_file_write, on_file_attributes, on_seek, on_sync, on_lock, o
 
 // --- file_status.c ---
 
+static inline bool has_virtual_times(enum Place place) {
+  return place >= place_scratch || (place == place_outside && is_test());
+}
 // Gives a file of the run the virtual time. Without a path, `folder` is the file's own descriptor.
 void stamp_file(int folder, const char* path, bool is_new);
 // Does so for the folder that contains the path.

@@ -8,9 +8,48 @@
 
 #include "descriptors.h"
 
+// --- the times of a test command's files, which must keep their real ones for the user's build tool ---
+
+enum { kStampSlots = 1 << 14, kMostStamps = kStampSlots / 4 * 3 };
+
+static uint64_t hash_of_file(const struct stat* status) {
+  return next_random(&(uint64_t){status->st_ino ^ status->st_dev << 40}) | 1;
+}
+
+// Returns a free slot if the file has no stamp.
+static Stamp* find_stamp(const struct stat* status) {
+  const uint64_t file = hash_of_file(status);
+  for (uint64_t slot = file / 2;; ++slot) {
+    Stamp* stamp = &tree->test.stamps[slot % kStampSlots];
+    if (stamp->file == file || stamp->file == 0) return stamp;
+  }
+}
+
+// A full table starts anew, because recent files matter most.
+static void remember_change(int folder, const char* path) {
+  struct stat status;
+  if (REAL(newfstatat, folder, path == NULL ? "" : path, &status, AT_EMPTY_PATH) != 0) return;
+  if (tree->test.stamps == NULL) tree->test.stamps = allocate(kStampSlots * sizeof(Stamp));
+  tree->test.stamp_count %= kMostStamps;
+  if (tree->test.stamp_count == 0) memset(tree->test.stamps, 0, kStampSlots * sizeof(Stamp));
+  Stamp* stamp = find_stamp(&status);
+  tree->test.stamp_count += stamp->file == 0;
+  *stamp = (Stamp){hash_of_file(&status), to_ns(&status.st_mtim), tree->now_ns + tree->setup.boot_ns};
+}
+
+static void recall_change(struct stat* status) {
+  const Stamp* stamp = tree->test.stamps == NULL ? NULL : find_stamp(status);
+  if (stamp != NULL && stamp->file != 0 && stamp->real_ns == to_ns(&status->st_mtim))
+    status->st_atim = status->st_ctim = status->st_mtim = to_timespec(stamp->virtual_ns);
+}
+
 // --- times ---
 
 void stamp_file(int folder, const char* path, bool is_new) {
+  if (is_test()) {
+    remember_change(folder, path);
+    return;
+  }
   const struct timespec times[] = {is_new ? wall_time() : (struct timespec){0, UTIME_OMIT}, wall_time()};
   REAL(utimensat, folder, path, times);
 }
@@ -80,6 +119,7 @@ long on_set_times(Call* call) {
   const long result = REAL(utimensat, folder, path == NULL && location.path[0] == 0 ? NULL : location.path,
                            times, call->number == SYS_utimensat ? call->a[3].i : 0);
   if (result == 0) report_file_event(folder, location.path, IN_ATTRIB);
+  if (result == 0 && is_test() && times[1].tv_nsec == UTIME_NOW) remember_change(folder, location.path);
   if (result == 0 && path != NULL && location.place == place_outside) warn(problem_outside_file, 0, path);
   return result;
 }
@@ -113,6 +153,8 @@ static long status_of(int folder, const char* path, int flags, struct stat* stat
   if ((int)status->st_gid == tree->real_user_group) status->st_gid = me->effective_user_group;
   if (object != NULL && object->kind > kind_entropy) {
     describe_object(object, status);
+  } else if (is_test() && location.place != place_machine) {
+    recall_change(status);
   } else if (location.place >= place_scratch) {
     give_virtual_times(status, folder, location.path, flags);
     take_inode_of_original(status);

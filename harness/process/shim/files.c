@@ -21,7 +21,7 @@ static void conclude_change(void) {
 }
 
 static void stamp_after(int change, int folder, const Location* location) {
-  if (location->place < place_scratch || change == kNoChange || change == kChangeOfAttributes) return;
+  if (!has_virtual_times(location->place) || change == kNoChange || change == kChangeOfAttributes) return;
   if (change == change_write || change == kChangeOfEntries)
     stamp_file(folder, location->path, change != change_write);
   if (change != change_write) stamp_parent(folder, location->path);
@@ -107,6 +107,7 @@ long call_with_paths(Call* call, const Paths* paths, Handler* handler) {
   Argument* first = &call->a[paths->first - 1];
   Argument* last = paths->second == 0 ? first : &call->a[paths->second - 1];
   if (first->p == NULL || last->p == NULL) return -EFAULT;
+  if (paths->change == kNoChange && is_test() && serve_test_path(first->p)) return 0;
   const int first_folder = paths->is_at ? first[-1].i : AT_FDCWD,
             last_folder = paths->is_at ? last[-1].i : AT_FDCWD;
   if (is_vain_chmod(call, first_folder, first)) return 0;
@@ -161,7 +162,7 @@ long on_file_attributes(Call* call) {
 // The kernel must be able to follow a link into the run's folder.
 long on_symlink(Call* call) {
   const char* target = call->a[0].p;
-  if (target != NULL && after_prefix(target, WT_RUN_FOLDER "/") != NULL) {
+  if (target != NULL && !is_test() && after_prefix(target, WT_RUN_FOLDER "/") != NULL) {
     static char real_target[PATH_MAX];
     call->a[0].p =
         join_text(real_target, sizeof real_target, tree->paths.folder, after_prefix(target, WT_RUN_FOLDER));
@@ -181,8 +182,17 @@ static long adopt_file(long descriptor, enum Place place, const char* name) {
 
 void adopt_inherited_files(void) {
   note_working_folder();
-  adopt_file(0, place_outside, "null");
-  for (int output = 1; output <= 2; ++output) attach_object(output, new_object(kind_output, O_WRONLY));
+  if (is_test()) {
+    tree->test.input = new_object(kind_pipe, O_RDONLY);
+    ++tree->test.input->references;
+    attach_object(0, tree->test.input);
+  } else {
+    adopt_file(0, place_outside, "null");
+  }
+  for (int output = 1; output <= 2; ++output) {
+    attach_object(output, new_object(kind_output, O_WRONLY));
+    object_of(output)->value = output;
+  }
 }
 
 // Returns -ENODEV for an ordinary file.
@@ -264,7 +274,7 @@ long on_open(Call* call) {
     report_file_event((int)descriptor, "", exists ? IN_MODIFY : IN_CREATE);
   if (location.place == place_outside && (!exists || !S_ISCHR(status.st_mode)))
     warn(problem_outside_file, 0, path);
-  if (location.place < place_scratch) return descriptor;
+  if (!has_virtual_times(location.place)) return descriptor;
   if (!exists || (flags & O_TRUNC) != 0) stamp_file((int)descriptor, NULL, !exists);
   if (!exists) stamp_parent(folder, location.path);
   return descriptor;
@@ -280,6 +290,7 @@ long on_memfd(Call* call) {
 // The supervisor holds the run's files against their limit.
 static void note_growth(int descriptor, long bytes, long reserved_bytes) {
   struct stat status;
+  if (is_test()) return;
   tree->written_bytes += larger(bytes, kPage_bytes) + reserved_bytes;
   if (tree->written_bytes < kGrowthPerNotice_bytes || REAL(fstat, descriptor, &status) != 0) return;
   tree->written_bytes = 0;
@@ -314,7 +325,7 @@ long on_file_write(Call* call) {
   const long result = require_space(pass(call), place);
   if (result > 0 && place == place_scratch && file->value != 0) forward_to_log(call, file->value, result);
   if (result >= 0 && file->is_written) report_file_event(descriptor, "", IN_MODIFY);
-  if (result >= 0 && place >= place_scratch) stamp_file(descriptor, NULL, false);
+  if (result >= 0 && has_virtual_times(place)) stamp_file(descriptor, NULL, false);
   if (tree->is_instance && !is_same_text(file->name, "null")) note_growth(descriptor, result, 0);
   if (place != place_folder) return result;
   // A database may write uninitialised padding with pwrite, so only its sizes are compared between runs.

@@ -3,6 +3,7 @@
 #include <pthread.h>
 #include <sched.h>
 #include <semaphore.h>
+#include <stdlib.h>
 #include <threads.h>
 
 #include "shim.h"
@@ -88,4 +89,14 @@ unsigned draw_from_device(void) {
     fill_random(&value, sizeof value);
   }
   return value;
+}
+
+// librdkafka seeds its backoffs and its choice of brokers from a thread's address or from OpenSSL, and so
+// from all earlier cases of a test command.
+WT_INTERPOSE int rand_r(unsigned* seed) {
+  if (self != NULL && is_test() &&
+      (self->is_of_client || is_in_library(__builtin_return_address(0), "librdkafka")))
+    return (int)(draw_for_running_thread() & RAND_MAX);
+  CALL_NEXT(rand_r, seed);
+  return result;
 }

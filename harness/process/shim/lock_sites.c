@@ -97,6 +97,7 @@ static bool find_java_interpreter(void) {
 void find_lock_sites(void) {
   const enum ShimRuntime runtime = me->traits.runtime;
   const bool is_java = runtime == runtime_java;
+  if (is_test() && !tree->searches_locks) return;
   if (has_searched || me->traits.is_sanitized || me->traits.checks_code) return;
   if (is_java ? !find_java_interpreter() : runtime != runtime_native && runtime != runtime_go) return;
   has_searched = true;

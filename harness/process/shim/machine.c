@@ -123,6 +123,11 @@ bool is_same_text(const char* text, const char* other) {
   return rest != NULL && *rest == 0;
 }
 
+bool contains_text(const char* text, const char* word) {
+  while (*text != 0 && after_prefix(text, word) == NULL) ++text;
+  return *text != 0;
+}
+
 const char* base_name(const char* path) {
   const char* name = path;
   for (; *path != 0; ++path) {

@@ -67,6 +67,7 @@ _Noreturn void load_registers(const greg_t* registers);
 // Returns what follows the prefix, or null.
 const char* after_prefix(const char* text, const char* prefix);
 bool is_same_text(const char* text, const char* other);
+bool contains_text(const char* text, const char* word);
 const char* base_name(const char* path);
 // Cuts the result to the capacity, and returns it.
 char* join_text(char* out, size_t capacity, const char* first, const char* second);

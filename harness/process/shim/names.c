@@ -1,4 +1,5 @@
 // The name server. A name without a dot is that of a container in a compose file, and all of those are here.
+// A test command has no containers, and may expect a lookup to fail.
 #include "descriptors.h"
 
 enum { kHeader_bytes = 12, kLongestName_bytes = 255, kTypeAndClass_bytes = 4, kAddressType = 1 };
@@ -9,7 +10,7 @@ static bool is_local_name(const char* name) {
     if (is_same_text(name, ".localhost") || is_same_text(name, ".docker.internal")) return true;
     has_dot |= *name == '.';
   }
-  return !has_dot;
+  return !has_dot && !is_test();
 }
 
 // The format is that of RFC 1035, section 4.1. Any question but that for an IPv4 address gets no record.
@@ -22,10 +23,13 @@ long answer_name_query(Object* socket, const Transfer* query) {
   const long length = (long)strlen(join_text(name, sizeof name, packet + kHeader_bytes, ""));
   for (long place = 0; place < length; place += 1 + (unsigned char)packet[kHeader_bytes + place])
     name[place] = '.';
-  if (!is_local_name(name + 1)) give_up(problem_host_name, 0, name + 1);
+  const bool exists = is_local_name(name + 1);
+  if (!exists && !is_test()) give_up(problem_host_name, 0, name + 1);
+  if (!exists) warn(problem_unknown_host, 0, name + 1);
   const char* type = packet + kHeader_bytes + length + 1;
-  const bool has_record = type[0] == 0 && type[1] == kAddressType;
-  const char flags_and_counts[] = {(char)0x85, (char)0x80, 0, 1, 0, (char)has_record, 0, 0, 0, 0};
+  const bool has_record = exists && type[0] == 0 && type[1] == kAddressType;
+  const char flags_and_counts[] = {
+      (char)0x85, (char)(exists ? 0x80 : 0x83), 0, 1, 0, (char)has_record, 0, 0, 0, 0};
   memcpy(packet + 2, flags_and_counts, sizeof flags_and_counts);
   long size = type + kTypeAndClass_bytes - packet;
   memcpy(packet + size, kRecord, sizeof kRecord);

@@ -93,7 +93,7 @@ static Location locate_device(const char* path, const char* device) {
   }
   if (below(device, "/fd") != NULL) return locate_in_process(me, device);
   const char* shared = below(device, "/shm");
-  if (shared == NULL) return (Location){.path = path, place_outside, -1};
+  if (shared == NULL || is_test()) return (Location){.path = path, place_outside, -1};
   tree->resists_freezing = true;
   return (Location){.path = format_text(next_buffer(), kBuffer_bytes, "%s/" WT_SHARED_MEMORY_FOLDER "%s",
                                         tree->paths.folder, shared),
@@ -115,7 +115,7 @@ Location locate(int folder, const char* path) {
     if (place != place_machine || base == NULL || path[0] == 0) return (Location){.path = path, place, -1};
     path = format_text(joined, sizeof joined, "%s/%s", base->name, path);
   }
-  const char* rest = below(path, WT_RUN_FOLDER);
+  const char* rest = is_test() ? NULL : below(path, WT_RUN_FOLDER);
   if (rest == NULL) rest = below(path, tree->paths.folder);
   if (rest != NULL) return in_folder(tree->paths.folder, rest, place_in_run(rest));
   if ((rest = below(path, "/dev")) != NULL) return locate_device(path, rest);

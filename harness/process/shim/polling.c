@@ -68,18 +68,25 @@ static uint64_t bit_of_object(const Object* object) {
 // The thread's next wait for input or output ends when the object changes.
 static uint32_t look_at(const Object* object) {
   *word_of(self, object) |= bit_of_object(object);
+  self->awaits_input |= object == tree->test.input;
+  ++self->awaited_count;
   return events_of(object);
 }
 
 static void forget_looks(void) {
   memset(self->awaited_objects, 0, sizeof self->awaited_objects);
+  self->awaits_input = false;
+  self->awaited_count = 0;
+}
+
+static bool awaits_object(Thread* thread, const Object* object) {
+  return thread->wait == wait_io && (*word_of(thread, object) & bit_of_object(object)) != 0;
 }
 
 void mark_changed(Object* object) {
   ++object->edges;
   for (int i = 0; i < tree->thread_count; ++i) {
-    Thread* thread = tree->threads[i];
-    if (thread->wait == wait_io && (*word_of(thread, object) & bit_of_object(object)) != 0) wake(thread, 0);
+    if (awaits_object(tree->threads[i], object)) wake(tree->threads[i], 0);
   }
   for (int i = 0; object->watches > 0 && i < tree->watch_count; ++i) {
     if (tree->watches[i].target == object) mark_changed(tree->watches[i].epoll);
@@ -292,6 +299,7 @@ long on_epoll_wait(Call* call) {
   const Argument timeout = call->a[3];
   if (epoll == NULL) return -EBADF;
   if (epoll->kind != kind_epoll || call->a[2].i <= 0) return -EINVAL;
+  self->has_event_loop = true;
   if (call->number != SYS_epoll_wait) mask_during_call(call, call->a[4].p);
   if (call->number == SYS_epoll_pwait2)
     return repeat_until_ready(call, collect_watched, deadline_after(timeout.p));

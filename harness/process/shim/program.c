@@ -1,6 +1,7 @@
 // How a program comes under control: at its start, after an exec, or loaded by the shim.
 #include <asm/hwcap2.h>
 #include <linux/limits.h>
+#include <stdio.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -26,6 +27,7 @@ static void prepare_exec(void) {
   remove_threads(me, self);
   *self = (Thread){.id = me->pid,
                    .process = me,
+                   .key = self->key,
                    .blocked_signals = self->blocked_signals,
                    .pending_signals = self->pending_signals};
   tree->running = self;
@@ -132,7 +134,7 @@ static void plant_tree(const char* program) {
   tree->running = new_thread(me, me->pid);
   adopt_inherited_files();
   REAL(setrlimit, RLIMIT_CORE, &(struct rlimit){0});
-  REAL(umask, 022);
+  if (!is_test()) REAL(umask, 022);
 }
 
 static void take_control(void) {
@@ -157,6 +159,15 @@ static void take_control(void) {
 static void seed_guards(void) {
   enum { kGuards_offset = 0x28 };
   fill_random((char*)current_tls() + kGuards_offset + 1, kSeed_bytes - 1);
+}
+
+// The output is no terminal, but its lines must appear as they come. A sanitizer cannot take calls of libc
+// yet.
+static void begin_program_of_test(void) {
+  const Object* output = object_of(STDOUT_FILENO);
+  if (output != NULL && output->kind == kind_output && !me->traits.is_sanitized)
+    setvbuf(stdout, NULL, _IOLBF, 0);
+  if (me->traits.runtime != runtime_shell) offer_halt(halt_start);
 }
 
 // The linker's `initfirst` puts it before the constructors of all other libraries.
@@ -200,5 +211,6 @@ __attribute__((constructor)) static void start_shim(int count, char** arguments,
   }
   if (tree->setup.warm_up_ns == 0 || (is_service && is_compiled)) become_instance();
   fill_random((void*)*auxiliary(AT_RANDOM), kSeed_bytes);
+  if (is_test()) begin_program_of_test();
   if (is_static) enter_program(arguments, *auxiliary(AT_ENTRY));
 }

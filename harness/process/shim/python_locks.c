@@ -23,15 +23,16 @@ static bool awaits_interpreter(const Thread* thread) {
 // A thread that has waited for the interpreter lock for 5 ms asks its holder to let go. So that wait ends
 // early, and the interpreter switches as it otherwise would.
 void preempt_python(void) {
+  if (is_test() && !interleaves()) return;
   Thread* rival = NULL;
   uint64_t rivals = 0;
   for (int i = 0; i < tree->thread_count; ++i) {
     Thread* thread = tree->threads[i];
     if (thread == self || thread->process != me || thread->is_of_client) continue;
     if (thread->wait != wait_none && !awaits_interpreter(thread)) continue;
-    if (++rivals == 1 || next_random(&tree->lock_random) % rivals == 0) rival = thread;
+    if (++rivals == 1 || draw_switch(&tree->lock_random) % rivals == 0) rival = thread;
   }
-  if (rival == NULL || next_random(&tree->lock_random) % kPreemptionRarity != 0) return;
+  if (rival == NULL || draw_switch(&tree->lock_random) % kPreemptionRarity != 0) return;
   if (rival->wait != wait_none) wake(rival, -ETIMEDOUT);
   switch_to(rival);
 }

@@ -43,6 +43,7 @@ void trace(long value) {
 }
 
 void wake(Thread* thread, long result) {
+  if (is_test()) delay_wake_up(thread);
   thread->wait = wait_none;
   thread->wait_result = result;
 }
@@ -50,7 +51,7 @@ void wake(Thread* thread, long result) {
 // The supervisor must not take threads that compute for idle ones.
 static void report_work(void) {
   const int64_t window_ns = tree->now_ns - tree->window_began_ns;
-  if (window_ns < kBusyWindow_ns) return;
+  if (window_ns < kBusyWindow_ns || is_test()) return;
   if (tree->worked_ns > window_ns / 2) POST(ShimBusy, tree->polled_ns > tree->worked_ns / 2);
   tree->window_began_ns = tree->now_ns;
   tree->worked_ns = tree->polled_ns = 0;
@@ -86,12 +87,22 @@ Thread* choose_thread(void) {
       if (thread->wait != wait_none && thread->deadline_ns <= tree->now_ns) wake(thread, -ETIMEDOUT);
       if (thread->wait != wait_none) {
         due_ns = smaller(due_ns, thread->deadline_ns);
-      } else if (++runnable == 1 || next_random(&tree->schedule_random) % runnable == 0) {
+      } else if (thread->ready_ns > tree->now_ns) {
+        due_ns = smaller(due_ns, thread->ready_ns);
+      } else if (++runnable == 1 || (is_test() ? priority_of(thread) > priority_of(chosen)
+                                               : next_random(&tree->schedule_random) % runnable == 0)) {
         chosen = thread;
       }
     }
-    if (chosen != NULL) return chosen;
-    end_turn(due_ns);
+    if (chosen != NULL) {
+      if (is_test() && is_foreground(chosen)) tree->test.foreground_ran_ns = tree->now_ns;
+      return chosen;
+    }
+    if (!is_test()) {
+      end_turn(due_ns);
+    } else if (!attend_idle_test(due_ns)) {
+      end_turn(round_up_to_tick(due_ns));
+    }
     ticks_without_call = 0;
   }
 }
@@ -110,8 +121,15 @@ void switch_to(Thread* next) {
   install_signal_stack();
 }
 
+uint64_t draw_switch(uint64_t* generator) {
+  return is_test() ? draw_for_switch() : next_random(generator);
+}
+
 void maybe_switch(void) {
-  if (tree->thread_count > 1 && next_random(&tree->schedule_random) % kSwitchRarity == 0) switch_to(NULL);
+  if (tree->thread_count == 1 || (is_test() && !interleaves())) return;
+  if (draw_switch(&tree->schedule_random) % kSwitchRarity != 0) return;
+  if (is_test()) redraw_priorities();
+  switch_to(NULL);
 }
 
 static long suspend(enum Wait wait, int64_t deadline_ns) {
@@ -128,12 +146,14 @@ long wait_for(enum Wait wait, int64_t deadline_ns) {
     return -ETIMEDOUT;
   }
   self->effort = self->clock_effort = self->lock_effort = self->vain_effort = 0;
-  self->spun_ns = 0;
+  self->spun_ns = self->free_effort = 0;
+  self->wait_serial = ++tree->test.waits;
   return suspend(wait, deadline_ns);
 }
 
 long on_yield(Call* call) {
   spend(effort_vain_call);
+  if (is_test()) redraw_priorities();
   switch_to(NULL);
   return 0;
 }
@@ -163,10 +183,25 @@ static int64_t pause_after_effort(bool only_reads_clock) {
   return kShortestPause_ns + self->spun_ns / (self->vain_effort > kEffortPerPause / 2 ? 32 : 128);
 }
 
+// What a library does only once must not shift the first case of a test command against the others. So a
+// thread's first efforts after a wait take no time, except that no two readings of the clock are equal.
+static bool is_free(enum Effort effort) {
+  enum { kFreeEffort = 200000, kFreeClockRead_ns = 2 };
+  if (!is_test() || effort == effort_vain_call || self->free_effort >= kFreeEffort) return false;
+  if (effort == effort_clock && me->traits.runtime == runtime_dotnet) return false;
+  self->free_effort += effort == effort_clock || effort == effort_call ? 8 : 1;
+  if (effort == effort_clock) charge(kFreeClockRead_ns);
+  return true;
+}
+
 void spend(enum Effort effort) {
-  static const int kWeights[] = {
-      [effort_lock] = 1, [effort_clock] = 8, [effort_call] = 8, [effort_vain_call] = 200};
+  static const int kWeights[] = {[effort_lock] = 1,
+                                 [effort_clock] = 8,
+                                 [effort_quiet_call] = 8,
+                                 [effort_call] = 8,
+                                 [effort_vain_call] = 200};
   ticks_without_call = 0;
+  if (is_free(effort)) return;
   if (effort == effort_clock) {
     charge(me->traits.runtime == runtime_dotnet ? kDotnetClockRead_ns : kClockRead_ns);
     self->clock_effort += kWeights[effort];
@@ -185,6 +220,7 @@ void spend(enum Effort effort) {
 
 // The threads of the other runtimes sleep and lock for purposes of their own.
 void offer_slow_worker(void) {
+  if (is_test()) return;
   if (me->traits.runtime != runtime_native && me->traits.runtime != runtime_python) return;
   if (self->id != me->pid && !self->is_of_client) announce(kShimWork, &(struct ShimWork){{0}}.actor, NULL, 0);
 }

@@ -75,14 +75,55 @@ void wake(Thread* thread, long result);
 Thread* choose_thread(void);
 // Continues the thread, which may be one of another process. Without one, it chooses.
 void switch_to(Thread* next);
+// Returns a number that decides a switch of threads. Only a service takes it from the generator.
+uint64_t draw_switch(uint64_t* generator);
 void maybe_switch(void);
 // Moves the clock by the time that the running thread has worked.
 void charge(int64_t work_ns);
 // A thread that never waits would stop the clock, so it pauses whenever it has spent enough.
-enum Effort { effort_none, effort_lock, effort_clock, effort_call, effort_vain_call };
+enum Effort { effort_none, effort_lock, effort_clock, effort_quiet_call, effort_call, effort_vain_call };
 void spend(enum Effort effort);
 void offer_slow_worker(void);
 Handler on_yield;
+
+// --- timing.c, which only a test command uses ---
+
+enum { kTimingTick_ns = 1 << 16 };
+int64_t round_up_to_tick(int64_t time_ns);
+// The runnable thread with the highest one runs.
+uint64_t priority_of(Thread* thread);
+// Takes a thread that is about to be woken.
+void delay_wake_up(Thread* thread);
+// Takes a thread or a process that the running thread has started.
+void delay_start(Thread* child);
+// The running thread has just let another one go on, and may lose its processor.
+void maybe_lose_processor(void);
+// Whether the threads that are runnable now also switch at locks and calls.
+bool interleaves(void);
+// These two return another number at each call.
+uint64_t draw_for_running_thread(void);
+uint64_t draw_for_switch(void);
+void redraw_priorities(void);
+
+// --- cases.c ---
+
+// Returns the generator of random bytes for a request of this size.
+uint64_t* entropy_for(long size);
+// Takes a path of access(), and returns whether it was one of system/clock_link.h.
+bool serve_test_path(const char* path);
+
+// --- idling.c ---
+
+// Marks the running thread by its new name.
+void classify_thread(void);
+bool is_foreground(const Thread* thread);
+// No thread can run before `due_ns`. Returns whether that may have changed.
+bool attend_idle_test(int64_t due_ns);
+void receive_input(long size);
+
+// --- debugging.c ---
+
+void offer_halt(enum ShimHaltReason reason);
 
 // --- threads.c ---
 
@@ -153,6 +194,7 @@ Handler on_clock_gettime, on_clock_getres, on_gettimeofday, on_time, on_getcpu, 
 
 // --- timers.c ---
 
+bool has_foreground_timer(void);
 // Returns when the next timer is due.
 int64_t fire_timers(void);
 Handler on_alarm, on_itimer, on_timerfd_create, on_timerfd_time, on_timer_create, on_timer;
@@ -233,6 +275,8 @@ typedef struct {
   const Elf64_Phdr *begin, *end;
 } Image;
 
+// Whether the code lies in a shared library whose file's name contains the word.
+bool is_in_library(const void* code, const char* word);
 // Finds the one that exports the symbol.
 bool find_image(Image* image, const char* symbol);
 // Returns whether the row begins with two pointers into the image.

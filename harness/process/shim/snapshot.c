@@ -23,6 +23,9 @@ void receive_setup(void) {
   tree->lock_random = next_random(&seeds);
   tree->entropy = next_random(&seeds);
   tree->searches_locks = next_random(&seeds) % kLockSearchRarity == 0;
+  if (is_test()) tree->searches_locks = setup.load == load_overloaded;
+  memset(tree->test.entropies, 0, sizeof tree->test.entropies);
+  tree->test.case_began_ns = tree->test.foreground_ran_ns = tree->now_ns;
   tree->trace = 0;
   tree->worked_ns = tree->polled_ns = 0;
   for (int i = 0; i < tree->thread_count; ++i) {

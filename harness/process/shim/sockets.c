@@ -1,4 +1,5 @@
-// Sockets. The machine has only IPv4 on loopback, and each TCP connection is a link through the supervisor.
+// Sockets. The machine has only IPv4 on loopback, and each TCP connection of a service is a link through the
+// supervisor.
 #include <linux/netlink.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -50,8 +51,12 @@ static bool is_local(uint32_t address) {
   return address == INADDR_ANY || address >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
 }
 
-static void require_loopback(uint32_t address, int port) {
-  if (!is_local(address)) give_up(problem_address, (long)address << 16 | port, "");
+// A test may well expect the error.
+static bool is_reachable(uint32_t address, int port) {
+  if (is_local(address)) return true;
+  if (!is_test()) give_up(problem_address, (long)address << 16 | port, "");
+  warn(problem_unreachable_host, (long)address << 16 | port, "");
+  return false;
 }
 
 long send_datagram(Object* socket, const Transfer* transfer) {
@@ -63,7 +68,7 @@ long send_datagram(Object* socket, const Transfer* transfer) {
     socket->peer_port = port;
     return answer_name_query(socket, transfer);
   }
-  require_loopback(address, port);
+  if (!is_reachable(address, port)) return -ENETUNREACH;
   // Before version 15, PostgreSQL sends itself a datagram, and after an error does without its statistics.
   if (port == socket->port && is_same_text(me->name, "postgres")) return -EPERM;
   warn(problem_datagram, port, "");
@@ -137,7 +142,9 @@ Object* next_incoming(const Object* listener) {
 void close_socket(Object* socket) {
   const bool is_abort = socket->listener != NULL || option_of(socket, SOL_SOCKET, SO_LINGER, -1) == 0;
   if (socket->link != 0) POST(ShimClose, socket->link, is_abort);
-  if (socket->is_bound && socket->port != 0 && socket->kind != kind_udp) POST(ShimUnbind, socket->port);
+  if (is_test() && socket->kind == kind_tcp) close_on_loopback(socket, is_abort);
+  if (!is_test() && socket->is_bound && socket->port != 0 && socket->kind != kind_udp)
+    POST(ShimUnbind, socket->port);
   while (socket->is_listening && next_incoming(socket) != NULL) release_object(next_incoming(socket));
 }
 
@@ -153,6 +160,7 @@ bool connect_link(Object* socket, int port, const char* name) {
 }
 
 bool bind_port(Object* socket, int port, const char* name) {
+  if (is_test()) return socket->kind == kind_unix || bind_on_loopback(socket, port);
   become_instance();
   const bool reuses_port = name[0] != 0 || option_of(socket, SOL_SOCKET, SO_REUSEPORT, 0) != 0;
   post_text(kShimBind, &(struct ShimBind){port, reuses_port}, name);
@@ -196,7 +204,7 @@ long on_connect(Call* call) {
   if (socket->kind == kind_unix) return connect_unix(socket, address, call->a[2].i);
   if (socket->kind == kind_netlink || address->sin_family == AF_UNSPEC) return 0;
   if (check_address(call) != 0) return check_address(call);
-  if (socket->link != 0 || socket->is_listening) return -EISCONN;
+  if (socket->is_connected || socket->is_listening) return -EISCONN;
   const int error = socket->error;
   socket->error = 0;
   if (error != 0) return -error;
@@ -205,10 +213,11 @@ long on_connect(Call* call) {
   socket->peer_port = ntohs(address->sin_port);
   if (socket->address == INADDR_ANY) socket->address = INADDR_LOOPBACK;
   if (socket->kind == kind_udp) return 0;
-  require_loopback(socket->peer_address, socket->peer_port);
+  if (!is_reachable(socket->peer_address, socket->peer_port)) return -ENETUNREACH;
   socket->input_ended = socket->output_ended = false;
-  if (!connect_link(socket, socket->peer_port, "")) socket->input_ended = socket->output_ended = true;
-  if (!socket->is_bound) socket->port = (int)(kFirstClientPort + socket->link % kClientPorts);
+  if (!(is_test() ? connect_on_loopback(socket) : connect_link(socket, socket->peer_port, "")))
+    socket->input_ended = socket->output_ended = true;
+  if (!socket->is_bound && !is_test()) socket->port = (int)(kFirstClientPort + socket->link % kClientPorts);
   if ((socket->flags & O_NONBLOCK) == 0) return socket->is_connected ? 0 : -ECONNREFUSED;
   if (!socket->is_connected) socket->error = ECONNREFUSED;
   return -EINPROGRESS;
@@ -237,9 +246,11 @@ long on_listen(Call* call) {
   if (socket->type != SOCK_STREAM && socket->type != SOCK_SEQPACKET) return -EOPNOTSUPP;
   if (socket->is_connected || (socket->kind == kind_unix && !socket->is_bound)) return -EINVAL;
   if (!socket->is_bound && !bind_port(socket, 0, "")) return -EADDRINUSE;
+  // Another socket may have begun to listen on the port since the bind.
+  if (is_test() && !bind_port(socket, socket->port, "")) return -EADDRINUSE;
   socket->is_listening = true;
   socket->peer_pid = me->pid;
-  if (socket->port != 0) POST(ShimListen, socket->port);
+  if (socket->port != 0 && !is_test()) POST(ShimListen, socket->port);
   return 0;
 }
 
@@ -263,7 +274,8 @@ long on_shutdown(Call* call) {
   if (socket->kind == kind_tcp && !socket->is_connected && !socket->is_listening) return -ENOTCONN;
   if (socket->is_listening && how != SHUT_WR) {
     close_socket(socket);
-    socket->is_listening = socket->is_bound = false;
+    socket->is_listening = false;
+    socket->is_bound = is_test();
   }
   if (socket->link != 0 && how != SHUT_RD && !socket->output_ended) POST(ShimShutdown, socket->link);
   socket->input_ended |= how != SHUT_WR;
@@ -271,7 +283,7 @@ long on_shutdown(Call* call) {
   mark_changed(socket);
   if (socket->peer == NULL || socket->type == SOCK_DGRAM) return 0;
   socket->peer->input_ended |= how != SHUT_RD;
-  socket->peer->output_ended |= how != SHUT_WR;
+  socket->peer->output_ended |= how != SHUT_WR && socket->kind == kind_unix;
   mark_changed(socket->peer);
   return 0;
 }

@@ -9,12 +9,13 @@
 #include "shim.h"
 
 long fill_random(void* bytes, long size) {
-  for (long i = 0; i < size; ++i) ((unsigned char*)bytes)[i] = (unsigned char)next_random(&tree->entropy);
+  uint64_t* state = is_test() ? entropy_for(size) : &tree->entropy;
+  for (long i = 0; i < size; ++i) ((unsigned char*)bytes)[i] = (unsigned char)next_random(state);
   return size;
 }
 
-// A library in Rust, such as pydantic, seeds its hash tables while Python imports it. The standard ones accept
-// insecure bytes. Those of the crate ahash follow a call that only tests for the system call.
+// A library in Rust, such as pydantic, seeds its hash tables while Python imports it. The standard ones
+// accept insecure bytes. Those of the crate ahash follow a call that only tests for the system call.
 static bool seeds_rust_hashes(const Call* call) {
   enum { kInsecure = 4, kAhashSeed_bytes = 64 };
   static bool has_tested;
@@ -152,6 +153,7 @@ static void name_thread(const char* name) {
   join_text(self->name, sizeof self->name, name, "");
   if (self->id == me->pid) memcpy(me->name, self->name, sizeof me->name);
   self->is_of_client = after_prefix(name, "rdk:") != NULL;
+  if (is_test()) classify_thread();
   // Java gives these names to the threads of a service, whose order the seed must decide.
   if (after_prefix(name, "Thread-") != NULL || after_prefix(name, "pool-") != NULL ||
       after_prefix(name, "ForkJoinPool") != NULL)

@@ -1,5 +1,6 @@
 // Runtimes reach their native methods through tables without symbols, which are found by their content.
 #include <dlfcn.h>
+#include <link.h>
 
 #include "shim.h"
 
@@ -35,4 +36,12 @@ void visit_rows(const Image* image, void (*visit_row)(const Image*, void*)) {
       if (has_two_pointers(image, (void*)row)) visit_row(image, (void*)row);
     }
   }
+}
+
+bool is_in_library(const void* code, const char* word) {
+  for (const struct link_map* library = _r_debug.r_map; library != NULL; library = library->l_next) {
+    if ((uintptr_t)code >= library->l_addr && (uintptr_t)code < (uintptr_t)library->l_ld)
+      return contains_text(base_name(library->l_name), word);
+  }
+  return false;
 }

@@ -22,15 +22,42 @@ static long release_other_processes(const int* futex) {
   return count;
 }
 
+static bool awaits_futex(const Thread* thread, const int* futex, int bits) {
+  return thread->wait == wait_futex && thread->process == me && thread->futex == futex &&
+         (thread->futex_bits & bits) != 0;
+}
+
+// Returns an index in the table of threads. In a test, the longest waiter goes first, as in Linux.
+static int first_waiter(const int* futex, int bits) {
+  if (!is_test()) return (int)(next_random(&tree->schedule_random) % kMaxThreads);
+  int first = 0;
+  for (int i = 1; i < tree->thread_count; ++i) {
+    const Thread *thread = tree->threads[i], *known = tree->threads[first];
+    if (awaits_futex(thread, futex, bits) &&
+        (!awaits_futex(known, futex, bits) || thread->wait_serial < known->wait_serial))
+      first = i;
+  }
+  return first;
+}
+
+// A compiler that ran only when the test waits would leave its code interpreted.
+static void follow_wake_up(void) {
+  for (int i = 0; i < tree->thread_count && !self->is_of_runtime; ++i) {
+    Thread* thread = tree->threads[i];
+    if (!thread->is_of_runtime || thread->process != me || thread->wait != wait_none) continue;
+    switch_to(thread);
+    return;
+  }
+  maybe_lose_processor();
+}
+
 // Moves the waiters to `target` if there is one, and else wakes them.
 static long release_waiters(const int* futex, int most, int bits, const int* target) {
-  const int first = (int)(next_random(&tree->schedule_random) % kMaxThreads);
+  const int first = first_waiter(futex, bits);
   long count = 0;
   for (int i = 0; i < tree->thread_count && count < most; ++i) {
     Thread* thread = tree->threads[(first + i) % tree->thread_count];
-    if (thread->wait != wait_futex || thread->process != me || thread->futex != futex ||
-        (thread->futex_bits & bits) == 0)
-      continue;
+    if (!awaits_futex(thread, futex, bits)) continue;
     thread->futex = target;
     if (target == NULL) wake(thread, 0);
     ++count;
@@ -65,6 +92,7 @@ long on_futex(Call* call) {
   if (operation == FUTEX_CMP_REQUEUE && *futex != a[5].i) return -EAGAIN;
   long count = release_waiters(futex, a[2].i, operation == FUTEX_WAKE_BITSET ? a[5].i : ~0, NULL);
   if ((a[1].i & FUTEX_PRIVATE_FLAG) == 0) count = smaller(a[2].i, count + release_other_processes(futex));
+  if (count > 0 && !requeues && is_test()) follow_wake_up();
   return requeues ? count + release_waiters(futex, a[3].i, ~0, a[4].p) : count;
 }
 
@@ -115,6 +143,7 @@ Thread* new_thread(Process* process, int id) {
   if (self != NULL) {
     thread->blocked_signals = self->blocked_signals;
     memcpy(thread->name, self->name, sizeof thread->name);
+    if (is_test()) delay_start(thread);
   }
   return tree->threads[tree->thread_count++] = thread;
 }
@@ -175,7 +204,9 @@ long on_clone(Call* call) {
   if ((cloning.flags & CLONE_PARENT_SETTID) != 0) *cloning.parent_id = thread->id;
   if ((cloning.flags & CLONE_CHILD_SETTID) != 0) *cloning.child_id = thread->id;
   if ((cloning.flags & CLONE_CHILD_CLEARTID) != 0) thread->clear_on_exit = cloning.child_id;
-  return thread->id;
+  const int id = thread->id;
+  if (is_test()) maybe_lose_processor();
+  return id;
 }
 
 long on_thread_exit(Call* call) {

@@ -37,6 +37,16 @@ int64_t fire_timers(void) {
   return tree->next_timer_ns;
 }
 
+bool has_foreground_timer(void) {
+  bool has_one = false;
+  FOR_PROCESSES(process) {
+    for (int id = 0; id < kMaxTimers; ++id) has_one |= process->timers[id].timer.due_ns != 0;
+  }
+  FOR_OBJECTS(object)
+  has_one |= object->kind == kind_timer && object->timer.due_ns != 0 && !object->timer.is_background;
+  return has_one;
+}
+
 // Without a new setting the old one stays. The previous one goes to `out`, unless that is null.
 static long set_timer(Timer* timer, const struct itimerspec* in, bool is_absolute, struct itimerspec* out) {
   if (in != NULL && (!is_valid_time(&in->it_interval) || !is_valid_time(&in->it_value))) return -EINVAL;
@@ -101,6 +111,12 @@ static long use_timer(Timer* timer, const Call* call, bool sets) {
 long on_timerfd_time(Call* call) {
   Object* object = object_of(call->a[0].i);
   if (object == NULL || object->kind != kind_timer) return object == NULL ? -EBADF : -EINVAL;
+  if (is_test() && call->number == SYS_timerfd_settime) {
+    // The threads of Pulsar's C++ client have no names, but each sets the timer of its event loop.
+    const bool is_of_client = is_in_library(*(void**)call->context->uc_mcontext.gregs[REG_RSP], "pulsar");
+    self->is_background |= is_of_client && self->has_event_loop && self->id != me->pid;
+    object->timer.is_background = is_of_client || !is_foreground(self);
+  }
   return use_timer(&object->timer, call, call->number == SYS_timerfd_settime);
 }
 

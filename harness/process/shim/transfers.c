@@ -193,6 +193,12 @@ static long write_stream(Object* object, const Transfer* transfer, long offset) 
     return send_on_link(object, transfer, offset);
   }
   const long size = smaller(transfer->size - offset, room_of(object));
+  // TCP learns only from the reset that follows this write that the other end has closed.
+  if (object->peer == NULL) {
+    object->output_ended = true;
+    mark_changed(object);
+    return size;
+  }
   if (offset == 0 && transfer->header->msg_controllen > 0) {
     const long result = add_parcel(object->peer, object, transfer->header, size);
     if (result != 0) return result;
@@ -207,7 +213,12 @@ static long write_ready(Object* object, const Transfer* transfer, long offset) {
   if (object->kind == kind_pipe || object->kind >= kind_unix) return write_stream(object, transfer, offset);
   const struct iovec piece = piece_at(transfer, offset, kShimMaxPayload_bytes);
   if (object->kind == kind_output) {
-    post_parts(kShimOutput, &(struct ShimOutput){me->pid}, &piece, 1);
+    if (is_test()) {
+      post_parts(kShimPrint, &(struct ShimPrint){(int32_t)object->value}, &piece, 1);
+      tree->test.has_printed = true;
+    } else {
+      post_parts(kShimOutput, &(struct ShimOutput){me->pid}, &piece, 1);
+    }
     flush_channel();  // A stack overflow would leave no time for it.
     return (long)piece.iov_len;
   }
@@ -244,7 +255,9 @@ long on_write(Call* call) {
   if (object->kind == kind_file || object->kind == kind_entropy) return on_file_write(call);
   struct msghdr header = {0};
   const Transfer transfer = transfer_of(call, &header);
-  return write_object(object, &transfer);
+  const long result = write_object(object, &transfer);
+  if (result > 0 && object->kind == kind_tcp && is_test()) maybe_lose_processor();
+  return result;
 }
 
 // Either call may take fewer messages than it was given.

@@ -46,6 +46,7 @@ typedef struct {
   int64_t due_ns;  // It is 0 while the timer is off.
   int64_t interval_ns;
   uint64_t expirations;
+  bool is_background;  // See Thread::is_background.
 } Timer;
 
 // A part of a socket's input that is a packet, or that descriptors came with.
@@ -72,7 +73,7 @@ typedef struct Object {
   int flags;       // These are those of F_GETFL.
   uint64_t edges;  // It counts the changes, for EPOLLET.
   // The count of an eventfd, the mask of a signalfd, the hash of a Unix socket's name, a file's
-  // ShimClaim::log, or a watcher's position in the journal.
+  // ShimClaim::log, a watcher's position in the journal, or the number of an output.
   uint64_t value;
   Timer timer;
   Buffer input;    // For a folder, it holds the sorted listing.
@@ -81,7 +82,7 @@ typedef struct Object {
   long capacity_bytes;  // A writer waits once so much of its output is unread.
   long sent_bytes;      // What the other end of a link between instances has yet to read.
   Parcel* parcels;
-  struct Object* peer;      // The other end of a pipe or a Unix socket of this tree.
+  struct Object* peer;      // The other end of a pipe or a socket, unless it has a link.
   struct Object* listener;  // It has yet to accept this connection.
   long serial;              // It grows with each bind and each incoming connection.
   bool input_ended, output_ended, is_connected, is_bound, is_listening, is_semaphore, is_between_instances;
@@ -130,6 +131,7 @@ typedef struct Process {
   int baton;     // A real futex, which is 1 once the process may run.
   bool is_lost;  // The real process has ended without a word, with `status`.
   bool is_zombie, is_stopped, is_subreaper;
+  bool only_serves;           // It is `wavetank serve` below a test command.
   bool has_own_program;       // It or an ancestor has replaced the program of the first process.
   int signal_after_children;  // A shell has passed this signal on, and gets it once its children have ended.
   bool is_lent;               // Its kernel thread waits in a real vfork.
@@ -182,6 +184,22 @@ typedef struct Thread {
   stack_t signal_stack;
   char name[16];
   gregset_t first_registers;
+
+  // Only the threads of a test command use the rest. timing.c explains most of it.
+  uint64_t key;
+  int children;      // The threads and processes that it has started in this case.
+  int64_t ready_ns;  // It does not run before this time, although it waits for nothing.
+  struct {
+    int64_t tick;
+    int wakes, yields, draws, switches;
+  } recent;
+  long wait_serial;
+  int free_effort;
+  int awaited_count;
+  bool awaits_input;  // The standard input is among the awaited objects.
+  bool has_event_loop;
+  bool is_of_runtime;  // It compiles or collects garbage.
+  bool is_background;  // Its timers run whether or not the test gets anywhere.
 } Thread;
 
 // A segment of System V's shared memory.
@@ -191,6 +209,33 @@ typedef struct {
   long size;
   bool is_removed;
 } Segment;
+
+// When a test command last changed a real file.
+typedef struct {
+  uint64_t file;  // The hash of its device and its inode. A free slot has 0.
+  int64_t real_ns, virtual_ns;
+} Stamp;
+
+enum { kMaxClusters = 256, kEntropies = 67 };
+
+// What a tree has only if it is a test command.
+typedef struct {
+  int64_t case_began_ns;
+  int64_t prompt_until_ns;    // No thread is delayed before this time.
+  int64_t foreground_ran_ns;  // See Thread::is_background.
+  int64_t moved_ns;           // The sum of all advances.
+  long waits, ports_taken;
+  Object* input;
+  bool has_printed;                // This concerns the time since the last ShimRead.
+  uint64_t* seen_cases;            // A bit for the hash of each name.
+  uint64_t entropies[kEntropies];  // An unused one is 0.
+  Stamp* stamps;
+  int stamp_count;
+  struct {
+    int pid;  // A free slot has 0.
+    const void* address;
+  } clusters[kMaxClusters];
+} TestState;
 
 typedef struct {
   struct ShimSetup setup;
@@ -223,6 +268,8 @@ typedef struct {
   long outgoing_size, incoming_begin, incoming_end;
   char outgoing[1 << 14], incoming[1 << 14];
 
+  TestState test;
+
   Buffer exec_text, exec_words;  // The next program frees them.
   long heap_bytes;
   void* free_blocks[kBlockClasses];
@@ -239,6 +286,11 @@ typedef struct {
 
 static Tree* const tree = (Tree*)WT_TREE_ADDRESS;
 static Process* const first_process = ((Tree*)WT_TREE_ADDRESS)->processes;
+
+// Whether the tree is the command of `wavetank test`, and no service of a search.
+static inline bool is_test(void) {
+  return tree->setup.load != load_none;
+}
 
 #define FOR_PROCESSES(name)                                                                          \
   for (Process * (name) = tree->processes; (name) < tree->processes + tree->process_count; ++(name)) \

@@ -60,7 +60,7 @@ static long create_socket_file(const char* name) {
   const Location location = visit(AT_FDCWD, name, use_change | use_link_itself | use_new_entry);
   const long result = location.is_settled ? location.result : REAL(mknod, location.path, S_IFSOCK | 0777);
   if (result != 0) return result == -EEXIST ? -EADDRINUSE : result;
-  if (location.place == place_outside) {
+  if (!has_virtual_times(location.place)) {
     warn(problem_outside_file, 0, name);
   } else {
     stamp_parent(AT_FDCWD, location.path);
@@ -98,6 +98,8 @@ long connect_unix(Object* socket, const void* address, socklen_t size) {
   if (socket->is_connected && socket->type != SOCK_DGRAM) return -EISCONN;
   long result = read_name(address, size, name);
   if (result == 0) result = is_of_optional_daemon(name) ? -ENOENT : resolve_name(name, &full_name);
+  if (result == -ENOENT && is_test() && is_same_text(base_name(name), "docker.sock"))
+    warn(problem_absent_docker, 0, "");
   if (result != 0) return result;
   Object* server = find_bound(full_name);
   memcpy(socket->peer_name, server != NULL ? server->name : name, sizeof name);

@@ -8,6 +8,8 @@
 A cluster for many tests is a fixture of their own: `with wavetank.start(…) as tank: yield tank`."""
 import contextlib
 import os
+import sys
+import zlib
 
 import pytest
 
@@ -31,11 +33,39 @@ def pytest_configure(config):
 
 # Only a test's report says whether the exception that has closed a cluster was expected.
 _unwound = []
+_TEST_RUN = "/proc/wavetank"
+
+
+def _story(tank):
+    try:
+        return tank.story()
+    except WavetankError as error:
+        return str(error)
+
+
+def _drop_unwound():
+    while _unwound:
+        tank, _, kept = _unwound.pop()
+        if kept.path and tank.addresses.get("recording", "attached") is None:  # It is a copy of one in memory.
+            with contextlib.suppress(OSError):
+                os.remove(kept.path)
+
+
+def _keep_evidence(tank, item):
+    # Hypothesis fails many examples while it shrinks, and the last one is the smallest.
+    if getattr(getattr(item, "obj", None), "is_hypothesis_test", False):
+        error = sys.exc_info()[1]
+        if type(error).__module__.startswith("hypothesis"):  # It has rejected the example.
+            return
+        _drop_unwound()
+    _unwound.append((tank, _story(tank), keep_recording(tank, item.name)))
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_protocol(item):
-    on_unwinding.append(lambda tank: _unwound.append((tank, keep_recording(tank, item.name))))
+    # Only `wavetank test` has this path. The test then does not depend on those before it.
+    os.access(f"{_TEST_RUN}/case/{zlib.crc32(item.nodeid.encode(errors='replace'))}", os.F_OK)
+    on_unwinding.append(lambda tank: _keep_evidence(tank, item))
     yield
     on_unwinding.pop()
 
@@ -48,28 +78,26 @@ def _add_section(report, title, text):
         report.sections.append((title, text))
 
 
-def _settle_unwound(report):
-    while _unwound:
-        tank, kept = _unwound.pop(0)
-        if report.failed:
-            _add_section(report, "the cluster's recording", kept.text)
-        elif kept.path and tank.addresses.get("recording", "attached") is None:  # It is a copy of one in memory.
-            with contextlib.suppress(OSError):
-                os.remove(kept.path)
+def _settle_unwound(report, call):
+    if report.failed and (_unwound or running) and call.excinfo and call.excinfo.typename.startswith("Flaky"):
+        _add_section(report, "the failure did not recur",
+                     "Under 'wavetank test', that points to state which the test or a client keeps between examples."
+                     if os.access(_TEST_RUN, os.F_OK) else
+                     "Real clients race in real time. To make them repeat, run 'wavetank test -- pytest'.")
+    while report.failed and _unwound:
+        _, story, kept = _unwound.pop(0)
+        _add_section(report, "the cluster's recording", story + kept.text)
+    _drop_unwound()
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item, call):
     outcome = yield
     report = outcome.get_result()
-    _settle_unwound(report)
+    _settle_unwound(report, call)
     if report.when == "teardown" or not report.failed:
         return
     # A fixture that failed is no argument yet, and others may hide their cluster.
     given = [value for value in getattr(item, "funcargs", {}).values() if isinstance(value, Wavetank)]
     for tank in given if given and report.when == "call" else list(running):
-        try:
-            story = tank.story()
-        except WavetankError as error:
-            story = str(error)
-        _add_section(report, "what the cluster saw", story + keep_recording(tank, item.name).text)
+        _add_section(report, "what the cluster saw", _story(tank) + keep_recording(tank, item.name).text)

@@ -1,0 +1,39 @@
+"""What the tests of this folder share."""
+import os
+import subprocess
+import sys
+import tempfile
+import textwrap
+import unittest
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+BUILD = Path(os.environ["WT_BUILD_DIR"])
+PROGRAM = str(BUILD / "bin/wavetank")
+DATE = "--date=2040-05-01"
+
+
+def python(code):
+    return [sys.executable, "-BS", "-c", textwrap.dedent(code)]
+
+
+class Inside(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name).resolve()
+        self.environment = {**os.environ, "WAVETANK_RECORDINGS": str(self.folder / "kept"), "WAVETANK_PROGRAM": PROGRAM,
+                            "RC_PARAMS": "seed=1"}
+
+    def outside(self, *words, code=0, text=""):
+        done = subprocess.run(words, cwd=self.folder, env=self.environment, input=text, capture_output=True, text=True,
+                              timeout=900, check=False)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done
+
+    def inside(self, command, *options, **expected):
+        return self.outside(PROGRAM, "test", DATE, *options, "--", *command, **expected)
+
+    def repeat(self, output, code):
+        [line] = [line for line in output.splitlines() if line.startswith("Repeat: ")]
+        return self.outside("bash", "-c", line.removeprefix("Repeat: "), code=code)
