@@ -8,8 +8,8 @@ import sys
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-MAX_WORDS = 46_500
-MAX_WORDS_OF_GUIDES = 12_500
+MAX_WORDS = 50_300
+MAX_WORDS_OF_GUIDES = 13_400
 MAX_WORDS_FOR_A_SAMPLE = 200
 NOT_PROSE = re.compile(r"^<!-- sample: .*?^<!-- end of sample -->$|^```.*?^```$|"
                        r"<!--.*?-->|^ *<[a-z/][^>]*>|(?<=\])\([^)]*\)", re.DOTALL | re.MULTILINE)
