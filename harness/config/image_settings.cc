@@ -62,9 +62,9 @@ Status translate_variables(SessionOptions& options, Image image, const Variables
   if (image == Image::pulsar || configures_pulsar(variables)) {
     if (Status applied = apply_pulsar_variables(options, variables, unused); !applied.ok()) return applied;
   }
-  if (options.advertise.empty() && !options.cluster.static_configs.contains("advertisedAddress"))
-    options.advertise =
-        options.listen == "0.0.0.0" || options.listen == "127.0.0.1" ? "localhost" : options.listen;
+  // As a setting, the default name still gives way to a later `advertisedAddress`.
+  if (options.advertise.empty() && (options.listen == "0.0.0.0" || options.listen == "127.0.0.1"))
+    options.cluster.static_configs.try_emplace("advertisedAddress", "localhost");
   if (!unused.empty())
     options.cluster.warnings[unused.front()] =
         "These variables have no effect: " + absl::StrJoin(unused, ", ") + ".";
