@@ -15,6 +15,9 @@
   <dependencies>
     <dependency>
       <groupId>wavetank</groupId><artifactId>wavetank-spring-kafka-test</artifactId><version>${project.version}</version>
+      <exclusions>
+        <exclusion><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka-test</artifactId></exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.kafka</groupId><artifactId>spring-kafka-test</artifactId><version>3.0.5</version>

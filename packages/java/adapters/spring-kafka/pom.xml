@@ -16,9 +16,9 @@
     <dependency>
       <groupId>wavetank</groupId><artifactId>wavetank-adapter-core</artifactId><version>${project.version}</version>
     </dependency>
-    <!-- Spring Boot's dependency management replaces this version with the project's own. -->
+    <!-- This is the oldest version, because Gradle chooses the newer of this and the project's own. -->
     <dependency>
-      <groupId>org.springframework.kafka</groupId><artifactId>spring-kafka-test</artifactId><version>3.3.10</version>
+      <groupId>org.springframework.kafka</groupId><artifactId>spring-kafka-test</artifactId><version>3.1.0</version>
     </dependency>
   </dependencies>
   <build>
