@@ -1,13 +1,15 @@
 """From the start of a cluster in a test's own language to the first acknowledged record, beside its peers.
 
-  run.py --bin DIR [--rounds N] [--processes N] [--only go|java]
+  run.py --bin DIR [--rounds N] [--processes N] [--only go|java|suite]
 
 Three brokers, one topic, a client of its own in each round. The first round of a new process is what one test costs; the
 median of the others is what one more test costs. The sides take turns with their processes, and the program is the
-portable one, which the packages contain."""
+portable one, which the packages contain. `suite` runs one @EmbeddedKafka suite without and with the adapter."""
 import argparse
+import glob
 import gzip
 import os
+import platform
 import shutil
 import statistics
 import subprocess
@@ -37,13 +39,34 @@ def fresh(cache, name):
     return folder
 
 
+def class_path(folder):
+    run(["mvn", "--batch-mode", "--quiet", "dependency:build-classpath", "-Dmdep.outputFile=classpath"], folder)
+    with open(os.path.join(folder, "classpath"), encoding="utf-8") as file:
+        return file.read().strip() + ":classes"
+
+
+def suite(cache, program):
+    """The adapter's side includes unpacking the program from its jar."""
+    folder = fresh(cache, "java")
+    classpath = class_path(folder)
+    modules = [os.path.join(PACKAGES, "java", module, "src", "main") for module in (".", "adapters/core", "adapters/spring-kafka")]
+    sources = [file for module in modules for file in glob.glob(module + "/java/**/*.java", recursive=True)]
+    run(["javac", "-d", "adapter", "-cp", classpath, *sources], folder)
+    for module in modules:
+        shutil.copytree(module + "/resources", folder + "/adapter", dirs_exist_ok=True)
+    os.mkdir(folder + "/adapter/wavetank/program")
+    run(["strip", "-o", "adapter/wavetank/program/linux-" + platform.machine().replace("x86_64", "amd64"), program], folder)
+    run(["jar", "cf", "adapter.jar", "-C", "adapter", "."], folder)
+    run(["javac", "-d", "classes", "-cp", classpath, "Suite.java"], folder)
+    return lambda side, _: run(["java", "-cp", ("adapter.jar:" if side == "wavetank" else "") + classpath, "Suite"], folder,
+                               WAVETANK_PROGRAM="")
+
+
 def java(cache, program):
     """Returns what runs one side of the comparison in a new process."""
     folder = fresh(cache, "java")
     fixture = os.path.join(PACKAGES, "java", "src", "main", "java")
-    run(["mvn", "--batch-mode", "--quiet", "dependency:build-classpath", "-Dmdep.outputFile=classpath"], folder)
-    with open(os.path.join(folder, "classpath"), encoding="utf-8") as file:
-        classpath = file.read().strip() + ":classes"
+    classpath = class_path(folder)
     run(["javac", "-d", "classes", "-cp", classpath, "-sourcepath", fixture, "Start.java"], folder)
     return lambda side, rounds: run(["java", "-cp", classpath, "Start", side, str(rounds)], folder, WAVETANK_PROGRAM=program)
 
@@ -87,16 +110,20 @@ def main():
     parser.add_argument("--bin", required=True)
     parser.add_argument("--rounds", type=int, default=ROUNDS)
     parser.add_argument("--processes", type=int, help="for each side; the default is 1 for Java and 20 for Go")
-    parser.add_argument("--only", choices=["go", "java"])
+    parser.add_argument("--only", choices=["go", "java", "suite"])
     options = parser.parse_args()
     program = os.path.join(os.path.abspath(options.bin), "wavetank_portable")
     cache = os.path.join(os.path.abspath(options.bin), "..", "bench-start")
     sides = [("Java, kafka-clients", java, ("wavetank", "EmbeddedKafka"), 1),
-             ("Go, franz-go", go, ("wavetank", "kfake"), 20)]
-    print(f"{'ms to the first acknowledged record':38}{'first test':>12}{'each further':>14}")
+             ("Go, franz-go", go, ("wavetank", "kfake"), 20),
+             ("Spring", suite, ("wavetank", "EmbeddedKafka"), 1)]
+    if options.only != "suite":
+        print(f"{'ms to the first acknowledged record':38}{'first test':>12}{'each further':>14}")
     for language, build, names, processes in sides:
         if options.only not in (None, build.__name__):
             continue
+        if build is suite:
+            print(f"{'ms of ten @EmbeddedKafka classes':38}{'starts':>12}{'whole suite':>14}")
         try:
             medians = measure(build(cache, program), names, options.rounds, options.processes or processes)
             for name, (first, further) in medians.items():

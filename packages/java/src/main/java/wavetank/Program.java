@@ -1,5 +1,6 @@
 package wavetank;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -73,7 +74,8 @@ final class Program {
     if (!Files.isDirectory(folder)) Files.createDirectories(folder);
     Path file = Files.createTempFile(folder, "wavetank", "");
     file.toFile().deleteOnExit();
-    try (InputStream bytes = program.openStream(); OutputStream output = Files.newOutputStream(file)) {
+    try (InputStream bytes = program.openStream();
+         OutputStream output = new BufferedOutputStream(Files.newOutputStream(file), 1 << 20)) {
       bytes.transferTo(output);
     }
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));

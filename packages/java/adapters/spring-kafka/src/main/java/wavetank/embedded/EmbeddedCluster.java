@@ -1,8 +1,5 @@
 package wavetank.embedded;
 
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -146,11 +143,11 @@ public abstract class EmbeddedCluster implements InitializingBean, DisposableBea
     WavetankCluster next = WavetankCluster.brokers(count).argument("--first-broker-id", 0)
         .argument("--advertise", "localhost").argument("--port", firstPort);
     for (String topic : topics) next.argument("--topic", topic + ":" + partitions + (count > 1 ? ":" + count : ""));
-    StringWriter file = new StringWriter();
-    try {
-      brokerProperties.store(file, null);
-    } catch (IOException error) {
-      throw new UncheckedIOException(error);
+    // Properties.store() writes the date, and loading the time zones takes longer than the cluster's start.
+    StringBuilder file = new StringBuilder();
+    for (String name : brokerProperties.stringPropertyNames()) {
+      String value = brokerProperties.getProperty(name).replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
+      file.append(name).append('=').append(value).append('\n');
     }
     return Clusters.start(next, file.toString());
   }
