@@ -22,7 +22,7 @@ set_source_files_properties(http/http_server.cc readers/http_reader.cc scenario/
 wt_library(process FOLDERS faults readers process DEPS session_core cluster)
 include(process/shim.cmake)
 
-wt_library(embed FOLDERS system gateway config session traffic oracle search http api campaign
+wt_library(embed FOLDERS system gateway config session traffic oracle search http api judge campaign
            DEPS process session_core cluster
            LINK Threads::Threads OpenSSL::SSL)
 target_include_directories(wt_embed PUBLIC ${wavetank_SOURCE_DIR}/include)

@@ -39,6 +39,7 @@ constexpr const char* kNoSockets =
 
 std::string url_or_warning(detail::ClusterImpl& cluster, const std::string& method, std::string url) {
   if (!url.empty()) return url;
+  cluster.has_given_empty_address = true;
   const bool is_virtual = cluster.options().clock == Clock::virtual_time;
   cluster.warn(method, method + "() is empty, because " +
                            (is_virtual ? kNoSockets : "the replicated log keeps Pulsar's ports closed."));
@@ -46,7 +47,8 @@ std::string url_or_warning(detail::ClusterImpl& cluster, const std::string& meth
 }
 
 // It is no warning, because wavetank::rdkafka works with any address, also in a strict run.
-std::string address_or_notice(std::string address) {
+std::string address_or_notice(detail::ClusterImpl& cluster, std::string address) {
+  if (address.empty()) cluster.has_given_empty_address = true;
   static std::atomic<bool> has_noticed = false;
   if (address.empty() && !has_noticed.exchange(true))
     std::fprintf(stderr, "wavetank: Kafka's address is empty, which only wavetank::rdkafka accepts: %s\n",
@@ -108,7 +110,7 @@ Cluster::~Cluster() {
 
 std::string Cluster::kafka_bootstrap() const {
   const auto impl = impl_;
-  return address_or_notice(impl->session().bootstrap());
+  return address_or_notice(*impl, impl->session().bootstrap());
 }
 
 std::string Cluster::pulsar_url() const {
@@ -141,7 +143,7 @@ std::string Cluster::tls_client_file() const {
 std::string Cluster::broker_address(int id) const {
   const auto impl = impl_;
   for (const wt::harness::BrokerAddress& address : impl->session().addresses()) {
-    if (address.broker == id) return address_or_notice(address.address);
+    if (address.broker == id) return address_or_notice(*impl_, address.address);
   }
   no_broker(id);
 }

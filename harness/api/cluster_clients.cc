@@ -61,7 +61,7 @@ std::map<std::string, std::string> Cluster::client_config(const std::string& gro
 std::map<std::string, std::string> Cluster::client_config(const std::string& group,
                                                           const std::string& user) const {
   const auto impl = impl_;
-  Settings settings{{"bootstrap.servers", impl->session().bootstrap()},
+  Settings settings{{"bootstrap.servers", kafka_bootstrap()},
                     {"reconnect.backoff.ms", "10"},
                     {"reconnect.backoff.max.ms", "50"},
                     {"retry.backoff.ms", "20"},

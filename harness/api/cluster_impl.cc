@@ -11,6 +11,7 @@
 #include "harness/system/data_files.h"
 #include "harness/timeline/text.h"
 #include "sim/broker/settings.h"
+#include "sim/clients/history.h"
 #include "sim/cluster/json_fields.h"
 #include "sim/formats/text/utf8.h"
 
@@ -130,6 +131,8 @@ ClusterImpl::ClusterImpl(const Options& options, std::optional<TimePoint> start)
   }
   wt::harness::SessionOptions session_options = to_session_options(options);
   if (start) session_options.date_ns = start->time_since_epoch().count();
+  if (start) history = std::make_shared<wt::clients::History>();
+  session_options.history = history.get();
   agent_ = std::make_unique<wt::harness::search::Agent>(session_options);
   wt::StatusOr<std::unique_ptr<wt::harness::Session>> session =
       wt::harness::Session::start(std::move(session_options));

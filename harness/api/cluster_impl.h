@@ -59,6 +59,8 @@ class ClusterImpl {
   void warn(const std::string& name, const std::string& message);
 
   std::atomic<bool> is_campaign_run = false;
+  std::atomic<bool> has_given_empty_address = false;
+  std::shared_ptr<wt::clients::History> history;  // Only the cluster of a run has one.
   std::atomic<bool> has_stopped_recording = false;
   std::atomic<bool> has_tracked_requests = false;
   std::atomic<bool> has_named_default_user = false;

@@ -104,7 +104,11 @@ class CampaignCall {
                         absl::StrCat("There is no run ", campaign_.only.value_or(0),
                                      ": the last one of this program is ", plan->required(), "."));
     search::run_search(*plan, runner_, settings_, state);
+    // A fault may well keep a run from writing, so only the run without one counts.
+    const bool has_records = std::ranges::count(result_.notes, kNoRecordNote) == 0;
     take_summary(state.summary, has_processes);
+    if (has_records) std::erase(result_.notes, kNoRecordNote);
+    shared_->tally.add_search(result_);
     return finish();
   }
 
@@ -156,6 +160,7 @@ class CampaignCall {
              "' has no effect, because no run has passed a point with this name.");
     }
     Result result = finish();
+    shared_->tally.add_run(result, chosen.size(), campaign_.print_progress);
     if (!result.failures.empty()) delete_superseded_recording(program_, result.failures.front());
     return result;
   }
@@ -316,7 +321,13 @@ class CampaignCall {
     for (const auto& [index, trial] : std::exchange(trials_, {})) explain(result_.failures[index], trial);
     for (const Failure& failure : result_.failures) {
       const auto found = player_.assertions().find(failure.check);
-      if (found != player_.assertions().end()) leave_to_framework(found->second, failure);
+      if (found != player_.assertions().end()) {
+        leave_to_framework(found->second, failure);
+      } else if (detail::framework_hooks().prints_assertions) {
+        // Catch2 wraps the report's lines, so its listener prints the commands again.
+        leave_to_framework({}, failure);
+        mark_asserted(failure, &detail::AssertedFailure::is_checked);
+      }
     }
     job_assertions_.count();
     if (result_.failures.empty() && has_known_defect_) restore_uncounted_assertion(uncounted_);
@@ -378,12 +389,12 @@ std::function<void(Run&)> with_oracle(const Campaign& campaign,
 
 std::string to_string(const Fault& fault) {
   using wt::harness::string_literal;
-  std::string text =
-      absl::StrCat("{", string_literal(fault.point), ", ", string_literal(fault.action), ", ", fault.nth);
-  const bool has_details = !fault.error.empty() || fault.delay_ms != 0;
-  if (has_details || !fault.api.empty()) absl::StrAppend(&text, ", ", string_literal(fault.api));
-  if (has_details) absl::StrAppend(&text, ", ", string_literal(fault.error));
-  if (fault.delay_ms != 0) absl::StrAppend(&text, ", ", fault.delay_ms);
+  std::string text = "{.point = " + string_literal(fault.point);
+  if (!fault.action.empty()) absl::StrAppend(&text, ", .action = ", string_literal(fault.action));
+  absl::StrAppend(&text, ", .nth = ", fault.nth);
+  if (!fault.api.empty()) absl::StrAppend(&text, ", .api = ", string_literal(fault.api));
+  if (!fault.error.empty()) absl::StrAppend(&text, ", .error = ", string_literal(fault.error));
+  if (fault.delay_ms != 0) absl::StrAppend(&text, ", .delay_ms = ", fault.delay_ms);
   return text + "}";
 }
 

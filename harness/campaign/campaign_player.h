@@ -24,6 +24,7 @@ class FunctionPlayer : public search::Player {
   Options options_of(const search::Script& script, bool is_recorded) const;
 
  protected:
+  virtual bool judges_broker() const noexcept { return false; }
   const Campaign& campaign() const noexcept { return campaign_; }
   SharedProcesses& shared() const noexcept { return shared_; }
 
@@ -51,6 +52,7 @@ class CampaignPlayer final : public FunctionPlayer {
   static std::set<std::string>& names_ever_passed();
 
  private:
+  bool judges_broker() const noexcept override { return true; }
   static void remember_names(const search::Played& played);
   void add_remarks(const search::Script& script, search::Played& played);
 

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "harness/campaign/campaign_run.h"
+#include "harness/campaign/run_tally.h"
 #include "harness/process/supervisor.h"
 #include "wavetank/process.h"
 
@@ -43,6 +44,7 @@ class SharedProcesses {
   // A job's process must neither use nor end the snapshots of its parent, so it gets others.
   wt::harness::process::Snapshots& snapshots();
 
+  RunTally tally;
   std::set<std::string> printed_warnings;
   std::set<std::uint64_t> compared_commands;          // A run with these has been played twice.
   bool has_oracle = false;                            // The oracle needs the whole recording of each run.

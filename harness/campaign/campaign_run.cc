@@ -12,10 +12,12 @@
 #include "harness/campaign/campaign_assertions.h"
 #include "harness/campaign/campaign_processes.h"
 #include "harness/campaign/recovery_tester.h"
+#include "harness/campaign/run_judge.h"
 #include "harness/campaign/run_port.h"
 #include "harness/journal/json_access.h"
 #include "harness/search/virtual_runner.h"
 #include "harness/simulation/campaign_notes.h"
+#include "sim/cluster/storage_services.h"
 #include "sim/kernel/warnings.h"
 
 namespace wavetank {
@@ -202,7 +204,28 @@ search::Played RunImpl::play(const std::function<void(Run&)>& program) {
     port_ = nullptr;
   }
   if (!is_concluded) conclude();
+  if (judge_ != nullptr) judge_broker();
   return std::move(played_);
+}
+
+void RunImpl::add_judge() {
+  const detail::ClusterImpl& impl = detail::ClusterImpl::of(cluster_);
+  judge_ = std::make_shared<RunJudge>(impl.session(), *impl.history);
+  if (!impl.options().load.empty()) judge_->note_strangers();
+}
+
+void RunImpl::expect_exactly_once() {
+  if (judge_ != nullptr) judge_->expect_exactly_once();
+}
+
+// It comes last, so that it moves no pass of a fault point and adds nothing to the oracle's history.
+void RunImpl::judge_broker() {
+  if (detail::ClusterImpl::of(cluster_).has_given_empty_address && !has_connections_)
+    played_.remarks.notes.emplace(kNoAddressNote);
+  if (has_connections_) judge_->note_strangers();
+  if (played_.failure.empty() && played_.remarks.cut == wt::harness::process::Cut::none)
+    judge_->judge(played_);
+  judge_.reset();
 }
 
 void RunImpl::conclude() {
@@ -261,9 +284,11 @@ void RunImpl::heal() {
   const TimePoint limit = cluster_.now() + kPatience;
   for (;;) {
     bring_back();
-    if (is_well()) break;
+    const std::string obstacle = find_obstacle();
+    if (obstacle.empty()) break;
     if (cluster_.now() >= limit)
-      fail("liveness.partition", "Not every partition is well again. " + cluster_.waiting_report());
+      fail("liveness.partition",
+           "Not every partition is well again: " + obstacle + ". " + cluster_.waiting_report());
     cluster_.advance(kLook);
   }
   cluster_.execute(wt::harness::kHealEndsNote);
@@ -280,17 +305,14 @@ void RunImpl::bring_back() {
   const json::value registry = ask({{"get", "registry"}}).at("state");
   if (registry != "running")
     cluster_.execute(registry == "paused" ? R"({"do":"resume_registry"})" : R"({"do":"restart_registry"})");
-  const json::object storage = ask({{"get", "storage"}});
-  std::int64_t bookie = 0;
-  for (const json::value& store : storage.at("stores").as_array()) {
-    if (!store.at("name").as_string().starts_with("bookie-")) continue;
-    ++bookie;
-    if (store.at("status") == "down")
-      cluster_.execute(json::serialize(json::object{{"do", "restart_bookie"}, {"bookie", bookie}}));
+  wt::cluster::Cluster& simulated = detail::ClusterImpl::of(cluster_).session().simulated().cluster();
+  for (std::size_t i = 0; i < simulated.storage().bookies().size(); ++i) {
+    if (!simulated.storage().bookies()[i].running)
+      cluster_.execute(json::serialize(json::object{{"do", "restart_bookie"}, {"bookie", i + 1}}));
   }
   for (const int broker : cluster_.brokers()) {
     if (steps_ && steps_->has_lost(broker)) continue;
-    if (storage.at("log_kind") == "replicated")
+    if (simulated.options().replicated)
       cluster_.execute(json::serialize(json::object{{"do", "set_disk_bytes"}, {"broker", broker}}));
     const BrokerStatus status = cluster_.broker_status(broker);
     if (status == BrokerStatus::paused) cluster_.resume(broker);
@@ -299,18 +321,16 @@ void RunImpl::bring_back() {
   }
 }
 
-bool RunImpl::is_well() {
-  // Before that the controller may not know yet which topics there are.
-  if (ask({{"get", "status"}}).at("settled") != true) return false;
-  const std::vector<std::string> topics = cluster_.topics();
-  return std::all_of(topics.begin(), topics.end(), [this](const std::string& topic) {
-    const json::object answer = ask({{"get", "topic"}, {"topic", topic}});
-    const json::array& partitions = answer.at("partitions").as_array();
-    return std::all_of(partitions.begin(), partitions.end(), [](const json::value& partition) {
-      return partition.at("writable") == true &&
-             partition.at("lso").as_int64() >= partition.at("leo").as_int64();
-    });
+std::string RunImpl::find_obstacle() {
+  wt::cluster::Cluster& simulated = detail::ClusterImpl::of(cluster_).session().simulated().cluster();
+  const wt::controller::ImagePtr image = simulated.image();
+  if (image == nullptr) return "no controller is active";
+  std::string found;
+  image->for_each_topic([&](const wt::controller::TopicState& topic) {
+    for (std::int32_t i = 0; found.empty() && i < topic.partition_count(); ++i)
+      found = wt::harness::scenario::partition_obstacle(simulated, topic.name, i);
   });
+  return found.empty() && !simulated.settled() ? "a broker lacks the latest metadata" : found;
 }
 
 json::object RunImpl::ask(const json::object& question) {
@@ -391,6 +411,9 @@ std::uint64_t Run::below(std::uint64_t bound) {
 }
 void Run::heal() {
   impl_.heal();
+}
+void Run::expect_exactly_once() {
+  impl_.expect_exactly_once();
 }
 void Run::expect(bool holds, const std::string& check, const std::string& what) {
   if (!holds) impl_.fail(check, what);

@@ -40,12 +40,18 @@ struct ProgramEvent {
 };
 inline constexpr std::string_view kOwnFaultActor = "fault";
 
+class RunJudge;
+
 class RunImpl final : private search::OutageHost {
  public:
   // The cluster's clock begins at `date`.
   RunImpl(const Options& options, TimePoint date, search::Script script, SharedProcesses& shared,
           const search::Settings& settings);
 
+  // The broker's guarantees are checked after the program, which must not have begun.
+  void add_judge();
+  void expect_exactly_once();
+  void note_connection() noexcept { has_connections_ = true; }
   // Runs the program to its end, its failure, or a violated invariant.
   search::Played play(const std::function<void(Run&)>& program);
   const search::Script& script() const noexcept { return script_; }
@@ -142,7 +148,9 @@ class RunImpl final : private search::OutageHost {
     return played_.baseline ? played_.baseline.get() : script_.baseline;
   }
   void bring_back();
-  bool is_well();
+  // Returns what has not recovered yet, or nothing.
+  std::string find_obstacle();
+  void judge_broker();
   json::object ask(const json::object& question);
 
   SharedProcesses& shared_;
@@ -150,6 +158,8 @@ class RunImpl final : private search::OutageHost {
   const search::Script script_;
   const search::Settings& settings_;
   Cluster cluster_;
+  std::shared_ptr<RunJudge> judge_;
+  bool has_connections_ = false;  // A process or wavetank::rdkafka has connected.
   std::optional<wt::harness::traffic::Taps> taps_;
   const wt::TimeNs epoch_ns_;
   wt::RandomStream random_;

@@ -14,7 +14,6 @@
 #include "harness/cli/fuzz_format.h"
 #include "harness/fuzzer/campaign.h"
 #include "harness/fuzzer/guide.h"
-#include "harness/fuzzer/quorum_plan.h"
 #include "harness/journal/build_info.h"
 #include "harness/journal/text_file.h"
 #include "harness/simulation/check_names.h"
@@ -222,10 +221,7 @@ Runs random_runs(const FuzzArguments& arguments, const fuzzer::Guide& guide) {
   if (arguments.guided)
     return {[&guide](std::uint64_t number) { return guide.trial(number); }, arguments.seeds};
   const auto draw = generator_of(arguments);
-  return {[first, draw](std::uint64_t number) {
-            return fuzzer::with_quorum(draw(first + number), first + number);
-          },
-          arguments.seeds};
+  return {[first, draw](std::uint64_t number) { return draw(first + number); }, arguments.seeds};
 }
 
 // The runs of a workload, of which the first has no fault: what it shows is no fault's doing.
@@ -379,10 +375,14 @@ int exit_code_without(const Status& played) {
 
 void print_gaps(std::uint64_t judged_in_part, std::uint64_t runs,
                 const std::map<std::string, std::uint64_t>& runs_by_gap) {
-  if (judged_in_part == 0) return;
-  std::printf("%llu of %s passed, but %s judged only in part:\n",
-              static_cast<unsigned long long>(judged_in_part),
-              counted(static_cast<std::int64_t>(runs), "run").c_str(), judged_in_part == 1 ? "was" : "were");
+  if (runs_by_gap.empty()) return;
+  if (judged_in_part > 0) {
+    std::printf("%llu of %s passed, but %s judged only in part, because an anomaly was excused.\n",
+                static_cast<unsigned long long>(judged_in_part),
+                counted(static_cast<std::int64_t>(runs), "run").c_str(),
+                judged_in_part == 1 ? "was" : "were");
+  }
+  std::printf("Some check was left out in so many runs:\n");
   for (const auto& [id, count] : runs_by_gap) {
     const auto* const known = std::ranges::find(scenario::kGapNames, id, &scenario::GapName::id);
     const std::string reason(known == scenario::kGapNames.end() ? printable(id) : known->reason);

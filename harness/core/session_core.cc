@@ -139,7 +139,8 @@ void SessionCore::execute(std::string request, DurationNs wait_ns, Callback<std:
 void SessionCore::wait_for_operation(const std::string& operation, DurationNs wait_ns,
                                      Callback<std::string> done) {
   const auto latest = std::make_shared<std::string>();
-  auto has_responded = [this, latest, query = operation_query(operation)] {
+  auto has_responded = [this, latest, id = std::stoull(operation), query = operation_query(operation)] {
+    if (!simulated_.answered(id)) return false;
     *latest = simulated_.query(query);
     return latest->find("\"pending\":") == std::string::npos;
   };

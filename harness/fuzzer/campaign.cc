@@ -42,6 +42,7 @@ object run_trial(const Trial& trial, const Guide* guide, bool twice) {
   array& reached = out["probes"].emplace_array();
   for (const std::string_view name : probes.reached()) reached.emplace_back(cluster::json_view(name));
   if (played.disrupted && !fails) out["disrupted"] = true;
+  if (played.has_excused) out["excused"] = true;
   array& gaps = out["gaps"].emplace_array();
   for (const scenario::Gap gap : played.gaps) gaps.emplace_back(static_cast<int>(gap));
   if (played.hash != hash_again) {
@@ -83,7 +84,7 @@ class Collector {
       report_.unreached_probes.erase(cluster::view(name.as_string()));
     if (told.contains("disrupted")) ++report_.disrupted;
     if (const array& gaps = told.at("gaps").as_array(); !gaps.empty() && !told.contains("kind")) {
-      ++report_.judged_in_part;
+      if (told.contains("excused")) ++report_.judged_in_part;
       for (const auto& gap : gaps) ++report_.gaps[static_cast<scenario::Gap>(gap.to_number<int>())];
     }
     if (told.contains("kind")) {

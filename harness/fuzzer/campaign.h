@@ -59,7 +59,7 @@ struct Report {
   std::uint64_t hash = 0;            // of all hashes: the same for the same trials
   std::size_t situations = 0;        // that a guide has seen
   std::uint64_t disrupted = 0;       // These runs have passed although their fault made a step fail.
-  std::uint64_t judged_in_part = 0;  // These runs have passed with at least one of the gaps.
+  std::uint64_t judged_in_part = 0;  // These runs have passed only because a gap excused an anomaly.
   std::map<scenario::Gap, std::uint64_t> gaps;
   std::vector<Failure> failures;
   ProbeNames unreached_probes = Probe::all();
@@ -110,6 +110,8 @@ struct Sweep {
 scenario::Scenario default_workload();
 // A cluster's first start, which has the points of the activation barrier.
 scenario::Scenario startup_workload();
+// A quorum's leader crashes, and a later one is deposed.
+scenario::Scenario quorum_workload(bool replicated);
 // Each point × each action that it carries out × some of the passes that the workload makes there: the first,
 // the last and those between, `passes` of them. An error says why the workload was not played to its end.
 StatusOr<Sweep> sweep_of(const scenario::Scenario& workload, std::uint64_t passes,

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "harness/fuzzer/quorum_plan.h"
 #include "harness/fuzzer/reductions.h"
 #include "harness/fuzzer/validity.h"
 #include "sim/kernel/hash.h"
@@ -140,7 +139,7 @@ Guide::Origin Guide::origin(std::uint64_t number) const {
 
 Trial Guide::trial(std::uint64_t number) const {
   const Origin from = origin(number);
-  Trial out = with_quorum(generate_(from.seed), from.seed);
+  Trial out = generate_(from.seed);
   for (const std::uint64_t change : from.changes) mutate(out.scenario, change, generate_);
   if (!from.changes.empty()) out.label += " with " + std::to_string(from.changes.size()) + " changes";
   return out;

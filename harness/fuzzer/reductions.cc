@@ -165,6 +165,16 @@ void shake(Scenario& story, RandomStream& random) {
   }
 }
 
+// Returns how many of the first steps succeed in any cluster. A second Pulsar client may meet the first.
+std::size_t set_up_of(const Scenario& story) {
+  const auto is_set_up = [](const Step& step) {
+    const bool is_pulsar = step.call.contains("pulsar_producer") || step.call.contains("pulsar_consumer");
+    return step.word() == "create_topic" || step.word() == "set_configs" ||
+           (step.word() == "add_client" && !is_pulsar);
+  };
+  return static_cast<std::size_t>(std::ranges::find_if_not(story.steps, is_set_up) - story.steps.begin());
+}
+
 }  // namespace
 
 std::map<std::string, std::int64_t> places_used(Scenario story) {
@@ -195,6 +205,9 @@ Scenario calm(Scenario story) {
                                                "advance",
                                                "judge",
                                                "send_offset",
+                                               "transform",
+                                               "pulsar_command",
+                                               "registry_request",
                                                "begin_transaction",
                                                "commit_transaction"};
   std::erase_if(story.steps,
@@ -294,6 +307,40 @@ Candidates with_joined_waits(const Scenario& story) {
 }
 
 // --- the same failure in another way ---
+
+Candidates with_plain_judge(const Scenario& story) {
+  if (story.steps.empty() || !story.steps.back().call.contains("keep_down")) return {};
+  const value& down = story.steps.back().call.at("keep_down");
+  Scenario plain = story;
+  plain.steps.back().call.erase("keep_down");
+  Candidates out(1, plain);
+  const auto add = [&plain](object call) {
+    Step& step = *plain.steps.emplace(plain.steps.end() - 1);
+    step.call = std::move(call);
+    step.may_fail = step.word() != "advance";
+  };
+  add({{"do", "remove_rules"}});
+  add({{"do", "heal"}});
+  for (const std::string kind : {"broker", "controller", "bookie"}) {
+    const bool pauses = json_access::flag_at(down, "silent") && kind != "bookie";
+    for (const value& id : json_access::items(json_access::member(down, kind)))
+      add({{"do", (pauses ? "pause_" : "crash_") + kind}, {kind, id}});
+  }
+  add({{"do", "advance"}, {"ms", kLongWait_ms}});
+  out.push_back(plain);
+  add({{"do", "add_client"}, {"name", "canary"}, {"kafka_producer", object()}});
+  for (const auto& [topic, partitions] : places_used(story)) {
+    for (std::int64_t partition = 0; partition < partitions; ++partition)
+      add({{"do", "send"},
+           {"client", "canary"},
+           {"topic", topic},
+           {"partition", partition},
+           {"key", "canary"},
+           {"value", array(1, "canary-%")}});
+  }
+  out.push_back(std::move(plain));
+  return out;
+}
 
 Candidates in_one_place(const Scenario& story) {
   Candidates out;
@@ -445,10 +492,20 @@ Candidates without_fields(const Scenario& story) {
   return out;
 }
 
+// Any later step may succeed, and any rule may be hit, only because of the bug.
 Candidates without_leniency(const Scenario& story) {
   Candidates out;
-  for (const std::size_t i : places_of(story)) {
+  for (std::size_t i = 0; i < set_up_of(story); ++i) {
     if (story.steps[i].may_fail) out.emplace_back(story).steps[i].may_fail = false;
+  }
+  return out;
+}
+
+Candidates with_leniency(const Scenario& story) {
+  Candidates out(1, story);
+  for (std::size_t i = set_up_of(story); i < story.steps.size(); ++i) {
+    Step& step = out.back().steps[i];
+    if (!step.expect && step.word() != "advance" && step.word() != "judge") step.may_fail = true;
   }
   return out;
 }

@@ -30,6 +30,8 @@ Candidates with_shorter_programs(const scenario::Scenario& story);
 // A short program is a few steps, which can be left out one by one.
 Candidates unrolled(const scenario::Scenario& story);
 Candidates with_joined_waits(const scenario::Scenario& story);
+// What `keep_down` lets the judge do becomes steps, which a reader sees.
+Candidates with_plain_judge(const scenario::Scenario& story);
 // One topic, one partition; or those that clients make by using them.
 Candidates in_one_place(const scenario::Scenario& story);
 // One does the work of another, too.
@@ -47,6 +49,7 @@ Candidates with_one_rule(const scenario::Scenario& story);
 // These leave the number of steps alone.
 Candidates without_fields(const scenario::Scenario& story);
 Candidates without_leniency(const scenario::Scenario& story);
+Candidates with_leniency(const scenario::Scenario& story);
 Candidates without_options(const scenario::Scenario& story);
 Candidates with_smaller_numbers(const scenario::Scenario& story);
 

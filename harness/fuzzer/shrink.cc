@@ -15,6 +15,7 @@ using scenario::Scenario;
 using scenario::Step;
 
 constexpr int kShareOfPolish = 7;  // one of so many runs is kept for making the steps that are left plain
+constexpr int kRunsForLeniency = 4;
 // Most of the time of a story that is stuck goes into waiting for it.
 constexpr std::int64_t kShortPatience_ms = 75'000;
 
@@ -57,9 +58,11 @@ class Shrinker {
     kept_ = left_ / kShareOfPolish;
     while (cut() || loosen() || apply(with_one_rule) || apply(with_one_wait) || search() || polish()) {
     }
-    kept_ = 0;
+    kept_ = std::min(kept_, kRunsForLeniency);
     while (polish() || cut()) {
     }
+    kept_ = 0;
+    apply(with_leniency);
     apply(without_leniency);
     forget_names();
     return std::move(out_);
@@ -69,8 +72,8 @@ class Shrinker {
   const std::vector<Step>& steps() const { return out_.scenario.steps; }
 
   bool cut() {
-    return apply_all({without_clients, with_shorter_programs, without_stretches, without_steps,
-                      with_joined_waits, unrolled});
+    return apply_all({with_plain_judge, without_clients, with_shorter_programs, without_stretches,
+                      without_steps, with_joined_waits, unrolled});
   }
   // These make the failure depend on less, so that more can be cut.
   bool loosen() {

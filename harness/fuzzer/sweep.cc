@@ -149,6 +149,42 @@ step {
 }
 )workload";
 
+constexpr const char* kQuorumWorkload = R"(
+cluster {
+  controllers: 3
+  real_delays: true
+  group_configs { key: "offsets.topic.num.partitions" value: 1 }
+  group_configs { key: "group.initial.rebalance.delay.ms" value: 0 }
+}
+step { create_topic { name: "orders" partitions: 2 } }
+step { add_client { name: "shop" kafka_producer { request_timeout_ms: 2000 } } }
+step { add_client { name: "totals" kafka_consumer { group: "totals" topics: "orders" request_timeout_ms: 2000 } } }
+step {
+  name: "shop" background: true
+  run_program {
+    client: "shop" rounds: 8 every_ms: 700
+    operation { send { topic: "orders" partition: 0 value: "shop-%" } }
+    operation { send { topic: "orders" partition: 1 value: "shop-%" } }
+  }
+}
+step { name: "totals" background: true run_program { client: "totals" rounds: 4 every_ms: 1000 operation { poll {} } operation { commit {} } } }
+step { advance { ms: 200 } }
+step { may_fail: true crash_controller {} }
+step { crash_broker { broker: 2 } }
+step { advance { ms: 200 } }
+step { restart_controller {} }
+step { restart_broker { broker: 2 } }
+step { advance { ms: 200 } }
+step { block { from: "controller" to: "controllers" } }
+step { block { from: "controllers" to: "controller" } }
+step { name: "move" background: true may_fail: true move_leaders { topic: "orders" } }
+step { advance { ms: 4000 } }
+step { heal {} }
+step { advance { ms: 4000 } }
+step { judge {} }
+step { create_topic { name: "later" partitions: 1 } }
+)";
+
 // Before the first client comes.
 std::size_t place_of_faults(const Scenario& workload) {
   for (std::size_t i = 0; i < workload.steps.size(); ++i) {
@@ -255,6 +291,13 @@ Scenario default_workload() {
 
 Scenario startup_workload() {
   return *scenario::parse_scenario(kStartupWorkload);
+}
+
+Scenario quorum_workload(bool replicated) {
+  Scenario workload = *scenario::parse_scenario(kQuorumWorkload);
+  if (replicated) workload.cluster["log_kind"] = "replicated";
+  workload.options = *scenario::options_of(workload.cluster);
+  return workload;
 }
 
 StatusOr<Sweep> sweep_of(const Scenario& workload, std::uint64_t passes, const Wanted& wanted) {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/fuzzer/reductions.h"
-#include "harness/scenario/witness.h"
+#include "harness/judge/witness.h"
 #include "sim/controller/names.h"
 #include "sim/controller/requests.h"
 
@@ -52,6 +52,11 @@ class Inventory {
       if (scenario::compacts(step.call) && topics_.contains(name)) topics_.at(name).compacted = true;
       note_client(step.call);
       note_request(step.call);
+      if (step.call.contains("pulsar_producer")) publishers_.insert(name);
+      for_each_call(step.call, [&](const object& call) {
+        if (call.contains("batches") && publishers_.contains(text_at(step.call, "client")))
+          has_pulsar_pipeline_ = true;
+      });
     }
   }
 
@@ -157,7 +162,8 @@ class Inventory {
     const bool is_single_send = text_at(call, "do") == "send" && call.contains("client");
     if (partition >= std::max(topic.partitions, is_single_send ? topic.requested_partitions : 0))
       flaws.insert(absl::StrCat("missing partition ", name, "-", partition));
-    if (topic.compacted && text_at(call, "do") == "send" && !call.contains("key"))
+    if (topic.compacted && (text_at(call, "do") == "send" || text_at(call, "do") == "transform") &&
+        !call.contains("key"))
       flaws.insert("missing key in " + name);
   }
 
@@ -193,9 +199,13 @@ class Inventory {
     const value* const loses_data = step.call.if_contains("lose_data");
     if (loses_data != nullptr && *loses_data == true && options_.ack_quorum < 2)
       flaws.insert("loss of the only copy of an entry");
+    const std::string action = text_at(step.call, "action");
+    // Deduplication takes a message for stored once a later one is, because TCP leaves none out.
+    if (has_pulsar_pipeline_ && text_at(step.call, "point") == "pulsar.command.received" &&
+        (action == "drop_request" || action == "answer"))
+      flaws.insert("gap among Pulsar's messages in flight");
     // Before version 2 of transactions, a late EndTxn ends the next transaction, in Kafka too.
     if (!has_old_transactions_) return;
-    const std::string action = text_at(step.call, "action");
     const std::string api = text_at(step.call, "api");
     if (text_at(step.call, "point") == "kafka.request.received" && (action == "delay" || action == "hold") &&
         (api.empty() || api == "EndTxn"))
@@ -208,6 +218,8 @@ class Inventory {
   std::set<std::string> members_;                               // These Kafka consumers subscribe.
   std::set<std::string> subscribed_;                            // These topics have Pulsar consumers.
   std::map<std::string, std::vector<std::string>> topologies_;  // The first of each streams group counts.
+  std::set<std::string> publishers_;
+  bool has_pulsar_pipeline_ = false;
   bool has_old_transactions_ = false;
 };
 

@@ -10,8 +10,8 @@
 
 #include "harness/journal/build_info.h"
 #include "harness/journal/text_file.h"
+#include "harness/judge/zombie_check.h"
 #include "harness/scenario/inferred_epochs.h"
-#include "harness/scenario/zombie_check.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness::scenario {

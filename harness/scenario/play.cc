@@ -10,11 +10,11 @@
 
 #include "harness/core/waiting_report.h"
 #include "harness/journal/json_access.h"
-#include "harness/scenario/damage_watch.h"
+#include "harness/judge/damage_watch.h"
+#include "harness/judge/judge.h"
+#include "harness/judge/replica_checks.h"
+#include "harness/judge/witness.h"
 #include "harness/scenario/expect.h"
-#include "harness/scenario/judge.h"
-#include "harness/scenario/replica_checks.h"
-#include "harness/scenario/witness.h"
 #include "harness/simulation/check_names.h"
 #include "harness/simulation/rule_request.h"
 #include "harness/system/file_sink.h"
@@ -183,7 +183,7 @@ class Player {
     if (step.may_fail || is_derailed_) return true;
     if (!may_be_disrupted(step)) return false;
     is_derailed_ = !step.looks() || step.word() == "operation";
-    played_.disrupted = true;
+    played_.disrupted = played_.has_excused = true;
     played_.gaps.insert(Gap::disrupted);
     leave_out("A fault has disrupted the step '" + in_words(step) + "'" +
               (is_derailed_ ? ", so the results of the later steps are not checked." : "."));
@@ -264,6 +264,7 @@ class Player {
     JudgeOptions options;
     options.patience_ns = step.within_ms ? from_ms(*step.within_ms) : kJudgesPatience_ns;
     options.allows_zombie = json_access::flag_at(step.call, "allow_zombie");
+    options.ends_run = &step == &scenario_.steps.back();
     options.longest_delay_ns = longest_delay_ns_;
     if (const cluster::json::value* const fields = step.call.if_contains("keep_down")) {
       const StatusOr<Minority> down = read_minority(*fields, cluster_.options());
@@ -271,6 +272,7 @@ class Player {
       options.keep_down = *down;
     }
     Judgement judgement = judge(stage_, history_, witness_, options);
+    played_.has_excused = played_.has_excused || judgement.has_excused;
     played_.gaps.merge(judgement.gaps);
     for (const std::string& sentence : judgement.left_out) leave_out(sentence);
     if (!judgement.stuck.empty()) end(Played::End::stuck, judgement.check, judgement.stuck);
@@ -329,8 +331,8 @@ class Player {
       if (!rule.ok()) return miss(step, std::string(message_of(rule.status())), "invalid_argument");
       call = std::move(*rule);
     }
-    witness_.see(step, cluster_);
-    damage_.see(step);
+    witness_.see(step.call, cluster_);
+    damage_.see(step.call);
     Background work{step.name, &step, line_, ++history_.last};
     object answer = cluster::parse_answer(stage_.execute(call));
     if (troubles_ && step.word() == "reset" && !answer.contains("error")) troubles_->forget_troubles();
@@ -367,7 +369,7 @@ class Player {
     work.answer = std::move(answer);
   }
   void note_result(const Step& step, clients::History::Moment begun, const object* answer) {
-    witness_.see_result(step, begun, answer, cluster_);
+    witness_.see_result(step.call, begun, answer, cluster_);
   }
   // Takes the answer when it is there by now.
   void look_for_answer(Background& work) {
@@ -465,6 +467,7 @@ class Player {
     if (problem.empty()) return check_http_status(step, answer);
     if (is_reset_of_lost_transaction(step, answer)) {
       played_.gaps.insert(Gap::failed_reset);
+      played_.has_excused = true;
       return leave_out("reset could not abort a transaction, because its log has lost committed records.");
     }
     // A wrong result counts under any fault. A failure, or a wait in vain, may be the fault's own effect.

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/scenario/gaps.h"
+#include "harness/judge/gaps.h"
+#include "harness/judge/stage.h"
 #include "harness/scenario/scenario.h"
-#include "harness/scenario/stage.h"
 #include "harness/scenario/story.h"
 
 namespace wt::harness::scenario {
@@ -32,8 +32,9 @@ struct Played {
   // These sentences say which checks a permitted loss or a disruption has prevented.
   std::vector<std::string> not_judged;
   std::set<Gap> gaps;
-  bool disrupted = false;                     // A step has failed after a rule with `may_disrupt` had acted.
-  std::map<std::string, std::uint64_t> hits;  // of rules, by the names of their steps
+  bool has_excused = false;  // One of the gaps has hidden an anomaly, a stall or a failed step.
+  bool disrupted = false;    // A step has failed after a rule with `may_disrupt` had acted.
+  std::map<std::string, std::uint64_t> hits;    // of rules, by the names of their steps
   std::map<std::string, std::uint64_t> passes;  // These matched the filters of those rules, hit or not.
   std::string last_events;                      // of a run that did not end well
   std::string diagnosis;  // Such a run has one if its timeline is written and the cluster is in trouble.

@@ -88,6 +88,8 @@ constexpr auto kPhrases = std::to_array<Phrase>({
     {"abort_transaction", "abort transaction {transaction}"},
     {"abort_transaction", "aborts its transaction"},
     {"send_offset", "adds offset {offset} of group {group} to its transaction"},
+    {"transform", "transforms its input into {topic}[-{partition}]"},
+    {"pulsar_command", "sends {command}[ to entry {entry}][ to the time {publish_time_ms}]"},
     {"poll", "polls[ {topic}[-{partition}]]"},
     {"seek", "seeks to offset {offset}"},
     {"commit", "commits its offsets"},

@@ -117,6 +117,8 @@ struct KafkaProducer {
   std::optional<std::int64_t> request_timeout_ms{};
   // As `delivery.timeout.ms`. The default is 120000.
   std::optional<std::int64_t> delivery_timeout_ms{};
+  // As `compression.type`. It is one of none, gzip, snappy, lz4, zstd.
+  std::optional<std::string> compression{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("idempotent", self.idempotent);
@@ -125,6 +127,7 @@ struct KafkaProducer {
     visit("transaction_timeout_ms", self.transaction_timeout_ms);
     visit("request_timeout_ms", self.request_timeout_ms);
     visit("delivery_timeout_ms", self.delivery_timeout_ms);
+    visit("compression", self.compression);
   }
 };
 
@@ -197,6 +200,8 @@ struct PulsarProducer {
   std::optional<PulsarSchema> schema{};
   // The transaction timeout. With it, the client can begin, commit and abort transactions.
   std::optional<std::int64_t> transaction_timeout_ms{};
+  // The compression type. It is one of none, zstd.
+  std::optional<std::string> compression{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("topic", self.topic);
@@ -205,6 +210,7 @@ struct PulsarProducer {
     visit("operation_timeout_ms", self.operation_timeout_ms);
     visit("schema", self.schema);
     visit("transaction_timeout_ms", self.transaction_timeout_ms);
+    visit("compression", self.compression);
   }
 };
 
@@ -1204,6 +1210,12 @@ struct SendRequest {
   std::vector<NewHeader> header_list{};
   // Whether the key and the values are in base64. A `%` in them then stays.
   std::optional<bool> base64{};
+  // The timestamp or event time of the first record. Each further one is a millisecond later.
+  std::optional<std::int64_t> timestamp_ms{};
+  // Whether an empty value is sent as null.
+  std::optional<bool> tombstones{};
+  // The values are divided among so many batches, which are in flight together.
+  std::optional<std::int32_t> batches{};
   template <class Self, class Visit>
   static void for_each_field(Self& self, Visit visit) {
     visit("client", self.client);
@@ -1213,6 +1225,9 @@ struct SendRequest {
     visit("value", self.value);
     visit("header_list", self.header_list);
     visit("base64", self.base64);
+    visit("timestamp_ms", self.timestamp_ms);
+    visit("tombstones", self.tombstones);
+    visit("batches", self.batches);
   }
 };
 
@@ -1404,6 +1419,46 @@ struct RequestRequest {
     visit("transaction", self.transaction);
     visit("body", self.body);
     visit("wait_ms", self.wait_ms);
+  }
+};
+
+struct TransformRequest {
+  // The name of the simulated client.
+  std::string client{};
+  // The name of the topic. A Pulsar client uses its own.
+  std::optional<std::string> topic{};
+  // The index of the partition. Without it, partition 0 is meant.
+  std::optional<std::int32_t> partition{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("client", self.client);
+    visit("topic", self.topic);
+    visit("partition", self.partition);
+  }
+};
+
+struct PulsarCommandRequest {
+  // The name of the simulated client.
+  std::string client{};
+  // The command. After CLOSE, SEEK and UNSUBSCRIBE, the client attaches again. It is one of CLOSE,
+  // GET_OR_CREATE_SCHEMA, SEEK, UNSUBSCRIBE, GET_LAST_MESSAGE_ID.
+  std::string command{};
+  // The index of the partition. The default is 0.
+  std::optional<std::int32_t> partition{};
+  // SEEK goes to this entry, or to the last one if there are fewer.
+  std::optional<std::int64_t> entry{};
+  // SEEK goes to this time instead.
+  std::optional<std::int64_t> publish_time_ms{};
+  // The Avro schema of a producer's GET_OR_CREATE_SCHEMA.
+  std::optional<std::string> definition{};
+  template <class Self, class Visit>
+  static void for_each_field(Self& self, Visit visit) {
+    visit("client", self.client);
+    visit("command", self.command);
+    visit("partition", self.partition);
+    visit("entry", self.entry);
+    visit("publish_time_ms", self.publish_time_ms);
+    visit("definition", self.definition);
   }
 };
 
@@ -3656,6 +3711,15 @@ class Client {
   RawResponse request(const RequestRequest& fields) const {
     return detail::call<RawResponse>(*cluster_, "do", "request", fields);
   }
+  // Lets a group member that is also a producer poll, write one record to a partition for each that it got,
+  // and send its offsets, all in its open transaction.
+  void transform(const TransformRequest& fields) const {
+    return detail::call<void>(*cluster_, "do", "transform", fields);
+  }
+  // Lets a Pulsar client send a command, whose response `judge` checks.
+  void pulsar_command(const PulsarCommandRequest& fields) const {
+    return detail::call<void>(*cluster_, "do", "pulsar_command", fields);
+  }
   // Lets a client repeat operations and retry those that fail. A `%` in a value becomes a running number.
   ProgramOutcome run_program(const RunProgramRequest& fields) const {
     return detail::call<ProgramOutcome>(*cluster_, "do", "run_program", fields);
@@ -3711,6 +3775,28 @@ class Client {
 }  // namespace v1
 }  // namespace wavetank
 
+WAVETANK_BIND_ONLY(wavetank::api::KafkaProducer,
+    &wavetank::api::KafkaProducer::idempotent,
+    &wavetank::api::KafkaProducer::acks,
+    &wavetank::api::KafkaProducer::transactional_id,
+    &wavetank::api::KafkaProducer::transaction_timeout_ms,
+    &wavetank::api::KafkaProducer::request_timeout_ms,
+    &wavetank::api::KafkaProducer::delivery_timeout_ms);
+WAVETANK_BIND_ONLY(wavetank::api::PulsarProducer,
+    &wavetank::api::PulsarProducer::topic,
+    &wavetank::api::PulsarProducer::access_mode,
+    &wavetank::api::PulsarProducer::send_timeout_ms,
+    &wavetank::api::PulsarProducer::operation_timeout_ms,
+    &wavetank::api::PulsarProducer::schema,
+    &wavetank::api::PulsarProducer::transaction_timeout_ms);
+WAVETANK_BIND_ONLY(wavetank::api::SendRequest,
+    &wavetank::api::SendRequest::client,
+    &wavetank::api::SendRequest::topic,
+    &wavetank::api::SendRequest::partition,
+    &wavetank::api::SendRequest::key,
+    &wavetank::api::SendRequest::value,
+    &wavetank::api::SendRequest::header_list,
+    &wavetank::api::SendRequest::base64);
 WAVETANK_BIND_ONLY(wavetank::api::LoadRequest,
     &wavetank::api::LoadRequest::data,
     &wavetank::api::LoadRequest::data_base64,

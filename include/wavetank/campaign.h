@@ -74,6 +74,10 @@ class WAVETANK_API Run {
   // What does not hold is a failure of that name, and ends the run. The assertions of Catch2, GoogleTest and
   // RapidCheck fail a run too, if the program includes Wavetank's header for the framework.
   void expect(bool holds, const std::string& check, const std::string& what = {});
+  // After the function, every run is checked for what the broker guarantees. With this call, the run also
+  // fails if a record of a simulated client was lost after its acknowledgement, stored twice or reordered in
+  // a way that settings or faults permit, such as acks=1.
+  void expect_exactly_once();
 
  private:
   friend class SimulatedClient;
@@ -278,7 +282,7 @@ struct WAVETANK_API Result {
   std::vector<Failure> failures{};  // one for each check, or for each finding of with_oracle()
   // Campaign::run_with was given these faults, and the run did not reach their passes.
   std::vector<Fault> unreached{};
-  // These say what was set for the runtimes of processes, and what limits their runs (wavetank/process.h).
+  // These say what was not judged, and what was set for the runtimes of processes (wavetank/process.h).
   std::vector<std::string> notes{};
   // For a program with processes, these lines say what was compared, and what was not judged or not tried.
   std::string summary{};

@@ -38,7 +38,8 @@ inline std::string catch2_case_name;
 
 // Catch2 wraps the lines of a message, so the commands at the end of a report are printed again for pasting.
 inline std::string commands_of_report(const std::string& report) {
-  const std::size_t begin = report.rfind("To replay it:");
+  std::size_t begin = report.rfind("To repeat it:");
+  if (begin == std::string::npos) begin = report.rfind("To replay it:");
   return begin == std::string::npos ? "" : report.substr(begin);
 }
 

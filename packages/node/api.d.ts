@@ -70,6 +70,8 @@ export interface KafkaProducer {
   request_timeout_ms?: number;
   /** As `delivery.timeout.ms`. The default is 120000. */
   delivery_timeout_ms?: number;
+  /** As `compression.type`. It is one of none, gzip, snappy, lz4, zstd. */
+  compression?: 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 }
 
 export interface KafkaConsumer {
@@ -128,6 +130,8 @@ export interface PulsarProducer {
   schema?: PulsarSchema;
   /** The transaction timeout. With it, the client can begin, commit and abort transactions. */
   transaction_timeout_ms?: number;
+  /** The compression type. It is one of none, zstd. */
+  compression?: 'none' | 'zstd';
 }
 
 export interface PulsarConsumer {
@@ -772,6 +776,12 @@ export interface SendRequest {
   header_list?: Array<NewHeader>;
   /** Whether the key and the values are in base64. A `%` in them then stays. */
   base64?: boolean;
+  /** The timestamp or event time of the first record. Each further one is a millisecond later. */
+  timestamp_ms?: number;
+  /** Whether an empty value is sent as null. */
+  tombstones?: boolean;
+  /** The values are divided among so many batches, which are in flight together. */
+  batches?: number;
 }
 
 export interface BeginTransactionRequest {
@@ -893,6 +903,33 @@ export interface RequestRequest {
   body?: unknown;
   /** How long to wait for the response. The default is 30000. */
   wait_ms?: number;
+}
+
+export interface TransformRequest {
+  /** The name of the simulated client. */
+  client: string;
+  /** The name of the topic. A Pulsar client uses its own. */
+  topic?: string;
+  /** The index of the partition. Without it, partition 0 is meant. */
+  partition?: number;
+}
+
+export interface PulsarCommandRequest {
+  /** The name of the simulated client. */
+  client: string;
+  /**
+   * The command. After CLOSE, SEEK and UNSUBSCRIBE, the client attaches again. It is one of CLOSE,
+   * GET_OR_CREATE_SCHEMA, SEEK, UNSUBSCRIBE, GET_LAST_MESSAGE_ID.
+   */
+  command: 'CLOSE' | 'GET_OR_CREATE_SCHEMA' | 'SEEK' | 'UNSUBSCRIBE' | 'GET_LAST_MESSAGE_ID';
+  /** The index of the partition. The default is 0. */
+  partition?: number;
+  /** SEEK goes to this entry, or to the last one if there are fewer. */
+  entry?: number;
+  /** SEEK goes to this time instead. */
+  publish_time_ms?: number;
+  /** The Avro schema of a producer's GET_OR_CREATE_SCHEMA. */
+  definition?: string;
 }
 
 export interface RunProgramRequest {
@@ -2512,6 +2549,13 @@ export class Api {
   deleteRecords(request: DeleteRecordsRequest): Promise<void>;
   /** Lets a `kafka_admin` send any Kafka request once, exactly as written. */
   request(request: RequestRequest): Promise<RawResponse>;
+  /**
+   * Lets a group member that is also a producer poll, write one record to a partition for each that it got,
+   * and send its offsets, all in its open transaction.
+   */
+  transform(request: TransformRequest): Promise<void>;
+  /** Lets a Pulsar client send a command, whose response `judge` checks. */
+  pulsarCommand(request: PulsarCommandRequest): Promise<void>;
   /** Lets a client repeat operations and retry those that fail. A `%` in a value becomes a running number. */
   runProgram(request: RunProgramRequest): Promise<ProgramOutcome>;
   /** Returns the cluster id, the virtual time and whether the cluster has settled. */

@@ -105,6 +105,8 @@ class Api {
   async negativeAcknowledge(request = {}) { await this.#call('negative_acknowledge', request); }
   async deleteRecords(request = {}) { await this.#call('delete_records', request); }
   async request(request = {}) { return this.#call('request', request); }
+  async transform(request = {}) { await this.#call('transform', request); }
+  async pulsarCommand(request = {}) { await this.#call('pulsar_command', request); }
   async runProgram(request = {}) { return this.#call('run_program', request); }
   async getStatus() { return this.#call('get_status', {}); }
   async getFinding() { return this.#call('get_finding', {}); }

@@ -2,28 +2,19 @@
 
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "sim/clients/share_consumer.h"
+#include "sim/kafka/wire/trace_text.h"
+#include "sim/kernel/random.h"
 
 namespace wt::clients {
 
 namespace {
 
 constexpr int kMostReplaced = 10;
+constexpr int kFailuresInStep = 50;
 // By then a broker has noticed when the Pulsar client that is in the way is dead.
 constexpr DurationNs kLongestObstacle_ns = 90 * kSecond_ns;
-
-// A running number in place of each '%': records of one client are never the same.
-std::string numbered(const std::string& value, std::uint64_t number) {
-  std::string out;
-  for (const char letter : value) {
-    if (letter == '%') {
-      out += std::to_string(number);
-    } else {
-      out += letter;
-    }
-  }
-  return out;
-}
 
 // Whether such a client can do that at all.
 bool can_do(const ActorOptions& client, const Operation& operation) {
@@ -49,6 +40,13 @@ bool can_do(const ActorOptions& client, const Operation& operation) {
       return client.producer && !client.producer->transactional_id.empty();
     case Operation::Kind::commit:
       return client.consumer && !client.consumer->member.group.empty();
+    case Operation::Kind::transform:
+      return client.producer && !client.producer->transactional_id.empty() && client.consumer &&
+             !client.consumer->member.topics.empty();
+    case Operation::Kind::pulsar_command:
+      if (operation.command.kind == PulsarCommand::Kind::close) return client.topic() != nullptr;
+      return operation.command.schema ? client.pulsar_producer.has_value()
+                                      : client.pulsar_consumer.has_value();
     case Operation::Kind::seek:
       return client.consumer.has_value();
     case Operation::Kind::poll:
@@ -95,11 +93,12 @@ Actor::Actor(Process& process, const Surroundings& surroundings, const ActorOpti
   }
   if (options_.producer) make_producer();
   if (options_.consumer) {
-    consumer_ = std::make_unique<KafkaConsumer>(process_, surroundings_, *options_.consumer);
+    consumer_ = std::make_unique<KafkaConsumer>(process_, surroundings_, *options_.consumer, history_);
   }
   if (options_.admin) admin_ = std::make_unique<KafkaAdmin>(process_, surroundings_, options_.name);
   if (options_.pulsar_producer) {
-    pulsar_producer_ = std::make_unique<PulsarProducer>(process_, surroundings_, *options_.pulsar_producer);
+    pulsar_producer_ =
+        std::make_unique<PulsarProducer>(process_, surroundings_, *options_.pulsar_producer, history_);
     pulsar_ = pulsar_producer_.get();
   }
   if (options_.pulsar_consumer) {
@@ -149,7 +148,7 @@ Task<Outcome> Actor::run_program(const Job& job) {
   int replaced = 0;  // since it got on
   for (std::int32_t round = 0; round < job.rounds; ++round) {
     const TimeNs began_ns = process_.now();
-    for (;;) {
+    for (int failures = 1;; ++failures) {
       const bool good = co_await run_round(job, outcome);
       if (good) break;
       ++outcome.failures;
@@ -160,7 +159,12 @@ Task<Outcome> Actor::run_program(const Job& job) {
         outcome.result = ended;
         co_return outcome;
       }
-      co_await process_.sleep(kRetryBackoff_ns);
+      // In transaction version 2, the abort of a fenced producer returns a valid epoch. If it retries in step
+      // with its successor, each stops the other for ever. Real clients are kept apart by their jitter.
+      DurationNs backoff_ns = kRetryBackoff_ns;
+      if (failures > kFailuresInStep && producer_ != nullptr)
+        backoff_ns += process_.random("client.jitter"_label).between(1, kRetryBackoff_ns);
+      co_await process_.sleep(backoff_ns);
     }
     replaced = 0;
     if (job.every_ns > 0) co_await process_.sleep(job.every_ns);
@@ -199,6 +203,8 @@ Task<Outcome> Actor::perform(const Operation& operation) {
   if (share_consumer_ != nullptr && can_do(options_, operation))
     co_return co_await share_consumer_->perform(operation);
   if (admin_ != nullptr && can_do(options_, operation)) co_return co_await administer(operation);
+  if (operation.kind == Operation::Kind::transform && can_do(options_, operation))
+    co_return co_await transform(operation);
   const bool produces = operation.kind <= Operation::Kind::send_offset;
   if (produces ? producer_ == nullptr : consumer_ == nullptr) {
     outcome.result.error = ErrorCode::kInvalidRequest;
@@ -215,18 +221,24 @@ Task<Outcome> Actor::perform(const Operation& operation) {
     case Operation::Kind::begin_transaction:
       outcome.result = producer_->begin_transaction();
       if (outcome.result.ok()) note_transaction();
+      if (outcome.result.ok() && std::exchange(has_uncommitted_input_, false)) {
+        consumer_->rewind();
+        ++session_;
+      }
       break;
     case Operation::Kind::commit_transaction:
       outcome = co_await end_transaction(true);
+      if (outcome.result.ok()) has_uncommitted_input_ = false;
       break;
     case Operation::Kind::abort_transaction:
       outcome = co_await end_transaction(false);
       break;
-    case Operation::Kind::send_offset:
+    case Operation::Kind::send_offset: {
       note_leap(operation.group, partition, operation.offset);
-      outcome.result = co_await producer_->send_offset(operation.group, partition.first, partition.second,
-                                                       operation.offset);
+      const GroupOffset offset{operation.group, partition.first, partition.second, operation.offset};
+      outcome.result = co_await send_offset(offset);
       break;
+    }
     case Operation::Kind::poll:
       outcome = co_await poll(operation);
       break;
@@ -269,6 +281,8 @@ Task<Outcome> Actor::perform_with_pulsar(const Operation& operation) {
     outcome.result = co_await pulsar_consumer_->acknowledge(operation.batch.values, type, transaction_);
   } else if (operation.kind == Operation::Kind::negative_acknowledge) {
     outcome.result = pulsar_consumer_->acknowledge_negatively(operation.batch.values);
+  } else if (operation.kind == Operation::Kind::pulsar_command) {
+    outcome.result = co_await pulsar_->perform(operation.command);
   } else {
     pulsar_->close();
   }
@@ -283,50 +297,31 @@ Task<Outcome> Actor::administer(const Operation& operation) {
   } else if (operation.kind == Operation::Kind::delete_topic) {
     outcome.result = co_await admin_->delete_topic(topic);
   } else if (operation.kind == Operation::Kind::request) {
-    // Such a request can change the records of a share group behind the back of the history checker.
-    const std::string_view api = operation.request->api->name;
-    if (history_ != nullptr && (api.find("Share") != api.npos || api == "DeleteGroups"))
-      history_->clients[self_].share = History::ShareMember{"", false};
-    outcome.result = co_await admin_->send(*operation.request, outcome.response);
+    outcome = co_await exchange(*operation.request);
   } else {
     outcome.result = co_await admin_->delete_records(topic, operation.batch.partition, operation.offset);
   }
   co_return outcome;
 }
 
-Task<Outcome> Actor::send(const Operation& operation) {
-  Outgoing unique = operation.batch;
-  for (std::string& value : unique.values) {
-    if (operation.numbers_values) value = numbered(value, next_value_++);
+Task<Outcome> Actor::exchange(const WrittenRequest& request) {
+  const std::string api(request.api->name);
+  const std::size_t index = history_ == nullptr ? 0 : history_->exchanges.size();
+  if (history_ != nullptr) {
+    // Such a request can change the records of a share group behind the back of the history checker.
+    if ((absl::StrContains(api, "Share") && !absl::StrContains(api, "Describe")) || api == "DeleteGroups")
+      history_->clients[self_].share = History::ShareMember{"", false};
+    history_->exchanges.push_back(
+        {api, kafka::trace_text(request.body.table(), request.body.object(), request.version), "",
+         ++history_->last});
   }
-  const std::size_t first = history_ == nullptr ? 0 : history_->writes.size();
-  for (std::size_t i = 0; history_ != nullptr && i < unique.values.size(); ++i) {
-    History::Write write;
-    write.client = self_;
-    write.place = TopicPartition(unique.topic, unique.partition);
-    write.key = unique.key;
-    write.value = unique.values[i];
-    write.transaction = transaction_;
-    write.begun = ++history_->last;
-    history_->writes.push_back(std::move(write));
-  }
-  Sent sent;
   Outcome outcome;
-  if (producer_ != nullptr) {
-    sent = co_await producer_->send(unique);
-  } else {
-    sent = co_await pulsar_producer_->send(unique);
-    outcome.entry = sent.entry;
-  }
-  outcome.result = sent.result;
-  outcome.base_offset = sent.base_offset;
-  for (std::size_t i = 0; history_ != nullptr && i < unique.values.size(); ++i) {
-    History::Write& write = history_->writes[first + i];
-    if (!sent.result.unknown) write.fate = sent.result.ok() ? Fate::done : Fate::refused;
-    if (sent.base_offset >= 0) write.offset = sent.base_offset + static_cast<std::int64_t>(i);
-    write.id = {sent.entry, static_cast<std::int32_t>(i)};
-    write.ended = ++history_->last;
-  }
+  outcome.result = co_await admin_->send(request, outcome.response);
+  if (history_ == nullptr) co_return outcome;
+  History::Exchange& noted = history_->exchanges[index];
+  noted.response = outcome.response;
+  noted.ended = ++history_->last;
+  if (admin_->has_reached_leader()) noted.led.emplace(request.topic, request.partition);
   co_return outcome;
 }
 
@@ -362,6 +357,7 @@ Task<Outcome> Actor::end_transaction(bool commit) {
   Fate& fate = history_->transactions[transaction - 1].fate;
   if (outcome.result.ok()) {
     fate = Fate::done;
+    history_->transactions[transaction - 1].confirmed = ++history_->last;
   } else if (!outcome.result.unknown && !doubtful) {
     fate = Fate::refused;
   }
@@ -377,8 +373,17 @@ Task<Outcome> Actor::commit() {
   }
   const std::size_t last = history_ == nullptr ? 0 : history_->commits.size();
   for (std::size_t i = first; i < last; ++i) history_->commits[i].begun = ++history_->last;
+  std::vector<std::size_t> writes;
+  for (const auto& [partition, position] : consumer_->positions()) {
+    if (history_ == nullptr || position < 0) continue;
+    writes.push_back(history_->offset_writes.size());
+    history_->offset_writes.push_back(
+        {options_.consumer->member.group,
+         {.client = self_, .place = partition, .offset = position, .begun = ++history_->last}});
+  }
   Outcome outcome;
   outcome.result = co_await consumer_->commit();
+  for (const std::size_t index : writes) note_offset_result(index, outcome.result);
   for (std::size_t i = first; i < last; ++i) {
     History::Commit& commit = history_->commits[i];
     if (!outcome.result.unknown) commit.fate = outcome.result.ok() ? Fate::done : Fate::refused;
@@ -386,6 +391,14 @@ Task<Outcome> Actor::commit() {
     commit.ended = ++history_->last;
   }
   co_return outcome;
+}
+
+// A refusal may follow an attempt that was written, so no failure is certain.
+void Actor::note_offset_result(std::size_t index, const Result& result) {
+  History::Commit& commit = history_->offset_writes[index].commit;
+  if (result.ok()) commit.fate = Fate::done;
+  commit.comes_late = result.comes_late;
+  commit.ended = ++history_->last;
 }
 
 void Actor::note_leap(const std::string& group, const TopicPartition& partition, std::int64_t offset) {
@@ -406,8 +419,9 @@ Task<Outcome> Actor::poll(const Operation& operation) {
     for (const Received& record : polled.records) {
       const std::uint64_t session = session_ + consumer_->round();
       const History::Place place(record.topic, record.partition);
-      history_->reads.push_back(
-          {self_, session, place, record.offset, record.value.value_or(""), ++history_->last});
+      history_->reads.push_back({self_, session, place, record.offset, record.value.value_or(""),
+                                 ++history_->last, record.contents(), record.fetch_offset,
+                                 record.leader_epoch});
     }
   }
   Outcome outcome;

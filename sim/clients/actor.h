@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -53,6 +54,8 @@ struct Operation {
     delete_topic,
     delete_records,
     request,
+    transform,
+    pulsar_command,
   };
   Kind kind = Kind::send;
   Outgoing batch;           // send; its topic, partition and values also of others that name them
@@ -66,6 +69,8 @@ struct Operation {
   ShareAcknowledgement share_acknowledgement = ShareAcknowledgement::accept;  // acknowledge
   bool numbers_values = true;  // A send replaces each '%' in its values.
   bool keeps_partial = false;  // A poll that fails after it has read records succeeds with those.
+  std::size_t batches = 1;     // A send divides its values among so many.
+  PulsarCommand command{};
 };
 
 struct Job {
@@ -124,7 +129,13 @@ class Actor : public ProcessPart {
   Task<Outcome> perform(const Operation& operation);
   Task<Outcome> perform_with_pulsar(const Operation& operation);
   Task<Outcome> administer(const Operation& operation);
-  Task<Outcome> send(const Operation& operation);
+  Task<Outcome> exchange(const WrittenRequest& request);
+  // These four are in actor_writes.cc. `inputs` is empty, or has the record from which each value was made.
+  Task<Outcome> send(const Operation& operation, std::span<const Received> inputs = {});
+  void note_result(const Outgoing& batch, const Sent& sent, std::size_t first);
+  Task<Result> send_offset(const GroupOffset& offset);
+  Task<Outcome> transform(const Operation& operation);
+  void note_offset_result(std::size_t index, const Result& result);
   void note_transaction();
   Task<Outcome> end_transaction(bool commit);
   Task<Outcome> poll(const Operation& operation);
@@ -140,6 +151,7 @@ class Actor : public ProcessPart {
   std::uint32_t transaction_ = 0;  // the open one, in the history
   std::uint64_t session_ = 0;      // of reading
   std::uint64_t next_value_ = 0;
+  bool has_uncommitted_input_ = false;
   struct Ordered {
     Job job;
     Done done;

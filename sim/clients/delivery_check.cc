@@ -52,6 +52,11 @@ class DeliveryJudge {
       agreed.compacted = agreed.compacted || own.compacted;
     }
     for (const auto& [name, subscription] : subscriptions) {
+      // The model of positions judges a subscription that has moved.
+      const auto moves_it = [this, &wanted = name](const History::Seek& seek) {
+        return seek.place == place_ && history_.clients[seek.client].subscription->name == wanted;
+      };
+      if (std::ranges::any_of(history_.seeks, moves_it)) continue;
       std::vector<const Delivery*> got;
       for (const Delivery* const one : events_.deliveries) {
         if (history_.clients[one->client].subscription->name == name) got.push_back(one);

@@ -1,5 +1,5 @@
-// What clients did and saw, for whoever judges a run. Only what a broker knew at a share fetch comes from
-// the cluster's inside.
+// What clients did and saw, for whoever judges a run. Only what a broker knew of leaders and configs comes
+// from the cluster's inside.
 #pragma once
 
 #include <cstdint>
@@ -50,7 +50,19 @@ struct History {
     bool leader_acks = false;                         // its producer does not wait for the followers (acks=1)
     std::optional<ShareMember> share = std::nullopt;  // of a share consumer, which also has `topics`
     std::string transactional_id = {};
+    bool transforms = false;  // Its group's offsets move only in its transactions.
   };
+  // All of a record besides the bytes of its value. A history of real clients has none.
+  struct Contents {
+    std::optional<std::string> key;
+    bool is_null = false;
+    std::vector<std::pair<std::string, std::optional<std::string>>> headers = {};
+    std::int64_t timestamp_ms = -1;  // Pulsar calls it the event time, and has 0 for none. -1 is unknown.
+    std::int64_t publish_time_ms = -1;
+    std::optional<std::int64_t> schema_version = std::nullopt;  // Pulsar's.
+  };
+  // How an entry has carried a message to a Pulsar consumer.
+  enum class Packing : std::uint8_t { single, pulsar_batch, kafka_batch };
   struct Write {
     std::uint32_t client = 0;
     Place place;
@@ -64,6 +76,9 @@ struct History {
     MessageId id = {-1, 0};  // that a Pulsar producer was told
     bool only_read = false;  // its producer got no answer: fate, offset and end are a reader's
     bool tombstone = false;  // It has no value, which readers report as an empty one.
+    std::optional<Contents> contents = std::nullopt;
+    bool is_in_batch = false;                                            // Its batch has further records.
+    std::optional<std::pair<Place, std::int64_t>> input = std::nullopt;  // It was made from this record.
   };
   struct Read {
     std::uint32_t client = 0;
@@ -72,6 +87,9 @@ struct History {
     std::int64_t offset = 0;
     std::string value;
     Moment seen = 0;
+    std::optional<Contents> contents = std::nullopt;
+    std::int64_t fetch_offset = -1;  // Only the first record of a response has it.
+    std::int32_t leader_epoch = -1;
   };
   // A Pulsar consumer has handed a message to its application.
   struct Delivery {
@@ -89,6 +107,46 @@ struct History {
     std::vector<std::uint32_t> acknowledged_in = {};
     bool cumulative = false;  // One of those attempts also covered all earlier messages.
     std::optional<std::string> own_key = std::nullopt;  // It is the key that a Kafka consumer sees.
+    std::optional<Contents> contents = std::nullopt;
+    Packing packing = Packing::single;
+  };
+  // A Pulsar consumer has moved its subscription by a seek, or by deleting it and subscribing again.
+  struct Seek {
+    std::uint32_t client = 0;
+    Place place;
+    std::int64_t entry = 0;
+    std::optional<std::int64_t> publish_time_ms = std::nullopt;  // It is the target instead of `entry`.
+    Moment begun = 0;
+    Moment confirmed = 0;
+  };
+  struct LastMessageId {
+    std::uint32_t client = 0;
+    Place place;
+    MessageId id;
+    Moment attached = 0;  // As `Delivery::asked`.
+    Moment begun = 0;
+  };
+  // A Pulsar client has offered a schema as a writer or a reader, or has fetched a version.
+  struct SchemaUse {
+    enum class Kind : std::uint8_t { write, read, fetch };
+    Kind kind = Kind::write;
+    std::string topic;
+    std::string type = {};
+    std::string definition = {};
+    std::int64_t version = -1;
+    Fate fate = Fate::unknown;  // Only IncompatibleSchema is a refusal.
+    Moment begun = 0;
+    Moment ended = 0;
+  };
+  // A request of an admin client, with both bodies as JSON text. The response is empty if there was none.
+  struct Exchange {
+    std::string api;
+    std::string request;
+    std::string response = {};
+    Moment begun = 0;
+    Moment ended = 0;
+    std::optional<Place> led =
+        std::nullopt;  // The broker was the rightful leader of this partition throughout.
   };
   // Pulsar's compaction of a partition has finished.
   struct Compaction {
@@ -131,6 +189,22 @@ struct History {
     Moment begun = 0;
     Moment ended = 0;
   };
+  // Any attempt to set an offset of a group, also in a transaction or from outside the group.
+  struct OffsetWrite {
+    std::string group;
+    Commit commit;
+    std::uint32_t transaction = 0;
+    bool may_be_astray = false;  // Another transaction of its producer may have decided it.
+  };
+  // A consumer has fetched a stable offset of its group, which is -1 if there is none.
+  struct OffsetRead {
+    std::string group;
+    Place place;
+    std::int64_t offset = -1;
+    Moment begun = 0;
+    Moment ended = 0;
+    bool is_fresh = false;  // The broker was the rightful coordinator throughout.
+  };
   // What a simulated Kafka producer knew of one of its transactions.
   struct ProducerEpoch {
     std::uint32_t client = 0;
@@ -144,6 +218,7 @@ struct History {
   struct Transaction {
     Fate fate = Fate::refused;  // whether it was committed
     Moment ending = 0;          // somebody asked to commit it
+    Moment confirmed = 0;
   };
 
   std::vector<Client> clients;
@@ -161,6 +236,12 @@ struct History {
   std::set<std::pair<std::string, Place>> may_start_at_end;
   Moment last = 0;
   std::map<std::uint32_t, ProducerEpoch> epochs;  // By `Write::transaction`.
+  std::vector<OffsetWrite> offset_writes;
+  std::vector<OffsetRead> offset_reads;
+  std::vector<Seek> seeks;
+  std::vector<LastMessageId> last_message_ids;
+  std::vector<SchemaUse> schema_uses;
+  std::vector<Exchange> exchanges;
 };
 
 }  // namespace wt::clients

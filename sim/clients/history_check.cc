@@ -264,8 +264,9 @@ class Judge {
     std::map<std::tuple<std::uint32_t, std::uint64_t, Place>, std::int64_t> positions;
     for (const History::Read& read : history_.reads) {
       const auto [at, is_first] = positions.try_emplace({read.client, read.session, read.place}, read.offset);
-      const std::int64_t before = at->second;
-      if (is_first) continue;
+      // After a seek or a rebalance, it must begin where it has asked to.
+      const std::int64_t before = is_first ? read.fetch_offset - 1 : at->second;
+      if (is_first && read.fetch_offset < 0) continue;
       at->second = read.offset;
       if (read.offset <= before) {
         complain("backwards", name(read.client) + " has read offset " + std::to_string(read.offset) + " of " +
@@ -281,9 +282,12 @@ class Judge {
         return !removals_.may_be_gone(read.place, record.first, read.seen);
       });
       if (next == end) continue;
-      complain("skipped", name(read.client) + " has read offsets " + std::to_string(before) + " and " +
-                              std::to_string(read.offset) + " of " + text_of(read.place) + " and never " +
-                              in_quotes(next->second) + " at " + std::to_string(next->first) + ".");
+      complain("skipped",
+               name(read.client) +
+                   (is_first ? " has asked for offset " + std::to_string(before + 1) + " and has read "
+                             : " has read offsets " + std::to_string(before) + " and ") +
+                   std::to_string(read.offset) + " of " + text_of(read.place) + " and never " +
+                   in_quotes(next->second) + " at " + std::to_string(next->first) + ".");
     }
   }
 

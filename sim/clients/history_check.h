@@ -113,6 +113,25 @@ struct Audit {
     History::Moment ended = 0;
   };
   std::vector<Reset> resets;  // It lists those that have succeeded.
+
+  std::set<std::string> append_times;    // These topics have had LogAppendTime.
+  std::set<std::string> may_be_trimmed;  // A step or a config lets some replica of these topics drop records.
+  std::map<std::string, std::string> entry_formats;  // It has the topics whose format has never changed.
+  bool may_be_cleared = false;                       // A `reset` may have moved groups to the start of a log.
+  // A rule may have sent a response that the broker's state contradicts, such as a final error after a write.
+  bool has_forged_responses = false;
+  // Pulsar's compatibility strategy. It is absent if any other setting may concern schemas.
+  std::optional<std::string> schema_strategy;
+  struct RegistryCall {
+    std::string method;
+    std::string path;
+    std::string body;
+    std::int64_t status = 0;  // It is 0 without a response.
+    std::string response;
+    History::Moment begun = 0;
+    History::Moment ended = 0;
+  };
+  std::vector<RegistryCall> registry_calls;
 };
 
 // At most one anomaly of each kind, in a fixed order.

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/clients/history_zombies.h"
+#include "sim/kafka/groups/coordinator.h"
 
 namespace wt::clients {
 namespace {
@@ -38,7 +39,17 @@ bool excuse_stale_confirmation(const StaleConfirmation& stale, const History& or
     if (was_waiting_for(stale, original, write)) astray.emplace(write.transaction, write.place);
     if (astray.contains({write.transaction, write.place})) forget_outcome(history.writes[index], history);
   }
-  return !astray.empty();
+  bool has_offsets = false;
+  const bool concerns_offsets = stale.places.empty() || stale.places.begin()->first == kafka::kOffsetsTopic;
+  for (History::OffsetWrite& write : history.offset_writes) {
+    const auto found = history.epochs.find(write.transaction);
+    if (!concerns_offsets || found == history.epochs.end() || write.commit.begun > stale.at) continue;
+    const History::ProducerEpoch& transaction = found->second;
+    const bool was_open = transaction.ended == 0 || transaction.ended > stale.at;
+    if (was_open && transaction.producer_id == stale.producer_id && transaction.epoch == stale.epoch)
+      has_offsets = write.may_be_astray = true;
+  }
+  return has_offsets || !astray.empty();
 }
 
 }  // namespace wt::clients

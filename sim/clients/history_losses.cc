@@ -52,8 +52,11 @@ void note_stalled_readers(const History& history, LossEffects& effects) {
 void forget_transactions(History& history, const Audit& audit, const LossEffects& effects) {
   std::set<std::pair<Place, std::string>> values;
   for (History::Write& write : history.writes) {
-    if (write.transaction == 0 || !effects.may_hang(write.place)) continue;
-    values.emplace(write.place, write.value);
+    if (write.transaction != 0 && effects.may_hang(write.place)) values.emplace(write.place, write.value);
+  }
+  // Reads are known by their values, so a write outside transactions goes with its twin inside one.
+  for (History::Write& write : history.writes) {
+    if (!values.contains({write.place, write.value})) continue;
     write.transaction = 0;
     write.fate = Fate::unknown;
     write.offset = -1;
@@ -130,6 +133,14 @@ LossEffects effects_of_losses(const History& history, const Audit& audit) {
     if (effects.truncated.contains(write.place) || effects.forgotten_producers.contains(write.client))
       effects.undecided.insert(write.place);
   }
+  for (const History::OffsetWrite& write : history.offset_writes) {
+    if (has_lost_state(audit, kafka::kOffsetsTopic, write.group) ||
+        (write.transaction != 0 && effects.forgotten_producers.contains(write.commit.client)))
+      effects.groups.insert(write.group);
+  }
+  for (const History::Client& client : history.clients) {
+    if (effects.groups.contains(client.group)) effects.stalled_clients.insert(client.name);
+  }
   note_stalled_readers(history, effects);
   return effects;
 }
@@ -174,10 +185,14 @@ void excuse_losses(History& history, Audit& audit) {
     if (!audit.all.empty() && history.clients[read.client].name == audit.all)
       kept[{read.place, read.offset}] = read.value;
   }
+  // The record that has taken a lost offset may have the same value, as tombstones do.
+  std::map<std::pair<Place, std::string_view>, int> sends;
+  for (const History::Write& write : history.writes) ++sends[{write.place, write.value}];
   const auto is_lost = [&](const auto& record, bool was_committed) {
     const auto there = kept.find({record.place, record.offset});
-    return (there == kept.end() || there->second != record.value) &&
-           may_be_lost(audit, record.place, record.offset, was_committed);
+    bool is_gone = there == kept.end() || there->second != record.value;
+    if constexpr (requires { record.fate; }) is_gone = is_gone || sends[{record.place, record.value}] > 1;
+    return is_gone && may_be_lost(audit, record.place, record.offset, was_committed);
   };
   for (History::Write& write : history.writes) {
     if (write.fate != Fate::done || !is_lost(write, !history.clients[write.client].leader_acks)) continue;
@@ -195,8 +210,10 @@ void excuse_losses(History& history, Audit& audit) {
   // producer may hang, nobody can tell which records a reader of committed records had to get.
   std::uint64_t session = std::numeric_limits<std::uint64_t>::max();
   for (History::Read& read : history.reads) {
-    if (effects.truncated.contains(read.place) || (audit.strangers && effects.may_hang(read.place)))
+    if (effects.truncated.contains(read.place) || (audit.strangers && effects.may_hang(read.place))) {
       read.session = session--;
+      read.fetch_offset = -1;
+    }
   }
 }
 

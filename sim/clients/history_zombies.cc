@@ -61,6 +61,9 @@ void forget_outcome(History::Write& write, History& history) {
 }
 
 void excuse_zombie(const ReturnedZombie& zombie, History& history) {
+  for (History::OffsetWrite& write : history.offset_writes) {
+    if (zombie.transactions.contains(write.transaction)) write.may_be_astray = true;
+  }
   // The writers of transactions at each offset, with -1 for those that were not told theirs.
   std::map<std::pair<History::Place, std::int64_t>, std::set<std::uint32_t>> writers;
   for (const History::Write& write : history.writes) {

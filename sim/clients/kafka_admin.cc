@@ -98,6 +98,7 @@ Task<std::int32_t> KafkaAdmin::addressee(const WrittenRequest& request) {
 Task<Result> KafkaAdmin::send(const WrittenRequest& request, std::string& response) {
   const TimeNs deadline_ns = saturating_add(client_.process().now(), kMaxBlock_ns);
   std::int32_t broker = -1;
+  has_reached_leader_ = false;
   KafkaConnection* connection = nullptr;
   for (;;) {
     broker = co_await addressee(request);
@@ -112,10 +113,13 @@ Task<Result> KafkaAdmin::send(const WrittenRequest& request, std::string& respon
     response = "{}";
     co_return connection->send_only(*request.api, request.version, produce).ok() ? Result() : lost;
   }
+  const auto& leadership = client_.surroundings().leadership;
+  const Leadership before = leadership ? leadership(request.topic, request.partition) : Leadership();
   const DurationNs more_ns = request.wait_ns - kDefaultRequestTimeout_ns;
   const StatusOr<AnyMessage> answer =
       co_await client_.exchange(broker, *request.api, request.version, request.body.object(), more_ns);
   if (!answer.ok()) co_return lost;
+  has_reached_leader_ = before.broker == broker && before == leadership(request.topic, request.partition);
   response = kafka::trace_text(answer->table(), answer->object(), request.version);
   co_return Result();
 }

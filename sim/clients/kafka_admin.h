@@ -34,6 +34,8 @@ class KafkaAdmin {
   Task<Result> delete_records(const std::string& topic, std::int32_t partition, std::int64_t offset);
   // Sent once. Whatever is answered is a success, and stands in `response` as JSON.
   Task<Result> send(const WrittenRequest& request, std::string& response);
+  // Whether the last such response came from the rightful leader of the request's partition.
+  bool has_reached_leader() const noexcept { return has_reached_leader_; }
 
  private:
   Task<std::int32_t> addressee(const WrittenRequest& request);
@@ -41,6 +43,7 @@ class KafkaAdmin {
   Task<Result> insist(const Question& question);
 
   KafkaClient client_;
+  bool has_reached_leader_ = false;
 };
 
 }  // namespace wt::clients

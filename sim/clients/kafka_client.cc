@@ -58,6 +58,25 @@ Task<StatusOr<kafka::AnyMessage>> KafkaClient::exchange(std::int32_t broker, con
   co_return answer;
 }
 
+Task<std::vector<kafka::AnyMessage>> KafkaClient::pipeline(std::int32_t broker, const kafka::ApiSpec& api,
+                                                           kafka::Version version,
+                                                           const std::vector<const void*>& bodies) {
+  std::vector<kafka::AnyMessage> responses;
+  KafkaConnection* const connection = co_await reach(broker);
+  if (connection == nullptr) co_return responses;
+  const Patience patience(process_, *surroundings_.streams, connection->id(), request_timeout_ns_);
+  std::int32_t correlation_id = connection->next_correlation_id();
+  bool is_sent = true;
+  for (const void* const body : bodies) is_sent = is_sent && connection->send_only(api, version, body).ok();
+  for (; is_sent && responses.size() < bodies.size(); ++correlation_id) {
+    StatusOr<kafka::AnyMessage> response = co_await connection->response(api, version, correlation_id);
+    if (!response.ok()) break;
+    responses.push_back(*std::move(response));
+  }
+  if (responses.size() < bodies.size()) connection->close();
+  co_return responses;
+}
+
 Task<bool> KafkaClient::back_off(TimeNs deadline_ns) {
   if (saturating_add(process_.now(), kRetryBackoff_ns) >= deadline_ns) co_return false;
   co_await process_.sleep(kRetryBackoff_ns);

@@ -2,8 +2,7 @@
 // cluster.
 //
 // A client believes what it has heard until an answer shows that it is wrong, as real ones do: it goes on
-// asking a former leader until that one refuses. It makes one request at a time; who needs two has two
-// clients.
+// asking a former leader until that one refuses. It serves one caller at a time.
 #pragma once
 
 #include <functional>
@@ -18,6 +17,13 @@
 
 namespace wt::clients {
 
+// The leader of a partition on which the controller and the brokers agree. Without one, both are -1.
+struct Leadership {
+  std::int32_t broker = -1;
+  std::int32_t epoch = -1;
+  bool operator==(const Leadership&) const = default;
+};
+
 // Where a client lives, and whom it can ask at first.
 struct Surroundings {
   Streams* streams = nullptr;
@@ -31,6 +37,8 @@ struct Surroundings {
   std::function<bool(std::int32_t broker, const std::string& group, std::string_view key,
                      std::string_view value)>
       knows_config;
+  std::function<Leadership(const std::string& topic, std::int32_t partition)> leadership;
+  std::function<Leadership(const std::string& group)> group_leadership;
 };
 
 // How a request ended.
@@ -58,6 +66,7 @@ class KafkaClient {
               DurationNs request_timeout_ns = kDefaultRequestTimeout_ns);
 
   Process& process() const noexcept { return process_; }
+  const Surroundings& surroundings() const noexcept { return surroundings_; }
   // Producers and consumers create a topic by asking for it.
   void create_no_topics() noexcept { creates_topics_ = false; }
   // Whom to ask what every broker knows, until it turns out not to answer.
@@ -79,6 +88,10 @@ class KafkaClient {
   // The same without types.
   Task<StatusOr<kafka::AnyMessage>> exchange(std::int32_t broker, const kafka::ApiSpec& api,
                                              kafka::Version version, const void* body, DurationNs more_ns);
+  // Sends all requests before it reads a response. Returns the responses up to the first that is missing.
+  Task<std::vector<kafka::AnyMessage>> pipeline(std::int32_t broker, const kafka::ApiSpec& api,
+                                                kafka::Version version,
+                                                const std::vector<const void*>& bodies);
 
   // Asks the coordinator of `key` until it says what another try would not change, or the time is over.
   // `code_of` finds the error in the answer. While the coordinator does not know `needed_topic`, the client

@@ -54,14 +54,19 @@ Task<StatusOr<kafka::AnyMessage>> KafkaConnection::exchange(const kafka::ApiSpec
   const std::int32_t correlation_id = next_correlation_id_;
   const Status sent = send_only(api, version, body);
   if (!sent.ok()) co_return sent;
+  co_return co_await response(api, version, correlation_id);
+}
+
+Task<StatusOr<kafka::AnyMessage>> KafkaConnection::response(const kafka::ApiSpec& api, kafka::Version version,
+                                                            std::int32_t correlation_id) {
   for (;;) {
     StatusOr<Slice> frame = co_await next_frame();
     if (!frame.ok()) co_return frame.status();
-    StatusOr<kafka::Response> response = kafka::decode_response(api, version, *frame);
-    if (!response.ok()) co_return response.status();
+    StatusOr<kafka::Response> decoded = kafka::decode_response(api, version, *frame);
+    if (!decoded.ok()) co_return decoded.status();
     // The answer to an earlier request that nobody waits for any more.
-    if (response->header.correlation_id != correlation_id) continue;
-    co_return std::move(response->body);
+    if (decoded->header.correlation_id != correlation_id) continue;
+    co_return std::move(decoded->body);
   }
 }
 

@@ -23,8 +23,11 @@ class KafkaConnection {
   // Sends and waits for the answer of that request. Unavailable: the connection ended first.
   Task<StatusOr<kafka::AnyMessage>> exchange(const kafka::ApiSpec& api, kafka::Version version,
                                              const void* body);
-  // Sends what has no answer.
+  // Sends without waiting for a response.
   Status send_only(const kafka::ApiSpec& api, kafka::Version version, const void* body);
+  std::int32_t next_correlation_id() const noexcept { return next_correlation_id_; }
+  Task<StatusOr<kafka::AnyMessage>> response(const kafka::ApiSpec& api, kafka::Version version,
+                                             std::int32_t correlation_id);
   // Any bytes; and the next frame, whatever it is.
   void send_raw(Slice bytes);
   Task<StatusOr<Slice>> next_frame();

@@ -40,10 +40,11 @@ bool aborts(const Slice& batch, const formats::BatchHeader& header) {
 }  // namespace
 
 KafkaConsumer::KafkaConsumer(Process& process, const Surroundings& surroundings,
-                             const ConsumerOptions& options)
+                             const ConsumerOptions& options, History* history)
     : process_(process),
       client_(process, surroundings, options.member.client_id, options.request_timeout_ns),
-      options_(options) {
+      options_(options),
+      history_(history) {
   if (options.member.topics.empty()) return;
   member_ = std::make_unique<GroupMember>(process, surroundings, options.member);
   process.spawn(member_->run());
@@ -169,7 +170,9 @@ Task<KafkaConsumer::Fetched> KafkaConsumer::fetch(const TopicPartition& partitio
     fetched.moved = true;
     co_return fetched;
   }
+  const std::size_t first = out.size();
   const std::int64_t next = take(partition, data, most, out);
+  if (out.size() > first) out[first].fetch_offset = wanted.fetch_offset;
   if (next != wanted.fetch_offset) witness = {wanted.current_leader_epoch};
   const bool redirected = data.preferred_read_replica >= 0;
   if (redirected) preferred_replicas_[partition] = data.preferred_read_replica;
@@ -208,6 +211,8 @@ std::int64_t KafkaConsumer::take(const TopicPartition& partition,
       if (offset < position) continue;
       out.push_back({partition.first, partition.second, offset, text_of(record.key), text_of(record.value)});
       out.back().headers = copy_headers(record);
+      out.back().timestamp_ms = record.timestamp;
+      out.back().leader_epoch = header->partition_leader_epoch;
       if (out.size() != most) continue;
       if (options_.detects_truncation) last_epochs_[partition] = {offset + 1, header->partition_leader_epoch};
       return offset + 1;
@@ -231,6 +236,9 @@ Task<Result> KafkaConsumer::find_position(const TopicPartition& partition) {
     request.require_stable = true;
     // A real consumer has one coordinator. A look-up of its own could name a deposed one, with old offsets.
     if (member_ != nullptr) client_.adopt_coordinators(member_->client());
+    const auto& leadership = client_.surroundings().group_leadership;
+    const Leadership before = history_ != nullptr && leadership ? leadership(group.group_id) : Leadership();
+    const History::Moment begun = history_ == nullptr ? 0 : ++history_->last;
     kafka::OffsetFetchResponse answer;
     result = co_await client_.ask_coordinator<kafka::OffsetFetchResponse>(
         CoordinatorOf::group, options_.member.group, 9, 8, request,
@@ -244,6 +252,12 @@ Task<Result> KafkaConsumer::find_position(const TopicPartition& partition) {
     const auto& committed = answer.groups.front().topics.front().partitions.front();
     positions_[partition] = committed.committed_offset;
     witnesses_[partition] = {committed.committed_leader_epoch, kMaxBlock_ns / kRetryBackoff_ns};
+    if (history_ != nullptr) {
+      const std::int32_t broker = co_await client_.coordinator(CoordinatorOf::group, group.group_id);
+      const bool is_fresh = before.broker == broker && before == leadership(group.group_id);
+      history_->offset_reads.push_back(
+          {group.group_id, partition, committed.committed_offset, begun, ++history_->last, is_fresh});
+    }
   }
   if (positions_[partition] < 0) result = co_await reset_position(partition);
   co_return result;
@@ -322,6 +336,17 @@ Task<Result> KafkaConsumer::commit() {
       },
       answer);
   co_return result;
+}
+
+std::optional<GroupOffset> KafkaConsumer::offset_to_send(const TopicPartition& partition) {
+  if (!member_->placed() || member_->round() != round_) return std::nullopt;
+  return GroupOffset{options_.member.group,
+                     partition.first,
+                     partition.second,
+                     positions_.at(partition),
+                     witnesses_[partition].leader_epoch,
+                     member_->id(),
+                     member_->generation()};
 }
 
 Task<void> KafkaConsumer::leave() {

@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "sim/clients/group_member.h"
+#include "sim/clients/history.h"
+#include "sim/clients/kafka_producer.h"
 #include "sim/clients/record_headers.h"
 #include "sim/kafka/wire/messages/fetch.h"
 
@@ -40,6 +42,12 @@ struct Received {
   std::int32_t delivery_count = 0;  // Only a share consumer gets one.
   RecordHeaders headers{};
   bool key_is_base64 = false;  // Pulsar's keys are text, so a broker encodes those of Kafka's records.
+  std::int64_t timestamp_ms = -1;
+  std::int64_t fetch_offset = -1;  // Only the first record of a Fetch response has it.
+  std::int32_t leader_epoch = -1;
+  History::Packing packing = History::Packing::single;
+
+  History::Contents contents() const { return {key, !value, headers, timestamp_ms}; }
 };
 
 struct Polled {
@@ -49,7 +57,8 @@ struct Polled {
 
 class KafkaConsumer {
  public:
-  KafkaConsumer(Process& process, const Surroundings& surroundings, const ConsumerOptions& options);
+  KafkaConsumer(Process& process, const Surroundings& surroundings, const ConsumerOptions& options,
+                History* history = nullptr);
 
   // Reads this partition too from now on.
   void assign(const TopicPartition& partition) { positions_.try_emplace(partition, kUnknown); }
@@ -64,6 +73,12 @@ class KafkaConsumer {
   // Commits that.
   Task<Result> commit();
   Task<void> leave();
+  // Returns the position for a transaction, or nothing if the partition may have gone to another member.
+  std::optional<GroupOffset> offset_to_send(const TopicPartition& partition);
+  // The next poll begins at the committed offsets.
+  void rewind() {
+    for (auto& [partition, position] : positions_) position = kUnknown;
+  }
 
   // Where it went on at the end of a partition since this was last asked: it leaves out what is before.
   std::vector<std::pair<TopicPartition, std::int64_t>> take_leaps() { return std::exchange(leaps_, {}); }
@@ -99,6 +114,7 @@ class KafkaConsumer {
   Process& process_;
   KafkaClient client_;
   ConsumerOptions options_;
+  History* history_;
   std::unique_ptr<GroupMember> member_;
   std::uint64_t round_ = 0;  // of the member, when its partitions were taken
   std::map<TopicPartition, std::int64_t> positions_;

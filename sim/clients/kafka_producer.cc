@@ -1,5 +1,6 @@
 #include "sim/clients/kafka_producer.h"
 
+#include <algorithm>
 #include <limits>
 #include <utility>
 
@@ -90,18 +91,19 @@ Task<Result> KafkaProducer::prepare(const Place& place) {
   co_return result;
 }
 
-kafka::ProduceRequest KafkaProducer::request_of(const Outgoing& batch) {
+kafka::ProduceRequest KafkaProducer::request_of(const Outgoing& batch, std::int32_t sequence) {
   formats::BatchOptions options;
+  options.codec = options_.compression;
   options.producer_id = identity_.id;
   options.producer_epoch = identity_.epoch;
-  if (identity_.id >= 0) options.base_sequence = sequences_[{batch.topic, batch.partition}];
+  if (identity_.id >= 0) options.base_sequence = sequence;
   options.transactional = transactional();
   formats::BatchBuilder builder(options);
-  for (const std::string& value : batch.values) {
+  for (std::size_t i = 0; i < batch.values.size(); ++i) {
     formats::NewRecord record;
     if (batch.key) record.key = *batch.key;
-    record.value = value;
-    record.timestamp_ms = to_ms(client_.process().now());
+    if (!batch.is_null(i)) record.value = batch.values[i];
+    record.timestamp_ms = batch.timestamp_of(i, to_ms(client_.process().now()));
     for (const auto& [name, bytes] : batch.headers) {
       record.headers.emplace_back(name, std::nullopt);
       if (bytes) record.headers.back().second = *bytes;
@@ -120,58 +122,78 @@ kafka::ProduceRequest KafkaProducer::request_of(const Outgoing& batch) {
   return request;
 }
 
-Task<KafkaProducer::Attempt> KafkaProducer::try_to_send(const Outgoing& batch,
-                                                        const kafka::ProduceRequest& request) {
-  Attempt attempt;
-  const std::int32_t leader = co_await client_.leader(batch.topic, batch.partition);
+Task<std::vector<KafkaProducer::Attempt>> KafkaProducer::try_to_send(
+    const Place& place, const std::vector<const void*>& requests) {
+  std::vector<Attempt> attempts(requests.size());
+  const std::int32_t leader = co_await client_.leader(place.first, place.second);
   if (leader < 0) {
-    attempt.answered = true;
-    attempt.error = client_.denial() != ErrorCode::kNone ? client_.denial() : ErrorCode::kLeaderNotAvailable;
-    co_return attempt;
+    const ErrorCode error =
+        client_.denial() != ErrorCode::kNone ? client_.denial() : ErrorCode::kLeaderNotAvailable;
+    for (Attempt& attempt : attempts) attempt = {true, error};
+    co_return attempts;
   }
   const bool adds = !transactional() || *raising_;
   const auto version = static_cast<kafka::Version>(adds ? kAddingProduce : kAddingProduce - 1);
-  const StatusOr<kafka::ProduceResponse> answer =
-      co_await client_.ask<kafka::ProduceResponse>(leader, 0, version, request);
-  attempt.answered = answer.ok() && !answer->responses.empty();
-  if (attempt.answered) {
-    const auto& told = answer->responses.front().partition_responses.at(0);
-    attempt.error = told.error_code;
-    attempt.base_offset = told.base_offset;
+  const kafka::ApiSpec* const api = kafka::find_api(0);
+  std::vector<kafka::AnyMessage> responses = co_await client_.pipeline(leader, *api, version, requests);
+  for (std::size_t i = 0; i < responses.size(); ++i) {
+    const auto& topics = responses[i].get<kafka::ProduceResponse>()->responses;
+    if (topics.empty()) continue;
+    const auto& told = topics.front().partition_responses.at(0);
+    attempts[i] = {true, told.error_code, told.base_offset};
   }
-  if (!attempt.answered || worth_a_retry(attempt.error)) client_.forget(batch.topic);
-  co_return attempt;
+  const auto is_in_vain = [](const Attempt& one) { return !one.answered || worth_a_retry(one.error); };
+  if (std::ranges::any_of(attempts, is_in_vain)) client_.forget(place.first);
+  co_return attempts;
 }
 
-Task<Sent> KafkaProducer::send(const Outgoing& batch) {
-  const Place place(batch.topic, batch.partition);
-  Sent sent;
-  sent.result = co_await prepare(place);
-  if (!sent.result.ok()) co_return sent;
-  const TimeNs deadline_ns = saturating_add(client_.process().now(), options_.delivery_timeout_ns);
-  const kafka::ProduceRequest request = request_of(batch);
-  if (transactional()) in_transaction_.insert(place);
-  for (;;) {
-    const Attempt attempt = co_await try_to_send(batch, request);
-    const bool known = attempt.error == ErrorCode::kDuplicateSequenceNumber;
-    if (attempt.answered && (attempt.error == ErrorCode::kNone || known)) {
-      sent.result = Result();
-      sent.base_offset = attempt.base_offset;
-      if (identity_.id >= 0) {
-        std::int32_t& next = sequences_[place];
-        next = formats::increment_sequence(next, static_cast<std::int32_t>(batch.values.size()));
-      }
-      co_return sent;
-    }
-    sent.result.error = attempt.error;
-    if (attempt.answered && !worth_a_retry(attempt.error)) break;
-    // Even a refusal may come from a leader that had appended the batch before it lost its place.
-    sent.result.unknown = sent.result.unknown || attempt.error != ErrorCode::kLeaderNotAvailable;
-    sent.result.error = ErrorCode::kRequestTimedOut;
-    const bool again = co_await client_.back_off(deadline_ns);
-    if (!again) break;
+bool KafkaProducer::take_attempt(const Attempt& attempt, bool is_first, Sent& sent) {
+  const bool known = attempt.error == ErrorCode::kDuplicateSequenceNumber;
+  if (attempt.answered && (attempt.error == ErrorCode::kNone || known)) {
+    sent.result = Result();
+    sent.base_offset = attempt.base_offset;
+    return true;
   }
-  lose_sequence(sent.result.error);
+  sent.result.error = attempt.error;
+  if (is_first && attempt.answered && !worth_a_retry(attempt.error)) return false;
+  // Even a refusal may come from a leader that had appended the batch before it lost its place.
+  sent.result.unknown = sent.result.unknown || attempt.error != ErrorCode::kLeaderNotAvailable;
+  sent.result.error = ErrorCode::kRequestTimedOut;
+  return false;
+}
+
+Task<std::vector<Sent>> KafkaProducer::send(const std::vector<Outgoing>& batches) {
+  const Place place(batches.front().topic, batches.front().partition);
+  const Result prepared = co_await prepare(place);
+  std::vector<Sent> sent(batches.size(), Sent{prepared});
+  if (!prepared.ok()) co_return sent;
+  const TimeNs deadline_ns = saturating_add(client_.process().now(), options_.delivery_timeout_ns);
+  std::map<std::size_t, kafka::ProduceRequest> in_flight;
+  for (std::size_t i = 0; i < batches.size(); ++i) {
+    std::int32_t& next = sequences_[place];
+    in_flight.emplace(i, request_of(batches[i], next));
+    next = formats::increment_sequence(next, static_cast<std::int32_t>(batches[i].values.size()));
+    sent[i].built_ms = to_ms(client_.process().now());
+  }
+  if (transactional()) in_transaction_.insert(place);
+  for (bool again = true; again;) {
+    std::vector<const void*> requests;
+    requests.reserve(in_flight.size());
+    for (const auto& [index, request] : in_flight) requests.push_back(&request);
+    const std::vector<Attempt> attempts = co_await try_to_send(place, requests);
+    auto batch = in_flight.begin();
+    for (const Attempt& attempt : attempts) {
+      const bool is_stored = take_attempt(attempt, batch == in_flight.begin(), sent[batch->first]);
+      batch = is_stored ? in_flight.erase(batch) : std::next(batch);
+    }
+    if (in_flight.empty()) co_return sent;
+    if (sent[in_flight.begin()->first].result.error != ErrorCode::kRequestTimedOut) break;
+    again = co_await client_.back_off(deadline_ns);
+  }
+  Result& failure = sent[in_flight.begin()->first].result;
+  // A broker knows the last five batches, so a real client takes this for proof that it may send again.
+  if (batches.size() > 1 && failure.error == ErrorCode::kOutOfOrderSequenceNumber) failure.unknown = false;
+  lose_sequence(failure.error);
   co_return sent;
 }
 

@@ -1,8 +1,8 @@
 // A Kafka producer inside the simulation: plain, idempotent or transactional.
 //
-// One batch is on its way at a time. What it makes of an error is what the Java client makes of it
-// (docs/replay/scenarios.md): it retries until its delivery time-out, takes a new epoch for a lost sequence,
-// must abort a transaction that cannot be whole any more, and is of no use once it was fenced.
+// The batches of one send are in flight together. What it makes of an error is what the Java client makes of
+// it (docs/replay/scenarios.md): it retries until its delivery time-out, takes a new epoch for a lost
+// sequence, must abort a transaction that cannot be whole any more, and is of no use once it was fenced.
 #pragma once
 
 #include <map>
@@ -13,6 +13,7 @@
 
 #include "sim/clients/kafka_client.h"
 #include "sim/clients/record_headers.h"
+#include "sim/formats/compression/compression.h"
 #include "sim/kafka/wire/messages/produce.h"
 
 namespace wt::clients {
@@ -25,6 +26,7 @@ struct ProducerOptions {
   std::int32_t transaction_timeout_ms = 60'000;
   DurationNs request_timeout_ns = kDefaultRequestTimeout_ns;
   DurationNs delivery_timeout_ns = 2 * kMinute_ns;
+  formats::Codec compression = formats::Codec::kNone;
 };
 
 // One batch.
@@ -33,13 +35,33 @@ struct Outgoing {
   std::int32_t partition = 0;
   std::optional<std::string> key;
   std::vector<std::string> values;
-  RecordHeaders headers{};  // Each record gets all of them.
+  RecordHeaders headers{};                     // Each record gets all of them.
+  std::optional<std::int64_t> timestamp_ms{};  // The first record's. Each further one is a millisecond later.
+  bool has_tombstones = false;                 // An empty value is sent as null.
+
+  bool is_null(std::size_t index) const { return has_tombstones && values[index].empty(); }
+  std::int64_t timestamp_of(std::size_t index, std::int64_t default_ms) const {
+    return timestamp_ms ? *timestamp_ms + static_cast<std::int64_t>(index) : default_ms;
+  }
 };
 
 struct Sent {
   Result result;
   std::int64_t base_offset = -1;  // also -1 when the broker knew the batch and not its offset any more
   std::int64_t entry = -1;        // the same for Pulsar's clients, which know no offsets
+  std::int64_t built_ms = -1;     // The clock when the batch was built.
+  std::optional<std::int64_t> schema_version{};
+};
+
+// An offset for a transaction. With a member id, the group refuses it once that member has been replaced.
+struct GroupOffset {
+  std::string group;
+  std::string topic;
+  std::int32_t partition = 0;
+  std::int64_t offset = 0;
+  std::int32_t leader_epoch = -1;
+  std::string member_id{};
+  std::int32_t generation = -1;
 };
 
 class KafkaProducer {
@@ -49,13 +71,18 @@ class KafkaProducer {
   // Gets a producer id. A transactional producer must do it once before anything else: whoever had its
   // transactional id before is fenced, and what it left open is aborted.
   Task<Result> initialise();
-  Task<Sent> send(const Outgoing& batch);
+  // The batches must have one partition. The result has an item for each.
+  Task<std::vector<Sent>> send(const std::vector<Outgoing>& batches);
 
   Result begin_transaction();
   Task<Result> end_transaction(bool commit);
   // Commits an offset of a group as part of the transaction.
-  Task<Result> send_offset(const std::string& group, const std::string& topic, std::int32_t partition,
-                           std::int64_t offset);
+  Task<Result> send_offset(const GroupOffset& offset);
+  // The open transaction can only be aborted from now on.
+  void spoil(kafka::ErrorCode error) {
+    if (state_ == State::open) doom(error);
+  }
+  bool can_add_to_transaction() const noexcept { return state_ == State::open; }
 
   bool transactional() const noexcept { return !options_.transactional_id.empty(); }
   std::int64_t producer_id() const noexcept { return identity_.id; }
@@ -92,8 +119,10 @@ class KafkaProducer {
   Task<Result> prepare(const Place& place);
   Task<Result> add_partition(const Place& place);
   Task<Result> learn_version();
-  kafka::ProduceRequest request_of(const Outgoing& batch);
-  Task<Attempt> try_to_send(const Outgoing& batch, const kafka::ProduceRequest& request);
+  kafka::ProduceRequest request_of(const Outgoing& batch, std::int32_t sequence);
+  Task<std::vector<Attempt>> try_to_send(const Place& place, const std::vector<const void*>& requests);
+  // Returns whether the batch is stored. Only the first of those in flight can be refused for good.
+  static bool take_attempt(const Attempt& attempt, bool is_first, Sent& sent);
   void lose_sequence(kafka::ErrorCode error);
 
   KafkaClient client_;

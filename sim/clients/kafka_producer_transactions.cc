@@ -122,8 +122,8 @@ Task<Result> KafkaProducer::end_transaction(bool commit) {
   co_return result;
 }
 
-Task<Result> KafkaProducer::send_offset(const std::string& group, const std::string& topic,
-                                        std::int32_t partition, std::int64_t offset) {
+Task<Result> KafkaProducer::send_offset(const GroupOffset& offset) {
+  const std::string& group = offset.group;
   Result result;
   if (state_ == State::useless || state_ == State::doomed) co_return refused();
   if (state_ != State::open) {
@@ -150,11 +150,14 @@ Task<Result> KafkaProducer::send_offset(const std::string& group, const std::str
     request.group_id = group;
     request.producer_id = identity_.id;
     request.producer_epoch = identity_.epoch;
+    request.member_id = offset.member_id;
+    request.generation_id_or_member_epoch = offset.generation;
     auto& of_topic = request.topics.emplace_back();
-    of_topic.name = topic;
+    of_topic.name = offset.topic;
     auto& committed = of_topic.partitions.emplace_back();
-    committed.partition_index = partition;
-    committed.committed_offset = offset;
+    committed.partition_index = offset.partition;
+    committed.committed_offset = offset.offset;
+    committed.committed_leader_epoch = offset.leader_epoch;
     const kafka::Version version = *raising_ ? 5 : 4;
     kafka::TxnOffsetCommitResponse answer;
     result = co_await client_.ask_coordinator<kafka::TxnOffsetCommitResponse>(

@@ -6,8 +6,11 @@
 #include "sim/controller/names.h"
 #include "sim/kernel/random.h"
 #include "sim/pulsar/handlers/command_fields.h"
+#include "sim/pulsar/schemas/types.h"
 #include "sim/pulsar/wire/commands_connect.h"
+#include "sim/pulsar/wire/commands_consume.h"
 #include "sim/pulsar/wire/commands_lookup.h"
+#include "sim/pulsar/wire/commands_schema.h"
 
 namespace wt::clients {
 
@@ -43,6 +46,12 @@ bool may_be_behind(ServerError error) {
   return error == ServerError::topic_not_found || error == ServerError::not_allowed;
 }
 
+template <class... Responses>
+bool responds_to(const Frame& frame, std::uint64_t request) {
+  const auto has_id = [request](const auto& response) { return response && response->request_id == request; };
+  return (has_id(command_in<Responses>(frame)) || ...);
+}
+
 }  // namespace
 
 Result pulsar_refusal(ServerError error) {
@@ -58,11 +67,13 @@ Result pulsar_unreadable_message() {
   return named_failure("SchemaSerializationError");
 }
 
-PulsarClient::PulsarClient(Process& process, Surroundings surroundings, PulsarOptions options)
+PulsarClient::PulsarClient(Process& process, Surroundings surroundings, PulsarOptions options,
+                           History* history)
     : process_(process),
       common_(std::move(options)),
       changed_(process),
       transaction_(process, surroundings, common_.operation_timeout_ns),
+      history_(history),
       surroundings_(std::move(surroundings)),
       first_(process, surroundings_) {
   first_.next_broker = process.random("client.first_broker"_label).below(surroundings_.brokers.size());
@@ -86,6 +97,52 @@ Task<Result> PulsarClient::end_transaction(bool commit) {
   const Result result = co_await transaction_.end(commit);
   on_transaction_end(commit && result.ok());
   co_return result;
+}
+
+Task<Result> PulsarClient::perform(const PulsarCommand& command) {
+  const Result attached = co_await initialise();
+  if (!attached.ok()) co_return attached;
+  if (command.partition >= links_.size()) co_return pulsar_refusal(ServerError::topic_not_found);
+  Link& link = *links_[command.partition];
+  co_return co_await send_command(link, command);
+}
+
+Task<Result> PulsarClient::await_response(Link& link) {
+  const TimeNs deadline_ns = after(common_.operation_timeout_ns);
+  const std::uint64_t attempt = link.attempt;
+  for (bool goes_on = true; goes_on && !link.response && link.still(attempt);)
+    goes_on = co_await wait(deadline_ns);
+  link.awaited = 0;
+  if (!link.response) {
+    detach(link);
+    co_return in_vain();
+  }
+  const auto refusal = command_in<pulsar::CommandError>(*link.response);
+  co_return refusal ? pulsar_refusal(refusal->error) : Result();
+}
+
+void PulsarClient::detach(Link& link) {
+  if (std::exchange(link.attached, false)) link.connection.close();
+}
+
+std::optional<std::size_t> PulsarClient::begin_schema_use(History::SchemaUse::Kind kind,
+                                                          const std::optional<pulsar::Schema>& schema) {
+  if (history_ == nullptr || !schema) return std::nullopt;
+  history_->schema_uses.push_back({.kind = kind,
+                                   .topic = common_.topic,
+                                   .type = std::string(pulsar::schema_type_name(schema->type)),
+                                   .definition = std::string(schema->schema_data.text()),
+                                   .begun = ++history_->last});
+  return history_->schema_uses.size() - 1;
+}
+
+void PulsarClient::end_schema_use(std::optional<std::size_t> use, Fate fate,
+                                  const std::optional<Slice>& version) {
+  if (!use) return;
+  History::SchemaUse& noted = history_->schema_uses[*use];
+  noted.fate = fate;
+  noted.ended = ++history_->last;
+  if (version) noted.version = pulsar::decode_schema_version(*version).value_or(-1);
 }
 
 void PulsarClient::close() {
@@ -203,14 +260,29 @@ Task<std::optional<ServerError>> PulsarClient::attend(Link& link) {
   ++link.attempt;
   ask_for_place(link);
   TimeNs deadline_ns = after(common_.operation_timeout_ns);
+  bool is_closed = false;
   for (;;) {
     const Frame frame = co_await link.connection.next(deadline_ns);
+    if (link.awaited != 0 &&
+        responds_to<pulsar::CommandSuccess, pulsar::CommandError, pulsar::CommandGetLastMessageIdResponse,
+                    pulsar::CommandGetOrCreateSchemaResponse>(frame, link.awaited)) {
+      link.awaited = 0;
+      link.response = frame;
+      changed_.notify_all();
+      if (is_closed) break;
+      continue;
+    }
     if (const auto refusal = command_in<pulsar::CommandError>(frame)) {
-      if (refusal->error == ServerError::incompatible_schema) explanation_ = refusal->message;
+      if (refusal->error == ServerError::incompatible_schema) {
+        explanation_ = refusal->message;
+        end_schema_use(link.schema_use, Fate::refused);
+      }
       co_return refusal->error;
     }
     const auto type = static_cast<CommandType>(frame.type);
-    if (frame.type == 0 || type == CommandType::close_producer || type == CommandType::close_consumer) break;
+    is_closed = is_closed || type == CommandType::close_producer || type == CommandType::close_consumer;
+    // A broker closes a consumer before it responds to its seek.
+    if (frame.type == 0 || (is_closed && link.awaited == 0)) break;
     on_frame(link, frame);
     if (link.attached || link.queued) {
       deadline_ns = kNever_ns;
@@ -219,7 +291,8 @@ Task<std::optional<ServerError>> PulsarClient::attend(Link& link) {
     changed_.notify_all();
   }
   link.may_be_known = true;
-  if (link.attached) co_return std::nullopt;
+  const bool has_detached = deadline_ns == kNever_ns && !link.queued && failure_.ok();
+  if (link.attached || has_detached) co_return std::nullopt;
   co_return ServerError::service_not_ready;
 }
 

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/clients/history.h"
 #include "sim/clients/kafka_client.h"
 #include "sim/clients/pulsar_connection.h"
 #include "sim/clients/pulsar_transaction.h"
@@ -24,6 +25,16 @@ struct PulsarOptions {
   DurationNs operation_timeout_ns = 30 * kSecond_ns;
   std::optional<pulsar::Schema> schema;
   std::optional<DurationNs> transaction_timeout_ns;  // Only a client that has one can begin transactions.
+};
+
+// A command that an application sends besides its messages and acknowledgements.
+struct PulsarCommand {
+  enum class Kind : std::uint8_t { close, get_or_create_schema, seek, unsubscribe, get_last_message_id };
+  Kind kind = Kind::close;
+  std::size_t partition = 0;
+  std::int64_t entry = 0;
+  std::optional<std::int64_t> publish_time_ms{};
+  std::optional<pulsar::Schema> schema{};
 };
 
 Result pulsar_refusal(pulsar::ServerError error);
@@ -53,6 +64,8 @@ class PulsarClient {
   bool in_transaction() const noexcept { return transaction_.id().has_value(); }
   Task<Result> begin_transaction() { return transaction_.begin(*common_.transaction_timeout_ns); }
   Task<Result> end_transaction(bool commit);
+  // After a command that takes its place away, the client attaches again.
+  Task<Result> perform(const PulsarCommand& command);
 
  protected:
   struct Link {
@@ -66,18 +79,37 @@ class PulsarClient {
     bool may_be_known = false;  // to some broker, from an earlier attempt
     Result refusal;             // of the last attempt, where somebody else had its place
     std::size_t next_broker = 0;
+    std::uint64_t awaited = 0;  // The id of the request of call().
+    std::optional<pulsar::Frame> response;
+    std::optional<std::size_t> schema_use;  // The place of the present attempt in the history.
     bool still(std::uint64_t since) const noexcept { return attached && attempt == since; }
   };
 
-  PulsarClient(Process& process, Surroundings surroundings, PulsarOptions options);
+  PulsarClient(Process& process, Surroundings surroundings, PulsarOptions options, History* history);
 
   virtual void on_partitions(std::size_t count) = 0;
   // Sends PRODUCER or SUBSCRIBE.
   virtual void ask_for_place(Link& link) = 0;
   // All that the broker says from then on, but for ERROR and that it closes this client.
   virtual void on_frame(Link& link, const pulsar::Frame& frame) = 0;
+  // The link is attached.
+  virtual Task<Result> send_command(Link& link, const PulsarCommand& command) = 0;
   // `committed` is false also when the outcome is unknown.
   virtual void on_transaction_end([[maybe_unused]] bool committed) {}
+
+  // Sends a request and waits until `link.response` has its response.
+  template <class Command>
+  Task<Result> call(Link& link, Command& command) {
+    command.request_id = link.awaited = next_request_++;
+    link.response.reset();
+    link.connection.send(command);
+    return await_response(link);
+  }
+  static void detach(Link& link);
+  // These keep the history of schemas. The first returns nothing without a history.
+  std::optional<std::size_t> begin_schema_use(History::SchemaUse::Kind kind,
+                                              const std::optional<pulsar::Schema>& schema);
+  void end_schema_use(std::optional<std::size_t> use, Fate fate, const std::optional<Slice>& version = {});
 
   void fail(const Result& why);
   // Waits until anything has happened; false when the time is over or the client has failed.
@@ -94,9 +126,11 @@ class PulsarClient {
   std::uint64_t next_request_ = 1;
   std::string explanation_;
   PulsarTransaction transaction_;
+  History* history_;  // It may be null.
 
  private:
   Task<void> start();
+  Task<Result> await_response(Link& link);
   Task<void> keep(Link& link);
   // These tell what went wrong; ServiceNotReady stands for all that may pass.
   Task<std::optional<pulsar::ServerError>> reach(Link& link, NodeId node);

@@ -58,6 +58,7 @@ void PulsarConsumer::ask_for_place(Link& link) {
   command.request_id = next_request_++;
   command.consumer_name = common_.name;
   command.schema = common_.schema;
+  link.schema_use = begin_schema_use(History::SchemaUse::Kind::read, common_.schema);
   command.initial_position = options_.initial_position;
   command.read_compacted = options_.read_compacted;
   command.consumer_epoch = part.epoch;
@@ -67,6 +68,7 @@ void PulsarConsumer::ask_for_place(Link& link) {
 void PulsarConsumer::on_frame(Link& link, const pulsar::Frame& frame) {
   if (static_cast<pulsar::CommandType>(frame.type) == pulsar::CommandType::success) {
     link.attached = true;
+    end_schema_use(link.schema_use, Fate::done);
     free_permits(link, options_.receiver_queue_size);
   } else if (const auto message = command_in<pulsar::CommandMessage>(frame)) {
     receive(link, *message, frame.message);
@@ -87,7 +89,8 @@ void PulsarConsumer::receive(Link& link, const pulsar::CommandMessage& command, 
   const auto entry =
       std::make_shared<Entry>(Entry{command.message_id, metadata.partition_key, link.attempt, part.asked});
   if (metadata.ordering_key) entry->key = std::string(metadata.ordering_key->text());
-  if (common_.schema && metadata.schema_version)
+  entry->publish_time_ms = static_cast<std::int64_t>(metadata.publish_time);
+  if (metadata.schema_version)
     entry->schema_version = pulsar::decode_schema_version(*metadata.schema_version);
   entry->id.batch_size = metadata.num_messages_in_batch;
   const std::vector<std::int64_t>& left = command.ack_set;
@@ -136,7 +139,7 @@ const Status* PulsarConsumer::readability_of_next() {
   static const Status kReadable;
   const Message& next = queue_.front();
   const std::optional<std::int64_t> version = next.entry->schema_version;
-  if (!version) return &kReadable;
+  if (!version || !common_.schema) return &kReadable;
   if (const auto known = readability_.find(*version); known != readability_.end()) return &known->second;
   Link& link = *links_[static_cast<std::size_t>(next.record.partition)];
   if (link.attached && !parts_[link.partition].awaited_schema) {
@@ -158,6 +161,8 @@ void PulsarConsumer::learn_schema(Link& link, const pulsar::CommandGetSchemaResp
     return link.connection.close();
   Status readable = make_status(StatusCode::kNotFound, "The topic has no such version.");
   if (response.schema) {
+    end_schema_use(begin_schema_use(History::SchemaUse::Kind::fetch, response.schema), Fate::done,
+                   pulsar::encode_schema_version(*version));
     const StatusOr<pulsar::ParsedSchema> reader = pulsar::parse_schema(*common_.schema);
     const StatusOr<pulsar::ParsedSchema> writer = pulsar::parse_schema(*response.schema);
     // The broker has accepted both, so only AUTO_CONSUME does not parse. It reads with the writer's schema.
@@ -192,6 +197,13 @@ Received PulsarConsumer::take() {
     std::optional<std::string>& key = history_->deliveries.back().own_key;
     key = record.key;
     if (key && record.key_is_base64) absl::Base64Unescape(*record.key, &*key);
+    history_->deliveries.back().packing = record.packing;
+    history_->deliveries.back().contents = {key,
+                                            !record.value,
+                                            record.headers,
+                                            record.timestamp_ms,
+                                            message.entry->publish_time_ms,
+                                            message.entry->schema_version};
   }
   return record;
 }

@@ -36,10 +36,7 @@ class PulsarConsumer final : public PulsarClient {
   // `history` may be null; `self` is the client's place in it.
   PulsarConsumer(Process& process, const Surroundings& surroundings, const PulsarConsumerOptions& options,
                  History* history, std::uint32_t self)
-      : PulsarClient(process, surroundings, options.common),
-        options_(options),
-        history_(history),
-        self_(self) {}
+      : PulsarClient(process, surroundings, options.common, history), options_(options), self_(self) {}
 
   // Waits for `count` messages and takes no more; 0: takes what comes until there is a pause.
   // It fails at a message that the consumer's schema cannot read, and never gets past that message.
@@ -57,8 +54,8 @@ class PulsarConsumer final : public PulsarClient {
     std::optional<std::string> key;  // by which brokers share entries out
     std::uint64_t attempt = 0;       // of its link
     History::Moment asked = 0;
-    std::optional<std::int64_t> schema_version =
-        std::nullopt;  // It is set only if the consumer has a schema.
+    std::optional<std::int64_t> schema_version = std::nullopt;
+    std::int64_t publish_time_ms = -1;
   };
   struct Message {
     std::shared_ptr<Entry> entry;
@@ -79,6 +76,10 @@ class PulsarConsumer final : public PulsarClient {
   void ask_for_place(Link& link) override;
   void on_frame(Link& link, const pulsar::Frame& frame) override;
   void on_transaction_end(bool committed) override;
+  // These three are in pulsar_consumer_commands.cc.
+  Task<Result> send_command(Link& link, const PulsarCommand& command) override;
+  Task<Result> ask_last_message_id(Link& link, pulsar::MessageId& out);
+  Task<Result> move_subscription(Link& link, const PulsarCommand& command);
   void receive(Link& link, const pulsar::CommandMessage& command, const Slice& message);
   // Returns whether the next message can be read, or nullptr while the broker is asked for its schema.
   const Status* readability_of_next();
@@ -97,7 +98,6 @@ class PulsarConsumer final : public PulsarClient {
   static const Message& last_of(const std::vector<Message>& messages);
 
   PulsarConsumerOptions options_;
-  History* history_;
   std::uint32_t self_;
   std::vector<Part> parts_;
   std::deque<Message> queue_;

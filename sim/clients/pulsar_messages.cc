@@ -13,6 +13,8 @@ template <class Metadata>
 Received message_from(const Metadata& metadata, const Slice& payload, std::int32_t index) {
   Received message;
   message.batch_index = index;
+  if (index >= 0) message.packing = History::Packing::pulsar_batch;
+  message.timestamp_ms = static_cast<std::int64_t>(metadata.event_time);
   message.key = metadata.partition_key;
   message.key_is_base64 = metadata.partition_key_b64_encoded;
   if (!metadata.null_value) message.value = std::string(payload.text());
@@ -34,6 +36,8 @@ void unpack_kafka(const Slice& batch, std::vector<Received>& out) {
     if (record.key) message.key.emplace(record.key->begin(), record.key->end());
     if (record.value) message.value.emplace(record.value->begin(), record.value->end());
     message.headers = copy_headers(record);
+    message.timestamp_ms = record.timestamp;
+    message.packing = History::Packing::kafka_batch;
   }
 }
 

@@ -4,9 +4,32 @@
 
 #include "sim/clients/actor.h"
 #include "sim/cluster/json_fields.h"
+#include "sim/kafka/groups/coordinator.h"
 #include "sim/pulsar/topics/addresses.h"
 
 namespace wt::cluster {
+namespace {
+
+clients::Leadership agreed_leadership(const Cluster& cluster, std::string_view topic,
+                                      std::int32_t partition) {
+  const auto known_to = [&](const controller::MetadataImage& image) {
+    const controller::TopicState* const known = image.topic(topic);
+    const controller::PartitionState* const state = known == nullptr ? nullptr : known->partition(partition);
+    return state == nullptr ? clients::Leadership() : clients::Leadership{state->leader, state->leader_epoch};
+  };
+  const controller::ImagePtr image = cluster.image();
+  if (image == nullptr) return {};
+  const clients::Leadership chosen = known_to(*image);
+  for (const std::int32_t id : cluster.broker_ids()) {
+    const broker::Broker* const broker = cluster.broker(id);
+    const clients::Leadership believed =
+        broker == nullptr ? clients::Leadership() : known_to(broker->image());
+    if (believed.epoch > chosen.epoch || (id == chosen.broker && believed != chosen)) return {};
+  }
+  return chosen;
+}
+
+}  // namespace
 
 const Clients::Client* Clients::find(const std::string& name) const {
   const auto found = clients_.find(name);
@@ -83,6 +106,15 @@ clients::Surroundings Clients::surroundings(const std::string& name) {
         broker->image().configs(controller::ConfigResourceType::group, group);
     const auto found = configs.find(key);
     return found != configs.end() && found->second == value;
+  };
+  surroundings.leadership = [this](const std::string& topic, std::int32_t partition) {
+    return agreed_leadership(cluster_, topic, partition);
+  };
+  surroundings.group_leadership = [this](const std::string& group) {
+    const controller::ImagePtr image = cluster_.image();
+    const controller::TopicState* const log = image == nullptr ? nullptr : image->topic(kafka::kOffsetsTopic);
+    if (log == nullptr) return clients::Leadership();
+    return agreed_leadership(cluster_, log->name, kafka::group_partition(group, log->partition_count()));
   };
   return surroundings;
 }

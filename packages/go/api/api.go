@@ -593,6 +593,17 @@ func (client *Client) Request(request RequestRequest) (RawResponse, error) {
 	return response, err
 }
 
+// Transform lets a group member that is also a producer poll, write one record to a partition for each that
+// it got, and send its offsets, all in its open transaction.
+func (client *Client) Transform(request TransformRequest) error {
+	return client.call("transform", request, nil)
+}
+
+// PulsarCommand lets a Pulsar client send a command, whose response `judge` checks.
+func (client *Client) PulsarCommand(request PulsarCommandRequest) error {
+	return client.call("pulsar_command", request, nil)
+}
+
 // RunProgram lets a client repeat operations and retry those that fail. A `%` in a value becomes a running
 // number.
 func (client *Client) RunProgram(request RunProgramRequest) (ProgramOutcome, error) {
@@ -817,6 +828,9 @@ type KafkaProducer struct {
 
 	// As `delivery.timeout.ms`. The default is 120000.
 	DeliveryTimeoutMs *int64 `json:"delivery_timeout_ms,omitempty"`
+
+	// As `compression.type`. It is one of none, gzip, snappy, lz4, zstd.
+	Compression *string `json:"compression,omitempty"`
 }
 
 type KafkaConsumer struct {
@@ -881,6 +895,9 @@ type PulsarProducer struct {
 
 	// The transaction timeout. With it, the client can begin, commit and abort transactions.
 	TransactionTimeoutMs *int64 `json:"transaction_timeout_ms,omitempty"`
+
+	// The compression type. It is one of none, zstd.
+	Compression *string `json:"compression,omitempty"`
 }
 
 type PulsarConsumer struct {
@@ -1620,6 +1637,15 @@ type SendRequest struct {
 
 	// Whether the key and the values are in base64. A `%` in them then stays.
 	Base64 *bool `json:"base64,omitempty"`
+
+	// The timestamp or event time of the first record. Each further one is a millisecond later.
+	TimestampMs *int64 `json:"timestamp_ms,omitempty"`
+
+	// Whether an empty value is sent as null.
+	Tombstones *bool `json:"tombstones,omitempty"`
+
+	// The values are divided among so many batches, which are in flight together.
+	Batches *int `json:"batches,omitempty"`
 }
 
 type BeginTransactionRequest struct {
@@ -1767,6 +1793,38 @@ type RequestRequest struct {
 
 	// How long to wait for the response. The default is 30000.
 	WaitMs *int64 `json:"wait_ms,omitempty"`
+}
+
+type TransformRequest struct {
+	// The name of the simulated client.
+	Client string `json:"client"`
+
+	// The name of the topic. A Pulsar client uses its own.
+	Topic *string `json:"topic,omitempty"`
+
+	// The index of the partition. Without it, partition 0 is meant.
+	Partition *int `json:"partition,omitempty"`
+}
+
+type PulsarCommandRequest struct {
+	// The name of the simulated client.
+	Client string `json:"client"`
+
+	// The command. After CLOSE, SEEK and UNSUBSCRIBE, the client attaches again. It is one of CLOSE,
+	// GET_OR_CREATE_SCHEMA, SEEK, UNSUBSCRIBE, GET_LAST_MESSAGE_ID.
+	Command string `json:"command"`
+
+	// The index of the partition. The default is 0.
+	Partition *int `json:"partition,omitempty"`
+
+	// SEEK goes to this entry, or to the last one if there are fewer.
+	Entry *int64 `json:"entry,omitempty"`
+
+	// SEEK goes to this time instead.
+	PublishTimeMs *int64 `json:"publish_time_ms,omitempty"`
+
+	// The Avro schema of a producer's GET_OR_CREATE_SCHEMA.
+	Definition *string `json:"definition,omitempty"`
 }
 
 type RunProgramRequest struct {

@@ -80,6 +80,8 @@ class KafkaProducer(TypedDict, total=False):
     request_timeout_ms: int
     # As `delivery.timeout.ms`. The default is 120000.
     delivery_timeout_ms: int
+    # As `compression.type`. It is one of none, gzip, snappy, lz4, zstd.
+    compression: str
 
 
 class KafkaConsumer(TypedDict, total=False):
@@ -135,6 +137,8 @@ class PulsarProducer(_PulsarProducerRequired, total=False):
     schema: PulsarSchema
     # The transaction timeout. With it, the client can begin, commit and abort transactions.
     transaction_timeout_ms: int
+    # The compression type. It is one of none, zstd.
+    compression: str
 
 
 class _PulsarConsumerRequired(TypedDict):
@@ -3017,6 +3021,9 @@ class Api:
         value: list[str],
         header_list: list[NewHeader] | None = None,
         base64: bool | None = None,
+        timestamp_ms: int | None = None,
+        tombstones: bool | None = None,
+        batches: int | None = None,
     ) -> SentBatch:
         """
         Lets a producer send one batch.
@@ -3028,6 +3035,10 @@ class Api:
         :param value: The values, which form one batch.
         :param header_list: The headers of all records, which Pulsar calls properties.
         :param base64: Whether the key and the values are in base64. A `%` in them then stays.
+        :param timestamp_ms: The timestamp or event time of the first record. Each further one is a
+        millisecond later.
+        :param tombstones: Whether an empty value is sent as null.
+        :param batches: The values are divided among so many batches, which are in flight together.
         """
         fields: dict[str, Any] = {
             "client": client,
@@ -3037,6 +3048,9 @@ class Api:
             "value": value,
             "header_list": header_list,
             "base64": base64,
+            "timestamp_ms": timestamp_ms,
+            "tombstones": tombstones,
+            "batches": batches,
         }
         return cast("SentBatch", self._run("send", fields))
 
@@ -3298,6 +3312,59 @@ class Api:
             "wait_ms": wait_ms,
         }
         return cast("RawResponse", self._run("request", fields))
+
+    def transform(
+        self,
+        *,
+        client: str,
+        topic: str | None = None,
+        partition: int | None = None,
+    ) -> None:
+        """
+        Lets a group member that is also a producer poll, write one record to a partition for each that it
+        got, and send its offsets, all in its open transaction.
+
+        :param client: The name of the simulated client.
+        :param topic: The name of the topic. A Pulsar client uses its own.
+        :param partition: The index of the partition. Without it, partition 0 is meant.
+        """
+        fields: dict[str, Any] = {
+            "client": client,
+            "topic": topic,
+            "partition": partition,
+        }
+        self._run("transform", fields)
+
+    def pulsar_command(
+        self,
+        *,
+        client: str,
+        command: str,
+        partition: int | None = None,
+        entry: int | None = None,
+        publish_time_ms: int | None = None,
+        definition: str | None = None,
+    ) -> None:
+        """
+        Lets a Pulsar client send a command, whose response `judge` checks.
+
+        :param client: The name of the simulated client.
+        :param command: The command. After CLOSE, SEEK and UNSUBSCRIBE, the client attaches again. It is one
+        of CLOSE, GET_OR_CREATE_SCHEMA, SEEK, UNSUBSCRIBE, GET_LAST_MESSAGE_ID.
+        :param partition: The index of the partition. The default is 0.
+        :param entry: SEEK goes to this entry, or to the last one if there are fewer.
+        :param publish_time_ms: SEEK goes to this time instead.
+        :param definition: The Avro schema of a producer's GET_OR_CREATE_SCHEMA.
+        """
+        fields: dict[str, Any] = {
+            "client": client,
+            "command": command,
+            "partition": partition,
+            "entry": entry,
+            "publish_time_ms": publish_time_ms,
+            "definition": definition,
+        }
+        self._run("pulsar_command", fields)
 
     def run_program(
         self,

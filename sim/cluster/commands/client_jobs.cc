@@ -8,6 +8,13 @@ namespace {
 // A recording of format 1 holds a hash of these sentences, so it would differ from its replay if they
 // changed.
 std::string failure_message(const clients::Job& job, const clients::Result& result) {
+  if (result.error == kafka::ErrorCode::kInvalidRequest &&
+      job.operations.front().kind == clients::Operation::Kind::transform)
+    return "The client needs a 'kafka_producer' with a transactional id, and a 'kafka_consumer' with topics.";
+  if (result.error == kafka::ErrorCode::kInvalidRequest &&
+      job.operations.front().kind == clients::Operation::Kind::pulsar_command)
+    return "A Pulsar producer sends CLOSE and GET_OR_CREATE_SCHEMA, and a Pulsar consumer CLOSE and the "
+           "others.";
   if (job.operations.front().kind != clients::Operation::Kind::request)
     return result.unknown ? "The client gave up; whether it was carried out is not known."
                           : "The client was refused.";

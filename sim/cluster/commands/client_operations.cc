@@ -5,11 +5,14 @@
 #include "sim/cluster/commands/shorthands.h"
 #include "sim/formats/text/utf8.h"
 #include "sim/kafka/wire/json/from_json.h"
+#include "sim/pulsar/schemas/types.h"
 
 namespace wt::cluster::commands {
 namespace {
 
 using clients::Operation;
+
+constexpr std::int64_t kLatestTimestamp_ms = std::int64_t{1} << 53;
 
 Status wrong_operation(const std::string& message) {
   return make_status(StatusCode::kInvalidArgument, message);
@@ -71,6 +74,9 @@ struct SendRequest : ClientRequest {
   std::vector<std::string> value;
   std::vector<GivenHeader> header_list;
   std::optional<bool> base64;
+  std::optional<std::int64_t> timestamp_ms;
+  std::optional<bool> tombstones;
+  std::optional<std::int32_t> batches;
 
   void describe(Table& table) {
     ClientRequest::describe(table);
@@ -80,11 +86,23 @@ struct SendRequest : ClientRequest {
     table.field("value", value, "The values, which form one batch.").required().not_empty();
     table.field("header_list", header_list, "The headers of all records, which Pulsar calls properties.");
     table.field("base64", base64, "Whether the key and the values are in base64. A `%` in them then stays.");
+    table
+        .field("timestamp_ms", timestamp_ms,
+               "The timestamp or event time of the first record. Each further one is a millisecond later.")
+        .between(1, kLatestTimestamp_ms);
+    table.field("tombstones", tombstones, "Whether an empty value is sent as null.");
+    table
+        .field("batches", batches,
+               "The values are divided among so many batches, which are in flight together.")
+        .between(1, 5);
   }
 };
 
 Status send_operation(const SendRequest& request, const std::string* topic, Operation& out) {
   out.batch.key = request.key;
+  out.batch.timestamp_ms = request.timestamp_ms;
+  out.batch.has_tombstones = request.tombstones.value_or(false);
+  out.batches = static_cast<std::size_t>(request.batches.value_or(1));
   out.numbers_values = !request.base64.value_or(false);
   Status status = take_values(request.value, request.base64, out);
   if (status.ok() && out.batch.key && request.base64.value_or(false)) status = decode_base64(*out.batch.key);
@@ -134,6 +152,62 @@ Status send_offset_operation(const SendOffsetRequest& request, const std::string
   out.group = request.group;
   out.offset = request.offset;
   return request.where.fill(Operation::Kind::send_offset, topic, out);
+}
+
+struct TransformRequest : ClientRequest {
+  PartitionFields where;
+
+  void describe(Table& table) {
+    ClientRequest::describe(table);
+    table.name("Transform");
+    where.describe(table);
+  }
+};
+
+Status transform_operation(const TransformRequest& request, const std::string* topic, Operation& out) {
+  return request.where.fill(Operation::Kind::transform, topic, out);
+}
+
+// They are in the order of PulsarCommand::Kind.
+constexpr std::array<std::string_view, 5> kClientCommands = {"CLOSE", "GET_OR_CREATE_SCHEMA", "SEEK",
+                                                             "UNSUBSCRIBE", "GET_LAST_MESSAGE_ID"};
+
+struct PulsarCommandRequest : ClientRequest {
+  std::string command;
+  std::int32_t partition = 0;
+  std::optional<std::int64_t> entry;
+  std::optional<std::int64_t> publish_time_ms;
+  std::optional<std::string> definition;
+
+  void describe(Table& table) {
+    ClientRequest::describe(table);
+    table.name("PulsarCommand");
+    table
+        .field("command", command,
+               "The command. After CLOSE, SEEK and UNSUBSCRIBE, the client attaches again.")
+        .required()
+        .one_of({kClientCommands.begin(), kClientCommands.end()});
+    table.field("partition", partition, "The index of the partition.").between(0, kMaxId);
+    table.field("entry", entry, "SEEK goes to this entry, or to the last one if there are fewer.")
+        .at_least(0);
+    table.field("publish_time_ms", publish_time_ms, "SEEK goes to this time instead.").at_least(0);
+    table.field("definition", definition, "The Avro schema of a producer's GET_OR_CREATE_SCHEMA.");
+  }
+};
+
+Status pulsar_command_operation(const PulsarCommandRequest& request, const std::string*, Operation& out) {
+  using Kind = clients::PulsarCommand::Kind;
+  const auto kind =
+      static_cast<Kind>(std::ranges::find(kClientCommands, request.command) - kClientCommands.begin());
+  if ((request.entry ? 1 : 0) + (request.publish_time_ms ? 1 : 0) != (kind == Kind::seek ? 1 : 0))
+    return wrong_operation("SEEK, and no other command, takes either 'entry' or 'publish_time_ms'.");
+  if (request.definition.has_value() != (kind == Kind::get_or_create_schema))
+    return wrong_operation("GET_OR_CREATE_SCHEMA, and no other command, takes a 'definition'.");
+  out.kind = Operation::Kind::pulsar_command;
+  out.command = {kind, static_cast<std::size_t>(request.partition), request.entry.value_or(0),
+                 request.publish_time_ms};
+  if (request.definition) out.command.schema = pulsar::make_schema("AVRO", *request.definition).value();
+  return ok_status();
 }
 
 struct PollRequest : ClientRequest {
@@ -513,6 +587,14 @@ Subject client_operation_commands() {
           operation_command<RawRequest, &request_operation, RawResponse>(
               "request", "Lets a `kafka_admin` send any Kafka request once, exactly as written.",
               R"({"client":"ops","api":"ListGroups","version":4,"broker":1})"),
+          operation_command<TransformRequest, &transform_operation>(
+              "transform",
+              "Lets a group member that is also a producer poll, write one record to a partition for each "
+              "that it got, and send its offsets, all in its open transaction.",
+              R"({"client":"shop","topic":"orders"})"),
+          operation_command<PulsarCommandRequest, &pulsar_command_operation>(
+              "pulsar_command", "Lets a Pulsar client send a command, whose response `judge` checks.",
+              R"({"client":"mail","command":"SEEK","entry":0})"),
           command<&run_program>("run_program",
                                 "Lets a client repeat operations and retry those that fail. A `%` in a value "
                                 "becomes a running number.")

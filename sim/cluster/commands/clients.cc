@@ -16,6 +16,7 @@ constexpr std::array<std::string_view, 4> kSubscriptionTypes = {"Exclusive", "Sh
                                                                 "Key_Shared"};
 constexpr std::array<std::string_view, 2> kInitialPositions = {"latest", "earliest"};
 constexpr std::array<std::string_view, 3> kGroupProtocols = {"classic", "consumer", "streams"};
+constexpr std::array<std::string_view, 5> kCompressions = {"none", "gzip", "snappy", "lz4", "zstd"};
 
 template <class Enum>
 void choose(Enum& out, std::span<const std::string_view> names, std::string_view name) {
@@ -29,6 +30,7 @@ struct KafkaProducerSettings {
   std::int64_t transaction_timeout_ms = 60'000;
   std::int64_t request_timeout_ms = 30'000;
   std::int64_t delivery_timeout_ms = 120'000;
+  std::optional<std::string> compression;
 
   void describe(Table& table) {
     table.name("KafkaProducer");
@@ -41,12 +43,15 @@ struct KafkaProducerSettings {
         .between(0, kMaxClientTimeout_ms);
     table.field("delivery_timeout_ms", delivery_timeout_ms, "As `delivery.timeout.ms`.")
         .between(0, kMaxClientTimeout_ms);
+    table.field("compression", compression, "As `compression.type`.")
+        .one_of({kCompressions.begin(), kCompressions.end()});
   }
 
   clients::ProducerOptions to_options(const std::string& name) const {
     clients::ProducerOptions out;
     out.client_id = name;
     out.transactional_id = transactional_id.value_or("");
+    choose(out.compression, kCompressions, compression.value_or("none"));
     out.idempotent = idempotent;
     if (acks == "leader") out.acks = 1;
     out.transaction_timeout_ms = static_cast<std::int32_t>(transaction_timeout_ms);
@@ -182,6 +187,7 @@ struct PulsarSettings {
 struct PulsarProducerSettings : PulsarSettings {
   std::string access_mode = "Shared";
   std::int64_t send_timeout_ms = 30'000;
+  std::optional<std::string> compression;
 
   void describe(Table& table) {
     table.name("PulsarProducer");
@@ -191,12 +197,14 @@ struct PulsarProducerSettings : PulsarSettings {
     table.field("send_timeout_ms", send_timeout_ms, "The send timeout; 0 means none.")
         .between(0, kMaxClientTimeout_ms);
     describe_rest(table);
+    table.field("compression", compression, "The compression type.").one_of({"none", "zstd"});
   }
 
   clients::PulsarProducerOptions to_options(const std::string& name) const {
     clients::PulsarProducerOptions out;
     out.common = common_options(name);
     choose(out.access_mode, kAccessModes, access_mode);
+    out.compresses = compression == "zstd";
     out.send_timeout_ns = from_ms(send_timeout_ms);
     return out;
   }

@@ -4,40 +4,19 @@
 
 #include "harness/scenario/play.h"
 #include "tests/catch.h"
+#include "tests/unit/cli/saboteur_stage.h"
 
 namespace wt::harness::scenario {
 namespace {
-
-// It carries out a command that no step names, in place of a step `advance { ms: 7 }`.
-class SaboteurStage final : public Stage {
- public:
-  SaboteurStage(const Scenario& scenario, clients::History& history, std::string command)
-      : inner_(simulated_options(scenario), history), command_(std::move(command)) {}
-
-  cluster::Cluster& cluster() override { return inner_.cluster(); }
-  void begin() override { inner_.begin(); }
-  std::string execute(const cluster::json::object& call) override { return inner_.execute(call); }
-  std::string query(const cluster::json::object& question) const override { return inner_.query(question); }
-  bool answered(std::uint64_t operation) const override { return inner_.answered(operation); }
-  const cluster::Clients& clients() const override { return inner_.clients(); }
-  void pass(DurationNs by_ns) override { inner_.pass(by_ns); }
-  void wait(const std::function<bool()>& done, TimeNs limit_ns) override { inner_.wait(done, limit_ns); }
-  void jump(DurationNs by_ns) override {
-    if (by_ns == from_ms(7) && !command_.empty()) inner_.execute(cluster::parse_answer(command_));
-    inner_.jump(by_ns);
-  }
-
- private:
-  SimulatedStage inner_;
-  std::string command_;
-};
 
 Played play_sabotaged(const std::string& text, const std::string& command) {
   const StatusOr<Scenario> parsed = parse_scenario(text + " step { judge {} }");
   INFO(message_of(parsed.status()));
   REQUIRE(parsed.ok());
   clients::History history;
-  SaboteurStage stage(*parsed, history, command);
+  SaboteurStage stage(*parsed, history, [&command](Stage& inner) {
+    if (!command.empty()) inner.execute(cluster::parse_answer(command));
+  });
   return play(*parsed, stage, history);
 }
 

@@ -1,4 +1,4 @@
-#include "harness/scenario/log_model.h"
+#include "harness/judge/log_model.h"
 
 #include "harness/scenario/play.h"
 #include "tests/catch.h"

@@ -2,7 +2,7 @@
 #include <filesystem>
 #include <string>
 
-#include "harness/fuzzer/quorum_plan.h"
+#include "harness/fuzzer/campaign.h"
 #include "harness/journal/text_file.h"
 #include "sim/kernel/probe.h"
 #include "tests/catch.h"
@@ -35,7 +35,7 @@ TEST_CASE("every probe is reached by a scenario file or a generated scenario", "
   }
   for (std::uint64_t seed = 1; seed <= 150 && watch.reached() != Probe::all(); ++seed) {
     for (const auto generate : {&random_trial, &replicated_trial})
-      scenario::play(with_quorum(generate(seed), seed).scenario, scenario::Story::left_out);
+      scenario::play(generate(seed).scenario, scenario::Story::left_out);
   }
   for (const std::string_view name : Probe::all()) {
     if (!watch.reached().contains(name)) FAIL_CHECK("Write a scenario that reaches the probe " << name);

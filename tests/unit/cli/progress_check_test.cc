@@ -1,7 +1,7 @@
 // The judge requires progress while a minority stays down. tests/defects has defects that only this finds.
 #include <string>
 
-#include "harness/scenario/damage_watch.h"
+#include "harness/judge/damage_watch.h"
 #include "harness/scenario/play.h"
 #include "tests/catch.h"
 

@@ -2,7 +2,6 @@
 #include "harness/fuzzer/validity.h"
 
 #include "harness/fuzzer/guide.h"
-#include "harness/fuzzer/quorum_plan.h"
 #include "tests/catch.h"
 
 namespace wt::harness::fuzzer {
@@ -59,10 +58,13 @@ TEST_CASE("a step has a flaw only if its scenario lacks what it needs") {
   }
 }
 
-TEST_CASE("generated scenarios let a zombie return, and pass only because they allow it") {
-  for (std::uint64_t seed = 1; seed <= 500; ++seed) {
+TEST_CASE("generated scenarios let a zombie return, and pass only because they allow it", "[long]") {
+  for (std::uint64_t seed = 1; seed <= 3000; ++seed) {
     scenario::Scenario plan = random_trial(seed).scenario;
-    if (to_text(plan).find("successor") == std::string::npos) continue;
+    const std::string text = to_text(plan);
+    if (plan.cluster.contains("features") || text.find("UpdateFeatures") == std::string::npos ||
+        text.find("transactional_id") == std::string::npos)
+      continue;
     REQUIRE(scenario::play(plan).check.empty());
     plan.steps.back().call.erase("allow_zombie");
     if (scenario::play(plan).check == "history.zombie") return;
@@ -102,10 +104,10 @@ TEST_CASE("the requests of an operator and earlier clients decide what is a flaw
 
 TEST_CASE("generated scenarios of both log kinds have streams groups, outages and an operator") {
   for (const Guide::Generator generate : {&random_trial, &replicated_trial}) {
-    std::set<std::string> missing = {"protocol: \"streams\"", "name: \"outage ",  "UpdateFeatures",
+    std::set<std::string> missing = {"protocol: \"streams\"", "remove_rules {",   "UpdateFeatures",
                                      "UnregisterBroker",      "CreatePartitions", "reset {"};
     if (generate == &random_trial) missing.insert("write_records {");
-    for (std::uint64_t seed = 1; seed <= 100 && !missing.empty(); ++seed) {
+    for (std::uint64_t seed = 1; seed <= 400 && !missing.empty(); ++seed) {
       const std::string text = to_text(generate(seed).scenario);
       std::erase_if(missing,
                     [&text](const std::string& word) { return text.find(word) != std::string::npos; });
@@ -133,7 +135,7 @@ TEST_CASE("a step of another scenario is fitted to the topics of this one") {
 TEST_CASE("generated scenarios and their mutations have no flaw and can be read again", "[merge]") {
   for (const Guide::Generator generate : {&random_trial, &replicated_trial}) {
     for (std::uint64_t seed = 1; seed <= 60; ++seed) {
-      scenario::Scenario scenario = with_quorum(generate(seed), seed).scenario;
+      scenario::Scenario scenario = generate(seed).scenario;
       for (std::uint64_t change = 0; change < 4; ++change) {
         INFO("seed " << seed << " with " << change << " changes");
         REQUIRE(flaws_of(scenario) == Flaws());

@@ -65,10 +65,10 @@ TEST_CASE("A failure has its faults, its timeline, its code and a recording") {
   REQUIRE(result.failures.size() == 1);
   const sim::Failure& failure = result.failures.front();
   CHECK(failure.injected == std::vector{refused_send(2), forgetting()});
-  CHECK(
-      failure.repeat ==
-      R"(campaign.cluster.seed = 1; const auto result = campaign.run_with(program, {{"kafka.request.received", )"
-      R"("answer", 2, "Produce", "UNKNOWN_SERVER_ERROR"}, {"forgets \"it\"", "", 1}});)");
+  CHECK(failure.repeat ==
+        R"(campaign.cluster.seed = 1; const auto result = campaign.run_with(program, )"
+        R"({{.point = "kafka.request.received", .action = "answer", .nth = 2, .api = "Produce", )"
+        R"(.error = "UNKNOWN_SERVER_ERROR"}, {.point = "forgets \"it\"", .nth = 1}});)");
   const std::size_t own_fault = failure.timeline.find("forgets \"it\", pass 1");
   CHECK(failure.timeline.find("sends order 1") < own_fault);
   CHECK(own_fault < failure.timeline.find("sends order 2"));
@@ -148,7 +148,8 @@ TEST_CASE("A fault of the cluster is unreached unless its rule has fired, howeve
 TEST_CASE("A campaign that has no fault to try says so") {
   sim::Campaign campaign;
   const auto does_nothing = [](sim::Run&) {};
-  CHECK(campaign.run(does_nothing).report() == "1 run, 0 kinds of failure\n");
+  CHECK(campaign.run(does_nothing).report() ==
+        "1 run, 0 kinds of failure\nNote: No record was written, so nothing was shown about records.\n");
   campaign.cluster.strict = true;
   CHECK_THROWS_WITH(campaign.run(does_nothing), Catch::Contains("tries no fault"));
 }

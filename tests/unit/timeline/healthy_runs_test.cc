@@ -13,10 +13,20 @@ namespace {
 
 using json_access::text_at;
 
-// Plans also make their clients rivals, let records expire, and abort every transaction of a topic. The
-// diagnosis rightly names all that, so it goes with the faults.
+// Plans also make their clients rivals, let records expire, seek beyond the log, bring schemas that do not
+// fit, and abort every transaction of a topic. The diagnosis rightly names all that, so it goes with the
+// faults.
 void pacify(cluster::json::object& call, const std::string& name) {
   constexpr int kPartitionsForAllMembers = 12;
+  if (auto* const operations = call.if_contains("operations")) {
+    auto& all = operations->as_array();
+    all.erase(std::remove_if(all.begin(), all.end(),
+                             [](const auto& one) { return one.as_object().contains("offset"); }),
+              all.end());
+  }
+  for (const char* const kind : {"pulsar_producer", "pulsar_consumer"}) {
+    if (auto* const client = call.if_contains(kind)) client->as_object().erase("schema");
+  }
   if (text_at(call, "do") == "create_topic") {
     call["partitions"] = kPartitionsForAllMembers;
     call.erase("configs");
@@ -55,6 +65,10 @@ TEST_CASE("no plan of the fuzzer gets a sentence once its faults are left out", 
   // The judge writes to topics of its own, and abandons their consumers.
   std::erase_if(troubles, [](const Trouble& one) {
     return !one.partitions.empty() && one.partitions.front().starts_with("canary");
+  });
+  // It does not let a group that transforms catch up.
+  std::erase_if(troubles, [](const Trouble& one) {
+    return diagnosis_text({one}).find("-transformers has made no progress") != std::string::npos;
   });
   CHECK(diagnosis_text(troubles) == "");
 }

@@ -514,6 +514,19 @@ public final class Api {
   }
 
   /**
+   * Lets a group member that is also a producer poll, write one record to a partition for each that it got,
+   * and send its offsets, all in its open transaction.
+   */
+  public void transform(TransformRequest request) {
+    call.apply("transform", request.fields());
+  }
+
+  /** Lets a Pulsar client send a command, whose response {@code judge} checks. */
+  public void pulsarCommand(PulsarCommandRequest request) {
+    call.apply("pulsar_command", request.fields());
+  }
+
+  /**
    * Lets a client repeat operations and retry those that fail. A {@code %} in a value becomes a running
    * number.
    */
@@ -801,6 +814,12 @@ public final class Api {
       set("delivery_timeout_ms", deliveryTimeoutMs);
       return this;
     }
+
+    /** As {@code compression.type}. It is one of none, gzip, snappy, lz4, zstd. */
+    public KafkaProducer compression(String compression) {
+      set("compression", compression);
+      return this;
+    }
   }
 
   public static final class KafkaConsumer extends ApiObject {
@@ -933,6 +952,12 @@ public final class Api {
     /** The transaction timeout. With it, the client can begin, commit and abort transactions. */
     public PulsarProducer transactionTimeoutMs(long transactionTimeoutMs) {
       set("transaction_timeout_ms", transactionTimeoutMs);
+      return this;
+    }
+
+    /** The compression type. It is one of none, zstd. */
+    public PulsarProducer compression(String compression) {
+      set("compression", compression);
       return this;
     }
   }
@@ -2226,6 +2251,24 @@ public final class Api {
       set("base64", base64);
       return this;
     }
+
+    /** The timestamp or event time of the first record. Each further one is a millisecond later. */
+    public SendRequest timestampMs(long timestampMs) {
+      set("timestamp_ms", timestampMs);
+      return this;
+    }
+
+    /** Whether an empty value is sent as null. */
+    public SendRequest tombstones(boolean tombstones) {
+      set("tombstones", tombstones);
+      return this;
+    }
+
+    /** The values are divided among so many batches, which are in flight together. */
+    public SendRequest batches(int batches) {
+      set("batches", batches);
+      return this;
+    }
   }
 
   public static final class BeginTransactionRequest extends ApiObject {
@@ -2468,6 +2511,61 @@ public final class Api {
     /** How long to wait for the response. The default is 30000. */
     public RequestRequest waitMs(long waitMs) {
       set("wait_ms", waitMs);
+      return this;
+    }
+  }
+
+  public static final class TransformRequest extends ApiObject {
+    /** {@code client}: The name of the simulated client. */
+    public TransformRequest(String client) {
+      set("client", client);
+    }
+
+    /** The name of the topic. A Pulsar client uses its own. */
+    public TransformRequest topic(String topic) {
+      set("topic", topic);
+      return this;
+    }
+
+    /** The index of the partition. Without it, partition 0 is meant. */
+    public TransformRequest partition(int partition) {
+      set("partition", partition);
+      return this;
+    }
+  }
+
+  public static final class PulsarCommandRequest extends ApiObject {
+    /**
+     * {@code client}: The name of the simulated client. {@code command}: The command. After CLOSE, SEEK and
+     * UNSUBSCRIBE, the client attaches again. It is one of CLOSE, GET_OR_CREATE_SCHEMA, SEEK, UNSUBSCRIBE,
+     * GET_LAST_MESSAGE_ID.
+     */
+    public PulsarCommandRequest(String client, String command) {
+      set("client", client);
+      set("command", command);
+    }
+
+    /** The index of the partition. The default is 0. */
+    public PulsarCommandRequest partition(int partition) {
+      set("partition", partition);
+      return this;
+    }
+
+    /** SEEK goes to this entry, or to the last one if there are fewer. */
+    public PulsarCommandRequest entry(long entry) {
+      set("entry", entry);
+      return this;
+    }
+
+    /** SEEK goes to this time instead. */
+    public PulsarCommandRequest publishTimeMs(long publishTimeMs) {
+      set("publish_time_ms", publishTimeMs);
+      return this;
+    }
+
+    /** The Avro schema of a producer's GET_OR_CREATE_SCHEMA. */
+    public PulsarCommandRequest definition(String definition) {
+      set("definition", definition);
       return this;
     }
   }

@@ -1,0 +1,178 @@
+#include "harness/campaign/run_judge.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "harness/campaign/run_tally.h"
+#include "harness/journal/json_access.h"
+#include "harness/judge/models.h"
+#include "harness/simulation/campaign_notes.h"
+#include "harness/timeline/text.h"
+#include "sim/controller/names.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace sim {
+namespace {
+
+namespace fields = wt::harness::json_access;
+namespace scenario = wt::harness::scenario;
+
+// It outlasts the sessions and transactions of simulated clients, and the default ones of real clients.
+constexpr wt::DurationNs kJudgePatience_ns = 2 * wt::kMinute_ns;
+// With these, a broker forgets producers early or takes records outside their transaction.
+constexpr std::array kUnsafeConfigs = {"producer.id.expiration.ms",
+                                       "transaction.partition.verification.enable"};
+
+// The command stores any other JSON value in a spelling of its own.
+bool has_plain_records(const wt::cluster::json::object& call) {
+  const auto is_plain = [](const wt::cluster::json::value& part) {
+    return part.is_string() || part.is_null();
+  };
+  const wt::cluster::json::value& records = fields::member(call, "records");
+  return records.is_array() && std::ranges::all_of(records.get_array(), [&](const auto& record) {
+           return record.is_object() &&
+                  std::ranges::all_of(
+                      std::array{"key", "value", "key_json", "value_json"},
+                      [&](const char* name) { return is_plain(fields::member(record, name)); });
+         });
+}
+
+}  // namespace
+
+RunJudge::RunJudge(wt::harness::Session& session, wt::clients::History& history)
+    : session_(session),
+      cluster_(session.simulated().cluster()),
+      history_(history),
+      witness_(cluster_, history) {
+  session.simulated().on_execute([this](std::string_view request) { see(request); });
+  session.simulated().on_executed([this](std::string_view response) { see_response(response); });
+  has_unsafe_configs_ = std::ranges::any_of(
+      kUnsafeConfigs, [this](const char* name) { return cluster_.options().static_configs.contains(name); });
+}
+
+void RunJudge::stop_watching() {
+  session_.simulated().on_execute(nullptr);
+  session_.simulated().on_executed(nullptr);
+}
+
+void RunJudge::see(std::string_view request) {
+  take_responses();
+  current_.reset();
+  wt::StatusOr<wt::cluster::json::object> call = wt::cluster::parse_object(request);
+  if (!call.ok() || !call->contains("do")) return;
+  if (call->at("do") == "write_records" && !has_plain_records(*call)) return note_strangers();
+  note_permission(*call);
+  witness_.look(cluster_);
+  witness_.see(*call, cluster_);
+  // A client writes its results into the history itself.
+  if (!call->contains("client") && call->at("do") != "read_records")
+    current_ = Call{*std::move(call), ++history_.last};
+}
+
+void RunJudge::see_response(std::string_view response) {
+  std::optional<Call> call = std::exchange(current_, std::nullopt);
+  if (!call) return;
+  const wt::cluster::json::object answer = wt::cluster::parse_answer(response);
+  if (!answer.contains("pending")) return witness_.see_result(call->request, call->begun, &answer, cluster_);
+  call->operation = fields::number_at<std::uint64_t>(answer, "pending");
+  pending_.push_back(*std::move(call));
+}
+
+void RunJudge::take_responses() {
+  std::erase_if(pending_, [this](const Call& call) {
+    if (!session_.simulated().answered(call.operation)) return false;
+    const wt::cluster::json::object answer = wt::cluster::parse_answer(
+        session_.simulated().query(absl::StrCat(R"({"get":"operation","id":)", call.operation, "}")));
+    witness_.see_result(call.request, call.begun, &answer, cluster_);
+    return true;
+  });
+}
+
+void RunJudge::note_permission(const wt::cluster::json::object& call) {
+  const std::string word = fields::text_at(call, "do");
+  const std::string method = fields::text_at(call, "method");
+  if (word == "load" || (word == "pulsar_admin_request" && !method.empty() && method != "GET"))
+    note_strangers();
+  if (word == "damage" || fields::flag_at(call, "lose_data")) has_damage_ = true;
+  const std::string action = fields::text_at(call, "action");
+  if (word == "clog" || word == "set_latency" || word == "pause_broker" || action == "delay" ||
+      action == "hold" || action == "pause" || call.contains("steps"))
+    has_late_requests_ = true;
+  for (const char* const name : kUnsafeConfigs) {
+    if (fields::Members(fields::member(call, "configs")).find(name) != nullptr) has_unsafe_configs_ = true;
+  }
+}
+
+std::string RunJudge::permission_for(const wt::clients::Anomaly& anomaly) const {
+  if (anomaly.kind == "altered" || (wants_exactly_once_ && scenario::breaks_exactly_once(anomaly))) return "";
+  if (witness_.settings().has_forged_responses()) return "a rule has forged a response";
+  if (has_damage_) return "the function has destroyed stored data";
+  if (scenario::has_raw_commits(history_)) return "the function has sent raw requests";
+  constexpr std::array kOfTransactions = {"lost", "torn", "aborted-read", "early-read", "offset"};
+  const bool is_of_transactions = std::ranges::count(kOfTransactions, anomaly.kind) > 0;
+  if (has_unsafe_configs_ && (is_of_transactions || anomaly.kind == "duplicate"))
+    return "a broker config weakens the checks of producers";
+  const bool has_old_version =
+      std::ranges::any_of(history_.epochs, [](const auto& one) { return !one.second.is_version_2; });
+  return is_of_transactions && has_old_version && has_late_requests_
+             ? "before transaction version 2, a late request can join the next transaction"
+             : "";
+}
+
+bool RunJudge::has_records() const {
+  bool found =
+      std::ranges::count(history_.writes, wt::clients::Fate::done, &wt::clients::History::Write::fate) > 0;
+  const wt::controller::ImagePtr image = cluster_.image();
+  if (found || image == nullptr) return found;
+  image->for_each_topic([&](const wt::controller::TopicState& topic) {
+    for (std::int32_t i = 0; !wt::controller::is_internal_topic(topic.name) && i < topic.partition_count();
+         ++i) {
+      const auto view = cluster_.partition(topic.name, i);
+      found = found || (view && view->leo > 0);
+    }
+  });
+  return found;
+}
+
+void RunJudge::judge(wt::harness::search::Played& played) {
+  take_responses();
+  stop_watching();
+  for (const Call& call : pending_) witness_.see_result(call.request, call.begun, nullptr, cluster_);
+  witness_.look(cluster_);
+  scenario::Outsiders outsiders;
+  if (has_strangers_) outsiders.done = [] { return true; };
+  scenario::SocketStage stage(session_, std::move(outsiders));
+  scenario::JudgeOptions options;
+  options.patience_ns = kJudgePatience_ns;
+  options.allows_zombie = options.ends_run = true;
+  options.subscribes = cluster_.options().pulsar && !has_strangers_;
+  options.wants_exactly_once = wants_exactly_once_;
+  stage.execute(wt::cluster::parse_answer(wt::harness::kHealBeginsNote));
+  const scenario::Judgement judgement = scenario::judge(stage, history_, witness_, options);
+  if (!has_records()) played.remarks.notes.emplace(kNoRecordNote);
+  const auto fail = [&played](const std::string& check, const std::string& what) {
+    if (!played.failure.empty()) return;
+    played.failure = check;
+    played.failure_text = wt::harness::printable_lines(what);
+  };
+  const auto take = [&](const std::string& prefix, const wt::clients::Anomaly& anomaly) {
+    const std::string permission = permission_for(anomaly);
+    if (permission.empty()) return fail(prefix + anomaly.kind, anomaly.what);
+    played.remarks.notes.insert(
+        absl::StrCat("A run has passed despite ", prefix, anomaly.kind, ", because ", permission, "."));
+  };
+  if (const auto& finding = cluster_.kernel().finding()) fail(finding->check, finding->message);
+  for (const wt::clients::Anomaly& anomaly : judgement.anomalies) take("history.", anomaly);
+  if (judgement.of_storage) take("storage.", *judgement.of_storage);
+  if (judgement.stuck.empty()) return;
+  // A function may leave its cluster unreadable, for example by ACLs. Run::heal() is what demands a recovery.
+  if (wants_exactly_once_) return fail(judgement.check, judgement.stuck);
+  played.remarks.notes.insert(absl::StrCat(
+      std::string(kUnjudgedNote), judgement.stuck.substr(0, judgement.stuck.find("virtual time") - 2), "."));
+}
+
+}  // namespace sim
+}  // namespace v1
+}  // namespace wavetank

@@ -1,0 +1,62 @@
+// Gives a run of a campaign the judge of scenarios. It sees the function's commands as that sees steps.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/judge/judge.h"
+#include "harness/search/player.h"
+
+namespace wavetank {
+inline namespace v1 {
+namespace sim {
+
+class RunJudge {
+ public:
+  // The session must outlive it.
+  RunJudge(wt::harness::Session& session, wt::clients::History& history);
+  ~RunJudge() { stop_watching(); }
+  RunJudge(const RunJudge&) = delete;
+  RunJudge& operator=(const RunJudge&) = delete;
+
+  void expect_exactly_once() noexcept { wants_exactly_once_ = true; }
+  // Records or changes come from somebody whom the history does not know.
+  void note_strangers() noexcept { has_strangers_ = true; }
+  // Gives a run that has passed so far its failure, or notes on what was not judged.
+  void judge(wt::harness::search::Played& played);
+
+ private:
+  struct Call {
+    wt::cluster::json::object request;
+    wt::clients::History::Moment begun = 0;
+    std::uint64_t operation = 0;
+  };
+
+  void stop_watching();
+  void see(std::string_view request);
+  void see_response(std::string_view response);
+  void take_responses();
+  void note_permission(const wt::cluster::json::object& call);
+  // Returns what the user has done that voids the guarantee, or nothing.
+  std::string permission_for(const wt::clients::Anomaly& anomaly) const;
+  bool has_records() const;
+
+  wt::harness::Session& session_;
+  wt::cluster::Cluster& cluster_;
+  wt::clients::History& history_;
+  wt::harness::scenario::Witness witness_;
+  std::optional<Call> current_;
+  std::vector<Call> pending_;
+  bool wants_exactly_once_ = false;
+  bool has_strangers_ = false;
+  bool has_damage_ = false;
+  bool has_late_requests_ = false;
+  bool has_unsafe_configs_ = false;
+};
+
+}  // namespace sim
+}  // namespace v1
+}  // namespace wavetank
