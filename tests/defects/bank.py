@@ -44,7 +44,7 @@ earlier one of Wavetank, into the code. `tests/defects/bank.py --build build/dev
 failure, shrinks it and writes this page. The shrunk scenario fails with the defect and passes without it. The step counts
 include every operation of a client's program. The defects named `replica-` are searched with `--log-kind replicated`. The
 runs are those of all searches up to the failure. Seeds run in parallel, so that count varies a little. The rows are for
-version 0.5.0.
+version 0.5.0, and a patch without a row is newer.
 
 | Defect | What is wrong | Found by | Runs | Failed check | Steps before → after shrinking |
 |---|---|---|---|---|---|
@@ -125,8 +125,7 @@ def search(program, right_program, name, jobs, budget):
         answers = [json.loads(line) for line in run.stdout.splitlines()]
         runs += answers[-1]["runs"]
         for found in (answer for answer in answers if "check" in answer):
-            # 1: a fault that never happens, which is right when the defect had led there.
-            if subprocess.run([right_program, "run", found["file"]], capture_output=True, check=False).returncode > 1:
+            if subprocess.run([right_program, "run", found["file"]], capture_output=True, check=False).returncode != 0:
                 print(f"{found['file']} fails without the defect, too", flush=True)
                 continue
             return (f"`fuzz {arguments[0]}`: {found['first']} | {runs} | "
