@@ -86,10 +86,7 @@ struct Versions {
       case SchemaCall::Kind::test:
         return ends(admits(call.schema, level));
       case SchemaCall::Kind::remove:
-        // A subject loses its level with its last version.
-        if (live.erase(call.version) == 0) return ends(false);
-        if (live.empty()) level = "BACKWARD";
-        return ends(true);
+        return ends(live.erase(call.version) > 0);
       case SchemaCall::Kind::set_level:
         level = call.level;
     }
