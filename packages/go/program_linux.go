@@ -102,3 +102,8 @@ func unpack(folder, path string) error {
 	}
 	return err
 }
+
+// isInTestRun looks for the path that only `wavetank test` has.
+func isInTestRun() bool {
+	return syscall.Access("/proc/wavetank", syscall.F_OK) == nil
+}

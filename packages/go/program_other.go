@@ -5,3 +5,7 @@ package wavetank
 func ownProgram() (string, error) {
 	return "", errNoProgram
 }
+
+func isInTestRun() bool {
+	return false
+}

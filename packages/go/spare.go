@@ -31,6 +31,10 @@ var spare struct {
 }
 
 func (planned launch) allowsSpare() bool {
+	// Under `wavetank test`, a second cluster would keep Advance from moving the clock.
+	if isInTestRun() {
+		return false
+	}
 	options := planned.options
 	for len(options) > 0 {
 		switch {

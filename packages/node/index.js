@@ -362,7 +362,7 @@ class Wavetank {
   }
 
   async advance(ms, {silenceCounts = false} = {}) {
-    if (this.#worker && process.env.WAVETANK_CLOCK) {
+    if (this.#worker && (process.env.WAVETANK_CLOCK || require('node:fs').existsSync('/proc/wavetank'))) {
       process.emitWarning('advance() of a cluster with inProcess does not move the shared clock of its clients. Sleep instead.');
     }
     await this.call('POST', '/v1/advance', {ms, silence_counts: silenceCounts});

@@ -106,6 +106,18 @@ class Seeds(Inside):
         self.assertIn(found.stdout, self.repeat(found.stderr, 1).stderr)
         self.inside(FLAKY, f"--seeds={int(re.search(r'Seed ([0-9]+) fails', found.stderr)[1]) - 1}")
 
+    def test_responses_overtake_each_other_except_on_an_idle_machine(self):
+        command = [PROGRAM, "serve", "--port=9092", "--", *python("""
+            import select, socket, struct
+            links = [socket.create_connection(("localhost", 9092)) for _ in range(2)]
+            for _ in range(30):
+                for link in links: link.send(struct.pack(">ihhih", 10, 18, 0, 1, -1))
+                print(links[0] in select.select(links, [], [])[0])
+                for link in links: link.recv(9999)
+        """)]
+        self.assertEqual(set(self.inside(command).stdout.split()), {"True"})
+        self.assertEqual(set(self.inside(command, "--seed=3").stdout.split()), {"True", "False"})
+
     def test_seeds_run_one_at_a_time(self):
         done = self.inside(["sh", "-ec", "mkdir lock; echo >>runs; sleep 1; rmdir lock"], "--seeds=6")
         self.assertIn("All 6 seeds have passed", done.stderr)

@@ -2,6 +2,7 @@
 #include "descriptors.h"
 
 #include <linux/close_range.h>
+#include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/inotify.h>
 #include <sys/ioctl.h>
@@ -202,6 +203,7 @@ long on_ioctl(Call* call) {
   } else if (request == FIONREAD) {
     const bool is_packet = object->parcels != NULL && object->type == SOCK_DGRAM;
     *value = (int)(is_packet ? object->parcels->size : unread(object));
+    if (object->kind == kind_tcp && (events_of(object) & POLLIN) == 0) *value = 0;
   } else if (request == TIOCOUTQ && object->kind >= kind_unix) {
     *value = (int)(object->capacity_bytes - room_of(object));
   } else {

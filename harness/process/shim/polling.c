@@ -22,6 +22,7 @@ static uint32_t stream_events(const Object* object) {
     if ((object->flags & O_ACCMODE) == O_WRONLY) return events | (object->output_ended ? POLLERR : 0);
     return (events & POLLIN) | (object->input_ended ? POLLHUP : 0);
   }
+  if (object->timer.due_ns != 0) return events & POLLOUT;  // See delay_response().
   if (object->input_ended) events |= POLLIN | POLLRDHUP | (object->output_ended ? POLLHUP : 0);
   if (!object->is_connected && (object->type == SOCK_STREAM || object->type == SOCK_SEQPACKET))
     events |= POLLHUP;

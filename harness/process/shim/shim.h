@@ -94,6 +94,8 @@ int64_t round_up_to_tick(int64_t time_ns);
 uint64_t priority_of(Thread* thread);
 // Takes a thread that is about to be woken.
 void delay_wake_up(Thread* thread);
+// Takes the socket of a client, whose input is hidden until its timer expires.
+void delay_response(Object* socket);
 // Takes a thread or a process that the running thread has started.
 void delay_start(Thread* child);
 // The running thread has just let another one go on, and may lose its processor.

@@ -31,7 +31,8 @@ int64_t fire_timers(void) {
   tree->next_timer_ns = kNever_ns;
   FOR_PROCESSES(process) fire_signal_timers(process);
   FOR_OBJECTS(object) {
-    if (object->kind == kind_timer && expire(&object->timer)) mark_changed(object);
+    if ((object->kind == kind_timer || object->kind == kind_tcp) && expire(&object->timer))
+      mark_changed(object);
     if (object->kind == kind_watcher && expire(&object->timer)) collect_file_events(object);
   }
   return tree->next_timer_ns;

@@ -40,6 +40,10 @@ static int64_t current_tick(void) {
   return (tree->now_ns - tree->test.case_began_ns) / kTimingTick_ns;
 }
 
+static int64_t time_in_ticks(long ticks) {
+  return tree->test.case_began_ns + (current_tick() + ticks) * kTimingTick_ns;
+}
+
 int64_t round_up_to_tick(int64_t time_ns) {
   return time_ns == kNever_ns ? time_ns
                               : time_ns + ((tree->test.case_began_ns - time_ns) & (kTimingTick_ns - 1));
@@ -104,7 +108,7 @@ static long draw_pause_ticks(const Thread* thread, enum Purpose purpose) {
 
 static void delay(Thread* thread, long ticks) {
   if (ticks == 0 || tree->now_ns < tree->test.prompt_until_ns) return;
-  thread->ready_ns = tree->test.case_began_ns + (current_tick() + ticks) * kTimingTick_ns;
+  thread->ready_ns = time_in_ticks(ticks);
 }
 
 void delay_wake_up(Thread* thread) {
@@ -118,6 +122,16 @@ void delay_wake_up(Thread* thread) {
   // Threads that keep waking each other must not stop the clock.
   if (++in_this_tick(thread)->recent.wakes > kMostWakesInTick)
     thread->ready_ns = larger(thread->ready_ns, round_up_to_tick(tree->now_ns + 1));
+}
+
+// A broker takes its time for each request, so its responses on two connections can overtake each other. For
+// a client with one thread, no delay of that thread would show this.
+void delay_response(Object* socket) {
+  const int longest_ticks = kLoads[tree->setup.load].longest_pause_ticks / 2;
+  if (longest_ticks == 0 || tree->now_ns < tree->test.prompt_until_ns || draw_for_running_thread() % 2 == 0)
+    return;
+  socket->timer.due_ns = time_in_ticks(1 + (long)(draw_for_running_thread() % longest_ticks));
+  tree->next_timer_ns = smaller(tree->next_timer_ns, socket->timer.due_ns);
 }
 
 void delay_start(Thread* child) {

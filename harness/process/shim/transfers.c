@@ -203,8 +203,10 @@ static long write_stream(Object* object, const Transfer* transfer, long offset) 
     const long result = add_parcel(object->peer, object, transfer->header, size);
     if (result != 0) return result;
   }
+  if (self->is_of_cluster && object->kind == kind_tcp && unread(object->peer) == 0)
+    delay_response(object->peer);
   gather(transfer, offset, extend_buffer(&object->peer->input, size), size);
-  mark_changed(object->peer);
+  if (object->peer->timer.due_ns == 0) mark_changed(object->peer);
   return size;
 }
 

@@ -197,7 +197,7 @@ typedef struct Thread {
   int free_effort;
   int awaited_count;
   bool awaits_input;  // The standard input is among the awaited objects.
-  bool has_event_loop;
+  bool has_event_loop, is_of_cluster;
   bool is_of_runtime;  // It compiles or collects garbage.
   bool is_background;  // Its timers run whether or not the test gets anywhere.
 } Thread;
