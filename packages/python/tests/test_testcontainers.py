@@ -43,3 +43,17 @@ def test_what_needs_docker_fails_with_the_reason_and_the_timeline(capsys):
     assert "invoices" in capsys.readouterr().err
     with pytest.raises(WavetankError, match="not started"):
         kafka.get_bootstrap_server()
+
+
+def test_a_path_keeps_its_backslashes(tmp_path):
+    jaas = tmp_path / r"users\test.conf"
+    jaas.parent.mkdir(exist_ok=True)
+    jaas.write_text('KafkaServer { PlainLoginModule required user_app="tea"; };')
+    kafka = KafkaContainer(security_protocol="SASL_PLAINTEXT")
+    with kafka.with_envs(KAFKA_OPTS=f"-Djava.security.auth.login.config={jaas}", KAFKA_LOG_DIRS=r"C:\users"):
+        assert kafka.tank.addresses["sasl_password"] == "tea"
+
+
+def test_the_first_call_of_wait_for_logs_names_the_remedy():
+    with pytest.raises(WavetankError, match="Remove any wait_for_logs"):
+        KafkaContainer().get_wrapped_container()

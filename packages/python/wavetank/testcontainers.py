@@ -24,6 +24,7 @@ __all__ = ["KafkaContainer"]
 _Self = TypeVar("_Self", bound="KafkaContainer")
 _USE_OWN_PATH = "Name the file's path on this machine in the variable that refers to it."
 _USE_TANK = "Use an admin client, or tank.create_topic() and tank.pause()."
+_PATH_VARIABLE = re.compile(r"(LOCATION|PATH|STORE|FILE|FILENAME|DIRS?|OPTS)$", re.IGNORECASE)
 
 
 def _refuse(what: str, remedy: str) -> NoReturn:
@@ -36,6 +37,14 @@ def _warn(text: str) -> None:
 
 def _port_number(port: int | str) -> int:
     return int(str(port).partition("/")[0])
+
+
+def _line_of(name: str, value: object) -> str:
+    text = str(value).replace("\\\n", "")
+    # An image resolves escapes in its variables, but a path is of this machine, which may run Windows.
+    if _PATH_VARIABLE.search(name):
+        text = text.replace("\\", "\\\\")
+    return r"\n".join(f'{name}="{text}"'.splitlines())
 
 
 class KafkaContainer:
@@ -153,7 +162,7 @@ class KafkaContainer:
             raise WavetankError("not_started", f"KAFKA_LISTENERS has no listener on the container's port {self.port}.")
         advertised = ",".join(f"{name}://localhost:{self.ports[port] or 0}" for port, name in names.items())
         variables = {"CLUSTER_ID": self.cluster_id, **self.env, "KAFKA_ADVERTISED_LISTENERS": advertised}
-        lines = (r"\n".join(f'{name}="{value}"'.replace("\\\n", "").splitlines()) for name, value in variables.items())
+        lines = (_line_of(name, value) for name, value in variables.items())
         with tempfile.TemporaryDirectory() as folder:
             file = Path(folder, "container.env")
             file.write_text("\n".join(lines), encoding="utf-8")
@@ -217,7 +226,7 @@ class KafkaContainer:
         _refuse("exec()", _USE_TANK)
 
     def get_wrapped_container(self) -> NoReturn:
-        _refuse("A call of Docker", _USE_TANK)
+        _refuse("A call of Docker", f"{_USE_TANK} Remove any wait_for_logs(): the broker is ready after start().")
 
     def with_volume_mapping(self, *arguments: object, **options: object) -> NoReturn:
         _refuse("Mounting or copying a file", _USE_OWN_PATH)

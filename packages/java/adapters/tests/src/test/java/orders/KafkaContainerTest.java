@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
@@ -38,6 +41,18 @@ class KafkaContainerTest {
     assertThatThrownBy(() -> kafka.execInContainer("kafka-topics")).hasMessageContaining("createTopic");
     assertThatThrownBy(() -> kafka.withListener("kafka:19092")).hasMessageContaining("other containers");
     assertThatThrownBy(() -> kafka.getMappedPort(2181)).hasMessageContaining("no listener");
+  }
+
+  @Test
+  void aPathKeepsItsBackslashes(@TempDir Path folder) throws Exception {
+    Path jaas = folder.resolve("users\\test.conf");
+    Files.createDirectories(jaas.getParent());
+    Files.writeString(jaas, "KafkaServer { PlainLoginModule required user_app=\"tea\"; };");
+    try (var secured = new KafkaContainer("apache/kafka:4.1.0")) {
+      secured.withEnv("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "PLAINTEXT:SASL_PLAINTEXT")
+          .withEnv("KAFKA_OPTS", "-Djava.security.auth.login.config=" + jaas).withEnv("KAFKA_LOG_DIRS", "C:\\users").start();
+      assertThat(secured.tank().addresses().text("sasl_password")).isEqualTo("tea");
+    }
   }
 
   @Test

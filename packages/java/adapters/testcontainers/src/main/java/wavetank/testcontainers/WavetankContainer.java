@@ -8,6 +8,7 @@ import java.net.URI;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.output.OutputFrame;
 import org.testcontainers.images.builder.Transferable;
@@ -20,6 +21,7 @@ import wavetank.adapter.Clusters;
 /** A container of Testcontainers that is a Wavetank cluster with the image's variables. It needs no Docker. */
 public abstract class WavetankContainer<SELF extends WavetankContainer<SELF>> extends GenericContainer<SELF> {
   private static final String USE_OWN_PATH = "Name the file's path on this machine in the variable that refers to it.";
+  private static final Pattern PATH_VARIABLE = Pattern.compile("(?i)(LOCATION|PATH|STORE|FILE|FILENAME|DIRS?|OPTS)$");
 
   private final String image;
   private volatile WavetankCluster tank;
@@ -57,6 +59,13 @@ public abstract class WavetankContainer<SELF extends WavetankContainer<SELF>> ex
     return new UnsupportedOperationException(what + " needs a real container, and this is Wavetank. " + remedy);
   }
 
+  private static String lineOf(String name, String value) {
+    String text = value.replaceAll("\\\\\\R", "");
+    // An image resolves escapes in its variables, but a path is of this machine, which may run Windows.
+    if (PATH_VARIABLE.matcher(name).find()) text = text.replace("\\", "\\\\");
+    return name + "=\"" + text.replaceAll("\\R", "\\\\n") + "\"\n";
+  }
+
   @Override
   public synchronized void start() {
     if (tank != null) return;
@@ -69,7 +78,7 @@ public abstract class WavetankContainer<SELF extends WavetankContainer<SELF>> ex
     publishPorts(variables);
     StringBuilder file = new StringBuilder();
     variables.forEach((name, value) -> {
-      if (value != null) file.append(name).append("=\"").append(value.replaceAll("\\\\\\R", "").replaceAll("\\R", "\\\\n")).append("\"\n");
+      if (value != null) file.append(lineOf(name, value));
     });
     tank = Clusters.start(WavetankCluster.brokers(1), file.toString());
     try {
