@@ -57,3 +57,14 @@ def test_a_path_keeps_its_backslashes(tmp_path):
 def test_the_first_call_of_wait_for_logs_names_the_remedy():
     with pytest.raises(WavetankError, match="Remove any wait_for_logs"):
         KafkaContainer().get_wrapped_container()
+
+
+def test_each_start_has_new_topic_ids_that_every_run_repeats():
+    def topic_id(kafka):
+        with kafka:
+            return kafka.tank.call("POST", "/v1/topics", {"name": "orders"}).topic_id
+
+    kafka = KafkaContainer()
+    first = topic_id(kafka)
+    assert topic_id(kafka) != first
+    assert topic_id(KafkaContainer()) == first

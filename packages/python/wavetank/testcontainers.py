@@ -79,6 +79,7 @@ class KafkaContainer:
         self.ports: dict[int, int | str | None] = dict.fromkeys([port, *(ports or ())])
         self._tank: Wavetank | None = None
         self._addresses: dict[int, str] = {}
+        self._starts = 0
         self.with_kwargs(**docker_options)
 
     @property
@@ -166,7 +167,9 @@ class KafkaContainer:
         with tempfile.TemporaryDirectory() as folder:
             file = Path(folder, "container.env")
             file.write_text("\n".join(lines), encoding="utf-8")
-            self._tank = Wavetank(brokers=1, config=file)
+            # The same seed would repeat the topic ids, so a surviving client would keep its old leader epochs.
+            self._tank = Wavetank(brokers=1, config=file, seed=self._starts + 1)
+        self._starts += 1
         # An attached cluster has listeners of its own.
         opened = self._tank.addresses.get("listeners", {})
         self._addresses = {

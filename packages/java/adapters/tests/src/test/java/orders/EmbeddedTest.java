@@ -41,6 +41,23 @@ class EmbeddedTest {
   }
 
   @Test
+  void eachStartHasNewTopicIds() {
+    var restarted = new EmbeddedCluster(1, 1, null, Map.of()) {
+      @Override protected boolean mayIgnorePorts() { return false; }
+    };
+    assertThat(topicIdOf(restarted)).isNotEqualTo(topicIdOf(restarted));
+  }
+
+  private static String topicIdOf(EmbeddedCluster cluster) {
+    cluster.afterPropertiesSet();
+    try {
+      return cluster.tank().call("POST", "/v1/topics", Map.of("name", "orders")).text("topic_id");
+    } finally {
+      cluster.destroy();
+    }
+  }
+
+  @Test
   void theAnnotationConfiguresTheBrokers() {
     assertThat(template.partitionsFor("orders").get(0).replicas()).extracting("id").containsExactlyInAnyOrder(0, 1, 2);
     assertThat(template.partitionsFor("unknown")).hasSize(4);

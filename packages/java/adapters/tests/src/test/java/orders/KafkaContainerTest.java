@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,19 @@ class KafkaContainerTest {
       secured.withEnv("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "PLAINTEXT:SASL_PLAINTEXT")
           .withEnv("KAFKA_OPTS", "-Djava.security.auth.login.config=" + jaas).withEnv("KAFKA_LOG_DIRS", "C:\\users").start();
       assertThat(secured.tank().addresses().text("sasl_password")).isEqualTo("tea");
+    }
+  }
+
+  @Test
+  void eachStartHasNewTopicIdsThatEveryRunRepeats() {
+    var restarted = new KafkaContainer("apache/kafka:4.1.0");
+    assertThat(topicIdOf(restarted)).isNotEqualTo(topicIdOf(restarted)).isEqualTo(topicIdOf(new KafkaContainer("apache/kafka:4.1.0")));
+  }
+
+  private static String topicIdOf(KafkaContainer container) {
+    try (container) {
+      container.start();
+      return container.tank().call("POST", "/v1/topics", Map.of("name", "orders")).text("topic_id");
     }
   }
 

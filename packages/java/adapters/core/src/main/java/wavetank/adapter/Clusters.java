@@ -23,7 +23,9 @@ public final class Clusters {
   private Clusters() {}
 
   /** Starts the cluster with that text as its config file, where an unknown name is only a warning. */
-  public static WavetankCluster start(WavetankCluster tank, String config) {
+  public static WavetankCluster start(WavetankCluster tank, String config, int earlierStarts) {
+    // The same seed would repeat the topic ids, so a surviving client would keep its old leader epochs.
+    if (earlierStarts > 0) tank.seed(earlierStarts + 1L);
     try {
       Path file = Files.createTempFile("wavetank", ".properties");
       try {

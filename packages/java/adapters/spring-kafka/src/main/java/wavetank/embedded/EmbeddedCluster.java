@@ -47,6 +47,7 @@ public abstract class EmbeddedCluster implements InitializingBean, DisposableBea
   private String brokerListProperty =
       System.getProperty("spring.embedded.kafka.brokers.property", "spring.kafka.bootstrap-servers");
   private volatile WavetankCluster tank;
+  private int starts;
 
   protected EmbeddedCluster(int count, int partitions, String[] topics, Map<String, String> defaults) {
     this.count = count;
@@ -135,6 +136,7 @@ public abstract class EmbeddedCluster implements InitializingBean, DisposableBea
       }
       tank = start();
     }
+    starts++;
     System.setProperty(brokerListProperty, getBrokersAsString());
     System.setProperty("spring.embedded.kafka.brokers", getBrokersAsString());
   }
@@ -149,7 +151,7 @@ public abstract class EmbeddedCluster implements InitializingBean, DisposableBea
       String value = brokerProperties.getProperty(name).replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
       file.append(name).append('=').append(value).append('\n');
     }
-    return Clusters.start(next, file.toString());
+    return Clusters.start(next, file.toString(), starts);
   }
 
   @Override

@@ -25,6 +25,7 @@ public abstract class WavetankContainer<SELF extends WavetankContainer<SELF>> ex
 
   private final String image;
   private volatile WavetankCluster tank;
+  private int starts;
 
   WavetankContainer(DockerImageName image) {
     super(image);
@@ -80,7 +81,8 @@ public abstract class WavetankContainer<SELF extends WavetankContainer<SELF>> ex
     variables.forEach((name, value) -> {
       if (value != null) file.append(lineOf(name, value));
     });
-    tank = Clusters.start(WavetankCluster.brokers(1), file.toString());
+    tank = Clusters.start(WavetankCluster.brokers(1), file.toString(), starts);
+    starts++;
     try {
       containerIsStarting(new InspectContainerResponse(), false);
       containerIsStarted(new InspectContainerResponse(), false);
