@@ -146,6 +146,18 @@ class Tools(Inside):
         said = self.outside("sh", "-c", "ctest --test-dir build --output-on-failure", code=8).stdout
         self.assertEqual(self.repeat(said, 3).stdout, "in build with a b\n")
 
+    def test_a_child_attaches_to_its_jvm_as_for_mockito(self):
+        (self.folder / "Attach.java").write_text("""class Attach {
+          public static void main(String[] words) throws Exception {
+            if (words.length == 0)
+              new ProcessBuilder("java", "Attach", "" + ProcessHandle.current().pid()).inheritIO().start().waitFor();
+            else System.out.print(com.sun.tools.attach.VirtualMachine.attach(words[0]).getSystemProperties().get("tea"));
+          }
+        }""")
+        self.outside("javac", "Attach.java")
+        done = self.inside(["java", "-Dtea=green", "Attach"])
+        self.assertEqual((done.stdout, done.stderr), ("green", ""))
+
     def test_maven_that_forks_nothing_does_not_pass(self):
         maven = Path(self.folder / "mvnw")
         maven.write_text("#!/bin/sh\n")

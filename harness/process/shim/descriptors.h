@@ -217,6 +217,8 @@ Handler on_open, on_file_write, on_file_attributes, on_seek, on_sync, on_lock, o
 
 // --- file_status.c ---
 
+// Returns a hash of the device and the inode, which is never 0.
+uint64_t hash_of_file(const struct stat* status);
 static inline bool has_virtual_times(enum Place place) {
   return place >= place_scratch || (place == place_outside && is_test());
 }

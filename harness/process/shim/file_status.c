@@ -12,7 +12,7 @@
 
 enum { kStampSlots = 1 << 14, kMostStamps = kStampSlots / 4 * 3 };
 
-static uint64_t hash_of_file(const struct stat* status) {
+uint64_t hash_of_file(const struct stat* status) {
   return next_random(&(uint64_t){status->st_ino ^ status->st_dev << 40}) | 1;
 }
 

@@ -106,6 +106,14 @@ enum Place place_in_run(const char* rest) {
   return after_prefix(rest, "/.") != NULL ? place_scratch : place_folder;
 }
 
+// Mockito attaches to its JVM through files that are named by a process id, which other runs have too.
+static Location locate_real_file(const char* path) {
+  if (is_test() &&
+      (after_prefix(path, "/tmp/.java_pid") != NULL || after_prefix(path, "/tmp/.attach_pid") != NULL))
+    return in_folder(tree->paths.folder, after_prefix(path, "/tmp"), place_scratch);
+  return (Location){.path = path, place_outside, -1};
+}
+
 Location locate(int folder, const char* path) {
   static char joined[PATH_MAX];
   if (path[0] != '/') {
@@ -121,10 +129,12 @@ Location locate(int folder, const char* path) {
   if ((rest = below(path, "/dev")) != NULL) return locate_device(path, rest);
   Process* process = NULL;
   const char* entry = (rest = below(path, "/proc")) != NULL ? below_process(rest, &process) : NULL;
+  const char* from_root = entry != NULL && is_test() ? below(entry, "/root") : NULL;
+  if (from_root != NULL) return locate_real_file(from_root[0] == 0 ? "/" : from_root);
   if (entry != NULL) return locate_in_process(process, entry);
   if (rest == NULL && below(path, "/sys") == NULL && !is_same_text(path, "/etc/hosts") &&
       !is_same_text(path, "/etc/resolv.conf") && !is_same_text(path, "/etc/nsswitch.conf"))
-    return (Location){.path = path, place_outside, -1};
+    return locate_real_file(path);
   Location location = in_folder(tree->paths.machine, path, place_machine);
   location.entry = path;
   return location;

@@ -64,14 +64,21 @@ static const char* describe_process(char* text, size_t capacity, const Process* 
         process->began_ns / kTick_ns);
   }
   if (!is_same_text(entry, "/status")) return NULL;
+  uint64_t ignored = 0, caught = 0;
+  char masks[2][17];
+  for (int signal = 1; signal <= kSignals; ++signal) {
+    const uintptr_t handler = process->actions[signal].handler;
+    if (handler != (uintptr_t)SIG_DFL)
+      *(handler == (uintptr_t)SIG_IGN ? &ignored : &caught) |= 1UL << (signal - 1);
+  }
   return format_text(
       text, capacity,
       "Name:\t%s\nState:\t%s\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\nTracerPid:\t0\nUid:\t%d\t%d\t%d\t%d\n"
       "Gid:\t%d\t%d\t%d\t%d\nFDSize:\t1024\nVmPeak:\t65536 kB\nVmSize:\t65536 kB\nVmHWM:\t65536 kB\n"
       "VmRSS:\t65536 kB\nVmSwap:\t0 kB\nThreads:\t%d\nCpus_allowed:\tf\nCpus_allowed_list:\t0-3\n"
-      "voluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\n",
+      "voluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\nSigIgn:\t%s\nSigCgt:\t%s\n",
       process->name, state, pid, pid, parent, user, user, user, user, user_group, user_group, user_group,
-      user_group, threads);
+      user_group, threads, in_base(masks[0], 16, 16, ignored), in_base(masks[1], 16, 16, caught));
 }
 
 // --- sockets ---

@@ -45,9 +45,21 @@ static long resolve_name(const char* name, const char** full_name) {
   return 0;
 }
 
+// A test's socket is known by its file, which may get another name. A service's files are copied for each
+// run.
+static uint64_t key_of_name(const char* full_name) {
+  struct stat status;
+  const char* in_run = below(full_name, WT_RUN_FOLDER);
+  const char* path = in_run != NULL && is_test()
+                         ? join_text(next_buffer(), PATH_MAX, tree->paths.folder, in_run)
+                         : full_name;
+  if (!is_test() || full_name[0] == '@' || REAL(stat, path, &status) != 0) return hash_of_text(full_name);
+  return hash_of_file(&status);
+}
+
 // The latest socket has replaced the file of any earlier one.
 static Object* find_bound(const char* full_name) {
-  const uint64_t hash = hash_of_text(full_name);
+  const uint64_t hash = key_of_name(full_name);
   Object* latest = NULL;
   FOR_OBJECTS(socket) {
     if (socket->kind != kind_unix || !socket->is_bound || socket->value != hash) continue;
@@ -79,7 +91,7 @@ long bind_unix(Object* socket, const void* address, socklen_t size) {
   if (result == 0) result = resolve_name(name, &full_name);
   if (result != 0) return result;
   memcpy(socket->name, name, sizeof name);
-  socket->value = hash_of_text(full_name);
+  socket->value = key_of_name(full_name);
   socket->serial = ++tree->last_serial;
   if (socket->type == SOCK_STREAM) bind_port(socket, 0, full_name);
   socket->is_bound = true;
