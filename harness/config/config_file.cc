@@ -42,6 +42,8 @@ void append_utf8(std::uint32_t code, std::string& out) {
 
 // The name ends at the first '=', ':' or blank that is not escaped.
 Status take_property(std::string_view text, std::uint64_t line, std::map<std::string, Property>& out) {
+  // Every item of a compose file's list would have the name "-", and the cluster would start without them.
+  if (text.starts_with("- ") && text.find('=') != std::string_view::npos) text = after_blanks(text.substr(2));
   constexpr std::string_view kExport = "export ";  // A file of variables may be meant for a shell too.
   if (text.starts_with(kExport) && text.find('=') != std::string_view::npos &&
       !after_blanks(text.substr(kExport.size())).starts_with('='))

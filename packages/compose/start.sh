@@ -1,6 +1,8 @@
 #!/bin/bash
 # Stands in for the start scripts of Kafka's and Pulsar's images, which a compose file's `command` may name.
 serve=(/wavetank serve --listen 0.0.0.0 --control-port 8079)
+# A client that outlives the container takes equal topic ids for the old topics, and keeps their epochs.
+[[ " $*" == *" --seed"* ]] || serve+=(--seed "$SRANDOM")
 case "${0##*/}" in
   entrypoint.sh) exec "$@" ;;
   apply-config-from-env.py) exit 0 ;;  # The program reads the variables itself.

@@ -87,6 +87,10 @@ class Variables(KafkaTest):
             self.assertEqual([7], broker_ids("--image", "kafka"))
             self.assertEqual([8, 9], broker_ids("--image", "kafka", "--brokers", "2", "--set", "node.id=8"))
 
+    def test_the_items_of_a_compose_list_apply(self):
+        self.serve_config("  - KAFKA_NODE_ID=7", "  - KAFKA_NUM_PARTITIONS=4")
+        self.assertEqual((7, "4"), (self.ready["brokers"][0]["id"], self.config("num.partitions")))
+
     def test_a_stray_variable_brings_no_defaults(self):
         self.serve_config("num.partitions=2", "KAFKA_HEAP_OPTS=-Xmx1G")
         self.assertEqual("0", self.config("group.initial.rebalance.delay.ms"))
