@@ -151,8 +151,7 @@ int run_test_arguments(TestArguments& arguments) {
                                                 ? launch::sweep_seeds(run, arguments.seeds, arguments.jobs)
                                                 : launch::run_with_build_tool(run);
     code = outside_code ? *outside_code : launch::run_in_simulation(run);
-    if (code != 0 && !arguments.is_launched)
-      launch::write_whole(STDERR_FILENO, "Repeat: " + repeat_line(run) + "\n");
+    if (code != 0 && !arguments.is_launched) launch::print_own_line("Repeat: " + repeat_line(run));
   } catch (const process::Problem& problem) {
     launch::tell_user("The command " + problem.text(process::FrontEnd::test_command));
   } catch (const std::filesystem::filesystem_error& error) {

@@ -113,11 +113,12 @@ void TestHost::warn_of_silence() {
   using namespace std::chrono_literals;
   if (terminal_.prints() != silence_.prints) silence_ = {terminal_.prints(), Clock::now(), now_ns_, false};
   const DurationNs silent_ns = now_ns_ - silence_.since_ns;
-  if (silence_.is_told || silent_ns < run_.wait_limit_s * kSecond_ns || Clock::now() - silence_.since < 1min)
+  if (silence_.is_told || silent_ns < run_.wait_limit_s * kSecond_ns || Clock::now() - silence_.since < 15s)
     return;
   silence_.is_told = true;
   tell_user(absl::StrCat("warning: The command has printed nothing for ", silent_ns / kMinute_ns,
-                         " minutes of virtual time. It may be polling for something that never comes."));
+                         " minutes of virtual time. It may be polling for something that never comes, which "
+                         "a timeout of the test runner would end."));
 }
 
 int TestHost::run() {

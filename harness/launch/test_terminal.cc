@@ -18,6 +18,7 @@ constexpr std::string_view kSurefireNextTest = ":maven-surefire-event:\011:next-
 constexpr std::string_view kSurefirePing = ":maven-surefire-command:\004:noop:";
 
 volatile std::sig_atomic_t latest_ending_signal = 0;
+bool has_open_line = false;  // Both outputs mostly lead to one terminal or log.
 
 // A parent such as Node may have made the descriptor non-blocking. Returns false after an ending signal.
 bool await_descriptor(int descriptor, short event) {
@@ -64,10 +65,15 @@ int ending_signal() {
 }
 
 void tell_user(const std::string& text) {
-  write_whole(STDERR_FILENO, "wavetank: " + text + "\n");
+  print_own_line("wavetank: " + text);
+}
+
+void print_own_line(const std::string& text) {
+  write_whole(STDERR_FILENO, (has_open_line ? "\n" : "") + text + "\n");
 }
 
 void write_whole(int descriptor, std::string_view text) {
+  if (!text.empty()) has_open_line = text.back() != '\n';
   while (!text.empty()) {
     const ssize_t size = ::write(descriptor, text.data(), text.size());
     if (size > 0) text.remove_prefix(static_cast<std::size_t>(size));

@@ -17,7 +17,8 @@ void catch_ending_signals(bool has_debugger);
 // Returns the latest of them, or 0.
 int ending_signal();
 
-// Prints a line of Wavetank's own on standard error.
+// These print on standard error, the second behind the program's name.
+void print_own_line(const std::string& text);
 void tell_user(const std::string& text);
 void write_whole(int descriptor, std::string_view text);
 

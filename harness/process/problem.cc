@@ -121,9 +121,9 @@ Problem describe_problem(const ShimProblem& problem, const std::string& text) {
     case problem_absent_docker:
       return {"", kDockerProblem};
     case problem_clock_moved:
-      return {
-          "",
-          "called advance(), which also moves the clock of its clients and of the test runner's timeout."};
+      return {"",
+              "called advance(), so its clients saw the clock jump, and their sessions or the test runner "
+              "may have timed out. To let time pass for them, sleep instead."};
     case problem_clock_kept:
       return {"",
               "called advance() while several clusters were running, so the clients' clock did not move."};

@@ -355,7 +355,7 @@ struct ShimIncoming {
 
 // The first process is a shell that explore has put around the user's commands, and passes the signal on.
 enum { kShimCommands = -1 };
-// The processes that a terminal's Ctrl-C would reach.
+// All processes of a test command but its clusters.
 enum { kShimForeground = -2 };
 
 // The payload has the bytes, and is empty at the end of the input.

@@ -138,7 +138,7 @@ class Supervisor {
   bool has_held_test() const { return has_held_test_; }
 
   // --- test_command.cc ---
-  // SIGINT reaches all processes of the foreground, as from a terminal, and any other signal the first one.
+  // SIGINT reaches all processes but the clusters, and any other signal the first one.
   void send_signal(Service& service, int signal);
   // Returns the real processes of all instances.
   std::vector<pid_t> processes() const;

@@ -1,10 +1,10 @@
-"""A user's pytest suite, which test_clusters.py runs. Its last two tests must fail."""
+"""A user's pytest suite, which test_clusters.py runs. Its last three tests must fail."""
 import itertools
 import time
 import uuid
 
 import wavetank as package
-from confluent_kafka import Producer
+from confluent_kafka import Consumer, Producer
 from hypothesis import given, settings, strategies
 
 EXAMPLES = itertools.count()
@@ -33,6 +33,19 @@ def test_advance(wavetank):
 def test_course(wavetank):
     began = time.monotonic()
     print("course", race(wavetank, [0, 3, 0]), round(1000 * (time.monotonic() - began)), uuid.uuid4())
+
+
+def idle_consumer(tank):
+    return Consumer({"bootstrap.servers": tank.bootstrap, "group.id": "idle"})
+
+
+def test_patient(wavetank):
+    consumer = idle_consumer(wavetank)
+    assert not any(consumer.poll(0.1) for _ in range(600))
+
+
+def test_stuck(wavetank):
+    idle_consumer(wavetank).poll()
 
 
 @settings(deadline=None, database=None)

@@ -74,6 +74,11 @@ class Pytest(Inside):
             [alone] = courses(self.inside([*self.pytest, "course"], seed))
             self.assertEqual(courses(self.inside([*self.pytest, "advance or course"], seed)), [alone])
 
+    def test_one_endless_call_is_stuck_but_many_short_ones_are_not(self):
+        done = self.inside([*self.pytest, "patient or stuck"], "--wait-limit=20", code=124)
+        self.assertIn("1 passed", done.stdout)
+        self.assertRegex(done.stderr, r"(?s)::test_stuck.*poll\(\).*To replay it.*wait for ever")
+
     def test_hypothesis_shrinks_a_race(self):
         said = self.inside([*self.pytest, "test_race", "--junitxml=report.xml"], code=1).stdout
         self.assertRegex(said, r"pauses_ms=\[\d+\]")

@@ -36,6 +36,9 @@ class Command(Inside):
         date = int(self.outside(PROGRAM, "test", "--", "date", "+%s").stdout)
         self.assertTrue(began <= date <= time.time() + 86400, date)
 
+    def test_repeat_line_stands_alone(self):
+        self.assertRegex(self.inside(["sh", "-c", "printf end >&2; exit 1"], code=1).stderr, "^end\nRepeat: ")
+
     def test_crashes_are_exit_codes(self):
         self.assertIn("SIGSEGV", self.inside(["sh", "-c", "kill -SEGV $$"], code=139).stderr)
         self.assertEqual(self.inside(["sh", "-c", "sh -c 'kill -SEGV $$'; echo $?"]).stdout, "139\n")

@@ -96,10 +96,7 @@ void receive_bytes(void* bytes, size_t size) {
 
 static void deliver_signal(const struct ShimSignal* signal) {
   if (signal->pid == kShimCommands) signal_commands(first_process, signal->number);
-  FOR_PROCESSES(member) {
-    if (signal->pid == kShimForeground && member->group == first_process->group)
-      raise_signal(member, NULL, signal->number, (Origin){.code = SI_KERNEL});
-  }
+  if (signal->pid == kShimForeground) signal_foreground(signal->number);
   Process* process = signal->pid == 0 ? first_process : find_process(signal->pid);
   if (process != NULL) raise_signal(process, NULL, signal->number, (Origin){.code = SI_USER});
 }

@@ -34,6 +34,13 @@ bool is_foreground(const Thread* thread) {
   return !thread->is_background && !thread->process->only_serves;
 }
 
+// A cluster ends with its test, whose runner may first want its timeline.
+void signal_foreground(int signal) {
+  FOR_PROCESSES(process) {
+    if (!process->only_serves || is_alone()) raise_signal(process, NULL, signal, (Origin){.code = SI_KERNEL});
+  }
+}
+
 // --- standard input ---
 
 void receive_input(long size) {
@@ -68,6 +75,7 @@ static bool ask_for_input(bool is_stuck) {
 static bool has_foreground_deadline(void) {
   for (int i = 0; i < tree->thread_count; ++i) {
     const Thread* thread = tree->threads[i];
+    if (thread->is_in_blocking_call && thread->deadline_ns - tree->now_ns < kSecond_ns) continue;
     if (is_foreground(thread) && !thread->process->is_stopped &&
         (thread->wait == wait_none || thread->deadline_ns != kNever_ns))
       return true;
@@ -91,7 +99,9 @@ static void report_stuck_threads(bool has_background) {
         text + strlen(text), kLine_bytes, ++lines > kMostLines ? "\n  and more" : "\n  %s of %s waits for %s",
         thread->id == process->pid ? "the main thread"
                                    : (is_same_text(thread->name, process->name) ? "a thread" : thread->name),
-        process->name, kAwaited[process->is_stopped ? wait_none : thread->wait]);
+        process->name,
+        kAwaited[process->is_stopped ? wait_none
+                                     : (thread->is_in_blocking_call ? wait_futex : thread->wait)]);
   }
   post_text(kShimStuck, &(struct ShimStuck){has_background}, text);
   await_resume();

@@ -39,13 +39,32 @@ static int reseed_unseeded_generator(void* unused) {
   return 0;
 }
 
-void reseed_python(void) {
+// The main thread calls the function before its next bytecode. Returns false if it cannot.
+static bool add_pending_call(int (*function)(void*)) {
   int (*is_running)(void) = NULL;
   int (*call_soon)(int (*)(void*), void*) = NULL;
-  if (key_in_hex[0] == 0) return;
   *(void**)&is_running = dlsym(RTLD_DEFAULT, "Py_IsInitialized");
   *(void**)&call_soon = dlsym(RTLD_DEFAULT, "Py_AddPendingCall");
-  if (is_running != NULL && call_soon != NULL && is_running()) call_soon(reseed_unseeded_generator, NULL);
+  return is_running != NULL && call_soon != NULL && is_running() && call_soon(function, NULL) == 0;
+}
+
+void reseed_python(void) {
+  if (key_in_hex[0] != 0) add_pending_call(reseed_unseeded_generator);
+}
+
+// --- blocking calls, which bindings cut into short waits so that they can look for Ctrl-C ---
+
+static int leave_blocking_call(void* unused) {
+  find_thread(me->pid)->is_in_blocking_call = false;
+  tree->test.foreground_ran_ns = tree->now_ns;
+  return 0;
+}
+
+void note_python_timeout(int64_t waited_ns) {
+  enum { kShortestPiece_ns = 50 * kMillisecond_ns };  // The wait for the interpreter lock is shorter.
+  if (self->id == me->pid && !self->is_in_blocking_call && waited_ns >= kShortestPiece_ns &&
+      me->static_program[0] == 0)
+    self->is_in_blocking_call = add_pending_call(leave_blocking_call);
 }
 
 // --- a heap of its own ---

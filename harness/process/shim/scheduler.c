@@ -95,7 +95,8 @@ Thread* choose_thread(void) {
       }
     }
     if (chosen != NULL) {
-      if (is_test() && is_foreground(chosen)) tree->test.foreground_ran_ns = tree->now_ns;
+      if (is_test() && is_foreground(chosen) && !chosen->is_in_blocking_call)
+        tree->test.foreground_ran_ns = tree->now_ns;
       return chosen;
     }
     if (!is_test()) {

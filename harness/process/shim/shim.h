@@ -118,6 +118,7 @@ bool serve_test_path(const char* path);
 
 // Marks the running thread by its new name.
 void classify_thread(void);
+void signal_foreground(int signal);
 bool is_foreground(const Thread* thread);
 // No thread can run before `due_ns`. Returns whether that may have changed.
 bool attend_idle_test(int64_t due_ns);
@@ -266,6 +267,7 @@ void note_wiped_range(void* begin, long size);
 // Takes each result of getrandom.
 void note_python_seed(const unsigned char* key, long size);
 void reseed_python(void);
+void note_python_timeout(int64_t waited_ns);
 void level_libc_heap(void);
 void give_python_a_heap(char* const* arguments, char* const* environment);
 

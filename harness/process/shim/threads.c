@@ -71,7 +71,10 @@ static long await_futex(const Argument* a, int bits, int64_t deadline_ns) {
   self->futex = a[0].p;
   self->futex_bits = bits;
   self->futex_is_shared = (a[1].i & FUTEX_PRIVATE_FLAG) == 0;
+  const int64_t began_ns = tree->now_ns;
   const long result = wait_for(wait_futex, deadline_ns);
+  if (result == -ETIMEDOUT && is_test() && me->traits.runtime == runtime_python)
+    note_python_timeout(deadline_ns - began_ns);
   return result == -EINTR && deadline_ns == kNever_ns ? -kRestartable : result;
 }
 

@@ -196,7 +196,8 @@ typedef struct Thread {
   long wait_serial;
   int free_effort;
   int awaited_count;
-  bool awaits_input;  // The standard input is among the awaited objects.
+  bool awaits_input;         // The standard input is among the awaited objects.
+  bool is_in_blocking_call;  // It has run no code of Python since its last timeout.
   bool has_event_loop, is_of_cluster;
   bool is_of_runtime;  // It compiles or collects garbage.
   bool is_background;  // Its timers run whether or not the test gets anywhere.

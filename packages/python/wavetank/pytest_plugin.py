@@ -9,6 +9,7 @@ A cluster for many tests is a fixture of their own: `with wavetank.start(…) as
 import contextlib
 import os
 import sys
+import traceback
 import zlib
 
 import pytest
@@ -68,6 +69,16 @@ def pytest_runtest_protocol(item):
     on_unwinding.append(lambda tank: _keep_evidence(tank, item))
     yield
     on_unwinding.pop()
+
+
+def pytest_keyboard_interrupt(excinfo):
+    # `wavetank test` interrupts a test that is stuck, and pytest would name neither that test nor its line.
+    test = os.environ.get("PYTEST_CURRENT_TEST")
+    if test and excinfo.errisinstance(KeyboardInterrupt) and os.access(_TEST_RUN, os.F_OK):
+        frames = [frame for frame in traceback.format_tb(excinfo.tb) if "_pytest/" not in frame and "pluggy/" not in frame]
+        stories = [_story(tank) + keep_recording(tank, "interrupted").text for tank in list(running)]
+        stories += [story + kept.text for _, story, kept in _unwound]
+        print(f"\nInterrupted in {test}:\n", *frames, *stories, sep="", file=sys.stderr)
 
 
 def _add_section(report, title, text):

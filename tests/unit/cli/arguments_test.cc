@@ -271,7 +271,7 @@ TEST_CASE("the flags of serve say how clients connect") {
 TEST_CASE("a wrong word and a port that is none are said in a sentence") {
   CHECK(parse({"bogus"}).error.find(
             "There is no command 'bogus'; there are serve, replay, demo, inspect, "
-            "report, explore, clock, dump, run, explain, fmt, judge, convert, fuzz, version.") !=
+            "report, test, explore, clock, dump, run, explain, fmt, judge, convert, fuzz, version.") !=
         std::string::npos);
   CHECK(parse({}).error.find("Say what to do: serve, replay") != std::string::npos);
   for (const char* flag : {"--port", "--control-port"}) {
