@@ -41,7 +41,7 @@ class PositionModel {
       return seek.publish_time_ms ? publish_time_of(one) >= *seek.publish_time_ms
                                   : one.id.first >= seek.entry;
     };
-    const std::string has_got =
+    std::string has_got =
         absl::StrCat("has moved to ", seek.publish_time_ms ? "the time " : "entry ",
                      seek.publish_time_ms.value_or(seek.entry), ", and has then got ", id_text(first->id));
     // A time in the future means the end of the log.

@@ -25,7 +25,8 @@ def memory_kib(pid):
 def measure(command):
     samples, has_ended = [0], threading.Event()
     began = time.monotonic()
-    with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as run:
+    with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+                          stderr=subprocess.STDOUT) as run:
         def sample():
             while not has_ended.wait(0.1):
                 samples.append(memory_kib(run.pid))

@@ -154,7 +154,8 @@ class Tools(Inside):
           public static void main(String[] words) throws Exception {
             if (words.length == 0)
               new ProcessBuilder("java", "Attach", "" + ProcessHandle.current().pid()).inheritIO().start().waitFor();
-            else System.out.print(com.sun.tools.attach.VirtualMachine.attach(words[0]).getSystemProperties().get("tea"));
+            else
+              System.out.print(com.sun.tools.attach.VirtualMachine.attach(words[0]).getSystemProperties().get("tea"));
           }
         }""")
         self.outside("javac", "Attach.java")

@@ -47,7 +47,8 @@ LIMITS = {
          "It is rejected."),
     ],
     "Campaigns": [
-        ("Calls during which no time passes", "harness/campaign/campaign_run.cc", "kMostCallsAtOnce", "`liveness.program`"),
+        ("Calls during which no time passes", "harness/campaign/campaign_run.cc", "kMostCallsAtOnce",
+         "`liveness.program`"),
         ("Requests in a run with `wavetank::rdkafka`", "harness/rdkafka/scheduler.cc", "kMaxRequests",
          "The run fails."),
         ("Starts of one service in such a run", "harness/process/succession.h", "kMaxStarts", "The run fails."),
