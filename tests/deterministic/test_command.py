@@ -121,6 +121,25 @@ class Seeds(Inside):
         self.assertEqual(set(self.inside(command).stdout.split()), {"True"})
         self.assertEqual(set(self.inside(command, "--seed=3").stdout.split()), {"True", "False"})
 
+    def test_a_lost_update_between_two_locks_is_found(self):
+        command = python("""
+            import threading
+            lock, total = threading.Lock(), [0]
+            def add(start):
+                start.wait()
+                for _ in range(20):
+                    with lock: seen = total[0]
+                    with lock: total[0] = seen + 1
+            for _ in range(20):
+                start = threading.Barrier(2)
+                threads = [threading.Thread(target=add, args=[start]) for _ in range(2)]
+                for thread in threads: thread.start()
+                for thread in threads: thread.join()
+            assert total[0] == 800
+        """)
+        self.inside(command)
+        self.assertIn("AssertionError", self.inside(command, "--seeds=24", code=1).stdout)
+
     def test_seeds_run_one_at_a_time(self):
         done = self.inside(["sh", "-ec", "mkdir lock; echo >>runs; sleep 1; rmdir lock"], "--seeds=6")
         self.assertIn("All 6 seeds have passed", done.stderr)

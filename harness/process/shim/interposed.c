@@ -91,11 +91,19 @@ unsigned draw_from_device(void) {
   return value;
 }
 
+// clang links its sanitizers' interceptors into the program, where they come first. They keep frame pointers.
+static const void* caller_of(void* const* frame) {
+  void* const* outer = frame[0];
+  const bool is_intercepted =
+      me->traits.is_sanitized && is_main_code(frame[1]) && (uintptr_t)outer - (uintptr_t)frame < kPage_bytes;
+  return is_intercepted ? outer[1] : frame[1];
+}
+
 // librdkafka seeds its backoffs and its choice of brokers from a thread's address or from OpenSSL, and so
 // from all earlier cases of a test command.
 WT_INTERPOSE int rand_r(unsigned* seed) {
   if (self != NULL && is_test() &&
-      (self->is_of_client || is_in_library(__builtin_return_address(0), "librdkafka")))
+      (self->is_of_client || is_in_library(caller_of(__builtin_frame_address(0)), "librdkafka")))
     return (int)(draw_for_running_thread() & RAND_MAX);
   CALL_NEXT(rand_r, seed);
   return result;

@@ -87,9 +87,22 @@ void redraw_priorities(void) {
   }
 }
 
+// A client's thread has taken its name before it first waits.
+static bool has_foreground_sibling(void) {
+  for (int i = 0; i < tree->thread_count; ++i) {
+    const Thread* thread = tree->threads[i];
+    if (thread != self && thread->process == me && is_foreground(thread) && thread->wait_serial != 0)
+      return true;
+  }
+  return false;
+}
+
+// A library's initialisation takes locks that no later case takes, so they count only where the test's own
+// threads can race.
 bool interleaves(void) {
   const int rarity = kLoads[tree->setup.load].interleaving_rarity;
-  return rarity != 0 && draw(0, for_interleaving, 0) % rarity == 0;
+  return rarity != 0 && draw(0, for_interleaving, 0) % rarity == 0 && is_foreground(self) &&
+         has_foreground_sibling();
 }
 
 // --- delays ---
