@@ -94,6 +94,15 @@ class Machine(Inside):
         self.assertEqual(done.stdout, "2040-05-01T00:01\n")
         self.assertLess((self.folder / "made").stat().st_mtime, time.time() + 1)
 
+    def test_dates_of_python_differ_but_a_library_reads_the_time_for_free(self):
+        self.inside(python("""
+            import ctypes, datetime, time
+            assert datetime.datetime.now() < datetime.datetime.now()
+            libc, began = ctypes.CDLL(None), time.monotonic_ns()
+            for _ in range(100): libc.time(None)
+            assert time.monotonic_ns() - began < 1000
+        """))
+
     def test_random_bytes_follow_the_name_of_a_case_and_never_come_twice(self):
         code = "import os\nfor name in {}: os.access('/proc/wavetank/case/' + name, 0); print(os.urandom(16).hex())"
         suite = self.inside(python(code.format(["a", "b", "b", "", ""]))).stdout.split()

@@ -69,7 +69,8 @@ static int64_t time_of(int clock) {
 
 static long read_clock(int clock, struct timespec* time) {
   spend(effort_clock);
-  // Python's dates have microseconds, and tests expect two of them to differ.
+  // Python's dates have microseconds, and tests expect two of them to differ. time() and gettimeofday() stay
+  // free, because a library's initialisation would shift the first case.
   if (is_test() && clock == CLOCK_REALTIME && me->traits.runtime == runtime_python && !self->is_of_client)
     charge(kMicrosecond_ns);
   if (has_due_signal()) {  // Only a trapped call runs handlers.
@@ -90,7 +91,7 @@ static long read_resolution(int clock, struct timespec* resolution) {
 
 static long read_time_of_day(struct timeval* out, struct timezone* zone) {
   struct timespec time = {0};
-  read_clock(CLOCK_REALTIME, &time);
+  read_clock(CLOCK_REALTIME_COARSE, &time);
   if (out != NULL) TIMESPEC_TO_TIMEVAL(out, &time);
   if (zone != NULL) *zone = (struct timezone){0, 0};
   return 0;
@@ -98,7 +99,7 @@ static long read_time_of_day(struct timeval* out, struct timezone* zone) {
 
 static long read_seconds(time_t* out) {
   struct timespec time = {0};
-  read_clock(CLOCK_REALTIME, &time);
+  read_clock(CLOCK_REALTIME_COARSE, &time);
   if (out != NULL) *out = time.tv_sec;
   return time.tv_sec;
 }
