@@ -95,10 +95,10 @@ void TestTerminal::print(int descriptor, std::string_view text) {
 }
 
 std::optional<std::string> TestTerminal::read(bool is_needed) {
-  if (!is_needed && !awaits_surefire_) return std::nullopt;
-  if (is_surefire_ && !awaits_surefire_) return std::nullopt;
+  if (!(is_surefire_ ? awaits_surefire_ : is_needed)) return std::nullopt;
+  if (!is_surefire_) return read_input_line(false);
   for (;;) {
-    const std::string input = read_input_line(awaits_surefire_);
+    const std::string input = read_input_line(true);
     std::string commands = absl::StrReplaceAll(input, {{std::string(kSurefirePing), ""}});
     if (commands.empty() && !input.empty()) continue;
     awaits_surefire_ = false;

@@ -144,6 +144,8 @@ void Supervisor::note_end_in_test(const Instance& instance, const ShimEnded& end
   if (end.is_first_process != 0 && instance.deadlock) throw Problem(*instance.deadlock);
   if (end.cause == cause_unseen && WIFSIGNALED(end.status) && WTERMSIG(end.status) != SIGSEGV)
     judge_end(end, subject, "");
+  if (end.is_first_process != 0 && !settings_.debugger.empty() && instance.debugged == 0)
+    warn(instance, "ran only shells and launchers, so --debugger had no effect.");
   if (end.is_first_process != 0 && instance.has_sanitizer)
     warn(instance, "has a sanitizer, which does not look for leaks in the simulation.");
 }

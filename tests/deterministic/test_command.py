@@ -39,6 +39,10 @@ class Command(Inside):
     def test_repeat_line_stands_alone(self):
         self.assertRegex(self.inside(["sh", "-c", "printf end >&2; exit 1"], code=1).stderr, "^end\nRepeat: ")
 
+    def test_only_surefire_loses_its_pings(self):
+        ping = ":maven-surefire-command:\4:noop:"
+        self.assertEqual(self.inside(["cat"], text=ping).stdout, ping)
+
     def test_crashes_are_exit_codes(self):
         self.assertIn("SIGSEGV", self.inside(["sh", "-c", "kill -SEGV $$"], code=139).stderr)
         self.assertEqual(self.inside(["sh", "-c", "sh -c 'kill -SEGV $$'; echo $?"]).stdout, "139\n")
@@ -57,6 +61,7 @@ class Command(Inside):
         for words, code, text in ((["pytest"], 2, "after '--'"), (["--sed", "1", "--", "true"], 2, "'--seed'?"),
                                   (["--seed", "-1", "--", "true"], 2, "no whole number"),
                                   (["--jobs", "2", "--", "true"], 2, "--seeds"),
+                                  (["--debugger=gdb", "--", "sh", "-c", ":"], 0, "--debugger had no effect"),
                                   (["--", "no-such-tool"], 127, "not on PATH"),
                                   (["--", PROGRAM, "explore", "--", "true"], 2, "A search cannot run below"),
                                   (["--", "sh", "-c", "mkfifo pipe; cat pipe"], 125, "without 'wavetank test'"),
