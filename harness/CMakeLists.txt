@@ -19,12 +19,13 @@ endif()
 set_source_files_properties(http/http_server.cc readers/http_reader.cc scenario/schema.cc
                             PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-wt_library(process FOLDERS faults readers process DEPS session_core cluster)
+wt_library(system FOLDERS system DEPS session_core cluster LINK Threads::Threads)
+wt_library(process FOLDERS faults readers services process DEPS system cluster)
 include(process/shim.cmake)
 
-wt_library(embed FOLDERS system gateway config session traffic oracle search http api judge campaign
+wt_library(embed FOLDERS gateway config session traffic oracle search http api judge campaign agent process_api
            DEPS process session_core cluster
-           LINK Threads::Threads OpenSSL::SSL)
+           LINK OpenSSL::SSL)
 target_include_directories(wt_embed PUBLIC ${wavetank_SOURCE_DIR}/include)
 
 # Its objects and not its archive: what comes from archives is hidden (--exclude-libs).

@@ -7,7 +7,7 @@
 #include "harness/api/display.h"
 #include "harness/config/config_file.h"
 #include "harness/config/named_options.h"
-#include "harness/search/agent.h"
+#include "harness/session/agent.h"
 #include "harness/system/data_files.h"
 #include "harness/timeline/text.h"
 #include "sim/broker/settings.h"
@@ -133,7 +133,7 @@ ClusterImpl::ClusterImpl(const Options& options, std::optional<TimePoint> start)
   if (start) session_options.date_ns = start->time_since_epoch().count();
   if (start) history = std::make_shared<wt::clients::History>();
   session_options.history = history.get();
-  agent_ = std::make_unique<wt::harness::search::Agent>(session_options);
+  agent_ = wt::harness::make_agent(session_options);
   wt::StatusOr<std::unique_ptr<wt::harness::Session>> session =
       wt::harness::Session::start(std::move(session_options));
   if (!session.ok()) raise(session.status());

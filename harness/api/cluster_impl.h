@@ -11,7 +11,7 @@
 #include "sim/cluster/transactions.h"
 #include "wavetank/cluster.h"
 
-namespace wt::harness::search {
+namespace wt::harness {
 class Agent;
 }
 
@@ -68,7 +68,7 @@ class ClusterImpl {
 
  private:
   Options options_;
-  std::unique_ptr<wt::harness::search::Agent> agent_;  // It outlives the session.
+  std::unique_ptr<wt::harness::Agent> agent_;  // It outlives the session.
   std::unique_ptr<wt::harness::Session> session_;
   std::unique_ptr<Display> display_;
   std::atomic<bool> finding_read_ = false;

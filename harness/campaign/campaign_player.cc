@@ -98,7 +98,7 @@ search::Played CampaignPlayer::play(const search::Script& script) {
   const bool is_new = !played.failure.empty() || !kept.compared_commands.contains(played.remarks.commands);
   if (!played.ends_search && !script.is_repeat && played.remarks.cut == wt::harness::process::Cut::none &&
       (script.counts_passes || (played.has_processes() && is_new))) {
-    kept.snapshots().clear();
+    kept.clear_snapshots();
     std::vector<ProgramEvent> again_events;
     search::Played again = play_and_watch(script, played.has_processes(), again_events);
     const std::string difference = again.remarks.cut != wt::harness::process::Cut::none

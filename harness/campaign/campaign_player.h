@@ -16,7 +16,7 @@ class FunctionPlayer : public search::Player {
       : campaign_(campaign), program_(std::move(program)), shared_(shared), settings_(settings) {}
 
   search::Played play(const search::Script& script) override;
-  void release() override { shared_.snapshots().clear(); }
+  void release() override { shared_.clear_snapshots(); }
 
   // Plays the script once. `inspect` may look at the run before its cluster ends.
   search::Played play_once(const search::Script& script, bool is_recorded,

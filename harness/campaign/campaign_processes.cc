@@ -32,8 +32,12 @@ std::shared_ptr<SharedProcesses> SharedProcesses::borrow(const Campaign& campaig
           }};
 }
 
-wt::harness::process::Snapshots& SharedProcesses::snapshots() {
+std::unique_ptr<RunProcesses::Cache>& SharedProcesses::snapshots() {
   return snapshots_[::getpid()];
+}
+
+void SharedProcesses::clear_snapshots() {
+  if (snapshots() != nullptr) snapshots()->clear();
 }
 
 void SharedProcesses::set_debugged(const std::string& instance) {

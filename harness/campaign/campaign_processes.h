@@ -8,25 +8,16 @@
 #include <set>
 #include <string>
 
+#include <unistd.h>
 #include "harness/campaign/campaign_run.h"
+#include "harness/campaign/run_processes.h"
 #include "harness/campaign/run_tally.h"
-#include "harness/process/supervisor.h"
-#include "wavetank/process.h"
 
 namespace wavetank {
 inline namespace v1 {
 namespace sim {
 
-// Throws an Error for what no process can have.
-wt::harness::process::ServiceSpec spec_of_process(const std::string& name,
-                                                  const std::vector<std::string>& command,
-                                                  const ProcessOptions& options);
-
-// The result of PeerOptions::prepare.
-struct Preparation {
-  std::shared_ptr<const wt::harness::process::RunFolder> files;
-  std::set<std::string> warnings;
-};
+struct Preparation;
 
 class SharedProcesses {
  public:
@@ -42,7 +33,8 @@ class SharedProcesses {
   bool has_debugged(const std::vector<ProgramEvent>& events) const;
 
   // A job's process must neither use nor end the snapshots of its parent, so it gets others.
-  wt::harness::process::Snapshots& snapshots();
+  std::unique_ptr<RunProcesses::Cache>& snapshots();
+  void clear_snapshots();
 
   RunTally tally;
   std::set<std::string> printed_warnings;
@@ -58,7 +50,7 @@ class SharedProcesses {
  private:
   std::atomic<bool> is_borrowed_ = false;
   const pid_t owner_ = ::getpid();
-  std::map<pid_t, wt::harness::process::Snapshots> snapshots_;
+  std::map<pid_t, std::unique_ptr<RunProcesses::Cache>> snapshots_;
   std::string debugged_;
   int debugged_number_ = 0;
 };

@@ -11,7 +11,6 @@
 #include "harness/api/cluster_impl.h"
 #include "harness/campaign/campaign_assertions.h"
 #include "harness/campaign/campaign_processes.h"
-#include "harness/campaign/recovery_tester.h"
 #include "harness/campaign/run_judge.h"
 #include "harness/campaign/run_port.h"
 #include "harness/journal/json_access.h"
@@ -106,12 +105,6 @@ wt::harness::process::RunSettings RunImpl::settings() const {
                                   [](const faults::Fault& one) { return one.outage_ns() > 0; })};
 }
 
-void RunImpl::fail_with(const std::string& process, const wt::harness::process::Problem& problem) {
-  const auto& supervisor = port_->processes();
-  fail(problem.check, supervisor ? supervisor->accept(process, problem)
-                                 : process + " " + problem.text(settings().front_end));
-}
-
 void RunImpl::use_baseline(std::shared_ptr<const search::VirtualBaseline> baseline) {
   pace_ = baseline->pace;
   played_.baseline = std::move(baseline);
@@ -131,61 +124,23 @@ wt::TimeNs RunImpl::work_end_ns() {
 }
 
 void RunImpl::take_processes() {
-  const wt::harness::process::Supervisor& processes = *port_->processes();
+  RunProcesses& processes = *port_->processes();
   played_.remarks = processes.remarks();
   if (std::exchange(has_taken_processes_, true)) return;
-  for (search::Step& step : played_.steps) {
-    for (search::Occurrence& one : step.occurrences) {
-      if (one.exchange != 0)
-        one.purpose = std::max(one.purpose, processes.exchanges().purpose_of(one.exchange));
-    }
-  }
-  played_.last_input_ns = processes.length().last_input_ns() - epoch_ns_;
-  if (script_.lists_steps) played_.memory_bytes = processes.memory_bytes();
-  played_.has_had_outage = processes.length().has_had_outage();
-  played_.is_restless = processes.length().is_restless();
-  for (const auto& instance : processes.instances()) {
-    if (instance.number == 1) played_.output += instance.service->output;
-  }
+  processes.add_to(played_);
   has_history_ = taps_ && played_.remarks.cut == wt::harness::process::Cut::none &&
                  !played_.remarks.has_missed_checkpoint && (script_.wants_history || pace_ || failed());
-  if (has_history_) add_processes_to(taps_->stop());
+  if (!has_history_) return;
+  search::History& history = taps_->stop();
+  history.work_end_ns = work_end_ns() - epoch_ns_;
+  history.cluster_events.insert(history.cluster_events.begin(), fault_events_.begin(), fault_events_.end());
+  processes.add_to(history);
 }
 
 bool RunImpl::tests_recovery() const {
   if (baseline() == nullptr || !healed_ || failed() || !baseline()->recovery.has_work()) return false;
   const std::optional<std::set<search::Sign>>& signs = baseline()->recovery.signs;
   return signs ? !signs->empty() && script_.tests_recovery && has_faults() : script_.learns_recovery;
-}
-
-// The run's result is complete by now. A process that fails from here on only leaves its work undone.
-void RunImpl::test_recovery() {
-  wt::harness::process::Supervisor& processes = *port_->processes();
-  RecoveryTester tester(*this, baseline()->recovery);
-  const wt::TimeNs began_ns = elapsed_ns();
-  std::optional<search::Sign> missing;
-  try {
-    if (script_.learns_recovery) played_.signs = tester.learn();
-    if (!script_.learns_recovery) missing = tester.find_missing_sign();
-  } catch (const Error& error) {
-    note_failure("exception", error.what());
-  }
-  played_.remarks.cut = processes.remarks().cut;
-  if (played_.remarks.cut != wt::harness::process::Cut::none || cluster_.finding() || check_ == "exception") {
-    played_.failure = failed() ? check_ : cluster_.finding()->check;
-    played_.failure_text = failed() ? what_ : cluster_.finding()->message;
-    return;
-  }
-  if (!missing) return;
-  played_.unhandled = missing->absence();
-  std::ranges::copy(tester.events(), back_inserter(played_.history->cluster_events));
-  auto events = std::make_shared<std::vector<wt::harness::RunEvent>>(*played_.history->events);
-  using EventKind = wt::harness::RunEvent::Kind;
-  for (wt::harness::RunEvent& event : processes.events(epoch_ns_)) {
-    if (event.time_ns > began_ns && (event.kind == EventKind::output || event.kind == EventKind::end))
-      events->push_back(std::move(event));
-  }
-  played_.history->events = std::move(events);
 }
 
 search::Played RunImpl::play(const std::function<void(Run&)>& program) {
@@ -199,7 +154,7 @@ search::Played RunImpl::play(const std::function<void(Run&)>& program) {
     if (is_concluded) {
       port.processes()->keep_leavers();
       conclude();
-      if (!port.failed()) test_recovery();
+      if (!port.failed()) port.processes()->test_recovery(baseline()->recovery, played_);
     }
     port_ = nullptr;
   }

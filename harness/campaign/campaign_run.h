@@ -16,11 +16,6 @@
 #include "wavetank/campaign.h"
 #include "wavetank/frameworks.h"
 
-namespace wt::harness::process {
-struct Instance;
-struct Problem;
-}  // namespace wt::harness::process
-
 namespace wavetank {
 inline namespace v1 {
 namespace detail {
@@ -57,6 +52,8 @@ class RunImpl final : private search::OutageHost {
   const search::Script& script() const noexcept { return script_; }
   bool has_faults() const { return !script_.trial.faults.empty(); }
   bool failed() const noexcept { return !check_.empty(); }
+  const std::string& failed_check() const noexcept { return check_; }
+  const std::string& failure_text() const noexcept { return what_; }
   // The first assertion of a test framework that has failed.
   const std::optional<detail::Assertion>& assertion() const noexcept { return assertion_; }
   const std::vector<ProgramEvent>& events() const noexcept { return events_; }
@@ -79,7 +76,6 @@ class RunImpl final : private search::OutageHost {
   detail::RunPort& port() noexcept { return *port_; }
   wt::harness::process::RunSettings settings() const;
   const search::Settings& search_settings() const noexcept { return settings_; }
-  [[noreturn]] void fail_with(const std::string& process, const wt::harness::process::Problem& problem);
   // It is null once the run has no further use for the bytes of its connections.
   wt::harness::traffic::PulsarTap* tap() {
     return taps_ && !has_taken_processes_ ? &taps_->pulsar() : nullptr;
@@ -97,6 +93,7 @@ class RunImpl final : private search::OutageHost {
   void set_test(search::TestRun test) { played_.test = std::move(test); }
   // Returns how long the test takes without faults, or 0.
   wt::DurationNs usual_test_ns() const;
+  wt::TimeNs epoch_ns() const noexcept { return epoch_ns_; }
   wt::DurationNs elapsed_ns() const;
   // The program brings about the script's schedule by itself.
   void note_staged_input() noexcept { has_staged_input_ = true; }
@@ -129,7 +126,6 @@ class RunImpl final : private search::OutageHost {
   void call_program(const std::function<void(Run&)>& program);
   void note_foreign_exception();
   void conclude();
-  void test_recovery();
   void count_hits();
   void plan_end(wt::TimeNs end_ns) override;
   void close_abandoned_connections() override;
@@ -137,13 +133,7 @@ class RunImpl final : private search::OutageHost {
   std::uint64_t commits() const override;
   bool strikes(const faults::Fault& fault, std::uint64_t pass);
   bool has_steps() const;
-  void expire_departed();
-  void wake_zombies();
-  void watch_starts();
-  // Instance N of the run's service I, both counted from 1, has the id I * 1000 + N in a history.
-  int pid_of(const wt::harness::process::Instance& instance) const;
   wt::TimeNs work_end_ns();
-  void add_processes_to(search::History& history);
   const search::VirtualBaseline* baseline() const {
     return played_.baseline ? played_.baseline.get() : script_.baseline;
   }
@@ -171,12 +161,10 @@ class RunImpl final : private search::OutageHost {
   std::map<std::string, std::pair<std::size_t, std::uint64_t>> process_passes_;
   std::uint64_t process_order_ = 0;
   std::vector<search::ClusterEvent> fault_events_;
-  std::set<int> departed_;
   std::optional<wt::TimeNs> work_end_ns_;
   bool has_staged_input_ = false;
   bool has_taken_processes_ = false;
   bool has_history_ = false;
-  bool has_told_of_failure_ = false;
   std::vector<ProgramEvent> events_;
   bool armed_ = false;
   bool healed_ = false;

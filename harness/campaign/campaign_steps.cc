@@ -5,15 +5,12 @@
 #include "harness/api/cluster_impl.h"
 #include "harness/campaign/campaign_run.h"
 #include "harness/campaign/run_port.h"
-#include "harness/search/command_output.h"
 #include "harness/search/virtual_runner.h"
 
 namespace wavetank {
 inline namespace v1 {
 namespace sim {
 namespace {
-
-using wt::harness::process::Instance;
 
 // A zombie whose successor commits nothing continues after this time.
 constexpr std::int64_t kLongestZombie_ms = 20'000;
@@ -59,9 +56,7 @@ void RunImpl::arm() {
   };
   hooks.kill = [this](std::uint32_t, const faults::Fault& fault) {
     port_->run_until([] { return false; }, port_->now_ns() + fault.target.wait_ns);
-    for (const Instance& instance : port_->processes()->instances()) {
-      if (pid_of(instance) == fault.target.main_pid) return port_->processes()->crash(*instance.service);
-    }
+    port_->processes()->crash(fault.target.main_pid);
   };
   hooks.outage_host = this;
   if (const wt::Status status = steps_.emplace(session, std::move(armed), hooks).arm(); !status.ok())
@@ -87,21 +82,15 @@ void RunImpl::plan_end(wt::TimeNs end_ns) {
 }
 
 void RunImpl::close_abandoned_connections() {
-  port_->processes()->network().close_abandoned_connections();
+  port_->processes()->close_abandoned_connections();
 }
 
 std::uint64_t RunImpl::exits() const {
-  return static_cast<std::uint64_t>(
-      std::ranges::count_if(port_->processes()->instances(), [](const Instance& one) {
-        return one.pid == 0 && !one.was_killed && !one.service->is_test &&
-               one.service->spec.role == wt::harness::process::Role::service;
-      }));
+  return port_->processes()->exits();
 }
 
 std::uint64_t RunImpl::commits() const {
-  std::uint64_t sum = 0;
-  for (const Instance& instance : port_->processes()->instances()) sum += instance.facts.commits;
-  return sum;
+  return port_->processes()->commits();
 }
 
 bool RunImpl::strikes(const faults::Fault& fault, std::uint64_t pass) {
@@ -169,11 +158,7 @@ bool RunImpl::has_steps() const {
 void RunImpl::take_steps() {
   if (!has_steps()) return;
   steps_->poll();
-  expire_departed();
-  wake_zombies();
-  if (!has_faults() ||
-      script_.trial.has({faults::Kind::unreadable_record, faults::Kind::transactional_input}))
-    watch_starts();
+  port_->processes()->take_steps();
 }
 
 void RunImpl::sleep_until(wt::TimeNs time_ns) {
@@ -182,61 +167,6 @@ void RunImpl::sleep_until(wt::TimeNs time_ns) {
     if (!port_->failed()) take_steps();
   }
   port_->sleep_until(time_ns);
-}
-
-// As in real time, a successor need not wait for the session of an instance that has ended or is a zombie.
-void RunImpl::expire_departed() {
-  const auto tell = [this](const json::object& command) { cluster_.execute(json::serialize(command)); };
-  for (const Instance& instance : port_->processes()->instances()) {
-    const bool is_gone = instance.pid == 0 || !instance.held_connections.empty();
-    if (!is_gone || instance.abandons_connections ||
-        instance.service->succession.is_latest(instance.number) || !departed_.insert(pid_of(instance)).second)
-      continue;
-    for (const std::string& group : cluster_.groups()) {
-      for (const auto& member : cluster_.group(group).members) {
-        if (instance.facts.member_ids.contains(member.member_id))
-          tell({{"do", "expire_member"}, {"group", group}, {"member", member.member_id}});
-      }
-    }
-    if (instance.facts.subscriptions.empty()) continue;
-    for (const std::uint64_t connection : std::set(instance.held_connections))
-      tell({{"do", "reset_connection"}, {"connection", connection}});
-  }
-}
-
-// A zombie does most harm while work is left, so it continues at its successor's first commit.
-void RunImpl::wake_zombies() {
-  const std::list<Instance>& instances = port_->processes()->instances();
-  const auto is_succeeded = [&instances](const Instance& one) {
-    const Instance& last = instances.back();
-    return !one.held_connections.empty() && &one != &last && one.service == last.service &&
-           !last.facts.offsets.empty();
-  };
-  if (std::ranges::none_of(instances, is_succeeded)) return;
-  for (const auto& state : detail::ClusterImpl::of(cluster_).session().simulated().cluster().rules().all()) {
-    if (state.rule.action == wt::FaultAction::pause_client && state.holding > 0)
-      cluster_.execute(json::serialize(json::object{{"do", "release_rule"}, {"rule", state.id}}));
-  }
-}
-
-// A service may exit a few times until its peer or its topic exists, but the user should not wait for that.
-// Nor will an unreadable record or a marker go away.
-void RunImpl::watch_starts() {
-  const int most_failed_starts = has_faults() ? 10 : 20;
-  constexpr std::size_t kQuotedLines = 8;
-  for (const Instance& instance : port_->processes()->instances()) {
-    if (instance.pid != 0 || instance.service->exit_code == 0 || !instance.service->spec.restarts) continue;
-    if (script_.is_first && !std::exchange(has_told_of_failure_, true)) {
-      settings_.tell(instance.service_name + " has ended with " + instance.service->exit_reason +
-                         ", and is started again." +
-                         search::quoted_lines(" Its last output:", instance.service->output, kQuotedLines) +
-                         "\n",
-                     false);
-    }
-    if (instance.number >= most_failed_starts)
-      fail(has_faults() ? "liveness.service" : "process.start",
-           instance.service_name + " has failed " + std::to_string(instance.number) + " times.");
-  }
 }
 
 }  // namespace sim

@@ -7,8 +7,7 @@
 #include <utility>
 
 #include "harness/api/cluster_impl.h"
-#include "harness/campaign/campaign_processes.h"
-#include "harness/process/settling.h"
+#include "harness/services/settling.h"
 #include "sim/kernel/warnings.h"
 
 namespace wavetank {
@@ -51,14 +50,8 @@ void RunPort::attach(std::unique_ptr<PortUser> user) {
   become_guest();
 }
 
-void RunPort::begin_processes() {
-  namespace process = wt::harness::process;
-  if (processes_ != nullptr) return;
-  process::Surroundings& surroundings = *this;
-  processes_ = std::make_shared<process::Supervisor>(surroundings, run_.shared().snapshots(),
-                                                     process::addresses_of(simulated_, run_.shared().ports),
-                                                     seed(), run_.settings());
-  if (run_.pace()) processes_->length().set_pace(*run_.pace());
+void RunPort::attach_processes(std::unique_ptr<sim::RunProcesses> processes) {
+  processes_ = std::move(processes);
   become_guest();
 }
 
@@ -66,7 +59,7 @@ void RunPort::become_guest() {
   runner_.set_guest(this);
   simulated_.cluster().rules().set_listener([this](const wt::FaultNotice& notice) {
     using Kind = wt::FaultNotice::Kind;
-    if (notice.kind == Kind::hit && processes_ != nullptr) processes_->debug_client(notice.connection);
+    if (notice.kind == Kind::hit && processes_ != nullptr) processes_->on_hit(notice.connection);
     if (notice.kind == Kind::hit && activity_before_sleep_ns_) sleeps_until_ns_ = 0;
     if (notice.kind == Kind::hit) return;
     PortUser::Signal signal = PortUser::Signal::kill;
@@ -74,10 +67,7 @@ void RunPort::become_guest() {
     if (notice.kind == Kind::resume) signal = PortUser::Signal::resume;
     has_input_ = true;
     if (user_ != nullptr) user_->on_signal(notice.connection, signal, notice.restart);
-    if (processes_ == nullptr) return;
-    if (signal == PortUser::Signal::kill) processes_->kill_client(notice.connection, notice.restart);
-    if (signal == PortUser::Signal::pause) processes_->hold_client(notice.connection, notice.restart);
-    if (signal == PortUser::Signal::resume) processes_->release_client(notice.connection);
+    if (processes_ != nullptr) processes_->on_signal(notice.connection, signal, notice.restart);
   });
 }
 
@@ -170,7 +160,7 @@ std::uint64_t RunPort::connect_listener(std::size_t listener) {
 }
 
 void RunPort::write(std::uint64_t connection, std::string_view bytes) {
-  if (processes_ != nullptr) owners_.try_emplace(connection, processes_->network().owner_of(connection));
+  if (processes_ != nullptr) processes_->on_write(connection);
   deliver(wt::harness::EntryKind::bytes, connection, wt::Slice::copy_of(bytes));
 }
 
@@ -201,7 +191,7 @@ void RunPort::on_outputs(std::vector<wt::harness::Output>& outputs) {
       if (output.ended || output.reset || output.over) clients.on_closed(output.connection, is_reset...);
     };
     if (user_ != nullptr) tell(*user_);
-    if (processes_ != nullptr) tell(processes_->network(), output.reset);
+    if (processes_ != nullptr) tell(*processes_, output.reset);
     if (output.blocked) blocked_.push_back(output.connection);
   }
 }

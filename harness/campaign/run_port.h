@@ -5,7 +5,7 @@
 
 #include "harness/campaign/campaign_run.h"
 #include "harness/campaign/client_port.h"
-#include "harness/process/supervisor.h"
+#include "harness/campaign/run_processes.h"
 #include "harness/session/session.h"
 
 namespace wavetank {
@@ -49,12 +49,10 @@ class RunPort final : public ClientPort,
   void await_activity(wt::TimeNs deadline_ns, wt::TimeNs passive_until_ns = 0);
   // Ends the program if the run has failed.
   void raise_failure();
-  // Creates the supervisor of the run's processes, unless it exists. It runs beside the port's user.
-  void begin_processes();
-  const std::shared_ptr<wt::harness::process::Supervisor>& processes() const { return processes_; }
-  // The process behind each connection that one has written to.
-  using Owners = std::map<std::uint64_t, const wt::harness::process::Endpoint*>;
-  const Owners& owners() const { return owners_; }
+  // The processes run beside the port's user, until the run ends.
+  void attach_processes(std::unique_ptr<sim::RunProcesses> processes);
+  sim::RunProcesses* processes() const { return processes_.get(); }
+  wt::harness::process::Surroundings& surroundings() { return *this; }
   sim::RunImpl& run_impl() const { return run_; }
 
  private:
@@ -79,8 +77,7 @@ class RunPort final : public ClientPort,
   ClientPort* const outer_;
   const wt::TimeNs began_ns_;
   std::unique_ptr<PortUser> user_;
-  std::shared_ptr<wt::harness::process::Supervisor> processes_;
-  Owners owners_;
+  std::unique_ptr<sim::RunProcesses> processes_;
   bool has_input_ = false;
   std::vector<wt::ConnectionId> blocked_;
   std::set<wt::ConnectionId> closed_;       // The client has closed them, and the broker has not.

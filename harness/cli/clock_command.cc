@@ -10,9 +10,9 @@
 #include <filesystem>
 
 #include "harness/cli/arguments.h"
-#include "harness/gateway/process_tree.h"
 #include "harness/launch/child.h"
 #include "harness/skip/supervisor.h"
+#include "harness/system/linux/process_tree.h"
 #include "harness/system/shared_clock.h"
 
 namespace wt::harness::cli {

@@ -22,7 +22,7 @@
 #include "harness/http/http_server.h"
 #include "harness/http/session_backend.h"
 #include "harness/launch/child.h"
-#include "harness/search/agent.h"
+#include "harness/session/agent.h"
 #include "harness/system/shared_clock.h"
 #include "harness/timeline/text.h"
 
@@ -184,7 +184,7 @@ std::string ready_line(Session& session, const std::string& control_url) {
 }
 
 std::vector<std::string> addresses_as_variables(const Session& session, const std::string& control_url) {
-  std::vector<std::string> variables = search::address_variables(session);
+  std::vector<std::string> variables = address_variables(session);
   variables.push_back("WAVETANK_CONTROL=" + control_url);
   return variables;
 }
@@ -206,7 +206,7 @@ int serve(const ServeArguments& arguments) {
   StatusOr<ServedData> data = ServedData::open(arguments.data);
   if (!data.ok()) return complain(message_of(data.status()), kExitDamaged);
   data->prepare(options);
-  search::Agent agent(options);
+  const std::unique_ptr<Agent> agent = make_agent(options);
   std::optional<Resumption> resumption;
   if (!arguments.resume.file.empty()) {
     StatusOr<Resumption> prepared = prepare_resumption(arguments.resume, options);
@@ -232,7 +232,7 @@ int serve(const ServeArguments& arguments) {
   std::string url = (*control)->url();
   if (!told.empty()) url = "http://" + http.advertised_host + ":" + std::to_string((*control)->port());
   const Status attached =
-      agent.attach(session, arguments.exit_with_parent, addresses_as_variables(session, url));
+      agent->attach(session, arguments.exit_with_parent, addresses_as_variables(session, url));
   if (!attached.ok()) return complain(message_of(attached));
   Follower follower(backend);
   if (arguments.follow) follower.look();  // before the first client can come
@@ -263,7 +263,7 @@ int serve(const ServeArguments& arguments) {
   };
   Status saved;
   const bool fine = wait_for_end(session, over, [&] {
-    agent.wait_for_ending();
+    agent->wait_for_ending();
     if (!arguments.data.file.empty()) session.end_advance().IgnoreError();
     // The command can still commit and leave its groups, whose members the next start would wait for.
     if (child && !arguments.data.file.empty()) child->end();

@@ -2,11 +2,21 @@
 
 #include <future>
 
-#include "harness/search/recording_checks.h"
+#include "harness/session/client_warnings.h"
 #include "harness/session/recording_snapshot.h"
 #include "sim/cluster/json_fields.h"
 
 namespace wt::harness {
+namespace {
+
+// It replays the recording, so it must not run on the driver's thread.
+std::string client_warnings(Session& session) {
+  if (session.recording().where == RecordingOptions::Where::off) return "";
+  const bool is_complete = session.flush_recording().ok();
+  return warnings_paragraph(session.recording(), session.recorded(), is_complete);
+}
+
+}  // namespace
 
 SessionBackend::SessionBackend(Session& session) : session_(session) {
   (void)session_.driver().call([this] { core_ = std::make_unique<CoreBackend>(session_.core()); });
@@ -69,8 +79,7 @@ std::string SessionBackend::addresses() {
 std::string SessionBackend::story() {
   if (core_ == nullptr) return "The session has ended.\n";
   const StatusOr<std::string> text = session_.driver().call([this] { return core_->story(); });
-  return text.ok() ? *text + search::warnings_paragraph(session_)
-                   : std::string(message_of(text.status())) + "\n";
+  return text.ok() ? *text + client_warnings(session_) : std::string(message_of(text.status())) + "\n";
 }
 
 void SessionBackend::follow(const std::function<void(std::string)>& told) {

@@ -13,12 +13,12 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/gateway/process_tree.h"
 #include "harness/launch/child.h"
 #include "harness/launch/test_terminal.h"
 #include "harness/process/problem.h"
 #include "harness/process/program.h"
-#include "harness/process/scratch.h"
+#include "harness/system/linux/process_tree.h"
+#include "harness/system/scratch.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::launch {
@@ -109,7 +109,7 @@ std::optional<int> run_with_build_tool(const TestRun& run) {
   if (!starts_as(tool, "go", "test") && !is_maven(tool)) return std::nullopt;
 
   // Surefire wants its launcher to look like a JDK.
-  const process::Scratch folder("launcher");
+  const Scratch folder("launcher");
   if (!folder.exists()) process::throw_system_problem("creating a temporary folder", errno);
   const std::string launcher = folder.path() + "/bin/java";
   const std::string mark = folder.path() + "/used";

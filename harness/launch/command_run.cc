@@ -13,8 +13,8 @@
 #include <fstream>
 #include <set>
 
-#include "harness/gateway/process_tree.h"
 #include "harness/launch/child.h"
+#include "harness/system/linux/process_tree.h"
 
 namespace wt::harness::launch {
 namespace {

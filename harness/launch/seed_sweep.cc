@@ -15,9 +15,9 @@
 #include "harness/launch/child.h"
 #include "harness/launch/test_terminal.h"
 #include "harness/process/problem.h"
-#include "harness/process/scratch.h"
 #include "harness/process/spawn.h"
 #include "harness/skip/descriptor.h"
+#include "harness/system/scratch.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::launch {
@@ -26,7 +26,7 @@ namespace {
 // Each seed has a `wavetank test` of its own, so it runs exactly as its Repeat line will.
 class SeedProcess {
  public:
-  SeedProcess(const TestRun& run, const process::Scratch& folder) : seed_(run.seed) {
+  SeedProcess(const TestRun& run, const Scratch& folder) : seed_(run.seed) {
     std::string path = folder.path() + "/XXXXXX";
     output_ = skip::Descriptor(folder.exists() ? ::mkostemp(path.data(), O_APPEND | O_CLOEXEC) : -1);
     if (!output_.is_open()) process::throw_system_problem("creating a temporary file", errno);
@@ -70,7 +70,7 @@ class SeedProcess {
 
 int sweep_seeds(TestRun& run, std::uint64_t count, std::size_t jobs) {
   using Clock = std::chrono::steady_clock;
-  const process::Scratch folder("seeds");
+  const Scratch folder("seeds");
   const std::uint64_t first = run.seed;
   const Clock::time_point began = Clock::now();
   Clock::time_point told = began;

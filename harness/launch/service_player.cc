@@ -11,6 +11,7 @@
 #include "harness/launch/command_name.h"
 #include "harness/launch/command_run.h"
 #include "harness/process/shared_lines.h"
+#include "harness/process_api/supervised_processes.h"
 #include "harness/search/virtual_runner.h"
 #include "harness/timeline/text.h"
 
@@ -118,7 +119,7 @@ void ServicePlayer::move_check_outside() {
 // A mere error shows no need of the machine. And outside, a check that works on the run's private files would
 // get the user's own.
 void ServicePlayer::try_check_inside(ws::RunImpl& run, ws::PeerGroup& peers, std::size_t number) {
-  process::Supervisor& supervisor = *run.port().processes();
+  process::Supervisor& supervisor = *ws::supervisor_of(run);
   const bool has_private_files = supervisor.has_private_files();
   if (!setup_.options.outside_ports.empty() && !has_private_files) {
     reason_for_outside_ = "the services use --outside-port";
@@ -223,7 +224,7 @@ void ServicePlayer::await_readiness(ws::Run& run, const ws::ProcessOptions& opti
   ws::Process::wait_until_ready(run);
   for (int attempt = 1; !setup_.ready.empty(); ++attempt) {
     ws::Process ready(run, "ready", shell_command(setup_.ready), options);
-    current_run().port().processes()->mark_test("ready");
+    ws::supervisor_of(current_run())->mark_test("ready");
     if (ready.wait(kLongestAttempt) == 0) return;
     run.expect(attempt < kMostAttempts, "liveness.service",
                "The command of --ready has failed or taken over 5 s, " + std::to_string(attempt) + " times.");
@@ -238,7 +239,7 @@ void ServicePlayer::let_flow(ws::Run& run, const Stage& stage, TimeNs& outage_se
   constexpr std::chrono::milliseconds kPause(50);
   ws::RunImpl& impl = current_run();
   const TimeNs now_ns = impl.port().now_ns();
-  if (now_ns < impl.port().processes()->length().outage_end_ns())
+  if (now_ns < ws::supervisor_of(impl)->length().outage_end_ns())
     outage_seen_ns = std::min(outage_seen_ns, now_ns);
   const bool is_slow = now_ns - faults::kQueueing_ms * kMillisecond_ns > outage_seen_ns;
   (void)ws::Process::wait_until(
@@ -353,7 +354,7 @@ search::CheckOutput ServicePlayer::check_inside(ws::RunImpl& run, ws::PeerGroup&
   const std::string records = "/" WT_SCRATCH_FOLDER "/.records.jsonl";
   run.take_processes();
   try {
-    run.cluster().dump(run.port().processes()->folder() + records);
+    run.cluster().dump(ws::supervisor_of(run)->folder() + records);
   } catch (const wavetank::Error& error) {
     return {1, "", std::string("The run's records cannot be dumped. ") + error.what()};
   }
@@ -388,7 +389,7 @@ std::optional<search::CheckOutput> ServicePlayer::check_without_work(std::size_t
       load_input(alone.cluster());
       ws::PeerGroup peers(impl, peers_, names_.front());
       peers.start();
-      const std::string run_dir = impl.port().processes()->folder() + "/" + names_.front();
+      const std::string run_dir = ws::supervisor_of(impl)->folder() + "/" + names_.front();
       impl.set_check(check_place_ == CheckPlace::inside ? check_inside(impl, peers, number_of(run))
                                                         : check(impl.cluster(), number_of(run), run_dir));
     };

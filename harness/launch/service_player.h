@@ -4,8 +4,8 @@
 #include <list>
 
 #include "harness/campaign/campaign_player.h"
-#include "harness/campaign/peer_group.h"
 #include "harness/launch/staged_input.h"
+#include "harness/process_api/peer_group.h"
 #include "harness/search/run_folder.h"
 #include "wavetank/process.h"
 

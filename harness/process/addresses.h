@@ -4,7 +4,7 @@
 #include <map>
 
 #include "harness/process/program.h"
-#include "harness/process/surroundings.h"
+#include "harness/services/surroundings.h"
 #include "harness/simulation/simulated_cluster.h"
 
 namespace wt::harness::process {

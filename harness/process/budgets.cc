@@ -5,27 +5,12 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <vector>
 
 #include "harness/process/problem.h"
+#include "harness/system/resources.h"
 
 namespace wt::harness::process {
-
-// Each process of an instance maps the same shared memory.
-std::uint64_t resident_bytes(const std::vector<pid_t>& processes) {
-  std::uint64_t own_kib = 0;
-  std::uint64_t shared_kib = 0;
-  for (const pid_t process : processes) {
-    std::ifstream status(absl::StrCat("/proc/", process, "/status"));
-    std::uint64_t kib = 0;
-    for (std::string field; status >> field;) {
-      if (field == "RssAnon:" && status >> kib) own_kib += kib;
-      if (field == "RssShmem:" && status >> kib) shared_kib = std::max(shared_kib, kib);
-    }
-  }
-  return (own_kib + shared_kib) << 10;
-}
 
 namespace {
 

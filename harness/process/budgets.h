@@ -11,9 +11,6 @@
 
 namespace wt::harness::process {
 
-// Returns the memory of an instance with these processes, without the files that it maps.
-std::uint64_t resident_bytes(const std::vector<pid_t>& processes);
-
 // include/wavetank/process.h explains these.
 struct Budgets {
   std::uint64_t memory_bytes = std::uint64_t{4} << 30;

@@ -16,9 +16,6 @@
 
 namespace wt::harness::process {
 
-// A run without faults has this time as its only one in RunSettings::fault_times_ns.
-inline constexpr DurationNs kAfterAnyRun_ns = kMinute_ns * 60 * 24 * 365;
-
 struct Checkpoint {
   struct Member {
     int service = 0;  // See Service::index.

@@ -8,8 +8,8 @@
 #include <fstream>
 
 #include "harness/process/problem.h"
-#include "harness/process/scratch.h"
 #include "harness/process/spawn.h"
+#include "harness/system/scratch.h"
 
 namespace wt::harness::process {
 namespace {

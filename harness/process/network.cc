@@ -8,8 +8,6 @@
 namespace wt::harness::process {
 namespace {
 
-constexpr std::int64_t kFirstFreePort = 40000;
-constexpr std::int64_t kFreePorts = 10000;
 constexpr std::int64_t kNoPort = -1;
 // TCP's smallest segment. What is sent at once and fits into it arrives at once.
 constexpr std::size_t kSegment_bytes = 536;
@@ -32,10 +30,6 @@ std::int64_t stream_of(const Message& message) {
 
 bool Network::is_of_cluster(std::int64_t port) const {
   return cluster_ports_.contains(port) && !cluster_ports_.at(port).is_alias;
-}
-
-bool Network::is_ephemeral(std::int64_t port) {
-  return port >= kFirstFreePort && port < kFirstFreePort + kFreePorts;
 }
 
 std::int64_t Network::port_of(const std::string& unix_socket) {

@@ -59,8 +59,6 @@ class Network {
   bool is_of_registry(std::int64_t port) const {
     return is_of_cluster(port) && cluster_ports_.at(port).is_registry;
   }
-  // Whether bind() may have chosen the port, so that the next instance gets another one.
-  static bool is_ephemeral(std::int64_t port);
   // The name of a Unix socket has a number, which stands wherever a port does.
   std::int64_t port_of(const std::string& unix_socket);
   // Returns "port 80", or "socket" and the name.

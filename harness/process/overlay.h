@@ -18,8 +18,8 @@
 #include <optional>
 #include <string>
 
-#include "harness/process/run_settings.h"
 #include "harness/process/saved_files.h"
+#include "harness/services/run_settings.h"
 
 namespace wt::harness::process {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "harness/process/protocol.h"
-#include "harness/process/run_settings.h"
+#include "harness/services/run_settings.h"
 
 namespace wt::harness::process {
 

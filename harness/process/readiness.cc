@@ -1,8 +1,8 @@
 // When the services are ready for input, as the wire shows it, and a test that waits for that.
 #include <algorithm>
 
-#include "harness/process/settling.h"
 #include "harness/process/supervisor.h"
+#include "harness/services/settling.h"
 
 namespace wt::harness::process {
 namespace {

@@ -9,8 +9,8 @@
 #include "harness/process/folder_image.h"
 #include "harness/process/frozen_tree.h"
 #include "harness/process/program.h"
-#include "harness/process/run_settings.h"
 #include "harness/process/workspace.h"
+#include "harness/services/run_settings.h"
 
 namespace wt::harness::process {
 

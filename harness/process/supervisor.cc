@@ -12,6 +12,7 @@
 
 #include "harness/process/problem.h"
 #include "harness/process/spawn.h"
+#include "harness/system/resources.h"
 #include "sim/kernel/hash.h"
 
 namespace wt::harness::process {

@@ -12,9 +12,9 @@
 #include "harness/process/overlay.h"
 #include "harness/process/problem.h"
 #include "harness/process/snapshot.h"
-#include "harness/process/succession.h"
 #include "harness/process/terminal.h"
 #include "harness/process/transcript.h"
+#include "harness/services/succession.h"
 
 namespace wt::harness::process {
 

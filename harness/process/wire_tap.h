@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "harness/process/surroundings.h"
+#include "harness/services/surroundings.h"
 #include "sim/network/frame_buffer.h"
 
 namespace wt::harness::process {

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "harness/process/channel.h"
-#include "harness/process/scratch.h"
+#include "harness/system/scratch.h"
 
 namespace wt::harness::process {
 

@@ -16,10 +16,10 @@
 #include <vector>
 
 #include "harness/campaign/client_port.h"
-#include "harness/process/succession.h"  // layers-ok: It is a header alone.
 #include "harness/rdkafka/fiber.h"
 #include "harness/rdkafka/owned.h"
 #include "harness/rdkafka/watchdog.h"
+#include "harness/services/succession.h"  // layers-ok: It is a header alone.
 #include "sim/kernel/random.h"
 #include "sim/kernel/time.h"
 #include "wavetank/rdkafka.h"

@@ -6,10 +6,10 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
-#include "harness/process/settling.h"  // layers-ok: It is a header alone.
 #include "harness/rdkafka/call.h"
 #include "harness/rdkafka/client.h"
 #include "harness/rdkafka/group.h"
+#include "harness/services/settling.h"  // layers-ok: It is a header alone.
 
 namespace wavetank {
 inline namespace v1 {

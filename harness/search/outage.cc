@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/process/run_length.h"
+#include "harness/services/run_length.h"
 #include "harness/simulation/rule_request.h"
 
 namespace wt::harness::search {

@@ -5,10 +5,10 @@
 #include <memory>
 
 #include "harness/faults/counted.h"
-#include "harness/process/calls.h"
-#include "harness/process/surroundings.h"
 #include "harness/search/loop.h"
 #include "harness/search/recovery.h"
+#include "harness/services/call.h"
+#include "harness/services/surroundings.h"
 
 namespace wt::harness::search {
 

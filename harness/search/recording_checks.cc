@@ -2,7 +2,6 @@
 
 #include "harness/oracle/anomalies.h"
 #include "harness/oracle/habits.h"
-#include "harness/search/client_warnings.h"
 #include "harness/search/summary.h"
 #include "harness/timeline/text.h"
 #include "harness/traffic/history_reader.h"
@@ -31,12 +30,6 @@ StatusOr<RecordingCheck> check_recording(const std::string& path, const oracle::
   }
   if (summary.warnings.empty() && !check.has_anomaly) check.text += "There are no warnings.\n";
   return check;
-}
-
-std::string warnings_paragraph(Session& session) {
-  if (session.recording().where == RecordingOptions::Where::off) return "";
-  const bool is_complete = session.flush_recording().ok();
-  return warnings_paragraph(session.recording(), session.recorded(), is_complete);
 }
 
 }  // namespace wt::harness::search

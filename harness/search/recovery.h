@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/process/calls.h"
+#include "harness/services/call.h"
 
 namespace wt::harness::search {
 

@@ -22,8 +22,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/process/scratch.h"
 #include "harness/search/names.h"
+#include "harness/system/scratch.h"
 #include "sim/kernel/status.h"
 
 namespace wt::harness::search {
@@ -42,6 +42,6 @@ StatusOr<History> history_of_cluster(const std::string& run_folder, std::size_t 
 // Whether a client has sent a request to any cluster of the run.
 bool has_clients(const std::string& run_folder);
 
-using Scratch = process::Scratch;
+using harness::Scratch;
 
 }  // namespace wt::harness::search

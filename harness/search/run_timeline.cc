@@ -9,7 +9,7 @@
 
 #include "harness/faults/table.h"
 #include "harness/oracle/record_names.h"
-#include "harness/process/surroundings.h"
+#include "harness/services/surroundings.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::search {

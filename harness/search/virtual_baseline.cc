@@ -7,9 +7,6 @@
 #include <set>
 #include <tuple>
 
-#include "harness/process/budgets.h"
-#include "harness/process/checkpoint.h"
-#include "harness/process/network.h"
 #include "harness/search/assessment.h"
 #include "harness/search/baseline_errors.h"
 #include "harness/search/command_output.h"
@@ -124,8 +121,7 @@ RecoveryTest recovery_test_of(const Baseline& first, const Played& idle_run) {
     if (std::ranges::count(test.inputs, topic) == 0) test.outputs.insert(topic);
   }
   for (const process::Call& call : idle_run.test ? idle_run.test->calls : std::vector<process::Call>()) {
-    if (!call.request.empty() && !process::Network::is_ephemeral(call.port) &&
-        (!test.call || !call.is_safe()))
+    if (!call.request.empty() && !process::is_ephemeral_port(call.port) && (!test.call || !call.is_safe()))
       test.call = call;
   }
   return test;
@@ -280,7 +276,7 @@ class BaselineMaker {
     constexpr std::uint64_t kCopies = 3;
     constexpr std::uint64_t kLeastJob_bytes = std::uint64_t{256} << 20;
     if (!settings_.may_lower_jobs) return;
-    const std::uint64_t own_bytes = process::resident_bytes({::getpid()});
+    const std::uint64_t own_bytes = resident_bytes({::getpid()});
     const std::uint64_t job_bytes = kLeastJob_bytes + kCopies * (own_bytes + idle_run.memory_bytes);
     state.most_jobs =
         player_.shares_outside() ? 1 : std::max<std::uint64_t>(1, available_memory_bytes() / job_bytes);

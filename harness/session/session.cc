@@ -6,7 +6,7 @@
 #include "harness/config/key_stores.h"
 #include "harness/config/listener_ports.h"
 #include "harness/config/pulsar_settings.h"
-#include "harness/gateway/client_processes.h"
+#include "harness/session/agent.h"
 #include "harness/simulation/controller_listeners.h"
 #include "harness/system/file_sink.h"
 #include "harness/system/shared_clock.h"
@@ -79,7 +79,7 @@ Status Session::begin() {
   }
   if (Status tls = begin_tls(driver); !tls.ok()) return tls;
   driver_ = std::make_unique<Driver>(simulated_, driver, process_wall_clock(), recorder_.get());
-  if (driver.listen) ClientProcesses::install(*driver_, simulated_.cluster());
+  if (driver.listen) watch_client_processes(*driver_, simulated_.cluster());
   core_ = std::make_unique<SessionCore>(options_, simulated_, driver_->runner());
   if (Status started = driver_->start(); !started.ok()) return started;
   addresses_ = client_addresses(simulated_, options_.cluster, driver_->addresses());
@@ -127,6 +127,12 @@ cluster::json::object describe_addresses(Session& session) {
       describe_addresses(session.simulated(), session.options().cluster, session.driver().addresses());
   if (const TlsFiles* files = session.tls_files()) out["tls_ca"] = files->ca();
   return out;
+}
+
+std::vector<std::string> address_variables(const Session& session) {
+  const std::string bootstrap = session.bootstrap();
+  return {"KAFKA_BOOTSTRAP_SERVERS=" + bootstrap, "SPRING_KAFKA_BOOTSTRAP_SERVERS=" + bootstrap,
+          "PULSAR_SERVICE_URL=" + session.pulsar_url(), "SCHEMA_REGISTRY_URL=" + session.registry_url()};
 }
 
 std::string answer_or_error(StatusOr<std::string> answer) {

@@ -103,4 +103,7 @@ inline void end_session(std::unique_ptr<Session> session) {
   if (session != nullptr && session->driver().in_forked_child()) (void)session.release();
 }
 
+// The addresses of a cluster as NAME=VALUE, under the names that several frameworks look for.
+std::vector<std::string> address_variables(const Session& session);
+
 }  // namespace wt::harness

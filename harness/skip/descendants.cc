@@ -10,8 +10,8 @@
 #include <cstdlib>
 #include <memory>
 
-#include "harness/gateway/process_tree.h"
 #include "harness/skip/clock_page.h"
+#include "harness/system/linux/process_tree.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::skip {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "harness/gateway/process_tree.h"
 #include "harness/skip/socket_table.h"
+#include "harness/system/linux/process_tree.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::skip {

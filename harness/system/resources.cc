@@ -3,6 +3,7 @@
 #include <absl/strings/str_split.h>
 #include <sched.h>
 
+#include <absl/strings/str_cat.h>
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -78,6 +79,21 @@ std::uint64_t available_memory_bytes(const std::string& root) {
     if (limit) bytes = std::min(bytes, *limit - std::min(*limit, used));
   }
   return bytes;
+}
+
+// Each process of a tree maps the same shared memory.
+std::uint64_t resident_bytes(const std::vector<int>& processes) {
+  std::uint64_t own_kib = 0;
+  std::uint64_t shared_kib = 0;
+  for (const int process : processes) {
+    std::ifstream status(absl::StrCat("/proc/", process, "/status"));
+    std::uint64_t kib = 0;
+    for (std::string field; status >> field;) {
+      if (field == "RssAnon:" && status >> kib) own_kib += kib;
+      if (field == "RssShmem:" && status >> kib) shared_kib = std::max(shared_kib, kib);
+    }
+  }
+  return (own_kib + shared_kib) << 10;
 }
 
 }  // namespace wt::harness

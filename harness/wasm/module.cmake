@@ -4,7 +4,7 @@
 file(GLOB shared CONFIGURE_DEPENDS config/*.cc)
 list(FILTER shared EXCLUDE REGEX "/key_(sets|stores|types)[.]cc$")
 file(GLOB traffic CONFIGURE_DEPENDS traffic/*.cc)
-list(APPEND shared ${traffic} oracle/habits.cc oracle/roles.cc oracle/sides.cc search/client_warnings.cc)
+list(APPEND shared ${traffic} oracle/habits.cc oracle/roles.cc oracle/sides.cc session/client_warnings.cc)
 add_library(wt_shared STATIC ${shared} cli/replay_command.cc cli/serve_data.cc cli/serve_messages.cc
             cli/periodic_save.cc cli/serve_resume.cc cli/version.cc gateway/principal_rules.cc
             system/bare_load_note.cc system/data_files.cc system/memory_sink.cc)

@@ -16,7 +16,7 @@
 #include "harness/control/http_rules.h"
 #include "harness/gateway/socket_settings.h"
 #include "harness/journal/json_access.h"
-#include "harness/search/client_warnings.h"
+#include "harness/session/client_warnings.h"
 #include "harness/timeline/text.h"
 
 namespace wt::harness::wasm {
@@ -335,7 +335,7 @@ std::string Server::recording_to_keep(const std::string& name) {
 std::string Server::client_warnings() {
   if (recorder_ == nullptr) return "";
   const bool is_complete = core_->flush_recording().ok();
-  return search::warnings_paragraph(options_.recording, recorded_ ? recorded_->copy() : Slice(), is_complete);
+  return warnings_paragraph(options_.recording, recorded_ ? recorded_->copy() : Slice(), is_complete);
 }
 
 }  // namespace wt::harness::wasm

@@ -51,7 +51,7 @@ LIMITS = {
          "`liveness.program`"),
         ("Requests in a run with `wavetank::rdkafka`", "harness/rdkafka/scheduler.cc", "kMaxRequests",
          "The run fails."),
-        ("Starts of one service in such a run", "harness/process/succession.h", "kMaxStarts", "The run fails."),
+        ("Starts of one service in such a run", "harness/services/succession.h", "kMaxStarts", "The run fails."),
     ],
     "Pulsar": [
         ("Messages that a batch claims to have", "sim/formats/records/pulsar_entry.cc", "kMostMessages",

@@ -15,9 +15,9 @@ NEIGHBOURS = {"clients": {"kafka", "pulsar", "registry"}, "kafka": {"registry"},
 
 # A folder of harness/ may include sim/, itself and the folders before it. The first list is the session core.
 HARNESS_CORE = ["journal", "simulation", "timeline", "report", "control", "core"]
-HARNESS = HARNESS_CORE + ["system", "gateway", "config", "session", "skip", "faults", "readers", "process", "traffic",
-                          "oracle", "search", "http", "api", "judge", "campaign", "rdkafka", "scenario", "fuzzer",
-                          "convert", "launch", "cli", "wasm"]
+HARNESS = HARNESS_CORE + ["system", "gateway", "config", "traffic", "oracle", "session", "http", "skip", "faults",
+                          "readers", "services", "process", "search", "api", "judge", "campaign", "agent",
+                          "process_api", "rdkafka", "scenario", "fuzzer", "convert", "launch", "cli", "wasm"]
 # Of the folders before them, these may include only the following. The oracle takes timeline/text.h for its sentences.
 ONLY = {"traffic": {"journal", "simulation"}, "oracle": {"traffic", "timeline"}}
 # It is a library of its own, which sees only this header of the other one.

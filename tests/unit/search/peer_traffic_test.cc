@@ -5,8 +5,8 @@
 #include "harness/process/exchanges.h"
 #include "harness/process/postgres.h"
 #include "harness/process/problem.h"
-#include "harness/process/scratch.h"
 #include "harness/readers/sql_text.h"
+#include "harness/system/scratch.h"
 #include "sim/kernel/random.h"
 #include "tests/catch.h"
 

@@ -7,12 +7,18 @@
 
 #include "harness/campaign/campaign_processes.h"
 #include "harness/process/postgres.h"
-#include "harness/process/supervisor.h"
+#include "harness/process_api/supervised_processes.h"
 #include "wavetank/peers.h"
 
 namespace wavetank {
 inline namespace v1 {
 namespace sim {
+
+// The result of PeerOptions::prepare.
+struct Preparation {
+  std::shared_ptr<const wt::harness::process::RunFolder> files;
+  std::set<std::string> warnings;
+};
 
 class PeerGroup {
  public:

@@ -1,4 +1,4 @@
-#include "harness/campaign/recovery_tester.h"
+#include "harness/process_api/recovery_tester.h"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
@@ -8,6 +8,7 @@
 #include "harness/api/cluster_impl.h"
 #include "harness/campaign/run_port.h"
 #include "harness/process/spawn.h"
+#include "harness/process_api/supervised_processes.h"
 #include "sim/cluster/subscriptions.h"
 
 namespace wavetank {
@@ -65,7 +66,7 @@ std::vector<json::object> last_lines_of(RunImpl& run, const std::vector<std::str
 }  // namespace
 
 RecoveryTester::RecoveryTester(RunImpl& run, const search::RecoveryTest& test)
-    : run_(run), test_(test), supervisor_(*run.port().processes()) {}
+    : run_(run), test_(test), supervisor_(*supervisor_of(run)) {}
 
 RecoveryTester::~RecoveryTester() {
   supervisor_.network().remove(caller_);

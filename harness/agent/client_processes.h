@@ -16,7 +16,7 @@
 #include <thread>
 
 #include "harness/gateway/driver.h"
-#include "harness/gateway/process_tree.h"
+#include "harness/system/linux/process_tree.h"
 
 namespace wt::cluster {
 class Cluster;

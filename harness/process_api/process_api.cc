@@ -10,8 +10,9 @@
 #include "harness/campaign/campaign_processes.h"
 #include "harness/campaign/run_port.h"
 #include "harness/process/problem.h"
-#include "harness/process/settling.h"
 #include "harness/process/spawn.h"
+#include "harness/process_api/supervised_processes.h"
+#include "harness/services/settling.h"
 #include "wavetank/process.h"
 
 namespace wavetank {
@@ -87,7 +88,7 @@ namespace {
 // The processes of a run as process::Settling needs them.
 class SettlingProcesses {
  public:
-  explicit SettlingProcesses(RunImpl& run) : run_(run), supervisor_(*run.port().processes()) {}
+  explicit SettlingProcesses(RunImpl& run) : run_(run), supervisor_(*supervisor_of(run)) {}
 
   wt::TimeNs now() const { return run_.port().now_ns(); }
   void sleep_until(wt::TimeNs time_ns) { run_.sleep_until(time_ns); }
@@ -183,13 +184,13 @@ Process::Process(Run& run, const std::string& name, const std::vector<std::strin
   spec.debugged_instance = impl.shared().debugged_instance(name);
   impl.arm();
   try {
-    impl.port().begin_processes();
+    begin_processes(impl);
     const bool had_failed = impl.failed();
-    process::Service& service = impl.port().processes()->add(std::move(spec));
+    process::Service& service = supervisor_of(impl)->add(std::move(spec));
     if (!had_failed) impl.port().raise_failure();
-    state_ = std::make_unique<State>(State{run, impl, impl.port().processes(), service});
+    state_ = std::make_unique<State>(State{run, impl, supervisor_of(impl), service});
   } catch (const process::Problem& problem) {
-    impl.fail_with(name, problem);
+    fail_with(impl, name, problem);
   }
 }
 
@@ -201,7 +202,7 @@ Process::~Process() {
 }
 
 void Process::settle(Run& run, Duration quiet) {
-  require_of_process(run.impl_.port().processes() != nullptr, "Process::settle needs a run with a Process.");
+  require_of_process(supervisor_of(run.impl_) != nullptr, "Process::settle needs a run with a Process.");
   const process::OneProcessor processor;
   SettlingProcesses processes(run.impl_);
   const wt::DurationNs quiet_ns =

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <string>
 
-namespace wt::harness::process {
+namespace wt::harness {
 
 class Scratch {
  public:
@@ -33,4 +33,4 @@ class Scratch {
   std::string path_;
 };
 
-}  // namespace wt::harness::process
+}  // namespace wt::harness

@@ -1,4 +1,4 @@
-#include "harness/search/agent.h"
+#include "harness/agent/process_agent.h"
 
 #include <sys/stat.h>
 #include <unistd.h>
@@ -11,8 +11,8 @@
 #include <thread>
 #include <utility>
 
-#include "harness/gateway/client_processes.h"
-#include "harness/gateway/launch_watch.h"
+#include "harness/agent/client_processes.h"
+#include "harness/agent/launch_watch.h"
 #include "harness/search/names.h"
 #include "harness/search/run_folder.h"
 #include "harness/system/data_files.h"
@@ -32,17 +32,11 @@ std::optional<std::size_t> claim_number(const std::string& run_folder) {
 
 }  // namespace
 
-std::vector<std::string> address_variables(const Session& session) {
-  const std::string bootstrap = session.bootstrap();
-  return {"KAFKA_BOOTSTRAP_SERVERS=" + bootstrap, "SPRING_KAFKA_BOOTSTRAP_SERVERS=" + bootstrap,
-          "PULSAR_SERVICE_URL=" + session.pulsar_url(), "SCHEMA_REGISTRY_URL=" + session.registry_url()};
-}
-
-void Agent::assign_next_cluster(std::string run_folder) {
+void ProcessAgent::assign_next_cluster(std::string run_folder) {
   assigned_run_folder = std::move(run_folder);
 }
 
-Agent::Agent(SessionOptions& options) {
+ProcessAgent::ProcessAgent(SessionOptions& options) {
   std::string run_folder = std::exchange(assigned_run_folder, "");
   if (const char* const named = std::getenv(kRunFolderVariable); run_folder.empty() && named != nullptr)
     run_folder = named;
@@ -65,13 +59,13 @@ Agent::Agent(SessionOptions& options) {
   }
 }
 
-Agent::~Agent() {
+ProcessAgent::~ProcessAgent() {
   std::error_code ignored;  // Explore reports a recording that is missing.
   if (!recording_to_copy_.empty())
     std::filesystem::copy_file(recording_to_copy_, folder_ + "/run.wtj", ignored);
 }
 
-Status Agent::attach(Session& session, bool fixture, const std::vector<std::string>& variables) {
+Status ProcessAgent::attach(Session& session, bool fixture, const std::vector<std::string>& variables) {
   ClientProcessOptions options;
   options.root = fixture ? ::getppid() : 0;
   options.is_spared = [this](int pid) { return is_host(pid); };
@@ -89,12 +83,12 @@ Status Agent::attach(Session& session, bool fixture, const std::vector<std::stri
   return is_ready_ ? ok_status() : make_status(StatusCode::kInternal, "Cannot write to '" + folder_ + "'.");
 }
 
-Status Agent::attach_embedded(Session& session) {
+Status ProcessAgent::attach_embedded(Session& session) {
   embedded_ = true;
   return run_folder_.empty() ? ok_status() : attach(session, false, address_variables(session));
 }
 
-void Agent::wait_for_ending() const {
+void ProcessAgent::wait_for_ending() const {
   constexpr std::chrono::milliseconds kPollInterval(10);
   if (!is_ready_ || !flag_at(plan_, "waits_for_ending") || !write_file(folder_ + "/closing", "")) return;
   const auto explore = static_cast<int>(number_at(plan_, "root"));
@@ -103,8 +97,8 @@ void Agent::wait_for_ending() const {
     std::this_thread::sleep_for(kPollInterval);
 }
 
-void Agent::join_run(Session& session, const std::vector<std::string>& variables,
-                     ClientProcessOptions& options) {
+void ProcessAgent::join_run(Session& session, const std::vector<std::string>& variables,
+                            ClientProcessOptions& options) {
   log_.open(folder_ + "/processes");
   options.root = static_cast<int>(number_at(plan_, "root"));
   launches_ = std::make_unique<LaunchWatch>(options.root);
@@ -135,7 +129,7 @@ void Agent::join_run(Session& session, const std::vector<std::string>& variables
   };
 }
 
-void Agent::add_faults(Session& session, ClientProcessOptions& options) {
+void ProcessAgent::add_faults(Session& session, ClientProcessOptions& options) {
   const std::vector<Fault> planned = faults::faults_from_json(member(plan_, "faults"));
   for (std::uint32_t id = 0; const Fault& fault : planned) {
     options.generations[++id] = fault.target.generations;
@@ -164,7 +158,7 @@ void Agent::add_faults(Session& session, ClientProcessOptions& options) {
   steps_.emplace(session, planned, std::move(hooks));
 }
 
-void Agent::dump_if_asked(Session& session) const {
+void ProcessAgent::dump_if_asked(Session& session) const {
   if (!file_exists(folder_ + "/dump") || file_exists(folder_ + "/dumped")) return;
   const StatusOr<std::unique_ptr<DumpFile>> file = DumpFile::open(folder_ + "/dump.jsonl");
   const auto execute = [&session](std::string request) { return session.execute(std::move(request)); };
@@ -174,7 +168,7 @@ void Agent::dump_if_asked(Session& session) const {
 }
 
 // The user's command, a process that has started this cluster, or the command of `serve -- COMMAND`.
-bool Agent::is_host(int pid) const {
+bool ProcessAgent::is_host(int pid) const {
   const std::vector<int> own_ancestors = ancestors_of(::getpid());
   if (std::count(own_ancestors.begin(), own_ancestors.end(), pid) > 0) return true;
   if (embedded_ ? pid == ::getpid() : state_of_process(pid).value_or(ProcessState{}).parent == ::getpid())
@@ -182,7 +176,7 @@ bool Agent::is_host(int pid) const {
   return !run_folder_.empty() && read_file(run_folder_ + "/command") == std::to_string(pid);
 }
 
-void Agent::describe(int pid) {
+void ProcessAgent::describe(int pid) {
   if (!described_.insert(pid).second) return;
   const std::vector<int> ancestors = ancestors_of(pid);
   const int origin = origin_of(pid);
@@ -197,7 +191,7 @@ void Agent::describe(int pid) {
   describe(origin);
 }
 
-void Agent::log(const ProcessEvent& event, TimeNs time_ns) {
+void ProcessAgent::log(const ProcessEvent& event, TimeNs time_ns) {
   constexpr std::array kNames = {"connected", "killed",  "paused", "resumed",
                                  "exited",    "started", "spared", "unstartable"};
   if (event.kind == ProcessEvent::Kind::connected) {
@@ -219,3 +213,15 @@ void Agent::log(const ProcessEvent& event, TimeNs time_ns) {
 }
 
 }  // namespace wt::harness::search
+
+namespace wt::harness {
+
+std::unique_ptr<Agent> make_agent(SessionOptions& options) {
+  return std::make_unique<search::ProcessAgent>(options);
+}
+
+void watch_client_processes(Driver& driver, cluster::Cluster& cluster) {
+  ClientProcesses::install(driver, cluster);
+}
+
+}  // namespace wt::harness

@@ -1,5 +1,5 @@
 // The part of an exploration that runs beside each cluster, in `wavetank serve` or in the library.
-// run_folder.h describes the files through which it hears from explore.
+// search/run_folder.h describes the files through which it hears from explore.
 #pragma once
 
 #include <atomic>
@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "harness/search/fault_steps.h"
-#include "harness/session/session.h"
+#include "harness/session/agent.h"
 
 namespace wt::harness {
 class ClientProcesses;
@@ -24,29 +24,21 @@ struct ProcessEvent;
 
 namespace wt::harness::search {
 
-// The addresses of a cluster as NAME=VALUE, under the names that several frameworks look for.
-std::vector<std::string> address_variables(const Session& session);
-
 // Outside an exploration it only decides which processes the rules of this cluster may signal.
-class Agent {
+class ProcessAgent final : public Agent {
  public:
   // The next cluster that this thread starts belongs to the run in that folder, whatever the environment
   // says.
   static void assign_next_cluster(std::string run_folder);
 
-  // It makes sure that the session is recorded to a file. It must outlive the session.
-  explicit Agent(SessionOptions& options);
-  Agent(const Agent&) = delete;
-  Agent& operator=(const Agent&) = delete;
-  ~Agent();
+  explicit ProcessAgent(SessionOptions& options);
+  ProcessAgent(const ProcessAgent&) = delete;
+  ProcessAgent& operator=(const ProcessAgent&) = delete;
+  ~ProcessAgent() override;
 
-  // Call it before clients learn the addresses. `fixture` says that the parent process is the test.
-  Status attach(Session& session, bool fixture, const std::vector<std::string>& variables);
-  // The same for a cluster of the library, whose own process is the test.
-  Status attach_embedded(Session& session);
-  // Call it before the session stops. It returns when explore has let the service finish and has run the
-  // check.
-  void wait_for_ending() const;
+  Status attach(Session& session, bool fixture, const std::vector<std::string>& variables) override;
+  Status attach_embedded(Session& session) override;
+  void wait_for_ending() const override;
 
  private:
   void join_run(Session& session, const std::vector<std::string>& variables, ClientProcessOptions& options);

@@ -1,4 +1,4 @@
-#include "harness/campaign/peer_group.h"
+#include "harness/process_api/peer_group.h"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -9,6 +9,7 @@
 #include "harness/api/cluster_impl.h"
 #include "harness/campaign/run_port.h"
 #include "harness/process/spawn.h"
+#include "harness/process_api/supervised_processes.h"
 #include "harness/search/command_output.h"
 #include "harness/search/run_folder.h"
 
@@ -43,14 +44,14 @@ PeerGroup::PeerGroup(RunImpl& run, PeerOptions options, std::string common_folde
     : run_(run), options_(std::move(options)), common_folder_(std::move(common_folder)) {}
 
 process::Supervisor& PeerGroup::supervisor() const {
-  return *run_.port().processes();
+  return *supervisor_of(run_);
 }
 
 void PeerGroup::guard(const std::string& name, const std::function<void()>& action) {
   try {
     action();
   } catch (const process::Problem& problem) {
-    run_.fail_with(name, problem);
+    fail_with(run_, name, problem);
   }
   run_.port().raise_failure();
 }
@@ -70,10 +71,10 @@ const process::Service* PeerGroup::find(const std::string& name) const {
 // --- starting ---
 
 void PeerGroup::begin() {
-  if (run_.port().processes() != nullptr)
+  if (supervisor_of(run_) != nullptr)
     throw Error(ErrorCode::invalid_argument, "A run has one Peers, which must precede every Process.");
   run_.arm();
-  guard("The simulation", [this] { run_.port().begin_processes(); });
+  guard("The simulation", [this] { begin_processes(run_); });
   if (!options_.postgres) return;
   process::Variables variables = options_.process.environment;
   variables.merge(process::inherited_variables());
@@ -86,7 +87,7 @@ void PeerGroup::start() {
   if (options_.postgres || !options_.prepare.empty()) {
     const std::shared_ptr<Preparation> prepared = preparation();
     guard("The preparation", [&] {
-      supervisor().start_from(run_.shared().snapshots().image_of(prepared->files), prepared->warnings);
+      supervisor().start_from(snapshots_of(run_.shared()).image_of(prepared->files), prepared->warnings);
     });
   }
   std::filesystem::create_directories(supervisor().folder() + "/" + common_folder_);
@@ -247,8 +248,9 @@ void PeerGroup::prepare(Preparation& result) {
   for (auto server = servers_.rbegin(); server != servers_.rend(); ++server) stop_server(**server);
   guard("The preparation", [&] {
     if (postgres_) process::Postgres::allow_wanted_log(folder);
-    result.files = process::FolderImage::capture(run_.shared().snapshots().workspace(), supervisor().folder(),
-                                                 began_ns, run_.port().now_ns() + wt::kSecond_ns);
+    result.files =
+        process::FolderImage::capture(snapshots_of(run_.shared()).workspace(), supervisor().folder(),
+                                      began_ns, run_.port().now_ns() + wt::kSecond_ns);
   });
 }
 
@@ -282,7 +284,7 @@ Peers::Peers(Run& run, const PeerOptions& options) {
                 "Peers must be made by the function of their run, on its thread.");
   state_ = std::make_unique<State>(State{port->run_impl(), PeerGroup(port->run_impl(), options)});
   state_->group.start();
-  state_->owner = state_->run.port().processes();
+  state_->owner = supervisor_of(state_->run);
 }
 
 Peers::~Peers() = default;

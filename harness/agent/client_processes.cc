@@ -1,4 +1,4 @@
-#include "harness/gateway/client_processes.h"
+#include "harness/agent/client_processes.h"
 
 #include <netinet/in.h>
 #include <signal.h>

@@ -8,14 +8,21 @@
 #include <vector>
 
 #include "harness/faults/fault.h"
-#include "harness/process/run_length.h"
-#include "harness/process/run_settings.h"
+#include "harness/services/run_length.h"
+#include "harness/services/run_settings.h"
 #include "sim/kernel/time.h"
 
 namespace wt::harness::process {
 
 // With a latency, several requests can be in flight and no retry loop stops the clock.
 inline constexpr DurationNs kLinkLatency_ns = kMillisecond_ns;
+
+inline constexpr std::int64_t kFirstFreePort = 40000;
+inline constexpr std::int64_t kFreePorts = 10000;
+// Whether bind() may have chosen the port, so that the next instance gets another one.
+inline bool is_ephemeral_port(std::int64_t port) {
+  return port >= kFirstFreePort && port < kFirstFreePort + kFreePorts;
+}
 
 enum class Wire : std::uint8_t { kafka, pulsar, http };
 

@@ -1,4 +1,4 @@
-#include "harness/search/client_warnings.h"
+#include "harness/session/client_warnings.h"
 
 #include <filesystem>
 
@@ -6,7 +6,7 @@
 #include "harness/timeline/text.h"
 #include "harness/traffic/history_reader.h"
 
-namespace wt::harness::search {
+namespace wt::harness {
 
 std::string warnings_paragraph(const RecordingOptions& recording, const Slice& in_memory, bool is_complete) {
   // A failed test should not have to wait long for its report.
@@ -32,4 +32,4 @@ std::string warnings_paragraph(const RecordingOptions& recording, const Slice& i
   return text.empty() ? "" : "\nWarnings about the clients:\n" + text;
 }
 
-}  // namespace wt::harness::search
+}  // namespace wt::harness

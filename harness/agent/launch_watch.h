@@ -9,7 +9,7 @@
 #include <optional>
 #include <thread>
 
-#include "harness/gateway/process_tree.h"
+#include "harness/system/linux/process_tree.h"
 
 namespace wt::harness {
 

@@ -2,6 +2,7 @@
 #include "harness/campaign/campaign_run.h"
 #include "harness/campaign/run_port.h"
 #include "harness/process/spawn.h"
+#include "harness/process_api/supervised_processes.h"
 #include "wavetank/process.h"
 
 namespace wavetank {
@@ -19,7 +20,7 @@ bool wait_and_heal(Run& run, RunImpl& impl, const std::function<bool()>& conditi
   if (Process::wait_until(run, condition, patience)) return true;
   if (!impl.has_faults()) return false;
   const auto is_past_outage = [&] {
-    const wt::TimeNs end_ns = impl.port().processes()->length().outage_end_ns();
+    const wt::TimeNs end_ns = supervisor_of(impl)->length().outage_end_ns();
     return condition() || impl.port().now_ns() - patience.count() >= end_ns;
   };
   if (!impl.is_healed() && Process::wait_until(run, is_past_outage, Duration::max()) && condition())
@@ -28,16 +29,16 @@ bool wait_and_heal(Run& run, RunImpl& impl, const std::function<bool()>& conditi
   return Process::wait_until(run, condition, patience);
 }
 
-wt::harness::process::Supervisor& supervisor_of(RunImpl& impl, const std::string& function) {
-  if (impl.port().processes() == nullptr)
+wt::harness::process::Supervisor& required_supervisor(RunImpl& impl, const std::string& function) {
+  if (supervisor_of(impl) == nullptr)
     throw Error(ErrorCode::invalid_argument, "Process::" + function + " needs a run with a Process.");
-  return *impl.port().processes();
+  return *supervisor_of(impl);
 }
 
 }  // namespace
 
 void Process::wait_until_ready(Run& run) {
-  wt::harness::process::Supervisor& supervisor = supervisor_of(run.impl_, "wait_until_ready");
+  wt::harness::process::Supervisor& supervisor = required_supervisor(run.impl_, "wait_until_ready");
   const auto are_ready = [&supervisor] { return supervisor.unready_service().empty(); };
   if (!wait_and_heal(run, run.impl_, are_ready, 2 * kLongestFault))
     run.impl_.fail("liveness.service", supervisor.unready_service() + " does not become ready.");
@@ -46,7 +47,7 @@ void Process::wait_until_ready(Run& run) {
 std::optional<int> Process::run_test(Run& run, const std::vector<std::string>& command,
                                      const ProcessOptions& options) {
   RunImpl& impl = run.impl_;
-  wt::harness::process::Supervisor& supervisor = supervisor_of(impl, "run_test");
+  wt::harness::process::Supervisor& supervisor = required_supervisor(impl, "run_test");
   wait_until_ready(run);
   ProcessOptions untouched = options;
   untouched.faults = ProcessFaults::none();

@@ -5,10 +5,10 @@
 
 #include "harness/core/core_options.h"
 
-namespace wt::harness::search {
+namespace wt::harness {
 
 // Replays a recording that has been flushed, and returns a paragraph that begins with a blank line, or
 // nothing.
 std::string warnings_paragraph(const RecordingOptions& recording, const Slice& in_memory, bool is_complete);
 
-}  // namespace wt::harness::search
+}  // namespace wt::harness

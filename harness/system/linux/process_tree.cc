@@ -1,4 +1,4 @@
-#include "harness/gateway/process_tree.h"
+#include "harness/system/linux/process_tree.h"
 
 #include <fcntl.h>
 #include <linux/inet_diag.h>

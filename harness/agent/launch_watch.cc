@@ -1,4 +1,4 @@
-#include "harness/gateway/launch_watch.h"
+#include "harness/agent/launch_watch.h"
 
 #include <signal.h>
 

@@ -1,4 +1,4 @@
-#include "harness/process/run_length.h"
+#include "harness/services/run_length.h"
 
 #include <algorithm>
 #include <set>

@@ -6,7 +6,7 @@
 #include <functional>
 #include <string>
 
-#include "harness/process/run_length.h"
+#include "harness/services/run_length.h"
 #include "sim/kernel/time.h"
 
 namespace wt::harness::process {

@@ -43,6 +43,9 @@ struct ChosenPorts {
   std::vector<std::uint16_t> kafka{}, pulsar{}, registry{};
 };
 
+// A run without faults has this time as its only one in RunSettings::fault_times_ns.
+inline constexpr DurationNs kAfterAnyRun_ns = kMinute_ns * 60 * 24 * 365;
+
 struct RunSettings {
   // With false every instance starts anew, whatever its service's options say.
   bool uses_snapshots = true;

@@ -6,9 +6,9 @@
 #include <thread>
 #include <utility>
 
+#include "harness/agent/process_agent.h"
 #include "harness/api/search_errors.h"
 #include "harness/core/wall_clock.h"
-#include "harness/search/agent.h"
 #include "harness/search/console.h"
 #include "harness/search/real_time_runner.h"
 #include "harness/system/test_run.h"
@@ -87,7 +87,7 @@ class FunctionHost final : public TestHost {
     const RunDirScope run_dir{user_folder(run.folder)};
     if (!write_plan(run.folder, run.plan, prepare_run_folder(run.folder, run.number)))
       throw_search_error({SearchError::Reason::internal, "Cannot write to '" + run.folder + "'."});
-    Agent::assign_next_cluster(run.folder);
+    ProcessAgent::assign_next_cluster(run.folder);
     wavetank::Cluster tested(options_.cluster);
     const TimeNs began_ns = system_wall_clock().monotonic_ns();
     const CheckOutput result = guarded([&] { return !run.runs_test || test_(tested); });
