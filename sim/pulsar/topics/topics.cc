@@ -55,7 +55,8 @@ Topics::Topics(Process& process, Calls& calls, broker::Broker& broker, const Top
 TopicPtr Topics::load(const TopicPlace& place, std::shared_ptr<broker::Partition> partition,
                       std::string name) {
   TopicPtr& topic = loaded_[{place.topic->topic_id, place.partition}];
-  if (topic == nullptr) {
+  // A replica that was reassigned away and back is another object, and the former one stays shut.
+  if (topic == nullptr || topic->shared_partition() != partition) {
     topic = std::make_shared<Topic>(
         process_, broker_.rules(), cursors_, std::move(partition), std::move(name), place.partition_index,
         stream::cursor_prefix(broker_.cluster_id(), {place.topic->topic_id, place.partition}));
