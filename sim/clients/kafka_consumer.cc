@@ -15,7 +15,7 @@ namespace {
 constexpr std::int32_t kLongPoll_ms = 100;
 constexpr std::int32_t kMaxFetch_bytes = 1 << 20;
 // A cold read of many batches can take longer than a short request timeout, however often it is tried. After
-// so many timeouts in a row the consumer asks for one batch.
+// so many timeouts in a row the consumer asks for one batch at a time, until it has caught up.
 constexpr std::int32_t kTimeoutsBeforeSmallFetch = 20;
 constexpr std::size_t kMaxBatch_bytes = std::size_t{1} << 26;
 constexpr std::int64_t kEarliest = -2;
@@ -124,11 +124,13 @@ Task<KafkaConsumer::Fetched> KafkaConsumer::fetch(const TopicPartition& partitio
   const TimeNs asked_ns = process_.now();
   const StatusOr<kafka::FetchResponse> answer =
       co_await client_.ask<kafka::FetchResponse>(source, 1, 12, request);
-  if (answer.ok()) fetch_timeouts_[partition] = 0;
   if (!answer.ok() && process_.now() - asked_ns >= options_.request_timeout_ns) ++fetch_timeouts_[partition];
   ErrorCode error = ErrorCode::kNetworkException;
   if (answer.ok()) error = answer->error_code;
   const bool told = answer.ok() && !answer->responses.empty();
+  const bool crawls = wanted.partition_max_bytes == 1 && told &&
+                      answer->responses.front().partitions.at(0).high_watermark > wanted.fetch_offset;
+  if (answer.ok() && !crawls) fetch_timeouts_[partition] = 0;
   if (told) error = answer->responses.front().partitions.at(0).error_code;
   const bool diverges = told && answer->responses.front().partitions.front().diverging_epoch.epoch >= 0;
   // A follower may merely be behind, so only the leader's word moves the position.
