@@ -55,7 +55,10 @@ static Program transfers(const std::vector<bool>& commits, unsigned crash_at) {
     for (const bool commit : commits) {
       const std::string id = std::to_string(outcomes.size());
       sim::Producer bank(run, "bank");
-      if (bank.begin() && bank.send("ledger", id) && bank.send("ledger", id) && commit) {
+      const bool debited = bank.begin() && bank.send("ledger", id);
+      // This pause outlasts the transaction's timeout.
+      if (run.fault("bank stalls")) run.cluster().advance(std::chrono::seconds(75));
+      if (debited && bank.send("ledger", id) && commit) {
         outcomes.push_back(bank.commit() ? Outcome::committed : Outcome::unknown);
       } else {
         bank.abort();
