@@ -6,7 +6,7 @@
 
 #include "harness/campaign/run_tally.h"
 #include "harness/journal/json_access.h"
-#include "harness/judge/models.h"
+#include "harness/judge/damage_watch.h"
 #include "harness/simulation/campaign_notes.h"
 #include "harness/timeline/text.h"
 #include "sim/controller/names.h"
@@ -93,9 +93,14 @@ void RunJudge::take_responses() {
 void RunJudge::note_permission(const wt::cluster::json::object& call) {
   const std::string word = fields::text_at(call, "do");
   const std::string method = fields::text_at(call, "method");
-  if (word == "load" || (word == "pulsar_admin_request" && !method.empty() && method != "GET"))
-    note_strangers();
-  if (word == "damage" || fields::flag_at(call, "lose_data")) has_damage_ = true;
+  // Except for those about schemas, such requests can remove messages or move subscriptions.
+  const bool administers = word == "pulsar_admin_request" && !method.empty() && method != "GET" &&
+                           !fields::text_at(call, "path").starts_with("/admin/v2/schemas/") &&
+                           !fields::text_at(call, "path").ends_with("CompatibilityStrategy");
+  if (word == "load" || administers) note_strangers();
+  if (administers && method == "DELETE") has_admin_deletions_ = true;
+  if (word == "damage")
+    damaged_topics_.insert(wt::controller::kafka_topic_name(fields::text_at(call, "topic")));
   const std::string action = fields::text_at(call, "action");
   if (word == "clog" || word == "set_latency" || word == "pause_broker" || action == "delay" ||
       action == "hold" || action == "pause" || call.contains("steps"))
@@ -105,20 +110,26 @@ void RunJudge::note_permission(const wt::cluster::json::object& call) {
   }
 }
 
-std::string RunJudge::permission_for(const wt::clients::Anomaly& anomaly) const {
-  if (anomaly.kind == "altered" || (wants_exactly_once_ && scenario::breaks_exactly_once(anomaly))) return "";
-  if (witness_.settings().has_forged_responses()) return "a rule has forged a response";
-  if (has_damage_) return "the function has destroyed stored data";
-  if (scenario::has_raw_commits(history_)) return "the function has sent raw requests";
-  constexpr std::array kOfTransactions = {"lost", "torn", "aborted-read", "early-read", "offset"};
-  const bool is_of_transactions = std::ranges::count(kOfTransactions, anomaly.kind) > 0;
-  if (has_unsafe_configs_ && (is_of_transactions || anomaly.kind == "duplicate"))
-    return "a broker config weakens the checks of producers";
-  const bool has_old_version =
-      std::ranges::any_of(history_.epochs, [](const auto& one) { return !one.second.is_version_2; });
-  return is_of_transactions && has_old_version && has_late_requests_
-             ? "before transaction version 2, a late request can join the next transaction"
-             : "";
+std::vector<scenario::Waiver> RunJudge::waivers() const {
+  std::vector<scenario::Waiver> all;
+  all.reserve(damaged_topics_.size());
+  for (const std::string& topic : damaged_topics_) {
+    all.push_back(scenario::waiver_for_destruction("the function has damaged " + topic,
+                                                   wt::controller::is_internal_topic(topic) ? "" : topic));
+  }
+  if (scenario::wiped_bookies(cluster_) >= cluster_.options().ack_quorum)
+    all.push_back(scenario::waiver_for_destruction("a whole ack quorum of bookies has lost its data"));
+  if (has_admin_deletions_)
+    all.push_back(
+        scenario::waiver_for_destruction("the function has deleted something through Pulsar's admin API"));
+  const std::string of_transactions = "lost torn aborted-read early-read offset";
+  if (has_unsafe_configs_)
+    all.push_back({"a broker config weakens the checks of producers", of_transactions + " duplicate"});
+  if (has_late_requests_ &&
+      std::ranges::any_of(history_.epochs, [](const auto& one) { return !one.second.is_version_2; }))
+    all.push_back(
+        {"before transaction version 2, a late request can join the next transaction", of_transactions});
+  return all;
 }
 
 bool RunJudge::has_records() const {
@@ -149,6 +160,7 @@ void RunJudge::judge(wt::harness::search::Played& played) {
   options.allows_zombie = options.ends_run = true;
   options.subscribes = cluster_.options().pulsar && !has_strangers_;
   options.wants_exactly_once = wants_exactly_once_;
+  options.waivers = waivers();
   stage.execute(wt::cluster::parse_answer(wt::harness::kHealBeginsNote));
   const scenario::Judgement judgement = scenario::judge(stage, history_, witness_, options);
   if (!has_records()) played.remarks.notes.emplace(kNoRecordNote);
@@ -157,15 +169,11 @@ void RunJudge::judge(wt::harness::search::Played& played) {
     played.failure = check;
     played.failure_text = wt::harness::printable_lines(what);
   };
-  const auto take = [&](const std::string& prefix, const wt::clients::Anomaly& anomaly) {
-    const std::string permission = permission_for(anomaly);
-    if (permission.empty()) return fail(prefix + anomaly.kind, anomaly.what);
-    played.remarks.notes.insert(
-        absl::StrCat("A run has passed despite ", prefix, anomaly.kind, ", because ", permission, "."));
-  };
+  for (const std::string& note : judgement.notes) played.remarks.notes.insert(wt::harness::printable(note));
   if (const auto& finding = cluster_.kernel().finding()) fail(finding->check, finding->message);
-  for (const wt::clients::Anomaly& anomaly : judgement.anomalies) take("history.", anomaly);
-  if (judgement.of_storage) take("storage.", *judgement.of_storage);
+  for (const wt::clients::Anomaly& anomaly : judgement.anomalies)
+    fail("history." + anomaly.kind, anomaly.what);
+  if (judgement.of_storage) fail("storage." + judgement.of_storage->kind, judgement.of_storage->what);
   if (judgement.stuck.empty()) return;
   // A function may leave its cluster unreadable, for example by ACLs. Run::heal() is what demands a recovery.
   if (wants_exactly_once_) return fail(judgement.check, judgement.stuck);

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,8 +41,7 @@ class RunJudge {
   void see_response(std::string_view response);
   void take_responses();
   void note_permission(const wt::cluster::json::object& call);
-  // Returns what the user has done that voids the guarantee, or nothing.
-  std::string permission_for(const wt::clients::Anomaly& anomaly) const;
+  std::vector<wt::harness::scenario::Waiver> waivers() const;
   bool has_records() const;
 
   wt::harness::Session& session_;
@@ -52,7 +52,8 @@ class RunJudge {
   std::vector<Call> pending_;
   bool wants_exactly_once_ = false;
   bool has_strangers_ = false;
-  bool has_damage_ = false;
+  std::set<std::string> damaged_topics_;
+  bool has_admin_deletions_ = false;
   bool has_late_requests_ = false;
   bool has_unsafe_configs_ = false;
 };

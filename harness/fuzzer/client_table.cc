@@ -155,6 +155,8 @@ void join_group(Draft& draft, DrawnClient& client, const char* purpose) {
 
 void as_member(Draft& draft, DrawnClient& client) {
   join_group(draft, client, "-readers");
+  if (!client.group.starts_with("streams") && draft.one_in(4))
+    client.options["kafka_consumer"].as_object()["instance_id"] = client.name;
 }
 
 array round_of_member(Draft& draft, DrawnClient& client) {
@@ -162,6 +164,7 @@ array round_of_member(Draft& draft, DrawnClient& client) {
   // A commit after one record shows where the member has begun.
   client.may_repeat = !draft.one_in(4);
   if (!client.may_repeat) poll = {{"do", "poll"}, {"count", 1}, {"wait_ms", 1'000}};
+  if (client.options.at("kafka_consumer").as_object().contains("instance_id")) client.may_repeat = false;
   return draft.one_in(2) ? array{plain_call("commit"), poll} : array{poll, plain_call("commit")};
 }
 
@@ -398,6 +401,7 @@ void choose_client_rows(Draft& draft) {
   // Clients of one kind compete for the same state.
   if (draft.one_in(2)) draft.client_rows.push_back(draft.client_rows.back());
   draft.has_registry = has_round(draft, round_of_requests<draw_registry_request>);
+  draft.has_pulsar_schemas = has_round(draft, round_of_schema_user);
   draft.has_share_group = has_round(draft, round_of_share_member);
 }
 

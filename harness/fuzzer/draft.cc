@@ -91,6 +91,8 @@ bool Draft::has(Needs needs) const {
       return permits_losses;
     case Needs::pulsar:
       return has_pulsar;
+    case Needs::pulsar_schemas:
+      return has_pulsar_schemas;
     case Needs::bookies:
       return plan.cluster.contains("bookies");
     case Needs::quorum:

@@ -26,6 +26,7 @@ enum class Needs : std::uint8_t {
   replicated_log,
   losses,
   pulsar,
+  pulsar_schemas,
   bookies,
   quorum,
   registry,
@@ -99,6 +100,7 @@ struct Draft {
   RandomStream random;
   bool is_replicated = false;
   bool has_pulsar = false;
+  bool has_pulsar_schemas = false;
   bool has_registry = false;
   bool has_share_group = false;
   bool permits_losses = false;      // Otherwise the faults stay within what Kafka promises to survive.

@@ -305,6 +305,27 @@ void add_partition(Draft& draft) {
   write_early(draft, topic, last + 1);
 }
 
+// A partition loses a replica and gets it back, unless that is cancelled.
+void reassign_partition(Draft& draft) {
+  const auto [topic, partition] = draft.place();
+  for (const char* const choices :
+       {"[1,2] [2,3] [3,1]", "[1,2,3] [2,3,1] [3,1,2] [2,1] [3,2]", "[1,3,2] [3,2,1] null"}) {
+    send_request(draft, "AlterPartitionReassignments", 0,
+                 absl::StrCat(R"({"topics":[{"name":")", topic, R"(","partitions":[{"partitionIndex":)",
+                              partition, R"(,"replicas":)", draft.word_of(choices), "}]}]}"));
+    take_turn(draft, draft.any(draft.clients));
+    draft.pass(1, 300);
+  }
+}
+
+void delete_pulsar_schemas(Draft& draft) {
+  draft.try_to({{"do", "pulsar_admin_request"},
+                {"method", "DELETE"},
+                {"path", "/admin/v2/schemas/public/default/" + draft.places.front().first + "/schema"},
+                {"timeout_ms", 300}});
+  add_drawn_client(draft, *draft.any(draft.client_rows));
+}
+
 // A topic is created while leaders move, after its deletion if it exists.
 void create_side_topic(Draft& draft) {
   const std::string name = draft.word_of("fresh fresh again");
@@ -393,6 +414,8 @@ constexpr auto kFaultRows = std::to_array<FaultRow>({
     {6, Needs::nothing, update_feature},
     {1, Needs::nothing, unregister_broker},
     {2, Needs::nothing, add_partition},
+    {3, Needs::nothing, reassign_partition},
+    {8, Needs::pulsar_schemas, delete_pulsar_schemas},
     {4, Needs::nothing, create_side_topic},
     {3, Needs::nothing, trim_log},
     {4, Needs::nothing, compact_internal_topics},

@@ -69,6 +69,9 @@ class Inventory {
       if (text_at(call, "do") == "poll" && call.contains("topic") && members_.contains(client))
         flaws.insert("assigned partition of the member " + client);
     });
+    // Another instance can end a static member for good, and a program would retry for ever.
+    if (step.word() == "run_program" && static_members_.contains(client))
+      flaws.insert("program of the static member " + client);
     check_client(step.call, flaws);
     check_nodes(step.call, flaws);
     check_fault(step, flaws);
@@ -123,6 +126,7 @@ class Inventory {
     if (text_at(consumer, "protocol") == "streams")
       topologies_.try_emplace(text_at(consumer, "group"), texts_at(consumer, "topics"));
     if (!texts_at(consumer, "topics").empty()) members_.insert(text_at(call, "name"));
+    if (!text_at(consumer, "instance_id").empty()) static_members_.insert(text_at(call, "name"));
     if (call.contains("pulsar_consumer")) subscribed_.insert(text_at(call.at("pulsar_consumer"), "topic"));
   }
   // A streams group refuses a second topology and members of other protocols. A Pulsar consumer does not look
@@ -218,6 +222,7 @@ class Inventory {
   std::set<std::string> members_;                               // These Kafka consumers subscribe.
   std::set<std::string> subscribed_;                            // These topics have Pulsar consumers.
   std::map<std::string, std::vector<std::string>> topologies_;  // The first of each streams group counts.
+  std::set<std::string> static_members_;
   std::set<std::string> publishers_;
   bool has_pulsar_pipeline_ = false;
   bool has_old_transactions_ = false;

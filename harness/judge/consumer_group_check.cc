@@ -36,6 +36,13 @@ bool cannot_begin(const cluster::json::object& answer) {
   return error != nullptr && error->at("code") == "OFFSET_OUT_OF_RANGE";
 }
 
+// A static member ends for good when another one has its instance id.
+bool is_displaced(const cluster::json::object& answer) {
+  const auto* error = answer.if_contains("error");
+  return error != nullptr &&
+         (error->at("code") == "FENCED_INSTANCE_ID" || error->at("code") == "UNRELEASED_INSTANCE_ID");
+}
+
 // Members read and commit until nothing is left for their groups.
 bool drain_groups(Ending& ending) {
   const clients::LossEffects effects = ending.losses();
@@ -50,7 +57,8 @@ bool drain_groups(Ending& ending) {
       const auto polled = ending.tell_all(group, "poll");
       if (!polled || !ending.tell_all(group, "commit")) return false;
       stands = std::any_of(polled->begin(), polled->end(),
-                           [](const auto& answer) { return cannot_begin(answer.second); });
+                           [](const auto& answer) { return cannot_begin(answer.second); }) ||
+               std::ranges::all_of(*polled, [](const auto& answer) { return is_displaced(answer.second); });
       ending.note_awaited("the group '" + id + "' keeps reading records");
       drained = ending.history().reads.size() == seen && ending.has_read_all(id, group, effects);
       if (!drained) ending.look_away(limit_ns);

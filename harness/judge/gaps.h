@@ -25,6 +25,8 @@ enum class Gap : std::uint8_t {
   blocked_id,
   disrupted,
   failed_reset,
+  unknown_schemas,
+  waived,
 };
 
 struct GapName {
@@ -33,7 +35,7 @@ struct GapName {
 };
 
 // They are in the order of the enumerators.
-inline constexpr std::array<GapName, 16> kGapNames = {{
+inline constexpr std::array<GapName, 18> kGapNames = {{
     {"lost_records", "a partition lost committed records, as Kafka permits"},
     {"undecided_transactions", "such a loss may have taken a transaction's marker or decision"},
     {"lost_group_state", "such a loss hit a group's coordinator"},
@@ -50,8 +52,10 @@ inline constexpr std::array<GapName, 16> kGapNames = {{
     {"blocked_id", "the judge moved a coordinator that had blocked a transactional id, as in Kafka"},
     {"disrupted", "the fault made a step fail or time out"},
     {"failed_reset", "reset could not abort a transaction whose log had lost records"},
+    {"unknown_schemas", "the model of schemas did not know a schema, a setting or the order of requests"},
+    {"waived", "a forged response or a raw request explains an anomaly"},
 }};
-static_assert(kGapNames.size() == static_cast<std::size_t>(Gap::failed_reset) + 1);
+static_assert(kGapNames.size() == static_cast<std::size_t>(Gap::waived) + 1);
 
 inline const GapName& gap_name(Gap gap) {
   return kGapNames.at(static_cast<std::size_t>(gap));

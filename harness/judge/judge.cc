@@ -41,6 +41,11 @@ std::array<WorkloadCheck, 3> workload_checks() {
   return {consumer_group_check(), share_group_check(), subscription_check()};
 }
 
+bool breaks_exactly_once(const clients::Anomaly& anomaly) {
+  return anomaly.kind == "lost" || anomaly.kind == "duplicate" || anomaly.kind == "order" ||
+         anomaly.kind == "inconsistent";
+}
+
 class Judge {
  public:
   Judge(Stage& stage, const clients::History& history, Witness& witness, const JudgeOptions& options)
@@ -60,6 +65,9 @@ class Judge {
       judgement_.left_out.push_back("The judge has killed " + clients::name_list(removed_) +
                                     ", which a loss had kept busy for more than a minute.");
     }
+    if (!judgement_.notes.empty()) judgement_.gaps.insert(Gap::waived);
+    judgement_.notes.insert(unjudged_schemas_.begin(), unjudged_schemas_.end());
+    judgement_.left_out.insert(judgement_.left_out.end(), judgement_.notes.begin(), judgement_.notes.end());
     note_gaps();
     judgement_.has_excused = has_excused();
     return std::move(judgement_);
@@ -88,6 +96,7 @@ class Judge {
           {Gap::changed_topic, !witness_.known().deleted.empty()},
           {Gap::share_start, has_client(may_start_late)},
           {Gap::raw_share_request, has_client(is_raw)},
+          {Gap::unknown_schemas, !unjudged_schemas_.empty()},
           {Gap::real_clients, audit_.strangers},
           {Gap::unknown_retention, witness_.retention().has_unjudged_trims()}}) {
       if (is_there) judgement_.gaps.insert(gap);
@@ -96,7 +105,8 @@ class Judge {
 
   bool has_excused() {
     const auto has = [this](Gap gap) { return judgement_.gaps.contains(gap); };
-    if (has(Gap::zombie) || has(Gap::stalled_clients) || has(Gap::blocked_id)) return true;
+    if (has(Gap::zombie) || has(Gap::stalled_clients) || has(Gap::blocked_id) || has(Gap::waived))
+      return true;
     if (audit_.committed.empty() || !(ending_.has_lost_committed_records() || has(Gap::share_start)))
       return false;
     clients::History history = history_;
@@ -174,8 +184,7 @@ class Judge {
       report_zombie(*hanging_, {});
     }
   }
-  static std::vector<clients::Anomaly> anomalies_in(const clients::History& history,
-                                                    const clients::Audit& audit) {
+  std::vector<clients::Anomaly> anomalies_in(const clients::History& history, const clients::Audit& audit) {
     std::vector<clients::Anomaly> found = clients::check_history(history, audit);
     for (const WorkloadCheck& workload : workload_checks()) {
       if (workload.find_anomalies == nullptr) continue;
@@ -183,10 +192,12 @@ class Judge {
         found.push_back(std::move(anomaly));
     }
     if (audit.strangers) return found;
-    for (const auto model : {check_records, check_offsets, check_positions, check_responses, check_schemas}) {
+    for (const auto model :
+         {check_records, check_offsets, check_positions, check_responses, check_listings}) {
       if (std::optional<clients::Anomaly> anomaly = model(history, audit))
         found.push_back(*std::move(anomaly));
     }
+    if (auto anomaly = check_schemas(history, audit, unjudged_schemas_)) found.push_back(*std::move(anomaly));
     return found;
   }
   // Judges the run as if every producer were idempotent and no log could lose a record.
@@ -205,18 +216,65 @@ class Judge {
                   [](const clients::Anomaly& one) { return !breaks_exactly_once(one); });
     return judgement_.anomalies.empty();
   }
-  bool is_sound(const clients::History& history) {
-    judgement_.anomalies = anomalies_in(history, audit_);
+  Judgement examine(const clients::History& history, const clients::Audit& audit) {
+    Judgement found;
+    found.anomalies = anomalies_in(history, audit);
     // Real clients may delete records or change configs without a step.
-    if (!audit_.strangers) {
-      for (auto& lost : {witness_.retention().check(history, audit_), find_unpermitted_election()}) {
-        if (lost) judgement_.anomalies.push_back(*lost);
+    if (!audit.strangers) {
+      for (auto& lost : {witness_.retention().check(history, audit), find_unpermitted_election()}) {
+        if (lost) found.anomalies.push_back(*lost);
       }
     }
-    judgement_.of_storage = cluster_.options().replicated
-                                ? check_disks(cluster_, history, audit_, ending_.ends())
-                                : check_storage(cluster_, history, audit_, ending_.ends());
+    found.of_storage = cluster_.options().replicated
+                           ? check_disks(cluster_, history, audit, ending_.ends())
+                           : check_storage(cluster_, history, audit, ending_.ends());
+    return found;
+  }
+  bool is_sound(const clients::History& history) {
+    const Judgement found = examine(history, audit_);
+    judgement_.anomalies.clear();
+    for (const clients::Anomaly& anomaly : found.anomalies) {
+      if (auto left = unwaived(history, anomaly, false)) judgement_.anomalies.push_back(*std::move(left));
+    }
+    judgement_.of_storage = found.of_storage ? unwaived(history, *found.of_storage, true) : std::nullopt;
     return judgement_.anomalies.empty() && !judgement_.of_storage;
+  }
+  std::vector<Waiver> waivers_for(const clients::Anomaly& anomaly) const {
+    constexpr std::array kOfModels = {"offset",   "reprocessed", "unprocessed",
+                                      "position", "response",    "schema"};
+    if (!options_.waivers && std::ranges::count(kOfModels, anomaly.kind) == 0) return {};
+    if (options_.wants_exactly_once && breaks_exactly_once(anomaly)) return {};
+    std::vector<Waiver> all = witness_.forgeries().waivers();
+    std::ranges::copy(waivers_for_requests(history_), back_inserter(all));
+    if (options_.waivers) std::ranges::copy(*options_.waivers, back_inserter(all));
+    std::erase_if(all, [&anomaly](const Waiver& one) { return !one.covers(anomaly.kind); });
+    return all;
+  }
+  // Each check reports only its first anomaly, so the topics without a waiver are examined once more.
+  std::optional<clients::Anomaly> unwaived(const clients::History& history, const clients::Anomaly& anomaly,
+                                           bool is_of_storage) {
+    const std::vector<Waiver> waivers = waivers_for(anomaly);
+    if (waivers.empty()) return anomaly;
+    if (std::ranges::count(waivers, "", &Waiver::topic) == 0) {
+      const Judgement rest = examine(history, audit_without(waivers));
+      const auto same = std::ranges::find(rest.anomalies, anomaly.kind, &clients::Anomaly::kind);
+      if (same != rest.anomalies.end()) return *same;
+      if (is_of_storage && rest.of_storage && rest.of_storage->kind == anomaly.kind) return rest.of_storage;
+    }
+    judgement_.notes.insert(absl::StrCat("A run has passed despite ", is_of_storage ? "storage." : "history.",
+                                         anomaly.kind, ", because ", waivers.front().reason, "."));
+    return std::nullopt;
+  }
+  clients::Audit audit_without(const std::vector<Waiver>& waivers) const {
+    clients::Audit audit = audit_;
+    for (const auto& end : ending_.ends()) {
+      const std::string& topic = end.first.first;
+      if (std::ranges::none_of(waivers, [&](const Waiver& one) { return topic_matches(one.topic, topic); }))
+        continue;
+      audit.deleted.insert(topic);
+      audit.present_since.erase(topic);
+    }
+    return audit;
   }
   // The controller's own word that an election was unclean excuses nothing.
   std::optional<clients::Anomaly> find_unpermitted_election() const {
@@ -465,16 +523,12 @@ class Judge {
   Judgement judgement_;
   std::string problem_;
   std::set<std::string> removed_;
+  std::set<std::string> unjudged_schemas_;
   bool has_sought_blocked_ids_ = false;
   std::optional<clients::Anomaly> hanging_;  // It names the first transaction that the judge had to abort.
 };
 
 }  // namespace
-
-bool breaks_exactly_once(const clients::Anomaly& anomaly) {
-  return anomaly.kind == "lost" || anomaly.kind == "duplicate" || anomaly.kind == "order" ||
-         anomaly.kind == "inconsistent";
-}
 
 std::string partition_obstacle(cluster::Cluster& cluster, const std::string& topic, std::int32_t number,
                                bool may_hang) {

@@ -22,6 +22,8 @@ struct Judgement {
   std::optional<clients::Anomaly> of_storage;  // log_model.h
   std::vector<std::string>
       left_out;  // Each sentence names something that a permitted loss kept from a check.
+  std::set<std::string>
+      notes;  // Sentences on waived anomalies and unjudged schemas. `left_out` has them too.
   std::set<Gap> gaps;
   bool has_excused = false;  // One of the gaps has hidden an anomaly or a stall.
 };
@@ -34,9 +36,11 @@ struct JudgeOptions {
   bool ends_run = false;              // No step follows, whose timing further reads could change.
   bool subscribes = false;            // Whether a new Pulsar subscription reads each topic that has records.
   bool wants_exactly_once = false;    // No setting and no fault excuses a loss, a duplicate or another order.
+  // With a value, these waivers and those of the run apply to every check. Otherwise the run's apply only to
+  // models.h, because a scenario may forge a response in order to show what its clients then suffer.
+  std::optional<std::vector<Waiver>> waivers;
 };
 
-bool breaks_exactly_once(const clients::Anomaly& anomaly);
 // Says why a partition does not serve all of its records to committed readers, or returns nothing.
 std::string partition_obstacle(cluster::Cluster& cluster, const std::string& topic, std::int32_t number,
                                bool may_hang = false);

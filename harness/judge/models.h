@@ -3,6 +3,8 @@
 #pragma once
 
 #include <optional>
+#include <set>
+#include <string>
 
 #include "sim/clients/history_check.h"
 
@@ -19,9 +21,14 @@ std::optional<clients::Anomaly> check_positions(const clients::History& history,
 // "response": a look-up or a description contradicts the logs or the clients.
 std::optional<clients::Anomaly> check_responses(const clients::History& history, const clients::Audit& audit);
 // "schema": no order of the requests explains the ids, versions and refusals of a subject or a Pulsar topic.
-std::optional<clients::Anomaly> check_schemas(const clients::History& history, const clients::Audit& audit);
+// `unjudged` gets a sentence for each part that the model cannot judge.
+std::optional<clients::Anomaly> check_schemas(const clients::History& history, const clients::Audit& audit,
+                                              std::set<std::string>& unjudged);
+// "response": a list of groups, partitions or share offsets contradicts itself, its request or another one.
+std::optional<clients::Anomaly> check_listings(const clients::History& history, const clients::Audit& audit);
 
-// Whether a raw request may have changed offsets or transactions in a way that the history does not show.
-bool has_raw_commits(const clients::History& history);
+clients::Anomaly wrong_response(const clients::History::Exchange& exchange, const std::string& problem);
+// Returns nothing unless the request to Pulsar's admin API is a deletion of schemas that the model knows.
+std::string topic_losing_schemas(const std::string& method, const std::string& path);
 
 }  // namespace wt::harness::scenario

@@ -7,6 +7,7 @@
 #include "absl/strings/match.h"
 #include "harness/judge/final_logs.h"
 #include "harness/judge/models.h"
+#include "sim/cluster/json_fields.h"
 
 namespace wt::harness::scenario {
 namespace {
@@ -82,11 +83,10 @@ class OffsetModel {
   }
 
   bool may_be_deleted(const std::string& group) const {
-    constexpr std::size_t kKept_bytes = 16;  // The text of a request shortens long names.
     return audit_.offsets_expire ||
            std::ranges::any_of(history_.exchanges, [&](const History::Exchange& one) {
              return (one.api == "DeleteGroups" || one.api == "OffsetDelete") &&
-                    absl::StrContains(one.request, group.substr(0, kKept_bytes));
+                    absl::StrContains(one.request, cluster::json::serialize(cluster::json::value(group)));
            });
   }
 
@@ -169,15 +169,8 @@ class OffsetModel {
 
 }  // namespace
 
-bool has_raw_commits(const History& history) {
-  return std::ranges::any_of(history.exchanges, [](const History::Exchange& one) {
-    return one.api == "OffsetCommit" || one.api == "InitProducerId" || absl::StrContains(one.api, "Txn");
-  });
-}
-
 std::optional<Anomaly> check_offsets(const History& history, const clients::Audit& audit) {
-  if (history.offset_reads.empty() || has_raw_commits(history) || audit.has_forged_responses)
-    return std::nullopt;
+  if (history.offset_reads.empty()) return std::nullopt;
   return OffsetModel(history, audit).run();
 }
 

@@ -216,16 +216,17 @@ class ResponseModel {
 
 }  // namespace
 
+Anomaly wrong_response(const History::Exchange& exchange, const std::string& problem) {
+  return {"response", absl::StrCat("A response to ", exchange.api, " is wrong, because ", problem,
+                                   ". The request ", exchange.request, " has got ", exchange.response, ".")};
+}
+
 std::optional<Anomaly> check_responses(const History& history, const clients::Audit& audit) {
-  if (history.exchanges.empty() || has_raw_commits(history) || audit.has_forged_responses)
-    return std::nullopt;
+  if (history.exchanges.empty()) return std::nullopt;
   FinalLogs logs(history, audit);
   for (const History::Exchange& exchange : history.exchanges) {
     const std::string problem = ResponseModel(history, audit, logs, exchange).check();
-    if (problem.empty()) continue;
-    return Anomaly{"response",
-                   absl::StrCat("A response to ", exchange.api, " is wrong, because ", problem,
-                                ". The request ", exchange.request, " has got ", exchange.response, ".")};
+    if (!problem.empty()) return wrong_response(exchange, problem);
   }
   return std::nullopt;
 }

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "harness/journal/json_access.h"
 #include "harness/judge/models.h"
 #include "harness/judge/schema_versions.h"
@@ -22,13 +23,39 @@ using json_access::number_at;
 using json_access::text_at;
 using SchemaCalls = std::map<std::string, std::vector<SchemaCall>>;
 
-std::optional<Anomaly> check_orders(const SchemaCalls& all, const std::string& level) {
+constexpr const char* kOtherSchema =
+    "the model knows only plain requests for Avro records with primitive fields";
+
+std::string unjudged_schemas(const std::string& owner, const std::string& reason) {
+  return "The schemas of " + owner + " are not judged, because " + reason + ".";
+}
+
+std::optional<Anomaly> check_orders(const SchemaCalls& all, const std::string& level,
+                                    std::set<std::string>& unjudged) {
   for (const auto& [name, calls] : all) {
-    if (const SchemaCall* const call = find_unexplained(calls, level))
+    const std::optional<const SchemaCall*> call = find_unexplained(calls, level);
+    if (!call) unjudged.insert(unjudged_schemas("'" + name + "'", "too many requests overlap"));
+    if (call && *call != nullptr)
       return Anomaly{"schema",
-                     "No order of the requests for '" + name + "' explains that " + call->text + "."};
+                     "No order of the requests for '" + name + "' explains that " + (*call)->text + "."};
   }
   return std::nullopt;
+}
+
+SchemaCalls pulsar_schema_deletions(const clients::Audit& audit) {
+  SchemaCalls all;
+  for (const clients::Audit::RegistryCall& one : audit.pulsar_admin_calls) {
+    const std::string topic = topic_losing_schemas(one.method, one.path);
+    if (topic.empty()) continue;
+    all[topic].push_back(
+        {.kind = SchemaCall::Kind::clear,
+         .version = number_at(cluster::parse_object(one.response).value_or(object()), "version", -1),
+         .fate = one.status == 200 ? Fate::done : Fate::unknown,
+         .begun = one.begun,
+         .ended = one.ended,
+         .text = "a deletion has got " + one.response});
+  }
+  return all;
 }
 
 std::string use_text(const History::SchemaUse& use) {
@@ -38,14 +65,17 @@ std::string use_text(const History::SchemaUse& use) {
                       schema, use.fate == Fate::done ? " was accepted" : " was refused");
 }
 
-SchemaCalls pulsar_schema_calls(const History& history, const clients::Audit& audit) {
+SchemaCalls pulsar_schema_calls(const History& history, const clients::Audit& audit,
+                                std::set<std::string>& unjudged) {
   using Use = History::SchemaUse::Kind;
-  SchemaCalls all;
+  const SchemaCalls deletions = pulsar_schema_deletions(audit);
+  SchemaCalls all = deletions;
   std::set<std::string> unknown = audit.deleted;
   for (const History::SchemaUse& use : history.schema_uses) {
     if (use.type == "AUTO_CONSUME") continue;
     const std::optional<FlatSchema> schema = parse_flat_schema(use.type, use.definition);
-    if (!schema) unknown.insert(use.topic);
+    if (!schema && unknown.insert(use.topic).second)
+      unjudged.insert(unjudged_schemas("'" + use.topic + "'", kOtherSchema));
     if (!schema) continue;
     std::vector<SchemaCall>& calls = all[use.topic];
     SchemaCall call{.schema = *schema, .begun = use.begun, .ended = use.ended};
@@ -54,7 +84,10 @@ SchemaCalls pulsar_schema_calls(const History& history, const clients::Audit& au
     const auto is_same = [&call](const SchemaCall& other) {
       return other.fate == Fate::unknown && other.kind == call.kind && other.schema == call.schema;
     };
-    if ((use.fate == Fate::unknown || use.kind == Use::read) && std::ranges::none_of(calls, is_same))
+    // A broker that has missed the result of its write tries again if a deletion has come between.
+    const bool may_recur = use.kind == Use::write && deletions.contains(use.topic);
+    if ((use.fate == Fate::unknown || use.kind == Use::read || may_recur) &&
+        std::ranges::none_of(calls, is_same))
       calls.push_back(call);
     call.fate = use.fate;
     call.version = use.version;
@@ -69,11 +102,18 @@ class RegistryModel {
  public:
   explicit RegistryModel(const clients::Audit& audit) : audit_(audit) {}
 
-  std::optional<Anomaly> run() {
+  std::optional<Anomaly> run(std::set<std::string>& unjudged) {
     for (const clients::Audit::RegistryCall& one : audit_.registry_calls) {
-      if (!take(one) && one.method != "GET") return std::nullopt;
+      if (take(one) || one.method == "GET") continue;
+      unjudged.insert(
+          unjudged_schemas("the registry", "the model does not know " + one.method + " " + one.path));
+      return std::nullopt;
     }
-    return wrong_id_ ? wrong_id_ : check_orders(calls_, "BACKWARD");
+    for (const std::string& subject : unknown_subjects_) {
+      unjudged.insert(unjudged_schemas("'" + subject + "' and the registry's ids", kOtherSchema));
+      calls_.erase(subject);
+    }
+    return wrong_id_ && unknown_subjects_.empty() ? wrong_id_ : check_orders(calls_, "BACKWARD", unjudged);
   }
 
  private:
@@ -102,7 +142,14 @@ class RegistryModel {
                     .ended = one.ended};
     if (!call.wants_latest && (!absl::SimpleAtoi(version, &call.version) || call.version < 0)) return false;
     call.version = number_at(response, "version", call.version) - 1;
-    if (!read_bodies(one, response, call)) return false;
+    if (!read_bodies(one, response, call)) {
+      unknown_subjects_.insert(subject);
+      return one.method != "PUT";  // A config can make one subject an alias of another.
+    }
+    // The registry compares the names of records too.
+    const std::string& name = call.schema.name;
+    if (!name.empty() && record_names_.try_emplace(subject, name).first->second != name)
+      unknown_subjects_.insert(subject);
     const bool changes = call.kind == SchemaCall::Kind::add || one.method == "PUT" || one.method == "DELETE";
     if (changes || call.fate != Fate::unknown) calls_[subject].push_back(std::move(call));
     return true;
@@ -126,9 +173,7 @@ class RegistryModel {
     if (!schema) return false;
     call.schema = *schema;
     if (response.contains("id")) note_id(number_at(response, "id"), *schema, one);
-    // The registry compares the names of records too.
-    if (record_name_.empty()) record_name_ = schema->name;
-    return record_name_ == schema->name;
+    return true;
   }
 
   bool take_id(const clients::Audit::RegistryCall& one, std::int64_t id, const object& response) {
@@ -152,16 +197,35 @@ class RegistryModel {
   const clients::Audit& audit_;
   SchemaCalls calls_;
   std::map<std::int64_t, std::pair<FlatSchema, History::Moment>> ids_;
-  std::string record_name_;
+  std::map<std::string, std::string> record_names_;
+  std::set<std::string> unknown_subjects_;
   std::optional<Anomaly> wrong_id_;
 };
 
 }  // namespace
 
-std::optional<Anomaly> check_schemas(const History& history, const clients::Audit& audit) {
-  if (!audit.schema_strategy || audit.has_forged_responses) return std::nullopt;
-  std::optional<Anomaly> found = RegistryModel(audit).run();
-  return found ? found : check_orders(pulsar_schema_calls(history, audit), *audit.schema_strategy);
+std::string topic_losing_schemas(const std::string& method, const std::string& path) {
+  absl::string_view topic = path;
+  const bool is_deletion = method == "DELETE" &&
+                           absl::ConsumePrefix(&topic, "/admin/v2/schemas/public/default/") &&
+                           absl::ConsumeSuffix(&topic, "/schema");
+  return is_deletion && !absl::StrContains(topic, "%") && !absl::StrContains(topic, "-partition-")
+             ? std::string(topic)
+             : "";
+}
+
+std::optional<Anomaly> check_schemas(const History& history, const clients::Audit& audit,
+                                     std::set<std::string>& unjudged) {
+  if (history.schema_uses.empty() && audit.registry_calls.empty()) return std::nullopt;
+  if (!audit.schema_strategy) {
+    unjudged.insert(
+        unjudged_schemas("this run", "a setting or Pulsar's admin API may have changed their rules"));
+    return std::nullopt;
+  }
+  std::optional<Anomaly> found = RegistryModel(audit).run(unjudged);
+  return found
+             ? found
+             : check_orders(pulsar_schema_calls(history, audit, unjudged), *audit.schema_strategy, unjudged);
 }
 
 }  // namespace wt::harness::scenario

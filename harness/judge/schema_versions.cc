@@ -38,6 +38,7 @@ struct Versions {
   std::set<std::size_t> applied;  // These calls have taken effect before their response.
   std::string level;
   std::map<std::int64_t, FlatSchema> live{};
+  std::map<std::int64_t, FlatSchema> cleared{};
   std::int64_t next = 0;
   std::strong_ordering operator<=>(const Versions&) const = default;
 
@@ -81,12 +82,17 @@ struct Versions {
       case SchemaCall::Kind::fetch:
         if (call.fate == Fate::refused)
           return call.wants_latest ? live.empty() : !live.contains(call.version);
+        // The history has only the end of a Pulsar consumer's request, which a deletion may have overtaken.
+        if (cleared.contains(call.version)) return cleared.at(call.version) == call.schema;
         return same != live.end() && same->first == call.version &&
                (!call.wants_latest || std::next(same) == live.end());
       case SchemaCall::Kind::test:
         return ends(admits(call.schema, level));
       case SchemaCall::Kind::remove:
         return ends(live.erase(call.version) > 0);
+      case SchemaCall::Kind::clear:
+        cleared.merge(live);
+        return next++ == call.version || call.fate == Fate::unknown;
       case SchemaCall::Kind::set_level:
         level = call.level;
     }
@@ -104,8 +110,10 @@ bool add_orders(std::set<Versions>& states, const std::set<std::size_t>& open,
     for (const std::size_t index : open) {
       Versions after = before;
       if (before.applied.contains(index) || !after.apply(calls[index])) continue;
-      // A call without a response stands for its retries too, so it stays available.
-      if (calls[index].fate != Fate::unknown) after.applied.insert(index);
+      // A call without a response stands for its retries too, so it stays available. Nobody retries a
+      // deletion.
+      if (calls[index].fate != Fate::unknown || calls[index].kind == SchemaCall::Kind::clear)
+        after.applied.insert(index);
       if (states.insert(after).second) unvisited.push_back(std::move(after));
     }
   }
@@ -135,7 +143,8 @@ std::optional<FlatSchema> parse_flat_schema(const std::string& type, const std::
   return schema;
 }
 
-const SchemaCall* find_unexplained(const std::vector<SchemaCall>& calls, const std::string& level) {
+std::optional<const SchemaCall*> find_unexplained(const std::vector<SchemaCall>& calls,
+                                                  const std::string& level) {
   std::multimap<clients::History::Moment, std::size_t> events;
   for (std::size_t i = 0; i < calls.size(); ++i) {
     events.emplace(calls[i].begun, i);
@@ -145,7 +154,7 @@ const SchemaCall* find_unexplained(const std::vector<SchemaCall>& calls, const s
   std::set<std::size_t> open;
   for (const auto& [moment, index] : events) {
     if (open.insert(index).second) continue;
-    if (!add_orders(states, open, calls)) return nullptr;
+    if (!add_orders(states, open, calls)) return std::nullopt;
     open.erase(index);
     for (Versions state : std::exchange(states, {})) {
       if (state.applied.erase(index) > 0) states.insert(std::move(state));

@@ -29,7 +29,7 @@ struct FlatSchema {
 std::optional<FlatSchema> parse_flat_schema(const std::string& type, const std::string& definition);
 
 struct SchemaCall {
-  enum class Kind : std::uint8_t { add, subscribe, find, fetch, test, remove, set_level };
+  enum class Kind : std::uint8_t { add, subscribe, find, fetch, test, remove, clear, set_level };
   Kind kind = Kind::add;
   FlatSchema schema{};
   std::int64_t version = -1;  // It counts from 0, and is -1 if neither the request nor the response has one.
@@ -42,8 +42,9 @@ struct SchemaCall {
 };
 
 // Searches for an order of the calls that explains their results, in which a call without a response takes
-// effect at any later time or never. Returns the first call that no order explains, or null, which it also
-// does if the orders are too many. An empty level is Pulsar's default.
-const SchemaCall* find_unexplained(const std::vector<SchemaCall>& calls, const std::string& level);
+// effect at any later time or never. Returns the first call that no order explains, null if there is none, or
+// nothing if the orders are too many. An empty level is Pulsar's default.
+std::optional<const SchemaCall*> find_unexplained(const std::vector<SchemaCall>& calls,
+                                                  const std::string& level);
 
 }  // namespace wt::harness::scenario

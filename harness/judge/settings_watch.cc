@@ -5,33 +5,15 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "harness/journal/json_access.h"
-#include "sim/clients/kafka_client.h"
+#include "harness/judge/models.h"
 #include "sim/config/rows.h"
 #include "sim/controller/configs.h"
 #include "sim/controller/names.h"
-#include "sim/pulsar/wire/server_error.h"
 
 namespace wt::harness::scenario {
 namespace {
 
 constexpr std::int64_t kUsualRetention_ms = to_ms(kHour_ns) * 24 * 7;
-
-// An error after which clients retry is always true, and so is almost any other before the request is carried
-// out.
-bool is_forgery(const std::string& point, FaultAction action, std::int32_t code) {
-  if (action != FaultAction::answer && action != FaultAction::answer_after) return false;
-  if (point.starts_with("registry")) return std::to_string(code).starts_with('4');
-  const bool is_early = action == FaultAction::answer && point.ends_with(".received");
-  if (code >= kFirstPulsarError) {
-    const auto error = static_cast<pulsar::ServerError>(code - kFirstPulsarError);
-    return is_early ? error == pulsar::ServerError::incompatible_schema
-                    : error != pulsar::ServerError::service_not_ready;
-  }
-  const auto error = static_cast<kafka::ErrorCode>(code);
-  if (!is_early) return !clients::worth_a_retry(error) || error == kafka::ErrorCode::kLeaderNotAvailable;
-  return error == kafka::ErrorCode::kNone || error == kafka::ErrorCode::kDuplicateSequenceNumber ||
-         error == kafka::ErrorCode::kOffsetOutOfRange;
-}
 
 bool has_usual_schema_rules(const cluster::ClusterOptions& options) {
   const auto concerns_schemas = [](const auto& config) {
@@ -51,17 +33,9 @@ void SettingsWatch::see(const cluster::json::object& call, const cluster::Cluste
   if (word == "delete_records" || word == "clear_topic") trimmed_.insert(json_access::text_at(call, "topic"));
   if (word == "reset") may_be_cleared_ = true;
   if (word == "reset" || api == "DeleteRecords") may_trim_any_ = true;
-  if (word == "pulsar_admin_request" && call.contains("method") && call.at("method") != "GET")
+  if (word == "pulsar_admin_request" && call.contains("method") && call.at("method") != "GET" &&
+      topic_losing_schemas(json_access::text_at(call, "method"), json_access::text_at(call, "path")).empty())
     has_changed_policies_ = true;
-}
-
-void SettingsWatch::see_rule(const cluster::json::object& response, cluster::Cluster& cluster) {
-  const auto state = cluster.rules().state(json_access::number_at<RuleId>(response, "rule"));
-  if (!state) return;
-  const auto forges = [&state](const auto& step) {
-    return is_forgery(state->rule.point, step.action, step.error_code);
-  };
-  if (forges(state->rule) || std::ranges::any_of(state->rule.steps, forges)) has_forged_responses_ = true;
 }
 
 void SettingsWatch::look(const cluster::Cluster& cluster) {
@@ -85,7 +59,6 @@ void SettingsWatch::complete(const cluster::Cluster& cluster, clients::Audit& au
   audit.append_times = append_times_;
   audit.may_be_cleared = may_be_cleared_;
   audit.may_be_trimmed = trimmed_;
-  audit.has_forged_responses = has_forged_responses_;
   if (!has_changed_policies_ && has_usual_schema_rules(cluster.options()))
     audit.schema_strategy = cluster.options().schema_compatibility_strategy;
   const controller::ImagePtr image = cluster.image();

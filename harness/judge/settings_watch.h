@@ -1,4 +1,4 @@
-// The settings and rules of a run on which the models of records, responses and schemas depend.
+// The settings of a run on which the models of records, responses and schemas depend.
 #pragma once
 
 #include <set>
@@ -14,10 +14,8 @@ class SettingsWatch {
  public:
   // It takes each command before that is carried out.
   void see(const cluster::json::object& call, const cluster::Cluster& cluster);
-  void see_rule(const cluster::json::object& response, cluster::Cluster& cluster);
   void look(const cluster::Cluster& cluster);
   void complete(const cluster::Cluster& cluster, clients::Audit& audit) const;
-  bool has_forged_responses() const noexcept { return has_forged_responses_; }
 
  private:
   std::set<std::string> append_times_;
@@ -25,7 +23,6 @@ class SettingsWatch {
   bool may_be_cleared_ = false;
   bool may_trim_any_ = false;
   bool has_changed_policies_ = false;
-  bool has_forged_responses_ = false;
 };
 
 }  // namespace wt::harness::scenario

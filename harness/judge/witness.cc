@@ -193,10 +193,12 @@ void Witness::see(const object& call, const cluster::Cluster& cluster) {
 void Witness::see_result(const object& call, History::Moment begun, const object* answer,
                          cluster::Cluster& cluster) {
   const std::string word = text_at(call, "do");
-  if (word == "add_rule" && answer != nullptr) settings_.see_rule(*answer, cluster);
-  if (word == "registry_request") {
+  if (word == "add_rule" && answer != nullptr)
+    forgeries_.see_rule(json_access::number_at<RuleId>(*answer, "rule"));
+  if (word == "registry_request" || word == "pulsar_admin_request") {
     const object told = answer == nullptr ? object() : *answer;
-    known_.registry_calls.push_back(
+    auto& calls = word == "registry_request" ? known_.registry_calls : known_.pulsar_admin_calls;
+    calls.push_back(
         {optional_text(member(call, "method")).value_or("GET"), text_at(call, "path"),
          optional_text(member(call, "body")).value_or(cluster::json::serialize(member(call, "body"))),
          json_access::number_at(told, "status"), cluster::json::serialize(member(told, "response")), begun,

@@ -4,6 +4,7 @@
 #include "harness/judge/deposed_watch.h"
 #include "harness/judge/retention_watch.h"
 #include "harness/judge/settings_watch.h"
+#include "harness/judge/waivers.h"
 #include "sim/clients/history_check.h"
 #include "sim/cluster/cluster.h"
 
@@ -17,7 +18,7 @@ void note_cleaners(const cluster::Cluster& cluster, clients::History::Moment now
 class Witness {
  public:
   Witness(cluster::Cluster& cluster, clients::History& history)
-      : history_(history), deposed_(cluster, history) {}
+      : history_(history), deposed_(cluster, history), forgeries_(cluster) {}
 
   // Before a step is carried out: which topics it deletes or has compacted.
   void see(const cluster::json::object& call, const cluster::Cluster& cluster);
@@ -32,6 +33,7 @@ class Witness {
   const RetentionWatch& retention() const noexcept { return retention_; }
   const SettingsWatch& settings() const noexcept { return settings_; }
   const DeposedWatch& deposed() const noexcept { return deposed_; }
+  const ForgeryWatch& forgeries() const noexcept { return forgeries_; }
   // Whether a config or a step permits an unclean election in this topic.
   bool permits_unclean_election(const std::string& topic) const {
     return unclean_topics_.contains(topic) || unclean_topics_.contains("");
@@ -50,6 +52,7 @@ class Witness {
   RetentionWatch retention_;
   SettingsWatch settings_;
   DeposedWatch deposed_;
+  ForgeryWatch forgeries_;
   std::map<std::string, Uuid> topic_ids_;  // The deleted topics had these at the last look.
   std::set<std::string> unclean_topics_;   // The empty name stands for all.
   std::optional<std::uint32_t> outsider_;  // who writes without a client, in the history

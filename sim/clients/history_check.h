@@ -118,8 +118,6 @@ struct Audit {
   std::set<std::string> may_be_trimmed;  // A step or a config lets some replica of these topics drop records.
   std::map<std::string, std::string> entry_formats;  // It has the topics whose format has never changed.
   bool may_be_cleared = false;                       // A `reset` may have moved groups to the start of a log.
-  // A rule may have sent a response that the broker's state contradicts, such as a final error after a write.
-  bool has_forged_responses = false;
   // Pulsar's compatibility strategy. It is absent if any other setting may concern schemas.
   std::optional<std::string> schema_strategy;
   struct RegistryCall {
@@ -132,6 +130,7 @@ struct Audit {
     History::Moment ended = 0;
   };
   std::vector<RegistryCall> registry_calls;
+  std::vector<RegistryCall> pulsar_admin_calls;
 };
 
 // At most one anomaly of each kind, in a fixed order.

@@ -45,7 +45,7 @@ class MergedProbes(unittest.TestCase):
 
 class Gaps(unittest.TestCase):
     def test_a_search_counts_the_runs_that_it_has_judged_in_part(self):
-        search = ("fuzz", "--first", "31", "--seeds", "30", "--log-kind", "replicated")
+        search = ("fuzz", "--seeds", "30", "--log-kind", "replicated")
         summary = json.loads(wavetank(*search, "--json").stdout)
         self.assertTrue(0 < summary["judged_in_part"] <= summary["gaps"]["lost_records"] < 15, summary)
         self.assertIn(f"{summary['judged_in_part']} of 30 runs passed, but", wavetank(*search).stdout)

@@ -25,9 +25,8 @@ constexpr auto kLeftOut = std::to_array<LeftOut>({
      "AlterUserScramCredentials DescribeClientQuotas AlterClientQuotas"},
     {"They describe or configure the cluster. Seeds set configs and elect leaders through commands.",
      "DescribeConfigs AlterConfigs ListConfigResources DescribeCluster DescribeQuorum AddRaftVoter "
-     "RemoveRaftVoter UnregisterController ElectLeaders"},
-    {"Each of the three brokers has every partition, in one folder.",
-     "AlterReplicaLogDirs AlterPartitionReassignments ListPartitionReassignments"},
+     "RemoveRaftVoter UnregisterController ElectLeaders ListPartitionReassignments"},
+    {"Each broker has one folder.", "AlterReplicaLogDirs"},
     {"Brokers make these calls to each other in every seed with their subject, but not through a listener.",
      "WriteTxnMarkers InitializeShareGroupState ReadShareGroupState WriteShareGroupState "
      "DeleteShareGroupState ReadShareGroupStateSummary"},

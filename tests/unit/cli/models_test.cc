@@ -142,7 +142,8 @@ TEST_CASE("the registry's ids are unique, and a request without a response may c
            cluster::json::serialize(cluster::json::object{{"schema", avro(one.type)}}), one.status,
            one.id == 0 ? "{}" : absl::StrCat(R"({"id":)", one.id, "}"), begun, begun + 1});
     }
-    return !check_schemas({}, audit);
+    std::set<std::string> unjudged;
+    return !check_schemas({}, audit, unjudged) && unjudged.empty();
   };
   CHECK(is_sound({{"int", 200, 1}, {"long", 200, 2}, {"int", 200, 1}, {"string", 409}}));
   CHECK(is_sound({{"int", 0}, {"string", 409}}));
@@ -151,6 +152,75 @@ TEST_CASE("the registry's ids are unique, and a request without a response may c
   CHECK_FALSE(is_sound({{"int", 200, 1}, {"long", 200, 1}}));
   CHECK_FALSE(is_sound({{"int", 200, 1}, {"int", 200, 2}}));
   CHECK_FALSE(is_sound({{"long", 200, 1}, {"int", 200, 2}}));
+}
+
+TEST_CASE("a deletion of Pulsar's schemas uses up a version, and admits any schema") {
+  const std::string steps = absl::StrReplaceAll(R"(
+    step { create_topic { name: "t" partitions: 1 } }
+    step { add_client { name: "p" pulsar_producer { topic: "t" schema { definition: 'OLD' } } } }
+    step { pulsar_admin_request { method: "DELETE" path: "/admin/v2/schemas/public/default/t/schema" } }
+    step { add_client { name: "q" pulsar_producer { topic: "t" schema { definition: 'NEW' } } } })",
+                                                {{"OLD", avro("int")}, {"NEW", avro("string")}});
+  REQUIRE(check_after(steps).empty());
+  CHECK(check_after(steps, [](History& all) { all.schema_uses.back().version = 1; }) == "history.schema");
+}
+
+TEST_CASE("the model of schemas says what it cannot judge") {
+  const Played played = play(
+      parse_scenario("step { add_client { name: 'p' pulsar_producer { topic: 't' schema { definition: '" +
+                     avro("boolean") + "' } } } } step { judge {} }")
+          .value());
+  CHECK(played.gaps == std::set{Gap::unknown_schemas});
+  CHECK_THAT(played.not_judged.at(0), Catch::Contains("The schemas of 't' are not judged"));
+
+  History history;
+  for (const char* const type : {"AVRO", "JSON"}) {
+    for (const char* const field : {"int", "long", "float", "double", "string"})
+      history.schema_uses.push_back(
+          {.topic = "t", .type = type, .definition = avro(field), .begun = ++history.last});
+  }
+  history.schema_uses.back().fate = Fate::done;
+  history.schema_uses.back().ended = ++history.last;
+  clients::Audit audit;
+  audit.schema_strategy = "ALWAYS_COMPATIBLE";
+  std::set<std::string> unjudged;
+  CHECK_FALSE(check_schemas(history, audit, unjudged));
+  CHECK(unjudged ==
+        std::set<std::string>{"The schemas of 't' are not judged, because too many requests overlap."});
+}
+
+TEST_CASE("lists of groups, partitions and share offsets are judged") {
+  const std::string members = R"(
+    step { create_topic { name: "t" partitions: 1 } }
+    step { write_records { topic: "t" record { value: "a" } } }
+    step { add_client { name: "s" kafka_share_consumer { group: "w" topics: "t" } } }
+    step { poll { client: "s" count: 1 } }
+    step { acknowledge { client: "s" } }
+    step { add_client { name: "ops" kafka_admin {} } })";
+  const auto request = [](const char* fields) {
+    return absl::StrCat(" step { request { client: 'ops' ", fields, " } }");
+  };
+  const auto notices = [&](const std::string& requests, const char* right, const char* wrong) {
+    REQUIRE(check_after(members + requests).empty());
+    return check_after(members + requests, [&](History& all) {
+             absl::StrReplaceAll({{right, wrong}}, &all.exchanges.back().response);
+           }) == "history.response";
+  };
+  CHECK(notices(request(R"(api: "ListGroups" version: 5 group: "w" body: '{"statesFilter":["stable"]}')"),
+                "Stable", "Empty"));
+  CHECK(notices(request(R"(api: "DescribeLogDirs" version: 4 topic: "t" body: '{"topics":null}')"),
+                R"("partitions":[)", R"("partitions":[{"partitionIndex":0},)"));
+  const std::string replicas =
+      request(R"(api: "DescribeTopicPartitions" version: 0 body: '{"topics":[{"name":"t"}]}')");
+  CHECK(notices(replicas, R"("leaderId":)", R"("leaderId":9)"));
+  CHECK(notices(replicas, R"("isrNodes":[)", R"("isrNodes":[9,)"));
+  const std::string starts = request(R"(api: "DescribeShareGroupOffsets" version: 1 group: "w"
+      body: '{"groups":[{"groupId":"w","topics":null}]}')");
+  CHECK(notices(starts, R"("startOffset":)", R"("startOffset":9)"));
+  const std::string move = request(R"(api: "AlterShareGroupOffsets" version: 0 group: "idle"
+      body: '{"groupId":"idle","topics":[{"topicName":"t","partitions":[{"startOffset":1}]}]}')");
+  CHECK(notices(move + absl::StrReplaceAll(starts, {{R"("w")", R"("idle")"}}), R"("startOffset":1)",
+                R"("startOffset":0)"));
 }
 
 TEST_CASE("the judge names the partition that it has waited for") {

@@ -1,4 +1,6 @@
 // The judge that ends each run of a campaign, and what a campaign says when it has shown nothing.
+#include <absl/strings/str_cat.h>
+
 #include "harness/api/cluster_impl.h"
 #include "sim/clients/history.h"
 #include "tests/catch.h"
@@ -57,6 +59,70 @@ TEST_CASE("an error that a rule has forged is a note and no failure") {
   const sim::Result result = sim::Campaign().run_with(program, {});
   CHECK(check_of(result).empty());
   CHECK_THAT(result.report(), Catch::Contains("despite history.refused-read, because a rule has forged"));
+}
+
+// Returns the failed check of a run in which the broker seems to have stored a refused record of "orders".
+std::string check_despite(const std::vector<std::string>& commands) {
+  const auto program = [&commands](sim::Run& run) {
+    for (const char* const topic : {"other", "orders"}) sim::Producer(run).send(topic, "tea");
+    for (const std::string& command : commands) {
+      const std::string response = run.cluster().execute(command);
+      run.expect(!response.starts_with(R"({"error")"), "command", response);
+    }
+    sim::Producer(run).send("other", "jam");
+    detail::ClusterImpl::of(run.cluster()).history->writes.at(1).fate = wt::clients::Fate::refused;
+  };
+  sim::Campaign campaign{.explain = false};
+  campaign.cluster.storage_profile = "BOOKKEEPER_WAL_ONLY";
+  campaign.cluster.bookies = 3;
+  return check_of(campaign.run_with(program, {}));
+}
+
+TEST_CASE("what a function does excuses only the anomalies that it can cause") {
+  const auto forgery = [](const std::string& filter) {
+    return R"({"do":"add_rule","point":"kafka.request.received","action":"answer_after",)"
+           R"("error":"INVALID_RECORD","times":3,)" +
+           filter + "}";
+  };
+  const auto damage = [](const std::string& topic) {
+    return R"({"do":"damage","what":"observed_end","offset":9,"topic":")" + topic + R"("})";
+  };
+  const std::string found = "history.refused-read";
+  CHECK(check_despite({forgery(R"("api":"Produce")")}).empty());
+  CHECK(check_despite({forgery(R"("api":"Produce","skip":99)")}) == found);
+  CHECK(check_despite({forgery(R"("api":"Produce","topic":"other")")}) == found);
+  CHECK(check_despite({forgery(R"("api":"Metadata")")}) == found);
+  CHECK(check_despite({damage("orders")}).empty());
+  CHECK(check_despite({damage("other")}) == found);
+  CHECK(check_despite({R"({"do":"crash_bookie","bookie":1,"lose_data":true})"}) == found);
+  CHECK(check_despite({R"({"do":"add_client","name":"ops","kafka_admin":{}})",
+                       R"({"do":"request","client":"ops","api":"OffsetCommit","version":8,"body":"{}"})"}) ==
+        found);
+}
+
+TEST_CASE("no forged response fails a campaign that asserts nothing", "[long]") {
+  const std::string api = GENERATE("Produce", "InitProducerId", "EndTxn", "Metadata", "Fetch", "ListOffsets",
+                                   "OffsetCommit", "OffsetFetch");
+  const std::string action = GENERATE("answer", "answer_after");
+  const std::string error = GENERATE("INVALID_RECORD", "DUPLICATE_SEQUENCE_NUMBER", "OFFSET_OUT_OF_RANGE",
+                                     "UNKNOWN_PRODUCER_ID", "TRANSACTION_ABORTABLE");
+  const auto program = [&](sim::Run& run) {
+    run.cluster().create_topic("orders");
+    run.cluster().execute(
+        absl::StrCat(R"({"do":"add_rule","point":"kafka.request.received","every":2,"times":3,"api":")", api,
+                     R"(","action":")", action, R"(","error":")", error, R"("})"));
+    sim::Producer plain(run);
+    sim::Producer shop(run, "shop");
+    for (const std::string round : {"1", "2", "3"}) {
+      plain.send("orders", "tea " + round);
+      if (!shop.begin() || !shop.send("orders", "jam " + round) || !shop.commit()) shop.abort();
+      sim::Consumer reader(run, "readers", {"orders"});
+      reader.poll();
+      reader.commit();
+    }
+  };
+  INFO(api << " " << action << " " << error);
+  CHECK(check_of(sim::Campaign{.explain = false}.run_with(program, {})).empty());
 }
 
 TEST_CASE("a campaign says that no real client can connect, and that no record was written") {

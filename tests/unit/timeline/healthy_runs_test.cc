@@ -34,6 +34,9 @@ void pacify(cluster::json::object& call, const std::string& name) {
   if (auto* const producer = call.if_contains("kafka_producer");
       producer && producer->as_object().contains("transactional_id"))
     producer->at("transactional_id") = name;
+  if (auto* const member = call.if_contains("kafka_consumer");
+      member && member->as_object().contains("instance_id"))
+    member->at("instance_id") = name;
   if (auto* const producer = call.if_contains("pulsar_producer")) producer->as_object().erase("access_mode");
   if (auto* const consumer = call.if_contains("pulsar_consumer"))
     consumer->as_object()["subscription"] = name;
@@ -44,6 +47,15 @@ scenario::Scenario without_faults(scenario::Scenario plan) {
   std::erase_if(plan.steps, [&kept](const scenario::Step& step) { return !kept.contains(step.word()); });
   for (scenario::Step& step : plan.steps) pacify(step.call, text_at(step.call, "name"));
   plan.cluster.erase("start_stopped");
+  // The judge does not let a group that transforms catch up, so its members work once more at the end.
+  for (const scenario::Step& step : std::vector(plan.steps)) {
+    if (!step.call.contains("kafka_producer") || !step.call.contains("kafka_consumer")) continue;
+    scenario::Step& work = plan.steps.emplace_back();
+    work.call =
+        cluster::parse_answer(R"({"do":"run_program","rounds":3,"operations":[{"do":"begin_transaction"},)"
+                              R"({"do":"transform","topic":"results"},{"do":"commit_transaction"}]})");
+    work.call["client"] = step.call.at("name");
+  }
   return plan;
 }
 
@@ -65,10 +77,6 @@ TEST_CASE("no plan of the fuzzer gets a sentence once its faults are left out", 
   // The judge writes to topics of its own, and abandons their consumers.
   std::erase_if(troubles, [](const Trouble& one) {
     return !one.partitions.empty() && one.partitions.front().starts_with("canary");
-  });
-  // It does not let a group that transforms catch up.
-  std::erase_if(troubles, [](const Trouble& one) {
-    return diagnosis_text({one}).find("-transformers has made no progress") != std::string::npos;
   });
   CHECK(diagnosis_text(troubles) == "");
 }
