@@ -184,11 +184,32 @@ class Judge {
       report_zombie(*hanging_, {});
     }
   }
+  // Each replica applies retention by itself, so a share group may have skipped records that the present
+  // leader still has. Returns nothing if there are none.
+  std::optional<clients::History> without_trimmed_records(const clients::History& history) const {
+    if (audit_.share_groups.empty() || !cluster_.options().replicated) return std::nullopt;
+    const std::vector<std::int32_t> brokers = cluster_.broker_ids();
+    const auto is_trimmed = [&](const clients::History::Read& read) {
+      return history.clients[read.client].name == audit_.committed &&
+             audit_.may_be_trimmed.contains(read.place.first) &&
+             std::ranges::any_of(brokers, [&](std::int32_t id) {
+               const broker::Broker* const one = cluster_.broker(id);
+               const auto replica =
+                   one == nullptr ? nullptr : one->find(read.place.first, read.place.second).partition;
+               return replica != nullptr && read.offset < replica->log_start_offset();
+             });
+    };
+    if (std::ranges::none_of(history.reads, is_trimmed)) return std::nullopt;
+    clients::History kept = history;
+    std::erase_if(kept.reads, is_trimmed);
+    return kept;
+  }
   std::vector<clients::Anomaly> anomalies_in(const clients::History& history, const clients::Audit& audit) {
     std::vector<clients::Anomaly> found = clients::check_history(history, audit);
+    const std::optional<clients::History> kept = without_trimmed_records(history);
     for (const WorkloadCheck& workload : workload_checks()) {
       if (workload.find_anomalies == nullptr) continue;
-      for (clients::Anomaly& anomaly : workload.find_anomalies(history, audit))
+      for (clients::Anomaly& anomaly : workload.find_anomalies(kept ? *kept : history, audit))
         found.push_back(std::move(anomaly));
     }
     if (audit.strangers) return found;
