@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"runtime"
 	"sync"
 	"syscall"
 )
@@ -15,7 +16,7 @@ type server struct {
 	process   *exec.Cmd
 	readyLine func() ([]byte, error)
 	stderr    io.Reader
-	// Closing it ends the WebAssembly module's host, also on Windows, which has no SIGTERM.
+	// Closing it ends the WebAssembly module's host, and any server on Windows, which has no SIGTERM.
 	input io.Closer
 	// It is nil before awaitReady, and is closed at the end of standard error.
 	stderrEnded chan struct{}
@@ -55,7 +56,7 @@ func (planned launch) start(directory string) (*server, error) {
 	if started.stderr, err = process.StderrPipe(); err != nil {
 		return nil, err
 	}
-	if planned.isWasm() {
+	if planned.isWasm() || runtime.GOOS == "windows" {
 		process.Env = append(process.Env, "WAVETANK_STOP_ON_INPUT=1")
 		if started.input, err = process.StdinPipe(); err != nil {
 			return nil, err

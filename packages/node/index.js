@@ -252,7 +252,8 @@ class Wavetank {
     const [program, ...first] = command();
     // The test's own options for Node, such as a debugger's port, are not meant for the module's host.
     const env = {...process.env, NODE_OPTIONS: '', WAVETANK_STOP_ON_INPUT: '1'};
-    this.#process = first.length === 0 ? spawn(program, options, {stdio: ['ignore', 'pipe', 'pipe']}) :
+    const stopsBySignal = first.length === 0 && process.platform !== 'win32';
+    this.#process = stopsBySignal ? spawn(program, options, {stdio: ['ignore', 'pipe', 'pipe']}) :
       spawn(program, [...first, ...options], {env, windowsHide: true});
     this.#process.stdin?.on('error', () => {});  // The host may have ended already.
     this.#process.stderr.on('data', text => { this.#errors += text; });

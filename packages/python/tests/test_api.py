@@ -4,6 +4,7 @@ import sys
 import pytest
 
 from wavetank import WavetankError, attach, start
+from wavetank.tank import program_command
 
 
 @pytest.mark.wavetank(topics="orders:2")
@@ -142,3 +143,14 @@ def test_a_machine_without_the_program_can_only_attach(wavetank, monkeypatch, tm
     monkeypatch.setenv("WAVETANK_ATTACH", wavetank.control)
     with start() as attached:
         assert attached.bootstrap == wavetank.bootstrap
+
+
+def test_a_mac_prefers_an_installed_program(monkeypatch, tmp_path):
+    for folder, content in (("script", b"#!/bin/sh"), ("native", b"\xcf\xfa\xed\xfe")):
+        (tmp_path / folder).mkdir()
+        (tmp_path / folder / "wavetank").write_bytes(content)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{tmp_path}/script:{tmp_path}/native")
+    monkeypatch.setenv("WAVETANK_PROGRAM", "")
+    monkeypatch.setenv("WAVETANK_ENGINE", "")
+    monkeypatch.setattr(sys, "platform", "darwin")
+    assert program_command() == [f"{tmp_path}/native/wavetank"]

@@ -82,6 +82,13 @@ def _starts(path: str) -> bool:
         return False
 
 
+def _is_for_macos(path: str) -> bool:
+    """The wheel may have the program for Linux, and the `wavetank` on PATH may be the script of a package."""
+    with contextlib.suppress(OSError), open(path, "rb") as file:
+        return file.read(4) == b"\xcf\xfa\xed\xfe"  # Mach-O
+    return False
+
+
 def program_command() -> list[str]:
     """Returns the words that start the native program or, where it cannot start, Node with the WebAssembly module."""
     engine = os.environ.get("WAVETANK_ENGINE")
@@ -94,6 +101,10 @@ def program_command() -> list[str]:
         # Without a fallback, the program's own failure says most.
         if engine == "native" or not os.path.exists(host) or _starts(program()):
             return [program()]
+    if engine != "wasm" and sys.platform == "darwin":
+        for path in (program(), *(os.path.join(folder, "wavetank") for folder in os.get_exec_path())):
+            if os.path.isabs(path) and _is_for_macos(path):
+                return [path]
     if engine == "native":
         raise WavetankError("not_started", f"This package has no native program for this machine. {_ATTACH_INSTEAD}")
     if not os.path.exists(host):
@@ -159,7 +170,7 @@ class Wavetank:
             self._attach(control, topics, [name for name, value in given.items() if value])
             return
         launch = program_command()
-        is_wasm = len(launch) > 1
+        stops_on_input = len(launch) > 1 or sys.platform == "win32"
         command = [*launch, "serve", "--exit-with-parent", "--brokers", str(brokers), "--clock", clock,
                    "--seed", str(seed)]
         if clock == "flow":
@@ -184,8 +195,9 @@ class Wavetank:
             command += ["--record", os.fspath(record)]
         try:
             self._process = subprocess.Popen(
-                [*command, *arguments], stdin=subprocess.PIPE if is_wasm else subprocess.DEVNULL, stdout=subprocess.PIPE,
-                stderr=self._errors, env={**os.environ, "WAVETANK_STOP_ON_INPUT": "1"} if is_wasm else None)
+                [*command, *arguments], stdin=subprocess.PIPE if stops_on_input else subprocess.DEVNULL,
+                stdout=subprocess.PIPE, stderr=self._errors,
+                env={**os.environ, "WAVETANK_STOP_ON_INPUT": "1"} if stops_on_input else None)
         except OSError as error:
             self._errors.close()
             raise WavetankError("not_started", f"The program cannot run here: {error}. {_ATTACH_INSTEAD}") from error
@@ -489,7 +501,7 @@ class Wavetank:
             print(said, file=sys.stderr)
 
     def _end_process(self) -> None:
-        # On Windows, terminate() would not let the module's host complete the recording.
+        # On Windows, terminate() would not let the cluster complete the recording.
         if self._process.stdin is None:
             self._process.terminate()
         else:

@@ -1,6 +1,7 @@
 package wavetank;
 
 import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,6 +16,7 @@ import java.util.Locale;
 /** The native program or the WebAssembly module that comes in this artifact, unpacked once for each Java process. */
 final class Program {
   private static final String ATTACH_INSTEAD = "Start the container image and set WAVETANK_ATTACH to its control address.";
+  private static final int MACH_O = 0xcffaedfe;
   private static Path unpacked;
   private static Boolean starts;
 
@@ -35,11 +37,26 @@ final class Program {
       if (unpacked == null) unpacked = unpack(program);
       return List.of(unpacked.toString());
     }
+    if (!engine.equals("wasm") && platform.startsWith("mac")) {
+      for (String folder : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
+        Path installed = Path.of(folder, "wavetank");
+        if (installed.isAbsolute() && isForMac(installed)) return List.of(installed.toString());
+      }
+    }
     if (engine.equals("native"))
       throw new WavetankException("not_started", "There is no native program for " + platform + ". " + ATTACH_INSTEAD);
     if (archive == null) throw new WavetankException("not_started", "There is no program for " + platform
         + ", and this artifact was made without the WebAssembly module. " + ATTACH_INSTEAD);
     return WasmHost.command(archive);
+  }
+
+  /** A file of that name on PATH may also be the script of a package. */
+  private static boolean isForMac(Path file) {
+    try (DataInputStream bytes = new DataInputStream(Files.newInputStream(file))) {
+      return bytes.readInt() == MACH_O;
+    } catch (IOException error) {
+      return false;
+    }
   }
 
   /** Returns whether this machine can run the program, which Alpine and an old glibc cannot. */

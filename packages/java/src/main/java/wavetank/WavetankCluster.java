@@ -40,7 +40,7 @@ public class WavetankCluster implements AutoCloseable {
 
   private final List<String> arguments = new ArrayList<>(List.of("serve", "--exit-with-parent"));
   private Process process;
-  private boolean isWasm;
+  private boolean stopsOnInput;
   private Path errors;
   private Answer addresses;
   private long reportedFailures;
@@ -140,12 +140,12 @@ public class WavetankCluster implements AutoCloseable {
     if (addresses != null) return this;
     if (attachTo != null && !attachTo.isEmpty()) return connect();
     List<String> command = new ArrayList<>(Program.command());
-    isWasm = command.size() > 1;
+    stopsOnInput = command.size() > 1 || System.getProperty("os.name").startsWith("Windows");
     command.addAll(arguments);
     try {
       errors = Files.createTempFile("wavetank", ".log");
       ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
-      if (isWasm) builder.environment().put("WAVETANK_STOP_ON_INPUT", "1");
+      if (stopsOnInput) builder.environment().put("WAVETANK_STOP_ON_INPUT", "1");
       process = builder.start();
       try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
         String line = output.readLine();
@@ -230,8 +230,8 @@ public class WavetankCluster implements AutoCloseable {
     wasClosed |= addresses != null && process != null;
     try {
       if (process != null) {
-        // On Windows, destroy() would not let the module's host complete the recording.
-        if (isWasm) process.getOutputStream().close();
+        // On Windows, destroy() would not let the cluster complete the recording.
+        if (stopsOnInput) process.getOutputStream().close();
         else process.destroy();
         process.waitFor();
       }
